@@ -3,7 +3,8 @@ namespace NodeGroups.Benchmarks.Peers;
 /// <summary>Counts deliveries and waits for them. Thread-safe.</summary>
 internal sealed class DeliveryCounter
 {
-    private TaskCompletionSource _reached = new();
+    private readonly Lock _lock = new();
+    private TaskCompletionSource? _reached;
     private long _count;
     private long _target = long.MaxValue;
 
@@ -11,18 +12,34 @@ internal sealed class DeliveryCounter
 
     public void Add()
     {
-        if (Interlocked.Increment(ref _count) == Volatile.Read(ref _target))
+        if (Interlocked.Increment(ref _count) >= Volatile.Read(ref _target))
         {
-            _reached.TrySetResult();
+            EndWait();
         }
     }
 
-    /// <summary>Returns a task that completes after so many further deliveries. Call it while nothing is on its
-    /// way.</summary>
-    public Task WaitForAsync(long deliveries)
+    /// <summary>Waits until the count has reached a number, or a lower one that another caller waits for.</summary>
+    public Task WaitUntilAsync(long count)
     {
-        _reached = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-        Volatile.Write(ref _target, Count + deliveries);
-        return _reached.Task;
+        lock (_lock)
+        {
+            _reached ??= new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+            Task reached = _reached.Task;
+            Interlocked.Exchange(ref _target, Math.Min(_target, count));
+            EndWait();
+            return reached;
+        }
+    }
+
+    private void EndWait()
+    {
+        lock (_lock)
+        {
+            if (Count >= _target)
+            {
+                _reached!.SetResult();
+                (_reached, _target) = (null, long.MaxValue);
+            }
+        }
     }
 }

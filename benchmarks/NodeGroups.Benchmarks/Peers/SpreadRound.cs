@@ -99,19 +99,29 @@ internal sealed class SpreadRound(ISpreadSystem system, PeerPlan plan)
         }
     }
 
+    /// <summary>Publishes until the round is over. It waits for deliveries, not for a timer, whose ticks would limit
+    /// the fastest systems.</summary>
     private async Task PublishAsync(int publisher, long before)
     {
-        while (!_isOver)
+        long most = (long)_underway * plan.Publishers * Others;
+        for (long own = 1; !_isOver; own++)
         {
-            long most = (long)_underway * plan.Publishers * Others;
-            if ((Volatile.Read(ref _published) * Others) - (_deliveries.Count - before) >= most)
+            long expected = before + (Volatile.Read(ref _published) * Others);
+            if (expected - _deliveries.Count >= most)
             {
-                await Task.Delay(1);
-                continue;
+                await _deliveries.WaitUntilAsync(expected - (most / 2)).WaitAsync(s_patience)
+                    .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             }
-
-            Interlocked.Increment(ref _published);
-            await system.PublishAsync(publisher, _message);
+            else if (plan.Publishers > 1 && own % _underway == 0)
+            {
+                // Otherwise as many would publish as there are threads.
+                await Task.Yield();
+            }
+            else
+            {
+                Interlocked.Increment(ref _published);
+                await system.PublishAsync(publisher, _message);
+            }
         }
     }
 
@@ -131,7 +141,7 @@ internal sealed class SpreadRound(ISpreadSystem system, PeerPlan plan)
     /// <returns>The time in milliseconds.</returns>
     private async Task<double> PublishSingleAsync(int publisher)
     {
-        Task last = _deliveries.WaitForAsync(Others);
+        Task last = _deliveries.WaitUntilAsync(_deliveries.Count + Others);
         long started = Stopwatch.GetTimestamp();
         await system.PublishAsync(publisher, _message);
         await last.WaitAsync(s_patience);
