@@ -67,4 +67,15 @@ internal sealed class RefusalHistoryTests
 
         Assert.That(history.Latest, Is.Empty);
     }
+
+    [Test]
+    public void Peer_that_gives_up_should_not_hide_why_it_was_refused()
+    {
+        RefusalHistory history = new(new FakeTimeProvider());
+
+        history.Add("10.0.0.1", TransportFailureReason.NotTrusted, "another key");
+        history.Add("10.0.0.1", TransportFailureReason.NotTrusted, RefusalHistory.EndedDuringTls);
+
+        Assert.That(history.Latest.Single().Reason, Is.EqualTo("another key"));
+    }
 }

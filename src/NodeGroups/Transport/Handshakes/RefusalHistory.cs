@@ -7,6 +7,10 @@ internal sealed class RefusalHistory(TimeProvider time)
     /// <summary>The number of kept refusals.</summary>
     public const int Limit = 8;
 
+    /// <summary>A text that names no cause, and so replaces no other.</summary>
+    public const string EndedDuringTls =
+        "it ended the connection during TLS. If it is a node, it has stopped or is overloaded.";
+
     private const int TextLimit = 300;
     private static readonly TimeSpan s_kept = TimeSpan.FromHours(1);
     private readonly Lock _gate = new();
@@ -48,6 +52,7 @@ internal sealed class RefusalHistory(TimeProvider time)
             // Some texts have the time.
             int known = _refusals.FindIndex(one => one.Peer == peer && one.Reason == reason);
             int count = known < 0 ? 0 : _refusals[known].Count;
+            text = known >= 0 && text == EndedDuringTls ? _refusals[known].Text : text;
             if (known >= 0 || _refusals.Count == Limit)
             {
                 _refusals.RemoveAt(Math.Max(0, known));

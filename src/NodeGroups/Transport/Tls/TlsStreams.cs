@@ -69,8 +69,7 @@ internal sealed class TlsStreams(CredentialStore store, bool allowsPlain) : IStr
         catch (Exception exception) when (exception is AuthenticationException or IOException)
         {
             // A node finishes TLS also with a peer that it refuses.
-            string problem = FindOldVersion(opening.Opening)
-                ?? "it ended the connection during TLS. If it is a node, it has stopped or is overloaded.";
+            string problem = FindOldVersion(opening.Opening) ?? RefusalHistory.EndedDuringTls;
             await tls.DisposeAsync().ConfigureAwait(false);
             throw new HandshakeException(TransportFailureReason.NotTrusted, problem);
         }
