@@ -123,4 +123,9 @@ internal static partial class TransportLog
         "The reader of received frames failed inside the transport; the connection to {Peer} was closed. "
         + "It opens again when needed. This is a defect of NodeGroups: report the exception.")]
     public static partial void ReaderFailed(ILogger logger, NodeGroups.Protocol.Peer peer, Exception exception);
+
+    [LoggerMessage(1430, LogLevel.Warning,
+        "Stopped before {Peer} had read everything, so it may miss the last messages of this node. Check whether it "
+        + "hangs or is overloaded.")]
+    public static partial void ClosedEarly(ILogger logger, NodeGroups.Protocol.Peer peer);
 }

@@ -25,15 +25,21 @@ internal sealed class EndBudget(TimeSpan? grace, bool hasChildren, TimeProvider 
         return part is EndPart.Payloads or EndPart.Handlers or EndPart.Children || left < usual ? left : usual;
     }
 
-    private static TimeSpan? Usual(EndPart part) => part switch
+    private TimeSpan? Usual(EndPart part) => part switch
     {
         EndPart.Payloads => PayloadHandover.UsualLimit,
         EndPart.Handlers => TimeSpan.FromSeconds(2),
         EndPart.Services => TimeSpan.FromSeconds(1),
         EndPart.Children => null,
-        EndPart.Leaving => TimeSpan.FromSeconds(0.5),
+        EndPart.Leaving => WithUnused(0.5, endsAt: 5),
+        EndPart.Transport => WithUnused(1, endsAt: 6),
         _ => TimeSpan.FromSeconds(1),
     };
+
+    /// <summary>Returns the time of a part that sends the last messages: also what earlier parts have not
+    /// used.</summary>
+    private TimeSpan WithUnused(double seconds, double endsAt) =>
+        TimeSpan.FromSeconds(Math.Max(seconds, endsAt - time.GetElapsedTime(_started).TotalSeconds));
 
     /// <summary>Returns the share of the grace by the end of which a part has to be over.</summary>
     private double ShareUntilEndOf(EndPart part) => part switch

@@ -21,4 +21,7 @@ internal enum EndPart
 
     /// <summary>The transport sends what is queued, and closes.</summary>
     Transport,
+
+    /// <summary>The loop of received frames ends.</summary>
+    Receiver,
 }

@@ -257,7 +257,7 @@ public sealed class Node : INode
         Runtime.Close();
         _callbacks.Dispose();
         _reporter.Dispose();
-        await shutdown.BoundAsync(_receiving, EndPart.Transport, "the receiver").ConfigureAwait(false);
+        await shutdown.BoundAsync(_receiving, EndPart.Receiver, "the receiver").ConfigureAwait(false);
         NodeLog.Stopped(
             Context.Logger, Runtime.Joined.Task.IsCompleted ? string.Empty : " It had not joined a cluster.");
         await FlushLogAsync().ConfigureAwait(false);

@@ -10,15 +10,16 @@ internal sealed class EndBudgetTests
     [TestCase(EndPart.Handlers, 2)]
     [TestCase(EndPart.Services, 1)]
     [TestCase(EndPart.Children, null)]
-    [TestCase(EndPart.Leaving, 0.5)]
-    [TestCase(EndPart.Transport, 1)]
+    [TestCase(EndPart.Leaving, 5)]
+    [TestCase(EndPart.Transport, 6)]
+    [TestCase(EndPart.Receiver, 1)]
     public void Part_should_have_its_usual_time_when_there_is_no_grace(object part, double? seconds) =>
         Assert.That(
             new EndBudget(null, hasChildren: true, new FakeTimeProvider()).Left((EndPart)part)?.TotalSeconds,
             Is.EqualTo(seconds));
 
-    [TestCase(false, new[] { 3, 4, 0.5, 0, 0.5, 1 })]
-    [TestCase(true, new[] { 1, 1, 0.5, 2.5, 0.5, 1 })]
+    [TestCase(false, new[] { 3, 4, 0.5, 0, 0.5, 1, 0.5 })]
+    [TestCase(true, new[] { 1, 1, 0.5, 2.5, 0.5, 1, 1 })]
     public void Parts_that_all_take_their_whole_time_should_each_have_a_share_and_keep_within_the_grace(
         bool hasChildren, double[] seconds)
     {
@@ -44,5 +45,19 @@ internal sealed class EndBudgetTests
         EndBudget budget = new(TimeSpan.FromSeconds(10), hasChildren: false, time);
         time.Advance(TimeSpan.FromSeconds(11));
         Assert.That(Enum.GetValues<EndPart>().Select(budget.Left), Is.All.EqualTo(TimeSpan.Zero));
+    }
+
+    [Test]
+    public void Whole_end_should_take_seven_seconds_at_most_when_there_is_no_grace()
+    {
+        FakeTimeProvider time = new();
+        DateTimeOffset start = time.GetUtcNow();
+        EndBudget budget = new(null, hasChildren: false, time);
+        foreach (EndPart part in Enum.GetValues<EndPart>())
+        {
+            time.Advance(budget.Left(part) ?? TimeSpan.Zero);
+        }
+
+        Assert.That(time.GetUtcNow() - start, Is.EqualTo(TimeSpan.FromSeconds(7)));
     }
 }

@@ -7,7 +7,6 @@ namespace NodeGroups.Transport;
 /// <summary>One node of an <see cref="InMemoryNetwork"/>.</summary>
 internal sealed class InMemoryTransport : IInspectableTransport, IBatchTransport
 {
-    private static readonly TimeSpan FlushTimeout = TimeSpan.FromSeconds(1);
     private readonly InMemoryNetwork _network;
     private readonly TransportContext _context;
     private readonly ILogger _logger;
@@ -120,9 +119,8 @@ internal sealed class InMemoryTransport : IInspectableTransport, IBatchTransport
             return;
         }
 
-        await Task.WhenAll(_links.Values.Select(link => link.WaitForIdleAsync()))
-            .WaitAsync(FlushTimeout, _context.TimeProvider)
-            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        Task idle = Task.WhenAll(_links.Values.Select(link => link.WaitForIdleAsync()));
+        await FlushWait.RunAsync(idle, () => Counters.FramesSent, _context.TimeProvider).ConfigureAwait(false);
         Leave(PeerSignal.Finished);
     }
 

@@ -34,6 +34,12 @@ internal sealed class TcpConnections(TcpTransport transport)
         }
     }
 
+    /// <summary>Returns when a connection that is still open has last read or written, in milliseconds of the
+    /// transport's clock.</summary>
+    public long LatestActivity() =>
+        Enumerate().Select(connection => Math.Max(connection.LastActivity, connection.WriteStarted))
+            .DefaultIfEmpty().Max();
+
     /// <summary>Gives a connection to its peer and runs it.</summary>
     /// <returns>The peer, to be flushed when all frames for it are in its queue; null if the transport has
     /// ended.</returns>

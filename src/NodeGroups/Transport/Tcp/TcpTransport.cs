@@ -9,7 +9,6 @@ namespace NodeGroups.Transport;
 /// <summary>Sends frames over TCP: one listener, one connection per peer, opened on demand.</summary>
 internal sealed class TcpTransport : IInspectableTransport, IBatchTransport
 {
-    private static readonly TimeSpan FlushTimeout = TimeSpan.FromSeconds(1);
     private readonly CancellationTokenSource _closing = new();
     private readonly CancellationTokenSource _ended = new();
     private readonly Lock _disposeGate = new();
@@ -211,7 +210,15 @@ internal sealed class TcpTransport : IInspectableTransport, IBatchTransport
     private async Task CloseAsync()
     {
         Shut(flush: true);
-        await Work.WaitForNoneAsync().WaitAsync(FlushTimeout).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+
+        // Sockets take real time, whatever the node's clock says.
+        await FlushWait.RunAsync(Work.WaitForNoneAsync(), Connections.LatestActivity, TimeProvider.System)
+            .ConfigureAwait(false);
+        foreach (TcpConnection stuck in Connections.Enumerate().Where(static one => one.WriteStarted != 0))
+        {
+            TransportLog.ClosedEarly(Logger, stuck.Remote);
+        }
+
         await _ended.CancelAsync().ConfigureAwait(false);
         Peers.Close(flush: false);
         Connections.Abort(PeerSignal.Closed, reset: false);
