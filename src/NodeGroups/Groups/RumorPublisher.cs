@@ -68,6 +68,7 @@ internal sealed class RumorPublisher(NodeContext context)
         }
 
         RumorId id = await published.Task.WaitAsync(cancellationToken).ConfigureAwait(false);
+        await default(ThreadTurn);
         return id.Sequence != 0 ? id
             : id.Group.IsNone ? throw Explain(group)
             : throw new InvalidOperationException($"Too many publications in {group} wait for slow receivers.");
