@@ -82,8 +82,19 @@ public static class MessageCodec
             throw new ArgumentException($"A frame has at least {FrameHeader.Size} bytes.", nameof(frame));
         }
 
-        to.Write(frame[12..]);
-        BinaryPrimitives.WriteUInt32LittleEndian(frame[4..], Checksum.Compute(frame[8..]));
+        if (frame.Length < Checksum.PatchFrom)
+        {
+            Address(frame, to);
+            return;
+        }
+
+        Span<byte> receiver = frame[12..FrameHeader.Size];
+        uint difference = Checksum.Compute(receiver);
+        to.Write(receiver);
+        difference ^= Checksum.Compute(receiver);
+        uint checksum = BinaryPrimitives.ReadUInt32LittleEndian(frame[4..]);
+        BinaryPrimitives.WriteUInt32LittleEndian(
+            frame[4..], Checksum.Patch(checksum, difference, frame.Length - FrameHeader.Size));
     }
 
     /// <summary>Decodes one frame. Does not throw for invalid frames.</summary>
@@ -94,6 +105,12 @@ public static class MessageCodec
     /// <returns><see cref="DecodeError.None"/>, or the reason why the frame is not valid.</returns>
     public static DecodeError Decode(ReadOnlyMemory<byte> frame, out NodeId to, out ProtocolMessage? message) =>
         Read(frame, names: null, copiesPayload: false, out to, out message);
+
+    private static void Address(Span<byte> frame, NodeId to)
+    {
+        to.Write(frame[12..]);
+        BinaryPrimitives.WriteUInt32LittleEndian(frame[4..], Checksum.Compute(frame[8..]));
+    }
 
     /// <summary>Gets room for a frame.</summary>
     /// <param name="output">The buffer.</param>
@@ -114,7 +131,7 @@ public static class MessageCodec
         frame[9] = MessageReader.IsMembership(tag) ? FrameHeader.MembershipFlag : (byte)0;
         frame[10] = (byte)tag;
         frame[11] = 0;
-        Readdress(frame, to);
+        Address(frame, to);
         output.Advance(length);
         return length;
     }
