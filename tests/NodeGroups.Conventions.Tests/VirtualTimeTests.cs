@@ -21,6 +21,7 @@ public sealed class VirtualTimeTests
         ["Api/Transport/TransportContext.cs"] = "the default of the option",
         ["Api/Processes/"] = "processes",
         ["Processes/"] = "processes",
+        ["Buffers/BufferPool.cs"] = "releases memory that belongs to no node",
         ["Diagnostics/LogQueue.cs"] = "a logger of the application may be slow",
         ["Scheduling/PoolWatch.cs"] = "watches threads; off with a switch",
         ["Scheduling/WorkQueue.cs"] = "watches threads; off with the same switch",

@@ -1,6 +1,7 @@
-using System.Buffers;
-using System.IO.Pipelines;
+using System.Buffers.Binary;
+using System.Runtime.CompilerServices;
 using NodeGroups.Protocol;
+using NodeGroups.Runtime;
 
 namespace NodeGroups.Transport;
 
@@ -12,23 +13,19 @@ internal sealed class FrameReader(Stream stream, int frameLimit, Func<long> now)
     /// most of a frame for ever.</summary>
     public const int ProgressBytes = 16_384;
 
-    private const int SmallFrameBytes = 4096;
+    private const int SmallestBuffer = 4096;
+    private const int LargestUsualBuffer = 262_144;
 
-    // A read of no bytes waits for data without a buffer: an idle connection holds none, a busy one reads 16 KiB.
-    private static readonly StreamPipeReaderOptions Options =
-        new(bufferSize: 16_384, minimumReadSize: 4096, leaveOpen: true, useZeroByteReads: true);
-
-    private readonly PipeReader _pipe = PipeReader.Create(stream, Options);
+    /// <summary>The size of the next buffer. It follows how much arrives at a time.</summary>
+    private int _usual = SmallestBuffer;
+    private byte[]? _buffer;
+    private int _filled;
     private long _partialSince;
     private long _partialBytes;
     private long _partialStart;
-    private bool _hasPart;
 
-    /// <summary>Gets the frames found, in sequence, in an array that nothing else uses.</summary>
+    /// <summary>Gets the frames found, in sequence, in an array of the pool that belongs to the caller.</summary>
     public ReadOnlyMemory<byte> Frames { get; private set; }
-
-    /// <summary>Gets a value indicating whether the frames are in an array of the pool.</summary>
-    public bool IsPooled { get; private set; }
 
     /// <summary>Gets the number of frames found.</summary>
     public int FrameCount { get; private set; }
@@ -45,63 +42,107 @@ internal sealed class FrameReader(Stream stream, int frameLimit, Func<long> now)
     /// <summary>Gets the length that is not valid.</summary>
     public uint BadLength { get; private set; }
 
+    [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
     public async ValueTask<FrameReadResult> ReadAsync(CancellationToken cancellationToken)
     {
-        while (true)
+        Frames = default;
+        FrameReadResult? result;
+        while ((result = TakeFrames()) is null)
         {
-            if (_hasPart && _partialSince == 0)
+            if (_filled == 0)
             {
-                Volatile.Write(ref _partialSince, Math.Max(1, now()));
-                Volatile.Write(ref _partialStart, _partialStart == 0 ? _partialSince : _partialStart);
+                // A read of no bytes waits for data without a buffer.
+                _ = await stream.ReadAsync(Memory<byte>.Empty, cancellationToken).ConfigureAwait(false);
+            }
+            else
+            {
+                RecordPart();
             }
 
-            ReadResult read = await _pipe.ReadAsync(cancellationToken).ConfigureAwait(false);
-            ReadOnlySequence<byte> buffer = read.Buffer;
-            FrameReadResult stop = Measure(buffer, out SequencePosition end);
-            if (FrameCount > 0)
+            int read = await stream.ReadAsync(MakeRoom(), cancellationToken).ConfigureAwait(false);
+            if (read == 0)
             {
-                // Out of the buffer, which is used for the next read.
-                Frames = Copy(buffer.Slice(0, end));
-                _hasPart = stop == FrameReadResult.Frames && buffer.Length > Frames.Length;
-                Volatile.Write(ref _partialStart, 0);
-                Restart(buffer.Length - Frames.Length);
-                _pipe.AdvanceTo(end, stop == FrameReadResult.Frames ? buffer.End : end);
-                return FrameReadResult.Frames;
+                return _filled == 0 ? FrameReadResult.End : FrameReadResult.Truncated;
             }
 
-            if (stop != FrameReadResult.Frames)
-            {
-                _pipe.AdvanceTo(buffer.End);
-                return stop;
-            }
-
-            _hasPart = !buffer.IsEmpty;
-            if (buffer.Length - _partialBytes >= ProgressBytes)
-            {
-                Restart(buffer.Length);
-            }
-
-            _pipe.AdvanceTo(buffer.Start, buffer.End);
-            if (read.IsCompleted)
-            {
-                return buffer.IsEmpty ? FrameReadResult.End : FrameReadResult.Truncated;
-            }
+            _filled += read;
         }
+
+        return result.Value;
     }
 
-    public void Dispose() => _pipe.Complete();
-
-    /// <summary>Copies frames into an array of the pool if they are small: their payloads are copied again. A large
-    /// frame stays where it is.</summary>
-    private ReadOnlyMemory<byte> Copy(in ReadOnlySequence<byte> frames)
+    public void Dispose()
     {
-        int length = (int)frames.Length;
-        IsPooled = length <= FrameCount * SmallFrameBytes;
-        byte[] copy = IsPooled
-            ? ArrayPool<byte>.Shared.Rent(length)
-            : GC.AllocateUninitializedArray<byte>(length);
-        frames.CopyTo(copy);
-        return copy.AsMemory(0, length);
+        if (_buffer is not null)
+        {
+            BufferPool.Shared.Return(_buffer);
+        }
+
+        (_buffer, _filled) = (null, 0);
+    }
+
+    /// <summary>Hands the buffer over if it starts with whole frames. What follows them moves to a new one.</summary>
+    /// <returns>Null if more bytes are needed.</returns>
+    private FrameReadResult? TakeFrames()
+    {
+        FrameReadResult? stop = Measure(out int end);
+        if (FrameCount == 0)
+        {
+            _filled = stop is null ? _filled : 0;
+            return stop;
+        }
+
+        byte[] frames = _buffer!;
+        _usual = Math.Clamp(Math.Max(2 * _filled, _usual - (_usual / 4)), SmallestBuffer, LargestUsualBuffer);
+        _filled -= end;
+        _buffer = _filled == 0 ? null : Copy(frames.AsSpan(end, _filled), _usual);
+        if (frames.Length > 4 * end)
+        {
+            // Queues count the bytes of frames, so these must not hold a much larger array.
+            byte[] large = frames;
+            frames = Copy(large.AsSpan(0, end), end);
+            BufferPool.Shared.Return(large);
+        }
+
+        Frames = frames.AsMemory(0, end);
+        Volatile.Write(ref _partialStart, 0);
+        Restart(_filled);
+        return FrameReadResult.Frames;
+    }
+
+    private Memory<byte> MakeRoom()
+    {
+        _buffer ??= BufferPool.Shared.Rent(_usual);
+        if (_filled == _buffer.Length)
+        {
+            byte[] full = _buffer;
+            _buffer = Copy(full, 2 * full.Length);
+            BufferPool.Shared.Return(full);
+        }
+
+        return _buffer.AsMemory(_filled);
+    }
+
+    private static byte[] Copy(ReadOnlySpan<byte> bytes, int leastSize)
+    {
+        byte[] copy = BufferPool.Shared.Rent(Math.Max(bytes.Length, leastSize));
+        bytes.CopyTo(copy);
+        return copy;
+    }
+
+    /// <summary>Records the start and the progress of an unfinished frame.</summary>
+    private void RecordPart()
+    {
+        if (_filled - _partialBytes >= ProgressBytes)
+        {
+            Restart(_filled);
+        }
+
+        if (_partialSince == 0)
+        {
+            Volatile.Write(ref _partialSince, Math.Max(1, now()));
+            Volatile.Write(ref _partialStart, _partialStart == 0 ? _partialSince : _partialStart);
+        }
     }
 
     /// <summary>Restarts the time without progress at the next read.</summary>
@@ -112,33 +153,26 @@ internal sealed class FrameReader(Stream stream, int frameLimit, Func<long> now)
     }
 
     /// <summary>Counts the whole frames at the start, and checks what follows them.</summary>
-    /// <returns><see cref="FrameReadResult.Frames"/> if more bytes may complete another frame.</returns>
-    private FrameReadResult Measure(in ReadOnlySequence<byte> buffer, out SequencePosition end)
+    /// <returns>Null if more bytes may complete another frame.</returns>
+    private FrameReadResult? Measure(out int end)
     {
-        SequenceReader<byte> reader = new(buffer);
-        FrameReadResult stop = FrameReadResult.Frames;
-        FrameCount = 0;
-        end = buffer.Start;
-        while (reader.TryReadLittleEndian(out int signed))
+        for ((end, FrameCount) = (0, 0); _filled - end >= sizeof(uint); FrameCount++)
         {
-            uint length = (uint)signed;
+            uint length = BinaryPrimitives.ReadUInt32LittleEndian(_buffer.AsSpan(end));
             if (length < FrameHeader.Size || length > frameLimit)
             {
-                stop = length == 0 ? FrameReadResult.CloseMarker : FrameReadResult.BadLength;
                 BadLength = length;
-                break;
+                return length == 0 ? FrameReadResult.CloseMarker : FrameReadResult.BadLength;
             }
 
-            if (reader.Remaining < length - sizeof(uint))
+            if (length > _filled - end)
             {
                 break;
             }
 
-            reader.Advance(length - sizeof(uint));
-            end = reader.Position;
-            FrameCount++;
+            end += (int)length;
         }
 
-        return stop;
+        return null;
     }
 }

@@ -1,7 +1,7 @@
-using System.Buffers;
 using System.Buffers.Binary;
 using System.Runtime.InteropServices;
 using NodeGroups.Protocol;
+using NodeGroups.Runtime;
 
 namespace NodeGroups.Transport;
 
@@ -35,7 +35,7 @@ internal readonly record struct InboundBatch(
     {
         if (IsPooled && MemoryMarshal.TryGetArray(Frames, out ArraySegment<byte> frames))
         {
-            ArrayPool<byte>.Shared.Return(frames.Array!);
+            BufferPool.Shared.Return(frames.Array!);
         }
     }
 }

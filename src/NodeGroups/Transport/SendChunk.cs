@@ -1,4 +1,4 @@
-using System.Buffers;
+using NodeGroups.Runtime;
 
 namespace NodeGroups.Transport;
 
@@ -7,5 +7,5 @@ internal readonly record struct SendChunk(byte[] Buffer, int Length, int Frames)
 {
     public ReadOnlyMemory<byte> Memory => Buffer.AsMemory(0, Length);
 
-    public void Return() => ArrayPool<byte>.Shared.Return(Buffer);
+    public void Return() => BufferPool.Shared.Return(Buffer);
 }

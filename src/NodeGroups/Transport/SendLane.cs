@@ -1,4 +1,4 @@
-using System.Buffers;
+using NodeGroups.Runtime;
 
 namespace NodeGroups.Transport;
 
@@ -7,8 +7,8 @@ namespace NodeGroups.Transport;
 /// <param name="limit">The number of bytes that may wait.</param>
 internal sealed class SendLane(int limit)
 {
+    public const int LargestChunkBytes = 65_536;
     private const int FirstChunkBytes = 1024;
-    private const int LargestChunkBytes = 65_536;
     private readonly Queue<SendChunk> _full = new(0);
     private SendChunk _tail;
 
@@ -35,7 +35,7 @@ internal sealed class SendLane(int limit)
             // With a thousand peers, as many large chunks would use up the shared pool.
             int size = (int)Math.Clamp(Math.Max(4 * Bytes, 2 * _usual), FirstChunkBytes, LargestChunkBytes);
             PushTail();
-            _tail = new SendChunk(ArrayPool<byte>.Shared.Rent(Math.Max(size, frame.Length)), 0, 0);
+            _tail = new SendChunk(BufferPool.Shared.Rent(Math.Max(size, frame.Length)), 0, 0);
         }
 
         frame.CopyTo(_tail.Buffer.AsSpan(_tail.Length));

@@ -1,5 +1,5 @@
-using System.Buffers;
 using NodeGroups.Protocol;
+using NodeGroups.Runtime;
 
 namespace NodeGroups.Transport;
 
@@ -96,7 +96,7 @@ internal sealed class InMemoryLink(InMemoryTransport source, InMemoryTransport t
             }
 
             // A chunk can be much larger than its frames, and the inbox counts only these.
-            byte[] frames = ArrayPool<byte>.Shared.Rent(chunk.Length);
+            byte[] frames = BufferPool.Shared.Rent(chunk.Length);
             chunk.Memory.CopyTo(frames);
             chunk.Return();
             source.Counters.Sent(chunk.Frames, chunk.Length);

@@ -200,8 +200,7 @@ internal sealed class TcpConnection(
     /// another one.</returns>
     private IThreadPoolWorkItem? Post(FrameReader reader)
     {
-        InboundBatch batch = new(
-            Remote, reader.Frames, reader.FrameCount, PeerSignal.None, IsPooled: reader.IsPooled);
+        InboundBatch batch = new(Remote, reader.Frames, reader.FrameCount, PeerSignal.None, IsPooled: true);
         if (batch.Count < LendFrom)
         {
             transport.Inbox.Post(batch);

@@ -1,0 +1,83 @@
+using System.Buffers;
+using System.Numerics;
+
+namespace NodeGroups.Runtime;
+
+/// <summary>Lends the arrays of frames and runs. Thread-safe.</summary>
+/// <remarks>The runtime's pool keeps 32 arrays of a size for each processor, and a stream over many connections needs
+/// hundreds. This one keeps a number of bytes for a few seconds, and leaves rare sizes to the runtime.</remarks>
+/// <param name="bytesLimit">The most bytes that it keeps.</param>
+/// <param name="time">The clock.</param>
+internal sealed class BufferPool(long bytesLimit, TimeProvider time)
+{
+    private const int SmallestPower = 13;
+    private const int LargestPower = 18;
+
+    private static readonly TimeSpan s_memory = TimeSpan.FromSeconds(10);
+
+    private readonly Lock _lock = new();
+    private readonly Stack<byte[]>?[] _free = new Stack<byte[]>[LargestPower + 1];
+    private ITimer? _clearing;
+    private long _bytes;
+
+    /// <summary>Gets the pool of all nodes in this process.</summary>
+    public static BufferPool Shared { get; } = new(64 << 20, TimeProvider.System);
+
+    public byte[] Rent(int minimumLength)
+    {
+        int power = PowerOf(minimumLength);
+        if (power is < SmallestPower or > LargestPower)
+        {
+            return ArrayPool<byte>.Shared.Rent(minimumLength);
+        }
+
+        lock (_lock)
+        {
+            if (_free[power] is { } free && free.TryPop(out byte[]? array))
+            {
+                _bytes -= array.Length;
+                return array;
+            }
+        }
+
+        return GC.AllocateUninitializedArray<byte>(1 << power);
+    }
+
+    public void Return(byte[] array)
+    {
+        int power = PowerOf(array.Length);
+        if (power is < SmallestPower or > LargestPower)
+        {
+            ArrayPool<byte>.Shared.Return(array);
+            return;
+        }
+
+        lock (_lock)
+        {
+            if (_bytes + array.Length <= bytesLimit)
+            {
+                _bytes += array.Length;
+                (_free[power] ??= []).Push(array);
+                _clearing ??= StartTimer();
+            }
+        }
+    }
+
+    private static int PowerOf(int length) => BitOperations.Log2((uint)length - 1) + 1;
+
+    private ITimer StartTimer()
+    {
+        using AsyncFlowControl flow = ExecutionContext.SuppressFlow();
+        return time.CreateTimer(static pool => ((BufferPool)pool!).Clear(), this, s_memory, Timeout.InfiniteTimeSpan);
+    }
+
+    private void Clear()
+    {
+        lock (_lock)
+        {
+            _clearing?.Dispose();
+            (_clearing, _bytes) = (null, 0);
+            Array.Clear(_free);
+        }
+    }
+}
