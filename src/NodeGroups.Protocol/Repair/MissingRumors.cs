@@ -38,6 +38,8 @@ internal sealed class MissingRumors(GossipSettings settings, GossipDelays delays
     /// <summary>Gets how long a strategy has time to request a rumor before repair does.</summary>
     private TimeSpan StrategyTime => 20 * settings.RepairInterval;
 
+    private TimeSpan AnswerTime => Waits.Answer + QueueTime.Of(_missing.Count);
+
     /// <summary>Records that a peer has a rumor which this node lacks.</summary>
     /// <param name="origin">Its origin.</param>
     /// <param name="sequence">Its number.</param>
@@ -150,7 +152,7 @@ internal sealed class MissingRumors(GossipSettings settings, GossipDelays delays
             entry.IsLeftToStrategy = false;
             holder = entry.ChooseSource(origin);
             entry.AddRequest(holder, now);
-            TimeSpan patience = Waits.Answer * (1 << Math.Min(entry.Requests++ / entry.Sources, DoublingsLimit));
+            TimeSpan patience = AnswerTime * (1 << Math.Min(entry.Requests++ / entry.Sources, DoublingsLimit));
             entry.Due = now + TimeSpan.Min(patience, settings.IdleRepairInterval);
             Enqueue(name, ref entry);
             SetNext();
@@ -252,7 +254,7 @@ internal sealed class MissingRumors(GossipSettings settings, GossipDelays delays
         if (exists)
         {
             bool isOverdue = entry.Requests > 0 && !entry.HasArrived && !entry.IsLeftToStrategy
-                && now - entry.RequestedAt >= Waits.Answer;
+                && now - entry.RequestedAt >= AnswerTime;
             if (isOverdue && now < entry.Due)
             {
                 entry.Due = now;

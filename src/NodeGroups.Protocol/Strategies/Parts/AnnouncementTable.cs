@@ -25,7 +25,7 @@ internal sealed class AnnouncementTable(AnnouncementWaits waits)
     private const ulong AwaitedBit = 4;
     private const int Limit = 16_384;
     private const int RequestLimit = 40;
-    private readonly Dictionary<RumorId, Announced> _announced = [];
+    private readonly Dictionary<(NodeId Origin, ulong Sequence), Announced> _announced = [];
     private LearnedDelay _lag = new(3, waits.Maximum);
     private LearnedDelay _answer = new(8, waits.Maximum);
     private bool _wasAnswered;
@@ -51,7 +51,8 @@ internal sealed class AnnouncementTable(AnnouncementWaits waits)
             _announced.Clear();
         }
 
-        ref Announced entry = ref CollectionsMarshal.GetValueRefOrAddDefault(_announced, rumor, out bool exists);
+        ref Announced entry =
+            ref CollectionsMarshal.GetValueRefOrAddDefault(_announced, KeyOf(rumor), out bool exists);
         entry.Add(announcer);
         if (!exists)
         {
@@ -70,7 +71,7 @@ internal sealed class AnnouncementTable(AnnouncementWaits waits)
     public bool TryChoose(in RumorId rumor, IGossipContext context, out NodeId announcer)
     {
         announcer = default;
-        ref Announced entry = ref CollectionsMarshal.GetValueRefOrNullRef(_announced, rumor);
+        ref Announced entry = ref CollectionsMarshal.GetValueRefOrNullRef(_announced, KeyOf(rumor));
         if (Unsafe.IsNullRef(ref entry))
         {
             return false;
@@ -78,7 +79,7 @@ internal sealed class AnnouncementTable(AnnouncementWaits waits)
 
         if (entry.Requests >= RequestLimit || context.Knows(rumor))
         {
-            _announced.Remove(rumor);
+            _announced.Remove(KeyOf(rumor));
             return false;
         }
 
@@ -100,7 +101,12 @@ internal sealed class AnnouncementTable(AnnouncementWaits waits)
     /// <returns>Whether to forward it: false if repair fetched it without a request of the strategy.</returns>
     public bool Complete(in RumorHeader rumor, IGossipContext context)
     {
-        bool wasAnnounced = _announced.Remove(rumor.Id, out Announced entry);
+        if (_announced.Count == 0 && !rumor.IsRepair)
+        {
+            return true;
+        }
+
+        bool wasAnnounced = _announced.Remove(KeyOf(rumor.Id), out Announced entry);
         bool isAnswer = wasAnnounced && entry.LastRequested == rumor.From;
         ref ulong state = ref context.StateOf(rumor.Id);
         if (isAnswer)
@@ -144,6 +150,8 @@ internal sealed class AnnouncementTable(AnnouncementWaits waits)
         return wasRepaired ? DuplicateKind.FirstOnRoute : DuplicateKind.Redundant;
     }
 
+    private static (NodeId, ulong) KeyOf(in RumorId rumor) => (rumor.Origin, rumor.Sequence);
+
     private static TimeSpan MeanLatency(IGossipContext context) =>
         context.Conditions.Latency ?? context.Conditions.LatencyBound;
 
@@ -159,7 +167,7 @@ internal sealed class AnnouncementTable(AnnouncementWaits waits)
 
     private TimeSpan DrawDelay(LatencyMultiple least, IGossipContext context)
     {
-        TimeSpan delay = DelayOf(least, context);
+        TimeSpan delay = TimeSpan.Min(DelayOf(least, context) + QueueTime.Of(_announced.Count), waits.Maximum);
         return delay + TimeSpan.FromTicks((long)(delay.Ticks * waits.Jitter * context.NextRandom(1024) / 1024));
     }
 }
