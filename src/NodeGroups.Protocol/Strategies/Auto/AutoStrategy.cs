@@ -77,7 +77,7 @@ internal sealed class AutoStrategy(Fanout? fanout) : IGossipStrategy
     private void Forward(
         in RumorHeader rumor, RumorRoute route, bool isOrigin, bool isLate, IGossipContext context)
     {
-        GossipMessage payload = GossipMessage.Payload(rumor.Id) with { Route = isOrigin ? route.ToValue() : 0 };
+        GossipMessage payload = GossipMessage.Payload(rumor.Id) with { Route = route.ToValue() };
         switch (route.Strategy)
         {
             case PlannedStrategy.Broadcast when isOrigin:

@@ -18,6 +18,8 @@ internal sealed class StreamBlocks
     private const ulong UnderstandsBit = 1;
     private const int MembersLimit = 256;
     private const int FewRumors = 4;
+    private const int Burst = 16;
+    private static readonly TimeSpan s_longestHold = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan s_span = TimeSpan.FromMilliseconds(100);
     private static readonly TimeSpan s_longestPause = TimeSpan.FromMinutes(1);
     private MonotonicTime _started;
@@ -41,13 +43,17 @@ internal sealed class StreamBlocks
         TimeSpan passed = context.Now - _started;
         if (passed >= s_span)
         {
-            bool isFast = _count >= FewRumors && passed < 2 * s_span;
-            uint size = Math.Min((uint)BitOperations.Log2((uint)_count), RumorRoute.BlockLimit);
-            _size = isFast && AreUnderstood(context) ? size : 0;
+            // An overloaded origin publishes in bursts with long pauses, and needs its blocks most.
+            int before = passed < s_longestHold && 1 << (int)_size >= Burst ? 1 << ((int)_size - 1) : 0;
+            Resize(Math.Max(before, passed < (_count < Burst ? 2 * s_span : s_longestHold) ? _count : 0), context);
             (_started, _count) = (context.Now, 0);
         }
 
-        _count++;
+        if (++_count % Burst == 0 && _count >> (int)_size > 1)
+        {
+            Resize(_count, context);
+        }
+
         return _size << RumorRoute.BlockPosition;
     }
 
@@ -74,6 +80,11 @@ internal sealed class StreamBlocks
     }
 
     private static int SizeOf(ulong route) => (int)((route >> RumorRoute.BlockPosition) & RumorRoute.BlockLimit);
+
+    private void Resize(int rumors, IGossipContext context) =>
+        _size = rumors >= FewRumors && AreUnderstood(context)
+            ? Math.Min((uint)BitOperations.Log2((uint)rumors), RumorRoute.BlockLimit)
+            : 0;
 
     private bool AreUnderstood(IGossipContext context)
     {
