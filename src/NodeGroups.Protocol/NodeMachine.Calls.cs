@@ -30,6 +30,7 @@ public sealed partial class NodeMachine
     {
         using MachineEffects.Input input = Open(effects);
         Enter(now);
+        _gossip.Outbox.Flush();
         _calls.Complete(caller, callId, reply);
         SettleCalls(now);
     }
@@ -59,6 +60,8 @@ public sealed partial class NodeMachine
         }
         else
         {
+            // A call or reply does not overtake what was published before it.
+            _gossip.Outbox.Flush();
             _calls.Start(token, target, request, now);
         }
     }

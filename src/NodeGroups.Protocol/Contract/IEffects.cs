@@ -45,6 +45,10 @@ public interface IEffects
     /// <param name="rumor">The rumor. If the node is a member, it also gets its own publications.</param>
     void DeliverRumor(RumorMessage rumor);
 
+    /// <summary>Delivers several rumors; by default with <see cref="DeliverRumor"/>.</summary>
+    /// <param name="run">The rumors. Their payloads are valid only during the call.</param>
+    void DeliverRun(RumorRun run) => Array.ForEach(run.ToMessages(), DeliverRumor);
+
     /// <summary>Reports that a rumor was published, or refused.</summary>
     /// <param name="token">The <see cref="PublishRumor.Token"/> of the command.</param>
     /// <param name="rumor">The rumor's name. It has no origin if the publication was refused: because too many others

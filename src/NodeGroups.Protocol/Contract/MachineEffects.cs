@@ -55,6 +55,8 @@ internal sealed class MachineEffects(NodeCounters counters) : IEffects
 
     public void DeliverRumor(RumorMessage rumor) => _shell!.DeliverRumor(rumor);
 
+    public void DeliverRun(RumorRun run) => _shell!.DeliverRun(run);
+
     public void Published(long token, RumorId rumor) => _shell!.Published(token, rumor);
 
     public void TransferChanged(TransferProgress progress) => _shell!.TransferChanged(progress);

@@ -48,4 +48,10 @@ public sealed record MachineSettings
     /// <see cref="CallResult.Busy"/>.</summary>
     /// <value>65,536 by default.</value>
     public int PendingCallsPerPeer { get; init; } = 65_536;
+
+    /// <summary>Gets how many bytes of small rumors may gather, to travel as a <see cref="RumorRun"/>. Above zero,
+    /// gossip may wait for <see cref="NodeMachine.Flush"/>, and the payloads that <see cref="IEffects.Send"/> gets are
+    /// valid only during that call.</summary>
+    /// <value>Zero by default: every message is sent at once. At most a frame less 1 KiB.</value>
+    public int RunBytes { get; init; }
 }

@@ -37,6 +37,12 @@ public static class ProtocolLimits
     /// <summary>The most ages of rumors in one message.</summary>
     public const int AgesPerMessage = 512;
 
+    /// <summary>The most rumors in one run.</summary>
+    public const int RumorsPerRun = 1024;
+
+    /// <summary>The largest payload of a rumor in a run, in bytes.</summary>
+    public const int RunPayloadBytes = 4096;
+
     /// <summary>The largest chunk of a large payload: 256 KiB.</summary>
     public const int ChunkBytes = 256 * 1024;
 

@@ -1,3 +1,4 @@
+using System.Numerics;
 using NodeGroups.Protocol;
 
 namespace NodeGroups.Gossip;
@@ -5,10 +6,16 @@ namespace NodeGroups.Gossip;
 /// <summary>The members of one view that can get gossip: those with a known id.</summary>
 internal sealed class GossipMembers
 {
+    private const int FoundPlaces = 256;
+
     private readonly Peer[] _members;
     private readonly ulong[] _states;
     private readonly uint[] _stamps;
     private readonly PeerSampler _sampler;
+
+    /// <summary>Recent results of <see cref="IndexOf"/>, by the hash of the id.</summary>
+    private readonly int[] _found;
+    private StreamPeer[]? _streams;
 
     /// <summary>Creates the table of a view.</summary>
     /// <param name="view">The view.</param>
@@ -19,8 +26,11 @@ internal sealed class GossipMembers
         _members = [.. view.Members.Where(IsAddressable).Select(static member => member.ToPeer())];
         _states = Array.ConvertAll(
             _members, peer => former?.IndexOf(peer.Id) is >= 0 and int before ? former._states[before] : 0);
+        _streams = former?._streams is not { } streams ? null : Array.ConvertAll(
+            _members, peer => former.IndexOf(peer.Id) is >= 0 and int before ? streams[before] : default);
         _stamps = new uint[_members.Length];
 
+        _found = new int[BitOperations.RoundUpToPowerOf2((uint)Math.Clamp(8 * _members.Length, 1, FoundPlaces))];
         SelfIndex = IndexOf(self);
         _sampler = new PeerSampler(_members.Length, SelfIndex);
         Rings = new RingTable(_members);
@@ -44,6 +54,9 @@ internal sealed class GossipMembers
     /// <summary>Gets the strategy's bits for a member.</summary>
     public ref ulong StateOf(int index) => ref _states[index];
 
+    /// <summary>Gets what is known of a member for fast streams.</summary>
+    public ref StreamPeer StreamOf(int index) => ref (_streams ??= new StreamPeer[_members.Length])[index];
+
     /// <summary>Marks a member with a stamp; returns false if it has that stamp already.</summary>
     public bool TryStamp(int index, uint stamp)
     {
@@ -65,7 +78,13 @@ internal sealed class GossipMembers
     }
 
     /// <summary>Finds the index of a node; negative if it is not a member.</summary>
-    public int IndexOf(NodeId id) => _members.AsSpan().BinarySearch(new NodeIdOrder(id));
+    public int IndexOf(NodeId id)
+    {
+        ref int found = ref _found[(int)(id.High ^ id.Low) & (_found.Length - 1)];
+        return (uint)found < (uint)_members.Length && _members[found].Id == id
+            ? found
+            : found = _members.AsSpan().BinarySearch(new NodeIdOrder(id));
+    }
 
     private static bool IsAddressable(Member member) => member.IsPresent && !member.Id.IsNone;
 }

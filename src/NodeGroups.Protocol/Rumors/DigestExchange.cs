@@ -8,8 +8,9 @@ namespace NodeGroups.Gossip;
 /// Both sides pull: each one requests what it lacks, and the receiver of a digest replies once with its own if it has
 /// more. If not all origins fit into a digest, the next one continues with the others.
 /// <para>
-/// A digest omits origins of which nothing is retained, with two exceptions: after a network split, to show peers what
-/// this node has had, and in the reply to a peer that has missed rumors for good, so that it counts them as lost.
+/// A digest omits origins of which nothing is retained, with three exceptions: after a network split, to show peers
+/// what this node has had; while this node lacks some of a member's rumors; and in the reply to a peer that has missed
+/// rumors for good, so that it counts them as lost.
 /// </para>
 /// </remarks>
 internal sealed class DigestExchange(NodeId self, RumorStore store, MissingRumors missing, GossipSettings settings)
@@ -44,13 +45,15 @@ internal sealed class DigestExchange(NodeId self, RumorStore store, MissingRumor
         IReadOnlyList<OriginLog> origins = store.Origins;
         List<DigestEntry> entries = [];
         int words = 0;
-        int floors = isAfterCut || (!wantsReply && _lacking.Count > 0) ? FloorsPerDigest : 0;
+        bool hasFloors = isAfterCut || store.Count > 0 || (!wantsReply && _lacking.Count > 0);
+        int floors = hasFloors ? FloorsPerDigest : 0;
         int start = origins.Count == 0 ? 0 : _next % origins.Count;
         for (int i = 0; i < origins.Count && store.Count + floors > 0; i++)
         {
             OriginLog log = origins[(start + i) % origins.Count];
             bool isFloor = log.RetainedCount == 0;
-            if (isFloor && (floors == 0 || log.Window.Top == 0 || !(isAfterCut || _lacking.Contains(log.Origin))))
+            bool isShown = log.Window.Top > 0 && (isAfterCut || (!wantsReply && _lacking.Contains(log.Origin)));
+            if (isFloor && (floors == 0 || !(isShown || store.LacksOfMember(log))))
             {
                 continue;
             }
@@ -139,6 +142,17 @@ internal sealed class DigestExchange(NodeId self, RumorStore store, MissingRumor
     private void FindMissing(NodeId from, DigestEntry entry, OriginLog log, MonotonicTime now, ref int budget)
     {
         ulong gone = Math.Min(entry.Oldest - 1, entry.Floor);
+        if (from != log.Origin && log.Receipts is { } owed && now - owed.RequestedAt < settings.IdleRepairInterval)
+        {
+            // The origin of a stream keeps what others have displaced.
+            for (ulong s = Math.Max(log.Window.Floor, owed.KeptAfter) + 1; s <= gone && budget > 0; s++, budget--)
+            {
+                FoundMissing |= !log.Window.Knows(s) && missing.Add(log.Origin, s, log.Origin, now);
+            }
+
+            gone = Math.Min(gone, owed.KeptAfter);
+        }
+
         if (log.IsFresh)
         {
             // What this peer no longer retains was published before this node took part.

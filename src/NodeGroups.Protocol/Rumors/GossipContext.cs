@@ -134,8 +134,8 @@ internal sealed class GossipContext(
 
         switch (message.Kind)
         {
-            case GossipMessageKind.Payload:
-                SendPayload(index, message);
+            case GossipMessageKind.Payload when Prepare(message) is { } stored:
+                SendPayload(index, stored);
                 break;
             case GossipMessageKind.Digest:
                 repair.SendDigest(index);
@@ -147,6 +147,25 @@ internal sealed class GossipContext(
                 effects.Drop();
                 break;
         }
+    }
+
+    bool IGossipContext.TrySendToAll(in GossipMessage payload)
+    {
+        GossipMembers members = peers.Members;
+        if (members.PeerCount == 0 || Prepare(payload) is not { } stored)
+        {
+            return false;
+        }
+
+        for (int index = 0; index < members.Count; index++)
+        {
+            if (index != members.SelfIndex)
+            {
+                SendPayload(index, stored);
+            }
+        }
+
+        return true;
     }
 
     public void SetTimer(in RumorId rumor, TimeSpan delay)
@@ -177,32 +196,32 @@ internal sealed class GossipContext(
             peers.Group, message.Kind, rumor.Origin, rumor.Sequence, message.Hops, message.Value));
     }
 
-    private void SendPayload(int index, in GossipMessage message)
+    /// <summary>Finds the rumor of a payload that is about to be sent, and sets its route.</summary>
+    private StoredRumor? Prepare(in GossipMessage payload)
     {
-        StoredRumor? stored = FindRetained(message.Rumor);
-        if (stored is null)
-        {
-            effects.Drop();
-            return;
-        }
-
-        if (_stampedRumor != stored)
+        StoredRumor? stored = FindRetained(payload.Rumor);
+        if (stored is not null && _stampedRumor != stored)
         {
             _stampedRumor = stored;
             _stamp++;
+            if (stored.TrySetRoute(payload.Route))
+            {
+                routes.Record(stored);
+            }
         }
 
-        if (!peers.Members.TryStamp(index, _stamp))
+        return stored;
+    }
+
+    private void SendPayload(int index, StoredRumor stored)
+    {
+        if (peers.Members.TryStamp(index, _stamp))
+        {
+            effects.Send(index, stored, isRepair: false, Now);
+        }
+        else
         {
             effects.Drop();
-            return;
         }
-
-        if (stored.TrySetRoute(message.Route))
-        {
-            routes.Record(stored);
-        }
-
-        effects.Send(index, stored, isRepair: false, Now);
     }
 }

@@ -23,6 +23,9 @@ internal sealed class GossipEngine(
     /// <summary>When <see cref="Advance"/> is due. May be too early, but not too late.</summary>
     public MonotonicTime NextDeadline { get; private set; } = MonotonicTime.Never;
 
+    /// <summary>Gets the messages of all groups that have gathered.</summary>
+    public Outbox Outbox { get; } = new(settings.RunBytes, effects);
+
     /// <summary>Replaces a group's view. The options apply if the group was unknown.</summary>
     public void SetView(GroupViewChange change, GroupGossipOptions options, MonotonicTime now)
     {
@@ -31,7 +34,8 @@ internal sealed class GossipEngine(
             ulong published = _removed.TakePublished(change.Group);
             DeterministicRandom own = random.Split(change.Group.Value);
             group = new GossipGroup(
-                change.Group, published, settings, counters, effects, _transferBudget, isClusterMember, connected, own);
+                change.Group, published, settings, counters, effects, Outbox, _transferBudget, isClusterMember,
+                connected, own);
             _byName.Add(change.Group, group);
             _groups.Add(group);
         }
@@ -53,8 +57,11 @@ internal sealed class GossipEngine(
         FindActive(group)?.Configure(options);
 
     /// <summary>Sends the rumors of this node that it has sent to nobody yet, as it leaves the cluster.</summary>
-    public void HandOver(MonotonicTime now) =>
+    public void HandOver(MonotonicTime now)
+    {
         _groups.Where(group => group.IsActive).ToList().ForEach(group => group.HandOver(now));
+        Outbox.Flush();
+    }
 
     /// <summary>Ends a group that the node has left, or whose definition was deleted.</summary>
     public void RemoveGroup(GroupName group, MonotonicTime now)
@@ -65,6 +72,7 @@ internal sealed class GossipEngine(
         }
 
         left.HandOver(now);
+        Outbox.Flush();
         left.Deactivate();
         _removed.Add(left, now);
         ForgetRemoved(now);

@@ -15,6 +15,7 @@ internal sealed class GossipGroup : ITransferGroup
     private readonly GroupRepair _repair;
     private readonly RouteReporter _routes;
     private readonly StrategyHost _strategy;
+    private readonly StreamWindow _window;
     private readonly PublicationGate _gate;
     private readonly OriginHolds _holds;
     private readonly TransferEngine _transfers;
@@ -27,6 +28,7 @@ internal sealed class GossipGroup : ITransferGroup
         MachineSettings settings,
         NodeCounters counters,
         IEffects effects,
+        Outbox outbox,
         TransferBudget budget,
         Predicate<NodeId> isClusterMember,
         ConnectedPeers connected,
@@ -38,16 +40,17 @@ internal sealed class GossipGroup : ITransferGroup
         _counters = counters;
         _machine = effects;
         _peers = new GroupPeers(name, settings.Id);
-        _effects = new GroupEffects(_peers, gossip, counters, effects);
+        _effects = new GroupEffects(_peers, gossip, counters, effects, outbox);
         _store = new RumorStore(gossip, _peers, isClusterMember) { Published = published };
         _repair = new GroupRepair(gossip, delays, _peers, _store, _effects, connected, random);
         _routes = new RouteReporter(_peers, gossip, delays, counters, effects);
         _strategy = new StrategyHost(new GossipContext(
             _peers, _store, _repair, _routes, _effects, counters, random.Split("strategy")), _effects);
-        _gate = new PublicationGate(gossip, delays, _peers, _store);
+        _window = new StreamWindow(gossip, delays, _peers, _store, _effects) { StartsSlowly = settings.RunBytes > 0 };
+        _gate = new PublicationGate(gossip, delays, _peers, _store, _window);
         _holds = new OriginHolds(_peers, _store, _gate, _repair.Missing, _effects);
         _transfers = new TransferEngine(this, settings, counters, effects, budget, random.Split("large"));
-        _intake = new RumorIntake(gossip, _peers, _store, _repair, _holds, _transfers, _effects, counters);
+        _intake = new RumorIntake(gossip, _peers, _store, _repair, _holds, _transfers, _strategy, _effects, counters);
     }
 
     /// <summary>Gets the name.</summary>
@@ -157,7 +160,18 @@ internal sealed class GossipGroup : ITransferGroup
         switch (message)
         {
             case RumorMessage rumor:
-                Receive(from, rumor, waited, now);
+                _intake.Receive(from, rumor, waited, now);
+                break;
+            case RumorRun run:
+                _intake.Receive(from, run, waited, now);
+                break;
+            case ReceiptRequest request when _peers.Find(from.Id) is >= 0 and int member:
+                _intake.Receive(member, request, now);
+                PublishWaiting(now);
+                break;
+            case Receipt receipt when _peers.Find(from.Id) is >= 0 and int member:
+                _window.Receive(member, receipt, now);
+                PublishWaiting(now);
                 break;
             case GossipControl control when control.Kind.IsControl():
                 _repair.Receive(from.Id, control, now);
@@ -272,24 +286,7 @@ internal sealed class GossipGroup : ITransferGroup
         RumorMessage rumor = _intake.Publish(command, description, now);
         _machine.Published(command.Token, rumor.Id);
         _strategy.OnRumor(new RumorHeader(rumor.Id, _peers.Self, 0, rumor.Payload.Length, IsRepair: false), now);
+        _window.OnPublished(rumor.Payload.Length, now);
         return rumor;
-    }
-
-    private void Receive(in Peer from, RumorMessage rumor, TimeSpan waited, MonotonicTime now)
-    {
-        IntakeResult result = _intake.Receive(from, rumor, waited, now, out bool isRepair);
-        if (result == IntakeResult.New)
-        {
-            _strategy.OnRumor(
-                new RumorHeader(rumor.Id, from.Id, rumor.Hops, rumor.Payload.Length, isRepair, rumor.Route), now);
-        }
-        else if (result == IntakeResult.Known)
-        {
-            GossipMessage known = new(GossipMessageKind.Payload, rumor.Id, rumor.Hops, isRepair ? 1UL : 0)
-            {
-                Route = rumor.Route,
-            };
-            _strategy.OnMessage(from.Id, known, now);
-        }
     }
 }

@@ -5,14 +5,20 @@ namespace NodeGroups.Gossip;
 /// <summary>The effects of one group, counted: messages to members, deliveries and notices.</summary>
 /// <remarks>An old rumor's age precedes its payload, so that receivers retain it no longer than others do.</remarks>
 internal sealed class GroupEffects(
-    GroupPeers peers, GossipSettings settings, NodeCounters counters, IEffects effects)
+    GroupPeers peers, GossipSettings settings, NodeCounters counters, IEffects effects, Outbox outbox)
 {
     /// <summary>A rumor younger than this part of the retention is sent without its age, to save a message.</summary>
     private const int YoungShare = 256;
 
+    /// <summary>From this number of payloads within <see cref="s_streamSpan"/> on, runs are worth a query.</summary>
+    private const int StreamPayloads = 16;
+    private const int QueryDoublings = 10;
+    private static readonly TimeSpan s_streamSpan = TimeSpan.FromMilliseconds(10);
+
     private readonly TimeSpan _young = settings.Retention / YoungShare;
     private RumorMessage? _latest;
     private RumorMessage? _newest;
+    private (MonotonicTime End, int Payloads) _span;
 
     /// <summary>Gets the totals of the group.</summary>
     public GroupCounters Totals { get; } = new();
@@ -24,7 +30,19 @@ internal sealed class GroupEffects(
     public void Send(int member, GossipEnvelope message)
     {
         counters.GossipControlsSent++;
-        effects.Send(peers.Members[member], message);
+        outbox.Send(peers.Members[member], message);
+    }
+
+    /// <summary>Asks a member whether it knows runs and receipts, ever less often.</summary>
+    public void QueryStreams(int member, MonotonicTime now)
+    {
+        ref StreamPeer peer = ref peers.Members.StreamOf(member);
+        if (now >= peer.NextQuery)
+        {
+            peer.NextQuery = now + (settings.RepairInterval * (1 << peer.Queries));
+            peer.Queries = (byte)Math.Min(peer.Queries + 1, QueryDoublings);
+            Send(member, new ReceiptRequest(peers.Group, 0, 0, 0));
+        }
     }
 
     /// <summary>Sends a payload.</summary>
@@ -35,7 +53,7 @@ internal sealed class GroupEffects(
             SendAges(member, [rumor], now);
         }
 
-        SendPayload(member, rumor, isRepair);
+        SendPayload(member, rumor, isRepair, now);
     }
 
     /// <summary>Sends the payloads of one origin that a member has requested.</summary>
@@ -48,7 +66,7 @@ internal sealed class GroupEffects(
 
         foreach (StoredRumor rumor in rumors)
         {
-            SendPayload(member, rumor, isRepair: true);
+            SendPayload(member, rumor, isRepair: true, now);
         }
     }
 
@@ -62,6 +80,16 @@ internal sealed class GroupEffects(
         {
             counters.RumorsDelivered++;
             effects.DeliverRumor(rumor);
+        }
+    }
+
+    /// <summary>Delivers rumors if this node is a member.</summary>
+    public void Deliver(RumorRun run)
+    {
+        if (peers.IsMember)
+        {
+            counters.RumorsDelivered += run.Count;
+            effects.DeliverRun(run);
         }
     }
 
@@ -97,27 +125,56 @@ internal sealed class GroupEffects(
     {
         RumorAge[] ages = Array.ConvertAll(rumors, rumor => new RumorAge(rumor.Sequence, rumor.AgeAt(now)));
         Send(member, new GossipAges(peers.Group, rumors[0].Origin.Origin, ages));
+        if (!outbox.IsEmpty)
+        {
+            // In a run that waits already, the rumors would overtake their ages.
+            peers.Members.StreamOf(member).OutboxPlace = -1;
+        }
     }
 
     /// <summary>Returns the message for other members: one instance while a rumor is sent to several.</summary>
-    private RumorMessage ToMessage(StoredRumor rumor)
+    private RumorMessage ToMessage(StoredRumor rumor, MonotonicTime now)
     {
         if (IsOf(_latest, rumor) && _latest!.Route == rumor.Route)
         {
             return _latest;
         }
 
-        ReadOnlyMemory<byte> payload = IsOf(_newest, rumor) ? _newest!.Payload : OwnPayload.Of(rumor.Payload);
+        _span = now < _span.End ? (_span.End, _span.Payloads + 1) : (now + s_streamSpan, 1);
+        ReadOnlyMemory<byte> payload = IsOf(_newest, rumor) ? _newest!.Payload
+            : rumor.Block is null ? rumor.Payload
+            : rumor.Payload.ToArray();
         return _latest = rumor.CreateOutgoing(peers.Group, payload);
     }
 
     private static bool IsOf(RumorMessage? message, StoredRumor rumor) =>
         message is not null && message.Sequence == rumor.Sequence && message.Origin == rumor.Origin.Origin;
 
-    private void SendPayload(int member, StoredRumor rumor, bool isRepair)
+    private void SendPayload(int member, StoredRumor rumor, bool isRepair, MonotonicTime now)
     {
         counters.PayloadsSent++;
         counters.PayloadsRepaired += isRepair ? 1 : 0;
-        effects.Send(peers.Members[member], ToMessage(rumor));
+        rumor.IsSent = true;
+        GossipMembers members = peers.Members;
+        if (!outbox.Takes(rumor))
+        {
+            // The chunks of a large payload do not pass the outbox, and must not overtake its description.
+            outbox.Flush();
+            effects.Send(members[member], ToMessage(rumor, now));
+            return;
+        }
+
+        ref StreamPeer peer = ref members.StreamOf(member);
+        if (peer.KnowsStreams)
+        {
+            outbox.Add(members[member], ref peer.OutboxPlace, peers.Group, rumor);
+            return;
+        }
+
+        outbox.Send(members[member], ToMessage(rumor, now));
+        if (_span.Payloads >= StreamPayloads)
+        {
+            QueryStreams(member, now);
+        }
     }
 }

@@ -24,7 +24,7 @@ internal sealed class GroupRepair
     private readonly RepairPartners _partners;
     private readonly MissingRequests _requests;
     private readonly List<StoredRumor> _answer = [];
-    private RumorId _latest;
+    private (NodeId Origin, ulong Sequence) _latest;
     private MonotonicTime _budgetEnd;
     private long _bytesSent;
     private MonotonicTime _joinedUntil;
@@ -57,6 +57,8 @@ internal sealed class GroupRepair
 
     /// <summary>Gets when <see cref="Advance"/> is due.</summary>
     public MonotonicTime Next => MonotonicTime.Min(_schedule.Next, Missing.Next);
+
+    private RumorId Latest => new(_peers.Group, _latest.Origin, _latest.Sequence);
 
     /// <summary>Schedules comparisons after a change of the view.</summary>
     /// <param name="change">The change.</param>
@@ -92,13 +94,18 @@ internal sealed class GroupRepair
         }
     }
 
-    /// <summary>Schedules comparisons after a new rumor was stored.</summary>
-    public void OnStored(StoredRumor rumor, bool isRepair, MonotonicTime now)
+    /// <summary>Counts a new rumor, and schedules comparisons unless it is a further one of the same run.</summary>
+    public void OnStored(StoredRumor rumor, bool isRepair, MonotonicTime now, bool isFurther = false)
     {
         bool isOld = _effects.IsOld(rumor, now);
-        Missing.Waits.Limit = _store.IsFull ? (now - _store.OldestArrival) / 8 : TimeSpan.MaxValue;
         Missing.Late.OnStored(isOld ? 0 : _store.ShareOf(rumor.Payload.Length));
-        _latest = isRepair ? _latest : new RumorId(_peers.Group, rumor.Origin.Origin, rumor.Sequence);
+        _latest = isRepair ? _latest : (rumor.Origin.Origin, rumor.Sequence);
+        if (isFurther)
+        {
+            return;
+        }
+
+        Missing.Waits.Limit = _store.IsFull ? (now - _store.OldestArrival) / 8 : TimeSpan.MaxValue;
         if (_peers.HasOthers)
         {
             _schedule.OnRumor(rumor.Hops, _peers.View.Members.Count, now, isOld);
@@ -221,12 +228,9 @@ internal sealed class GroupRepair
             }
         }
 
-        for (int heir = 0; heir < Heirs && _answer.Count > 0; heir++)
+        if (_answer.Count > 0)
         {
-            if (_partners.Choose(_latest, RingTable.RingCount + (ulong)heir, isRetaining: true) is >= 0 and int member)
-            {
-                _effects.SendRepair(member, _answer, now);
-            }
+            _partners.DrawSeveral(Heirs).ForEach(heir => _effects.SendRepair(heir, _answer, now));
         }
 
         _answer.Clear();
@@ -243,7 +247,7 @@ internal sealed class GroupRepair
     private void RunRound(MonotonicTime now)
     {
         bool isRetaining = _store.Count > 0;
-        int partner = _partners.Choose(_latest, _schedule.Round, isRetaining);
+        int partner = _partners.Choose(Latest, _schedule.Round, isRetaining);
         if (partner >= 0)
         {
             bool isAfterCut = _roundsAfterCut > 0;

@@ -29,11 +29,28 @@ internal sealed class OriginLog(NodeId origin, int windowSize)
     /// <summary>Gets or sets when this node last made the origin hold back; null if it does not.</summary>
     public MonotonicTime? HeldAt { get; set; }
 
+    /// <summary>Gets or sets the number up to which no member needs rumors any more, as receipts have shown.</summary>
+    public ulong Confirmed { get; set; }
+
+    /// <summary>Gets or sets the receipts that the origin has requested; null if it never has.</summary>
+    public OwedReceipts? Receipts { get; set; }
+
     /// <summary>Gets the number of retained rumors.</summary>
     public int RetainedCount => _retained.Count;
 
     /// <summary>Gets the smallest retained sequence; 0 if there is none.</summary>
     public ulong Oldest => _retained.Oldest;
+
+    /// <summary>Takes a rumor as the first that concerns this node, unless there was one.</summary>
+    public void StartAt(ulong sequence)
+    {
+        if (IsFresh)
+        {
+            IsFresh = false;
+            History = sequence - 1;
+            Window.CountLossesFrom(sequence);
+        }
+    }
 
     /// <summary>Finds a retained rumor.</summary>
     public StoredRumor? Find(ulong sequence) => _retained.Find(sequence);

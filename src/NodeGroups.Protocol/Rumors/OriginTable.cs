@@ -13,6 +13,7 @@ internal sealed class OriginTable(GossipSettings settings, NodeId self, Predicat
 {
     private readonly Dictionary<NodeId, OriginLog> _byOrigin = [];
     private readonly List<OriginLog> _origins = [];
+    private OriginLog? _latest;
     private int _unknownCount;
     private MonotonicTime _nextCount = MonotonicTime.Zero;
 
@@ -20,7 +21,8 @@ internal sealed class OriginTable(GossipSettings settings, NodeId self, Predicat
     public IReadOnlyList<OriginLog> All => _origins;
 
     /// <summary>Finds an origin.</summary>
-    public OriginLog? Find(NodeId origin) => _byOrigin.GetValueOrDefault(origin);
+    public OriginLog? Find(NodeId origin) =>
+        _latest is { } latest && latest.Origin == origin ? latest : _latest = _byOrigin.GetValueOrDefault(origin);
 
     /// <summary>Finds or adds an origin; null if it is unknown and there is no room.</summary>
     public OriginLog? Get(NodeId origin, MonotonicTime now)
@@ -134,6 +136,7 @@ internal sealed class OriginTable(GossipSettings settings, NodeId self, Predicat
     {
         if (_byOrigin.Count < _origins.Count)
         {
+            _latest = null;
             _origins.RemoveAll(log => !_byOrigin.ContainsKey(log.Origin));
         }
     }

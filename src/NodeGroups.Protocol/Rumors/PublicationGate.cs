@@ -14,7 +14,7 @@ namespace NodeGroups.Gossip;
 /// </para>
 /// </remarks>
 internal sealed class PublicationGate(
-    GossipSettings settings, GossipDelays delays, GroupPeers peers, RumorStore store)
+    GossipSettings settings, GossipDelays delays, GroupPeers peers, RumorStore store, StreamWindow window)
 {
     private const int WaitingLimit = 16_384;
     private const int Parts = 8;
@@ -55,6 +55,7 @@ internal sealed class PublicationGate(
     /// <summary>Ends the holds of nodes that are no members any more.</summary>
     public void OnViewChanged()
     {
+        window.Update();
         foreach (NodeId holder in _holders.Keys)
         {
             if (!peers.View.Contains(holder))
@@ -93,7 +94,7 @@ internal sealed class PublicationGate(
             return false;
         }
 
-        if (store.Stored - _partStart >= 1.0 / Parts)
+        if (_waiting.Count > 0 && store.Stored - _partStart >= 1.0 / Parts && !store.IsOldestConfirmed)
         {
             _partStart = store.Stored;
             _nextPart = now + (Turnover / Parts);
@@ -107,13 +108,14 @@ internal sealed class PublicationGate(
     {
         Next = MonotonicTime.Never;
         _holders.Clear();
+        window.Stop();
         return _waiting.TryDequeue(out command);
     }
 
     private MonotonicTime FindEnd(MonotonicTime now)
     {
-        MonotonicTime end = now;
-        if (peers.Members.PeerCount > 0 && store.IsFull)
+        MonotonicTime end = window.Wait(now);
+        if (peers.Members.PeerCount > 0 && store.IsFull && !store.IsOldestConfirmed)
         {
             end = MonotonicTime.Max(end, store.OldestArrival + settings.MinimumRetention);
         }

@@ -36,6 +36,14 @@ internal sealed class RepairPartners(GroupPeers peers, ConnectedPeers connected,
         return members.Rings.MemberAt(partner.Ring, position % members.Count);
     }
 
+    /// <summary>Draws the indices of distinct members, connected ones if there are some.</summary>
+    public List<int> DrawSeveral(int count)
+    {
+        NodeId[] any = new NodeId[count];
+        IEnumerable<int> others = any.Take(peers.Members.Draw(any, random)).Select(peers.Find);
+        return [.. any.Select(_ => DrawConnected()).Concat(others).Where(index => index >= 0).Distinct().Take(count)];
+    }
+
     private int DrawConnected()
     {
         for (int i = 0; i < Draws && connected.Count > 0; i++)

@@ -2,7 +2,8 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups.Gossip;
 
-/// <summary>Takes rumors into a group: checks them, recognizes duplicates, and stores and delivers new ones.</summary>
+/// <summary>Takes rumors into a group: checks them, recognizes duplicates, stores and delivers new ones, and tells
+/// the strategy.</summary>
 internal sealed class RumorIntake(
     GossipSettings settings,
     GroupPeers peers,
@@ -10,6 +11,7 @@ internal sealed class RumorIntake(
     GroupRepair repair,
     OriginHolds holds,
     TransferEngine transfers,
+    StrategyHost strategy,
     GroupEffects effects,
     NodeCounters counters)
 {
@@ -46,56 +48,26 @@ internal sealed class RumorIntake(
     /// <param name="rumor">The rumor.</param>
     /// <param name="waited">How long it may have waited in this process.</param>
     /// <param name="now">The time.</param>
-    /// <param name="isRepair">Whether it answers a request.</param>
-    /// <returns>Whether it is new, known or refused.</returns>
-    public IntakeResult Receive(
-        in Peer sender, RumorMessage rumor, TimeSpan waited, MonotonicTime now, out bool isRepair)
+    public void Receive(in Peer sender, RumorMessage rumor, TimeSpan waited, MonotonicTime now)
     {
-        isRepair = false;
         bool isLarge = LargeKind.IsLarge(rumor.Kind);
-        if (!IsPossible(rumor)
-            || (isLarge && !store.Knows(rumor.Origin, rumor.Sequence) && LargeDescription.Read(rumor.Payload) is null))
+        if (isLarge && !store.Knows(rumor.Origin, rumor.Sequence) && LargeDescription.Read(rumor.Payload) is null)
         {
             effects.Drop();
-            return IntakeResult.Refused;
+            return;
         }
 
-        if (store.GetOrigin(rumor.Origin, now) is not { } log)
+        if (FindOrigin(rumor, count: 1, now) is not { } log)
         {
-            counters.RumorsRefused++;
-            return IntakeResult.Refused;
+            return;
         }
 
-        if (log.IsFresh)
+        Arrival arrival = new(sender.Id, rumor, log, waited, now);
+        if (Admit(arrival, rumor.Sequence, rumor.Payload.Span, out bool isRepair) is not { } age)
         {
-            log.IsFresh = false;
-            log.History = rumor.Sequence - 1;
-            log.Window.CountLossesFrom(rumor.Sequence);
+            return;
         }
 
-        TimeSpan age = waited + repair.Missing.AgeOf(rumor.Origin, rumor.Sequence);
-        isRepair = repair.Missing.Complete(rumor.Origin, rumor.Sequence, sender.Id, now);
-        ulong top = log.Window.Top;
-        switch (log.Window.Mark(rumor.Sequence, out ulong lost))
-        {
-            case WindowMark.Known:
-                counters.RumorsRedundant++;
-                counters.RumorsContradicted += Contradicts(log.Find(rumor.Sequence), rumor) ? 1 : 0;
-                return IntakeResult.Known;
-            case WindowMark.TooFar:
-                effects.Drop();
-                repair.CompareSoon(now);
-                return IntakeResult.Refused;
-        }
-
-        effects.Lose(lost);
-        if (isRepair)
-        {
-            effects.CountRepaired();
-        }
-
-        holds.OnRumor(log, now);
-        RecordGap(log, top, rumor.Sequence, sender.Id, now);
         rumor.MovePayload(OwnPayload.Of(rumor.Payload));
         repair.OnStored(store.Add(rumor, log, age, now), isRepair, now);
         effects.OnStored(rumor);
@@ -108,16 +80,138 @@ internal sealed class RumorIntake(
             transfers.Begin(rumor, LargeDescription.Read(rumor.Payload)!, sender, now);
         }
 
-        return IntakeResult.New;
+        strategy.OnRumor(arrival.ToHeader(rumor.Sequence, rumor.Payload.Length, isRepair), now);
+        SendReceipt(log);
     }
 
-    private bool IsPossible(RumorMessage rumor) =>
-        rumor.Sequence is > 0 and <= long.MaxValue && !rumor.Origin.IsNone && rumor.Hops is >= 1 and <= HopLimit
-        && rumor.Payload.Length <= settings.PayloadBytesLimit
-        && (rumor.Origin != peers.Self || rumor.Sequence <= store.Published);
+    /// <summary>Handles each rumor of a run like a single one, and delivers consecutive new ones together.</summary>
+    public void Receive(in Peer sender, RumorRun run, TimeSpan waited, MonotonicTime now)
+    {
+        if (FindOrigin(run.First, run.Count, now) is not { } log)
+        {
+            return;
+        }
 
-    private static bool Contradicts(StoredRumor? kept, RumorMessage again) =>
-        kept is not null && !kept.Payload.Span.SequenceEqual(again.Payload.Span);
+        Arrival arrival = new(sender.Id, run.First, log, waited, now);
+        ReadOnlySpan<byte> rest = run.Payloads.Span;
+        (int Index, int Offset) undelivered = default;
+        for (int index = 0; index < run.Count; index++)
+        {
+            int offset = run.Payloads.Length - rest.Length;
+            ulong sequence = run.First.Sequence + (ulong)index;
+            ReadOnlySpan<byte> payload = RumorRun.Cut(ref rest);
+            if (Admit(arrival, sequence, payload, out bool isRepair) is not { } age)
+            {
+                Deliver(run, undelivered, (index, offset));
+                undelivered = (index + 1, run.Payloads.Length - rest.Length);
+                continue;
+            }
+
+            StoredRumor stored = store.Add(run.First, sequence, payload, log, age, now);
+            repair.OnStored(stored, isRepair, now, isFurther: index > undelivered.Index);
+            strategy.OnRumor(arrival.ToHeader(sequence, payload.Length, isRepair), now);
+        }
+
+        Deliver(run, undelivered, (run.Count, run.Payloads.Length));
+        SendReceipt(log);
+    }
+
+    /// <summary>Answers a member's request for a receipt, now or when its rumors have arrived.</summary>
+    public void Receive(int member, ReceiptRequest request, MonotonicTime now)
+    {
+        peers.Members.StreamOf(member).KnowsStreams = true;
+        if (request.After > request.Last || request.Last > long.MaxValue)
+        {
+            effects.Drop();
+        }
+        else if (request.Last == 0)
+        {
+            effects.Send(member, new Receipt(peers.Group, 0));
+        }
+        else if (store.GetOrigin(peers.Members[member].Id, now) is { } log)
+        {
+            log.StartAt(request.After + 1);
+            log.Confirmed = request.Confirmed;
+            (log.Receipts ??= new OwedReceipts()).Add(request, now);
+            SendReceipt(log);
+        }
+    }
+
+    /// <summary>Finds or adds the origin of consecutive rumors; null, and counted, if they are refused.</summary>
+    private OriginLog? FindOrigin(RumorMessage first, int count, MonotonicTime now)
+    {
+        ulong last = first.Sequence + (ulong)count - 1;
+        if (first.Sequence == 0 || last > (first.Origin == peers.Self ? store.Published : long.MaxValue)
+            || first.Origin.IsNone || first.Hops is < 1 or > HopLimit)
+        {
+            effects.Drop();
+            return null;
+        }
+
+        OriginLog? log = store.GetOrigin(first.Origin, now);
+        counters.RumorsRefused += log is null ? count : 0;
+        return log;
+    }
+
+    /// <summary>Marks a rumor as known, or handles it as a duplicate.</summary>
+    /// <returns>Its age if it is new and must be stored; else null.</returns>
+    private TimeSpan? Admit(in Arrival arrival, ulong sequence, ReadOnlySpan<byte> payload, out bool isRepair)
+    {
+        isRepair = false;
+        if (payload.Length > settings.PayloadBytesLimit)
+        {
+            effects.Drop();
+            return null;
+        }
+
+        OriginLog log = arrival.Log;
+        log.StartAt(sequence);
+        TimeSpan age = arrival.Waited + repair.Missing.AgeOf(log.Origin, sequence);
+        isRepair = repair.Missing.Complete(log.Origin, sequence, arrival.From, arrival.Now);
+        ulong top = log.Window.Top;
+        switch (log.Window.Mark(sequence, out ulong lost))
+        {
+            case WindowMark.Known:
+                counters.RumorsRedundant++;
+                counters.RumorsContradicted += log.Find(sequence)?.Payload.Span.SequenceEqual(payload) == false ? 1 : 0;
+                strategy.OnMessage(arrival.From, arrival.ToDuplicate(sequence, isRepair), arrival.Now);
+                return null;
+            case WindowMark.TooFar:
+                effects.Drop();
+                repair.CompareSoon(arrival.Now);
+                return null;
+        }
+
+        effects.Lose(lost);
+        if (isRepair)
+        {
+            effects.CountRepaired();
+        }
+
+        holds.OnRumor(log, arrival.Now);
+        RecordGap(log, top, sequence, arrival.From, arrival.Now);
+        return age;
+    }
+
+    private void Deliver(RumorRun run, (int Index, int Offset) start, (int Index, int Offset) end)
+    {
+        int count = end.Index - start.Index;
+        if (count > 0)
+        {
+            effects.Deliver(count == run.Count ? run : new RumorRun(
+                run.First with { Sequence = run.First.Sequence + (ulong)start.Index },
+                count,
+                run.Payloads[start.Offset..end.Offset]));
+        }
+    }
+
+    private void SendReceipt(OriginLog log)
+    {
+        if (log.Receipts?.Take(log.Window) is { } last && peers.Find(log.Origin) is >= 0 and int member)
+        {
+            effects.Send(member, new Receipt(peers.Group, last));
+        }
+    }
 
     /// <summary>Records what lies between the former top and a later rumor: origins count without gaps, so it is on its
     /// way or was missed.</summary>
@@ -137,5 +231,18 @@ internal sealed class RumorIntake(
                 repair.Missing.Add(log.Origin, missing, from, now, isHistory: missing <= log.History);
             }
         }
+    }
+
+    /// <summary>What the rumors of one message have in common.</summary>
+    private readonly record struct Arrival(
+        NodeId From, RumorMessage First, OriginLog Log, TimeSpan Waited, MonotonicTime Now)
+    {
+        public RumorHeader ToHeader(ulong sequence, int payloadBytes, bool isRepair) =>
+            new(IdOf(sequence), From, First.Hops, payloadBytes, isRepair, First.Route);
+
+        public GossipMessage ToDuplicate(ulong sequence, bool isRepair) =>
+            new(GossipMessageKind.Payload, IdOf(sequence), First.Hops, isRepair ? 1UL : 0) { Route = First.Route };
+
+        private RumorId IdOf(ulong sequence) => new(First.Group, First.Origin, sequence);
     }
 }

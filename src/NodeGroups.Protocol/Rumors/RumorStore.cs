@@ -20,15 +20,26 @@ internal sealed class RumorStore(GossipSettings settings, GroupPeers peers, Pred
     /// ages.</summary>
     private readonly PriorityQueue<StoredRumor, long> _old = new();
     private readonly RetainedBytes _payloads = new();
+    private readonly double _shareOfRumor = 1.0 / settings.RetainedRumorsLimit;
+    private readonly double _shareOfByte = 1.0 / settings.RetainedBytesLimit;
 
     /// <summary>Objects for the next rumors. Old objects that point to new ones cost the garbage collector much more
     /// than such that are filled again.</summary>
     private readonly Stack<StoredRumor> _free = new();
+
+    /// <summary>Rumors of this node that were not displaced in their turn; see <see cref="NeededAfter"/>.</summary>
+    private readonly Queue<StoredRumor> _needed = new();
+    private double _neededShare;
     private StoredRumor? _first;
     private StoredRumor? _last;
+    private int _latestBytes;
 
     /// <summary>Gets or sets how many rumors this node has published.</summary>
     public ulong Published { get; set; }
+
+    /// <summary>Gets or sets the number after which members may still need this node's rumors. These are displaced
+    /// last, as long as they take at most half of the room.</summary>
+    public ulong NeededAfter { get; set; } = ulong.MaxValue;
 
     /// <summary>Gets when <see cref="Expire"/> has origins to forget.</summary>
     public MonotonicTime NextForgetting { get; private set; } = MonotonicTime.Never;
@@ -42,8 +53,12 @@ internal sealed class RumorStore(GossipSettings settings, GroupPeers peers, Pred
     /// <summary>Gets how many payload bytes are retained.</summary>
     public long Bytes { get; private set; }
 
-    /// <summary>Gets a value indicating whether the next rumor displaces the oldest.</summary>
-    public bool IsFull => Count >= settings.RetainedRumorsLimit || Bytes >= settings.RetainedBytesLimit;
+    /// <summary>Gets a value indicating whether another rumor like the latest displaces the oldest.</summary>
+    public bool IsFull =>
+        Count >= settings.RetainedRumorsLimit || (Count > 0 && Bytes + _latestBytes > settings.RetainedBytesLimit);
+
+    /// <summary>Gets a value indicating whether all members have confirmed the oldest rumor.</summary>
+    public bool IsOldestConfirmed => Oldest is { } oldest && oldest.Sequence <= oldest.Origin.Confirmed;
 
     /// <summary>Gets when the oldest retained rumor arrived; zero if there is none.</summary>
     public MonotonicTime OldestArrival => Oldest?.Arrived ?? MonotonicTime.Zero;
@@ -55,8 +70,7 @@ internal sealed class RumorStore(GossipSettings settings, GroupPeers peers, Pred
     public double Stored { get; private set; }
 
     /// <summary>Gets the part of the limits that a payload takes.</summary>
-    public double ShareOf(int bytes) =>
-        Math.Max(1.0 / settings.RetainedRumorsLimit, (double)bytes / settings.RetainedBytesLimit);
+    public double ShareOf(int bytes) => double.MaxNative(_shareOfRumor, bytes * _shareOfByte);
 
     /// <summary>Finds an origin.</summary>
     public OriginLog? FindOrigin(NodeId origin) => _origins.Find(origin);
@@ -95,15 +109,39 @@ internal sealed class RumorStore(GossipSettings settings, GroupPeers peers, Pred
     public bool IsMissing(NodeId origin, ulong sequence) =>
         sequence is > 0 and <= long.MaxValue && !origin.IsNone && origin != peers.Self && !Knows(origin, sequence);
 
+    /// <summary>Returns whether an origin is a member of which rumors are known to be missing.</summary>
+    public bool LacksOfMember(OriginLog log) =>
+        Math.Max(log.Window.Top, log.Receipts?.Highest ?? 0) > log.Window.Floor && peers.View.Contains(log.Origin);
+
     /// <summary>Finds a retained rumor.</summary>
     public StoredRumor? Find(NodeId origin, ulong sequence) => FindOrigin(origin)?.Find(sequence);
 
     /// <summary>Adds a rumor, and removes the oldest ones beyond a limit, which may include the new one.</summary>
-    public StoredRumor Add(RumorMessage message, OriginLog origin, TimeSpan age, MonotonicTime now)
+    public StoredRumor Add(RumorMessage message, OriginLog origin, TimeSpan age, MonotonicTime now) =>
+        Add(message, message.Sequence, message.Payload.Span, origin, age, now);
+
+    /// <summary>Adds a rumor that is like a message, but for its number and, if that is small, its payload.</summary>
+    public StoredRumor Add(
+        RumorMessage like,
+        ulong sequence,
+        ReadOnlySpan<byte> payload,
+        OriginLog origin,
+        TimeSpan age,
+        MonotonicTime now)
     {
         StoredRumor rumor = _free.TryPop(out StoredRumor? free) ? free : new StoredRumor();
-        rumor.Set(message, origin, age, now);
-        SetPayload(rumor, message.Payload);
+        rumor.Set(like, sequence, origin, age, now);
+
+        // A larger payload is worth a copy only in a stream, where it takes the memory of the one that it displaces.
+        if (payload.Length <= RetainedBytes.PayloadLimit || IsFull)
+        {
+            rumor.SetPayload(_payloads.Add(payload, out RetainedBytes.Block block), block);
+        }
+        else
+        {
+            rumor.SetPayload(OwnPayload.Of(like.Payload), block: null);
+        }
+
         origin.Add(rumor);
         if (age > TimeSpan.Zero)
         {
@@ -121,11 +159,12 @@ internal sealed class RumorStore(GossipSettings settings, GroupPeers peers, Pred
         }
 
         Count++;
-        Bytes += message.Payload.Length;
-        Stored += ShareOf(message.Payload.Length);
+        Bytes += payload.Length;
+        Stored += ShareOf(payload.Length);
+        _latestBytes = payload.Length;
         while (Count > 1 && (Count > settings.RetainedRumorsLimit || Bytes > settings.RetainedBytesLimit))
         {
-            RemoveOldest(latest: rumor);
+            Displace(latest: rumor);
         }
 
         return rumor;
@@ -134,9 +173,14 @@ internal sealed class RumorStore(GossipSettings settings, GroupPeers peers, Pred
     /// <summary>Removes the rumors older than the retention, and the origins that have been gone for long.</summary>
     public void Expire(MonotonicTime now)
     {
+        while (_needed.TryPeek(out StoredRumor? needed) && needed.AgeAt(now) >= settings.Retention)
+        {
+            Remove(TakeNeeded());
+        }
+
         while (Oldest is { } oldest && oldest.AgeAt(now) >= settings.Retention)
         {
-            RemoveOldest();
+            Remove(TakeOldest());
         }
 
         if (NextForgetting <= now)
@@ -153,7 +197,7 @@ internal sealed class RumorStore(GossipSettings settings, GroupPeers peers, Pred
             rumor.State = 0;
         }
 
-        foreach ((StoredRumor rumor, _) in _old.UnorderedItems)
+        foreach (StoredRumor rumor in _old.UnorderedItems.Select(static old => old.Element).Concat(_needed))
         {
             rumor.State = 0;
         }
@@ -165,7 +209,7 @@ internal sealed class RumorStore(GossipSettings settings, GroupPeers peers, Pred
     {
         while (Count > 0)
         {
-            RemoveOldest();
+            Remove(_needed.Count > 0 ? TakeNeeded() : TakeOldest());
         }
 
         foreach (OriginLog origin in _origins.All)
@@ -177,20 +221,35 @@ internal sealed class RumorStore(GossipSettings settings, GroupPeers peers, Pred
     /// <summary>Forgets origins that have been gone for long.</summary>
     public void ForgetOrigins(MonotonicTime now) => NextForgetting = _origins.Forget(peers.View, now);
 
-    private void SetPayload(StoredRumor rumor, ReadOnlyMemory<byte> payload)
+    /// <summary>Removes the oldest rumor, or sets it aside if it is needed.</summary>
+    private void Displace(StoredRumor latest)
     {
-        if (payload.Length <= RetainedBytes.PayloadLimit)
+        if (_needed.Count > 0
+            && (_needed.Peek().Sequence <= NeededAfter || _neededShare > 0.5 || Count - _needed.Count <= 1))
         {
-            rumor.SetPayload(_payloads.Add(payload.Span, out RetainedBytes.Block block), block);
+            Remove(TakeNeeded());
+            return;
+        }
+
+        StoredRumor oldest = TakeOldest();
+        if (oldest.Sequence > NeededAfter && oldest.Origin.Origin == peers.Self)
+        {
+            _needed.Enqueue(oldest);
+            _neededShare += ShareOf(oldest.Payload.Length);
         }
         else
         {
-            rumor.SetPayload(OwnPayload.Of(payload), block: null);
+            Remove(oldest, isInUse: oldest == latest);
         }
     }
 
-    /// <param name="latest">A rumor that the caller still uses.</param>
-    private void RemoveOldest(StoredRumor? latest = null)
+    private StoredRumor TakeNeeded()
+    {
+        _neededShare -= ShareOf(_needed.Peek().Payload.Length);
+        return _needed.Dequeue();
+    }
+
+    private StoredRumor TakeOldest()
     {
         StoredRumor oldest = Oldest!;
         if (oldest == _first)
@@ -203,18 +262,23 @@ internal sealed class RumorStore(GossipSettings settings, GroupPeers peers, Pred
             _old.Dequeue();
         }
 
-        oldest.Origin.Remove(oldest.Sequence);
+        return oldest;
+    }
+
+    private void Remove(StoredRumor rumor, bool isInUse = false)
+    {
+        rumor.Origin.Remove(rumor.Sequence);
         Count--;
-        Bytes -= oldest.Payload.Length;
-        if (oldest.Block is { } block)
+        Bytes -= rumor.Payload.Length;
+        if (rumor.Block is { } block)
         {
             _payloads.Release(block);
         }
 
-        if (oldest != latest && _free.Count < FreeLimit)
+        if (!isInUse && _free.Count < FreeLimit)
         {
-            oldest.Clear();
-            _free.Push(oldest);
+            rumor.Clear();
+            _free.Push(rumor);
         }
     }
 }

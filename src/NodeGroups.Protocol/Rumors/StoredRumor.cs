@@ -40,19 +40,19 @@ internal sealed class StoredRumor
     /// origin.</summary>
     public long Born { get; private set; }
 
-    /// <summary>Gets a value indicating whether this node has sent it to a member.</summary>
-    public bool IsSent { get; private set; }
+    /// <summary>Gets or sets a value indicating whether this node has sent it to a member.</summary>
+    public bool IsSent { get; set; }
 
     /// <summary>Gets or sets the rumor that arrived next.</summary>
     public StoredRumor? Next { get; set; }
 
-    /// <summary>Begins to stand for a rumor.</summary>
-    public void Set(RumorMessage message, OriginLog origin, TimeSpan age, MonotonicTime arrived)
+    /// <summary>Begins to stand for the rumor with a number, which is otherwise like a message.</summary>
+    public void Set(RumorMessage message, ulong sequence, OriginLog origin, TimeSpan age, MonotonicTime arrived)
     {
         State = 0;
         IsSent = false;
         Origin = origin;
-        Sequence = message.Sequence;
+        Sequence = sequence;
         Hops = message.Hops;
         Kind = message.Kind;
         Topic = message.Topic;
@@ -91,9 +91,6 @@ internal sealed class StoredRumor
     /// <summary>Creates the message for other members.</summary>
     /// <param name="group">The group.</param>
     /// <param name="payload">The payload in memory that is not used again.</param>
-    public RumorMessage CreateOutgoing(GroupName group, ReadOnlyMemory<byte> payload)
-    {
-        IsSent = true;
-        return new RumorMessage(group, Origin.Origin, Sequence, Hops + 1, Kind, Topic, payload, Route);
-    }
+    public RumorMessage CreateOutgoing(GroupName group, ReadOnlyMemory<byte> payload) =>
+        new(group, Origin.Origin, Sequence, Hops + 1, Kind, Topic, payload, Route);
 }

@@ -35,14 +35,31 @@ internal sealed class StrategyHost(GossipContext context, GroupEffects effects)
     public void Stop() => context.Reset(context.Options);
 
     /// <summary>Passes on a rumor that is new here.</summary>
-    public void OnRumor(in RumorHeader rumor, MonotonicTime now) =>
-        Run(static (strategy, rumor, context) => strategy.OnRumor(rumor, context), rumor, now);
+    /// <remarks>This and <see cref="OnMessage"/> run for each copy of a rumor, too often for a delegate.</remarks>
+    public void OnRumor(in RumorHeader rumor, MonotonicTime now)
+    {
+        try
+        {
+            _strategy.OnRumor(rumor, Begin(now));
+        }
+        catch (Exception exception)
+        {
+            effects.ReportFailure(Options.Strategy, exception);
+        }
+    }
 
     /// <summary>Passes on a message.</summary>
-    public void OnMessage(NodeId from, in GossipMessage message, MonotonicTime now) => Run(
-        static (strategy, input, context) => strategy.OnMessage(input.From, input.Message, context),
-        (From: from, Message: message),
-        now);
+    public void OnMessage(NodeId from, in GossipMessage message, MonotonicTime now)
+    {
+        try
+        {
+            _strategy.OnMessage(from, message, Begin(now));
+        }
+        catch (Exception exception)
+        {
+            effects.ReportFailure(Options.Strategy, exception);
+        }
+    }
 
     /// <summary>Passes on a change of the view.</summary>
     public void OnViewChanged(GroupViewChange change, MonotonicTime now) =>
@@ -63,12 +80,17 @@ internal sealed class StrategyHost(GossipContext context, GroupEffects effects)
         }
     }
 
+    private GossipContext Begin(MonotonicTime now)
+    {
+        context.Begin(now);
+        return context;
+    }
+
     private void Run<T>(Action<IGossipStrategy, T, IGossipContext> call, in T input, MonotonicTime now)
     {
         try
         {
-            context.Begin(now);
-            call(_strategy, input, context);
+            call(_strategy, input, Begin(now));
         }
         catch (Exception exception)
         {

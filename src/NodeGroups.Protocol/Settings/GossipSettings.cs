@@ -25,9 +25,10 @@ public sealed record GossipSettings
     public TimeSpan Retention { get; init; } = TimeSpan.FromSeconds(60);
 
     /// <summary>Gets the age below which a rumor is not removed to make room for a new publication. The publication
-    /// waits instead, so that repair has time to work.</summary>
+    /// waits instead, so that repair has time to work, unless all members have confirmed the rumor. With zero, fast
+    /// publishers request no confirmations and do not wait for them.</summary>
     /// <value>100 milliseconds: three attempts to fetch a rumor in a local network. With the other defaults this allows
-    /// about 160,000 small rumors or 330 MB a second.</value>
+    /// about 160,000 small rumors or 330 MB a second while a member confirms nothing.</value>
     public TimeSpan MinimumRetention { get; init; } = TimeSpan.FromMilliseconds(100);
 
     /// <summary>Gets how long a member with slow subscribers may delay the publications of others without a

@@ -27,6 +27,9 @@ public interface IGossipContext
     /// <summary>Gets the group's fan-out as configured; null if there is none.</summary>
     internal Fanout? GroupFanout => null;
 
+    /// <summary>Sends a payload to every other member, if there is a faster way than one by one.</summary>
+    internal bool TrySendToAll(in GossipMessage payload) => false;
+
     /// <summary>Gets the number of rings; see <see cref="RingMember"/>.</summary>
     int RingCount { get; }
 

@@ -5,8 +5,8 @@ internal static class MessageReader
 {
     /// <summary>Returns whether this build knows a message number.</summary>
     public static bool IsKnown(MessageTag tag) => tag is (>= MessageTag.Ping and <= MessageTag.LostMembers)
-        or (>= MessageTag.Rumor and <= MessageTag.GossipAges)
-        or (>= MessageTag.GossipChunk and <= MessageTag.GossipChunkDigest)
+        or (>= MessageTag.Rumor and <= MessageTag.RumorRun)
+        or (>= MessageTag.GossipChunk and <= MessageTag.Receipt)
         or (>= MessageTag.CallRequest and <= MessageTag.CallCancel);
 
     /// <summary>Returns whether messages with a number travel in the membership lane.</summary>
@@ -26,6 +26,8 @@ internal static class MessageReader
         MessageTag.GossipAges => ReadAges(ref reader),
         MessageTag.GossipChunk or MessageTag.GossipChunkPull or MessageTag.GossipChunkDigest =>
             ChunkMessageFormat.Read(ref reader, tag),
+        MessageTag.RumorRun or MessageTag.ReceiptRequest or MessageTag.Receipt =>
+            StreamMessageFormat.Read(ref reader, tag),
         MessageTag.LostMembers => ReadLost(ref reader),
         _ => ReadMembership(ref reader, tag),
     };

@@ -17,6 +17,7 @@ internal static class MessageWriter
         GossipAges m => 48L + m.Group.Value.Length + (2L * WireLimits.VarintBytes * m.Ages.Count),
         GossipDigest m => Bound(m),
         GossipChunk or GossipChunkPull or GossipChunkDigest => ChunkMessageFormat.Bound((GossipEnvelope)message),
+        RumorRun or ReceiptRequest or Receipt => StreamMessageFormat.Bound((GossipEnvelope)message),
         MembershipMessage m => Bound(m.Updates),
         LostMembers m => 8L + m.Members.Sum(lost => 16L + lost.Address.Host.Length),
         _ => throw new ArgumentException("The message has no number.", nameof(message)),
@@ -91,6 +92,8 @@ internal static class MessageWriter
                 return MessageTag.GossipAges;
             case GossipChunk or GossipChunkPull or GossipChunkDigest:
                 return ChunkMessageFormat.Write(ref writer, message);
+            case RumorRun or ReceiptRequest or Receipt:
+                return StreamMessageFormat.Write(ref writer, message);
             default:
                 WriteDigest(ref writer, (GossipDigest)message);
                 return MessageTag.GossipDigest;

@@ -125,8 +125,16 @@ internal ref struct WireReader(
     /// <summary>Reads a length and gets so many bytes: a copy, or a slice of the frame.</summary>
     public bool TryReadPayload(out ReadOnlyMemory<byte> value)
     {
+        bool read = TryReadSlice(out value);
+        value = _copiesPayload ? value.ToArray() : value;
+        return read;
+    }
+
+    /// <summary>Reads a length and gets so many bytes as a slice of the frame.</summary>
+    public bool TryReadSlice(out ReadOnlyMemory<byte> value)
+    {
         bool read = TryReadCount(int.MaxValue, 1, out int length);
-        value = _copiesPayload ? _bytes.Slice(_position, length).ToArray() : _frame.Slice(_position, length);
+        value = _frame.Slice(_position, length);
         _position += length;
         return read;
     }

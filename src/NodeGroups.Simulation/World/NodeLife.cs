@@ -144,6 +144,12 @@ internal sealed class NodeLife(Simulation simulation, SimulatedNode node, NodeMa
     void IEffects.Send(in Peer to, ProtocolMessage message)
     {
         Peer receiver = to;
+        message = machine.Settings.RunBytes == 0 ? message : message switch
+        {
+            RumorRun run => run with { Payloads = run.Payloads.ToArray() },
+            RumorMessage rumor => rumor with { Payload = rumor.Payload.ToArray() },
+            _ => message,
+        };
         _effects.Enqueue(() => simulation.Network.Send(this, receiver, message));
     }
 
@@ -227,6 +233,8 @@ internal sealed class NodeLife(Simulation simulation, SimulatedNode node, NodeMa
             {
                 machine.Advance(now, this);
             }
+
+            machine.Flush(this);
         });
     }
 
@@ -264,12 +272,13 @@ internal sealed class NodeLife(Simulation simulation, SimulatedNode node, NodeMa
 
     private void Arm()
     {
-        if (!IsRunning || machine.NextDeadline.IsNever)
+        MonotonicTime next = machine.HasUnsent ? simulation.Now : machine.NextDeadline;
+        if (!IsRunning || next.IsNever)
         {
             return;
         }
 
-        long due = Math.Max(machine.NextDeadline.Ticks, simulation.Now.Ticks);
+        long due = Math.Max(next.Ticks, simulation.Now.Ticks);
         if (due < _wakeAt)
         {
             _wakeAt = due;

@@ -126,6 +126,7 @@ internal static class NodeStart
         QuietLimit = options.QuietLimit,
         Membership = options.Membership,
         Gossip = options.Gossip,
+        RunBytes = Math.Min(options.Transport.FrameBytes, SendLane.LargestChunkBytes) - 1024,
         AllOptions = options.GroupDefaults.ToGossip(),
     };
 

@@ -16,6 +16,7 @@ internal sealed class NodeRuntime : INodeLoop, IDisposable
     private readonly ILogger _logger;
     private readonly TimeProvider _timeProvider;
     private readonly LoopTimer _timer;
+    private readonly GossipFlush _gossip;
     private readonly long _origin;
     private readonly CancellationTokenSource _stopped = new();
     private volatile bool _closed;
@@ -49,6 +50,7 @@ internal sealed class NodeRuntime : INodeLoop, IDisposable
             marker => _mailbox!.Post(new Input(default, null, marker), ReadTime.Soon), _timeProvider);
         Calls = new PendingCalls(Flush);
         _effects = new RuntimeEffects(this, _logger);
+        _gossip = new GossipFlush(this);
         _mailbox = new Mailbox<Input>(options.InboxLimit, ReadBatch);
         _timer = new LoopTimer(_timeProvider, () => Now, () => _mailbox.Post(default));
     }
@@ -184,6 +186,7 @@ internal sealed class NodeRuntime : INodeLoop, IDisposable
         try
         {
             Arm();
+            _gossip.EndBatch(Machine, _effects, inputs[start + count - 1].Item is PublishRumor);
             Sender.EndBatch();
             Calls.EndHeld();
             Dispatcher.StartHeld();

@@ -18,6 +18,7 @@ internal sealed class ReceivePump(NodeRuntime runtime, ILogger logger, TimeProvi
     private readonly MessageDecoder _decoder = new();
     private readonly BadFrames _badFrames = new(runtime.Transport, logger, timeProvider);
     private readonly List<Input> _held = [];
+    private bool _hasRun;
     private long _unreadable;
     private long _misdirected;
 
@@ -93,14 +94,20 @@ internal sealed class ReceivePump(NodeRuntime runtime, ILogger logger, TimeProvi
             _held.Add(Input.Of(new ReportPeerSignal(batch.From, batch.Signal, batch.Problem)));
         }
 
+        _hasRun = false;
         ReadOnlyMemory<byte> rest = batch.Frames;
         while (!rest.IsEmpty && Hold(new ReceivedFrame(batch.From, InboundBatch.Cut(ref rest)), batch.IsPooled))
         {
             // A bad frame closes its connection, so the rest of the batch is dropped.
         }
 
-        batch.Return();
+        if (_hasRun)
+        {
+            _held.Add(Input.Of(new BatchEnd(batch)));
+            return PostAsync(cancellationToken);
+        }
 
+        batch.Return();
         return more && _held.Count < BatchLimit ? ValueTask.CompletedTask : PostAsync(cancellationToken);
     }
 
@@ -132,6 +139,7 @@ internal sealed class ReceivePump(NodeRuntime runtime, ILogger logger, TimeProvi
         }
         else
         {
+            _hasRun |= message is RumorRun;
             _held.Add(Input.Of(received.From, message));
         }
 
@@ -160,5 +168,11 @@ internal sealed class ReceivePump(NodeRuntime runtime, ILogger logger, TimeProvi
         await runtime.PostAsync(_held, cancellationToken).ConfigureAwait(false);
         _held.Clear();
         runtime.Flush();
+    }
+
+    /// <summary>Returns the memory of a batch after the machine has read the runs in it.</summary>
+    private sealed class BatchEnd(InboundBatch batch) : ILoopInput
+    {
+        public void Enter(NodeMachine machine, MonotonicTime now, IEffects effects) => batch.Return();
     }
 }

@@ -53,6 +53,14 @@ internal sealed class RuntimeEffects(NodeRuntime runtime, ILogger logger) : IEff
         runtime.Dispatcher.Invoke(rumor, origin);
     }
 
+    public void DeliverRun(RumorRun run)
+    {
+        if (run.First.Kind != RumorKind.Message || !runtime.Subscriptions.TryDeliver(run))
+        {
+            Array.ForEach(run.ToMessages(), DeliverRumor);
+        }
+    }
+
     public void Published(long token, RumorId rumor) => runtime.Publications.Remove(token)?.TrySetResult(rumor);
 
     public void TransferChanged(TransferProgress progress) =>

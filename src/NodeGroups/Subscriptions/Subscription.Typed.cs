@@ -16,34 +16,33 @@ internal sealed class Subscription<T>(
 
     public long Unreadable => Volatile.Read(ref _unreadable);
 
-    public async IAsyncEnumerator<Rumor<T>> GetAsyncEnumerator(CancellationToken cancellationToken = default)
-    {
-        while (await WaitToReadAsync(cancellationToken).ConfigureAwait(false))
-        {
-            while (TryRead(out RumorMessage? rumor))
-            {
-                if (Read(rumor.Payload, out T? value) is { } cause)
-                {
-                    long count = Interlocked.Increment(ref _unreadable);
-                    Table.UnreadableLog.Write(rumor, typeof(T), cause, count, ref _logged);
-                }
-                else
-                {
-                    long dropped = Dropped;
-                    long before = dropped - Interlocked.Exchange(ref _reported, dropped);
-                    yield return new Rumor<T>(value!, rumor.Id, rumor.Hops) { DroppedBefore = before };
-                }
-
-                // Before the next message is removed: it stays for a reader that continues with another token.
-                cancellationToken.ThrowIfCancellationRequested();
-            }
-        }
-    }
+    public IAsyncEnumerator<Rumor<T>> GetAsyncEnumerator(CancellationToken cancellationToken = default) =>
+        new Reader(this, cancellationToken);
 
     public ValueTask DisposeAsync()
     {
         Discard();
         return ValueTask.CompletedTask;
+    }
+
+    /// <summary>Takes the oldest message that can be read; null if there is none.</summary>
+    private Rumor<T>? Take(PayloadBuffer? room, CancellationToken cancellationToken)
+    {
+        // After a cancellation, the next message stays for a reader that continues with another token.
+        while (!cancellationToken.IsCancellationRequested && TryRead(room, out BufferedRumor rumor))
+        {
+            if (Read(rumor.Payload, out T? value) is not { } cause)
+            {
+                long dropped = Dropped;
+                long before = dropped == _reported ? 0 : dropped - Interlocked.Exchange(ref _reported, dropped);
+                return new Rumor<T>(value!, rumor.Id, rumor.First.Hops) { DroppedBefore = before };
+            }
+
+            long count = Interlocked.Increment(ref _unreadable);
+            Table.UnreadableLog.Write(rumor.ToMessage(), typeof(T), cause, count, ref _logged);
+        }
+
+        return null;
     }
 
     /// <summary>Reads a value. User code runs here and may throw anything, which must not end the reader's
@@ -59,6 +58,38 @@ internal sealed class Subscription<T>(
         catch (Exception exception)
         {
             return exception;
+        }
+    }
+
+    /// <summary>An enumerator that needs no state machine for a message that is there already.</summary>
+    private sealed class Reader(Subscription<T> subscription, CancellationToken cancellationToken)
+        : IAsyncEnumerator<Rumor<T>>
+    {
+        private readonly PayloadBuffer? _room = subscription.Topic.IsBytes ? null : new PayloadBuffer();
+
+        public Rumor<T> Current { get; private set; } = null!;
+
+        public ValueTask<bool> MoveNextAsync() => TryMoveNext() ? new ValueTask<bool>(true) : WaitAsync();
+
+        public ValueTask DisposeAsync() => ValueTask.CompletedTask;
+
+        private bool TryMoveNext() => (Current = subscription.Take(_room, cancellationToken)!) is not null;
+
+        private async ValueTask<bool> WaitAsync()
+        {
+            do
+            {
+                cancellationToken.ThrowIfCancellationRequested();
+                if (subscription.WhenFilled() is not { } filled)
+                {
+                    return false;
+                }
+
+                await filled.WaitAsync(cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            }
+            while (!TryMoveNext());
+
+            return true;
         }
     }
 }

@@ -1,5 +1,3 @@
-using System.Diagnostics.CodeAnalysis;
-using System.Threading.Channels;
 using NodeGroups.Protocol;
 
 namespace NodeGroups.Runtime;
@@ -10,15 +8,12 @@ internal abstract class Subscription
     /// <summary>How many rumors may still arrive from queues and sockets after publishers have been stopped.</summary>
     public const int UnderwayLimit = 65_536;
 
-    private readonly Channel<RumorMessage> _buffer;
+    private readonly RumorBuffer _buffer;
     private readonly ReaderPressure? _pressure;
     private readonly int _limit;
     private readonly long _bytesLimit;
-    private long _bytes;
-    private long _dropped;
     private int _isBehind;
     private volatile bool _hasEnded;
-    private volatile bool _isDisposed;
 
     protected Subscription(
         SubscriptionTable table, GroupName group, string topic, SubscriptionOptions options, ReaderPressure? pressure)
@@ -29,41 +24,30 @@ internal abstract class Subscription
         Key = new TopicKey(group, topic);
         _bytesLimit = options.BufferBytesLimit;
         int mostWaiting = pressure is null ? _limit : _limit + UnderwayLimit;
-        _buffer = Channel.CreateBounded<RumorMessage>(
-            new BoundedChannelOptions(mostWaiting) { FullMode = BoundedChannelFullMode.DropOldest }, Drop);
+        _buffer = new RumorBuffer(mostWaiting, _bytesLimit);
     }
 
     public TopicKey Key { get; }
 
     protected SubscriptionTable Table { get; }
 
-    public long Dropped => Volatile.Read(ref _dropped);
+    public long Dropped => _buffer.Dropped;
 
-    public int Unread => _buffer.Reader.Count;
+    public int Unread => _buffer.Count;
 
     /// <summary>Whether the buffer is three quarters full, by number or bytes.</summary>
     private bool IsFilling =>
-        _buffer.Reader.Count >= _limit * 0.75 || Volatile.Read(ref _bytes) >= _bytesLimit * 0.75;
+        _buffer.Count >= _limit * 0.75 || _buffer.Bytes >= _bytesLimit * 0.75;
 
     /// <summary>Whether the buffer is at most a quarter full.</summary>
     private bool IsRoomy =>
-        _buffer.Reader.Count <= _limit * 0.25 && Volatile.Read(ref _bytes) <= _bytesLimit * 0.25;
+        _buffer.Count <= _limit * 0.25 && _buffer.Bytes <= _bytesLimit * 0.25;
 
     /// <summary>Buffers a rumor. The caller must then call <see cref="UpdatePressure"/>, holding no lock.</summary>
-    public void Offer(RumorMessage rumor)
-    {
-        long bytes = Interlocked.Add(ref _bytes, rumor.Payload.Length);
-        while (bytes > _bytesLimit && bytes > rumor.Payload.Length && _buffer.Reader.TryRead(out RumorMessage? oldest))
-        {
-            Drop(oldest);
-            bytes = Volatile.Read(ref _bytes);
-        }
+    public void Offer(RumorMessage rumor) => Table.CountDropped(_buffer.Add(rumor));
 
-        if (!_buffer.Writer.TryWrite(rumor))
-        {
-            Interlocked.Add(ref _bytes, -rumor.Payload.Length);
-        }
-    }
+    /// <inheritdoc cref="Offer(RumorMessage)"/>
+    public void Offer(RumorRun run) => Table.CountDropped(_buffer.Add(run));
 
     /// <summary>Notifies the group if this subscription has fallen behind, caught up or ended. Posts to the
     /// loop.</summary>
@@ -109,44 +93,30 @@ internal abstract class Subscription
     public void End()
     {
         _hasEnded = true;
-        _buffer.Writer.TryComplete();
+        _buffer.End(discards: false);
         UpdatePressure();
     }
 
-    /// <summary>Waits for a rumor.</summary>
-    /// <returns>False at the end of the subscription.</returns>
-    protected ValueTask<bool> WaitToReadAsync(CancellationToken cancellationToken) =>
-        _buffer.Reader.WaitToReadAsync(cancellationToken);
+    /// <inheritdoc cref="RumorBuffer.WhenFilled"/>
+    protected Task? WhenFilled() => _buffer.WhenFilled();
 
-    /// <summary>Takes the oldest rumor, if there is one and the subscription is not disposed.</summary>
-    protected bool TryRead([NotNullWhen(true)] out RumorMessage? rumor)
+    /// <inheritdoc cref="RumorBuffer.TryTake"/>
+    protected bool TryRead(PayloadBuffer? room, out BufferedRumor rumor)
     {
-        if (!_buffer.Reader.TryRead(out rumor))
+        if (!_buffer.TryTake(room, out rumor))
         {
             return false;
         }
 
-        Interlocked.Add(ref _bytes, -rumor.Payload.Length);
         UpdatePressure();
-        return !_isDisposed;
-    }
-
-    private void Drop(RumorMessage rumor)
-    {
-        Interlocked.Add(ref _bytes, -rumor.Payload.Length);
-        Interlocked.Increment(ref _dropped);
-        Table.CountDropped();
+        return true;
     }
 
     /// <summary>Ends the stream at once and drops the buffer.</summary>
     protected void Discard()
     {
-        _isDisposed = true;
+        _buffer.End(discards: true);
         Table.Remove(this);
         End();
-        while (_buffer.Reader.TryRead(out RumorMessage? unread))
-        {
-            Interlocked.Add(ref _bytes, -unread.Payload.Length);
-        }
     }
 }

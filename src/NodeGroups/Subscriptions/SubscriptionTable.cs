@@ -40,7 +40,7 @@ internal sealed class SubscriptionTable(GossipSettings settings, TimeProvider ti
 
     public UnreadableLog UnreadableLog => unreadable;
 
-    public void CountDropped() => Interlocked.Increment(ref _dropped);
+    public void CountDropped(int rumors) => Interlocked.Add(ref _dropped, rumors);
 
     public void Add(Subscription subscription)
     {
@@ -94,6 +94,23 @@ internal sealed class SubscriptionTable(GossipSettings settings, TimeProvider ti
             subscription.Offer(rumor);
             subscription.UpdatePressure();
         }
+    }
+
+    /// <summary>Delivers a run if its topic has subscriptions.</summary>
+    public bool TryDeliver(RumorRun run)
+    {
+        if (!_subscriptions.TryGetValue(TopicKey.Of(run.First), out Subscription[]? subscriptions))
+        {
+            return false;
+        }
+
+        foreach (Subscription subscription in subscriptions)
+        {
+            subscription.Offer(run);
+            subscription.UpdatePressure();
+        }
+
+        return true;
     }
 
     public void End()

@@ -6,7 +6,7 @@ namespace NodeGroups.Tests.Gossip;
 /// <summary>One engine with its effects written down.</summary>
 internal sealed class GossipProbe : IEffects
 {
-    public GossipProbe(int index, GossipSettings? settings = null, ulong seed = 1)
+    public GossipProbe(int index, GossipSettings? settings = null, ulong seed = 1, int runBytes = 0)
     {
         Id = IdOf(index);
         Settings = new MachineSettings
@@ -15,6 +15,7 @@ internal sealed class GossipProbe : IEffects
             Name = $"n{index}",
             Address = NodeAddress.Loopback(1000 + index),
             RandomSeed = seed,
+            RunBytes = runBytes,
             Gossip = settings ?? new GossipSettings(),
         };
         DeterministicRandom random = new DeterministicRandom(seed).Split((ulong)index);

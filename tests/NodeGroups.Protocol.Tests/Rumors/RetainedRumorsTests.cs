@@ -56,7 +56,7 @@ internal sealed class RetainedRumorsTests
     {
         StoredRumor rumor = new();
         RumorMessage message = new(new GroupName("g"), s_origin.Origin, sequence, 1, RumorKind.Message, "t", default);
-        rumor.Set(message, s_origin, default, MonotonicTime.Zero);
+        rumor.Set(message, sequence, s_origin, default, MonotonicTime.Zero);
         return rumor;
     }
 }

@@ -39,5 +39,11 @@ internal static class SampleMessages
             [new(member.Address, TimeSpan.Zero), new(bare.Address, TimeSpan.FromSeconds(uint.MaxValue))]);
         yield return new GossipAges(
             "orders", Other, [new(1, TimeSpan.Zero), new(ulong.MaxValue, TimeSpan.FromMilliseconds(uint.MaxValue))]);
+        yield return new RumorRun(
+            new RumorMessage("orders", Other, 300, 2, RumorKind.Message, "prices", default, Route: 19),
+            3,
+            new byte[] { 2, 0, 7, 8, 0, 0, 1, 0, 9 });
+        yield return new ReceiptRequest("orders", 128, 1152, 64);
+        yield return new Receipt("orders", 1152);
     }
 }

@@ -42,6 +42,35 @@ public sealed class FastStreamTests
             static node => node.All.Received.Select(static rumor => rumor.Id).Distinct().Count() == RumorCount));
     }
 
+    [Test]
+    public void Runs_of_several_publishers_should_arrive_whole_in_few_frames(
+        [Values("auto", "broadcast", "tree", "plumtree", "ring", "push")] string strategy,
+        [Values(0, 0.05)] double loss)
+    {
+        const int Published = 9_000;
+        using Simulation simulation = new(9, new SimulationOptions
+        {
+            Strategy = new GroupGossipOptions(GossipStrategies.FromName(strategy)!, Fanout.Constant(3)),
+            Gossip = new GossipSettings { RetainedRumorsLimit = 2048 },
+        });
+        IReadOnlyList<SimulatedNode> nodes = simulation.AddJoinedNodes(
+            Enumerable.Range(0, 10).Select(i => $"n{i}"), static settings => settings with { RunBytes = 3072 });
+        simulation.Run(TimeSpan.FromSeconds(5));
+        simulation.Network.Loss = loss;
+
+        for (int i = 0; i < Published; i++)
+        {
+            nodes[i % 3].All.Gossip($"topic{i / 500}", $"text {i}");
+        }
+
+        simulation.Run(TimeSpan.FromSeconds(30));
+
+        Assert.That(nodes.Select(static node => node.All.ReceivedCount), Is.All.EqualTo(Published));
+        Assert.That(
+            nodes.Sum(static node => node.Counters.MessagesSent - node.Counters.GossipControlsSent),
+            Is.LessThan(nodes.Sum(static node => node.Counters.PayloadsSent) / 2));
+    }
+
     [TestCase("tree")]
     [TestCase("plumtree")]
     public void Few_rumors_should_be_announced(string strategy)

@@ -75,6 +75,11 @@ internal static class RingSuccessors
     /// <summary>Sends a payload to every other member.</summary>
     public static void SendToAll(in GossipMessage payload, IGossipContext context)
     {
+        if (context.TrySendToAll(payload))
+        {
+            return;
+        }
+
         int count = context.MemberCount;
         for (int index = 0; index < count; index++)
         {

@@ -1,0 +1,56 @@
+using System.Buffers.Binary;
+using System.ComponentModel;
+
+namespace NodeGroups.Protocol;
+
+/// <summary>Carries consecutive small rumors of one origin that differ only in their payloads.</summary>
+/// <param name="First">The first rumor, without its payload.</param>
+/// <param name="Count">The number of rumors: 1 to <see cref="ProtocolLimits.RumorsPerRun"/>.</param>
+/// <param name="Payloads">For each rumor a length in two bytes, at most <see cref="ProtocolLimits.RunPayloadBytes"/>,
+/// and the payload. A machine keeps no part of this memory.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
+public sealed record RumorRun(RumorMessage First, int Count, ReadOnlyMemory<byte> Payloads)
+    : GossipEnvelope(First.Group)
+{
+    /// <summary>The bytes of the length before each payload.</summary>
+    public const int LengthBytes = sizeof(ushort);
+
+    /// <summary>Removes the first payload.</summary>
+    /// <param name="payloads">What is left of <see cref="Payloads"/>; not empty.</param>
+    /// <returns>The payload.</returns>
+    public static ReadOnlySpan<byte> Cut(scoped ref ReadOnlySpan<byte> payloads)
+    {
+        ReadOnlySpan<byte> first = payloads.Slice(LengthBytes, BinaryPrimitives.ReadUInt16LittleEndian(payloads));
+        payloads = payloads[(LengthBytes + first.Length)..];
+        return first;
+    }
+
+    /// <summary>Creates a message for each rumor, with a copy of its payload.</summary>
+    /// <returns>The messages in their order.</returns>
+    public RumorMessage[] ToMessages()
+    {
+        RumorMessage[] rumors = new RumorMessage[Count];
+        ReadOnlySpan<byte> rest = Payloads.Span;
+        for (int i = 0; i < rumors.Length; i++)
+        {
+            rumors[i] = First with { Sequence = First.Sequence + (ulong)i, Payload = Cut(ref rest).ToArray() };
+        }
+
+        return rumors;
+    }
+}
+
+/// <summary>Requests a <see cref="Receipt"/> as soon as the receiver has a range of the sender's rumors. All numbers
+/// are 0 to find out whether the receiver knows runs and receipts.</summary>
+/// <param name="Group">The group.</param>
+/// <param name="After">The number before the range.</param>
+/// <param name="Last">The last number of the range.</param>
+/// <param name="Confirmed">The number up to which no member needs the sender's rumors any more.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
+public sealed record ReceiptRequest(GroupName Group, ulong After, ulong Last, ulong Confirmed) : GossipEnvelope(Group);
+
+/// <summary>Answers a <see cref="ReceiptRequest"/>.</summary>
+/// <param name="Group">The group.</param>
+/// <param name="Last">The number up to which the sender lacks no requested rumor of the receiver.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
+public sealed record Receipt(GroupName Group, ulong Last) : GossipEnvelope(Group);

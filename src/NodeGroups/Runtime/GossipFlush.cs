@@ -1,0 +1,46 @@
+using NodeGroups.Protocol;
+
+namespace NodeGroups.Runtime;
+
+/// <summary>Decides when the gossip that has gathered in the machine leaves. For the loop alone.</summary>
+/// <remarks>It leaves at the end of each batch. But a publisher in a loop makes a batch of each message. Then it leaves
+/// when the thread pool gets to it: at once on an idle machine, in ever longer runs on a busy one.</remarks>
+internal sealed class GossipFlush(INodeLoop loop) : ILoopInput, IThreadPoolWorkItem
+{
+    /// <summary>A publication that follows so soon belongs to a burst.</summary>
+    private static readonly TimeSpan s_burstPause = TimeSpan.FromMicroseconds(200);
+
+    private MonotonicTime _burstEnd;
+    private bool _isScheduled;
+
+    /// <summary>Ends a batch.</summary>
+    /// <param name="machine">The machine.</param>
+    /// <param name="effects">Receives the effects.</param>
+    /// <param name="isPublication">Whether the last input was a publication.</param>
+    public void EndBatch(NodeMachine machine, IEffects effects, bool isPublication)
+    {
+        if (!machine.HasUnsent || (isPublication && _isScheduled))
+        {
+            return;
+        }
+
+        if (isPublication && loop.BatchStarted < _burstEnd)
+        {
+            _isScheduled = true;
+            ThreadPool.UnsafeQueueUserWorkItem(this, preferLocal: false);
+            return;
+        }
+
+        machine.Flush(effects);
+        _burstEnd = isPublication ? loop.Now + s_burstPause : _burstEnd;
+    }
+
+    public void Enter(NodeMachine machine, MonotonicTime now, IEffects effects)
+    {
+        _isScheduled = false;
+        machine.Flush(effects);
+        _burstEnd = loop.Now + s_burstPause;
+    }
+
+    void IThreadPoolWorkItem.Execute() => loop.Post(this, ReadTime.Now);
+}

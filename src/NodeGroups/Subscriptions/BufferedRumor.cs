@@ -1,0 +1,14 @@
+using NodeGroups.Protocol;
+
+namespace NodeGroups.Runtime;
+
+/// <summary>A rumor that a reader has taken from its buffer.</summary>
+/// <param name="First">The first rumor of its run, or the rumor itself.</param>
+/// <param name="Index">Its place in the run.</param>
+/// <param name="Payload">Its payload.</param>
+internal readonly record struct BufferedRumor(RumorMessage First, int Index, ReadOnlyMemory<byte> Payload)
+{
+    public RumorId Id => new(First.Group, First.Origin, First.Sequence + (ulong)Index);
+
+    public RumorMessage ToMessage() => First with { Sequence = Id.Sequence, Payload = Payload };
+}
