@@ -100,6 +100,9 @@ internal static class ExperimentProgram
             case "stopped":
                 return StoppedCommand.RunAsync(Arguments.Parse(args.AsSpan(1)), output, error)
                     .GetAwaiter().GetResult();
+            case "overload":
+                return OverloadCommand.RunAsync(Arguments.Parse(args.AsSpan(1)), output, error)
+                    .GetAwaiter().GetResult();
             case "upgrade":
                 return UpgradeCommand.RunAsync(Arguments.Parse(args.AsSpan(1)), output, error)
                     .GetAwaiter().GetResult();

@@ -22,6 +22,7 @@ internal static class HelpText
           split      the time until simulated halves form one cluster again without a seed node
           orphans    whether child processes outlive a killed parent
           pace       how fast this machine starts small .NET programs
+          overload   nodes that publish faster than they can deliver, while one leaves
           upgrade    nodes of two versions that replace each other under load
           rotate     a new key for processes under load
           long-run   a simulated cluster under faults for weeks, whose tables must not grow
@@ -239,16 +240,6 @@ internal static class HelpText
           --seed N          random seed of these moments (default 1)
         """;
 
-    private const string Pace = """
-        Usage: NodeGroups.Experiments pace [options]
-
-        pace: starts this program many times: first it ends at once, then it sends itself one word over TCP. Compare the
-        result with the time to launch as many child processes, which cannot be shorter.
-
-          --count N         programs of each kind, 1 to 10000 (default 100)
-          --at-once N       programs at a time, 1 to 1000 (default: the number of processors)
-        """;
-
     private const string Upgrade = """
         Usage: NodeGroups.Experiments upgrade --from PROGRAM --to PROGRAM [options]
 
@@ -289,7 +280,8 @@ internal static class HelpText
         "pods" => PodsCommand.Help,
         "split" => SplitCommand.Help,
         "orphans" => Orphans,
-        "pace" => Pace,
+        "pace" => PaceCommand.Help,
+        "overload" => OverloadCommand.Help,
         "long-run" => LongRunCommand.Help,
         "flood" => FloodCommand.Help,
         "stress" => Stress,

@@ -7,6 +7,16 @@ namespace NodeGroups.Experiments;
 /// bound for child processes.</summary>
 internal static class PaceCommand
 {
+    public const string Help = """
+        Usage: NodeGroups.Experiments pace [options]
+
+        pace: starts this program many times: first it ends at once, then it sends itself one word over TCP. Compare the
+        result with the time to launch as many child processes, which cannot be shorter.
+
+          --count N         programs of each kind, 1 to 10000 (default 100)
+          --at-once N       programs at a time, 1 to 1000 (default: the number of processors)
+        """;
+
     public static int Run(Arguments arguments, TextWriter output)
     {
         int count = arguments.Take("--count", 100, 1, 10_000);
