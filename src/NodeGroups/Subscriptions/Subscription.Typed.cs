@@ -73,7 +73,12 @@ internal sealed class Subscription<T>(
 
         public ValueTask DisposeAsync() => ValueTask.CompletedTask;
 
-        private bool TryMoveNext() => (Current = subscription.Take(_room, cancellationToken)!) is not null;
+        private bool TryMoveNext()
+        {
+            Rumor<T>? next = subscription.Take(_room, cancellationToken);
+            Current = next ?? Current;
+            return next is not null;
+        }
 
         private async ValueTask<bool> WaitAsync()
         {

@@ -160,4 +160,23 @@ internal sealed class DisposedSubscriptionTests
 
         return new WeakReference(subscription);
     }
+
+    [Test]
+    public async Task Reader_should_keep_its_last_message_while_it_waits()
+    {
+        using CancellationTokenSource safety = new(TimeSpan.FromSeconds(60));
+        Topic<ReadOnlyMemory<byte>> topic = Topic.CreateBytes("test.last");
+        await using Node node = await Node.StartAsync(NodeOptions.Local(), safety.Token);
+        ISubscription<ReadOnlyMemory<byte>> subscription = node.All.Subscribe(topic);
+        IAsyncEnumerator<Rumor<ReadOnlyMemory<byte>>> reader = subscription.GetAsyncEnumerator(safety.Token);
+        await node.All.GossipAsync(topic, new byte[1], safety.Token);
+        await reader.MoveNextAsync();
+        Rumor<ReadOnlyMemory<byte>> last = reader.Current;
+
+        Task<bool> next = reader.MoveNextAsync().AsTask();
+
+        Assert.That(reader.Current, Is.Not.Null.And.SameAs(last));
+        await subscription.DisposeAsync();
+        Assert.That(await next, Is.False);
+    }
 }
