@@ -38,6 +38,31 @@ public sealed record RumorRun(RumorMessage First, int Count, ReadOnlyMemory<byte
 
         return rumors;
     }
+
+    /// <summary>Returns what follows some payloads.</summary>
+    internal static ReadOnlySpan<byte> Skip(ReadOnlySpan<byte> payloads, int count)
+    {
+        for (int i = 0; i < count; i++)
+        {
+            _ = Cut(ref payloads);
+        }
+
+        return payloads;
+    }
+
+    /// <summary>Splits the run after some rumors; the rest is null if there are no more.</summary>
+    internal (RumorRun Start, RumorRun? After) Split(int count)
+    {
+        if (count == Count)
+        {
+            return (this, null);
+        }
+
+        int end = Payloads.Length - Skip(Payloads.Span, count).Length;
+        return (
+            new RumorRun(First, count, Payloads[..end]),
+            new RumorRun(First with { Sequence = First.Sequence + (ulong)count }, Count - count, Payloads[end..]));
+    }
 }
 
 /// <summary>Requests a <see cref="Receipt"/> as soon as the receiver has a range of the sender's rumors. All numbers

@@ -228,6 +228,18 @@ internal sealed class MissingRumors(GossipSettings settings, GossipDelays delays
         return !Unsafe.IsNullRef(ref entry) && !entry.HasArrived;
     }
 
+    /// <summary>Counts the rumors from a number on that have no entry here, up to a number.</summary>
+    public int CountAbsent(NodeId origin, ulong sequence, int most)
+    {
+        int count = _missing.Count == 0 ? most : 0;
+        while (count < most && !_missing.ContainsKey((origin, sequence + (ulong)count)))
+        {
+            count++;
+        }
+
+        return count;
+    }
+
     /// <summary>Forgets a rumor that has arrived or is lost.</summary>
     public void Forget(NodeId origin, ulong sequence) => _missing.Remove((origin, sequence));
 

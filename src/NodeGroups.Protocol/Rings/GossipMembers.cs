@@ -16,6 +16,7 @@ internal sealed class GossipMembers
     /// <summary>Recent results of <see cref="IndexOf"/>, by the hash of the id.</summary>
     private readonly int[] _found;
     private StreamPeer[]? _streams;
+    private int _knowingStreams;
 
     /// <summary>Creates the table of a view.</summary>
     /// <param name="view">The view.</param>
@@ -56,6 +57,18 @@ internal sealed class GossipMembers
 
     /// <summary>Gets what is known of a member for fast streams.</summary>
     public ref StreamPeer StreamOf(int index) => ref (_streams ??= new StreamPeer[_members.Length])[index];
+
+    /// <summary>Returns whether all other members know runs.</summary>
+    public bool DoAllKnowStreams()
+    {
+        while (_knowingStreams < Count
+            && (_knowingStreams == SelfIndex || _streams?[_knowingStreams].KnowsStreams == true))
+        {
+            _knowingStreams++;
+        }
+
+        return _knowingStreams == Count;
+    }
 
     /// <summary>Marks a member with a stamp; returns false if it has that stamp already.</summary>
     public bool TryStamp(int index, uint stamp)

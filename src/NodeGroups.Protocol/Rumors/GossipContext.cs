@@ -15,7 +15,7 @@ internal sealed class GossipContext(
     private static readonly Fanout s_none = NodeGroups.Fanout.Constant(0);
     private ulong _scratch;
     private uint _stamp;
-    private StoredRumor? _stampedRumor;
+    private (StoredRun? Run, ulong Sequence) _stampedRumor;
 
     /// <summary>Gets the group's options.</summary>
     public GroupGossipOptions Options { get; private set; } = GroupGossipOptions.Default;
@@ -62,11 +62,14 @@ internal sealed class GossipContext(
 
     public GossipConditions Conditions => routes.ConditionsFor(Options);
 
+    public int RunLength { get; private set; } = 1;
+
     /// <summary>Starts a call of the strategy.</summary>
-    public void Begin(MonotonicTime now)
+    public void Begin(MonotonicTime now, int runLength = 1)
     {
         Now = now;
-        _stampedRumor = null;
+        RunLength = runLength;
+        _stampedRumor = default;
     }
 
     /// <summary>Discards all state of the strategy.</summary>
@@ -104,7 +107,7 @@ internal sealed class GossipContext(
     {
         if (FindRetained(rumor) is { } stored)
         {
-            return ref stored.State;
+            return ref stored.Run.StateOf(rumor.Sequence);
         }
 
         _scratch = 0;
@@ -157,14 +160,7 @@ internal sealed class GossipContext(
             return false;
         }
 
-        for (int index = 0; index < members.Count; index++)
-        {
-            if (index != members.SelfIndex)
-            {
-                SendPayload(index, stored);
-            }
-        }
-
+        effects.SendToAll(stored, Now);
         return true;
     }
 
@@ -180,7 +176,7 @@ internal sealed class GossipContext(
 
     private MonotonicTime After(TimeSpan delay) => delay < TimeSpan.Zero ? Now : Now + delay;
 
-    private StoredRumor? FindRetained(in RumorId rumor) =>
+    private RunPart? FindRetained(in RumorId rumor) =>
         rumor.Group == peers.Group ? store.Find(rumor.Origin, rumor.Sequence) : null;
 
     private void SendControl(int index, in GossipMessage message)
@@ -196,24 +192,29 @@ internal sealed class GossipContext(
             peers.Group, message.Kind, rumor.Origin, rumor.Sequence, message.Hops, message.Value));
     }
 
-    /// <summary>Finds the rumor of a payload that is about to be sent, and sets its route.</summary>
-    private StoredRumor? Prepare(in GossipMessage payload)
+    /// <summary>Finds the rumors that a payload stands for which is about to be sent, and sets their route.</summary>
+    private RunPart? Prepare(in GossipMessage payload)
     {
-        StoredRumor? stored = FindRetained(payload.Rumor);
-        if (stored is not null && _stampedRumor != stored)
+        if (FindRetained(payload.Rumor) is not { Run: var run } last)
         {
-            _stampedRumor = stored;
+            return null;
+        }
+
+        if (_stampedRumor.Run != run || _stampedRumor.Sequence != last.Sequence)
+        {
+            _stampedRumor = (run, last.Sequence);
             _stamp++;
-            if (stored.TrySetRoute(payload.Route))
+            if (run.TrySetRoute(payload.Route))
             {
-                routes.Record(stored);
+                routes.Record(last);
             }
         }
 
-        return stored;
+        int count = Math.Min(RunLength, (int)(last.Sequence - run.Sequence) + 1);
+        return new RunPart(run, last.Sequence + 1 - (ulong)count, count);
     }
 
-    private void SendPayload(int index, StoredRumor stored)
+    private void SendPayload(int index, in RunPart stored)
     {
         if (peers.Members.TryStamp(index, _stamp))
         {

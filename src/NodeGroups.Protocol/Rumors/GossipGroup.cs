@@ -50,7 +50,8 @@ internal sealed class GossipGroup : ITransferGroup
         _gate = new PublicationGate(gossip, delays, _peers, _store, _window);
         _holds = new OriginHolds(_peers, _store, _gate, _repair.Missing, _effects);
         _transfers = new TransferEngine(this, settings, counters, effects, budget, random.Split("large"));
-        _intake = new RumorIntake(gossip, _peers, _store, _repair, _holds, _transfers, _strategy, _effects, counters);
+        RumorAdmission admission = new(gossip, _peers, _store, _repair, _holds, _effects, counters);
+        _intake = new RumorIntake(_peers, _store, _repair, admission, _transfers, _strategy, _effects, counters);
     }
 
     /// <summary>Gets the name.</summary>

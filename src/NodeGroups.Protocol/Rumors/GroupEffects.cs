@@ -23,8 +23,8 @@ internal sealed class GroupEffects(
     /// <summary>Gets the totals of the group.</summary>
     public GroupCounters Totals { get; } = new();
 
-    /// <summary>Returns whether receivers need to know a rumor's age.</summary>
-    public bool IsOld(StoredRumor rumor, MonotonicTime now) => rumor.AgeAt(now) >= _young;
+    /// <summary>Returns whether receivers need to know the age of rumors.</summary>
+    public bool IsOld(in RunPart rumors, MonotonicTime now) => rumors.Run.AgeAt(now) >= _young;
 
     /// <summary>Sends a message without payload.</summary>
     public void Send(int member, GossipEnvelope message)
@@ -45,28 +45,45 @@ internal sealed class GroupEffects(
         }
     }
 
-    /// <summary>Sends a payload.</summary>
-    public void Send(int member, StoredRumor rumor, bool isRepair, MonotonicTime now)
+    /// <summary>Sends payloads.</summary>
+    public void Send(int member, in RunPart rumors, bool isRepair, MonotonicTime now)
     {
-        if (IsOld(rumor, now))
+        if (IsOld(rumors, now))
         {
-            SendAges(member, [rumor], now);
+            SendAges(member, [rumors], now);
         }
 
-        SendPayload(member, rumor, isRepair, now);
+        SendPayloads(member, rumors, isRepair, now);
+    }
+
+    /// <summary>Sends payloads to every other member.</summary>
+    public void SendToAll(in RunPart rumors, MonotonicTime now)
+    {
+        GossipMembers members = peers.Members;
+        if (members.DoAllKnowStreams() && !IsOld(rumors, now) && outbox.Takes(rumors))
+        {
+            counters.PayloadsSent += rumors.Count * members.PeerCount;
+            rumors.Run.IsSent = true;
+            outbox.AddForAll(members, peers.Group, rumors);
+            return;
+        }
+
+        for (int member = 0; member < members.Count; member++)
+        {
+            if (member != members.SelfIndex)
+            {
+                Send(member, rumors, isRepair: false, now);
+            }
+        }
     }
 
     /// <summary>Sends the payloads of one origin that a member has requested.</summary>
-    public void SendRepair(int member, List<StoredRumor> rumors, MonotonicTime now)
+    public void SendRepair(int member, List<RunPart> rumors, MonotonicTime now)
     {
-        foreach (StoredRumor[] old in rumors.Where(rumor => IsOld(rumor, now)).Chunk(ProtocolLimits.AgesPerMessage))
+        SendAges(member, rumors.FindAll(rumor => IsOld(rumor, now)), now);
+        foreach (RunPart rumor in rumors)
         {
-            SendAges(member, old, now);
-        }
-
-        foreach (StoredRumor rumor in rumors)
-        {
-            SendPayload(member, rumor, isRepair: true, now);
+            SendPayloads(member, rumor, isRepair: true, now);
         }
     }
 
@@ -121,60 +138,85 @@ internal sealed class GroupEffects(
     /// <summary>Counts a message or a request of the strategy that broke a rule.</summary>
     public void Drop() => counters.MessagesDropped++;
 
-    private void SendAges(int member, StoredRumor[] rumors, MonotonicTime now)
+    private void SendAges(int member, List<RunPart> rumors, MonotonicTime now)
     {
-        RumorAge[] ages = Array.ConvertAll(rumors, rumor => new RumorAge(rumor.Sequence, rumor.AgeAt(now)));
-        Send(member, new GossipAges(peers.Group, rumors[0].Origin.Origin, ages));
-        if (!outbox.IsEmpty)
+        IEnumerable<RumorAge> all = rumors.SelectMany(part => Enumerable.Range(0, part.Count)
+            .Select(index => new RumorAge(part[index].Sequence, part.Run.AgeAt(now))));
+        foreach (RumorAge[] ages in all.Chunk(ProtocolLimits.AgesPerMessage))
         {
-            // In a run that waits already, the rumors would overtake their ages.
-            peers.Members.StreamOf(member).OutboxPlace = -1;
+            Send(member, new GossipAges(peers.Group, rumors[0].Run.Origin.Origin, ages));
+            if (!outbox.IsEmpty)
+            {
+                // In a run that waits already, the rumors would overtake their ages.
+                peers.Members.StreamOf(member).OutboxPlace = -1;
+            }
         }
     }
 
     /// <summary>Returns the message for other members: one instance while a rumor is sent to several.</summary>
-    private RumorMessage ToMessage(StoredRumor rumor, MonotonicTime now)
+    private RumorMessage ToMessage(in RunPart rumor, MonotonicTime now)
     {
-        if (IsOf(_latest, rumor) && _latest!.Route == rumor.Route)
+        if (IsOf(_latest, rumor) && _latest!.Route == rumor.Run.Route)
         {
             return _latest;
         }
 
         _span = now < _span.End ? (_span.End, _span.Payloads + 1) : (now + s_streamSpan, 1);
         ReadOnlyMemory<byte> payload = IsOf(_newest, rumor) ? _newest!.Payload
-            : rumor.Block is null ? rumor.Payload
+            : rumor.Run.Block is null ? rumor.Payload
             : rumor.Payload.ToArray();
         return _latest = rumor.CreateOutgoing(peers.Group, payload);
     }
 
-    private static bool IsOf(RumorMessage? message, StoredRumor rumor) =>
-        message is not null && message.Sequence == rumor.Sequence && message.Origin == rumor.Origin.Origin;
+    private static bool IsOf(RumorMessage? message, in RunPart rumor) =>
+        message is not null && message.Sequence == rumor.Sequence && message.Origin == rumor.Run.Origin.Origin;
 
-    private void SendPayload(int member, StoredRumor rumor, bool isRepair, MonotonicTime now)
+    private void SendPayloads(int member, in RunPart rumors, bool isRepair, MonotonicTime now)
     {
-        counters.PayloadsSent++;
-        counters.PayloadsRepaired += isRepair ? 1 : 0;
-        rumor.IsSent = true;
-        GossipMembers members = peers.Members;
-        if (!outbox.Takes(rumor))
+        counters.PayloadsSent += rumors.Count;
+        counters.PayloadsRepaired += isRepair ? rumors.Count : 0;
+        rumors.Run.IsSent = true;
+        if (!TryGather(member, rumors))
         {
-            // The chunks of a large payload do not pass the outbox, and must not overtake its description.
-            outbox.Flush();
-            effects.Send(members[member], ToMessage(rumor, now));
-            return;
+            for (int i = 0; i < rumors.Count; i++)
+            {
+                SendAlone(member, rumors[i], now);
+            }
+        }
+    }
+
+    private bool TryGather(int member, in RunPart rumors)
+    {
+        GossipMembers members = peers.Members;
+        if (!outbox.Takes(rumors))
+        {
+            return false;
         }
 
         ref StreamPeer peer = ref members.StreamOf(member);
         if (peer.KnowsStreams)
         {
-            outbox.Add(members[member], ref peer.OutboxPlace, peers.Group, rumor);
-            return;
+            outbox.Add(members[member], ref peer.OutboxPlace, peers.Group, rumors);
         }
 
-        outbox.Send(members[member], ToMessage(rumor, now));
-        if (_span.Payloads >= StreamPayloads)
+        return peer.KnowsStreams;
+    }
+
+    private void SendAlone(int member, in RunPart rumor, MonotonicTime now)
+    {
+        if (!outbox.Takes(rumor))
         {
-            QueryStreams(member, now);
+            // The chunks of a large payload do not pass the outbox, and must not overtake its description.
+            outbox.Flush();
+            effects.Send(peers.Members[member], ToMessage(rumor, now));
+        }
+        else if (!TryGather(member, rumor))
+        {
+            outbox.Send(peers.Members[member], ToMessage(rumor, now));
+            if (_span.Payloads >= StreamPayloads)
+            {
+                QueryStreams(member, now);
+            }
         }
     }
 }

@@ -23,7 +23,7 @@ internal sealed class GroupRepair
     private readonly DigestExchange _exchange;
     private readonly RepairPartners _partners;
     private readonly MissingRequests _requests;
-    private readonly List<StoredRumor> _answer = [];
+    private readonly List<RunPart> _answer = [];
     private (NodeId Origin, ulong Sequence) _latest;
     private MonotonicTime _budgetEnd;
     private long _bytesSent;
@@ -94,21 +94,16 @@ internal sealed class GroupRepair
         }
     }
 
-    /// <summary>Counts a new rumor, and schedules comparisons unless it is a further one of the same run.</summary>
-    public void OnStored(StoredRumor rumor, bool isRepair, MonotonicTime now, bool isFurther = false)
+    /// <summary>Counts new rumors, and schedules comparisons.</summary>
+    public void OnStored(in RunPart rumors, bool isRepair, MonotonicTime now)
     {
-        bool isOld = _effects.IsOld(rumor, now);
-        Missing.Late.OnStored(isOld ? 0 : _store.ShareOf(rumor.Payload.Length));
-        _latest = isRepair ? _latest : (rumor.Origin.Origin, rumor.Sequence);
-        if (isFurther)
-        {
-            return;
-        }
-
+        bool isOld = _effects.IsOld(rumors, now);
+        Missing.Late.OnStored(isOld ? 0 : _store.ShareOf(rumors.Bytes, rumors.Count));
+        _latest = isRepair ? _latest : (rumors.Run.Origin.Origin, rumors.Last);
         Missing.Waits.Limit = _store.IsFull ? (now - _store.OldestArrival) / 8 : TimeSpan.MaxValue;
         if (_peers.HasOthers)
         {
-            _schedule.OnRumor(rumor.Hops, _peers.View.Members.Count, now, isOld);
+            _schedule.OnRumor(rumors.Run.Hops, _peers.View.Members.Count, now, isOld);
         }
         else
         {
@@ -188,7 +183,7 @@ internal sealed class GroupRepair
         {
             if (_store.Find(pull.Origin, pull.Sequences[i]) is { } stored)
             {
-                _bytesSent += stored.Payload.Length;
+                _bytesSent += stored.Bytes;
                 _answer.Add(stored);
             }
         }
@@ -222,7 +217,7 @@ internal sealed class GroupRepair
 
         for (ulong sequence = own.Oldest; sequence <= own.Window.Top; sequence++)
         {
-            if (own.Find(sequence) is { IsSent: false } rumor)
+            if (own.Find(sequence) is { Run.IsSent: false } rumor)
             {
                 _answer.Add(rumor);
             }

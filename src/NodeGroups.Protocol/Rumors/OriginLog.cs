@@ -53,13 +53,17 @@ internal sealed class OriginLog(NodeId origin, int windowSize)
     }
 
     /// <summary>Finds a retained rumor.</summary>
-    public StoredRumor? Find(ulong sequence) => _retained.Find(sequence);
+    /// <param name="sequence">Its number.</param>
+    /// <param name="most">The most rumors to return: it and the next ones of its run.</param>
+    public RunPart? Find(ulong sequence, int most = 1) => _retained.Find(sequence) is { } run
+        ? new RunPart(run, sequence, Math.Min(most, run.Count - (int)(sequence - run.Sequence)))
+        : null;
 
-    /// <summary>Retains a rumor.</summary>
-    public void Add(StoredRumor rumor) => _retained.Add(rumor);
+    /// <summary>Retains rumors.</summary>
+    public void Add(StoredRun run) => _retained.Add(run);
 
-    /// <summary>Removes a retained rumor.</summary>
-    public void Remove(ulong sequence) => _retained.Remove(sequence);
+    /// <summary>Removes the first rumors of a run.</summary>
+    public void Remove(StoredRun run, int count) => _retained.Remove(run, count);
 
     /// <summary>Records that a peer no longer retains the sequences up to a floor. The fourth such report makes them
     /// lost.</summary>

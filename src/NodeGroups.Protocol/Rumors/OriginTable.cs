@@ -27,7 +27,7 @@ internal sealed class OriginTable(GossipSettings settings, NodeId self, Predicat
     /// <summary>Finds or adds an origin; null if it is unknown and there is no room.</summary>
     public OriginLog? Get(NodeId origin, MonotonicTime now)
     {
-        if (_byOrigin.TryGetValue(origin, out OriginLog? log))
+        if (Find(origin) is { } log)
         {
             log.Mentioned = now;
             return log;

@@ -67,10 +67,46 @@ internal sealed class OriginWindow(int size)
         }
 
         EnsureCapacity(sequence - Floor);
-        ulong place = sequence % Capacity;
-        _bits[place >> 6] |= 1UL << (int)(place & 63);
+        Set(sequence);
         Top = Math.Max(Top, sequence);
         return WindowMark.New;
+    }
+
+    /// <summary>Counts the known sequences from one on, up to a number.</summary>
+    public int CountKnown(ulong sequence, int most)
+    {
+        int count = sequence <= Floor ? (int)Math.Min((ulong)most, Floor - sequence + 1) : 0;
+        while (count < most && Knows(sequence + (ulong)count))
+        {
+            count++;
+        }
+
+        return count;
+    }
+
+    /// <summary>Records sequences that follow the top, as far as the window need not move for them.</summary>
+    /// <returns>The number of sequences recorded.</returns>
+    public int MarkNext(ulong sequence, int most)
+    {
+        if (sequence != Top + 1)
+        {
+            return 0;
+        }
+
+        if (Top == Floor)
+        {
+            Top = Floor += (ulong)most;
+            return most;
+        }
+
+        int count = (int)Math.Min((ulong)most, (ulong)size - (Top - Floor));
+        EnsureCapacity(Top - Floor + (ulong)count);
+        for (int i = 0; i < count; i++)
+        {
+            Set(++Top);
+        }
+
+        return count;
     }
 
     /// <summary>Raises the floor. Missing sequences below it are lost.</summary>
@@ -137,6 +173,12 @@ internal sealed class OriginWindow(int size)
         return (_bits[place >> 6] >> (int)(place & 63) & 1) != 0;
     }
 
+    private void Set(ulong sequence)
+    {
+        ulong place = sequence % Capacity;
+        _bits[place >> 6] |= 1UL << (int)(place & 63);
+    }
+
     private void Clear(ulong sequence)
     {
         ulong place = sequence % Capacity;
@@ -168,8 +210,7 @@ internal sealed class OriginWindow(int size)
             ulong place = sequence % old;
             if ((former[place >> 6] >> (int)(place & 63) & 1) != 0)
             {
-                place = sequence % Capacity;
-                _bits[place >> 6] |= 1UL << (int)(place & 63);
+                Set(sequence);
             }
         }
     }

@@ -1,4 +1,3 @@
-using System.Buffers.Binary;
 using System.Runtime.InteropServices;
 using NodeGroups.Protocol;
 
@@ -18,18 +17,21 @@ internal sealed class Outbox(int limit, IEffects effects)
 
     /// <summary>The first rumor of the series that was copied last.</summary>
     private RumorMessage? _first;
-    private OriginLog? _origin;
-    private ulong _latest;
+
+    /// <summary>The rumors that were copied last.</summary>
+    private (OriginLog? Origin, ulong Sequence, int Count) _latest;
     private int _latestStart;
     private int _end;
+    private int _placeOfAll;
 
     /// <summary>Gets a value indicating whether nothing waits.</summary>
     public bool IsEmpty => _entries.Count == 0;
 
-    /// <summary>Returns whether a rumor can be part of a run.</summary>
-    public bool Takes(StoredRumor rumor) =>
-        rumor.Payload.Length <= Math.Min(limit - RumorRun.LengthBytes, ProtocolLimits.RunPayloadBytes)
-        && !LargeKind.IsLarge(rumor.Kind);
+    /// <summary>Returns whether rumors can be part of a run.</summary>
+    public bool Takes(in RunPart rumors) =>
+        IsLatest(rumors)
+        || (SizeOf(rumors) <= limit && !LargeKind.IsLarge(rumors.Run.Kind)
+            && (rumors.Count > 1 || rumors.Bytes <= ProtocolLimits.RunPayloadBytes));
 
     /// <summary>Sends a message after those that wait.</summary>
     public void Send(in Peer to, GossipEnvelope message)
@@ -45,35 +47,17 @@ internal sealed class Outbox(int limit, IEffects effects)
         }
     }
 
-    /// <summary>Adds a rumor that it <see cref="Takes"/>, to the member's run if it continues that.</summary>
+    /// <summary>Adds rumors that it <see cref="Takes"/>, to the member's run if they continue that.</summary>
     /// <param name="to">The member.</param>
     /// <param name="place">The member's latest place here; negative to start a new run.</param>
     /// <param name="group">The group.</param>
-    /// <param name="rumor">The rumor.</param>
-    public void Add(in Peer to, ref int place, GroupName group, StoredRumor rumor)
-    {
-        FlushIfFull();
-        if (rumor.Origin != _origin || rumor.Sequence != _latest)
-        {
-            Copy(group, rumor);
-        }
+    /// <param name="rumors">The rumors.</param>
+    public void Add(in Peer to, ref int place, GroupName group, in RunPart rumors) =>
+        Add(to, all: null, ref place, group, rumors);
 
-        if ((uint)place < (uint)_entries.Count)
-        {
-            ref Entry run = ref CollectionsMarshal.AsSpan(_entries)[place];
-            if (run.End == _latestStart && ReferenceEquals(run.Message, _first) && run.To.Id == to.Id
-                && run.Count < ProtocolLimits.RumorsPerRun)
-            {
-                run.End = _end;
-                run.Count++;
-                return;
-            }
-        }
-
-        place = _entries.Count;
-        _entries.Add(
-            new Entry { To = to, Message = _first!, Sequence = _latest, Count = 1, Start = _latestStart, End = _end });
-    }
+    /// <summary>Adds rumors that it <see cref="Takes"/> for all other members.</summary>
+    public void AddForAll(GossipMembers members, GroupName group, in RunPart rumors) =>
+        Add(to: default, members, ref _placeOfAll, group, rumors);
 
     /// <summary>Sends everything. Equal runs for several members are one instance.</summary>
     public void Flush()
@@ -82,6 +66,39 @@ internal sealed class Outbox(int limit, IEffects effects)
         {
             SendAll();
         }
+    }
+
+    private void Add(in Peer to, GossipMembers? all, ref int place, GroupName group, in RunPart rumors)
+    {
+        FlushIfFull();
+        if (!IsLatest(rumors))
+        {
+            Copy(group, rumors);
+        }
+
+        if ((uint)place < (uint)_entries.Count)
+        {
+            ref Entry run = ref CollectionsMarshal.AsSpan(_entries)[place];
+            if (run.End == _latestStart && ReferenceEquals(run.Message, _first) && run.To.Id == to.Id && run.All == all
+                && run.Count + rumors.Count <= ProtocolLimits.RumorsPerRun)
+            {
+                run.End = _end;
+                run.Count += rumors.Count;
+                return;
+            }
+        }
+
+        place = _entries.Count;
+        _entries.Add(new Entry
+        {
+            To = to,
+            All = all,
+            Message = _first!,
+            Sequence = rumors.Sequence,
+            Count = rumors.Count,
+            Start = _latestStart,
+            End = _end,
+        });
     }
 
     private void SendAll()
@@ -96,13 +113,30 @@ internal sealed class Outbox(int limit, IEffects effects)
                     run = (entry.Start, entry.End, ToMessage(entry));
                 }
 
-                effects.Send(entry.To, entry.Count > 0 ? run.Message! : entry.Message);
+                Send(entry, entry.Count > 0 ? run.Message! : entry.Message);
             }
         }
         finally
         {
             _entries.Clear();
-            (_first, _origin, _end) = (null, null, 0);
+            (_first, _latest, _end) = (null, default, 0);
+        }
+    }
+
+    private void Send(in Entry entry, GossipEnvelope message)
+    {
+        if (entry.All is not { } members)
+        {
+            effects.Send(entry.To, message);
+            return;
+        }
+
+        for (int member = 0; member < members.Count; member++)
+        {
+            if (member != members.SelfIndex)
+            {
+                effects.Send(members[member], message);
+            }
         }
     }
 
@@ -114,10 +148,9 @@ internal sealed class Outbox(int limit, IEffects effects)
         }
     }
 
-    private void Copy(GroupName group, StoredRumor rumor)
+    private void Copy(GroupName group, in RunPart rumors)
     {
-        ReadOnlySpan<byte> payload = rumor.Payload.Span;
-        int size = RumorRun.LengthBytes + payload.Length;
+        int size = SizeOf(rumors);
         if (_end + size > limit)
         {
             Flush();
@@ -128,19 +161,24 @@ internal sealed class Outbox(int limit, IEffects effects)
             Array.Resize(ref _bytes, Math.Min(limit, 2 * (_end + size)));
         }
 
-        if (!Continues(rumor))
+        if (!Continues(rumors.Run, rumors.Sequence))
         {
-            (_first, _origin) = (rumor.CreateOutgoing(group, payload: default), rumor.Origin);
+            _first = rumors.CreateOutgoing(group, payload: default);
         }
 
-        BinaryPrimitives.WriteUInt16LittleEndian(_bytes.AsSpan(_end), (ushort)payload.Length);
-        payload.CopyTo(_bytes.AsSpan(_end + RumorRun.LengthBytes));
-        (_latest, _latestStart, _end) = (rumor.Sequence, _end, _end + size);
+        rumors.CopyTo(_bytes.AsSpan(_end));
+        (_latest, _latestStart, _end) = ((rumors.Run.Origin, rumors.Sequence, rumors.Count), _end, _end + size);
     }
 
-    private bool Continues(StoredRumor rumor) =>
-        rumor.Origin == _origin && rumor.Sequence == _latest + 1 && rumor.Hops + 1 == _first!.Hops
-        && rumor.Route == _first.Route && rumor.Kind == _first.Kind && rumor.Topic == _first.Topic;
+    private static int SizeOf(in RunPart rumors) => rumors.Bytes + (rumors.Count * RumorRun.LengthBytes);
+
+    private bool IsLatest(in RunPart rumors) =>
+        rumors.Run.Origin == _latest.Origin && rumors.Sequence == _latest.Sequence && rumors.Count == _latest.Count;
+
+    private bool Continues(StoredRun run, ulong sequence) =>
+        run.Origin == _latest.Origin && sequence == _latest.Sequence + (ulong)_latest.Count
+        && run.Hops + 1 == _first!.Hops && run.Route == _first.Route && run.Kind == _first.Kind
+        && run.Topic == _first.Topic;
 
     private GossipEnvelope ToMessage(in Entry entry)
     {
@@ -157,6 +195,9 @@ internal sealed class Outbox(int limit, IEffects effects)
     private struct Entry
     {
         public Peer To;
+
+        /// <summary>The receivers, if all other members are.</summary>
+        public GossipMembers? All;
         public GossipEnvelope Message;
         public ulong Sequence;
         public int Count;

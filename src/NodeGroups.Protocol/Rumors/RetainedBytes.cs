@@ -1,3 +1,6 @@
+using System.Runtime.InteropServices;
+using NodeGroups.Protocol;
+
 namespace NodeGroups.Gossip;
 
 /// <summary>The memory of retained payloads, which is used again and again.</summary>
@@ -6,7 +9,7 @@ namespace NodeGroups.Gossip;
 internal sealed class RetainedBytes
 {
     /// <summary>The largest payload that shares a block with others.</summary>
-    public const int PayloadLimit = Protocol.ProtocolLimits.RunPayloadBytes;
+    public const int PayloadLimit = ProtocolLimits.RunPayloadBytes;
 
     private const int FirstBlock = 1024;
     private const int LargestBlock = 32_768;
@@ -27,20 +30,50 @@ internal sealed class RetainedBytes
             return block.Bytes.AsMemory(0, payload.Length);
         }
 
-        if (_current is null || _current.Bytes.Length - _current.Used < payload.Length)
+        block = MakeRoom(payload.Length);
+        Memory<byte> copy = block.Take(payload.Length);
+        payload.CopyTo(copy.Span);
+        return copy;
+    }
+
+    /// <summary>Copies as many payloads of a <see cref="RumorRun"/> as fit a block, in the form that a
+    /// <see cref="StoredRun"/> has.</summary>
+    /// <param name="payloads">The payloads; afterwards those that were not copied.</param>
+    /// <param name="count">The most payloads; afterwards how many were copied, at least one.</param>
+    /// <param name="bytesLimit">The most bytes, unless the first payload has more.</param>
+    /// <param name="block">Must be released when the copy is not used any more.</param>
+    public ReadOnlyMemory<byte> Add(ref ReadOnlySpan<byte> payloads, ref int count, long bytesLimit, out Block block)
+    {
+        ReadOnlySpan<byte> rest = payloads;
+        ReadOnlySpan<byte> first = RumorRun.Cut(ref rest);
+        ReadOnlySpan<byte> afterFirst = rest;
+        block = MakeRoom(first.Length);
+        int room = (int)Math.Min(block.Bytes.Length - block.Used, bytesLimit);
+        Span<ushort> ends = stackalloc ushort[count];
+        ends[0] = (ushort)(payloads.Length - rest.Length);
+        for (count = 1; count < ends.Length; count++)
         {
-            int size = Math.Clamp(2 * (_current?.Bytes.Length ?? 0), FirstBlock, LargestBlock);
-            size = Math.Max(size, payload.Length);
-            Block? former = _current;
-            _current = _free.TryPop(out Block? free) ? free : new Block(GC.AllocateUninitializedArray<byte>(size));
-            FreeIfUnused(former);
+            _ = RumorRun.Cut(ref rest);
+            int end = payloads.Length - rest.Length;
+            if (end + ((count + 1) * StoredRun.EndBytes) > room)
+            {
+                break;
+            }
+
+            ends[count] = (ushort)end;
         }
 
-        block = _current;
-        Memory<byte> copy = block.Bytes.AsMemory(block.Used, payload.Length);
-        payload.CopyTo(copy.Span);
-        block.Used += payload.Length;
-        block.Payloads++;
+        if (count == 1)
+        {
+            payloads = afterFirst;
+            return Add(first, out block);
+        }
+
+        int bytes = ends[count - 1];
+        Memory<byte> copy = block.Take(bytes + (count * StoredRun.EndBytes));
+        payloads[..bytes].CopyTo(copy.Span);
+        MemoryMarshal.AsBytes(ends[..count]).CopyTo(copy.Span[bytes..]);
+        payloads = payloads[bytes..];
         return copy;
     }
 
@@ -54,11 +87,26 @@ internal sealed class RetainedBytes
             return;
         }
 
-        block.Payloads--;
+        block.Copies--;
         if (block != _current)
         {
             FreeIfUnused(block);
         }
+    }
+
+    /// <summary>Gets the shared block, or a new one if that has no room.</summary>
+    private Block MakeRoom(int bytes)
+    {
+        if (_current is null || _current.Bytes.Length - _current.Used < bytes)
+        {
+            int size = Math.Clamp(2 * (_current?.Bytes.Length ?? 0), FirstBlock, LargestBlock);
+            size = Math.Max(size, bytes);
+            Block? former = _current;
+            _current = _free.TryPop(out Block? free) ? free : new Block(GC.AllocateUninitializedArray<byte>(size));
+            FreeIfUnused(former);
+        }
+
+        return _current;
     }
 
     /// <summary>Gets a block for one payload, at most a quarter larger than that.</summary>
@@ -78,7 +126,7 @@ internal sealed class RetainedBytes
 
     private void FreeIfUnused(Block? block)
     {
-        if (block is { Payloads: 0, Bytes.Length: LargestBlock } && _free.Count < FreeLimit)
+        if (block is { Copies: 0, Bytes.Length: LargestBlock } && _free.Count < FreeLimit)
         {
             block.Used = 0;
             _free.Push(block);
@@ -97,7 +145,14 @@ internal sealed class RetainedBytes
         /// <summary>Gets or sets how much of it has been given away.</summary>
         public int Used { get; set; }
 
-        /// <summary>Gets or sets the number of payloads that are still used.</summary>
-        public int Payloads { get; set; }
+        /// <summary>Gets or sets the number of copies that are still used.</summary>
+        public int Copies { get; set; }
+
+        /// <summary>Gives the next bytes away for a copy.</summary>
+        public Memory<byte> Take(int count)
+        {
+            (Used, Copies) = (Used + count, Copies + 1);
+            return Bytes.AsMemory(Used - count, count);
+        }
     }
 }

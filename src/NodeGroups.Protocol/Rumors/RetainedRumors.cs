@@ -1,97 +1,117 @@
-using System.Numerics;
-
 namespace NodeGroups.Gossip;
 
 /// <summary>The retained rumors of one origin by number.</summary>
-/// <remarks>Numbers have no gaps, so almost all rumors are in a ring of places, where they are found fastest. Those far
-/// from the others are in a dictionary: a ring for them would be large and almost empty.</remarks>
+/// <remarks>Their runs are in a sorted ring. Nearly all come at its end and go at its start; for the others, the
+/// shorter side moves.</remarks>
 internal sealed class RetainedRumors
 {
     private const int FirstPlaces = 4;
 
-    /// <summary>How many places may be empty in a ring with few rumors.</summary>
-    private const ulong EmptyLimit = 256;
+    /// <summary>The most places that are kept while there is no rumor.</summary>
+    private const int EmptyLimit = 256;
 
-    /// <summary>How many places there may be for each rumor in a ring with many.</summary>
-    private const ulong PlacesForEach = 4;
-
-    private readonly Dictionary<ulong, StoredRumor> _apart = [];
-    private StoredRumor?[] _places = [];
-    private int _placed;
-    private ulong _first;
-    private ulong _last;
+    private (ulong Last, StoredRun Run)[] _places = [];
+    private int _start;
+    private int _runs;
 
     /// <summary>Gets the number of rumors.</summary>
-    public int Count => _placed + _apart.Count;
+    public int Count { get; private set; }
 
     /// <summary>Gets the smallest number; 0 if there is none.</summary>
-    public ulong Oldest => Count == 0 ? 0
-        : Math.Min(_placed > 0 ? _first : ulong.MaxValue, _apart.Count > 0 ? _apart.Keys.Min() : ulong.MaxValue);
+    public ulong Oldest => _runs == 0 ? 0 : At(0).Run.Sequence;
 
-    /// <summary>Finds a rumor.</summary>
-    public StoredRumor? Find(ulong sequence) =>
-        FindPlaced(sequence) ?? (_apart.Count > 0 ? _apart.GetValueOrDefault(sequence) : null);
+    /// <summary>Finds the run of a rumor.</summary>
+    public StoredRun? Find(ulong sequence) =>
+        Search(sequence) is int index && index < _runs && At(index).Run.Sequence <= sequence ? At(index).Run : null;
 
-    /// <summary>Adds a rumor that is not there yet.</summary>
-    public void Add(StoredRumor rumor)
+    /// <summary>Adds rumors that are not there yet.</summary>
+    public void Add(StoredRun run)
     {
-        ulong sequence = rumor.Sequence;
-        ulong first = _placed == 0 ? sequence : Math.Min(_first, sequence);
-        ulong last = _placed == 0 ? sequence : Math.Max(_last, sequence);
-        if (last - first >= EmptyLimit + (PlacesForEach * (ulong)_placed))
+        if (_runs == _places.Length)
         {
-            _apart.Add(sequence, rumor);
-            return;
+            Grow();
         }
 
-        (_first, _last) = (first, last);
-        EnsurePlaces(last - first + 1);
-        PlaceOf(sequence) = rumor;
-        _placed++;
+        int index = Search(run.Sequence);
+        if (index < _runs / 2)
+        {
+            _start--;
+            Move(from: 1, to: 0, count: index);
+        }
+        else
+        {
+            Move(from: index, to: index + 1, count: _runs - index);
+        }
+
+        At(index) = (run.Sequence + (ulong)run.Count - 1, run);
+        _runs++;
+        Count += run.Count;
     }
 
-    /// <summary>Removes a rumor, if it is there.</summary>
-    public void Remove(ulong sequence)
+    /// <summary>Removes the first rumors of a run, which still has them.</summary>
+    public void Remove(StoredRun run, int count)
     {
-        if (FindPlaced(sequence) is null)
+        Count -= count;
+        if (count < run.Count)
         {
-            _apart.Remove(sequence);
             return;
         }
 
-        PlaceOf(sequence) = null;
-        if (--_placed == 0)
+        int index = At(0).Run == run ? 0 : Search(run.Sequence);
+        if (index < --_runs / 2)
         {
-            _places = _places.Length > (int)EmptyLimit ? [] : _places;
-            return;
+            Move(from: 0, to: 1, count: index);
+            At(0) = default;
+            _start++;
+        }
+        else
+        {
+            Move(from: index + 1, to: index, count: _runs - index);
+            At(_runs) = default;
         }
 
-        while (PlaceOf(_first) is null)
+        _places = _runs == 0 && _places.Length > EmptyLimit ? [] : _places;
+    }
+
+    private ref (ulong Last, StoredRun Run) At(int index) => ref _places[(_start + index) & (_places.Length - 1)];
+
+    /// <summary>Finds the first run that does not end before a number. It searches from the end in growing steps, as
+    /// most numbers are recent.</summary>
+    private int Search(ulong sequence)
+    {
+        int high = _runs;
+        int step = 1;
+        for (; step <= high && At(high - step).Last >= sequence; step *= 2)
         {
-            _first++;
+            high -= step;
+        }
+
+        for (int low = Math.Max(0, high - step + 1); low < high;)
+        {
+            int middle = (low + high) / 2;
+            (low, high) = At(middle).Last >= sequence ? (low, middle) : (middle + 1, high);
+        }
+
+        return high;
+    }
+
+    private void Move(int from, int to, int count)
+    {
+        for (int i = 0; i < count; i++)
+        {
+            int offset = to < from ? i : count - 1 - i;
+            At(to + offset) = At(from + offset);
         }
     }
 
-    private StoredRumor? FindPlaced(ulong sequence) =>
-        _placed > 0 && sequence >= _first && sequence <= _last ? PlaceOf(sequence) : null;
-
-    private ref StoredRumor? PlaceOf(ulong sequence) => ref _places[sequence & (ulong)(_places.Length - 1)];
-
-    private void EnsurePlaces(ulong count)
+    private void Grow()
     {
-        if (count <= (ulong)_places.Length)
+        (ulong, StoredRun)[] larger = new (ulong, StoredRun)[Math.Max(FirstPlaces, 2 * _runs)];
+        for (int i = 0; i < _runs; i++)
         {
-            return;
+            larger[i] = At(i);
         }
 
-        StoredRumor?[] former = _places;
-        _places = new StoredRumor?[Math.Max(FirstPlaces, (int)BitOperations.RoundUpToPowerOf2(count))];
-        foreach (StoredRumor? rumor in former)
-        {
-            if (rumor is not null)
-            {
-                PlaceOf(rumor.Sequence) = rumor;
-            }
-        }
+        (_places, _start) = (larger, 0);
     }
 }

@@ -26,9 +26,9 @@ internal sealed class RouteReporter(
 
     /// <summary>Records the route of a rumor published here.</summary>
     /// <remarks>The description of a large payload is skipped: it was counted as striped.</remarks>
-    public void Record(StoredRumor rumor)
+    public void Record(in RunPart rumor)
     {
-        if (LargeKind.IsLarge(rumor.Kind) || !RumorRoute.TryRead(rumor.Route, out RumorRoute route))
+        if (LargeKind.IsLarge(rumor.Run.Kind) || !RumorRoute.TryRead(rumor.Run.Route, out RumorRoute route))
         {
             return;
         }
@@ -38,16 +38,16 @@ internal sealed class RouteReporter(
         counters.RumorsOnTrees += route.Strategy == PlannedStrategy.Tree ? 1 : 0;
         int members = peers.Members.PeerCount + 1;
         route = route.Strategy == PlannedStrategy.Broadcast ? RouteChoice.ToAll(members) : route;
-        if (_plan is { } former && IsLike(former, route, rumor.Payload.Length))
+        if (_plan is { } former && IsLike(former, route, rumor.Bytes))
         {
             Report(former);
             return;
         }
 
-        bool isStream = rumor.Payload.Length <= RouteChoice.LightBytes && (route.Strategy == PlannedStrategy.Tree
+        bool isStream = rumor.Bytes <= RouteChoice.LightBytes && (route.Strategy == PlannedStrategy.Tree
             || (route.Strategy == PlannedStrategy.Broadcast && members > RouteChoice.BroadcastMembers));
         GossipConditions conditions = isStream ? _conditions with { IsStream = true } : _conditions;
-        Report(new GossipPlan(members, rumor.Payload.Length, conditions, route, settings));
+        Report(new GossipPlan(members, rumor.Bytes, conditions, route, settings));
     }
 
     /// <summary>Records a large payload published here, which is always striped.</summary>

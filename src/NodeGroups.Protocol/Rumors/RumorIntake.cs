@@ -1,27 +1,19 @@
 using NodeGroups.Protocol;
+using static NodeGroups.Gossip.RumorAdmission;
 
 namespace NodeGroups.Gossip;
 
-/// <summary>Takes rumors into a group: checks them, recognizes duplicates, stores and delivers new ones, and tells
-/// the strategy.</summary>
+/// <summary>Takes rumors into a group: stores and delivers new ones, and tells the strategy.</summary>
 internal sealed class RumorIntake(
-    GossipSettings settings,
     GroupPeers peers,
     RumorStore store,
     GroupRepair repair,
-    OriginHolds holds,
+    RumorAdmission admission,
     TransferEngine transfers,
     StrategyHost strategy,
     GroupEffects effects,
     NodeCounters counters)
 {
-    private const int HopLimit = 1_000_000;
-    private const ulong GapLimit = 1024;
-
-    /// <summary>The limit before the first rumor of an origin: most of those were published before this node took part,
-    /// and come by digests.</summary>
-    private const ulong FirstGapLimit = 64;
-
     /// <summary>Stores and delivers a rumor of this node.</summary>
     /// <param name="command">The publication.</param>
     /// <param name="description">What travels instead of a large payload; else empty.</param>
@@ -57,19 +49,28 @@ internal sealed class RumorIntake(
             return;
         }
 
-        if (FindOrigin(rumor, count: 1, now) is not { } log)
+        if (admission.FindOrigin(rumor, count: 1, now) is not { } log)
         {
             return;
         }
 
         Arrival arrival = new(sender.Id, rumor, log, waited, now);
-        if (Admit(arrival, rumor.Sequence, rumor.Payload.Span, out bool isRepair) is not { } age)
+        Verdict verdict = admission.Admit(arrival, rumor.Sequence, rumor.Payload.Length);
+        RumorHeader header = arrival.ToHeader(rumor.Sequence, rumor.Payload.Length, verdict.IsRepair);
+        if (verdict.IsKnown)
+        {
+            bool differs = log.Find(rumor.Sequence)?.Payload.Span.SequenceEqual(rumor.Payload.Span) == false;
+            counters.RumorsContradicted += differs ? 1 : 0;
+            strategy.OnDuplicates(header, count: 1, hasStates: false, now);
+        }
+
+        if (!verdict.IsNew)
         {
             return;
         }
 
         rumor.MovePayload(OwnPayload.Of(rumor.Payload));
-        repair.OnStored(store.Add(rumor, log, age, now), isRepair, now);
+        repair.OnStored(store.Add(rumor, log, verdict.Age, now), verdict.IsRepair, now);
         effects.OnStored(rumor);
         if (!isLarge)
         {
@@ -80,39 +81,35 @@ internal sealed class RumorIntake(
             transfers.Begin(rumor, LargeDescription.Read(rumor.Payload)!, sender, now);
         }
 
-        strategy.OnRumor(arrival.ToHeader(rumor.Sequence, rumor.Payload.Length, isRepair), now);
+        strategy.OnRumor(header, now);
         SendReceipt(log);
     }
 
-    /// <summary>Handles each rumor of a run like a single one, and delivers consecutive new ones together.</summary>
+    /// <summary>Handles a run like its single rumors, but those together that get the same verdict.</summary>
     public void Receive(in Peer sender, RumorRun run, TimeSpan waited, MonotonicTime now)
     {
-        if (FindOrigin(run.First, run.Count, now) is not { } log)
+        if (admission.FindOrigin(run.First, run.Count, now) is not { } log)
         {
             return;
         }
 
         Arrival arrival = new(sender.Id, run.First, log, waited, now);
-        ReadOnlySpan<byte> rest = run.Payloads.Span;
-        (int Index, int Offset) undelivered = default;
-        for (int index = 0; index < run.Count; index++)
+        Verdict next = Admit(arrival, run.First.Sequence, run.Payloads.Span);
+        for (RumorRun? rest = run; rest is not null;)
         {
-            int offset = run.Payloads.Length - rest.Length;
-            ulong sequence = run.First.Sequence + (ulong)index;
-            ReadOnlySpan<byte> payload = RumorRun.Cut(ref rest);
-            if (Admit(arrival, sequence, payload, out bool isRepair) is not { } age)
+            Verdict verdict = next;
+            int count = CountAlike(arrival, rest, ref next);
+            (RumorRun alike, rest) = rest.Split(count);
+            if (verdict.IsNew)
             {
-                Deliver(run, undelivered, (index, offset));
-                undelivered = (index + 1, run.Payloads.Length - rest.Length);
-                continue;
+                Store(arrival, alike, verdict);
             }
-
-            StoredRumor stored = store.Add(run.First, sequence, payload, log, age, now);
-            repair.OnStored(stored, isRepair, now, isFurther: index > undelivered.Index);
-            strategy.OnRumor(arrival.ToHeader(sequence, payload.Length, isRepair), now);
+            else if (verdict.IsKnown)
+            {
+                Discard(arrival, alike, verdict.IsRepair);
+            }
         }
 
-        Deliver(run, undelivered, (run.Count, run.Payloads.Length));
         SendReceipt(log);
     }
 
@@ -137,72 +134,71 @@ internal sealed class RumorIntake(
         }
     }
 
-    /// <summary>Finds or adds the origin of consecutive rumors; null, and counted, if they are refused.</summary>
-    private OriginLog? FindOrigin(RumorMessage first, int count, MonotonicTime now)
-    {
-        ulong last = first.Sequence + (ulong)count - 1;
-        if (first.Sequence == 0 || last > (first.Origin == peers.Self ? store.Published : long.MaxValue)
-            || first.Origin.IsNone || first.Hops is < 1 or > HopLimit)
-        {
-            effects.Drop();
-            return null;
-        }
+    private Verdict Admit(in Arrival arrival, ulong sequence, ReadOnlySpan<byte> payloads) =>
+        admission.Admit(arrival, sequence, RumorRun.Cut(ref payloads).Length);
 
-        OriginLog? log = store.GetOrigin(first.Origin, now);
-        counters.RumorsRefused += log is null ? count : 0;
-        return log;
+    /// <summary>Admits the rumors after the first of a run until one gets another verdict.</summary>
+    /// <param name="arrival">The message.</param>
+    /// <param name="run">The rumors.</param>
+    /// <param name="verdict">That on the first rumor; afterwards that on the first one which differs.</param>
+    /// <returns>The number of rumors with the first verdict.</returns>
+    private int CountAlike(in Arrival arrival, RumorRun run, ref Verdict verdict)
+    {
+        Verdict first = verdict;
+        ReadOnlySpan<byte> rest = run.Payloads.Span;
+        for (int count = 1; ; count++)
+        {
+            int alike = admission.AdmitAlike(arrival, first, run.First.Sequence + (ulong)count, run.Count - count);
+            count += alike;
+            if (count == run.Count)
+            {
+                return count;
+            }
+
+            rest = RumorRun.Skip(rest, alike + 1);
+            verdict = Admit(arrival, run.First.Sequence + (ulong)count, rest);
+            if (verdict != first)
+            {
+                return count;
+            }
+        }
     }
 
-    /// <summary>Marks a rumor as known, or handles it as a duplicate.</summary>
-    /// <returns>Its age if it is new and must be stored; else null.</returns>
-    private TimeSpan? Admit(in Arrival arrival, ulong sequence, ReadOnlySpan<byte> payload, out bool isRepair)
+    private void Store(in Arrival arrival, RumorRun run, in Verdict verdict)
     {
-        isRepair = false;
-        if (payload.Length > settings.PayloadBytesLimit)
+        ReadOnlySpan<byte> rest = run.Payloads.Span;
+        for (int done = 0; done < run.Count;)
         {
-            effects.Drop();
-            return null;
+            RunPart stored = store.Add(run, done, ref rest, arrival.Log, verdict.Age, arrival.Now);
+            repair.OnStored(stored, verdict.IsRepair, arrival.Now);
+            strategy.OnRumors(arrival.ToHeader(stored.Sequence, 0, verdict.IsRepair), stored, arrival.Now);
+            done += stored.Count;
         }
 
-        OriginLog log = arrival.Log;
-        log.StartAt(sequence);
-        TimeSpan age = arrival.Waited + repair.Missing.AgeOf(log.Origin, sequence);
-        isRepair = repair.Missing.Complete(log.Origin, sequence, arrival.From, arrival.Now);
-        ulong top = log.Window.Top;
-        switch (log.Window.Mark(sequence, out ulong lost))
-        {
-            case WindowMark.Known:
-                counters.RumorsRedundant++;
-                counters.RumorsContradicted += log.Find(sequence)?.Payload.Span.SequenceEqual(payload) == false ? 1 : 0;
-                strategy.OnMessage(arrival.From, arrival.ToDuplicate(sequence, isRepair), arrival.Now);
-                return null;
-            case WindowMark.TooFar:
-                effects.Drop();
-                repair.CompareSoon(arrival.Now);
-                return null;
-        }
-
-        effects.Lose(lost);
-        if (isRepair)
-        {
-            effects.CountRepaired();
-        }
-
-        holds.OnRumor(log, arrival.Now);
-        RecordGap(log, top, sequence, arrival.From, arrival.Now);
-        return age;
+        effects.Deliver(run);
     }
 
-    private void Deliver(RumorRun run, (int Index, int Offset) start, (int Index, int Offset) end)
+    /// <summary>Compares duplicates with what is retained, and shows them to the strategy.</summary>
+    private void Discard(in Arrival arrival, RumorRun run, bool isRepair)
     {
-        int count = end.Index - start.Index;
-        if (count > 0)
+        ReadOnlySpan<byte> rest = run.Payloads.Span;
+        bool hasStates = false;
+        for (int done = 0; done < run.Count;)
         {
-            effects.Deliver(count == run.Count ? run : new RumorRun(
-                run.First with { Sequence = run.First.Sequence + (ulong)start.Index },
-                count,
-                run.Payloads[start.Offset..end.Offset]));
+            if (arrival.Log.Find(run.First.Sequence + (ulong)done, most: run.Count - done) is { } stored)
+            {
+                counters.RumorsContradicted += stored.Compare(ref rest);
+                hasStates |= stored.Run.HasStates;
+                done += stored.Count;
+            }
+            else
+            {
+                rest = RumorRun.Skip(rest, 1);
+                done++;
+            }
         }
+
+        strategy.OnDuplicates(arrival.ToHeader(run.First.Sequence, 0, isRepair), run.Count, hasStates, arrival.Now);
     }
 
     private void SendReceipt(OriginLog log)
@@ -211,38 +207,5 @@ internal sealed class RumorIntake(
         {
             effects.Send(member, new Receipt(peers.Group, last));
         }
-    }
-
-    /// <summary>Records what lies between the former top and a later rumor: origins count without gaps, so it is on its
-    /// way or was missed.</summary>
-    private void RecordGap(OriginLog log, ulong top, ulong sequence, NodeId from, MonotonicTime now)
-    {
-        if (sequence <= top + 1)
-        {
-            return;
-        }
-
-        ulong limit = Math.Min(sequence, top == 0 ? FirstGapLimit : GapLimit);
-        ulong first = Math.Max(Math.Max(top, log.Window.Floor) + 1, sequence - limit);
-        for (ulong missing = first; missing < sequence; missing++)
-        {
-            if (!log.Window.Knows(missing))
-            {
-                repair.Missing.Add(log.Origin, missing, from, now, isHistory: missing <= log.History);
-            }
-        }
-    }
-
-    /// <summary>What the rumors of one message have in common.</summary>
-    private readonly record struct Arrival(
-        NodeId From, RumorMessage First, OriginLog Log, TimeSpan Waited, MonotonicTime Now)
-    {
-        public RumorHeader ToHeader(ulong sequence, int payloadBytes, bool isRepair) =>
-            new(IdOf(sequence), From, First.Hops, payloadBytes, isRepair, First.Route);
-
-        public GossipMessage ToDuplicate(ulong sequence, bool isRepair) =>
-            new(GossipMessageKind.Payload, IdOf(sequence), First.Hops, isRepair ? 1UL : 0) { Route = First.Route };
-
-        private RumorId IdOf(ulong sequence) => new(First.Group, First.Origin, sequence);
     }
 }

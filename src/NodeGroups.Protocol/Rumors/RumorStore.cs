@@ -16,22 +16,19 @@ internal sealed class RumorStore(GossipSettings settings, GroupPeers peers, Pred
 
     private readonly OriginTable _origins = new(settings, peers.Self, isClusterMember);
 
-    /// <summary>The rumors that were old on arrival. The others form a linked list in the order of their
-    /// ages.</summary>
-    private readonly PriorityQueue<StoredRumor, long> _old = new();
+    private readonly AgeOrder _order = new();
     private readonly RetainedBytes _payloads = new();
     private readonly double _shareOfRumor = 1.0 / settings.RetainedRumorsLimit;
     private readonly double _shareOfByte = 1.0 / settings.RetainedBytesLimit;
 
     /// <summary>Objects for the next rumors. Old objects that point to new ones cost the garbage collector much more
     /// than such that are filled again.</summary>
-    private readonly Stack<StoredRumor> _free = new();
+    private readonly Stack<StoredRun> _free = new();
 
-    /// <summary>Rumors of this node that were not displaced in their turn; see <see cref="NeededAfter"/>.</summary>
-    private readonly Queue<StoredRumor> _needed = new();
+    /// <summary>Rumors of this node that were not displaced in their turn; see <see cref="NeededAfter"/>. They are
+    /// stored one by one.</summary>
+    private readonly Queue<StoredRun> _needed = new();
     private double _neededShare;
-    private StoredRumor? _first;
-    private StoredRumor? _last;
     private int _latestBytes;
 
     /// <summary>Gets or sets how many rumors this node has published.</summary>
@@ -58,19 +55,16 @@ internal sealed class RumorStore(GossipSettings settings, GroupPeers peers, Pred
         Count >= settings.RetainedRumorsLimit || (Count > 0 && Bytes + _latestBytes > settings.RetainedBytesLimit);
 
     /// <summary>Gets a value indicating whether all members have confirmed the oldest rumor.</summary>
-    public bool IsOldestConfirmed => Oldest is { } oldest && oldest.Sequence <= oldest.Origin.Confirmed;
+    public bool IsOldestConfirmed => _order.Oldest is { } oldest && oldest.Sequence <= oldest.Origin.Confirmed;
 
     /// <summary>Gets when the oldest retained rumor arrived; zero if there is none.</summary>
-    public MonotonicTime OldestArrival => Oldest?.Arrived ?? MonotonicTime.Zero;
-
-    private StoredRumor? Oldest =>
-        _old.TryPeek(out StoredRumor? old, out long born) && !(_first?.Born < born) ? old : _first;
+    public MonotonicTime OldestArrival => _order.Oldest?.Arrived ?? MonotonicTime.Zero;
 
     /// <summary>Gets how much has been stored so far, in parts of the limits.</summary>
     public double Stored { get; private set; }
 
-    /// <summary>Gets the part of the limits that a payload takes.</summary>
-    public double ShareOf(int bytes) => double.MaxNative(_shareOfRumor, bytes * _shareOfByte);
+    /// <summary>Gets the part of the limits that payloads take.</summary>
+    public double ShareOf(int bytes, int rumors = 1) => double.MaxNative(rumors * _shareOfRumor, bytes * _shareOfByte);
 
     /// <summary>Finds an origin.</summary>
     public OriginLog? FindOrigin(NodeId origin) => _origins.Find(origin);
@@ -114,73 +108,57 @@ internal sealed class RumorStore(GossipSettings settings, GroupPeers peers, Pred
         Math.Max(log.Window.Top, log.Receipts?.Highest ?? 0) > log.Window.Floor && peers.View.Contains(log.Origin);
 
     /// <summary>Finds a retained rumor.</summary>
-    public StoredRumor? Find(NodeId origin, ulong sequence) => FindOrigin(origin)?.Find(sequence);
+    public RunPart? Find(NodeId origin, ulong sequence) => FindOrigin(origin)?.Find(sequence);
 
     /// <summary>Adds a rumor, and removes the oldest ones beyond a limit, which may include the new one.</summary>
-    public StoredRumor Add(RumorMessage message, OriginLog origin, TimeSpan age, MonotonicTime now) =>
-        Add(message, message.Sequence, message.Payload.Span, origin, age, now);
-
-    /// <summary>Adds a rumor that is like a message, but for its number and, if that is small, its payload.</summary>
-    public StoredRumor Add(
-        RumorMessage like,
-        ulong sequence,
-        ReadOnlySpan<byte> payload,
-        OriginLog origin,
-        TimeSpan age,
-        MonotonicTime now)
+    public RunPart Add(RumorMessage message, OriginLog origin, TimeSpan age, MonotonicTime now)
     {
-        StoredRumor rumor = _free.TryPop(out StoredRumor? free) ? free : new StoredRumor();
-        rumor.Set(like, sequence, origin, age, now);
+        StoredRun run = _free.TryPop(out StoredRun? free) ? free : new StoredRun();
+        run.Set(message, message.Sequence, origin, age, now);
 
         // A larger payload is worth a copy only in a stream, where it takes the memory of the one that it displaces.
-        if (payload.Length <= RetainedBytes.PayloadLimit || IsFull)
+        if (message.Payload.Length <= RetainedBytes.PayloadLimit || IsFull)
         {
-            rumor.SetPayload(_payloads.Add(payload, out RetainedBytes.Block block), block);
+            run.SetPayloads(1, _payloads.Add(message.Payload.Span, out RetainedBytes.Block block), block);
         }
         else
         {
-            rumor.SetPayload(OwnPayload.Of(like.Payload), block: null);
+            run.SetPayloads(1, OwnPayload.Of(message.Payload), block: null);
         }
 
-        origin.Add(rumor);
-        if (age > TimeSpan.Zero)
-        {
-            _old.Enqueue(rumor, rumor.Born);
-        }
-        else
-        {
-            _first ??= rumor;
-            if (_last is not null)
-            {
-                _last.Next = rumor;
-            }
+        return Add(run, isOld: age > TimeSpan.Zero);
+    }
 
-            _last = rumor;
-        }
-
-        Count++;
-        Bytes += payload.Length;
-        Stored += ShareOf(payload.Length);
-        _latestBytes = payload.Length;
-        while (Count > 1 && (Count > settings.RetainedRumorsLimit || Bytes > settings.RetainedBytesLimit))
-        {
-            Displace(latest: rumor);
-        }
-
-        return rumor;
+    /// <summary>Adds one or more rumors of a run as one entry, and removes the oldest ones beyond a limit.</summary>
+    /// <param name="message">The run.</param>
+    /// <param name="index">The place of the first rumor to add.</param>
+    /// <param name="payloads">The payloads from there on; afterwards those that were not added.</param>
+    /// <param name="origin">The origin.</param>
+    /// <param name="age">The time since the publication.</param>
+    /// <param name="now">The time.</param>
+    public RunPart Add(
+        RumorRun message, int index, ref ReadOnlySpan<byte> payloads, OriginLog origin, TimeSpan age, MonotonicTime now)
+    {
+        StoredRun run = _free.TryPop(out StoredRun? free) ? free : new StoredRun();
+        run.Set(message.First, message.First.Sequence + (ulong)index, origin, age, now);
+        int count = Math.Min(message.Count - index, settings.RetainedRumorsLimit);
+        ReadOnlyMemory<byte> copy =
+            _payloads.Add(ref payloads, ref count, settings.RetainedBytesLimit, out RetainedBytes.Block block);
+        run.SetPayloads(count, copy, block);
+        return Add(run, isOld: age > TimeSpan.Zero);
     }
 
     /// <summary>Removes the rumors older than the retention, and the origins that have been gone for long.</summary>
     public void Expire(MonotonicTime now)
     {
-        while (_needed.TryPeek(out StoredRumor? needed) && needed.AgeAt(now) >= settings.Retention)
+        while (_needed.TryPeek(out StoredRun? needed) && needed.AgeAt(now) >= settings.Retention)
         {
             Remove(TakeNeeded());
         }
 
-        while (Oldest is { } oldest && oldest.AgeAt(now) >= settings.Retention)
+        while (_order.Oldest is { } oldest && oldest.AgeAt(now) >= settings.Retention)
         {
-            Remove(TakeOldest());
+            Remove(_order.TakeOldest());
         }
 
         if (NextForgetting <= now)
@@ -192,14 +170,9 @@ internal sealed class RumorStore(GossipSettings settings, GroupPeers peers, Pred
     /// <summary>Resets the strategy's state of every rumor.</summary>
     public void ClearStates()
     {
-        for (StoredRumor? rumor = _first; rumor is not null; rumor = rumor.Next)
+        foreach (StoredRun run in _order.All.Concat(_needed))
         {
-            rumor.State = 0;
-        }
-
-        foreach (StoredRumor rumor in _old.UnorderedItems.Select(static old => old.Element).Concat(_needed))
-        {
-            rumor.State = 0;
+            run.ClearStates();
         }
     }
 
@@ -209,7 +182,7 @@ internal sealed class RumorStore(GossipSettings settings, GroupPeers peers, Pred
     {
         while (Count > 0)
         {
-            Remove(_needed.Count > 0 ? TakeNeeded() : TakeOldest());
+            Remove(_needed.Count > 0 ? TakeNeeded() : _order.TakeOldest());
         }
 
         foreach (OriginLog origin in _origins.All)
@@ -221,8 +194,26 @@ internal sealed class RumorStore(GossipSettings settings, GroupPeers peers, Pred
     /// <summary>Forgets origins that have been gone for long.</summary>
     public void ForgetOrigins(MonotonicTime now) => NextForgetting = _origins.Forget(peers.View, now);
 
-    /// <summary>Removes the oldest rumor, or sets it aside if it is needed.</summary>
-    private void Displace(StoredRumor latest)
+    private RunPart Add(StoredRun run, bool isOld)
+    {
+        RunPart added = new(run, run.Sequence, run.Count);
+        int bytes = added.Bytes;
+        run.Origin.Add(run);
+        _order.Add(run, isOld);
+        Count += run.Count;
+        Bytes += bytes;
+        Stored += ShareOf(bytes, run.Count);
+        _latestBytes = bytes / run.Count;
+        while (Count > 1 && (Count > settings.RetainedRumorsLimit || Bytes > settings.RetainedBytesLimit))
+        {
+            Displace(latest: run);
+        }
+
+        return added;
+    }
+
+    /// <summary>Removes the oldest rumors, or sets one aside if it is needed.</summary>
+    private void Displace(StoredRun latest)
     {
         if (_needed.Count > 0
             && (_needed.Peek().Sequence <= NeededAfter || _neededShare > 0.5 || Count - _needed.Count <= 1))
@@ -231,54 +222,50 @@ internal sealed class RumorStore(GossipSettings settings, GroupPeers peers, Pred
             return;
         }
 
-        StoredRumor oldest = TakeOldest();
-        if (oldest.Sequence > NeededAfter && oldest.Origin.Origin == peers.Self)
+        StoredRun oldest = _order.Oldest!;
+        int surplus = Math.Max(1, Count - settings.RetainedRumorsLimit);
+        if (surplus < oldest.Count)
         {
-            _needed.Enqueue(oldest);
-            _neededShare += ShareOf(oldest.Payload.Length);
+            RemoveFirst(oldest, surplus);
+        }
+        else if (oldest.Sequence > NeededAfter && oldest.Origin.Origin == peers.Self)
+        {
+            _needed.Enqueue(_order.TakeOldest());
+            _neededShare += ShareOf(oldest.BytesOf(oldest.Sequence, 1));
         }
         else
         {
-            Remove(oldest, isInUse: oldest == latest);
+            Remove(_order.TakeOldest(), isInUse: oldest == latest);
         }
     }
 
-    private StoredRumor TakeNeeded()
+    private StoredRun TakeNeeded()
     {
-        _neededShare -= ShareOf(_needed.Peek().Payload.Length);
-        return _needed.Dequeue();
+        StoredRun needed = _needed.Dequeue();
+        _neededShare -= ShareOf(needed.BytesOf(needed.Sequence, 1));
+        return needed;
     }
 
-    private StoredRumor TakeOldest()
+    private void RemoveFirst(StoredRun run, int count)
     {
-        StoredRumor oldest = Oldest!;
-        if (oldest == _first)
-        {
-            _first = oldest.Next;
-            _last = _first is null ? null : _last;
-        }
-        else
-        {
-            _old.Dequeue();
-        }
-
-        return oldest;
+        run.Origin.Remove(run, count);
+        Count -= count;
+        Bytes -= run.BytesOf(run.Sequence, count);
+        run.RemoveFirst(count);
     }
 
-    private void Remove(StoredRumor rumor, bool isInUse = false)
+    private void Remove(StoredRun run, bool isInUse = false)
     {
-        rumor.Origin.Remove(rumor.Sequence);
-        Count--;
-        Bytes -= rumor.Payload.Length;
-        if (rumor.Block is { } block)
+        RemoveFirst(run, run.Count);
+        if (run.Block is { } block)
         {
             _payloads.Release(block);
         }
 
         if (!isInUse && _free.Count < FreeLimit)
         {
-            rumor.Clear();
-            _free.Push(rumor);
+            run.Clear();
+            _free.Push(run);
         }
     }
 }

@@ -35,16 +35,49 @@ internal sealed class StrategyHost(GossipContext context, GroupEffects effects)
     public void Stop() => context.Reset(context.Options);
 
     /// <summary>Passes on a rumor that is new here.</summary>
+    /// <param name="rumor">The rumor.</param>
+    /// <param name="now">The time.</param>
+    /// <param name="count">The number of rumors that it stands for, as the last of them.</param>
     /// <remarks>This and <see cref="OnMessage"/> run for each copy of a rumor, too often for a delegate.</remarks>
-    public void OnRumor(in RumorHeader rumor, MonotonicTime now)
+    public void OnRumor(in RumorHeader rumor, MonotonicTime now, int count = 1)
     {
         try
         {
-            _strategy.OnRumor(rumor, Begin(now));
+            context.Begin(now, count);
+            _strategy.OnRumor(rumor, context);
         }
         catch (Exception exception)
         {
             effects.ReportFailure(Options.Strategy, exception);
+        }
+    }
+
+    /// <summary>Passes on consecutive rumors that are new here; see <see cref="IRunAware"/>.</summary>
+    /// <param name="first">The first rumor, without the size of its payload.</param>
+    /// <param name="stored">All of them.</param>
+    /// <param name="now">The time.</param>
+    public void OnRumors(in RumorHeader first, in RunPart stored, MonotonicTime now)
+    {
+        for (int done = 0; done < stored.Count;)
+        {
+            int alike = CountAlike(Skip(first, done), stored.Count - done, now);
+            done += alike;
+            OnRumor(Skip(first, done - 1) with { PayloadBytes = stored[done - 1].Bytes }, now, alike);
+        }
+    }
+
+    /// <summary>Passes on consecutive rumors that were known; see <see cref="IRunAware"/>.</summary>
+    /// <param name="first">The first rumor.</param>
+    /// <param name="count">The number of rumors.</param>
+    /// <param name="hasStates">Whether the strategy may have stored something with one of them.</param>
+    /// <param name="now">The time.</param>
+    public void OnDuplicates(in RumorHeader first, int count, bool hasStates, MonotonicTime now)
+    {
+        GossipMessage payload = new(GossipMessageKind.Payload, first.Id, first.Hops, first.IsRepair ? 1UL : 0);
+        for (int done = 0; done < count;)
+        {
+            done += hasStates ? 1 : CountAlike(Skip(first, done), count - done, now);
+            OnMessage(first.From, payload with { Rumor = Skip(first, done - 1).Id, Route = first.Route }, now);
         }
     }
 
@@ -79,6 +112,12 @@ internal sealed class StrategyHost(GossipContext context, GroupEffects effects)
             OnMessage(context.Self, new GossipMessage(GossipMessageKind.Timer, rumor), now);
         }
     }
+
+    private static RumorHeader Skip(in RumorHeader rumor, int count) =>
+        rumor with { Id = rumor.Id with { Sequence = rumor.Id.Sequence + (ulong)count } };
+
+    private int CountAlike(in RumorHeader first, int count, MonotonicTime now) =>
+        count > 1 && !first.IsRepair && _strategy is IRunAware runs ? runs.CountAlike(first, count, Begin(now)) : 1;
 
     private GossipContext Begin(MonotonicTime now)
     {

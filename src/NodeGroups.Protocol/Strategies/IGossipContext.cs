@@ -27,6 +27,9 @@ public interface IGossipContext
     /// <summary>Gets the group's fan-out as configured; null if there is none.</summary>
     internal Fanout? GroupFanout => null;
 
+    /// <summary>Gets the number of rumors that the new one stands for; see <see cref="Gossip.IRunAware"/>.</summary>
+    internal int RunLength => 1;
+
     /// <summary>Sends a payload to every other member, if there is a faster way than one by one.</summary>
     internal bool TrySendToAll(in GossipMessage payload) => false;
 

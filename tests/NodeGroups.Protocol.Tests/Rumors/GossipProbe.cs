@@ -35,6 +35,9 @@ internal sealed class GossipProbe : IEffects
     /// <summary>Gets the members of the cluster; those of the group's views are among them.</summary>
     public HashSet<NodeId> ClusterMembers { get; } = [];
 
+    /// <summary>Gets or sets whether sends and runs are written down.</summary>
+    public bool IsRecording { get; set; } = true;
+
     public List<(Peer To, ProtocolMessage Message)> Sent { get; } = [];
 
     public List<RumorMessage> Delivered { get; } = [];
@@ -83,11 +86,23 @@ internal sealed class GossipProbe : IEffects
 
     public void Send(in Peer to, ProtocolMessage message)
     {
+        if (!IsRecording)
+        {
+            return;
+        }
+
         Assert.That(to.Id, Is.Not.EqualTo(Id), "sent to itself");
-        Sent.Add((to, message));
+        Sent.Add((to, Settings.RunBytes == 0 ? message : message switch
+        {
+            RumorRun run => run with { Payloads = run.Payloads.ToArray() },
+            RumorMessage rumor => rumor with { Payload = rumor.Payload.ToArray() },
+            _ => message,
+        }));
     }
 
     public void DeliverRumor(RumorMessage rumor) => Delivered.Add(rumor);
+
+    public void DeliverRun(RumorRun run) => Delivered.AddRange(IsRecording ? run.ToMessages() : []);
 
     public void Published(long token, RumorId rumor) => Names.Add((token, rumor));
 

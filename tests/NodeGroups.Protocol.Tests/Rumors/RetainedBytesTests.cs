@@ -31,6 +31,21 @@ internal sealed class RetainedBytesTests
     }
 
     [Test]
+    public void Larger_payload_should_take_the_memory_of_a_released_one_that_fits_closely()
+    {
+        RetainedBytes memory = new();
+        _ = memory.Add(new byte[10_000], out RetainedBytes.Block released);
+        memory.Release(released);
+
+        _ = memory.Add(new byte[5_000], out RetainedBytes.Block half);
+        _ = memory.Add(new byte[9_000], out RetainedBytes.Block similar);
+        _ = memory.Add(new byte[9_000], out RetainedBytes.Block next);
+
+        Assert.That(similar, Is.SameAs(released));
+        Assert.That((RetainedBytes.Block[])[half, similar, next], Is.Unique);
+    }
+
+    [Test]
     public void Stream_should_use_the_same_memory_again()
     {
         RetainedBytes memory = new();

@@ -12,20 +12,26 @@ internal sealed class RetainedRumorsTests
     {
         DeterministicRandom random = new((ulong)seed);
         RetainedRumors rumors = new();
-        SortedDictionary<ulong, StoredRumor> expected = [];
+        SortedDictionary<ulong, StoredRun> expected = [];
         ulong top = 1 + (ulong)random.NextInt32(1_000_000);
         for (int i = 0; i < 5_000; i++)
         {
             top += random.NextInt32(500) == 0 ? 100_000 : (ulong)random.NextInt32(3);
             ulong sequence = top - Math.Min(top - 1, (ulong)random.NextInt32(200));
-            if (expected.Remove(sequence) || random.NextInt32(3) == 0)
+            if (expected.TryGetValue(sequence, out StoredRun? run))
             {
-                rumors.Remove(sequence);
+                int count = 1 + random.NextInt32(run.Count);
+                NumbersOf(run, count).ForEach(number => expected.Remove(number));
+                rumors.Remove(run, count);
+                run.RemoveFirst(count);
             }
             else
             {
-                expected.Add(sequence, Create(sequence));
-                rumors.Add(expected[sequence]);
+                int count = Enumerable.Range(0, 1 + random.NextInt32(5))
+                    .TakeWhile(offset => !expected.ContainsKey(sequence + (ulong)offset)).Count();
+                run = Create(sequence, count);
+                NumbersOf(run, count).ForEach(number => expected.Add(number, run));
+                rumors.Add(run);
             }
 
             Assert.That(rumors.Count, Is.EqualTo(expected.Count));
@@ -40,7 +46,7 @@ internal sealed class RetainedRumorsTests
     [Test]
     public void Rumors_far_apart_should_take_little_memory()
     {
-        StoredRumor[] far = [Create(1), Create(30_000), Create(60_000), Create(long.MaxValue)];
+        StoredRun[] far = [Create(1), Create(30_000), Create(60_000), Create(long.MaxValue)];
         long before = GC.GetAllocatedBytesForCurrentThread();
         RetainedRumors rumors = new();
         Array.ForEach(far, rumors.Add);
@@ -48,15 +54,18 @@ internal sealed class RetainedRumorsTests
 
         Assert.That(allocated, Is.LessThan(2_000));
         Assert.That(far.Select(rumor => rumors.Find(rumor.Sequence)), Is.EqualTo(far));
-        rumors.Remove(1);
+        rumors.Remove(far[0], 1);
         Assert.That((rumors.Count, rumors.Oldest), Is.EqualTo((3, 30_000UL)));
     }
 
-    private static StoredRumor Create(ulong sequence)
+    private static List<ulong> NumbersOf(StoredRun run, int count) =>
+        [.. Enumerable.Range(0, count).Select(offset => run.Sequence + (ulong)offset)];
+
+    private static StoredRun Create(ulong sequence, int count = 1)
     {
-        StoredRumor rumor = new();
-        RumorMessage message = new(new GroupName("g"), s_origin.Origin, sequence, 1, RumorKind.Message, "t", default);
-        rumor.Set(message, sequence, s_origin, default, MonotonicTime.Zero);
-        return rumor;
+        StoredRun run = new();
+        run.Set(GossipProbe.Rumor(1, sequence), sequence, s_origin, default, MonotonicTime.Zero);
+        run.SetPayloads(count, default, block: null);
+        return run;
     }
 }

@@ -8,7 +8,7 @@ namespace NodeGroups.Gossip;
 /// confirmed.
 /// </remarks>
 /// <param name="fanout">The number of rings for small rumors; null, or a reliability, to compute it.</param>
-internal sealed class AutoStrategy(Fanout? fanout) : IGossipStrategy
+internal sealed class AutoStrategy(Fanout? fanout) : IRunAware
 {
     private readonly StreamBlocks _blocks = new();
     private TreePart? _tree;
@@ -17,9 +17,17 @@ internal sealed class AutoStrategy(Fanout? fanout) : IGossipStrategy
     private GossipConditions _base = GossipConditions.Default;
     private GossipConditions _stream = GossipConditions.Default with { IsStream = true };
 
+    public int CountAlike(in RumorHeader first, int count, IGossipContext context) =>
+        !RumorRoute.TryRead(first.Route, out RumorRoute route) ? 1 : route.Strategy switch
+        {
+            PlannedStrategy.Broadcast => count,
+            PlannedStrategy.Ring => StreamBlocks.CountInBlock(first, count),
+            _ => (_tree ??= NewTree()).CountAlike(first, count, context),
+        };
+
     public void OnRumor(in RumorHeader rumor, IGossipContext context)
     {
-        bool isStream = _pace.OnRumor(context.Now);
+        bool isStream = _pace.OnRumors(context.RunLength, context.Now);
         bool isOrigin = rumor.From == context.Self;
         RumorRoute route = isOrigin
             ? Choose(

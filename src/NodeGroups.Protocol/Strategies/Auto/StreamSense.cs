@@ -10,13 +10,13 @@ internal struct StreamSense
     private MonotonicTime _secondLast;
     private int _count;
 
-    /// <summary>Counts a new rumor.</summary>
-    /// <returns>Whether it belongs to a stream.</returns>
-    public bool OnRumor(MonotonicTime now)
+    /// <summary>Counts new rumors.</summary>
+    /// <returns>Whether the last one belongs to a stream.</returns>
+    public bool OnRumors(int count, MonotonicTime now)
     {
-        bool isStream = _count >= 2 && now - _secondLast <= s_span;
-        _count = Math.Min(2, _count + 1);
-        _secondLast = _last;
+        bool isStream = _count + count > 2 && (count > 2 || now - (count == 2 ? _last : _secondLast) <= s_span);
+        _count = Math.Min(2, _count + count);
+        _secondLast = count > 1 ? now : _last;
         _last = now;
         return isStream;
     }

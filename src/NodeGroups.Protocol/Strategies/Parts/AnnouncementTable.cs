@@ -97,6 +97,22 @@ internal sealed class AnnouncementTable(AnnouncementWaits waits)
         return true;
     }
 
+    /// <summary>Counts consecutive rumors of a fast stream up to the first one that was announced, so that
+    /// <see cref="Complete"/> sees it; all if there is none.</summary>
+    public int CountUntilAnnounced(in RumorId first, int count)
+    {
+        const int Every = (int)HeldAnnouncements.Every;
+        for (int i = -(int)first.Sequence & (Every - 1); i < count && _announced.Count > 0; i += Every)
+        {
+            if (_announced.ContainsKey((first.Origin, first.Sequence + (ulong)i)))
+            {
+                return i + 1;
+            }
+        }
+
+        return count;
+    }
+
     /// <summary>Removes a rumor that has arrived.</summary>
     /// <returns>Whether to forward it: false if repair fetched it without a request of the strategy.</returns>
     public bool Complete(in RumorHeader rumor, IGossipContext context)

@@ -12,11 +12,19 @@ namespace NodeGroups.Gossip;
 internal sealed class HeldAnnouncements
 {
     /// <summary>A gap is seen if it is not much longer.</summary>
-    private const ulong Every = 32;
+    public const ulong Every = 32;
 
     private const int Limit = 1024;
     private static readonly TimeSpan s_pause = TimeSpan.FromMilliseconds(20);
     private readonly Dictionary<NodeId, RumorHeader> _latest = [];
+
+    /// <summary>Counts consecutive rumors up to the last one whose announcement is not held back; all if there is
+    /// none. So a run is announced once.</summary>
+    public static int CountUntilAnnouncement(in RumorId first, int count)
+    {
+        int held = (int)((first.Sequence + (ulong)count - 1) % Every);
+        return held < count ? count - held : count;
+    }
 
     /// <summary>Holds the announcement of a rumor back if others of its origin make it superfluous.</summary>
     /// <returns>False if it must be sent now.</returns>

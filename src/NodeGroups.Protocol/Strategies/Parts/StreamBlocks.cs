@@ -36,6 +36,13 @@ internal sealed class StreamBlocks
     public static ulong HashOf(in RumorId rumor, ulong route) =>
         RumorHash.Of(rumor with { Sequence = rumor.Sequence >> SizeOf(route) });
 
+    /// <summary>Counts those of consecutive rumors that have the same rings as the first.</summary>
+    public static int CountInBlock(in RumorHeader first, int count)
+    {
+        int size = 1 << SizeOf(first.Route);
+        return Math.Min(count, size - (int)(first.Id.Sequence % (ulong)size));
+    }
+
     /// <summary>Counts a rumor of this node.</summary>
     /// <returns>The bits of its route that hold the size of its block; 0 if it belongs to none.</returns>
     public uint Add(IGossipContext context)

@@ -18,7 +18,7 @@ namespace NodeGroups.Gossip;
 /// rumor has taken are eager.</para>
 /// <para>Bit 0 of a member's state: the link is lazy.</para>
 /// </remarks>
-internal sealed class PlumtreeStrategy(PlumtreeOptions options) : IGossipStrategy
+internal sealed class PlumtreeStrategy(PlumtreeOptions options) : IRunAware
 {
     private const ulong LazyBit = 1;
 
@@ -39,9 +39,15 @@ internal sealed class PlumtreeStrategy(PlumtreeOptions options) : IGossipStrateg
     /// <summary>Gets the present minimum wait for an announced rumor.</summary>
     public TimeSpan GraftDelayIn(IGossipContext context) => _announced.DelayIn(context);
 
+    public int CountAlike(in RumorHeader first, int count, IGossipContext context)
+    {
+        count = _pace.CountUntilSelected(first.Id, count, GraftDelayIn(context));
+        return HeldAnnouncements.CountUntilAnnouncement(first.Id, _announced.CountUntilAnnounced(first.Id, count));
+    }
+
     public void OnRumor(in RumorHeader rumor, IGossipContext context)
     {
-        _pace.OnRumor(context.Now);
+        _pace.OnRumors(context.RunLength, context.Now);
         bool isOnRoute = _announced.Complete(rumor, context);
         if (isOnRoute && rumor.From != context.Self)
         {

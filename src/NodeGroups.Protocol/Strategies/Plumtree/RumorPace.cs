@@ -23,21 +23,41 @@ internal sealed class RumorPace
     /// <summary>Gets a value indicating whether rumors follow each other within few milliseconds.</summary>
     public bool IsFast => _intervalTicks < FastTicks;
 
-    /// <summary>Counts a new rumor.</summary>
-    public void OnRumor(MonotonicTime now)
+    /// <summary>Counts new rumors.</summary>
+    public void OnRumors(int count, MonotonicTime now)
     {
         long passed = Math.Min((now - _last).Ticks, LongestTicks);
         _intervalTicks += (passed - _intervalTicks) / Weight;
+        for (int i = 1; i < count && _intervalTicks >= Weight; i++)
+        {
+            _intervalTicks -= _intervalTicks / Weight;
+        }
+
         _last = now;
     }
 
     /// <summary>Returns whether a rumor is selected.</summary>
     /// <param name="rumor">The rumor.</param>
     /// <param name="span">The time in which at most about one rumor is to be selected.</param>
-    public bool IsSelected(in RumorId rumor, TimeSpan span)
+    public bool IsSelected(in RumorId rumor, TimeSpan span) => (RumorHash.Of(rumor) & MaskFor(span)) == 0;
+
+    /// <summary>Counts consecutive rumors up to the first selected one; all if there is none.</summary>
+    public int CountUntilSelected(in RumorId first, int count, TimeSpan span)
+    {
+        ulong mask = MaskFor(span);
+        int passed = 0;
+        while (passed < count - 1
+            && (RumorHash.Of(first with { Sequence = first.Sequence + (ulong)passed }) & mask) != 0)
+        {
+            passed++;
+        }
+
+        return passed + 1;
+    }
+
+    private ulong MaskFor(TimeSpan span)
     {
         ulong inSpan = (ulong)(span.Ticks / Math.Max(1, _intervalTicks));
-        ulong oneOf = inSpan == 0 ? 1 : BitOperations.RoundUpToPowerOf2(Math.Min(2 * inSpan, Most));
-        return (RumorHash.Of(rumor) & (oneOf - 1)) == 0;
+        return inSpan == 0 ? 0 : BitOperations.RoundUpToPowerOf2(Math.Min(2 * inSpan, Most)) - 1;
     }
 }

@@ -7,12 +7,14 @@ namespace NodeGroups.Gossip;
 /// A node keeps the drawn members for some milliseconds, so that the frames of a stream gather on few connections. As
 /// each node draws by itself, a rumor reaches as many members as with a draw for each rumor.
 /// </remarks>
-internal sealed class PushStrategy(Fanout? fanout) : IGossipStrategy
+internal sealed class PushStrategy(Fanout? fanout) : IRunAware
 {
     private static readonly TimeSpan s_kept = TimeSpan.FromMilliseconds(10);
     private readonly DrawnPeers _peers = new();
     private MonotonicTime _drawn;
     private int _count = -1;
+
+    public int CountAlike(in RumorHeader first, int count, IGossipContext context) => count;
 
     public void OnRumor(in RumorHeader rumor, IGossipContext context)
     {

@@ -6,9 +6,12 @@ namespace NodeGroups.Gossip;
 /// missed by chance. The copies of the origin are confirmed: see <see cref="RingStart"/>. In a fast stream they are
 /// not, as the next rumor shows which ones are missing.
 /// </remarks>
-internal sealed class RingPushStrategy(Fanout? fanout) : IGossipStrategy
+internal sealed class RingPushStrategy(Fanout? fanout) : IRunAware
 {
     private readonly StreamBlocks _blocks = new();
+
+    public int CountAlike(in RumorHeader first, int count, IGossipContext context) =>
+        StreamBlocks.CountInBlock(first, count);
 
     public void OnRumor(in RumorHeader rumor, IGossipContext context)
     {

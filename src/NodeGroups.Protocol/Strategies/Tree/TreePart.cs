@@ -17,6 +17,13 @@ internal sealed class TreePart(TreeOptions options)
 
     private readonly HeldAnnouncements _held = new();
 
+    /// <inheritdoc cref="IRunAware.CountAlike"/>
+    public int CountAlike(in RumorHeader first, int count, IGossipContext context)
+    {
+        count = TreeStart.MayConfirm(first, context) ? 1 : StreamBlocks.CountInBlock(first, count);
+        return HeldAnnouncements.CountUntilAnnouncement(first.Id, _announced.CountUntilAnnounced(first.Id, count));
+    }
+
     /// <summary>Forwards a rumor along its tree. Announces few rumors of a fast stream.</summary>
     public void Forward(in RumorHeader rumor, in TreePass pass, IGossipContext context)
     {

@@ -20,12 +20,16 @@ internal static class TreeStart
     private const ulong ChildrenMask = 0xFF;
     private static readonly LatencyMultiple s_patience = new(Means: 2, Bounds: 0.1);
 
+    /// <summary>Returns whether a rumor is a first copy in a group that is large enough for some tree.</summary>
+    public static bool MayConfirm(in RumorHeader rumor, IGossipContext context) =>
+        rumor.From == rumor.Id.Origin && !rumor.IsRepair && context.MemberCount >= MembersForEach;
+
     /// <summary>Starts to wait for confirmations at the origin; at a receiver of a first copy, confirms it.</summary>
     public static void OnRumor(in RumorHeader rumor, in TreePass pass, IGossipContext context)
     {
         long children = pass.Children;
-        bool isFirst = rumor.From == rumor.Id.Origin && !rumor.IsRepair;
-        if (!isFirst || children is < 1 or > ChildrenLimit || children * children * MembersForEach > context.MemberCount
+        if (!MayConfirm(rumor, context) || children is < 1 or > ChildrenLimit
+            || children * children * MembersForEach > context.MemberCount
             || TreePath.PlaceOf(rumor.Id, pass.Route, rumor.Id.Origin, context) != 0)
         {
             return;

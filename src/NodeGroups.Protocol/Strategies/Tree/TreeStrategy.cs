@@ -10,10 +10,13 @@ namespace NodeGroups.Gossip;
 /// payload once the tree should have brought it. Children of a node that receives a rumor late get an announcement, as
 /// most have requested it from others.
 /// </remarks>
-internal sealed class TreeStrategy(TreeOptions options) : IGossipStrategy
+internal sealed class TreeStrategy(TreeOptions options) : IRunAware
 {
     private readonly TreePart _tree = new(options);
     private readonly StreamBlocks _blocks = new();
+
+    public int CountAlike(in RumorHeader first, int count, IGossipContext context) =>
+        _tree.CountAlike(first, count, context);
 
     public void OnRumor(in RumorHeader rumor, IGossipContext context)
     {

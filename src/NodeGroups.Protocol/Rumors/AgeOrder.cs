@@ -1,0 +1,62 @@
+namespace NodeGroups.Gossip;
+
+/// <summary>Retained runs in the order of their publication.</summary>
+/// <remarks>Nearly all are new when they arrive, and form a linked list. Those that were old are in a heap.</remarks>
+internal sealed class AgeOrder
+{
+    private readonly PriorityQueue<StoredRun, long> _old = new();
+    private StoredRun? _first;
+    private StoredRun? _last;
+
+    /// <summary>Gets the oldest run; null if there is none.</summary>
+    public StoredRun? Oldest =>
+        _old.TryPeek(out StoredRun? old, out long born) && !(_first?.Born < born) ? old : _first;
+
+    /// <summary>Gets all runs, in no order.</summary>
+    public IEnumerable<StoredRun> All
+    {
+        get
+        {
+            for (StoredRun? run = _first; run is not null; run = run.Next)
+            {
+                yield return run;
+            }
+
+            foreach ((StoredRun run, _) in _old.UnorderedItems)
+            {
+                yield return run;
+            }
+        }
+    }
+
+    /// <summary>Adds a run that has just arrived.</summary>
+    public void Add(StoredRun run, bool isOld)
+    {
+        if (isOld)
+        {
+            _old.Enqueue(run, run.Born);
+            return;
+        }
+
+        _first ??= run;
+        _last?.Next = run;
+        _last = run;
+    }
+
+    /// <summary>Removes the oldest run; there must be one.</summary>
+    public StoredRun TakeOldest()
+    {
+        StoredRun oldest = Oldest!;
+        if (oldest == _first)
+        {
+            _first = oldest.Next;
+            _last = _first is null ? null : _last;
+        }
+        else
+        {
+            _old.Dequeue();
+        }
+
+        return oldest;
+    }
+}
