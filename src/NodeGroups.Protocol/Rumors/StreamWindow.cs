@@ -22,7 +22,7 @@ internal sealed class StreamWindow(
     /// <summary>Receipts need a connection to every member.</summary>
     private const int MembersLimit = 256;
     private const int LeastRumorsOfStep = 8;
-    private const double LargestStep = 1.0 / 16;
+    private const double LargestStep = 1.0 / 4;
     private const double SmallestWindow = 1.0 / 128;
 
     /// <summary>In a slower group, a member has seconds to fetch a rumor.</summary>
