@@ -3,7 +3,9 @@ using NodeGroups.Benchmarks.Clusters;
 namespace NodeGroups.Benchmarks.Peers;
 
 /// <summary>A group of nodes, with one strategy.</summary>
-internal sealed class NodeGroupsSpread(string strategy) : ISpreadSystem
+/// <param name="strategy">The strategy's name.</param>
+/// <param name="isInPlace">Whether readers get spans, as over plain sockets, instead of objects.</param>
+internal sealed class NodeGroupsSpread(string strategy, bool isInPlace = false) : ISpreadSystem
 {
     private static readonly Topic<ReadOnlyMemory<byte>> s_messages = Topic.CreateBytes("benchmark.messages");
 
@@ -21,7 +23,10 @@ internal sealed class NodeGroupsSpread(string strategy) : ISpreadSystem
         {
             ISubscription<ReadOnlyMemory<byte>> subscription = _groups[i].Subscribe(s_messages);
             _subscriptions.Add(subscription);
-            _reading.Add(ReadAsync(subscription, _cluster.Nodes[i].Id, deliveries));
+            NodeId self = _cluster.Nodes[i].Id;
+            _reading.Add(isInPlace
+                ? subscription.ReadInPlaceAsync((_, id) => Count(id.Origin, self, deliveries))
+                : ReadAsync(subscription, self, deliveries));
         }
     }
 
@@ -44,10 +49,15 @@ internal sealed class NodeGroupsSpread(string strategy) : ISpreadSystem
     {
         await foreach (Rumor<ReadOnlyMemory<byte>> rumor in subscription)
         {
-            if (rumor.Origin != self)
-            {
-                deliveries.Add();
-            }
+            Count(rumor.Origin, self, deliveries);
+        }
+    }
+
+    private static void Count(NodeId origin, NodeId self, DeliveryCounter deliveries)
+    {
+        if (origin != self)
+        {
+            deliveries.Add();
         }
     }
 }

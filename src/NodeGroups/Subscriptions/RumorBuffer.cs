@@ -4,19 +4,21 @@ namespace NodeGroups.Runtime;
 
 /// <summary>The rumors that wait for the readers of a subscription; beyond a limit the oldest are dropped.
 /// Thread-safe.</summary>
-/// <remarks>A run waits in one pooled array, which no reader ever sees: each gets a copy of its payload.</remarks>
+/// <remarks>A run waits in one pooled array, which no reader can keep: each gets a copy of its payload, or a
+/// span.</remarks>
 /// <param name="limit">The most rumors.</param>
 /// <param name="bytesLimit">The most bytes of payloads. A single larger one is kept.</param>
 internal sealed class RumorBuffer(int limit, long bytesLimit)
 {
     private readonly Lock _lock = new();
-    private readonly Queue<Part> _later = new();
-    private Part _first;
+    private Queue<BufferedRun> _later = new();
+    private BufferedRun _first;
     private TaskCompletionSource? _arrival;
     private int _count;
     private long _bytes;
     private long _dropped;
     private bool _hasEnded;
+    private volatile bool _isDiscarded;
 
     public int Count => Volatile.Read(ref _count);
 
@@ -24,20 +26,33 @@ internal sealed class RumorBuffer(int limit, long bytesLimit)
 
     public long Dropped => Volatile.Read(ref _dropped);
 
+    /// <summary>Gets whether nothing may be read any more.</summary>
+    public bool IsDiscarded => _isDiscarded;
+
     /// <summary>Adds a rumor.</summary>
     /// <returns>The number of rumors dropped for it.</returns>
-    public int Add(RumorMessage rumor) => Add(new Part { First = rumor, Left = 1 }, rumor.Payload.Length);
+    public int Add(RumorMessage rumor) => Add(new BufferedRun(rumor), isOldest: false);
 
     /// <summary>Adds a copy of a run.</summary>
     /// <returns>The number of rumors dropped for it.</returns>
-    public int Add(RumorRun run)
+    public int Add(RumorRun run) => Add(new BufferedRun(run), isOldest: false);
+
+    /// <summary>Takes the oldest rumor with the rest of its run, if there is one.</summary>
+    public bool TryTakeRun(out BufferedRun run)
     {
-        byte[] payloads = BufferPool.Shared.Rent(run.Payloads.Length);
-        run.Payloads.CopyTo(payloads);
-        return Add(
-            new Part { First = run.First, Payloads = payloads, Left = run.Count },
-            run.Payloads.Length - (run.Count * RumorRun.LengthBytes));
+        lock (_lock)
+        {
+            run = _first;
+            _count -= run.Count;
+            _bytes -= run.Bytes;
+            _later.TryDequeue(out _first);
+            return run.Count > 0;
+        }
     }
+
+    /// <summary>Gives back what a reader has left of a run.</summary>
+    /// <returns>The number of rumors dropped, as there is no room any more.</returns>
+    public int PutBack(in BufferedRun run) => Add(run, isOldest: true);
 
     /// <summary>Takes the oldest rumor, if there is one.</summary>
     /// <param name="room">Room for its payload; null if the reader keeps the payload.</param>
@@ -53,10 +68,10 @@ internal sealed class RumorBuffer(int limit, long bytesLimit)
             }
 
             ReadOnlySpan<byte> next = _first.Next;
-            ReadOnlyMemory<byte> payload = _first.Payloads is null ? _first.First.Payload
+            ReadOnlyMemory<byte> payload = !_first.IsPooled ? _first.First.Payload
                 : room is null ? next.ToArray()
                 : room.Copy(next);
-            rumor = new BufferedRumor(_first.First, _first.Taken, payload);
+            rumor = new BufferedRumor(_first.First, _first.Index, payload);
             RemoveOldest(next.Length);
             return true;
         }
@@ -81,6 +96,7 @@ internal sealed class RumorBuffer(int limit, long bytesLimit)
         lock (_lock)
         {
             (_hasEnded, arrival, _arrival) = (true, _arrival, null);
+            _isDiscarded |= discards;
             while (discards && _count > 0)
             {
                 RemoveOldest(_first.Next.Length);
@@ -90,21 +106,32 @@ internal sealed class RumorBuffer(int limit, long bytesLimit)
         arrival?.SetResult();
     }
 
-    private int Add(in Part part, int bytes)
+    private int Add(in BufferedRun run, bool isOldest)
     {
         TaskCompletionSource? arrival;
         int dropped = 0;
         lock (_lock)
         {
-            if (_hasEnded)
+            if (isOldest ? _isDiscarded : _hasEnded)
             {
                 return 0;
             }
 
-            _later.Enqueue(part);
-            _first = _count == 0 ? _later.Dequeue() : _first;
-            _count += part.Left;
-            _bytes += bytes;
+            if (_count == 0)
+            {
+                _first = run;
+            }
+            else if (isOldest)
+            {
+                (_first, _later) = (run, new Queue<BufferedRun>(_later.Prepend(_first)));
+            }
+            else
+            {
+                _later.Enqueue(run);
+            }
+
+            _count += run.Count;
+            _bytes += run.Bytes;
             for (; _count > limit || (_bytes > bytesLimit && _count > 1); dropped++)
             {
                 RemoveOldest(_first.Next.Length);
@@ -122,38 +149,10 @@ internal sealed class RumorBuffer(int limit, long bytesLimit)
     {
         _count--;
         _bytes -= bytes;
-        _first.Taken++;
-        _first.Offset += RumorRun.LengthBytes + bytes;
-        if (--_first.Left > 0)
+        _first.RemoveNext(bytes);
+        if (_first.Count == 0)
         {
-            return;
-        }
-
-        if (_first.Payloads is { } payloads)
-        {
-            BufferPool.Shared.Return(payloads);
-        }
-
-        _later.TryDequeue(out _first);
-    }
-
-    /// <summary>A single rumor, or with <see cref="Payloads"/> a run.</summary>
-    private struct Part
-    {
-        public RumorMessage First;
-        public byte[]? Payloads;
-        public int Offset;
-        public int Taken;
-        public int Left;
-
-        /// <summary>Gets the next payload.</summary>
-        public readonly ReadOnlySpan<byte> Next
-        {
-            get
-            {
-                ReadOnlySpan<byte> rest = Payloads.AsSpan(Offset);
-                return Payloads is null ? First.Payload.Span : RumorRun.Cut(ref rest);
-            }
+            _later.TryDequeue(out _first);
         }
     }
 }

@@ -97,6 +97,28 @@ internal abstract class Subscription
         UpdatePressure();
     }
 
+    /// <inheritdoc cref="SubscriptionExtensions.ReadInPlaceAsync"/>
+    public async Task ReadPayloadsAsync(
+        Action<ReadOnlySpan<byte>, RumorId> handler, CancellationToken cancellationToken)
+    {
+        while (true)
+        {
+            cancellationToken.ThrowIfCancellationRequested();
+            if (_buffer.TryTakeRun(out BufferedRun run))
+            {
+                Read(run, handler, cancellationToken);
+            }
+            else if (WhenFilled() is { } filled)
+            {
+                await filled.WaitAsync(cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            }
+            else
+            {
+                return;
+            }
+        }
+    }
+
     /// <inheritdoc cref="RumorBuffer.WhenFilled"/>
     protected Task? WhenFilled() => _buffer.WhenFilled();
 
@@ -118,5 +140,29 @@ internal abstract class Subscription
         _buffer.End(discards: true);
         Table.Remove(this);
         End();
+    }
+
+    private void Read(BufferedRun run, Action<ReadOnlySpan<byte>, RumorId> handler, CancellationToken cancellationToken)
+    {
+        try
+        {
+            while (run.Count > 0 && !_buffer.IsDiscarded && !cancellationToken.IsCancellationRequested)
+            {
+                ReadOnlySpan<byte> payload = run.Next;
+                try
+                {
+                    handler(payload, run.NextId);
+                }
+                finally
+                {
+                    run.RemoveNext(payload.Length);
+                }
+            }
+        }
+        finally
+        {
+            Table.CountDropped(run.Count > 0 ? _buffer.PutBack(run) : 0);
+            UpdatePressure();
+        }
     }
 }

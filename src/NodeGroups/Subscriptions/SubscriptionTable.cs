@@ -40,7 +40,13 @@ internal sealed class SubscriptionTable(GossipSettings settings, TimeProvider ti
 
     public UnreadableLog UnreadableLog => unreadable;
 
-    public void CountDropped(int rumors) => Interlocked.Add(ref _dropped, rumors);
+    public void CountDropped(int rumors)
+    {
+        if (rumors > 0)
+        {
+            Interlocked.Add(ref _dropped, rumors);
+        }
+    }
 
     public void Add(Subscription subscription)
     {
