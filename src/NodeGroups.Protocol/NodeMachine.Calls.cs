@@ -16,7 +16,7 @@ public sealed partial class NodeMachine
         using MachineEffects.Input input = Open(effects);
         Enter(now);
         Start(token, target, request, now);
-        SettleCalls(now);
+        SettleBriefly(now);
     }
 
     /// <summary>Passes the result of a handler to its caller like <see cref="CompleteInvocation"/>.</summary>
@@ -32,11 +32,11 @@ public sealed partial class NodeMachine
         Enter(now);
         _gossip.Outbox.Flush();
         _calls.Complete(caller, callId, reply);
-        SettleCalls(now);
+        SettleBriefly(now);
     }
 
-    /// <summary>Ends an input that concerned calls alone: all else is as the last input left it.</summary>
-    private void SettleCalls(MonotonicTime now)
+    /// <summary>Ends an input that changed neither members nor groups.</summary>
+    private void SettleBriefly(MonotonicTime now)
     {
         if (_nextBesidesCalls <= now)
         {

@@ -98,7 +98,7 @@ public sealed partial class NodeMachine
         Route(from, message, now);
         if (message is CallRequest or CallReply)
         {
-            SettleCalls(now);
+            SettleBriefly(now);
         }
         else
         {

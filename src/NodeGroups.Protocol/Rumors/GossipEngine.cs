@@ -16,6 +16,7 @@ internal sealed class GossipEngine(
     private readonly List<GossipGroup> _groups = [];
     private readonly TransferBudget _transferBudget = new(settings.Gossip.Large.BytesLimit, counters);
     private readonly RemovedGroups _removed = new(settings.Gossip);
+    private GossipGroup? _latest;
     private TimeSpan _pause;
     private MonotonicTime _backlogEnd;
     private bool _isIntroduced = settings.QuietLimit <= TimeSpan.Zero;
@@ -91,6 +92,20 @@ internal sealed class GossipEngine(
 
         group.Publish(command, now);
         UpdateDeadline(group);
+    }
+
+    /// <inheritdoc cref="NodeMachine.TryPublish"/>
+    public RumorId? TryPublish(
+        GroupName name, RumorKind kind, string topic, ReadOnlyMemory<byte> payload, MonotonicTime now)
+    {
+        if (FindActive(name) is not { } group || payload.Length > settings.Gossip.PayloadBytesLimit)
+        {
+            return null;
+        }
+
+        RumorId? id = group.TryPublish(kind, topic, payload, now);
+        UpdateDeadline(group);
+        return id;
     }
 
     /// <summary>Holds publications of a group back while this node's readers are slow.</summary>
@@ -176,11 +191,20 @@ internal sealed class GossipEngine(
         {
             _byName.Remove(forgotten.Name);
             _groups.Remove(forgotten);
+            _latest = null;
         }
     }
 
-    private GossipGroup? FindActive(GroupName name) =>
-        !name.IsNone && _byName.TryGetValue(name, out GossipGroup? group) && group.IsActive ? group : null;
+    private GossipGroup? FindActive(GroupName name)
+    {
+        GossipGroup? group = _latest;
+        if (group?.Name != name)
+        {
+            _latest = group = _byName.GetValueOrDefault(name);
+        }
+
+        return group is { IsActive: true } ? group : null;
+    }
 
     private void UpdateDeadline(GossipGroup group) =>
         NextDeadline = MonotonicTime.Min(NextDeadline, group.NextDeadline);

@@ -6,9 +6,6 @@ namespace NodeGroups.Gossip;
 /// <summary>Spreads the rumors of one group: gives each input to the part that handles it.</summary>
 internal sealed class GossipGroup : ITransferGroup
 {
-    private readonly GossipSettings _settings;
-    private readonly NodeCounters _counters;
-    private readonly IEffects _machine;
     private readonly GroupPeers _peers;
     private readonly GroupEffects _effects;
     private readonly RumorStore _store;
@@ -20,6 +17,7 @@ internal sealed class GossipGroup : ITransferGroup
     private readonly OriginHolds _holds;
     private readonly TransferEngine _transfers;
     private readonly RumorIntake _intake;
+    private readonly GroupPublisher _publisher;
 
     /// <summary>Creates a group that is not active yet.</summary>
     public GossipGroup(
@@ -36,9 +34,6 @@ internal sealed class GossipGroup : ITransferGroup
     {
         GossipSettings gossip = settings.Gossip;
         GossipDelays delays = new(gossip, counters.Network.Latency);
-        _settings = gossip;
-        _counters = counters;
-        _machine = effects;
         _peers = new GroupPeers(name, settings.Id);
         _effects = new GroupEffects(_peers, gossip, counters, effects, outbox);
         _store = new RumorStore(gossip, _peers, isClusterMember) { Published = published };
@@ -52,6 +47,8 @@ internal sealed class GossipGroup : ITransferGroup
         _transfers = new TransferEngine(this, settings, counters, effects, budget, random.Split("large"));
         RumorAdmission admission = new(gossip, _peers, _store, _repair, _holds, _effects, counters);
         _intake = new RumorIntake(_peers, _store, _repair, admission, _transfers, _strategy, _effects, counters);
+        _publisher = new GroupPublisher(
+            gossip, _peers, _store, _gate, _window, _intake, _transfers, _strategy, counters, effects);
     }
 
     /// <summary>Gets the name.</summary>
@@ -112,11 +109,7 @@ internal sealed class GossipGroup : ITransferGroup
     /// <remarks>It still knows which rumors it had, so that it delivers none twice after a return.</remarks>
     public void Deactivate()
     {
-        while (_gate.TryTakeAny(out PublishRumor? command))
-        {
-            _machine.Published(command!.Token, default);
-        }
-
+        _publisher.RefuseWaiting();
         IsActive = false;
         _holds.Stop();
         _transfers.Clear();
@@ -126,28 +119,17 @@ internal sealed class GossipGroup : ITransferGroup
     }
 
     /// <summary>Publishes a rumor, or queues it while something holds this node back.</summary>
-    public void Publish(PublishRumor command, MonotonicTime now)
-    {
-        _store.Expire(now);
-        if (!_gate.MustWait(now))
-        {
-            PublishNow(command, now);
-            return;
-        }
+    public void Publish(PublishRumor command, MonotonicTime now) => _publisher.Publish(command, now);
 
-        _counters.PublicationsHeld++;
-        if (!_gate.TryEnqueue(command, now))
-        {
-            _effects.Drop();
-            _machine.Published(command.Token, new RumorId(Name, default, 0));
-        }
-    }
+    /// <summary>Publishes a rumor unless it is large or something holds this node back.</summary>
+    public RumorId? TryPublish(RumorKind kind, string topic, ReadOnlyMemory<byte> payload, MonotonicTime now) =>
+        _publisher.TryPublish(kind, topic, payload, now);
 
     /// <summary>Holds publications back while this node's readers are slow.</summary>
     public void SetPressure(bool isSlow, MonotonicTime now)
     {
         _holds.SetPressure(isSlow, now);
-        PublishWaiting(now);
+        _publisher.PublishWaiting(now);
     }
 
     /// <summary>Handles a message of a peer.</summary>
@@ -168,11 +150,11 @@ internal sealed class GossipGroup : ITransferGroup
                 break;
             case ReceiptRequest request when _peers.Find(from.Id) is >= 0 and int member:
                 _intake.Receive(member, request, now);
-                PublishWaiting(now);
+                _publisher.PublishWaiting(now);
                 break;
             case Receipt receipt when _peers.Find(from.Id) is >= 0 and int member:
                 _window.Receive(member, receipt, now);
-                PublishWaiting(now);
+                _publisher.PublishWaiting(now);
                 break;
             case GossipControl control when control.Kind.IsControl():
                 _repair.Receive(from.Id, control, now);
@@ -200,7 +182,7 @@ internal sealed class GossipGroup : ITransferGroup
                 break;
             case GossipControl { Kind: GossipMessageKind.Hold } hold when _peers.Find(from.Id) >= 0:
                 _gate.Set(from.Id, isHold: hold.Value != 0, now);
-                PublishWaiting(now);
+                _publisher.PublishWaiting(now);
                 break;
             default:
                 _effects.Drop();
@@ -219,7 +201,7 @@ internal sealed class GossipGroup : ITransferGroup
 
         if (_gate.Next <= now)
         {
-            PublishWaiting(now);
+            _publisher.PublishWaiting(now);
         }
 
         _repair.Advance(now);
@@ -244,7 +226,7 @@ internal sealed class GossipGroup : ITransferGroup
     void ITransferGroup.RecordStriped(long payloadBytes) => _routes.RecordStriped(payloadBytes, _strategy.Options);
 
     RumorMessage ITransferGroup.Publish(PublishRumor command, ReadOnlyMemory<byte> description, MonotonicTime now) =>
-        Spread(command, description, now);
+        _publisher.Spread(command, description, now);
 
     void ITransferGroup.Deliver(RumorMessage announcement, ReadOnlyMemory<byte> payload) =>
         _effects.Deliver(announcement with { Kind = LargeKind.Base(announcement.Kind), Payload = payload });
@@ -261,33 +243,4 @@ internal sealed class GossipGroup : ITransferGroup
     }
 
     void ITransferGroup.CountLost(ulong lost) => _effects.Lose(lost);
-
-    private void PublishWaiting(MonotonicTime now)
-    {
-        while (_gate.TryTake(now, out PublishRumor? command))
-        {
-            PublishNow(command!, now);
-        }
-    }
-
-    private void PublishNow(PublishRumor command, MonotonicTime now)
-    {
-        if (command.Payload.Length > _settings.Large.ThresholdBytes)
-        {
-            _transfers.Publish(command, now);
-        }
-        else
-        {
-            Spread(command, description: default, now);
-        }
-    }
-
-    private RumorMessage Spread(PublishRumor command, ReadOnlyMemory<byte> description, MonotonicTime now)
-    {
-        RumorMessage rumor = _intake.Publish(command, description, now);
-        _machine.Published(command.Token, rumor.Id);
-        _strategy.OnRumor(new RumorHeader(rumor.Id, _peers.Self, 0, rumor.Payload.Length, IsRepair: false), now);
-        _window.OnPublished(rumor.Payload.Length, now);
-        return rumor;
-    }
 }

@@ -15,18 +15,20 @@ internal sealed class RumorIntake(
     NodeCounters counters)
 {
     /// <summary>Stores and delivers a rumor of this node.</summary>
-    /// <param name="command">The publication.</param>
+    /// <param name="kind">The kind of payload.</param>
+    /// <param name="topic">The topic or method.</param>
+    /// <param name="payload">The bytes.</param>
     /// <param name="description">What travels instead of a large payload; else empty.</param>
     /// <param name="now">The time.</param>
     /// <returns>The rumor to spread.</returns>
-    public RumorMessage Publish(PublishRumor command, ReadOnlyMemory<byte> description, MonotonicTime now)
+    public RumorMessage Publish(
+        RumorKind kind, string topic, ReadOnlyMemory<byte> payload, ReadOnlyMemory<byte> description, MonotonicTime now)
     {
         OriginLog log = store.GetOrigin(peers.Self, now)!;
-        RumorMessage whole = new(
-            peers.Group, peers.Self, ++store.Published, 0, command.Kind, command.Topic, command.Payload);
+        RumorMessage whole = new(peers.Group, peers.Self, ++store.Published, 0, kind, topic, payload);
         RumorMessage rumor = description.IsEmpty
             ? whole
-            : whole with { Kind = LargeKind.Of(command.Kind), Payload = description };
+            : whole with { Kind = LargeKind.Of(kind), Payload = description };
         log.Window.Mark(rumor.Sequence, out _);
         counters.RumorsPublished++;
         repair.OnStored(store.Add(rumor, log, age: default, now), isRepair: false, now);

@@ -15,10 +15,28 @@ internal sealed class RumorPublisher(NodeContext context)
     /// <param name="cancellationToken">Cancels waiting for room.</param>
     /// <returns>The rumor's id, once its first messages are on their way.</returns>
     public ValueTask<RumorId> PublishAsync(
-        GroupName group, RumorKind kind, string topic, byte[] payload, CancellationToken cancellationToken) =>
-        Traces.ArePublicationsTraced
-            ? PublishTracedAsync(group, kind, topic, payload, cancellationToken)
-            : PublishOnceAsync(group, kind, topic, payload, cancellationToken);
+        GroupName group, RumorKind kind, string topic, byte[] payload, CancellationToken cancellationToken)
+    {
+        if (Traces.ArePublicationsTraced)
+        {
+            return PublishTracedAsync(group, kind, topic, payload, cancellationToken);
+        }
+
+        NodeRuntime runtime = context.Runtime;
+        if (cancellationToken.IsCancellationRequested || context.IsStopping || runtime.IsCongested
+            || runtime.TryPublish(group, kind, topic, payload) is not { } id)
+        {
+            return PublishOnceAsync(group, kind, topic, payload, cancellationToken);
+        }
+
+        return ThreadTurn.IsDue() ? TakeTurnAsync(id) : new ValueTask<RumorId>(id);
+    }
+
+    private static async ValueTask<RumorId> TakeTurnAsync(RumorId id)
+    {
+        await default(ThreadTurn);
+        return id;
+    }
 
     private async ValueTask<RumorId> PublishTracedAsync(
         GroupName group, RumorKind kind, string topic, byte[] payload, CancellationToken cancellationToken)
@@ -68,7 +86,11 @@ internal sealed class RumorPublisher(NodeContext context)
         }
 
         RumorId id = await published.Task.WaitAsync(cancellationToken).ConfigureAwait(false);
-        await default(ThreadTurn);
+        if (ThreadTurn.IsDue())
+        {
+            await default(ThreadTurn);
+        }
+
         return id.Sequence != 0 ? id
             : id.Group.IsNone ? throw Explain(group)
             : throw new InvalidOperationException($"Too many publications in {group} wait for slow receivers.");

@@ -13,6 +13,10 @@ internal sealed class InputFailures(ILogger logger, TimeProvider timeProvider)
 
     public long Count => Volatile.Read(ref _count);
 
+    /// <summary>Creates the exception for a caller whose input has failed.</summary>
+    public static InvalidOperationException ToException(Exception cause) =>
+        new("The node could not carry out the command.", cause);
+
     public void Record(Exception exception)
     {
         Interlocked.Increment(ref _count);

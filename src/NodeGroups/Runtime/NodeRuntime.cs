@@ -133,6 +133,39 @@ internal sealed class NodeRuntime : INodeLoop, IDisposable
 
     public void Flush() => _mailbox.Flush();
 
+    /// <summary>Publishes on this thread, if the loop is idle and nothing holds the rumor back.</summary>
+    /// <returns>The rumor's id; null if it has to be posted.</returns>
+    public RumorId? TryPublish(GroupName group, RumorKind kind, string topic, byte[] payload)
+    {
+        if (!_mailbox.TryEnter())
+        {
+            return null;
+        }
+
+        RumorId? id = null;
+        try
+        {
+            BatchStarted = Now;
+            if (!_closed)
+            {
+                id = Machine.TryPublish(group, kind, topic, payload, BatchStarted, _effects);
+                AdvanceIfDue();
+            }
+        }
+        catch (Exception exception)
+        {
+            Failures.Record(exception);
+            return id ?? throw InputFailures.ToException(exception);
+        }
+        finally
+        {
+            EndBatch(isPublication: true);
+            _mailbox.Exit();
+        }
+
+        return id;
+    }
+
     /// <summary>Posts a command and blocks until it is carried out: microseconds, as the loop never blocks.</summary>
     /// <exception cref="InvalidOperationException">The machine failed.</exception>
     public void Execute(NodeCommand? command)
@@ -178,15 +211,19 @@ internal sealed class NodeRuntime : INodeLoop, IDisposable
             catch (Exception exception)
             {
                 Failures.Record(exception);
-                inputs[i].Done?.TrySetException(
-                    new InvalidOperationException("The node could not carry out the command.", exception));
+                inputs[i].Done?.TrySetException(InputFailures.ToException(exception));
             }
         }
 
+        EndBatch(isPublication: inputs[start + count - 1].Item is PublishRumor);
+    }
+
+    private void EndBatch(bool isPublication)
+    {
         try
         {
             Arm();
-            _gossip.EndBatch(Machine, _effects, inputs[start + count - 1].Item is PublishRumor);
+            _gossip.EndBatch(Machine, _effects, isPublication);
             Sender.EndBatch();
             Calls.EndHeld();
             Dispatcher.StartHeld();
@@ -215,16 +252,21 @@ internal sealed class NodeRuntime : INodeLoop, IDisposable
                 break;
             case NodeCommand command:
                 Machine.Execute(command, now, _effects);
-                SyncGroup(command);
+                Groups.Sync(command, Machine);
                 break;
             default:
                 _timer.OnBatch();
                 break;
         }
 
-        if (Machine.NextDeadline <= now)
+        AdvanceIfDue();
+    }
+
+    private void AdvanceIfDue()
+    {
+        if (Machine.NextDeadline <= BatchStarted)
         {
-            Machine.Advance(now, _effects);
+            Machine.Advance(BatchStarted, _effects);
         }
     }
 
@@ -240,22 +282,6 @@ internal sealed class NodeRuntime : INodeLoop, IDisposable
                 Publications.Remove(publication.Token)?.TrySetException(
                     new ObjectDisposedException(typeof(INode).FullName));
                 break;
-        }
-    }
-
-    private void SyncGroup(NodeCommand command)
-    {
-        GroupName group = command switch
-        {
-            JoinGroup join => join.Group,
-            LeaveGroup leave => leave.Group,
-            DefineGroup define => define.Group,
-            UndefineGroup undefine => undefine.Group,
-            _ => default,
-        };
-        if (!group.IsNone)
-        {
-            Groups.Sync(group, Machine);
         }
     }
 

@@ -22,6 +22,18 @@ internal readonly struct LoopLock
     /// <summary>The stack trace of a post under such a lock, for tests; null if there was none.</summary>
     public static string? Violation { get; set; }
 
+    /// <summary>Returns when a posted item is read: as requested, unless the poster holds such a lock.</summary>
+    public static ReadTime Allow(ReadTime requested)
+    {
+        if (!IsHeldHere)
+        {
+            return requested;
+        }
+
+        Violation ??= Environment.StackTrace;
+        return requested == ReadTime.Now ? ReadTime.Soon : requested;
+    }
+
     public Scope EnterScope()
     {
         _lock.Enter();

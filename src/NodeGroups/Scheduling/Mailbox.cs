@@ -98,10 +98,26 @@ internal sealed class Mailbox<T>(
         }
     }
 
+    /// <summary>Makes this thread the reader, for work that is no item, if there is no reader and nothing waits.
+    /// <see cref="Exit"/> must follow.</summary>
+    public bool TryEnter()
+    {
+        bool mayRead = LoopLock.Allow(ReadTime.Now) == ReadTime.Now;
+        lock (_lock)
+        {
+            mayRead &= _reader == Reader.Idle && _incomingCount == 0;
+            _reader = mayRead ? Reader.Running : _reader;
+            return mayRead;
+        }
+    }
+
+    /// <summary>Reads what was posted since <see cref="TryEnter"/>, and ends to be the reader.</summary>
+    public void Exit() => Run();
+
     /// <summary>Reads what was posted for <see cref="ReadTime.AtFlush"/>.</summary>
     public void Flush()
     {
-        ReadTime time = Allow(ReadTime.Now);
+        ReadTime time = LoopLock.Allow(ReadTime.Now);
         lock (_lock)
         {
             if (_reader != Reader.Idle || _incomingCount == 0)
@@ -116,19 +132,6 @@ internal sealed class Mailbox<T>(
     }
 
     void IThreadPoolWorkItem.Execute() => RunIfScheduled();
-
-    /// <summary>Returns when an item is read: as requested, unless the poster holds a lock that the reader
-    /// takes.</summary>
-    private static ReadTime Allow(ReadTime requested)
-    {
-        if (!LoopLock.IsHeldHere)
-        {
-            return requested;
-        }
-
-        LoopLock.Violation ??= Environment.StackTrace;
-        return requested == ReadTime.Now ? ReadTime.Soon : requested;
-    }
 
     private async ValueTask PostAllSlowlyAsync(List<T> items, CancellationToken cancellationToken)
     {
@@ -161,7 +164,7 @@ internal sealed class Mailbox<T>(
 
     private bool Post(in T item, int atMost, ReadTime time)
     {
-        time = Allow(time);
+        time = LoopLock.Allow(time);
         lock (_lock)
         {
             if (_incomingCount >= atMost)

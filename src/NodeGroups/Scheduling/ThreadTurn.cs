@@ -2,8 +2,8 @@ using System.Runtime.CompilerServices;
 
 namespace NodeGroups.Runtime;
 
-/// <summary>Awaited after an operation that ends at once, it lets the thread pool run what waits, every now and then.
-/// A loop of such operations would otherwise keep its thread for ever, and a few of them would stop the node.</summary>
+/// <summary>When awaited, it lets the thread pool run what waits. A loop of operations that end at once would otherwise
+/// keep its thread for ever, and a few of them would stop the node.</summary>
 internal readonly struct ThreadTurn : ICriticalNotifyCompletion
 {
     private const int Operations = 1024;
@@ -11,10 +11,12 @@ internal readonly struct ThreadTurn : ICriticalNotifyCompletion
     [ThreadStatic]
     private static int s_operations;
 
-    /// <summary>Gets whether this thread may go on.</summary>
-    public bool IsCompleted =>
-        ++s_operations % Operations != 0
-        || !Thread.CurrentThread.IsThreadPoolThread || ThreadPool.PendingWorkItemCount == 0;
+    public bool IsCompleted => false;
+
+    /// <summary>Counts an operation of this thread, and returns whether others should have their turn.</summary>
+    public static bool IsDue() =>
+        ++s_operations % Operations == 0
+        && Thread.CurrentThread.IsThreadPoolThread && ThreadPool.PendingWorkItemCount > 0;
 
     public ThreadTurn GetAwaiter() => this;
 

@@ -68,7 +68,24 @@ internal sealed class GroupStates(GroupOptions defaults)
         Forget(state);
     }
 
-    /// <summary>Copies the machine's view of a group after a command that may have changed it.</summary>
+    /// <summary>Copies the machine's view of the group that a command may have changed.</summary>
+    public void Sync(NodeCommand command, NodeMachine machine)
+    {
+        GroupName group = command switch
+        {
+            JoinGroup join => join.Group,
+            LeaveGroup leave => leave.Group,
+            DefineGroup define => define.Group,
+            UndefineGroup undefine => undefine.Group,
+            _ => default,
+        };
+        if (!group.IsNone)
+        {
+            Sync(group, machine);
+        }
+    }
+
+    /// <summary>Copies the machine's view of a group.</summary>
     public void Sync(GroupName group, NodeMachine machine)
     {
         GroupState state = GetOrAdd(group);
