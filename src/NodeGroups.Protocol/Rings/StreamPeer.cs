@@ -5,7 +5,7 @@ namespace NodeGroups.Gossip;
 /// <summary>What this node knows of a member for fast streams.</summary>
 internal struct StreamPeer
 {
-    /// <summary>Whether it has shown that it knows runs and receipts. Version 0.1 skips them.</summary>
+    /// <summary>Whether it has shown that it knows runs, receipts and blocks. Version 0.1 does not.</summary>
     public bool KnowsStreams;
 
     /// <summary>How often it was asked whether it knows them.</summary>

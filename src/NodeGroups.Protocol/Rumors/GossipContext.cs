@@ -164,6 +164,25 @@ internal sealed class GossipContext(
         return true;
     }
 
+    bool IGossipContext.DoAllKnowStreams()
+    {
+        GossipMembers members = peers.Members;
+        if (members.SelfIndex < 0 || members.DoAllKnowStreams())
+        {
+            return members.SelfIndex >= 0;
+        }
+
+        for (int member = 0; member < members.Count; member++)
+        {
+            if (member != members.SelfIndex && !members.StreamOf(member).KnowsStreams)
+            {
+                effects.QueryStreams(member, Now);
+            }
+        }
+
+        return false;
+    }
+
     public void SetTimer(in RumorId rumor, TimeSpan delay)
     {
         if (!Timers.TryAdd(rumor, After(delay)))

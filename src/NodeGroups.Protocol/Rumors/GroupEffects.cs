@@ -10,7 +10,8 @@ internal sealed class GroupEffects(
     /// <summary>A rumor younger than this part of the retention is sent without its age, to save a message.</summary>
     private const int YoungShare = 256;
 
-    /// <summary>From this number of payloads within <see cref="s_streamSpan"/> on, runs are worth a query.</summary>
+    /// <summary>From this number of payloads within <see cref="s_streamSpan"/> on, runs are worth repeated
+    /// queries. The first one follows the first payload: in a burst, its answer would come too late.</summary>
     private const int StreamPayloads = 16;
     private const int QueryDoublings = 10;
     private static readonly TimeSpan s_streamSpan = TimeSpan.FromMilliseconds(10);
@@ -213,7 +214,7 @@ internal sealed class GroupEffects(
         else if (!TryGather(member, rumor))
         {
             outbox.Send(peers.Members[member], ToMessage(rumor, now));
-            if (_span.Payloads >= StreamPayloads)
+            if (_span.Payloads >= StreamPayloads || peers.Members.StreamOf(member).Queries == 0)
             {
                 QueryStreams(member, now);
             }

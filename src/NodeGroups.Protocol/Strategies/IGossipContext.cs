@@ -30,6 +30,9 @@ public interface IGossipContext
     /// <summary>Gets the number of rumors that the new one stands for; see <see cref="Gossip.IRunAware"/>.</summary>
     internal int RunLength => 1;
 
+    /// <summary>Returns whether all members know blocks and runs, and asks those that have not said so.</summary>
+    internal bool DoAllKnowStreams() => false;
+
     /// <summary>Sends a payload to every other member, if there is a faster way than one by one.</summary>
     internal bool TrySendToAll(in GossipMessage payload) => false;
 

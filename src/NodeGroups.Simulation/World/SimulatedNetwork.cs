@@ -50,6 +50,9 @@ public sealed class SimulatedNetwork
     /// <value>A local network: 0.5 ms and a mean jitter of 0.5 ms.</value>
     public Latency Latency { get; set; } = Latency.Lan;
 
+    /// <summary>Gets or sets which messages a node ignores, as one of an older version does.</summary>
+    internal Func<SimulatedNode, ProtocolMessage, bool>? IsIgnored { get; set; }
+
     /// <summary>Sets the latency of one direction between two nodes.</summary>
     /// <param name="from">The sender.</param>
     /// <param name="to">The receiver.</param>
@@ -153,7 +156,7 @@ public sealed class SimulatedNetwork
             sender.Touch(flight.Target.Index);
         }
 
-        if (link is { IsCut: true })
+        if (link is { IsCut: true } || (flight.Target is { } target && IsIgnored?.Invoke(target, message) == true))
         {
             coverage.Cut++;
         }

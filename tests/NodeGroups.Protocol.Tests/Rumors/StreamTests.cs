@@ -16,7 +16,21 @@ public sealed class StreamTests
         probe.Engine.Outbox.Flush();
 
         Assert.That(SentTo(probe, 1).Cast<RumorRun>().Single().Count, Is.EqualTo(5));
-        Assert.That(SentTo(probe, 2), Has.Exactly(5).Items.And.All.TypeOf<RumorMessage>());
+        Assert.That(SentTo(probe, 2), Has.Exactly(5).TypeOf<RumorMessage>().And.None.TypeOf<RumorRun>());
+    }
+
+    [Test]
+    public void First_payload_should_be_followed_by_one_query()
+    {
+        GossipProbe probe = Start(runBytes: 4096, 0, 1, 2);
+
+        probe.Publish(seconds: 1);
+        probe.Publish(seconds: 2);
+        probe.Engine.Outbox.Flush();
+
+        Assert.That(
+            SentTo(probe, 2).Select(static message => message.GetType()),
+            Is.EqualTo([typeof(RumorMessage), typeof(ReceiptRequest), typeof(RumorMessage)]));
     }
 
     [Test]

@@ -53,20 +53,14 @@ public sealed class StreamBlocksTests
     }
 
     [TestCaseSource(nameof(Strategies))]
-    public void Every_node_should_answer_members_and_ignore_what_it_does_not_know(GossipStrategy strategy)
+    public void A_query_of_the_member_should_replace_a_lost_answer(GossipStrategy strategy)
     {
-        GossipProbe node = new(0);
-        node.SetView(new GroupGossipOptions(strategy, Fanout.Log(1)), 0, 1, 2);
-        node.Receive(1, Custom(value: 1));
-        Assert.That(node.Sent, Is.EqualTo(new[] { (GossipProbe.PeerOf(1), (ProtocolMessage)Custom(value: 2)) }));
-        node.Receive(9, Custom(value: 1));
-        node.Receive(9, Custom(value: 2));
-        node.Receive(1, Custom(value: ulong.MaxValue));
-        node.Receive(1, Custom(value: 0));
-        Assert.That(node.Sent, Has.Count.EqualTo(1));
+        Publisher publisher = new(strategy);
+        publisher.Answer(Enumerable.Range(1, Members - 1), new ReceiptRequest("g", 0, 0, 0));
+        publisher.Run(0.5);
+        Assert.That(publisher.Changes, Is.LessThan(20));
+        Assert.That(publisher.TakeQuestions(), Is.Empty);
     }
-
-    private static GossipControl Custom(ulong value) => new("g", GossipMessageKind.Custom, default, 0, 0, value);
 
     private sealed class Publisher
     {
@@ -110,11 +104,11 @@ public sealed class StreamBlocksTests
             return asked;
         }
 
-        public void Answer(IEnumerable<int> members)
+        public void Answer(IEnumerable<int> members, GossipEnvelope? message = null)
         {
             foreach (int member in members)
             {
-                _node.Receive(member, Custom(value: 2), _now);
+                _node.Receive(member, message ?? new Receipt("g", 0), _now);
             }
         }
 
@@ -126,6 +120,6 @@ public sealed class StreamBlocksTests
         }
 
         private static bool IsQuestion((Peer To, ProtocolMessage Message) sent) =>
-            sent.Message is GossipControl { Kind: GossipMessageKind.Custom, Value: 1 };
+            sent.Message is ReceiptRequest { Last: 0 };
     }
 }

@@ -21,10 +21,13 @@ public sealed class ReplacedNodesTests
         using Simulation simulation = new((ulong)seed);
         Queue<SimulatedNode> running = [];
         Dictionary<SimulatedNode, int> known = [];
+        HashSet<SimulatedNode> newer = [];
+        simulation.Network.IsIgnored = (node, message) => message is ReceiptRequest && !newer.Contains(node);
         for (int i = 0; i < 20; i++)
         {
             SimulatedNode node = simulation.AddNode($"n{i}");
-            node.Join(s_group, i is >= 6 and < 12 ? present : former);
+            newer.UnionWith(i is >= 6 and < 12 ? [node] : []);
+            node.Join(s_group, newer.Contains(node) ? present : former);
             running.Enqueue(node);
             Publish(simulation, running, 170);
             known[node] = node.Group(s_group).Received.Count;
@@ -79,13 +82,8 @@ public sealed class ReplacedNodesTests
         public void OnRumor(in RumorHeader rumor, IGossipContext context) =>
             strategy.OnRumor(rumor with { Route = rumor.Route & 0x1FF }, context);
 
-        public void OnMessage(NodeId from, in GossipMessage message, IGossipContext context)
-        {
-            if (message.Kind != GossipMessageKind.Custom)
-            {
-                strategy.OnMessage(from, message, context);
-            }
-        }
+        public void OnMessage(NodeId from, in GossipMessage message, IGossipContext context) =>
+            strategy.OnMessage(from, message, context);
 
         public void OnRound(IGossipContext context) => strategy.OnRound(context);
     }

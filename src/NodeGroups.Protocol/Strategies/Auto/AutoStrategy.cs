@@ -52,11 +52,7 @@ internal sealed class AutoStrategy(Fanout? fanout) : IRunAware
     public void OnMessage(NodeId from, in GossipMessage message, IGossipContext context)
     {
         bool isOwn = message.Rumor.Origin == context.Self;
-        if (message.Kind == GossipMessageKind.Custom)
-        {
-            StreamBlocks.OnMessage(from, message, context);
-        }
-        else if (isOwn && RingStart.RouteOf(message.Rumor, context) is { Strategy: PlannedStrategy.Ring } own)
+        if (isOwn && RingStart.RouteOf(message.Rumor, context) is { Strategy: PlannedStrategy.Ring } own)
         {
             RingStart.OnMessage(message, FirstCopies(own), context);
         }

@@ -8,26 +8,18 @@ namespace NodeGroups.Gossip;
 /// <remarks>
 /// The origin sends the size of a block with each payload, about as many rumors as it publishes in 100 ms. All members
 /// choose rings by the number of the block instead of that of the rumor. Version 0.1 ignores the size and would choose
-/// others. So the origin first asks the members, with <see cref="GossipMessageKind.Custom"/>, which that version does
-/// not answer, and uses blocks while it knows that all understand them. Bit 0 of a member's state: it does.
+/// others. So the origin uses blocks only while all members are known to be newer.
 /// </remarks>
 internal sealed class StreamBlocks
 {
-    private const ulong Question = 1;
-    private const ulong Answer = 2;
-    private const ulong UnderstandsBit = 1;
     private const int MembersLimit = 256;
     private const int FewRumors = 4;
     private const int Burst = 16;
     private static readonly TimeSpan s_longestHold = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan s_span = TimeSpan.FromMilliseconds(100);
-    private static readonly TimeSpan s_longestPause = TimeSpan.FromMinutes(1);
     private MonotonicTime _started;
     private int _count;
     private uint _size;
-    private bool _areUnderstood;
-    private MonotonicTime _nextQuestion;
-    private TimeSpan _pause = s_span;
 
     /// <summary>Returns whether a rumor with a route belongs to a block of a fast stream.</summary>
     public static bool IsIn(uint route) => SizeOf(route) > 0;
@@ -64,63 +56,13 @@ internal sealed class StreamBlocks
         return _size << RumorRoute.BlockPosition;
     }
 
-    /// <summary>Answers another node's question, or records an answer.</summary>
-    public static void OnMessage(NodeId from, in GossipMessage message, IGossipContext context)
-    {
-        if (message.Value == Question)
-        {
-            context.Send(from, new GossipMessage(GossipMessageKind.Custom, default, Value: Answer));
-        }
-        else if (message.Value == Answer)
-        {
-            context.StateOf(from) |= UnderstandsBit;
-        }
-    }
-
-    /// <summary>Asks new members before the next block.</summary>
-    public void OnViewChanged(GroupViewChange change)
-    {
-        if (change.Joined.Count > 0)
-        {
-            (_size, _areUnderstood, _nextQuestion, _pause) = (0, false, default, s_span);
-        }
-    }
+    /// <summary>Ends the blocks until new members have answered.</summary>
+    public void OnViewChanged(GroupViewChange change) => _size = change.Joined.Count > 0 ? 0 : _size;
 
     private static int SizeOf(ulong route) => (int)((route >> RumorRoute.BlockPosition) & RumorRoute.BlockLimit);
 
     private void Resize(int rumors, IGossipContext context) =>
-        _size = rumors >= FewRumors && AreUnderstood(context)
+        _size = rumors >= FewRumors && context.MemberCount <= MembersLimit && context.DoAllKnowStreams()
             ? Math.Min((uint)BitOperations.Log2((uint)rumors), RumorRoute.BlockLimit)
             : 0;
-
-    private bool AreUnderstood(IGossipContext context)
-    {
-        if (_areUnderstood || context.MemberCount > MembersLimit || context.RingPosition(0, context.Self) < 0)
-        {
-            return _areUnderstood;
-        }
-
-        bool isDue = context.Now >= _nextQuestion;
-        _areUnderstood = true;
-        for (int i = 0; i < context.MemberCount; i++)
-        {
-            NodeId member = context.MemberAt(i);
-            if (member != context.Self && (context.StateOf(member) & UnderstandsBit) == 0)
-            {
-                _areUnderstood = false;
-                if (isDue)
-                {
-                    context.Send(member, new GossipMessage(GossipMessageKind.Custom, default, Value: Question));
-                }
-            }
-        }
-
-        if (isDue && !_areUnderstood)
-        {
-            _nextQuestion = context.Now + _pause;
-            _pause = 2 * _pause < s_longestPause ? 2 * _pause : s_longestPause;
-        }
-
-        return _areUnderstood;
-    }
 }

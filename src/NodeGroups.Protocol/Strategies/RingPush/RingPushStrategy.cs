@@ -31,11 +31,7 @@ internal sealed class RingPushStrategy(Fanout? fanout) : IRunAware
 
     public void OnMessage(NodeId from, in GossipMessage message, IGossipContext context)
     {
-        if (message.Kind == GossipMessageKind.Custom)
-        {
-            StreamBlocks.OnMessage(from, message, context);
-        }
-        else if (message.Rumor.Origin == context.Self)
+        if (message.Rumor.Origin == context.Self)
         {
             RingStart.OnMessage(message, FanoutInUse.RingsOf(fanout, context), context);
         }

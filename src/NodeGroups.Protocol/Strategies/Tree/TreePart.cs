@@ -54,12 +54,6 @@ internal sealed class TreePart(TreeOptions options)
     /// <param name="context">The group.</param>
     public void OnMessage(NodeId from, in GossipMessage message, int children, IGossipContext context)
     {
-        if (message.Kind == GossipMessageKind.Custom)
-        {
-            StreamBlocks.OnMessage(from, message, context);
-            return;
-        }
-
         if (message.Rumor.Origin == context.Self)
         {
             TreeStart.OnMessage(from, message, context);
