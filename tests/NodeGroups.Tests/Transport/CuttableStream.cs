@@ -1,7 +1,7 @@
 namespace NodeGroups.Tests.Transport;
 
 /// <summary>Holds what is read and what is written for as long as the network between is cut.</summary>
-internal sealed class CuttableStream(Stream inner, Func<CancellationToken, ValueTask> pass) : Stream
+internal sealed class CuttableStream(Stream inner, Func<CancellationToken, ValueTask> pass, Action onWrite) : Stream
 {
     public override bool CanRead => true;
 
@@ -28,6 +28,7 @@ internal sealed class CuttableStream(Stream inner, Func<CancellationToken, Value
         ReadOnlyMemory<byte> buffer, CancellationToken cancellationToken = default)
     {
         await pass(cancellationToken);
+        onWrite();
         await inner.WriteAsync(buffer, cancellationToken);
     }
 

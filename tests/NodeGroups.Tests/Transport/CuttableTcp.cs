@@ -12,6 +12,10 @@ internal sealed class CuttableTcp : ITransportFactory
     private readonly Lock _lock = new();
     private HashSet<int> _side = [];
     private TaskCompletionSource _changed = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private int _writes;
+
+    /// <summary>Gets how often nodes have written to sockets that they dialled.</summary>
+    public int Writes => Volatile.Read(ref _writes);
 
     public async ValueTask<ITransport> OpenAsync(TransportContext context, CancellationToken cancellationToken)
     {
@@ -73,8 +77,11 @@ internal sealed class CuttableTcp : ITransportFactory
 
             int other = ((IPEndPoint)socket.RemoteEndPoint!).Port;
             await network.PassAsync(port, other, cancellationToken);
-            return new UpgradedStream(
-                new CuttableStream(stream, token => network.PassAsync(port, other, token)), PeerProof.None);
+            CuttableStream cuttable = new(
+                stream,
+                token => network.PassAsync(port, other, token),
+                () => Interlocked.Increment(ref network._writes));
+            return new UpgradedStream(cuttable, PeerProof.None);
         }
     }
 }
