@@ -41,7 +41,7 @@ internal sealed class GossipGroup : ITransferGroup
         _routes = new RouteReporter(_peers, gossip, delays, counters, effects);
         _strategy = new StrategyHost(new GossipContext(
             _peers, _store, _repair, _routes, _effects, counters, random.Split("strategy")), _effects);
-        _window = new StreamWindow(gossip, delays, _peers, _store, _effects) { StartsSlowly = settings.RunBytes > 0 };
+        _window = new StreamWindow(settings, delays, _peers, _store, _repair.Missing, _effects);
         _gate = new PublicationGate(gossip, delays, _peers, _store, _window);
         _holds = new OriginHolds(_peers, _store, _gate, _repair.Missing, _effects);
         _transfers = new TransferEngine(this, settings, counters, effects, budget, random.Split("large"));

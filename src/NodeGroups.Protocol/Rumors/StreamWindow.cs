@@ -17,7 +17,12 @@ namespace NodeGroups.Gossip;
 /// </para>
 /// </remarks>
 internal sealed class StreamWindow(
-    GossipSettings settings, GossipDelays delays, GroupPeers peers, RumorStore store, GroupEffects effects)
+    MachineSettings settings,
+    GossipDelays delays,
+    GroupPeers peers,
+    RumorStore store,
+    MissingRumors missing,
+    GroupEffects effects)
 {
     /// <summary>Receipts need a connection to every member.</summary>
     private const int MembersLimit = 256;
@@ -53,9 +58,17 @@ internal sealed class StreamWindow(
 
     /// <summary>Gets a value indicating whether streams start slowly. Simulated nodes need no time for their work, and
     /// their callers expect the ids of a burst at once.</summary>
-    public bool StartsSlowly { get; init; }
+    private bool StartsSlowly => settings.RunBytes > 0;
+
+    private bool IsEnabled =>
+        settings.AwaitsReceipts && settings.Gossip.MinimumRetention > TimeSpan.Zero
+        && peers.Members.Count <= MembersLimit;
 
     private OriginLog Own => store.FindOrigin(peers.Self)!;
+
+    /// <summary>Gets the wait for a receipt. It is longer while many rumors stand in queues, as the receipts do, too:
+    /// to go on without them would overload the group further.</summary>
+    private TimeSpan Patience => TimeSpan.Min(4 * delays.Answer, s_longestWait) + (QueueTime.Of(missing.Count) / 3);
 
     /// <summary>Counts a rumor of this node, and requests receipts at the end of a step.</summary>
     public void OnPublished(int payloadBytes, MonotonicTime now)
@@ -71,7 +84,7 @@ internal sealed class StreamWindow(
         ulong before = _lastStep.Sequence;
         bool isFast = _hasWaited || store.NeededAfter < before
             || store.Stored - stored >= FastSharePerSecond * (now - since).TotalSeconds;
-        if (!isFast || settings.MinimumRetention == TimeSpan.Zero || peers.Members.Count > MembersLimit)
+        if (!isFast || !IsEnabled)
         {
             Stop();
             return;
@@ -151,7 +164,7 @@ internal sealed class StreamWindow(
             else
             {
                 _hasWaited = true;
-                return _retry = _retry.IsNever ? now + TimeSpan.Min(4 * delays.Answer, s_longestWait) : _retry;
+                return _retry = _retry.IsNever ? now + Patience : _retry;
             }
         }
 

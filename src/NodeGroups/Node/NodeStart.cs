@@ -127,6 +127,7 @@ internal static class NodeStart
         Membership = options.Membership,
         Gossip = options.Gossip,
         RunBytes = Math.Min(options.Transport.FrameBytes, SendLane.LargestChunkBytes) - 1024,
+        AwaitsReceipts = NodeTime.Of(options.TimeProvider).IsSystem,
         AllOptions = options.GroupDefaults.ToGossip(),
     };
 

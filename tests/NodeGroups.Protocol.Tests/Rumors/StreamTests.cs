@@ -86,6 +86,20 @@ public sealed class StreamTests
     }
 
     [Test]
+    public void Silent_member_should_hold_a_stream_longer_while_many_rumors_are_awaited()
+    {
+        GossipProbe probe = Start(runBytes: 0, 0, 1, 2);
+        probe.Receive(2, new GossipDigest("g", false, [new DigestEntry(GossipProbe.IdOf(2), 1, 4000, [])]));
+        Publish(probe, 3 * Retained);
+
+        RunUntil(probe, 3);
+        Assert.That(probe.Names, Has.Count.EqualTo(Retained));
+
+        RunUntil(probe, 6);
+        Assert.That(probe.Names, Has.Count.EqualTo(3 * Retained));
+    }
+
+    [Test]
     public void Origin_should_keep_unconfirmed_rumors_while_others_displace_everything()
     {
         GossipProbe probe = Start(runBytes: 0, 0, 1, 2);

@@ -27,6 +27,27 @@ internal sealed class VirtualTimeTests
     }
 
     [Test]
+    public async Task Burst_should_not_wait_for_a_silent_member_while_the_clock_stands_still()
+    {
+        await using TestCluster cluster = new();
+        Node alpha = await StartAsync(cluster, "alpha", 1);
+        Node beta = await StartAsync(cluster, "beta", 2);
+        await PassUntilAsync(() => alpha.All.View.Members.Count == 2, cluster.Token, alpha, beta);
+        cluster.Network.Loss = 1;
+        Topic<int> topic = Topic.Create<int>("burst");
+
+        RumorId last = default;
+        for (int i = 0; i < 10_000; i++)
+        {
+            last = await alpha.All.GossipAsync(topic, i, cluster.Token);
+        }
+
+        Assert.That(last.Sequence, Is.EqualTo(10_000));
+        alpha.Abort();
+        beta.Abort();
+    }
+
+    [Test]
     public async Task Node_should_end_when_its_clock_is_advanced_though_a_handler_does_not_return()
     {
         WaitingTimes time = new();
