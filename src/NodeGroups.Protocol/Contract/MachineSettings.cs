@@ -59,4 +59,9 @@ public sealed record MachineSettings
     /// itself: only time ends the wait for a silent member.</summary>
     /// <value>True by default.</value>
     public bool AwaitsReceipts { get; init; } = true;
+
+    /// <summary>Gets what a clock that several nodes share shows when this node's time is zero. Such nodes probe at the
+    /// same moments, so that their threads wake less often.</summary>
+    /// <value>Null by default: there is no such clock.</value>
+    public TimeSpan? SharedClockOffset { get; init; }
 }

@@ -28,7 +28,9 @@ internal sealed class MembershipEngine
         _state = new MembershipState(settings, counters, effects);
         _startup = new StartupPhase(settings.QuietLimit);
         _updates = new UpdateSpread(_state, _startup);
-        _prober = new Prober(settings.Membership, settings.Id, Table, Connected, counters, random.Split("probe"));
+        ProbeBeat beat = new(settings.Membership.ProbeInterval, settings.SharedClockOffset);
+        _prober = new Prober(
+            settings.Membership, settings.Id, Table, Connected, counters, random.Split("probe"), beat);
         _joiner = new Joiner(settings, random.Split("join"));
         _transitions = new MemberTransitions(_state, _updates, _prober, _joiner);
         _conflicts = new AddressConflicts(_state, _transitions, _prober);

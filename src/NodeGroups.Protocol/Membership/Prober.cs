@@ -15,7 +15,8 @@ internal sealed class Prober(
     MemberTable table,
     ConnectedPeers connected,
     NodeCounters counters,
-    DeterministicRandom random)
+    DeterministicRandom random,
+    ProbeBeat beat = default)
 {
     private const int ProbeLimit = 256;
     private const int LocalHealthLimit = 8;
@@ -99,7 +100,7 @@ internal sealed class Prober(
         _relays.Advance(context);
         if (_nextProbe <= now && table.PresentCount > 1)
         {
-            _nextProbe = now + (settings.ProbeInterval * Patience);
+            _nextProbe = beat.Nearest(now + (settings.ProbeInterval * Patience));
             Member? next = _round.Next();
             IsRecovering &= !_round.IsComplete;
             if (next is not null)

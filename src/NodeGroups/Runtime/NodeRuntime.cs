@@ -29,7 +29,7 @@ internal sealed class NodeRuntime : INodeLoop, IDisposable
         _origin = _timeProvider.GetTimestamp();
         _logger = options.LoggerFactory.CreateLogger(LogCategories.Node);
         Failures = new InputFailures(_logger, _timeProvider);
-        Machine = new NodeMachine(settings);
+        Machine = new NodeMachine(settings with { SharedClockOffset = NodeTime.Of(_timeProvider).ToShared(_origin) });
         MetricTag = new(NodeGroupsTelemetry.NodeTag, settings.Name);
         PayloadLimit = options.Transport.FrameBytes - 1024;
         Sender = new FrameSender(transport, _timeProvider, _stopped.Token);

@@ -11,6 +11,8 @@ namespace NodeGroups.Runtime;
 /// </remarks>
 internal sealed class NodeTime : TimeProvider
 {
+    private static readonly long s_sharedOrigin = System.GetTimestamp();
+
     private readonly TimeProvider _application;
     private long _latest;
     private int _hasFailed;
@@ -34,6 +36,10 @@ internal sealed class NodeTime : TimeProvider
 
     /// <summary>Wraps a clock once.</summary>
     public static NodeTime Of(TimeProvider time) => time as NodeTime ?? new NodeTime(time);
+
+    /// <summary>Gets a timestamp as a time that is the same for all nodes of this process; null if the clock is the
+    /// application's.</summary>
+    public TimeSpan? ToShared(long timestamp) => IsSystem ? System.GetElapsedTime(s_sharedOrigin, timestamp) : null;
 
     public override long GetTimestamp()
     {
