@@ -19,7 +19,7 @@ awk '
     s/--nodes 100\b/--nodes 20/
     s/--rumors 200\b/--rumors 20/
     s/--largest 100000\b/--largest 1000 --page no --out artifacts/
-    s/-- peers\b/& --nodes 4 --callers 2 --rounds 1 --seconds 0.2/
+    s/-- peers\b.*/-- peers --nodes 4 --callers 2 --rounds 1 --warm-up 0.2/
     s/-- secured\b/& --nodes 20 --rounds 1 --seconds 1/
     s/--seconds 1000\b/--seconds 3/
     s/--executions 10000000\b/--executions 1000/

@@ -2,45 +2,53 @@ using System.Diagnostics;
 
 namespace NodeGroups.Benchmarks.Peers;
 
-/// <summary>What a system has reached in one round.</summary>
-/// <param name="PerSecond">Deliveries or calls a second.</param>
-/// <param name="AllocatedBytes">Bytes allocated for each, on all nodes together.</param>
-/// <param name="ProcessorMicroseconds">Processor time for each, on all nodes together.</param>
-internal sealed record Figures(double PerSecond, double AllocatedBytes, double ProcessorMicroseconds)
+/// <summary>What a system has reached in its turns.</summary>
+internal sealed class Figures
 {
-    /// <summary>Gets the median time of a single operation in a quiet system, in milliseconds: until the last node has
-    /// a message, or a call has its reply.</summary>
-    public double Median { get; init; }
+    private readonly List<double> _rates = [];
+    private readonly List<double> _milliseconds = [];
+    private long _operations;
+    private long _allocated;
+    private TimeSpan _processor;
 
-    /// <summary>Gets the 99th percentile of the same.</summary>
-    public double Late { get; init; }
+    /// <summary>Gets the deliveries or calls a second of each turn.</summary>
+    public IReadOnlyList<double> Rates => _rates;
 
-    /// <summary>Measures work that runs already.</summary>
-    public static async Task<Figures> MeasureAsync(Func<long> count, TimeSpan time)
+    /// <summary>Gets the times of single operations in a quiet system.</summary>
+    public IReadOnlyList<double> Milliseconds => _milliseconds;
+
+    /// <summary>Gets the bytes allocated for each operation, on all nodes together.</summary>
+    public double AllocatedBytes => _allocated / (double)_operations;
+
+    /// <summary>Gets the processor time for each operation, on all nodes together.</summary>
+    public double ProcessorMicroseconds => _processor.TotalMicroseconds / _operations;
+
+    /// <summary>Gets the value that a share of all values does not exceed.</summary>
+    public static double Quantile(IEnumerable<double> values, double share)
     {
-        using Process process = Process.GetCurrentProcess();
-        GC.Collect();
-        long started = Stopwatch.GetTimestamp();
-        long before = count();
-        long allocated = GC.GetTotalAllocatedBytes(precise: true);
-        TimeSpan processor = process.TotalProcessorTime;
-        await Task.Delay(time);
-        process.Refresh();
-        double done = Math.Max(1, count() - before);
-        return new Figures(
-            done / Stopwatch.GetElapsedTime(started).TotalSeconds,
-            (GC.GetTotalAllocatedBytes(precise: true) - allocated) / done,
-            (process.TotalProcessorTime - processor).TotalMicroseconds / done);
+        double[] sorted = [.. values.Order()];
+        return sorted[(int)(sorted.Length * share)];
     }
 
-    /// <summary>Adds the times of single operations.</summary>
-    public Figures With(List<double> milliseconds)
+    /// <summary>Measures a turn at full speed.</summary>
+    public async Task AddTurnAsync(ILoad load, TimeSpan time)
     {
-        milliseconds.Sort();
-        return this with
+        long allocated = GC.GetTotalAllocatedBytes(precise: true);
+        TimeSpan processor = Environment.CpuUsage.TotalTime;
+        long started = Stopwatch.GetTimestamp();
+        long operations = await load.RunAsync(time);
+        _rates.Add(operations / Stopwatch.GetElapsedTime(started).TotalSeconds);
+        _processor += Environment.CpuUsage.TotalTime - processor;
+        _allocated += GC.GetTotalAllocatedBytes(precise: true) - allocated;
+        _operations += operations;
+    }
+
+    /// <summary>Measures single operations.</summary>
+    public async Task AddSinglesAsync(ILoad load, int count)
+    {
+        for (int i = 0; i < count; i++)
         {
-            Median = milliseconds[milliseconds.Count / 2],
-            Late = milliseconds[milliseconds.Count * 99 / 100],
-        };
+            _milliseconds.Add(await load.TimeSingleAsync());
+        }
     }
 }

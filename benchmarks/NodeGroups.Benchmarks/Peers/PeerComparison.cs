@@ -5,13 +5,12 @@ namespace NodeGroups.Benchmarks.Peers;
 /// <summary>Compares NodeGroups with plain sockets and other libraries.</summary>
 internal static class PeerComparison
 {
-    private const string Sockets = "sockets";
-
     private static readonly (string Name, Func<ISpreadSystem> Create)[] s_spreading =
     [
-        (Sockets, static () => new PlainMesh()),
         ("broadcast", static () => new NodeGroupsSpread("broadcast")),
         ("auto", static () => new NodeGroupsSpread("auto")),
+        ("broadcast-in-place", static () => new NodeGroupsSpread("broadcast", isInPlace: true)),
+        ("auto-in-place", static () => new NodeGroupsSpread("auto", isInPlace: true)),
         ("push", static () => new NodeGroupsSpread("push")),
         ("ring", static () => new NodeGroupsSpread("ring")),
         ("plumtree", static () => new NodeGroupsSpread("plumtree")),
@@ -22,7 +21,6 @@ internal static class PeerComparison
 
     private static readonly (string Name, Func<ICallSystem> Create)[] s_calling =
     [
-        (Sockets, static () => new PlainCalls()),
         ("calls", static () => new NodeGroupsCalls()),
         ("gRPC", static () => new GrpcCalls()),
     ];
@@ -39,7 +37,8 @@ internal static class PeerComparison
                 return 0;
             }
 
-            plan = PeerPlan.Parse(args);
+            plan = PeerPlan.Parse(
+                args, [.. s_spreading.Select(static one => one.Name), .. s_calling.Select(static one => one.Name)]);
         }
         catch (UsageException exception)
         {
@@ -54,14 +53,8 @@ internal static class PeerComparison
                 $"{nodes} nodes, {plan.Bytes} bytes, {(plan.AllPublish ? "all publish" : "one publishes")}",
                 "deliveries/s",
                 size,
-                s_spreading,
-                async (system, round) =>
-                {
-                    await using (system)
-                    {
-                        return await new SpreadRound(system, round).RunAsync();
-                    }
-                });
+                new SpreadLoad(new PlainMesh(), size),
+                s_spreading.Select(one => (one.Name, (Func<ILoad>)(() => new SpreadLoad(one.Create(), size)))));
         }
 
         foreach (int callers in plan.Callers)
@@ -70,84 +63,58 @@ internal static class PeerComparison
                 $"{callers} {(callers == 1 ? "caller" : "callers")}, {plan.Bytes} bytes",
                 "calls/s",
                 plan,
-                s_calling,
-                async (system, round) =>
-                {
-                    await using (system)
-                    {
-                        return await new CallRound(system, round, callers).RunAsync();
-                    }
-                });
+                new CallLoad(new PlainCalls(), plan.Bytes, callers),
+                s_calling.Select(
+                    one => (one.Name, (Func<ILoad>)(() => new CallLoad(one.Create(), plan.Bytes, callers)))));
         }
 
         return 0;
     }
 
-    private static async Task CompareAsync<T>(
-        string title,
-        string unit,
-        PeerPlan plan,
-        (string Name, Func<T> Create)[] systems,
-        Func<T, PeerPlan, Task<Figures>> measure)
+    private static async Task CompareAsync(
+        string title, string unit, PeerPlan plan, ILoad sockets, IEnumerable<(string Name, Func<ILoad> Create)> systems)
     {
-        (string Name, Func<T> Create)[] chosen =
-        [
-            .. systems.Where(one => plan.Only.Count == 0 || one.Name == Sockets || plan.Only.Contains(one.Name)),
-        ];
-        if (chosen.Length == 1)
+        (string Name, Func<ILoad> Create)[] chosen =
+            [.. systems.Where(one => plan.Only.Count == 0 || plan.Only.Contains(one.Name))];
+        if (chosen.Length == 0)
         {
             return;
         }
 
-        Dictionary<string, List<Figures>> all =
-            chosen.ToDictionary(static one => one.Name, static _ => new List<Figures>());
-        for (int round = 0; round < plan.Rounds; round++)
+        Console.WriteLine();
+        Console.WriteLine(
+            $"{title,-38}{unit,14}  {"ratio (range)",-20}{"p50 ms",14}{"p99 ms",14}{"bytes",9}{"CPU µs",9}");
+        await using (sockets)
         {
-            WriteTitle(plan.Rounds == 1 ? title : $"{title}: round {round + 1}", unit);
-            foreach ((string name, Func<T> create) in chosen.Where(one => all.ContainsKey(one.Name)))
+            await Contest.WarmUpAsync(sockets, plan);
+            WriteLine("sockets, against themselves", await Contest.RunAsync(sockets, sockets, plan));
+            foreach ((string name, Func<ILoad> create) in chosen)
             {
                 try
                 {
-                    all[name].Add(await measure(create(), plan with { IsFirstRound = round == 0 }));
-                    WriteLine(name, all[name][^1..], all[Sockets][^1..]);
+                    await using ILoad load = create();
+                    await Contest.WarmUpAsync(load, plan);
+                    WriteLine(name, await Contest.RunAsync(load, sockets, plan));
                 }
-                catch (TimeoutException exception) when (name != Sockets)
+                catch (TimeoutException exception)
                 {
                     Console.WriteLine($"{name} is left out: {exception.Message}");
-                    all.Remove(name);
                 }
             }
         }
-
-        if (plan.Rounds > 1)
-        {
-            WriteTitle($"{title}: median", unit);
-            foreach ((string name, List<Figures> rounds) in all)
-            {
-                WriteLine(name, rounds, all[Sockets]);
-            }
-        }
     }
 
-    private static void WriteTitle(string title, string unit)
+    private static void WriteLine(string name, Contest contest)
     {
-        Console.WriteLine();
+        Figures own = contest.Own;
         Console.WriteLine(
-            $"{title,-44}{unit,14}  {"ratio (range)",-20}{"p50 ms",9}{"p99 ms",9}{"bytes",9}{"CPU µs",9}");
-    }
+            $"{name,-38}{Figures.Quantile(own.Rates, 0.5),14:N0}  "
+            + $"{$"{Ratio(0.5)} ({Ratio(0.25)} to {Ratio(0.75)})",-20}{Time(0.5),14}{Time(0.99),14}"
+            + $"{own.AllocatedBytes,9:N0}{own.ProcessorMicroseconds,9:0.00}");
 
-    private static void WriteLine(string name, List<Figures> rounds, List<Figures> sockets)
-    {
-        double[] ratios = [.. rounds.Zip(sockets, static (one, floor) => one.PerSecond / floor.PerSecond).Order()];
-        string range = rounds.Count == 1 ? "" : $" ({ratios[0]:0.00} to {ratios[^1]:0.00})";
-        Console.WriteLine(
-            $"{name,-44}{Middle(rounds, static one => one.PerSecond),14:N0}  "
-            + $"{$"{ratios[ratios.Length / 2]:0.00}{range}",-20}"
-            + $"{Middle(rounds, static one => one.Median),9:0.00}{Middle(rounds, static one => one.Late),9:0.00}"
-            + $"{Middle(rounds, static one => one.AllocatedBytes),9:N0}"
-            + $"{Middle(rounds, static one => one.ProcessorMicroseconds),9:0.0}");
-    }
+        string Ratio(double share) => $"{Figures.Quantile(contest.Ratios, share):0.00}";
 
-    private static double Middle(List<Figures> rounds, Func<Figures, double> value) =>
-        rounds.Select(value).Order().ElementAt(rounds.Count / 2);
+        string Time(double share) =>
+            $"{Figures.Quantile(own.Milliseconds, share):0.00} ({contest.Slowness(share):0.0}×)";
+    }
 }

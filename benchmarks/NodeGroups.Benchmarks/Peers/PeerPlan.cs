@@ -9,21 +9,21 @@ internal sealed record PeerPlan
     public const string Help = """
         Usage: NodeGroups.Benchmarks peers [options]
 
-        peers: compares NodeGroups with plain sockets and other libraries, in turn, in this process, over TCP on
-        loopback. Every ratio is to the plain sockets of the same round. The last table has the median of all rounds
-        and their range. In a short first round, code is not yet compiled for speed.
+        peers: compares NodeGroups with plain sockets and other libraries, in this process, over TCP on
+        loopback. Each system takes turns with the sockets. Its ratio is the median of the rounds, with the range of
+        their middle half. p50 and p99 are the time of one message or call in a quiet system, and how many times that
+        of the sockets it is. Bytes and processor time are for one delivery or call, on all nodes together.
 
           --nodes N,N...      sizes of the groups (default 10), or none
           --callers N,N...    calls at a time (default 1,64), or none
           --bytes B           size of a message or argument, 1 to 65536 (default 64)
           --publishers one|all   who publishes (default one)
-          --only NAME,...     besides sockets: broadcast, auto, push, ring, plumtree, tree, NetMQ, DotNext; calls, gRPC
-          --rounds R          rounds (default 3)
-          --seconds S         time for each system in a round (default 1)
+          --only NAME,...     broadcast, auto, push, ring, plumtree, tree (readers use await foreach);
+                              broadcast-in-place, auto-in-place (ReadInPlaceAsync); NetMQ, DotNext; calls, gRPC
+          --rounds R          rounds (default 7)
+          --seconds S         time for each system in a round (default 0.2)
+          --warm-up S         the most seconds for a system to get its code compiled for speed (default 30)
         """;
-
-    private static readonly string[] s_names =
-        ["broadcast", "auto", "push", "ring", "plumtree", "tree", "NetMQ", "DotNext", "calls", "gRPC"];
 
     public int Nodes { get; init; }
 
@@ -31,15 +31,11 @@ internal sealed record PeerPlan
 
     public int Publishers { get; init; } = 1;
 
-    public int Rounds { get; private init; } = 3;
+    public int Rounds { get; private init; }
 
-    public TimeSpan Time { get; private init; } = TimeSpan.FromSeconds(1);
+    public TimeSpan Time { get; private init; }
 
-    /// <summary>Gets whether code may not be compiled for speed yet.</summary>
-    public bool IsFirstRound { get; init; }
-
-    /// <summary>Gets the number of single messages or calls whose time is taken.</summary>
-    public int Singles => Time < TimeSpan.FromSeconds(1) ? 10 : 300;
+    public TimeSpan WarmUp { get; private init; }
 
     public IReadOnlyList<int> Sizes { get; private init; } = [10];
 
@@ -50,30 +46,35 @@ internal sealed record PeerPlan
     public IReadOnlyList<string> Only { get; private init; } = [];
 
     /// <summary>Reads the command line.</summary>
+    /// <param name="args">The arguments.</param>
+    /// <param name="names">The names of the systems.</param>
     /// <exception cref="UsageException">It is not valid.</exception>
-    public static PeerPlan Parse(ReadOnlySpan<string> args)
+    public static PeerPlan Parse(ReadOnlySpan<string> args, string[] names)
     {
         Arguments arguments = Arguments.Parse(args);
-        double seconds = arguments.Take("--seconds", 1.0);
         PeerPlan plan = new()
         {
             Sizes = TakeNumbers(arguments, "--nodes", [10], 2, 200),
             Callers = TakeNumbers(arguments, "--callers", [1, 64], 1, 10_000),
             Bytes = arguments.Take("--bytes", 64, 1, 65_536),
             AllPublish = arguments.TakeName("--publishers", "one", ["one", "all"]) == "all",
-            Only = [.. (arguments.Take("--only")?.Split(',') ?? []).Select(FindName)],
-            Rounds = arguments.Take("--rounds", 3, 1, 100),
-            Time = seconds is > 0 and <= 600
-                ? TimeSpan.FromSeconds(seconds)
-                : throw new UsageException("--seconds is a number above 0, up to 600."),
+            Only = [.. (arguments.Take("--only")?.Split(',') ?? []).Select(text => FindName(text, names))],
+            Rounds = arguments.Take("--rounds", 7, 1, 100),
+            Time = TakeSeconds(arguments, "--seconds", 0.2),
+            WarmUp = TakeSeconds(arguments, "--warm-up", 30),
         };
         arguments.End();
         return plan;
     }
 
-    private static string FindName(string text) =>
-        Array.Find(s_names, name => name.Equals(text.Trim(), StringComparison.OrdinalIgnoreCase))
-        ?? throw new UsageException($"--only: '{text}' is none of {string.Join(", ", s_names)}.");
+    private static TimeSpan TakeSeconds(Arguments arguments, string name, double defaultSeconds) =>
+        arguments.Take(name, defaultSeconds) is > 0 and <= 600 and double seconds
+            ? TimeSpan.FromSeconds(seconds)
+            : throw new UsageException($"{name} is a number above 0, up to 600.");
+
+    private static string FindName(string text, string[] names) =>
+        Array.Find(names, name => name.Equals(text.Trim(), StringComparison.OrdinalIgnoreCase))
+        ?? throw new UsageException($"--only: '{text}' is none of {string.Join(", ", names)}.");
 
     private static int[] TakeNumbers(Arguments arguments, string name, int[] defaults, int minimum, int maximum) =>
         arguments.Take(name) switch

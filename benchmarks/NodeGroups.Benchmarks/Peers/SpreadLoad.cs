@@ -2,10 +2,10 @@ using System.Diagnostics;
 
 namespace NodeGroups.Benchmarks.Peers;
 
-/// <summary>Measures how fast one system spreads messages.</summary>
+/// <summary>Messages from one node or from all.</summary>
 /// <param name="system">The system.</param>
 /// <param name="plan">What to measure.</param>
-internal sealed class SpreadRound(ISpreadSystem system, PeerPlan plan)
+internal sealed class SpreadLoad(ISpreadSystem system, PeerPlan plan) : ILoad
 {
     /// <summary>How many messages of a publisher may be on their way, so that no system is measured by its
     /// queues.</summary>
@@ -16,6 +16,7 @@ internal sealed class SpreadRound(ISpreadSystem system, PeerPlan plan)
     /// <summary>How many single messages come first, so that nodes which connect when they have to send are connected
     /// as after some time of work.</summary>
     private const int CalmMessages = 200;
+    private const int CalmMessagesOfEach = 24;
 
     private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(10);
 
@@ -27,46 +28,53 @@ internal sealed class SpreadRound(ISpreadSystem system, PeerPlan plan)
 
     private int Others => plan.Nodes - 1;
 
-    public async Task<Figures> RunAsync()
+    public async Task StartAsync()
     {
         await system.StartAsync(plan.Nodes, _deliveries);
         await ConnectAsync();
-        for (int i = 0; i < CalmMessages; i++)
+        int calm = Math.Max(CalmMessages / plan.Publishers, CalmMessagesOfEach);
+        for (int i = 0; i < calm * plan.Publishers; i++)
         {
-            await PublishSingleAsync(i % plan.Publishers);
+            await PublishSingleAsync(publisher: i / calm);
         }
+    }
 
-        _published = 0;
+    public async Task<long> RunAsync(TimeSpan time)
+    {
+        (_published, _isOver) = (0, false);
         long before = _deliveries.Count;
         Task[] publishers =
         [
             .. Enumerable.Range(0, plan.Publishers).Select(i => Task.Run(() => PublishAsync(i, before))),
         ];
-        await WarmUp.RunAsync(plan);
-        Figures figures = await Figures.MeasureAsync(() => _deliveries.Count, plan.Time);
+        await Task.Delay(time);
         _isOver = true;
         await Task.WhenAll(publishers);
         await WaitForAllAsync(before);
-        return figures.With(await MeasureSingleAsync());
+        return _published * Others;
     }
+
+    public async Task<double> TimeSingleAsync()
+    {
+        await Task.Delay(2);
+        return await PublishSingleAsync(publisher: 0);
+    }
+
+    public ValueTask DisposeAsync() => system.DisposeAsync();
 
     /// <summary>Waits until all messages have arrived, as long as some do.</summary>
     private async Task WaitForAllAsync(long before)
     {
-        long started = Stopwatch.GetTimestamp();
-        long latest = 0;
-        while (_deliveries.Count - before is long count && count < _published * Others)
+        long expected = _published * Others;
+        for (long latest = -1; _deliveries.Count - before is long count && count < expected; latest = count)
         {
-            if (count > latest)
+            if (count == latest)
             {
-                (latest, started) = (count, Stopwatch.GetTimestamp());
-            }
-            else if (Stopwatch.GetElapsedTime(started) > s_patience)
-            {
-                throw new TimeoutException($"{count:N0} of {_published * Others:N0} messages were delivered.");
+                throw new TimeoutException($"{count:N0} of {expected:N0} messages were delivered.");
             }
 
-            await Task.Delay(1);
+            await _deliveries.WaitUntilAsync(before + expected).WaitAsync(s_patience)
+                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
     }
 
@@ -85,8 +93,14 @@ internal sealed class SpreadRound(ISpreadSystem system, PeerPlan plan)
                 await system.PublishAsync(i, _message);
             }
 
-            await Task.Delay(400);
-            long count = _deliveries.Count - before;
+            long count = -1;
+            while (_deliveries.Count - before > count && count < expected)
+            {
+                count = _deliveries.Count - before;
+                await Task.Delay(400);
+            }
+
+            count = _deliveries.Count - before;
             if (count == expected)
             {
                 return;
@@ -99,7 +113,7 @@ internal sealed class SpreadRound(ISpreadSystem system, PeerPlan plan)
         }
     }
 
-    /// <summary>Publishes until the round is over. It waits for deliveries, not for a timer, whose ticks would limit
+    /// <summary>Publishes until the turn is over. It waits for deliveries, not for a timer, whose ticks would limit
     /// the fastest systems.</summary>
     private async Task PublishAsync(int publisher, long before)
     {
@@ -123,18 +137,6 @@ internal sealed class SpreadRound(ISpreadSystem system, PeerPlan plan)
                 await system.PublishAsync(publisher, _message);
             }
         }
-    }
-
-    private async Task<List<double>> MeasureSingleAsync()
-    {
-        List<double> milliseconds = [];
-        for (int i = 0; i < plan.Singles; i++)
-        {
-            await Task.Delay(2);
-            milliseconds.Add(await PublishSingleAsync(publisher: 0));
-        }
-
-        return milliseconds;
     }
 
     /// <summary>Publishes one message and waits until all others have it.</summary>
