@@ -214,7 +214,7 @@ internal sealed class GroupEffects(
         else if (!TryGather(member, rumor))
         {
             outbox.Send(peers.Members[member], ToMessage(rumor, now));
-            if (_span.Payloads >= StreamPayloads || peers.Members.StreamOf(member).Queries == 0)
+            if (peers.IsMember && (_span.Payloads >= StreamPayloads || peers.Members.StreamOf(member).Queries == 0))
             {
                 QueryStreams(member, now);
             }
