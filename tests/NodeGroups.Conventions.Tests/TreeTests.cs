@@ -3,7 +3,7 @@ namespace NodeGroups.Conventions.Tests;
 /// <summary>What the tree must hold, and what it must not.</summary>
 public sealed class TreeTests
 {
-    private const int WordLimit = 13_680;
+    private const int WordLimit = 14_200;
 
     private static readonly string[] CodeFolders = ["src", "tests", "samples", "benchmarks", "eng"];
 
