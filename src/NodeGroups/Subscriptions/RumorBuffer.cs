@@ -11,7 +11,10 @@ namespace NodeGroups.Runtime;
 internal sealed class RumorBuffer(int limit, long bytesLimit)
 {
     private readonly Lock _lock = new();
-    private Queue<BufferedRun> _later = new();
+    private readonly Queue<BufferedRun> _later = new();
+
+    /// <summary>Runs before which another one was put back. They are older than those in the queue.</summary>
+    private readonly Stack<BufferedRun> _passed = new();
     private BufferedRun _first;
     private TaskCompletionSource? _arrival;
     private int _count;
@@ -45,7 +48,7 @@ internal sealed class RumorBuffer(int limit, long bytesLimit)
             run = _first;
             _count -= run.Count;
             _bytes -= run.Bytes;
-            _later.TryDequeue(out _first);
+            MoveToNextRun();
             return run.Count > 0;
         }
     }
@@ -123,7 +126,8 @@ internal sealed class RumorBuffer(int limit, long bytesLimit)
             }
             else if (isOldest)
             {
-                (_first, _later) = (run, new Queue<BufferedRun>(_later.Prepend(_first)));
+                _passed.Push(_first);
+                _first = run;
             }
             else
             {
@@ -145,6 +149,14 @@ internal sealed class RumorBuffer(int limit, long bytesLimit)
         return dropped;
     }
 
+    private void MoveToNextRun()
+    {
+        if (!_passed.TryPop(out _first))
+        {
+            _later.TryDequeue(out _first);
+        }
+    }
+
     private void RemoveOldest(int bytes)
     {
         _count--;
@@ -152,7 +164,7 @@ internal sealed class RumorBuffer(int limit, long bytesLimit)
         _first.RemoveNext(bytes);
         if (_first.Count == 0)
         {
-            _later.TryDequeue(out _first);
+            MoveToNextRun();
         }
     }
 }

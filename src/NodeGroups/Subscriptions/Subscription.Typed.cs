@@ -8,7 +8,6 @@ internal sealed class Subscription<T>(
     SubscriptionTable table, GroupName group, Topic<T> topic, SubscriptionOptions options, ReaderPressure? pressure)
     : Subscription(table, group, topic.Name, options, pressure), ISubscription<T>
 {
-    private long _reported;
     private long _unreadable;
     private long _logged;
 
@@ -33,9 +32,7 @@ internal sealed class Subscription<T>(
         {
             if (Read(rumor.Payload, out T? value) is not { } cause)
             {
-                long dropped = Dropped;
-                long before = dropped == _reported ? 0 : dropped - Interlocked.Exchange(ref _reported, dropped);
-                return new Rumor<T>(value!, rumor.Id, rumor.First.Hops) { DroppedBefore = before };
+                return new Rumor<T>(value!, rumor.Id, rumor.First.Hops) { DroppedBefore = TakeDropped() };
             }
 
             long count = Interlocked.Increment(ref _unreadable);

@@ -12,6 +12,7 @@ internal abstract class Subscription
     private readonly ReaderPressure? _pressure;
     private readonly int _limit;
     private readonly long _bytesLimit;
+    private long _reported;
     private int _isBehind;
     private volatile bool _hasEnded;
 
@@ -101,11 +102,14 @@ internal abstract class Subscription
     public async Task ReadPayloadsAsync(
         Action<ReadOnlySpan<byte>, RumorId> handler, CancellationToken cancellationToken)
     {
+        // A handler that is slower than the stream would keep the caller for ever.
+        await Task.CompletedTask.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
         while (true)
         {
             cancellationToken.ThrowIfCancellationRequested();
             if (_buffer.TryTakeRun(out BufferedRun run))
             {
+                _ = TakeDropped();
                 Read(run, handler, cancellationToken);
             }
             else if (WhenFilled() is { } filled)
@@ -117,6 +121,13 @@ internal abstract class Subscription
                 return;
             }
         }
+    }
+
+    /// <summary>Returns how many rumors were dropped since a reader last took one.</summary>
+    protected long TakeDropped()
+    {
+        long dropped = Dropped;
+        return dropped == _reported ? 0 : dropped - Interlocked.Exchange(ref _reported, dropped);
     }
 
     /// <inheritdoc cref="RumorBuffer.WhenFilled"/>

@@ -44,6 +44,37 @@ internal sealed class InPlaceReadingTests
     }
 
     [Test]
+    public async Task Caller_should_continue_while_the_handler_works()
+    {
+        await using TestCluster cluster = new();
+        Node node = (await cluster.StartManyAsync(1))[0];
+        ISubscription<ReadOnlyMemory<byte>> subscription = Fill(node);
+        await node.DisposeAsync();
+        using ManualResetEventSlim release = new();
+
+        Task reading = subscription.ReadInPlaceAsync((_, _) => release.Wait(cluster.Token), cluster.Token);
+
+        Assert.That(reading.IsCompleted, Is.False);
+        release.Set();
+        await reading;
+    }
+
+    [Test]
+    public async Task Drops_before_messages_read_in_place_should_not_be_reported_later()
+    {
+        await using TestCluster cluster = new();
+        Node node = (await cluster.StartManyAsync(1))[0];
+        ISubscription<ReadOnlyMemory<byte>> subscription = Fill(node, new SubscriptionOptions { BufferLimit = 3 });
+        using CancellationTokenSource stop = new();
+
+        await subscription.ReadInPlaceAsync((_, _) => stop.Cancel(), stop.Token)
+            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+
+        Rumor<ReadOnlyMemory<byte>> next = await subscription.FirstAsync(cluster.Token);
+        Assert.That((subscription.Dropped, next.Id.Sequence, next.DroppedBefore), Is.EqualTo((1, 3, 0)));
+    }
+
+    [Test]
     public async Task Disposing_should_discard_the_rest_of_a_run()
     {
         await using TestCluster cluster = new();
@@ -66,9 +97,9 @@ internal sealed class InPlaceReadingTests
         Assert.That(read, Is.EqualTo(["1=9"]));
     }
 
-    private static ISubscription<ReadOnlyMemory<byte>> Fill(Node node)
+    private static ISubscription<ReadOnlyMemory<byte>> Fill(Node node, SubscriptionOptions? options = null)
     {
-        ISubscription<ReadOnlyMemory<byte>> subscription = node.All.Subscribe(s_topic);
+        ISubscription<ReadOnlyMemory<byte>> subscription = node.All.Subscribe(s_topic, options);
         ((Subscription)subscription).Offer(new RumorRun(s_first, 3, new byte[] { 1, 0, 1, 1, 0, 2, 1, 0, 3 }));
         ((Subscription)subscription).Offer(s_first with { Sequence = 4, Payload = new byte[] { 4 } });
         return subscription;

@@ -34,6 +34,28 @@ internal sealed class RumorBufferTests
     }
 
     [Test]
+    public void Runs_that_are_put_back_should_come_first_without_a_copy_of_the_queue()
+    {
+        RumorBuffer buffer = new(10_000, 1 << 20);
+        for (ulong sequence = 1; sequence <= 10_000; sequence++)
+        {
+            buffer.Add(s_first with { Sequence = sequence });
+        }
+
+        buffer.TryTakeRun(out BufferedRun first);
+        buffer.TryTakeRun(out BufferedRun second);
+        long before = GC.GetAllocatedBytesForCurrentThread();
+        buffer.PutBack(second);
+        buffer.PutBack(first);
+
+        Assert.That(GC.GetAllocatedBytesForCurrentThread() - before, Is.LessThan(1000));
+        Assert.That(
+            Enumerable.Range(0, 4).Select(_ => buffer.TryTakeRun(out BufferedRun run) ? run.NextId.Sequence : 0)
+                .ToArray(),
+            Is.EqualTo([1, 2, 3, 4]));
+    }
+
+    [Test]
     public void Run_should_allocate_nothing_for_each_rumor()
     {
         const int Count = 1000;
