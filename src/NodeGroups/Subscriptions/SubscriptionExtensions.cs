@@ -5,9 +5,9 @@ namespace NodeGroups;
 /// <summary>Further ways to read a subscription.</summary>
 public static class SubscriptionExtensions
 {
-    /// <summary>Reads messages of raw bytes where they wait. Unlike <c>await foreach</c>, this allocates nothing for the
-    /// messages of a stream, up to 4 KiB each. <see cref="ISubscription{T}.Dropped"/> tells whether the handler is too
-    /// slow.</summary>
+    /// <summary>Reads messages of raw bytes where they wait. Unlike <c>await foreach</c>, this allocates nothing for
+    /// the messages of a stream, up to 4 KiB each. <see cref="ISubscription{T}.Dropped"/> tells whether the handler is
+    /// too slow.</summary>
     /// <param name="subscription">The subscription. With several readers, each message goes to one of them.</param>
     /// <param name="handler">Gets each message and its id, one at a time, on the thread pool. The bytes are valid only
     /// during the call. If it throws, so does the task, and the later messages stay in the subscription.</param>
