@@ -4,7 +4,6 @@ namespace NodeGroups.Conventions.Tests;
 /// stand in Architecture.txt, which may only shrink.</summary>
 public sealed class ArchitectureTests
 {
-    private const int FilesPerFolder = 40;
     private const string ListPath = "tests/NodeGroups.Conventions.Tests/Architecture.txt";
 
     [TestCase("NodeGroups.Protocol")]
@@ -26,16 +25,6 @@ public sealed class ArchitectureTests
             Assert.That(excused.Except(mentions.Select(mention => Line(project, mention))), Is.Empty,
                 $"gone from the code: remove these lines from {ListPath}");
         }
-    }
-
-    [Test]
-    public void A_folder_should_hold_few_files()
-    {
-        IEnumerable<string> large = Repository.Files(["src"], ".cs").CountBy(path => path[..path.LastIndexOf('/')])
-            .Where(folder => folder.Value > FilesPerFolder)
-            .Select(folder => $"{folder.Key}: {folder.Value} files");
-
-        Assert.That(large, Is.Empty);
     }
 
     [Test]

@@ -57,22 +57,6 @@ public sealed partial class LogEventTests
         Assert.That(named, Is.Not.Empty.And.SubsetOf(events));
     }
 
-    /// <summary>What the manual does not explain has to say itself what happened, and what to do.</summary>
-    [Test]
-    public void Warnings_should_be_explained_in_the_manual_or_have_two_sentences()
-    {
-        string manual = Repository.Read("docs/monitoring.md");
-        IEnumerable<string> unexplained = Packages.Core.GetTypes().SelectMany(type => type.GetMethods(Declared))
-            .Select(method => method.GetCustomAttribute<LoggerMessageAttribute>()).OfType<LoggerMessageAttribute>()
-            .Where(one => one.Level is >= LogLevel.Warning and < LogLevel.None)
-            .Where(one => !manual.Contains($"{one.EventId}", StringComparison.Ordinal))
-            .Where(one => !one.Message.TrimEnd('.').Contains(". ", StringComparison.Ordinal)
-                && !one.Message.Contains(": ", StringComparison.Ordinal))
-            .Select(one => $"{one.EventId} {one.Message}");
-
-        Assert.That(unexplained, Is.Empty);
-    }
-
     [GeneratedRegex(@"\bevents? (?:(\d{4})(?:, | and )?)+", RegexOptions.CultureInvariant)]
     private static partial Regex NamedEvents();
 

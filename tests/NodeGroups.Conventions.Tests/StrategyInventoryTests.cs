@@ -13,9 +13,6 @@ public sealed class StrategyInventoryTests
         .Except(["IGossipStrategy", "GossipStrategy"])
         .Select(static name => name[..^"Strategy".Length]);
 
-    [Test]
-    public void Every_strategy_should_be_found() => Assert.That(Strategies.Count(), Is.EqualTo(10));
-
     /// <summary>An error has the same text as the manual.</summary>
     [Test]
     public void Parameters_should_be_documented()

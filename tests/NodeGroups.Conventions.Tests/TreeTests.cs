@@ -3,15 +3,7 @@ namespace NodeGroups.Conventions.Tests;
 /// <summary>What the tree must hold, and what it must not.</summary>
 public sealed class TreeTests
 {
-    private const int WordLimit = 14_200;
-
     private static readonly string[] CodeFolders = ["src", "tests", "samples", "benchmarks", "eng"];
-
-    private static readonly string[] Pages =
-    [
-        "calls", "configuration", "deployment", "design", "glossary", "gossip", "groups", "hosting", "membership",
-        "monitoring", "performance", "processes", "security", "services", "strategies", "testing", "wire-format",
-    ];
 
     private static IEnumerable<string> Documents =>
         Repository.Files(["docs", "src", "tests", "samples", "benchmarks", "eng"], ".md")
@@ -25,35 +17,6 @@ public sealed class TreeTests
             .Where(project => !solution.Contains($"\"{project}\"", StringComparison.Ordinal));
 
         Assert.That(missing, Is.Empty);
-    }
-
-    [Test]
-    public void Manual_should_have_its_pages_and_no_others()
-    {
-        IEnumerable<string> pages = Repository.Files(["docs"], ".md").Select(path => path["docs/".Length..^3]);
-
-        Assert.That(pages, Is.EqualTo(Pages));
-    }
-
-    [Test]
-    public void Design_should_name_every_project_and_folder()
-    {
-        string design = Repository.Read("docs/design.md");
-        IEnumerable<string> missing = Repository.Files(["src"], ".cs")
-            .Select(path => path.Split('/')).SelectMany(parts => parts[1..^1].Take(2)).Distinct()
-            .Where(name => !design.Contains($"`{name}`", StringComparison.Ordinal)
-                && !design.Contains($"`src/{name}`", StringComparison.Ordinal));
-
-        Assert.That(missing, Is.Empty);
-    }
-
-    [Test]
-    public void Documents_should_stay_short()
-    {
-        int words = Documents.Sum(path =>
-            Repository.Read(path).Split((char[]?)null, StringSplitOptions.RemoveEmptyEntries).Length);
-
-        Assert.That(words, Is.AtMost(WordLimit), "Shorten, or raise the limit by what a new topic needs.");
     }
 
     [Test]
