@@ -7,8 +7,8 @@ public sealed class NamespaceTests
 {
     private static IEnumerable<TestCaseData> Cases =>
     [
-        new TestCaseData(Packages.Protocol, new[] { "NodeGroups", "NodeGroups.Protocol" }),
-        new TestCaseData(Packages.Core, new[] { "NodeGroups" }),
+        new TestCaseData(Packages.Protocol, new[] { "NodeGroups", "NodeGroups.Delivery", "NodeGroups.Protocol" }),
+        new TestCaseData(Packages.Core, new[] { "NodeGroups", "NodeGroups.Delivery" }),
         new TestCaseData(Packages.Simulation, new[] { "NodeGroups.Simulation" }),
         new TestCaseData(Packages.AspNetCore, new[] { "NodeGroups" }),
     ];

@@ -49,6 +49,14 @@ public interface IEffects
     /// <param name="run">The rumors. Their payloads are valid only during the call.</param>
     void DeliverRun(RumorRun run) => Array.ForEach(run.ToMessages(), DeliverRumor);
 
+    /// <summary>Reports consecutive rumors of one origin that this member will never deliver. It precedes the delivery
+    /// of that origin's later rumors, unless those are delivered on arrival.</summary>
+    /// <param name="first">The first of them.</param>
+    /// <param name="count">Their number; at least 1.</param>
+    void ReportLoss(RumorId first, long count)
+    {
+    }
+
     /// <summary>Reports that a rumor was published, or refused.</summary>
     /// <param name="token">The <see cref="PublishRumor.Token"/> of the command.</param>
     /// <param name="rumor">The rumor's name. It has no origin if the publication was refused: because too many others

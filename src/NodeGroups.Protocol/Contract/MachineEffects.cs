@@ -57,6 +57,8 @@ internal sealed class MachineEffects(NodeCounters counters) : IEffects
 
     public void DeliverRun(RumorRun run) => _shell!.DeliverRun(run);
 
+    public void ReportLoss(RumorId first, long count) => _shell!.ReportLoss(first, count);
+
     public void Published(long token, RumorId rumor) => _shell!.Published(token, rumor);
 
     public void TransferChanged(TransferProgress progress) => _shell!.TransferChanged(progress);

@@ -1,3 +1,5 @@
+using NodeGroups.Delivery;
+
 namespace NodeGroups.Protocol;
 
 /// <summary>The strategy and fan-out of a group: the part of its options that the protocol needs. Immutable.</summary>
@@ -12,6 +14,15 @@ public sealed record GroupGossipOptions(GossipStrategy Strategy, Fanout Fanout)
     /// <summary>Gets the strategy's own fan-out, if it is <see cref="GossipStrategies.Auto"/>.</summary>
     /// <value>Null if it has none, and for other strategies.</value>
     public Fanout? AutoFanout => Strategy.AutoFanout;
+
+    /// <summary>Gets the order in which this node delivers the group's rumors.</summary>
+    /// <value><see cref="MessageOrder.Publisher"/> by default.</value>
+    public MessageOrder Order { get; init; }
+
+    /// <summary>Gets a value indicating whether this node's publications wait five seconds for a member that confirms
+    /// nothing, instead of a fifth of a second.</summary>
+    /// <value>False by default.</value>
+    public bool AwaitsSilentMembers { get; init; }
 
     /// <summary>Gets the required reliability: the strategy's own, else the group's.</summary>
     internal double RequiredReliability =>
