@@ -10,7 +10,7 @@ namespace NodeGroups.Protocol;
 /// settings and inputs cause the same effects, on any computer.
 /// </remarks>
 [EditorBrowsable(EditorBrowsableState.Never)]
-public sealed partial class NodeMachine
+public sealed class NodeMachine
 {
     private readonly MachineEffects _effects;
     private readonly MembershipEngine _membership;
@@ -52,6 +52,9 @@ public sealed partial class NodeMachine
     /// late or early call is harmless.
     /// </summary>
     public MonotonicTime NextDeadline { get; private set; } = MonotonicTime.Never;
+
+    /// <summary>Gets a value indicating whether messages wait for <see cref="Flush"/>.</summary>
+    public bool HasUnsent => !_gossip.Outbox.IsEmpty;
 
     /// <summary>Gets the number of entries of each table that could grow with time.</summary>
     internal IReadOnlyDictionary<string, int> TableSizes
@@ -118,6 +121,68 @@ public sealed partial class NodeMachine
         Enter(now);
         Route(command, now);
         Settle(now);
+    }
+
+    /// <summary>Starts a call like <see cref="StartCall"/>.</summary>
+    /// <param name="token">Identifies the call in <see cref="IEffects.CallCompleted"/>. Unique among the running
+    /// calls.</param>
+    /// <param name="target">The node, which may be this one.</param>
+    /// <param name="request">The call. Its payload must not change afterwards.</param>
+    /// <param name="now">The present time.</param>
+    /// <param name="effects">Receives the effects.</param>
+    /// <exception cref="InvalidOperationException">The machine has not started, or an effect called back.</exception>
+    public void Call(long token, in Peer target, in RequestContent request, MonotonicTime now, IEffects effects)
+    {
+        using MachineEffects.Input input = Open(effects);
+        Enter(now);
+        Start(token, target, request, now);
+        SettleBriefly(now);
+    }
+
+    /// <summary>Passes the result of a handler to its caller like <see cref="CompleteInvocation"/>.</summary>
+    /// <param name="caller">The caller.</param>
+    /// <param name="callId">The request's number.</param>
+    /// <param name="reply">The result.</param>
+    /// <param name="now">The present time.</param>
+    /// <param name="effects">Receives the effects.</param>
+    /// <exception cref="InvalidOperationException">The machine has not started, or an effect called back.</exception>
+    public void Reply(in Peer caller, ulong callId, in ReplyContent reply, MonotonicTime now, IEffects effects)
+    {
+        using MachineEffects.Input input = Open(effects);
+        Enter(now);
+        _gossip.Outbox.Flush();
+        _calls.Complete(caller, callId, reply);
+        SettleBriefly(now);
+    }
+
+    /// <summary>Publishes a rumor like <see cref="PublishRumor"/> if that can be done at once.</summary>
+    /// <param name="group">The group.</param>
+    /// <param name="kind">The kind of payload.</param>
+    /// <param name="topic">The topic or method.</param>
+    /// <param name="payload">The bytes; must not change afterwards.</param>
+    /// <param name="now">The present time.</param>
+    /// <param name="effects">Receives the effects, but not <see cref="IEffects.Published"/>.</param>
+    /// <returns>The rumor's id; null if it has to wait, is large or would be refused, and needs the command.</returns>
+    /// <exception cref="InvalidOperationException">The machine has not started, or an effect called back.</exception>
+    public RumorId? TryPublish(
+        GroupName group, RumorKind kind, string topic, ReadOnlyMemory<byte> payload,
+        MonotonicTime now, IEffects effects)
+    {
+        using MachineEffects.Input input = Open(effects);
+        Enter(now);
+        RumorId? id = _left ? null : _gossip.TryPublish(group, kind, topic, payload, now);
+        _nextBesidesCalls = _left ? _nextBesidesCalls : MonotonicTime.Min(_nextBesidesCalls, _gossip.NextDeadline);
+        SettleBriefly(now);
+        return id;
+    }
+
+    /// <summary>Sends the gossip that has gathered. A shell calls it when it has no further input at hand.</summary>
+    /// <param name="effects">Receives the effects.</param>
+    /// <exception cref="InvalidOperationException">The machine has not started, or an effect called back.</exception>
+    public void Flush(IEffects effects)
+    {
+        using MachineEffects.Input input = Open(effects);
+        _gossip.Outbox.Flush();
     }
 
     /// <summary>Does what is due, if anything.</summary>
@@ -189,6 +254,37 @@ public sealed partial class NodeMachine
             MonotonicTime.Min(_membership.NextDeadline, _gossip.NextDeadline),
             _membership.HasLeft ? MonotonicTime.Never : _groups.Next);
         NextDeadline = MonotonicTime.Min(_nextBesidesCalls, _calls.NextDeadline);
+    }
+
+    /// <summary>Ends an input that changed neither members nor groups.</summary>
+    private void SettleBriefly(MonotonicTime now)
+    {
+        if (_nextBesidesCalls <= now)
+        {
+            Settle(now);
+        }
+        else
+        {
+            NextDeadline = MonotonicTime.Min(_nextBesidesCalls, _calls.NextDeadline);
+        }
+    }
+
+    private void Start(long token, in Peer target, in RequestContent request, MonotonicTime now)
+    {
+        if (_left)
+        {
+            _effects.CallCompleted(token, CallResult.Unreachable, "This node has left the cluster.", default);
+        }
+        else if (_membership.Table.Find(target.Id) is { IsPresent: false } gone && !_membership.IsFinishing(gone))
+        {
+            _effects.CallCompleted(token, CallResult.Unreachable, $"The member is {gone.Status} here.", default);
+        }
+        else
+        {
+            // A call or reply does not overtake what was published before it.
+            _gossip.Outbox.Flush();
+            _calls.Start(token, target, request, now);
+        }
     }
 
     private void Route(in Peer from, ProtocolMessage message, MonotonicTime now)

@@ -16,11 +16,12 @@ internal static class FolderCircles
             .MinBy(circle => circle.Count) ?? [];
     }
 
-    /// <summary>Returns a file's folder. What applications see is one, as contracts name each other; the files beside
-    /// the project file put the others together, so each is a folder of its own.</summary>
+    /// <summary>Returns a file's folder. What applications see is one, as contracts name each other, and so is
+    /// <c>Rumors</c>. The files beside the project file put the others together, so each is a folder of its own.</summary>
     public static string FolderOf(string file) => file switch
     {
         _ when file.StartsWith("Api/", StringComparison.Ordinal) => "Api",
+        _ when file.StartsWith("Rumors/", StringComparison.Ordinal) => "Rumors",
         _ when file.Contains('/', StringComparison.Ordinal) => file[..file.LastIndexOf('/')],
         _ => file[..file.IndexOf('.', StringComparison.Ordinal)],
     };
