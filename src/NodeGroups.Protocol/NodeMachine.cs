@@ -384,6 +384,7 @@ public sealed class NodeMachine
             return;
         }
 
+        _gossip.FinishDelivery();
         _left = true;
         _effects.IsSilent = true;
         foreach (Member member in members.Where(member => member.Id != Settings.Id))

@@ -55,7 +55,7 @@ public sealed record MachineSettings
     /// <value>Zero by default: every message is sent at once. At most a frame less 1 KiB.</value>
     public int RunBytes { get; init; }
 
-    /// <summary>Gets a value indicating whether fast publishers wait for receipts. That needs a clock that moves by
+    /// <summary>Gets a value indicating whether publishers wait for receipts. That needs a clock that moves by
     /// itself: only time ends the wait for a silent member.</summary>
     /// <value>True by default.</value>
     public bool AwaitsReceipts { get; init; } = true;

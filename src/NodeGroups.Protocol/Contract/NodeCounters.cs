@@ -50,7 +50,7 @@ public sealed class NodeCounters
     public long RumorsRefused { get; internal set; }
 
     /// <summary>
-    /// Gets the number of publications that had to wait: for slow readers, or because they would have displaced rumors
+    /// Gets the number of publications that had to wait: for receipts or slow readers, or because they would have displaced rumors
     /// too early.
     /// </summary>
     public long PublicationsHeld { get; internal set; }

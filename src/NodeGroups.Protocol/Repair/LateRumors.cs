@@ -39,10 +39,11 @@ internal sealed class LateRumors
     /// <summary>Returns whether one is late. If so, this stays true until the oldest has been missing for half as
     /// many.</summary>
     /// <param name="missing">The rumors that are still missing.</param>
-    public bool IsAny(MissingRumors missing)
+    /// <param name="isKeptByOrigin">Returns whether an origin keeps its rumors until this node has them.</param>
+    public bool IsAny(MissingRumors missing, Predicate<NodeId> isKeptByOrigin)
     {
         while (_missing.TryPeek(out (NodeId Origin, ulong Sequence, double Since) oldest)
-            && !missing.Contains(oldest.Origin, oldest.Sequence))
+            && (!missing.Contains(oldest.Origin, oldest.Sequence) || isKeptByOrigin(oldest.Origin)))
         {
             _missing.Dequeue();
         }

@@ -40,6 +40,9 @@ internal struct MissingRumor
     /// <summary>Whether the strategy requests it, so that repair waits.</summary>
     public bool IsLeftToStrategy;
 
+    /// <summary>Whether it was published before this node took part, and a peer has offered it.</summary>
+    public bool IsHistory;
+
     /// <summary>Whether it has arrived.</summary>
     public bool HasArrived;
 
@@ -48,6 +51,9 @@ internal struct MissingRumor
 
     /// <summary>Gets the number of peers to request it from: those said to have it, and the origin.</summary>
     public readonly int Sources => _holders + 1;
+
+    /// <summary>Returns whether a peer's copy answers the last request.</summary>
+    public readonly bool IsAnsweredBy(NodeId peer) => Requests > 0 && RequestedFrom == peer && !WasAnswered;
 
     /// <summary>Records a request.</summary>
     public void AddRequest(NodeId holder, MonotonicTime now) =>

@@ -59,6 +59,22 @@ internal sealed class MissingRumors(GossipSettings settings, GossipDelays delays
         return isNew;
     }
 
+    /// <summary>Records that a peer retains a rumor from before this node took part. It is not on its way, and later
+    /// ones wait for it, so the request is due at once.</summary>
+    /// <returns>True if the rumor was not known as missing.</returns>
+    public bool AddHistory(NodeId origin, ulong sequence, NodeId holder, MonotonicTime now)
+    {
+        bool isNew = Add(origin, sequence, holder, TimeSpan.Zero, now);
+        ref MissingRumor entry = ref Find(origin, sequence);
+        if (!Unsafe.IsNullRef(ref entry) && entry is { Requests: 0, IsHistory: false })
+        {
+            (entry.IsHistory, entry.Due) = (true, now);
+            Enqueue((origin, sequence), ref entry);
+        }
+
+        return isNew;
+    }
+
     /// <summary>Records that a peer has announced a rumor to the strategy, which will request it.</summary>
     public void AddAnnounced(NodeId origin, ulong sequence, NodeId holder, MonotonicTime now)
     {
@@ -92,18 +108,6 @@ internal sealed class MissingRumors(GossipSettings settings, GossipDelays delays
         }
     }
 
-    /// <summary>Gets the stated age of a rumor; zero if no peer has stated it, as the rumor is young then.</summary>
-    public TimeSpan AgeOf(NodeId origin, ulong sequence)
-    {
-        if (_missing.Count == 0)
-        {
-            return TimeSpan.Zero;
-        }
-
-        ref MissingRumor entry = ref Find(origin, sequence);
-        return Unsafe.IsNullRef(ref entry) ? TimeSpan.Zero : entry.Age;
-    }
-
     /// <summary>Records that the strategy requests a missing rumor from a peer.</summary>
     public void OnRequested(NodeId origin, ulong sequence, NodeId peer, MonotonicTime now)
     {
@@ -131,7 +135,7 @@ internal sealed class MissingRumors(GossipSettings settings, GossipDelays delays
                 continue;
             }
 
-            if (entry.Requests == 0 && !entry.HasArrived)
+            if (entry is { Requests: 0, HasArrived: false, IsHistory: false })
             {
                 entry.Due = MonotonicTime.Max(entry.Due, entry.FirstMentioned + Waits.Arrival);
             }
@@ -165,6 +169,39 @@ internal sealed class MissingRumors(GossipSettings settings, GossipDelays delays
         return false;
     }
 
+    /// <summary>Records the arrival of consecutive rumors, as far as they are like the first.</summary>
+    /// <param name="origin">Their origin.</param>
+    /// <param name="first">The number of the first one.</param>
+    /// <param name="most">Their number.</param>
+    /// <param name="from">The sender.</param>
+    /// <param name="now">The time.</param>
+    public ArrivedRumors Complete(NodeId origin, ulong first, int most, NodeId from, MonotonicTime now)
+    {
+        Waits.LimitLags(now);
+        if (_missing.Count == 0)
+        {
+            return new ArrivedRumors(most, IsRepair: false, Age: default);
+        }
+
+        (bool IsAnswer, TimeSpan Age) alike = Describe(origin, first, from) ?? default;
+        int count = 0;
+        for (; count < most; count++)
+        {
+            (bool, TimeSpan)? known = Describe(origin, first + (ulong)count, from);
+            if ((known ?? default) != alike)
+            {
+                break;
+            }
+
+            if (known is not null)
+            {
+                Complete(origin, first + (ulong)count, from, now);
+            }
+        }
+
+        return new ArrivedRumors(count, alike.IsAnswer, alike.Age);
+    }
+
     /// <summary>Records the arrival of a copy of a rumor.</summary>
     /// <returns>True if it answers the last request.</returns>
     public bool Complete(NodeId origin, ulong sequence, NodeId from, MonotonicTime now)
@@ -181,7 +218,7 @@ internal sealed class MissingRumors(GossipSettings settings, GossipDelays delays
             return false;
         }
 
-        bool isAnswer = entry.Requests > 0 && entry.RequestedFrom == from && !entry.WasAnswered;
+        bool isAnswer = entry.IsAnsweredBy(from);
         if (isAnswer)
         {
             entry.WasAnswered = true;
@@ -228,18 +265,6 @@ internal sealed class MissingRumors(GossipSettings settings, GossipDelays delays
         return !Unsafe.IsNullRef(ref entry) && !entry.HasArrived;
     }
 
-    /// <summary>Counts the rumors from a number on that have no entry here, up to a number.</summary>
-    public int CountAbsent(NodeId origin, ulong sequence, int most)
-    {
-        int count = _missing.Count == 0 ? most : 0;
-        while (count < most && !_missing.ContainsKey((origin, sequence + (ulong)count)))
-        {
-            count++;
-        }
-
-        return count;
-    }
-
     /// <summary>Forgets a rumor that has arrived or is lost.</summary>
     public void Forget(NodeId origin, ulong sequence) => _missing.Remove((origin, sequence));
 
@@ -280,6 +305,14 @@ internal sealed class MissingRumors(GossipSettings settings, GossipDelays delays
         entry.Due = now + delay;
         Enqueue((origin, sequence), ref entry);
         return true;
+    }
+
+    /// <summary>Returns whether a peer's copy would be an answer, and the rumor's stated age; null if the rumor is not
+    /// missed.</summary>
+    private (bool IsAnswer, TimeSpan Age)? Describe(NodeId origin, ulong sequence, NodeId from)
+    {
+        ref MissingRumor entry = ref Find(origin, sequence);
+        return Unsafe.IsNullRef(ref entry) ? null : (entry.IsAnsweredBy(from), entry.Age);
     }
 
     private void Enqueue((NodeId Origin, ulong Sequence) name, ref MissingRumor entry)

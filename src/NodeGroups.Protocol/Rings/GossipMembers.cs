@@ -9,6 +9,7 @@ internal sealed class GossipMembers
     private const int FoundPlaces = 256;
 
     private readonly Peer[] _members;
+    private readonly GroupView _view;
     private readonly ulong[] _states;
     private readonly uint[] _stamps;
     private readonly PeerSampler _sampler;
@@ -24,6 +25,7 @@ internal sealed class GossipMembers
     /// <param name="former">The previous table, whose strategy states are copied; or null.</param>
     public GossipMembers(GroupView view, NodeId self, GossipMembers? former)
     {
+        _view = view;
         _members = [.. view.Members.Where(IsAddressable).Select(static member => member.ToPeer())];
         _states = Array.ConvertAll(
             _members, peer => former?.IndexOf(peer.Id) is >= 0 and int before ? former._states[before] : 0);
@@ -57,6 +59,9 @@ internal sealed class GossipMembers
 
     /// <summary>Gets what is known of a member for fast streams.</summary>
     public ref StreamPeer StreamOf(int index) => ref (_streams ??= new StreamPeer[_members.Length])[index];
+
+    /// <summary>Returns whether a member is suspected to have failed.</summary>
+    public bool IsSuspected(int index) => _view.Find(_members[index].Id)?.Status == MemberStatus.Suspect;
 
     /// <summary>Returns whether all other members know runs.</summary>
     public bool DoAllKnowStreams()

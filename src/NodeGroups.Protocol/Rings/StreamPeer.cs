@@ -20,9 +20,21 @@ internal struct StreamPeer
     /// <summary>The number up to which it needs no rumor of this node; null before this node's stream.</summary>
     public ulong? Confirmed;
 
-    /// <summary>Whether it has kept this node waiting for too long, and has not caught up since.</summary>
+    /// <summary>Whether it has ever sent a receipt.</summary>
+    public bool HasAnswered;
+
+    /// <summary>When its confirmed number last rose, or it started to owe a receipt.</summary>
+    public MonotonicTime AdvancedAt;
+
+    /// <summary>The number of checks at which its receipt was overdue, since its last one.</summary>
+    public int SilentChecks;
+
+    /// <summary>When its last silence ended.</summary>
+    public MonotonicTime KeepsUpSince;
+
+    /// <summary>Whether it was silent when it would have held this node, and has not kept up since.</summary>
     public bool IsLeftBehind;
 
     /// <summary>Gets a value indicating whether publications wait for its receipts.</summary>
-    public readonly bool IsAwaited => KnowsStreams && !IsLeftBehind && Confirmed is not null;
+    public readonly bool IsAwaited => !IsLeftBehind && Confirmed is not null;
 }

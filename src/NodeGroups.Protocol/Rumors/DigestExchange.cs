@@ -12,8 +12,12 @@ namespace NodeGroups.Gossip;
 /// what this node has had; while this node lacks some of a member's rumors; and in the reply to a peer that has missed
 /// rumors for good, so that it counts them as lost.
 /// </para>
+/// <para>
+/// An entry offers only as many rumors as every member tracks: a joining node would otherwise start further back than
+/// its window reaches. If more are retained, a second entry for the same origin says so, which released nodes skip.
+/// </para>
 /// </remarks>
-internal sealed class DigestExchange(NodeId self, RumorStore store, MissingRumors missing, GossipSettings settings)
+internal sealed class DigestExchange(GroupScope scope, MissingRumors missing, GroupDelivery delivery)
 {
     private const int WordLimit = 32_768;
     private const int SequencesPerDigest = 4 * ProtocolLimits.SequencesPerPull;
@@ -21,12 +25,13 @@ internal sealed class DigestExchange(NodeId self, RumorStore store, MissingRumor
     /// <summary>The largest number of origins in a digest of which nothing is retained.</summary>
     private const int FloorsPerDigest = 256;
 
+    private readonly RumorStore _store = scope.Store;
     private readonly HashSet<NodeId> _mentioned = [];
     private readonly HashSet<NodeId> _lacking = [];
     private int _next;
 
-    /// <summary>Gets how many rumors the last <see cref="Compare"/> found to be lost.</summary>
-    public ulong Lost { get; private set; }
+    /// <summary>Gets a value indicating whether the last <see cref="Compare"/> gave rumors up.</summary>
+    public bool FoundLost { get; private set; }
 
     /// <summary>Gets a value indicating whether the last <see cref="Compare"/> found rumors that are missing
     /// here.</summary>
@@ -37,78 +42,147 @@ internal sealed class DigestExchange(NodeId self, RumorStore store, MissingRumor
     public bool HasMore { get; private set; }
 
     /// <summary>Writes a digest of what is retained.</summary>
-    /// <param name="group">The group.</param>
     /// <param name="wantsReply">Whether it opens an exchange. If not, it answers the digest compared last.</param>
     /// <param name="isAfterCut">Whether to include origins of which nothing is retained.</param>
-    public GossipDigest Write(GroupName group, bool wantsReply, bool isAfterCut = false)
+    public GossipDigest Write(bool wantsReply, bool isAfterCut = false)
     {
-        IReadOnlyList<OriginLog> origins = store.Origins;
+        IReadOnlyList<OriginLog> origins = _store.Origins;
         List<DigestEntry> entries = [];
         int words = 0;
-        bool hasFloors = isAfterCut || store.Count > 0 || (!wantsReply && _lacking.Count > 0);
-        int floors = hasFloors ? FloorsPerDigest : 0;
+        int floors = FloorsPerDigest;
         int start = origins.Count == 0 ? 0 : _next % origins.Count;
-        for (int i = 0; i < origins.Count && store.Count + floors > 0; i++)
+        for (int i = 0; i < origins.Count; i++)
         {
             OriginLog log = origins[(start + i) % origins.Count];
             bool isFloor = log.RetainedCount == 0;
             bool isShown = log.Window.Top > 0 && (isAfterCut || (!wantsReply && _lacking.Contains(log.Origin)));
-            if (isFloor && (floors == 0 || !(isShown || store.LacksOfMember(log))))
+            if (isFloor && (floors == 0 || !(isShown || _store.LacksOfMember(log))))
             {
                 continue;
             }
 
-            if (entries.Count == ProtocolLimits.EntriesPerDigest || words >= WordLimit)
+            if (!TryAdd(entries, log, ref words))
             {
                 _next = start + i;
                 break;
             }
 
-            ulong[] above = log.Window.CopyAbove(ProtocolLimits.WordsPerDigestEntry);
-            words += above.Length;
             floors -= isFloor ? 1 : 0;
-            ulong oldest = isFloor ? log.Window.Top + 1 : log.Oldest;
-            entries.Add(new DigestEntry(log.Origin, oldest, log.Window.Floor, above));
         }
 
-        return new GossipDigest(group, wantsReply, entries);
+        return new GossipDigest(scope.Peers.Group, wantsReply, entries);
     }
 
-    /// <summary>Compares a peer's digest with what this node has had, and records what the peer can send.</summary>
-    public void Compare(NodeId from, GossipDigest digest, MonotonicTime now)
+    /// <summary>Writes a digest of one origin, which shows what is gone.</summary>
+    public GossipDigest Write(OriginLog log)
     {
-        Lost = 0;
-        FoundMissing = false;
-        HasMore = false;
+        List<DigestEntry> entries = [];
+        int words = 0;
+        TryAdd(entries, log, ref words);
+        return new GossipDigest(scope.Peers.Group, WantsReply: false, entries);
+    }
+
+    /// <summary>Writes how far all origins have counted. An oldest number of 0 marks a forgotten origin.</summary>
+    public Floors WriteFloors()
+    {
+        List<DigestEntry> entries = [];
+        int words = 0;
+        bool hasAll = _store.Origins.Where(static log => log.Window.Top > 0).All(log => TryAdd(entries, log, ref words));
+        entries.AddRange(_store.FormerFloors.All
+            .Select(static former => new DigestEntry(former.Key, 0, former.Value, []))
+            .Take(ProtocolLimits.EntriesPerDigest - entries.Count));
+        return new Floors(scope.Peers.Group, hasAll && _store.AreStartsKnown, entries);
+    }
+
+    /// <summary>Compares a peer's entries with what this node has had, and records what the peer can send.</summary>
+    /// <param name="from">The peer.</param>
+    /// <param name="entries">Its entries.</param>
+    /// <param name="isOffer">False for floors, which may come while rumors still spread, and cause no requests.</param>
+    /// <param name="now">The time.</param>
+    public void Compare(NodeId from, IReadOnlyList<DigestEntry> entries, bool isOffer, MonotonicTime now)
+    {
+        (FoundLost, FoundMissing, HasMore) = (false, false, false);
         _mentioned.Clear();
         _lacking.Clear();
-        int budget = SequencesPerDigest;
-        int count = Math.Min(digest.Entries.Count, ProtocolLimits.EntriesPerDigest);
+        int budget = isOffer ? SequencesPerDigest : 0;
+        int count = Math.Min(entries.Count, ProtocolLimits.EntriesPerDigest);
+        bool tracksMore = scope.Settings.TrackedRumors > GossipSettings.UsualWindowSize;
         for (int i = 0; i < count; i++)
         {
-            DigestEntry entry = digest.Entries[i];
+            DigestEntry entry = entries[i];
+            if (tracksMore && i + 1 < count && entries[i + 1].Origin == entry.Origin)
+            {
+                entry = entry with { Oldest = entries[i + 1].Oldest };
+            }
+
             if (!_mentioned.Add(entry.Origin) || !IsPossible(entry))
             {
                 continue;
             }
 
-            if (entry.Origin != self && store.GetOrigin(entry.Origin, now) is { } log)
+            if (entry.Origin != scope.Peers.Self && !IsForgotten(entry) && _store.GetOrigin(entry.Origin, now) is { } log)
             {
+                _store.FixStart(log, TopOf(entry) + 1);
+                FindGone(from, entry, log, now, ref budget);
                 FindMissing(from, entry, log, now, ref budget);
             }
 
-            OriginLog? known = store.FindOrigin(entry.Origin);
-            if (known is { RetainedCount: 0 } && entry.Floor < known.Window.Floor)
+            if (_store.FindOrigin(entry.Origin) is not { } known)
             {
-                HasMore = true;
+                continue;
+            }
+
+            bool lacksGone = entry.Floor < known.Window.Floor && (known.RetainedCount == 0 || entry.Floor + 1 < known.Oldest);
+            if (lacksGone)
+            {
                 _lacking.Add(entry.Origin);
             }
 
-            HasMore = HasMore || (known is { RetainedCount: > 0 } && HasMoreThan(known, entry));
+            HasMore = HasMore || lacksGone || (known.RetainedCount > 0 && HasMoreThan(known, entry));
         }
 
-        HasMore = HasMore || store.Origins.Any(log => log.RetainedCount > 0 && !_mentioned.Contains(log.Origin));
+        HasMore = HasMore || _store.Origins.Any(log => log.RetainedCount > 0 && !_mentioned.Contains(log.Origin));
     }
+
+    /// <summary>Remembers, for a node that joins, how far the origins had counted that have left and of which nothing
+    /// is retained. They need no log.</summary>
+    public void RememberFormer(Floors floors)
+    {
+        foreach (DigestEntry entry in floors.Entries)
+        {
+            if (_store.FindOrigin(entry.Origin) is null && entry.Floor <= long.MaxValue
+                && (entry.Oldest == 0 || (entry.Oldest > TopOf(entry) && !scope.Peers.View.Contains(entry.Origin))))
+            {
+                _store.FormerFloors.Add(entry.Origin, TopOf(entry));
+            }
+        }
+    }
+
+    private static bool TryAdd(List<DigestEntry> entries, OriginLog log, ref int words)
+    {
+        ulong top = log.Window.Top;
+        ulong oldest = log.RetainedCount == 0 ? top + 1 : log.Oldest;
+        bool retainsMore = top + 1 - oldest > GossipSettings.UsualWindowSize;
+        if (entries.Count + (retainsMore ? 2 : 1) > ProtocolLimits.EntriesPerDigest || words >= WordLimit)
+        {
+            return false;
+        }
+
+        ulong[] above = log.Window.CopyAbove(ProtocolLimits.WordsPerDigestEntry);
+        words += above.Length;
+        entries.Add(new DigestEntry(
+            log.Origin, retainsMore ? top + 1 - GossipSettings.UsualWindowSize : oldest, log.Window.Floor, above));
+        if (retainsMore)
+        {
+            entries.Add(new DigestEntry(log.Origin, oldest, log.Window.Floor, []));
+        }
+
+        return true;
+    }
+
+    private static ulong TopOf(DigestEntry entry) => entry.Above.Count == 0
+        ? entry.Floor
+        : entry.Floor + (64 * (ulong)entry.Above.Count) - ulong.LeadingZeroCount(entry.Above[^1]);
 
     private static bool IsPossible(DigestEntry entry) =>
         !entry.Origin.IsNone && entry.Oldest is > 0 and <= long.MaxValue && entry.Floor <= long.MaxValue
@@ -139,10 +213,14 @@ internal sealed class DigestExchange(NodeId self, RumorStore store, MissingRumor
         return false;
     }
 
-    private void FindMissing(NodeId from, DigestEntry entry, OriginLog log, MonotonicTime now, ref int budget)
+    private bool IsForgotten(DigestEntry entry) =>
+        _store.FormerFloors.Of(entry.Origin) is > 0 and ulong floor && TopOf(entry) <= floor;
+
+    /// <summary>Gives up the missing rumors that peers no longer retain.</summary>
+    private void FindGone(NodeId from, DigestEntry entry, OriginLog log, MonotonicTime now, ref int budget)
     {
         ulong gone = Math.Min(entry.Oldest - 1, entry.Floor);
-        if (from != log.Origin && log.Receipts is { } owed && now - owed.RequestedAt < settings.IdleRepairInterval)
+        if (from != log.Origin && log.Receipts is { } owed && now - owed.RequestedAt < scope.Settings.IdleRepairInterval)
         {
             // The origin of a stream keeps what others have displaced.
             for (ulong s = Math.Max(log.Window.Floor, owed.KeptAfter) + 1; s <= gone && budget > 0; s++, budget--)
@@ -153,30 +231,35 @@ internal sealed class DigestExchange(NodeId self, RumorStore store, MissingRumor
             gone = Math.Min(gone, owed.KeptAfter);
         }
 
-        if (log.IsFresh)
+        // For history one peer's word is enough: nobody is owed it, and later rumors wait for it.
+        delivery.GiveUp(log, Math.Min(gone, log.History));
+        if (gone > log.Window.Floor)
         {
-            // What this peer no longer retains was published before this node took part.
-            log.IsFresh = false;
-            log.History = entry.Floor + (64 * (ulong)entry.Above.Count);
-            log.Window.CountLossesFrom(entry.Oldest);
-            log.Window.RaiseFloor(gone);
+            ulong floor = log.Window.Floor;
+            log.Highest = Math.Max(log.Highest, gone);
+            delivery.GiveUp(log, log.RecordGone(gone));
+            (FoundMissing, FoundLost) = (true, FoundLost || log.Window.Floor > floor);
         }
-        else if (gone > log.Window.Floor)
-        {
-            FoundMissing = true;
-            Lost += log.RecordGone(gone);
-        }
+    }
 
-        ulong top = entry.Floor + (64 * (ulong)entry.Above.Count);
-        top = Math.Min(top, log.Window.Floor + (ulong)settings.WindowSize);
+    private void FindMissing(NodeId from, DigestEntry entry, OriginLog log, MonotonicTime now, ref int budget)
+    {
+        ulong top = Math.Min(TopOf(entry), log.Window.Floor + (ulong)scope.Settings.TrackedRumors);
+
+        // If no peer sends these, and too few report them as gone, they are lost all the same.
+        delivery.AddGap(log, top, now);
         for (ulong s = Math.Max(log.Window.Floor + 1, entry.Oldest); s <= top && budget > 0; s++)
         {
-            if (!log.Window.Knows(s) && Has(entry, s))
+            if (log.Window.Knows(s) || !Has(entry, s))
             {
-                budget--;
-                log.RecordOffer(s);
-                FoundMissing |= missing.Add(log.Origin, s, from, now, isHistory: s <= log.History);
+                continue;
             }
+
+            log.RecordOffer(s);
+            budget -= s <= log.History ? 0 : 1;
+            FoundMissing |= s <= log.History
+                ? missing.AddHistory(log.Origin, s, from, now)
+                : missing.Add(log.Origin, s, from, now);
         }
     }
 }

@@ -4,15 +4,12 @@ namespace NodeGroups.Gossip;
 
 /// <summary>A group as its strategy sees it. Checks each request of the strategy before carrying it out.</summary>
 internal sealed class GossipContext(
-    GroupPeers peers,
-    RumorStore store,
-    GroupRepair repair,
-    RouteReporter routes,
-    GroupEffects effects,
-    NodeCounters counters,
-    DeterministicRandom random) : IGossipContext
+    GroupScope group, GroupRepair repair, RouteReporter routes, DeterministicRandom random) : IGossipContext
 {
     private static readonly Fanout s_none = NodeGroups.Fanout.Constant(0);
+    private readonly GroupPeers _peers = group.Peers;
+    private readonly RumorStore _store = group.Store;
+    private readonly GroupEffects _effects = group.Effects;
     private ulong _scratch;
     private uint _stamp;
     private (StoredRun? Run, ulong Sequence) _stampedRumor;
@@ -26,17 +23,17 @@ internal sealed class GossipContext(
     /// <summary>Gets or sets when the strategy's next round is due.</summary>
     public MonotonicTime NextRound { get; set; } = MonotonicTime.Never;
 
-    public NodeId Self => peers.Self;
+    public NodeId Self => _peers.Self;
 
     public MonotonicTime Now { get; private set; }
 
-    public int MemberCount => peers.Members.Count;
+    public int MemberCount => _peers.Members.Count;
 
     public int Fanout
     {
         get
         {
-            int others = peers.Members.PeerCount;
+            int others = _peers.Members.PeerCount;
             if (others == 0)
             {
                 return 0;
@@ -45,11 +42,11 @@ internal sealed class GossipContext(
             int fanout = 0;
             try
             {
-                fanout = Options.Fanout.For(others + 1, counters.MessageLoss);
+                fanout = Options.Fanout.For(others + 1, group.Counters.MessageLoss);
             }
             catch (Exception exception)
             {
-                effects.ReportFailure(Options.Strategy, exception);
+                _effects.ReportFailure(Options.Strategy, exception);
             }
 
             return fanout == 0 && Options.Fanout.Equals(s_none) ? 0 : Math.Clamp(fanout, 1, others);
@@ -79,29 +76,29 @@ internal sealed class GossipContext(
         Options = options;
         NextRound = MonotonicTime.Never;
         Timers.Clear();
-        store.ClearStates();
-        peers.ClearStates();
+        _store.ClearStates();
+        _peers.ClearStates();
     }
 
-    public NodeId MemberAt(int index) => peers.Members[index].Id;
+    public NodeId MemberAt(int index) => _peers.Members[index].Id;
 
-    public int DrawPeers(Span<NodeId> destination) => peers.Members.Draw(destination, random);
+    public int DrawPeers(Span<NodeId> destination) => _peers.Members.Draw(destination, random);
 
     public int NextRandom(int bound) => random.NextInt32(bound);
 
     public int RingPosition(int ring, NodeId member)
     {
-        int index = peers.Members.IndexOf(member);
-        return index < 0 ? -1 : peers.Members.Rings.PositionOf(ring, index);
+        int index = _peers.Members.IndexOf(member);
+        return index < 0 ? -1 : _peers.Members.Rings.PositionOf(ring, index);
     }
 
     public NodeId RingMember(int ring, int position)
     {
-        GossipMembers members = peers.Members;
+        GossipMembers members = _peers.Members;
         return members[members.Rings.MemberAt(ring, position)].Id;
     }
 
-    public bool Knows(in RumorId rumor) => rumor.Group == peers.Group && store.Knows(rumor.Origin, rumor.Sequence);
+    public bool Knows(in RumorId rumor) => rumor.Group == _peers.Group && _store.Knows(rumor.Origin, rumor.Sequence);
 
     public ref ulong StateOf(in RumorId rumor)
     {
@@ -116,10 +113,10 @@ internal sealed class GossipContext(
 
     public ref ulong StateOf(NodeId member)
     {
-        int index = peers.Members.IndexOf(member);
+        int index = _peers.Members.IndexOf(member);
         if (index >= 0)
         {
-            return ref peers.Members.StateOf(index);
+            return ref _peers.Members.StateOf(index);
         }
 
         _scratch = 0;
@@ -128,10 +125,10 @@ internal sealed class GossipContext(
 
     public void Send(NodeId to, in GossipMessage message)
     {
-        int index = peers.Find(to);
+        int index = _peers.Find(to);
         if (index < 0)
         {
-            effects.Drop();
+            _effects.Drop();
             return;
         }
 
@@ -147,26 +144,26 @@ internal sealed class GossipContext(
                 SendControl(index, message);
                 break;
             default:
-                effects.Drop();
+                _effects.Drop();
                 break;
         }
     }
 
     bool IGossipContext.TrySendToAll(in GossipMessage payload)
     {
-        GossipMembers members = peers.Members;
+        GossipMembers members = _peers.Members;
         if (members.PeerCount == 0 || Prepare(payload) is not { } stored)
         {
             return false;
         }
 
-        effects.SendToAll(stored, Now);
+        _effects.SendToAll(stored, Now);
         return true;
     }
 
     bool IGossipContext.DoAllKnowStreams()
     {
-        GossipMembers members = peers.Members;
+        GossipMembers members = _peers.Members;
         if (members.SelfIndex < 0 || members.DoAllKnowStreams())
         {
             return members.SelfIndex >= 0;
@@ -176,7 +173,7 @@ internal sealed class GossipContext(
         {
             if (member != members.SelfIndex && !members.StreamOf(member).KnowsStreams)
             {
-                effects.QueryStreams(member, Now);
+                _effects.QueryStreams(member, Now);
             }
         }
 
@@ -187,7 +184,7 @@ internal sealed class GossipContext(
     {
         if (!Timers.TryAdd(rumor, After(delay)))
         {
-            effects.Drop();
+            _effects.Drop();
         }
     }
 
@@ -196,19 +193,19 @@ internal sealed class GossipContext(
     private MonotonicTime After(TimeSpan delay) => delay < TimeSpan.Zero ? Now : Now + delay;
 
     private RunPart? FindRetained(in RumorId rumor) =>
-        rumor.Group == peers.Group ? store.Find(rumor.Origin, rumor.Sequence) : null;
+        rumor.Group == _peers.Group ? _store.Find(rumor.Origin, rumor.Sequence) : null;
 
     private void SendControl(int index, in GossipMessage message)
     {
         RumorId rumor = message.Rumor;
         if (message.Kind is GossipMessageKind.Request or GossipMessageKind.Graft
-            && store.IsMissing(rumor.Origin, rumor.Sequence))
+            && _store.IsMissing(rumor.Origin, rumor.Sequence))
         {
-            repair.Missing.OnRequested(rumor.Origin, rumor.Sequence, peers.Members[index].Id, Now);
+            repair.Missing.OnRequested(rumor.Origin, rumor.Sequence, _peers.Members[index].Id, Now);
         }
 
-        effects.Send(index, new GossipControl(
-            peers.Group, message.Kind, rumor.Origin, rumor.Sequence, message.Hops, message.Value));
+        _effects.Send(index, new GossipControl(
+            _peers.Group, message.Kind, rumor.Origin, rumor.Sequence, message.Hops, message.Value));
     }
 
     /// <summary>Finds the rumors that a payload stands for which is about to be sent, and sets their route.</summary>
@@ -235,13 +232,13 @@ internal sealed class GossipContext(
 
     private void SendPayload(int index, in RunPart stored)
     {
-        if (peers.Members.TryStamp(index, _stamp))
+        if (_peers.Members.TryStamp(index, _stamp))
         {
-            effects.Send(index, stored, isRepair: false, Now);
+            _effects.Send(index, stored, isRepair: false, Now);
         }
         else
         {
-            effects.Drop();
+            _effects.Drop();
         }
     }
 }

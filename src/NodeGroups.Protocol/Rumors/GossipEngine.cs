@@ -14,7 +14,7 @@ internal sealed class GossipEngine(
 {
     private readonly Dictionary<GroupName, GossipGroup> _byName = [];
     private readonly List<GossipGroup> _groups = [];
-    private readonly TransferBudget _transferBudget = new(settings.Gossip.Large.BytesLimit, counters);
+    private readonly GossipNode _node = new(settings, counters, effects, isClusterMember, connected);
     private readonly RemovedGroups _removed = new(settings.Gossip);
     private GossipGroup? _latest;
     private TimeSpan _pause;
@@ -25,7 +25,7 @@ internal sealed class GossipEngine(
     public MonotonicTime NextDeadline { get; private set; } = MonotonicTime.Never;
 
     /// <summary>Gets the messages of all groups that have gathered.</summary>
-    public Outbox Outbox { get; } = new(settings.RunBytes, effects);
+    public Outbox Outbox => _node.Outbox;
 
     /// <summary>Replaces a group's view. The options apply if the group was unknown.</summary>
     public void SetView(GroupViewChange change, GroupGossipOptions options, MonotonicTime now)
@@ -34,9 +34,7 @@ internal sealed class GossipEngine(
         {
             ulong published = _removed.TakePublished(change.Group);
             DeterministicRandom own = random.Split(change.Group.Value);
-            group = new GossipGroup(
-                change.Group, published, settings, counters, effects, Outbox, _transferBudget, isClusterMember,
-                connected, own);
+            group = new GossipGroup(change.Group, published, _node, own);
             _byName.Add(change.Group, group);
             _groups.Add(group);
         }
@@ -64,6 +62,9 @@ internal sealed class GossipEngine(
         Outbox.Flush();
     }
 
+    /// <summary>Delivers what waits for its turn in all groups, as this node has left the cluster.</summary>
+    public void FinishDelivery() => _groups.FindAll(group => group.IsActive).ForEach(group => group.FinishDelivery());
+
     /// <summary>Ends a group that the node has left, or whose definition was deleted.</summary>
     public void RemoveGroup(GroupName group, MonotonicTime now)
     {
@@ -85,8 +86,8 @@ internal sealed class GossipEngine(
         GossipGroup? group = FindActive(command.Group);
         if (group is null || command.Payload.Length > settings.Gossip.PayloadBytesLimit)
         {
-            counters.MessagesDropped++;
-            effects.Published(command.Token, default);
+            _node.Counters.MessagesDropped++;
+            _node.Effects.Published(command.Token, default);
             return;
         }
 
@@ -123,7 +124,7 @@ internal sealed class GossipEngine(
     {
         if (FindActive(message.Group) is not { } group)
         {
-            counters.MessagesDropped++;
+            _node.Counters.MessagesDropped++;
             return;
         }
 

@@ -1,5 +1,4 @@
 using NodeGroups.Protocol;
-using NodeGroups.Protocol.Membership;
 
 namespace NodeGroups.Gossip;
 
@@ -12,43 +11,28 @@ internal sealed class GossipGroup : ITransferGroup
     private readonly GroupRepair _repair;
     private readonly RouteReporter _routes;
     private readonly StrategyHost _strategy;
-    private readonly StreamWindow _window;
-    private readonly PublicationGate _gate;
-    private readonly OriginHolds _holds;
+    private readonly GroupDelivery _delivery;
+    private readonly PublisherFlow _publisherFlow;
+    private readonly ReceiverFlow _receiverFlow;
     private readonly TransferEngine _transfers;
     private readonly RumorIntake _intake;
     private readonly GroupPublisher _publisher;
 
     /// <summary>Creates a group that is not active yet.</summary>
-    public GossipGroup(
-        GroupName name,
-        ulong published,
-        MachineSettings settings,
-        NodeCounters counters,
-        IEffects effects,
-        Outbox outbox,
-        TransferBudget budget,
-        Predicate<NodeId> isClusterMember,
-        ConnectedPeers connected,
-        DeterministicRandom random)
+    public GossipGroup(GroupName name, ulong published, GossipNode node, DeterministicRandom random)
     {
-        GossipSettings gossip = settings.Gossip;
-        GossipDelays delays = new(gossip, counters.Network.Latency);
-        _peers = new GroupPeers(name, settings.Id);
-        _effects = new GroupEffects(_peers, gossip, counters, effects, outbox);
-        _store = new RumorStore(gossip, _peers, isClusterMember) { Published = published };
-        _repair = new GroupRepair(gossip, delays, _peers, _store, _effects, connected, random);
-        _routes = new RouteReporter(_peers, gossip, delays, counters, effects);
-        _strategy = new StrategyHost(new GossipContext(
-            _peers, _store, _repair, _routes, _effects, counters, random.Split("strategy")), _effects);
-        _window = new StreamWindow(settings, delays, _peers, _store, _repair.Missing, _effects);
-        _gate = new PublicationGate(gossip, delays, _peers, _store, _window);
-        _holds = new OriginHolds(_peers, _store, _gate, _repair.Missing, _effects);
-        _transfers = new TransferEngine(this, settings, counters, effects, budget, random.Split("large"));
-        RumorAdmission admission = new(gossip, _peers, _store, _repair, _holds, _effects, counters);
-        _intake = new RumorIntake(_peers, _store, _repair, admission, _transfers, _strategy, _effects, counters);
-        _publisher = new GroupPublisher(
-            gossip, _peers, _store, _gate, _window, _intake, _transfers, _strategy, counters, effects);
+        GroupScope group = new(name, published, node);
+        (_peers, _effects, _store) = (group.Peers, group.Effects, group.Store);
+        _delivery = new GroupDelivery(group);
+        _repair = new GroupRepair(group, _delivery, random);
+        _routes = new RouteReporter(_peers, group.Settings, group.Delays, node.Counters, node.Effects);
+        _strategy = new StrategyHost(new GossipContext(group, _repair, _routes, random.Split("strategy")), _effects);
+        _transfers = new TransferEngine(
+            this, node.Settings, node.Counters, node.Effects, node.TransferBudget, random.Split("large"));
+        _publisherFlow = new PublisherFlow(group);
+        _receiverFlow = new ReceiverFlow(group, _publisherFlow, _repair.Missing);
+        _intake = new RumorIntake(group, _repair, _strategy, _delivery, _transfers, _receiverFlow);
+        _publisher = new GroupPublisher(group, _publisherFlow, _repair, _transfers, _strategy);
     }
 
     /// <summary>Gets the name.</summary>
@@ -69,7 +53,9 @@ internal sealed class GossipGroup : ITransferGroup
     /// <summary>Gets when <see cref="Advance"/> is due.</summary>
     public MonotonicTime NextDeadline => !IsActive ? MonotonicTime.Never : MonotonicTime.Min(
         MonotonicTime.Min(MonotonicTime.Min(_repair.Next, _strategy.Next), _store.NextForgetting),
-        MonotonicTime.Min(MonotonicTime.Min(_gate.Next, _holds.Next), _transfers.Next));
+        MonotonicTime.Min(
+            MonotonicTime.Min(_publisherFlow.Next, _receiverFlow.Next),
+            MonotonicTime.Min(_transfers.Next, _delivery.Next)));
 
     /// <summary>Replaces the view.</summary>
     /// <param name="change">The change.</param>
@@ -81,12 +67,12 @@ internal sealed class GossipGroup : ITransferGroup
         _store.ForgetOrigins(now);
         _peers.SetView(change.Current);
         _store.ForgetOrigins(now);
-        _gate.OnViewChanged();
+        _publisherFlow.OnViewChanged(now);
         bool isFirst = !IsActive;
         if (isFirst)
         {
             IsActive = true;
-            _strategy.Configure(options);
+            Configure(options);
         }
 
         _repair.OnViewChanged(change, isFirst, isIntroduced, now);
@@ -96,8 +82,13 @@ internal sealed class GossipGroup : ITransferGroup
         }
     }
 
-    /// <summary>Changes how later rumors spread.</summary>
-    public void Configure(GroupGossipOptions options) => _strategy.Configure(options);
+    /// <summary>Changes how later rumors spread and are delivered.</summary>
+    public void Configure(GroupGossipOptions options)
+    {
+        _strategy.Configure(options);
+        _delivery.Configure(options);
+        _publisherFlow.Configure(options);
+    }
 
     /// <summary>Compares rumors with other members, as they know this node from now on.</summary>
     public void OnIntroduced(MonotonicTime now) => _repair.OnIntroduced(now);
@@ -105,13 +96,22 @@ internal sealed class GossipGroup : ITransferGroup
     /// <summary>Sends the rumors of this node that it has sent to nobody yet, as it leaves.</summary>
     public void HandOver(MonotonicTime now) => _repair.HandOver(now);
 
+    /// <summary>Delivers what waits for its turn and reports what it waits for, as this node receives nothing
+    /// more.</summary>
+    public void FinishDelivery()
+    {
+        _delivery.CloseGaps();
+        _transfers.AbandonIncomplete();
+    }
+
     /// <summary>Ends the group on this node.</summary>
     /// <remarks>It still knows which rumors it had, so that it delivers none twice after a return.</remarks>
     public void Deactivate()
     {
+        FinishDelivery();
         _publisher.RefuseWaiting();
         IsActive = false;
-        _holds.Stop();
+        _receiverFlow.Stop();
         _transfers.Clear();
         _store.Clear();
         _repair.Stop();
@@ -128,7 +128,7 @@ internal sealed class GossipGroup : ITransferGroup
     /// <summary>Holds publications back while this node's readers are slow.</summary>
     public void SetPressure(bool isSlow, MonotonicTime now)
     {
-        _holds.SetPressure(isSlow, now);
+        _receiverFlow.SetPressure(isSlow, now);
         _publisher.PublishWaiting(now);
     }
 
@@ -143,17 +143,17 @@ internal sealed class GossipGroup : ITransferGroup
         switch (message)
         {
             case RumorMessage rumor:
-                _intake.Receive(from, rumor, waited, now);
+                _intake.Receive(from, new RumorSlice(rumor), waited, now);
                 break;
             case RumorRun run:
-                _intake.Receive(from, run, waited, now);
+                _intake.Receive(from, new RumorSlice(run), waited, now);
                 break;
             case ReceiptRequest request when _peers.Find(from.Id) is >= 0 and int member:
-                _intake.Receive(member, request, now);
+                _receiverFlow.Receive(member, request, now);
                 _publisher.PublishWaiting(now);
                 break;
             case Receipt receipt when _peers.Find(from.Id) is >= 0 and int member:
-                _window.Receive(member, receipt, now);
+                _publisherFlow.Receive(member, receipt, now);
                 _publisher.PublishWaiting(now);
                 break;
             case GossipControl control when control.Kind.IsControl():
@@ -166,6 +166,11 @@ internal sealed class GossipGroup : ITransferGroup
                 break;
             case GossipChunk chunk:
                 _transfers.Receive(from.Id, chunk, now);
+                if (_store.FindOrigin(chunk.Origin) is { } origin)
+                {
+                    _receiverFlow.OnArrived(origin, _store.ShareOf(chunk.Payload.Length), now);
+                }
+
                 break;
             case GossipChunkPull pull:
                 _transfers.Receive(from, pull, now);
@@ -177,11 +182,17 @@ internal sealed class GossipGroup : ITransferGroup
                 _repair.Receive(member, digest, now);
                 _strategy.OnMessage(from.Id, GossipMessage.Digest(), now);
                 break;
+            case FloorsRequest when _peers.Find(from.Id) is >= 0 and int member:
+                _repair.SendFloors(member);
+                break;
+            case Floors floors when _peers.Find(from.Id) is >= 0 and int member:
+                _repair.Receive(member, floors, now);
+                break;
             case GossipPull pull when _peers.Find(from.Id) is >= 0 and int member:
                 _repair.Receive(member, pull, now);
                 break;
             case GossipControl { Kind: GossipMessageKind.Hold } hold when _peers.Find(from.Id) >= 0:
-                _gate.Set(from.Id, isHold: hold.Value != 0, now);
+                _publisherFlow.SetHold(from.Id, (HoldKind)hold.Value, now);
                 _publisher.PublishWaiting(now);
                 break;
             default:
@@ -194,13 +205,15 @@ internal sealed class GossipGroup : ITransferGroup
     public void Advance(MonotonicTime now)
     {
         _store.Expire(now);
-        if (_holds.Next <= now)
+        if (_receiverFlow.Next <= now)
         {
-            _holds.Renew(now);
+            _receiverFlow.Renew(now);
         }
 
-        if (_gate.Next <= now)
+        _delivery.Advance(now);
+        if (_publisherFlow.Next <= now)
         {
+            _publisherFlow.Advance(now);
             _publisher.PublishWaiting(now);
         }
 
@@ -218,6 +231,7 @@ internal sealed class GossipGroup : ITransferGroup
         Add("origins", _store.Origins.Count);
         Add("rumors", _store.Count);
         Add("missing rumors", _repair.Missing.Count);
+        Add("waiting rumors", _delivery.Waiting.Count);
         Add("timers", _strategy.TimerCount);
 
         void Add(string table, int entries) => sizes[table] = sizes.GetValueOrDefault(table) + entries;
@@ -229,7 +243,8 @@ internal sealed class GossipGroup : ITransferGroup
         _publisher.Spread(command, description, now);
 
     void ITransferGroup.Deliver(RumorMessage announcement, ReadOnlyMemory<byte> payload) =>
-        _effects.Deliver(announcement with { Kind = LargeKind.Base(announcement.Kind), Payload = payload });
+        _delivery.EndTransfer(
+            announcement, announcement with { Kind = LargeKind.Base(announcement.Kind), Payload = payload });
 
     bool ITransferGroup.TryExpect(NodeId from, NodeId origin, ulong sequence, MonotonicTime now)
     {
@@ -242,5 +257,5 @@ internal sealed class GossipGroup : ITransferGroup
         return isExpected;
     }
 
-    void ITransferGroup.CountLost(ulong lost) => _effects.Lose(lost);
+    void ITransferGroup.Lose(RumorMessage announcement) => _delivery.EndTransfer(announcement, whole: null);
 }

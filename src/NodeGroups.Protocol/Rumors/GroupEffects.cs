@@ -91,44 +91,43 @@ internal sealed class GroupEffects(
     /// <summary>Remembers the rumor that has just been stored: it is sent on with the same payload.</summary>
     public void OnStored(RumorMessage rumor) => _newest = rumor;
 
-    /// <summary>Delivers a rumor if this node is a member.</summary>
-    public void Deliver(RumorMessage rumor)
-    {
-        if (peers.IsMember)
-        {
-            counters.RumorsDelivered++;
-            effects.DeliverRumor(rumor);
-        }
-    }
-
     /// <summary>Delivers rumors if this node is a member.</summary>
-    public void Deliver(RumorRun run)
+    public void Deliver(in RumorSlice rumors)
     {
-        if (peers.IsMember)
+        if (!peers.IsMember)
         {
-            counters.RumorsDelivered += run.Count;
+            return;
+        }
+
+        counters.RumorsDelivered += rumors.Count;
+        if (rumors.Run is { } run)
+        {
             effects.DeliverRun(run);
         }
-    }
-
-    /// <summary>Counts and reports rumors that are lost here.</summary>
-    public void Lose(ulong rumors)
-    {
-        if (rumors > 0)
+        else
         {
-            long lost = (long)Math.Min(rumors, long.MaxValue / 2);
-            counters.RumorsLost += lost;
-            Totals.RumorsLost += lost;
-            effects.Notify(new ProtocolNotice(
-                ProtocolNoticeKind.RumorLost, null, $"{rumors} of group {peers.Group}"));
+            effects.DeliverRumor(rumors.First);
         }
     }
 
-    /// <summary>Counts a rumor received by repair.</summary>
-    public void CountRepaired()
+    /// <summary>Counts, logs and reports rumors that are lost here.</summary>
+    public void Lose(NodeId origin, SequenceRange rumors)
     {
-        counters.RumorsRepaired++;
-        Totals.RumorsRepaired++;
+        long lost = (long)Math.Min(rumors.Count, long.MaxValue / 2);
+        counters.RumorsLost += lost;
+        Totals.RumorsLost += lost;
+        effects.Notify(new ProtocolNotice(ProtocolNoticeKind.RumorLost, null, $"{lost} of group {peers.Group}"));
+        if (peers.IsMember)
+        {
+            effects.ReportLoss(new RumorId(peers.Group, origin, rumors.First), lost);
+        }
+    }
+
+    /// <summary>Counts rumors received by repair.</summary>
+    public void CountRepaired(int rumors)
+    {
+        counters.RumorsRepaired += rumors;
+        Totals.RumorsRepaired += rumors;
     }
 
     /// <summary>Reports what a strategy has thrown.</summary>

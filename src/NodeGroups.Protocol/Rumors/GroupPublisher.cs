@@ -2,82 +2,73 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups.Gossip;
 
-/// <summary>Publishes this node's rumors in one group, at once or when the gate lets them pass.</summary>
+/// <summary>Publishes this node's rumors in one group, at once or when its flow control lets them pass.</summary>
 internal sealed class GroupPublisher(
-    GossipSettings settings,
-    GroupPeers peers,
-    RumorStore store,
-    PublicationGate gate,
-    StreamWindow window,
-    RumorIntake intake,
-    TransferEngine transfers,
-    StrategyHost strategy,
-    NodeCounters counters,
-    IEffects effects)
+    GroupScope group, PublisherFlow flow, GroupRepair repair, TransferEngine transfers, StrategyHost strategy)
 {
+    private readonly GroupPeers _peers = group.Peers;
+    private readonly RumorStore _store = group.Store;
+    private readonly IEffects _shell = group.Node.Effects;
+
     /// <summary>Publishes a rumor, or queues it while something holds this node back.</summary>
     public void Publish(PublishRumor command, MonotonicTime now)
     {
-        store.Expire(now);
-        if (!gate.MustWait(now))
+        _store.Expire(now);
+        if (!flow.MustWait(now))
         {
             PublishNow(command, now);
             return;
         }
 
-        counters.PublicationsHeld++;
-        if (!gate.TryEnqueue(command, now))
+        group.Counters.PublicationsHeld++;
+        if (!flow.TryEnqueue(command, now))
         {
-            counters.MessagesDropped++;
-            effects.Published(command.Token, new RumorId(peers.Group, default, 0));
+            group.Counters.MessagesDropped++;
+            _shell.Published(command.Token, new RumorId(_peers.Group, default, 0));
         }
     }
 
     /// <summary>Publishes a rumor unless it is large or something holds this node back.</summary>
     public RumorId? TryPublish(RumorKind kind, string topic, ReadOnlyMemory<byte> payload, MonotonicTime now)
     {
-        store.Expire(now);
-        if (IsLarge(payload) || gate.MustWait(now))
+        _store.Expire(now);
+        if (IsLarge(payload) || flow.MustWait(now))
         {
             return null;
         }
 
-        RumorMessage rumor = intake.Publish(kind, topic, payload, description: default, now);
-        Spread(rumor, now);
+        RumorMessage rumor = StoreAndDeliver(kind, topic, payload, description: default, now);
+        Send(rumor, payload.Length, now);
         return rumor.Id;
     }
 
     /// <summary>Publishes what may pass by now.</summary>
     public void PublishWaiting(MonotonicTime now)
     {
-        while (gate.TryTake(now, out PublishRumor? command))
+        while (flow.TryTake(now) is { } command)
         {
-            PublishNow(command!, now);
+            PublishNow(command, now);
         }
     }
 
     /// <summary>Reports all waiting publications as failed.</summary>
-    public void RefuseWaiting()
-    {
-        while (gate.TryTakeAny(out PublishRumor? command))
-        {
-            effects.Published(command!.Token, default);
-        }
-    }
+    public void RefuseWaiting() => Array.ForEach(flow.Stop(), command => _shell.Published(command.Token, default));
 
-    /// <summary>Publishes a rumor that has passed the gate.</summary>
+    /// <summary>Publishes a rumor that has passed flow control.</summary>
     /// <param name="command">The publication.</param>
     /// <param name="description">What travels instead of a large payload; else empty.</param>
     /// <param name="now">The time.</param>
     public RumorMessage Spread(PublishRumor command, ReadOnlyMemory<byte> description, MonotonicTime now)
     {
-        RumorMessage rumor = intake.Publish(command.Kind, command.Topic, command.Payload, description, now);
-        effects.Published(command.Token, rumor.Id);
-        Spread(rumor, now);
+        RumorMessage rumor = StoreAndDeliver(command.Kind, command.Topic, command.Payload, description, now);
+        _shell.Published(command.Token, rumor.Id);
+
+        // Members fetch a large payload at their own pace, so it counts like the largest small one.
+        Send(rumor, Math.Min(command.Payload.Length, group.Settings.Large.ThresholdBytes), now);
         return rumor;
     }
 
-    private bool IsLarge(ReadOnlyMemory<byte> payload) => payload.Length > settings.Large.ThresholdBytes;
+    private bool IsLarge(ReadOnlyMemory<byte> payload) => payload.Length > group.Settings.Large.ThresholdBytes;
 
     private void PublishNow(PublishRumor command, MonotonicTime now)
     {
@@ -91,9 +82,26 @@ internal sealed class GroupPublisher(
         }
     }
 
-    private void Spread(RumorMessage rumor, MonotonicTime now)
+    /// <returns>The rumor to send.</returns>
+    private RumorMessage StoreAndDeliver(
+        RumorKind kind, string topic, ReadOnlyMemory<byte> payload, ReadOnlyMemory<byte> description, MonotonicTime now)
     {
-        strategy.OnRumor(new RumorHeader(rumor.Id, peers.Self, 0, rumor.Payload.Length, IsRepair: false), now);
-        window.OnPublished(rumor.Payload.Length, now);
+        OriginLog log = _store.GetOrigin(_peers.Self, now)!;
+        RumorMessage whole = new(_peers.Group, _peers.Self, ++_store.Published, 0, kind, topic, payload);
+        RumorMessage rumor = description.IsEmpty
+            ? whole
+            : whole with { Kind = LargeKind.Of(kind), Payload = description };
+        log.Window.Mark(rumor.Sequence, count: 1, lost: null);
+        group.Counters.RumorsPublished++;
+        repair.OnStored(_store.Add(new RumorSlice(rumor), log, age: default, now), isRepair: false, now);
+        group.Effects.OnStored(rumor);
+        group.Effects.Deliver(new RumorSlice(whole));
+        return rumor;
+    }
+
+    private void Send(RumorMessage rumor, int countedBytes, MonotonicTime now)
+    {
+        strategy.OnRumor(new RumorHeader(rumor.Id, _peers.Self, 0, rumor.Payload.Length, IsRepair: false), now);
+        flow.OnPublished(countedBytes, now);
     }
 }

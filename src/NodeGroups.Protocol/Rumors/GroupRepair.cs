@@ -1,5 +1,4 @@
 using NodeGroups.Protocol;
-using NodeGroups.Protocol.Membership;
 
 namespace NodeGroups.Gossip;
 
@@ -11,11 +10,17 @@ internal sealed class GroupRepair
 {
     private const long BytesPerInterval = 4 * 1024 * 1024;
     private const int RoundsAfterCut = 8;
+    private const ulong GapLimit = 1024;
+
+    /// <summary>The limit before the first rumor of an origin: most of those were published before this node took part,
+    /// and come by digests.</summary>
+    private const ulong FirstGapLimit = 64;
 
     /// <summary>The number of members that get the last rumors of a node that leaves; some may leave, too.</summary>
     private const int Heirs = 3;
 
     private readonly GossipSettings _settings;
+    private readonly NodeCounters _counters;
     private readonly GroupPeers _peers;
     private readonly RumorStore _store;
     private readonly GroupEffects _effects;
@@ -23,6 +28,7 @@ internal sealed class GroupRepair
     private readonly DigestExchange _exchange;
     private readonly RepairPartners _partners;
     private readonly MissingRequests _requests;
+    private readonly FloorQueries _floors;
     private readonly List<RunPart> _answer = [];
     private (NodeId Origin, ulong Sequence) _latest;
     private MonotonicTime _budgetEnd;
@@ -30,33 +36,30 @@ internal sealed class GroupRepair
     private MonotonicTime _joinedUntil;
     private int _joined;
     private int _roundsAfterCut;
+    private long _refutations;
+    private bool _hasRefuted;
     private bool _hasCompared;
 
-    public GroupRepair(
-        GossipSettings settings,
-        GossipDelays delays,
-        GroupPeers peers,
-        RumorStore store,
-        GroupEffects effects,
-        ConnectedPeers connected,
-        DeterministicRandom random)
+    public GroupRepair(GroupScope group, GroupDelivery delivery, DeterministicRandom random)
     {
-        _settings = settings;
-        _peers = peers;
-        _store = store;
-        _effects = effects;
-        Missing = new MissingRumors(settings, delays);
-        _schedule = new RepairSchedule(settings, delays, Missing, random.Split("repair"));
-        _exchange = new DigestExchange(peers.Self, store, Missing, settings);
-        _partners = new RepairPartners(peers, connected, random.Split("partners"));
-        _requests = new MissingRequests(peers, store, Missing, effects);
+        _settings = group.Settings;
+        _counters = group.Counters;
+        _peers = group.Peers;
+        _store = group.Store;
+        _effects = group.Effects;
+        Missing = new MissingRumors(_settings, group.Delays);
+        _schedule = new RepairSchedule(_settings, group.Delays, Missing, random.Split("repair"));
+        _exchange = new DigestExchange(group, Missing, delivery);
+        _partners = new RepairPartners(_peers, group.Node.Connected, random.Split("partners"));
+        _requests = new MissingRequests(_peers, _store, Missing, _effects);
+        _floors = new FloorQueries(group, new RepairPartners(_peers, group.Node.Connected, random.Split("floors")));
     }
 
     /// <summary>Gets the rumors that other members have and this node lacks.</summary>
     public MissingRumors Missing { get; }
 
     /// <summary>Gets when <see cref="Advance"/> is due.</summary>
-    public MonotonicTime Next => MonotonicTime.Min(_schedule.Next, Missing.Next);
+    public MonotonicTime Next => MonotonicTime.Min(MonotonicTime.Min(_schedule.Next, Missing.Next), _floors.Next);
 
     private RumorId Latest => new(_peers.Group, _latest.Origin, _latest.Sequence);
 
@@ -73,7 +76,13 @@ internal sealed class GroupRepair
             return;
         }
 
-        if (IsAfterCut(change.Joined.Count, now) || (isIntroduced && !_hasCompared))
+        if (isIntroduced && (isFirst || change.Joined.Count + change.Left.Count + change.Failed.Count > 0))
+        {
+            _floors.Start(now);
+        }
+
+        bool hasRefuted = HasRefuted(isFirst);
+        if (IsAfterCut(change.Joined.Count, now) || hasRefuted || (isIntroduced && !_hasCompared))
         {
             _hasCompared = true;
             CompareSoon(now);
@@ -91,6 +100,40 @@ internal sealed class GroupRepair
         {
             _hasCompared = true;
             CompareSoon(now);
+        }
+
+        if (_peers.HasOthers)
+        {
+            _floors.Start(now);
+        }
+    }
+
+    /// <summary>Fixes an origin's start at its first rumor. If there is history, which that rumor waits for, the sender
+    /// is asked for it without a delay.</summary>
+    public void OnContact(OriginLog log, ulong sequence, NodeId from)
+    {
+        if (log.HasSentRumor)
+        {
+            return;
+        }
+
+        log.HasSentRumor = true;
+        _store.FixStart(log, sequence);
+        if (Math.Min(log.History, sequence - 1) > log.Window.Floor && _peers.IsMember
+            && _peers.Find(from) is >= 0 and int member)
+        {
+            SendDigest(member);
+        }
+    }
+
+    /// <summary>Records what lies between an origin's former top and a later rumor: origins count without gaps, so it is
+    /// on its way or was missed.</summary>
+    public void RequestGap(OriginLog log, ulong top, ulong sequence, NodeId from, MonotonicTime now)
+    {
+        ulong limit = Math.Min(sequence, top == 0 ? FirstGapLimit : GapLimit);
+        for (ulong gap = Math.Max(Math.Max(top, log.Window.Floor) + 1, sequence - limit); gap < sequence; gap++)
+        {
+            Missing.Add(log.Origin, gap, from, now, isHistory: gap <= log.History);
         }
     }
 
@@ -115,11 +158,16 @@ internal sealed class GroupRepair
     public void CompareSoon(MonotonicTime now) => _schedule.OnDifference(now);
 
     /// <summary>Opens a comparison with a member.</summary>
-    public void SendDigest(int member) => _effects.Send(member, _exchange.Write(_peers.Group, wantsReply: true));
+    public void SendDigest(int member) => _effects.Send(member, _exchange.Write(wantsReply: true));
 
     /// <summary>Sends due requests, and compares digests if a round is due.</summary>
     public void Advance(MonotonicTime now)
     {
+        if (_floors.Next <= now)
+        {
+            _floors.Ask(now);
+        }
+
         if (Missing.Next <= now)
         {
             _requests.Send(now);
@@ -155,20 +203,30 @@ internal sealed class GroupRepair
             _schedule.OnDigest();
         }
 
-        _exchange.Compare(_peers.Members[from].Id, digest, now);
-        _effects.Lose(_exchange.Lost);
-        if (_exchange.FoundMissing)
-        {
-            CompareSoon(now);
-        }
-
+        Compare(from, digest.Entries, isOffer: true, now);
         if (digest.WantsReply && _exchange.HasMore)
         {
-            _effects.Send(from, _exchange.Write(_peers.Group, wantsReply: false));
+            _effects.Send(from, _exchange.Write(wantsReply: false));
         }
     }
 
-    /// <summary>Sends the requested rumors that are retained, up to a number of bytes in each interval.</summary>
+    /// <summary>Tells a member how far all origins have counted.</summary>
+    public void SendFloors(int member) => _effects.Send(member, _exchange.WriteFloors());
+
+    /// <summary>Compares a member's floors with what this node has had.</summary>
+    public void Receive(int from, Floors floors, MonotonicTime now)
+    {
+        if (!_store.AreStartsKnown)
+        {
+            _exchange.RememberFormer(floors);
+        }
+
+        Compare(from, floors.Entries, isOffer: false, now);
+        _floors.OnAnswer(_peers.Members[from].Id, floors.IsComplete);
+    }
+
+    /// <summary>Sends the requested rumors that are retained, up to a number of bytes in each interval, and a digest if
+    /// some are gone.</summary>
     public void Receive(int from, GossipPull pull, MonotonicTime now)
     {
         CompareSoon(now);
@@ -190,6 +248,11 @@ internal sealed class GroupRepair
 
         _effects.SendRepair(from, _answer, now);
         _answer.Clear();
+        if (_store.FindOrigin(pull.Origin) is { } log
+            && pull.Sequences.Any(one => one <= log.Window.Floor && (log.RetainedCount == 0 || one < log.Oldest)))
+        {
+            _effects.Send(from, _exchange.Write(log));
+        }
     }
 
     /// <summary>Records the ages of the rumors that a peer sends next.</summary>
@@ -236,7 +299,34 @@ internal sealed class GroupRepair
     {
         Missing.Clear();
         _schedule.Stop();
+        _floors.Stop();
         _latest = default;
+    }
+
+    private void Compare(int from, IReadOnlyList<DigestEntry> entries, bool isOffer, MonotonicTime now)
+    {
+        _exchange.Compare(_peers.Members[from].Id, entries, isOffer, now);
+        if (_exchange.FoundMissing)
+        {
+            CompareSoon(now);
+        }
+
+        // Others may have lost the same rumors, and only floors can tell them.
+        _roundsAfterCut = _exchange.FoundLost ? RoundsAfterCut : _roundsAfterCut;
+    }
+
+    /// <summary>Returns whether this node has just objected to being suspected. It may have been cut off, and have
+    /// missed origins of which nothing is retained any more, so its next rounds request floors.</summary>
+    private bool HasRefuted(bool isFirst)
+    {
+        bool isNew = !isFirst && _refutations != _counters.Refutations;
+        _refutations = _counters.Refutations;
+        if (isNew)
+        {
+            (_hasRefuted, _roundsAfterCut) = (true, RoundsAfterCut);
+        }
+
+        return isNew;
     }
 
     private void RunRound(MonotonicTime now)
@@ -247,7 +337,12 @@ internal sealed class GroupRepair
         {
             bool isAfterCut = _roundsAfterCut > 0;
             _roundsAfterCut -= isAfterCut ? 1 : 0;
-            _effects.Send(partner, _exchange.Write(_peers.Group, wantsReply: true, isAfterCut));
+            _effects.Send(partner, _exchange.Write(wantsReply: true, isAfterCut));
+            _hasRefuted &= isAfterCut;
+            if (_hasRefuted)
+            {
+                _effects.Send(partner, new FloorsRequest(_peers.Group));
+            }
         }
 
         _schedule.Complete(now, _peers.Members.PeerCount > 0, isRetaining);

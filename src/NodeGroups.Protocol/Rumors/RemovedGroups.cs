@@ -7,12 +7,14 @@ namespace NodeGroups.Gossip;
 /// <remarks>
 /// A group is kept for <see cref="GossipSettings.OriginMemory"/>, so that a node that returns recognizes rumors.
 /// Without its count, the node would reuse names of its rumors. Counts are kept six times as long, as others may
-/// remember them. After that, and beyond 65,536 counts, the highest forgotten count replaces all others.
+/// remember them. After that, and beyond 65,536 counts, a count starts at the next multiple of 2^32 above the
+/// highest forgotten one. Receivers recognize such a start, and do not take the numbers below it for lost.
 /// </remarks>
 internal sealed class RemovedGroups(GossipSettings settings)
 {
     private const int CountLimit = 65_536;
     private const int CountMemory = 6;
+    private const ulong BaseDistance = 1UL << 32;
     private readonly List<(GossipGroup Group, MonotonicTime End)> _groups = [];
     private readonly Dictionary<GroupName, (ulong Count, MonotonicTime End)> _published = [];
     private readonly Queue<(GroupName Group, MonotonicTime End)> _ends = new();
@@ -60,5 +62,10 @@ internal sealed class RemovedGroups(GossipSettings settings)
 
     /// <summary>Gets the publication count with which a group that was not kept starts.</summary>
     public ulong TakePublished(GroupName group) =>
-        _published.Remove(group, out (ulong Count, MonotonicTime End) kept) ? kept.Count : _highest;
+        _published.Remove(group, out (ulong Count, MonotonicTime End) kept) ? kept.Count
+        : _highest == 0 ? 0
+        : BaseOf(_highest) + BaseDistance;
+
+    /// <summary>Gets the count with which an origin has started that has reached a number.</summary>
+    public static ulong BaseOf(ulong sequence) => (sequence - 1) & ~(BaseDistance - 1);
 }

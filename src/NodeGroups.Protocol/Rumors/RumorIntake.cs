@@ -1,213 +1,143 @@
 using NodeGroups.Protocol;
-using static NodeGroups.Gossip.RumorAdmission;
 
 namespace NodeGroups.Gossip;
 
-/// <summary>Takes rumors into a group: stores and delivers new ones, and tells the strategy.</summary>
+/// <summary>Takes received rumors into a group. <see cref="Receive"/> is their whole path.</summary>
 internal sealed class RumorIntake(
-    GroupPeers peers,
-    RumorStore store,
+    GroupScope group,
     GroupRepair repair,
-    RumorAdmission admission,
-    TransferEngine transfers,
     StrategyHost strategy,
-    GroupEffects effects,
-    NodeCounters counters)
+    GroupDelivery delivery,
+    TransferEngine transfers,
+    ReceiverFlow flow)
 {
-    /// <summary>Stores and delivers a rumor of this node.</summary>
-    /// <param name="kind">The kind of payload.</param>
-    /// <param name="topic">The topic or method.</param>
-    /// <param name="payload">The bytes.</param>
-    /// <param name="description">What travels instead of a large payload; else empty.</param>
-    /// <param name="now">The time.</param>
-    /// <returns>The rumor to spread.</returns>
-    public RumorMessage Publish(
-        RumorKind kind, string topic, ReadOnlyMemory<byte> payload, ReadOnlyMemory<byte> description, MonotonicTime now)
-    {
-        OriginLog log = store.GetOrigin(peers.Self, now)!;
-        RumorMessage whole = new(peers.Group, peers.Self, ++store.Published, 0, kind, topic, payload);
-        RumorMessage rumor = description.IsEmpty
-            ? whole
-            : whole with { Kind = LargeKind.Of(kind), Payload = description };
-        log.Window.Mark(rumor.Sequence, out _);
-        counters.RumorsPublished++;
-        repair.OnStored(store.Add(rumor, log, age: default, now), isRepair: false, now);
-        effects.OnStored(rumor);
-        effects.Deliver(whole);
-        return rumor;
-    }
+    private const int HopLimit = 1_000_000;
 
-    /// <summary>Checks a received rumor, and stores and delivers it if it is new.</summary>
+    private readonly RumorStore _store = group.Store;
+    private readonly NodeCounters _counters = group.Counters;
+
+    /// <summary>Gets a value indicating whether the limit of payloads is so low that one in a run can exceed
+    /// it.</summary>
+    private bool IsEachChecked => group.Settings.PayloadBytesLimit < ProtocolLimits.RunPayloadBytes;
+
+    /// <summary>Checks, stores, forwards, delivers and confirms the rumors of one message.</summary>
     /// <param name="sender">The sender.</param>
-    /// <param name="rumor">The rumor.</param>
-    /// <param name="waited">How long it may have waited in this process.</param>
+    /// <param name="received">The rumors.</param>
+    /// <param name="waited">How long the message may have waited in this process.</param>
     /// <param name="now">The time.</param>
-    public void Receive(in Peer sender, RumorMessage rumor, TimeSpan waited, MonotonicTime now)
+    public void Receive(in Peer sender, in RumorSlice received, TimeSpan waited, MonotonicTime now)
     {
-        bool isLarge = LargeKind.IsLarge(rumor.Kind);
-        if (isLarge && !store.Knows(rumor.Origin, rumor.Sequence) && LargeDescription.Read(rumor.Payload) is null)
-        {
-            effects.Drop();
-            return;
-        }
-
-        if (admission.FindOrigin(rumor, count: 1, now) is not { } log)
+        if (FindOrigin(received, now) is not { } log)
         {
             return;
         }
 
-        Arrival arrival = new(sender.Id, rumor, log, waited, now);
-        Verdict verdict = admission.Admit(arrival, rumor.Sequence, rumor.Payload.Length);
-        RumorHeader header = arrival.ToHeader(rumor.Sequence, rumor.Payload.Length, verdict.IsRepair);
-        if (verdict.IsKnown)
+        repair.OnContact(log, received.Sequence, sender.Id);
+        for (RumorSlice? rest = received; rest is { } next;)
         {
-            bool differs = log.Find(rumor.Sequence)?.Payload.Span.SequenceEqual(rumor.Payload.Span) == false;
-            counters.RumorsContradicted += differs ? 1 : 0;
-            strategy.OnDuplicates(header, count: 1, hasStates: false, now);
-        }
-
-        if (!verdict.IsNew)
-        {
-            return;
-        }
-
-        rumor.MovePayload(OwnPayload.Of(rumor.Payload));
-        repair.OnStored(store.Add(rumor, log, verdict.Age, now), verdict.IsRepair, now);
-        effects.OnStored(rumor);
-        if (!isLarge)
-        {
-            effects.Deliver(rumor);
-        }
-        else if (peers.IsMember)
-        {
-            transfers.Begin(rumor, LargeDescription.Read(rumor.Payload)!, sender, now);
-        }
-
-        strategy.OnRumor(header, now);
-        SendReceipt(log);
-    }
-
-    /// <summary>Handles a run like its single rumors, but those together that get the same verdict.</summary>
-    public void Receive(in Peer sender, RumorRun run, TimeSpan waited, MonotonicTime now)
-    {
-        if (admission.FindOrigin(run.First, run.Count, now) is not { } log)
-        {
-            return;
-        }
-
-        Arrival arrival = new(sender.Id, run.First, log, waited, now);
-        Verdict next = Admit(arrival, run.First.Sequence, run.Payloads.Span);
-        for (RumorRun? rest = run; rest is not null;)
-        {
-            Verdict verdict = next;
-            int count = CountAlike(arrival, rest, ref next);
-            (RumorRun alike, rest) = rest.Split(count);
-            if (verdict.IsNew)
+            // Rumors go on together as far as they are alike: new or known, requested or not, and of one age.
+            int count = IsEachChecked ? 1 : log.Window.CountAlike(next.Sequence, next.Count);
+            ArrivedRumors arrived = repair.Missing.Complete(log.Origin, next.Sequence, count, sender.Id, now);
+            (RumorSlice rumors, rest) = next.Split(arrived.Count);
+            RumorMessage first = rumors.First;
+            RumorHeader header = new(first.Id, sender.Id, first.Hops, 0, arrived.IsRepair, first.Route);
+            ulong top = log.Window.Top;
+            switch (delivery.Mark(log, rumors, now))
             {
-                Store(arrival, alike, verdict);
+                case WindowMark.Known:
+                    Discard(log, rumors, header, now);
+                    continue;
+                case WindowMark.TooFar:
+                    group.Effects.Drop();
+                    repair.CompareSoon(now);
+                    continue;
             }
-            else if (verdict.IsKnown)
+
+            repair.RequestGap(log, top, rumors.Sequence, sender.Id, now);
+            if (rumors.Count == 1 && rumors.Bytes > group.Settings.PayloadBytesLimit)
             {
-                Discard(arrival, alike, verdict.IsRepair);
+                delivery.Refuse(log, rumors.Sequence);
+                continue;
+            }
+
+            StoreAndForward(log, rumors, header, waited + arrived.Age, now);
+            delivery.Deliver(log, rumors);
+            if (LargeKind.IsLarge(first.Kind) && group.Peers.IsMember)
+            {
+                transfers.Begin(first, LargeDescription.Read(first.Payload)!, sender, now);
             }
         }
 
-        SendReceipt(log);
+        while (delivery.MakeRoom() is { } blocking)
+        {
+            transfers.Abandon(blocking.Origin, blocking.Sequence);
+        }
+
+        flow.OnArrived(log, _store.ShareOf(received.Bytes, received.Count), now);
     }
 
-    /// <summary>Answers a member's request for a receipt, now or when its rumors have arrived.</summary>
-    public void Receive(int member, ReceiptRequest request, MonotonicTime now)
+    /// <summary>Finds or adds the origin of rumors; null, and counted, if they are refused.</summary>
+    private OriginLog? FindOrigin(in RumorSlice rumors, MonotonicTime now)
     {
-        peers.Members.StreamOf(member).KnowsStreams = true;
-        if (request.After > request.Last || request.Last > long.MaxValue)
+        RumorMessage first = rumors.First;
+        if (first.Sequence is 0 or > long.MaxValue
+            || rumors.Last > (first.Origin == group.Peers.Self ? _store.Published : long.MaxValue)
+            || first.Origin.IsNone || first.Hops is < 1 or > HopLimit
+            || (LargeKind.IsLarge(first.Kind) && !_store.Knows(first.Origin, first.Sequence)
+                && LargeDescription.Read(first.Payload) is null))
         {
-            effects.Drop();
+            group.Effects.Drop();
+            return null;
         }
-        else if (request.Last == 0)
-        {
-            effects.Send(member, new Receipt(peers.Group, 0));
-        }
-        else if (store.GetOrigin(peers.Members[member].Id, now) is { } log)
-        {
-            log.StartAt(request.After + 1);
-            log.Confirmed = request.Confirmed;
-            (log.Receipts ??= new OwedReceipts()).Add(request, now);
-            SendReceipt(log);
-        }
+
+        OriginLog? log = _store.GetOrigin(first.Origin, now);
+        _counters.RumorsRefused += log is null ? rumors.Count : 0;
+        return log;
     }
 
-    private Verdict Admit(in Arrival arrival, ulong sequence, ReadOnlySpan<byte> payloads) =>
-        admission.Admit(arrival, sequence, RumorRun.Cut(ref payloads).Length);
-
-    /// <summary>Admits the rumors after the first of a run until one gets another verdict.</summary>
-    /// <param name="arrival">The message.</param>
-    /// <param name="run">The rumors.</param>
-    /// <param name="verdict">That on the first rumor; afterwards that on the first one which differs.</param>
-    /// <returns>The number of rumors with the first verdict.</returns>
-    private int CountAlike(in Arrival arrival, RumorRun run, ref Verdict verdict)
+    private void StoreAndForward(
+        OriginLog log, in RumorSlice rumors, in RumorHeader header, TimeSpan age, MonotonicTime now)
     {
-        Verdict first = verdict;
-        ReadOnlySpan<byte> rest = run.Payloads.Span;
-        for (int count = 1; ; count++)
+        if (header.IsRepair)
         {
-            int alike = admission.AdmitAlike(arrival, first, run.First.Sequence + (ulong)count, run.Count - count);
-            count += alike;
-            if (count == run.Count)
-            {
-                return count;
-            }
-
-            rest = RumorRun.Skip(rest, alike + 1);
-            verdict = Admit(arrival, run.First.Sequence + (ulong)count, rest);
-            if (verdict != first)
-            {
-                return count;
-            }
-        }
-    }
-
-    private void Store(in Arrival arrival, RumorRun run, in Verdict verdict)
-    {
-        ReadOnlySpan<byte> rest = run.Payloads.Span;
-        for (int done = 0; done < run.Count;)
-        {
-            RunPart stored = store.Add(run, done, ref rest, arrival.Log, verdict.Age, arrival.Now);
-            repair.OnStored(stored, verdict.IsRepair, arrival.Now);
-            strategy.OnRumors(arrival.ToHeader(stored.Sequence, 0, verdict.IsRepair), stored, arrival.Now);
-            done += stored.Count;
+            group.Effects.CountRepaired(rumors.Count);
         }
 
-        effects.Deliver(run);
+        if (rumors.Run is null)
+        {
+            rumors.First.MovePayload(OwnPayload.Of(rumors.First.Payload));
+            group.Effects.OnStored(rumors.First);
+        }
+
+        // The store takes as many at a time as fit one of its blocks.
+        for (RumorSlice? rest = rumors; rest is { } next;)
+        {
+            RunPart stored = _store.Add(next, log, age, now);
+            repair.OnStored(stored, header.IsRepair, now);
+            strategy.OnRumors(header with { Id = next.First.Id }, stored, now);
+            rest = next.Split(stored.Count).After;
+        }
     }
 
     /// <summary>Compares duplicates with what is retained, and shows them to the strategy.</summary>
-    private void Discard(in Arrival arrival, RumorRun run, bool isRepair)
+    private void Discard(OriginLog log, in RumorSlice rumors, in RumorHeader header, MonotonicTime now)
     {
-        ReadOnlySpan<byte> rest = run.Payloads.Span;
         bool hasStates = false;
-        for (int done = 0; done < run.Count;)
+        _counters.RumorsRedundant += rumors.Count;
+        for (RumorSlice? rest = rumors; rest is { } next;)
         {
-            if (arrival.Log.Find(run.First.Sequence + (ulong)done, most: run.Count - done) is { } stored)
+            // Those before the oldest retained rumor are skipped in one step.
+            int count = (int)Math.Clamp((long)log.Oldest - (long)next.Sequence, 1, next.Count);
+            if (log.Find(next.Sequence, most: next.Count) is { } stored)
             {
-                counters.RumorsContradicted += stored.Compare(ref rest);
+                _counters.RumorsContradicted += next.CountDiffering(stored);
                 hasStates |= stored.Run.HasStates;
-                done += stored.Count;
+                count = stored.Count;
             }
-            else
-            {
-                rest = RumorRun.Skip(rest, 1);
-                done++;
-            }
+
+            rest = next.Split(count).After;
         }
 
-        strategy.OnDuplicates(arrival.ToHeader(run.First.Sequence, 0, isRepair), run.Count, hasStates, arrival.Now);
-    }
-
-    private void SendReceipt(OriginLog log)
-    {
-        if (log.Receipts?.Take(log.Window) is { } last && peers.Find(log.Origin) is >= 0 and int member)
-        {
-            effects.Send(member, new Receipt(peers.Group, last));
-        }
+        strategy.OnDuplicates(header, rumors.Count, hasStates, now);
     }
 }

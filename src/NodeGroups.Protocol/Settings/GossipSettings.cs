@@ -3,6 +3,11 @@ namespace NodeGroups.Protocol;
 /// <summary>Limits and timing of gossip under every strategy. Immutable.</summary>
 public sealed record GossipSettings
 {
+    /// <summary>The number of rumors of an origin that released nodes track at most, and others by default.</summary>
+    internal const int UsualWindowSize = 16_384;
+
+    private const int MostRetainedRumors = 16 * UsualWindowSize;
+
     /// <summary>Gets the largest payload of a message, in bytes. Payloads above
     /// <see cref="LargePayloadSettings.ThresholdBytes"/> travel in chunks.</summary>
     /// <value>64 MiB.</value>
@@ -13,7 +18,8 @@ public sealed record GossipSettings
     public LargePayloadSettings Large { get; init; } = new();
 
     /// <summary>Gets how many rumors each group keeps for repair. The oldest are removed first.</summary>
-    /// <value>16,384; at most <see cref="WindowSize"/>.</value>
+    /// <value>16,384; at most 262,144, or <see cref="WindowSize"/> if that was lowered.</value>
+    /// <remarks>A member profits from a higher limit of the others only if it has that limit itself.</remarks>
     public int RetainedRumorsLimit { get; init; } = 16_384;
 
     /// <summary>Gets how many payload bytes each group keeps for repair. The oldest are removed first.</summary>
@@ -25,7 +31,7 @@ public sealed record GossipSettings
     public TimeSpan Retention { get; init; } = TimeSpan.FromSeconds(60);
 
     /// <summary>Gets the age below which a rumor is not removed to make room for a new publication. The publication
-    /// waits instead, so that repair has time to work, unless all members have confirmed the rumor. With zero, fast
+    /// waits instead, so that repair has time to work, unless all members have confirmed the rumor. With zero,
     /// publishers request no confirmations and do not wait for them.</summary>
     /// <value>100 milliseconds: three attempts to fetch a rumor in a local network. With the other defaults this allows
     /// about 160,000 small rumors or 330 MB a second while a member confirms nothing.</value>
@@ -73,7 +79,8 @@ public sealed record GossipSettings
     /// <summary>Gets how long a node remembers the received rumors of an origin that is not a member. The time
     /// starts again when a rumor or digest mentions the origin.</summary>
     /// <value>10 minutes; at least <see cref="Retention"/>, and preferably much more.</value>
-    /// <remarks>A copy of a rumor that arrives later is delivered again.</remarks>
+    /// <remarks>After that it remembers only how far the latest 1,024 such origins had counted. A copy of another
+    /// origin's rumor that arrives later is delivered again.</remarks>
     public TimeSpan OriginMemory { get; init; } = TimeSpan.FromMinutes(10);
 
     /// <summary>Gets how many origins that this node does not know as members can publish in a group at a time. Rumors
@@ -93,8 +100,12 @@ public sealed record GossipSettings
     public int RemovedGroupsLimit { get; init; } = 256;
 
     /// <summary>Gets how many rumors of each origin, the latest ones, a group tracks as received or missing.</summary>
-    /// <value>16,384; a multiple of 64, from 64 to 16,384.</value>
+    /// <value>16,384; a multiple of 64, from 64 to 16,384. A higher <see cref="RetainedRumorsLimit"/> raises it
+    /// to that.</value>
     public int WindowSize { get; init; } = 16_384;
+
+    /// <summary>Gets the size of the window that is in use.</summary>
+    internal int TrackedRumors => RetainedRumorsLimit > UsualWindowSize ? (RetainedRumorsLimit + 63) & ~63 : WindowSize;
 
     /// <summary>Checks all values, those of <see cref="Large"/> included.</summary>
     /// <param name="frameBytes">The largest frame of the transport.</param>
@@ -105,8 +116,10 @@ public sealed record GossipSettings
             (PayloadBytesLimit > 0, "PayloadBytesLimit must be positive."),
             (WindowSize is >= 64 and <= 16_384 && WindowSize % 64 == 0,
                 "WindowSize must be a multiple of 64, from 64 to 16,384."),
-            (RetainedRumorsLimit > 0 && RetainedRumorsLimit <= WindowSize,
-                "RetainedRumorsLimit must be positive, and at most WindowSize."),
+            WindowSize == UsualWindowSize
+                ? (RetainedRumorsLimit is > 0 and <= MostRetainedRumors, "RetainedRumorsLimit must be 1 to 262,144.")
+                : (RetainedRumorsLimit > 0 && RetainedRumorsLimit <= WindowSize,
+                    "RetainedRumorsLimit must be positive, and at most WindowSize."),
             (RetainedBytesLimit > 0, "RetainedBytesLimit must be positive."),
             (StrangersLimit > 0, "StrangersLimit must be positive."),
             (RemovedGroupsLimit is >= 0 and <= 65_536, "RemovedGroupsLimit must be 0 to 65,536."),

@@ -24,6 +24,6 @@ internal interface ITransferGroup
     /// <summary>Returns whether a rumor that a peer has is missing here, and schedules its repair if so.</summary>
     bool TryExpect(NodeId from, NodeId origin, ulong sequence, MonotonicTime now);
 
-    /// <summary>Counts and reports rumors that are lost here.</summary>
-    void CountLost(ulong lost);
+    /// <summary>Counts and reports a payload that is lost here.</summary>
+    void Lose(RumorMessage announcement);
 }

@@ -150,6 +150,24 @@ internal sealed class TransferEngine(
         }
     }
 
+    /// <summary>Gives up an incomplete payload.</summary>
+    public void Abandon(NodeId origin, ulong sequence)
+    {
+        Transfer transfer = _transfers[(origin, sequence)];
+        if (transfer.IsAdmitted)
+        {
+            Forget(transfer);
+        }
+
+        _transfers.Remove(transfer.Key);
+        _waiting.Remove(transfer);
+        Lose(transfer);
+    }
+
+    /// <summary>Gives up all incomplete payloads.</summary>
+    public void AbandonIncomplete() =>
+        _active.Concat(_waiting).ToList().ForEach(transfer => Abandon(transfer.Key.Origin, transfer.Key.Sequence));
+
     /// <summary>Forgets everything, as this node no longer knows the group.</summary>
     public void Clear()
     {
@@ -289,7 +307,7 @@ internal sealed class TransferEngine(
     private void Lose(Transfer transfer)
     {
         counters.TransfersDropped++;
-        group.CountLost(1);
+        group.Lose(transfer.Rumor);
         transfer.Report(TransferState.Dropped, effects);
     }
 

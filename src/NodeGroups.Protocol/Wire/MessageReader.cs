@@ -6,7 +6,7 @@ internal static class MessageReader
     /// <summary>Returns whether this build knows a message number.</summary>
     public static bool IsKnown(MessageTag tag) => tag is (>= MessageTag.Ping and <= MessageTag.LostMembers)
         or (>= MessageTag.Rumor and <= MessageTag.RumorRun)
-        or (>= MessageTag.GossipChunk and <= MessageTag.Receipt)
+        or (>= MessageTag.GossipChunk and <= MessageTag.Floors)
         or (>= MessageTag.CallRequest and <= MessageTag.CallCancel);
 
     /// <summary>Returns whether messages with a number travel in the membership lane.</summary>
@@ -22,6 +22,10 @@ internal static class MessageReader
         MessageTag.CallCancel => TryReadCallId(ref reader, out ulong id) ? new CallCancel(id) : null,
         MessageTag.GossipControl => ReadControl(ref reader),
         MessageTag.GossipDigest => ReadDigest(ref reader),
+        MessageTag.FloorsRequest =>
+            reader.TryReadName(optional: false, out GroupName group) ? new FloorsRequest(group) : null,
+        MessageTag.Floors =>
+            ReadDigest(ref reader) is { } digest ? new Floors(digest.Group, digest.WantsReply, digest.Entries) : null,
         MessageTag.GossipPull => ReadPull(ref reader),
         MessageTag.GossipAges => ReadAges(ref reader),
         MessageTag.GossipChunk or MessageTag.GossipChunkPull or MessageTag.GossipChunkDigest =>

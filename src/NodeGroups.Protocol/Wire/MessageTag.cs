@@ -22,6 +22,8 @@ internal enum MessageTag : byte
     GossipChunkDigest = 26,
     ReceiptRequest = 27,
     Receipt = 28,
+    FloorsRequest = 29,
+    Floors = 30,
     CallRequest = 32,
     CallReply = 33,
     CallCancel = 34,

@@ -16,6 +16,8 @@ internal static class MessageWriter
         GossipPull m => 48L + m.Group.Value.Length + ((long)WireLimits.VarintBytes * m.Sequences.Count),
         GossipAges m => 48L + m.Group.Value.Length + (2L * WireLimits.VarintBytes * m.Ages.Count),
         GossipDigest m => Bound(m),
+        FloorsRequest m => 16L + m.Group.Value.Length,
+        Floors m => Bound(AsDigest(m)),
         GossipChunk or GossipChunkPull or GossipChunkDigest => ChunkMessageFormat.Bound((GossipEnvelope)message),
         RumorRun or ReceiptRequest or Receipt => StreamMessageFormat.Bound((GossipEnvelope)message),
         MembershipMessage m => Bound(m.Updates),
@@ -92,6 +94,11 @@ internal static class MessageWriter
                 return MessageTag.GossipAges;
             case GossipChunk or GossipChunkPull or GossipChunkDigest:
                 return ChunkMessageFormat.Write(ref writer, message);
+            case FloorsRequest:
+                return MessageTag.FloorsRequest;
+            case Floors floors:
+                WriteDigest(ref writer, AsDigest(floors));
+                return MessageTag.Floors;
             case RumorRun or ReceiptRequest or Receipt:
                 return StreamMessageFormat.Write(ref writer, message);
             default:
@@ -113,6 +120,9 @@ internal static class MessageWriter
             writer.WriteVarint((ulong)Math.Clamp(Math.Ceiling(rumor.Age.TotalMilliseconds), 0, uint.MaxValue));
         }
     }
+
+    /// <summary>Floors have the body of a digest, with another meaning of its flag.</summary>
+    private static GossipDigest AsDigest(Floors floors) => new(floors.Group, floors.IsComplete, floors.Entries);
 
     private static void WriteDigest(ref WireWriter writer, GossipDigest message)
     {

@@ -135,14 +135,14 @@ public sealed class GossipEngineTests
     {
         GossipProbe probe = new(0);
         probe.SetView(Push3, Nodes(10));
+        probe.Receive(1, new Floors("g", IsComplete: true, []));
         probe.Publish();
+        probe.Engine.Advance(default);
         int sent = probe.Sent.Count;
         MonotonicTime deadline = probe.Engine.NextDeadline;
         probe.Engine.Advance(default);
         Assert.That((probe.Sent.Count, probe.Engine.NextDeadline), Is.EqualTo((sent, deadline)));
         probe.Engine.Advance(deadline);
-        Assert.That(probe.Sent, Has.Count.EqualTo(sent), "the rumor has put the first round off");
-        probe.Engine.Advance(probe.Engine.NextDeadline);
         Assert.That(probe.SentOf<GossipDigest>().Count(), Is.EqualTo(1));
     }
 

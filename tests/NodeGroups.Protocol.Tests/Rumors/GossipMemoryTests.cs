@@ -20,7 +20,7 @@ public sealed class GossipMemoryTests
         for (int i = 0; i < payloads.Length; i++)
         {
             RumorMessage rumor = GossipProbe.Rumor(1, (ulong)i + 1) with { Payload = payloads[i] };
-            ReadOnlyMemory<byte> kept = store.Add(rumor, origin, default, default).Payload;
+            ReadOnlyMemory<byte> kept = store.Add(new RumorSlice(rumor), origin, default, default).Payload;
             Assert.That(kept.ToArray(), Is.EqualTo(payloads[i].ToArray()));
             Assert.That(MemoryMarshal.TryGetArray(kept, out ArraySegment<byte> segment));
             Assert.That(ReferenceEquals(segment.Array, batch), Is.EqualTo(i == 2), $"payload {i}");
@@ -56,7 +56,7 @@ public sealed class GossipMemoryTests
         Advance(probe, 1601);
         Assert.That(probe.Engine.NextDeadline, Is.EqualTo(MonotonicTime.Never), "nothing is left to forget");
         probe.Receive(2, GossipProbe.Rumor(1, 1), 1602);
-        Assert.That(probe.Delivered, Has.Count.EqualTo(2), "forgotten");
+        Assert.That(probe.Delivered, Has.Count.EqualTo(1), "only its floor is remembered");
     }
 
     [Test]
@@ -117,7 +117,7 @@ public sealed class GossipMemoryTests
         probe.Engine.Advance(GossipProbe.At(4300));
         Assert.That(Sizes(), Is.EqualTo((1, 0)));
         probe.Engine.SetView(GossipProbe.View(names[3], 2, 0, 1), Push3, GossipProbe.At(4300));
-        Assert.That(Publish(names[3], times: 1, 4300), Is.EqualTo(11), "one more than the highest count");
+        Assert.That(Publish(names[3], times: 1, 4300), Is.EqualTo((1UL << 32) + 1), "above every former count");
 
         ulong Publish(string name, int times, double seconds)
         {

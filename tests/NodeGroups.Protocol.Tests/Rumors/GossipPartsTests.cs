@@ -18,7 +18,7 @@ public sealed class GossipPartsTests
         for (ulong s = 1; s <= 6; s++)
         {
             RumorMessage rumor = GossipProbe.Rumor(1, s) with { Payload = new byte[s == 6 ? 7 : 1] };
-            store.Add(rumor, origin, default, GossipProbe.At(s));
+            store.Add(new RumorSlice(rumor), origin, default, GossipProbe.At(s));
             Assert.That(store.Count, Is.EqualTo(s < 5 ? (int)s : s == 5 ? 4 : 2));
         }
 

@@ -6,7 +6,8 @@ namespace NodeGroups.Tests.Gossip;
 /// <summary>One engine with its effects written down.</summary>
 internal sealed class GossipProbe : IEffects
 {
-    public GossipProbe(int index, GossipSettings? settings = null, ulong seed = 1, int runBytes = 0)
+    public GossipProbe(
+        int index, GossipSettings? settings = null, ulong seed = 1, int runBytes = 0, bool awaitsReceipts = true)
     {
         Id = IdOf(index);
         Settings = new MachineSettings
@@ -16,6 +17,7 @@ internal sealed class GossipProbe : IEffects
             Address = NodeAddress.Loopback(1000 + index),
             RandomSeed = seed,
             RunBytes = runBytes,
+            AwaitsReceipts = awaitsReceipts,
             Gossip = settings ?? new GossipSettings(),
         };
         DeterministicRandom random = new DeterministicRandom(seed).Split((ulong)index);
@@ -43,6 +45,9 @@ internal sealed class GossipProbe : IEffects
     public List<RumorMessage> Delivered { get; } = [];
 
     public List<(long Token, RumorId Id)> Names { get; } = [];
+
+    /// <summary>Gets the reported losses, each with the number of deliveries before it.</summary>
+    public List<(ulong First, long Count, int After)> Losses { get; } = [];
 
     public List<ProtocolNotice> Notices { get; } = [];
 
@@ -103,6 +108,8 @@ internal sealed class GossipProbe : IEffects
     public void DeliverRumor(RumorMessage rumor) => Delivered.Add(rumor);
 
     public void DeliverRun(RumorRun run) => Delivered.AddRange(IsRecording ? run.ToMessages() : []);
+
+    public void ReportLoss(RumorId first, long count) => Losses.Add((first.Sequence, count, Delivered.Count));
 
     public void Published(long token, RumorId rumor) => Names.Add((token, rumor));
 

@@ -42,7 +42,7 @@ public sealed class OriginWindowTests
                     }
                 }
 
-                Assert.That(window.Mark(sequence, out ulong lost), Is.EqualTo(expected), $"seed {seed} step {step}");
+                Assert.That(Mark(window, sequence, out ulong lost), Is.EqualTo(expected), $"seed {seed} step {step}");
                 Assert.That(lost, Is.EqualTo(expectedLost), $"seed {seed} step {step}");
                 Assert.That(window.Floor, Is.EqualTo(floor), $"seed {seed} step {step}");
             }
@@ -64,9 +64,9 @@ public sealed class OriginWindowTests
     public void Window_should_refuse_an_absurd_jump_and_continue()
     {
         OriginWindow window = new(64);
-        Assert.That(window.Mark(1, out _), Is.EqualTo(WindowMark.New));
-        Assert.That(window.Mark(1UL << 32, out _), Is.EqualTo(WindowMark.TooFar));
-        Assert.That(window.Mark(2, out _), Is.EqualTo(WindowMark.New));
+        Assert.That(window.Mark(1, 1, null), Is.EqualTo(WindowMark.New));
+        Assert.That(window.Mark(1UL << 32, 1, null), Is.EqualTo(WindowMark.TooFar));
+        Assert.That(window.Mark(2, 1, null), Is.EqualTo(WindowMark.New));
     }
 
     [Test]
@@ -74,9 +74,19 @@ public sealed class OriginWindowTests
     {
         OriginWindow window = new(64);
         window.CountLossesFrom(1000);
-        Assert.That(window.Mark(1000, out ulong lost), Is.EqualTo(WindowMark.New));
+        Assert.That(Mark(window, 1000, out ulong lost), Is.EqualTo(WindowMark.New));
         Assert.That(lost, Is.Zero);
         Assert.That(window.Knows(999), Is.False);
-        Assert.That(window.RaiseFloor(1005), Is.EqualTo(5));
+        List<SequenceRange> ranges = [];
+        window.RaiseFloor(1005, ranges);
+        Assert.That(ranges, Is.EqualTo([new SequenceRange(1001, 1005)]));
+    }
+
+    private static WindowMark Mark(OriginWindow window, ulong sequence, out ulong lost)
+    {
+        List<SequenceRange> ranges = [];
+        WindowMark mark = window.Mark(sequence, 1, ranges);
+        lost = (ulong)ranges.Sum(static range => (long)range.Count);
+        return mark;
     }
 }

@@ -14,6 +14,7 @@ public sealed class RepairPartnerTests
         for (ulong sequence = 1; sequence <= 5; sequence++)
         {
             GossipProbe probe = Create();
+            probe.Receive(9, new Floors("g", IsComplete: true, []));
             probe.Receive(9, GossipProbe.Rumor(9, sequence));
             List<NodeId> partners = [.. PlayRounds(probe, 8)];
             Assert.That(partners.Distinct().Count(), Is.GreaterThanOrEqualTo(7), "one on each ring");

@@ -19,12 +19,15 @@ public sealed class RumorAgeTests
         for (int i = 0; i < ages.Length; i++)
         {
             store.Add(
-                GossipProbe.Rumor(1, (ulong)i + 1), origin, TimeSpan.FromSeconds(ages[i]), GossipProbe.At(10 + i));
+                new RumorSlice(GossipProbe.Rumor(1, (ulong)i + 1)),
+                origin,
+                TimeSpan.FromSeconds(ages[i]),
+                GossipProbe.At(10 + i));
         }
 
-        store.Add(GossipProbe.Rumor(1, 5), origin, TimeSpan.FromSeconds(50), GossipProbe.At(14));
+        store.Add(new RumorSlice(GossipProbe.Rumor(1, 5)), origin, TimeSpan.FromSeconds(50), GossipProbe.At(14));
         Assert.That(Retained(), Is.EqualTo(new[] { 1, 2, 3, 4 }), "the oldest came last");
-        store.Add(GossipProbe.Rumor(1, 6), origin, default, GossipProbe.At(14));
+        store.Add(new RumorSlice(GossipProbe.Rumor(1, 6)), origin, default, GossipProbe.At(14));
         Assert.That(Retained(), Is.EqualTo(new[] { 1, 3, 4, 6 }));
         store.Expire(GossipProbe.At(43));
         Assert.That(Retained(), Is.EqualTo(new[] { 1, 3, 6 }), "the fourth was published at -17 s");
@@ -51,7 +54,7 @@ public sealed class RumorAgeTests
         Assert.That(probe.Sent[1].Message, Is.TypeOf<RumorMessage>());
         probe.Sent.Clear();
         probe.Receive(2, Pull, 61);
-        Assert.That(probe.Sent, Is.Empty, "nobody gets it when its retention is over");
+        Assert.That(probe.SentOf<RumorMessage>(), Is.Empty, "nobody gets it when its retention is over");
     }
 
     [Test]
@@ -67,7 +70,7 @@ public sealed class RumorAgeTests
         Assert.That(probe.SentOf<GossipAges>().Single().Ages[0].Age, Is.EqualTo(TimeSpan.FromSeconds(59)));
         probe.Sent.Clear();
         probe.Receive(2, Pull, 15);
-        Assert.That(probe.Sent, Is.Empty);
+        Assert.That(probe.SentOf<RumorMessage>(), Is.Empty);
     }
 
     [Test]
@@ -80,6 +83,6 @@ public sealed class RumorAgeTests
         Assert.That(probe.Delivered, Has.Count.EqualTo(1));
         probe.Sent.Clear();
         probe.Receive(2, Pull, 800);
-        Assert.That(probe.Sent, Is.Empty);
+        Assert.That(probe.SentOf<RumorMessage>(), Is.Empty);
     }
 }

@@ -7,6 +7,8 @@ public sealed class StreamTests
 {
     private const int Retained = 1024;
 
+    private static readonly GroupGossipOptions s_broadcast = new(GossipStrategies.Broadcast, Fanout.Constant(3));
+
     [Test]
     public void Only_a_member_that_knows_runs_should_get_them()
     {
@@ -43,7 +45,7 @@ public sealed class StreamTests
 
         Assert.That(
             string.Join(' ', probe.Delivered.Select(static one => $"{one.Sequence}={one.Payload.Span[0]}")),
-            Is.EqualTo("2=20 1=10 3=30"));
+            Is.EqualTo("1=10 2=20 3=30"));
     }
 
     [Test]
@@ -71,32 +73,62 @@ public sealed class StreamTests
         Assert.That(probe.Names, Has.Count.EqualTo(Retained + 500));
     }
 
-    [TestCase(0, Retained)]
-    [TestCase(4096, Retained / 8)]
-    public void Silent_member_should_hold_a_stream_for_a_second(int runBytes, int published)
+    [TestCase(0, false, 0.2)]
+    [TestCase(4096, false, 0.2)]
+    [TestCase(4096, true, 5)]
+    public void Silent_member_should_be_left_behind(int runBytes, bool isPatient, double seconds)
     {
         GossipProbe probe = Start(runBytes, 0, 1);
-        Publish(probe, 3 * Retained);
+        probe.Engine.Configure("g", s_broadcast with { AwaitsSilentMembers = isPatient });
+        Publish(probe, Retained + 1);
 
-        RunUntil(probe, 0.9);
-        Assert.That(probe.Names, Has.Count.EqualTo(published));
+        RunUntil(probe, seconds);
+        Assert.That(probe.Names, Has.Count.LessThanOrEqualTo(Retained));
 
-        RunUntil(probe, 1.5);
-        Assert.That(probe.Names, Has.Count.EqualTo(3 * Retained));
+        RunUntil(probe, seconds + 0.15);
+        Assert.That(probe.Names, Has.Count.EqualTo(Retained + 1));
     }
 
     [Test]
-    public void Silent_member_should_hold_a_stream_longer_while_many_rumors_are_awaited()
+    public void Publisher_should_wait_for_thirty_seconds_if_most_members_are_late()
     {
-        GossipProbe probe = Start(runBytes: 0, 0, 1, 2);
-        probe.Receive(2, new GossipDigest("g", false, [new DigestEntry(GossipProbe.IdOf(2), 1, 4000, [])]));
-        Publish(probe, 3 * Retained);
+        GossipProbe probe = Start(runBytes: 4096, 0, 1, 2, 3);
+        probe.Receive(2, new Receipt("g", 0));
+        probe.Receive(3, new Receipt("g", 0));
+        Publish(probe, Retained);
 
-        RunUntil(probe, 3);
+        RunUntil(probe, 29.9);
+        Assert.That(probe.Names, Has.Count.EqualTo(Retained / 16));
+
+        RunUntil(probe, 31);
         Assert.That(probe.Names, Has.Count.EqualTo(Retained));
+    }
 
-        RunUntil(probe, 6);
-        Assert.That(probe.Names, Has.Count.EqualTo(3 * Retained));
+    [TestCase(0.15, 1.4)]
+    [TestCase(0.25, 0.7)]
+    public void Window_should_follow_the_delay_of_receipts(double seconds, double factor)
+    {
+        NodeGroups.Gossip.SendWindow window = new(smallest: 0.001);
+        window.Restart(members: 10, used: 0);
+        window.OnConfirmed(TimeSpan.FromMilliseconds(10), ceiling: 1, default);
+        double before = window.Size;
+
+        window.OnConfirmed(TimeSpan.FromSeconds(seconds), ceiling: 1, default);
+
+        Assert.That(window.Size / before, Is.EqualTo(factor).Within(1e-9));
+    }
+
+    [Test]
+    public void Repeated_request_should_be_answered_with_the_number_reached()
+    {
+        GossipProbe probe = Start(runBytes: 0, 0, 1);
+        probe.Receive(1, GossipProbe.Rumor(1, 1));
+        probe.Receive(1, new ReceiptRequest("g", After: 0, Last: 8, Confirmed: 0));
+        Assert.That(probe.SentOf<Receipt>(), Is.Empty);
+
+        probe.Receive(1, new ReceiptRequest("g", After: 0, Last: 8, Confirmed: 0));
+
+        Assert.That(probe.SentOf<Receipt>().Single().Last, Is.EqualTo(1));
     }
 
     [Test]
@@ -116,21 +148,22 @@ public sealed class StreamTests
     }
 
     [Test]
-    public void Slow_stream_should_request_no_receipts()
+    public void Slow_stream_should_request_receipts_after_eight_rumors()
     {
-        GossipProbe probe = Start(runBytes: 0, 0, 1);
-        for (int i = 0; i < 2 * Retained; i++)
+        GossipProbe probe = Start(runBytes: 4096, 0, 1);
+        for (int i = 0; i < 20; i++)
         {
-            probe.Publish(seconds: i * 0.01);
+            probe.Publish(seconds: i * 0.1);
         }
 
-        Assert.That(probe.SentOf<ReceiptRequest>(), Is.Empty);
+        probe.Engine.Outbox.Flush();
+        Assert.That(probe.SentOf<ReceiptRequest>().Select(static request => request.Last), Is.EqualTo([8UL, 16UL]));
     }
 
     private static GossipProbe Start(int runBytes, params int[] members)
     {
         GossipProbe probe = new(0, new GossipSettings { RetainedRumorsLimit = Retained }, runBytes: runBytes);
-        probe.SetView(new GroupGossipOptions(GossipStrategies.Broadcast, Fanout.Constant(3)), members);
+        probe.SetView(s_broadcast, members);
         probe.Receive(1, new Receipt("g", 0));
         return probe;
     }

@@ -70,8 +70,8 @@ public sealed class StrategyHostilityTests
 
         // Another life of the receiver knows nothing: it takes once what it is sent.
         GossipProbe restarted = Start(strategy);
-        restarted.Receive(1, GossipProbe.Rumor(1, 5), 1);
-        restarted.Receive(2, GossipProbe.Rumor(1, 5), 2);
+        restarted.Receive(1, GossipProbe.Rumor(1, 1), 1);
+        restarted.Receive(2, GossipProbe.Rumor(1, 1), 2);
         Assert.That(restarted.Delivered, Has.Count.EqualTo(1));
     }
 

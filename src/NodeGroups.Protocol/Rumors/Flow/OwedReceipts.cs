@@ -3,19 +3,26 @@ using NodeGroups.Protocol;
 namespace NodeGroups.Gossip;
 
 /// <summary>The receipts that one origin has requested, and that this node cannot give yet.</summary>
+/// <remarks>A member that is slow or waits for a repair must not look silent. So it also sends the number that it has
+/// reached when a request is repeated, and while much arrives without a request, which then waits behind it.</remarks>
 internal sealed class OwedReceipts
 {
     /// <summary>An origin awaits far fewer. If the oldest is forgotten, the next one answers it, too.</summary>
     private const int Limit = 64;
 
+    /// <summary>The share of the retention that is worth a receipt without a request: 32 small rumors.</summary>
+    private const double ProgressShare = 1.0 / 512;
+    private static readonly TimeSpan s_progressInterval = TimeSpan.FromMilliseconds(75);
+
     private readonly Queue<ulong> _owed = new();
     private ulong _complete;
+    private ulong _highest;
+    private double _arrived;
+    private MonotonicTime _arrivingSince;
+    private bool _isProgressDue;
 
     /// <summary>Gets the time of the latest request.</summary>
     public MonotonicTime RequestedAt { get; private set; }
-
-    /// <summary>Gets the highest number that a request has named.</summary>
-    public ulong Highest { get; private set; }
 
     /// <summary>Gets the number after which the origin keeps its rumors for this node, as of the latest
     /// request.</summary>
@@ -26,7 +33,8 @@ internal sealed class OwedReceipts
     {
         RequestedAt = now;
         KeptAfter = request.After;
-        Highest = Math.Max(Highest, request.Last);
+        _isProgressDue |= request.Last == _highest;
+        _highest = Math.Max(_highest, request.Last);
         _complete = Math.Max(_complete, request.After);
         if (_owed.Count == Limit)
         {
@@ -36,22 +44,46 @@ internal sealed class OwedReceipts
         _owed.Enqueue(request.Last);
     }
 
-    /// <summary>Removes the requests whose rumors have all arrived or are lost.</summary>
-    /// <returns>The number for one receipt that answers them; null if there are none.</returns>
-    public ulong? Take(OriginWindow window)
+    /// <summary>Counts rumors or chunks of the origin that have arrived.</summary>
+    public void OnArrived(double share, MonotonicTime now)
     {
-        int before = _owed.Count;
+        _arrivingSince = _arrived == 0 ? now : _arrivingSince;
+        _arrived += share;
+        _isProgressDue |= _arrived >= ProgressShare && now - _arrivingSince >= s_progressInterval;
+    }
+
+    /// <summary>Removes the requests whose rumors have all arrived or are lost.</summary>
+    /// <param name="window">The rumors that have arrived or are lost.</param>
+    /// <param name="limit">The highest number to confirm.</param>
+    /// <returns>The number for a receipt; null if none is due.</returns>
+    public ulong? Take(OriginWindow window, ulong limit)
+    {
+        if (_owed.Count == 0 && !_isProgressDue)
+        {
+            return null;
+        }
+
         _complete = Math.Max(_complete, window.Floor);
-        while (before > 0 && window.Knows(_complete + 1))
+        while (window.Knows(_complete + 1))
         {
             _complete++;
         }
 
-        while (_owed.TryPeek(out ulong last) && last <= _complete)
+        ulong confirmed = Math.Min(_complete, limit);
+        bool isDue = _isProgressDue;
+        while (_owed.TryPeek(out ulong last) && last <= confirmed)
         {
             _owed.Dequeue();
+            isDue = true;
         }
 
-        return _owed.Count < before ? _complete : null;
+        // A receipt for 0 would answer a query, and cause another request.
+        if (!isDue || confirmed == 0)
+        {
+            return null;
+        }
+
+        (_arrived, _isProgressDue) = (0, false);
+        return confirmed;
     }
 }

@@ -2,49 +2,94 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups.Gossip;
 
-/// <summary>Queues this node's publications while a member's readers are slow, and while they would displace rumors
-/// that others may still have to fetch.</summary>
+/// <summary>Decides when this node may publish in a group, and queues the publications that wait. See
+/// <see cref="FindWait"/> for the reasons.</summary>
 /// <remarks>
 /// A hold lasts a second, and its member renews it twice in that time. After <see cref="GossipSettings.HoldLimit"/>, it
 /// is ignored until the member releases it or is silent for as long, so that one blocked reader does not stop a group
 /// for ever.
 /// <para>
-/// What has waited continues in parts of an eighth of what is retained, with pauses. All at once, it would displace
-/// every rumor that a member has just started to fetch.
+/// Without receipts, what has waited continues in parts of an eighth of what is retained, with pauses. All at once, it
+/// would displace every rumor that a member has just started to fetch.
 /// </para>
 /// </remarks>
-internal sealed class PublicationGate(
-    GossipSettings settings, GossipDelays delays, GroupPeers peers, RumorStore store, StreamWindow window)
+internal sealed class PublisherFlow(GroupScope group)
 {
     private const int WaitingLimit = 16_384;
     private const int Parts = 8;
     private const int Attempts = 4;
+    private readonly GossipSettings _settings = group.Settings;
+    private readonly RumorStore _store = group.Store;
+    private readonly UnconfirmedSteps _steps = new(group);
     private readonly Queue<PublishRumor> _waiting = new();
     private readonly Dictionary<NodeId, (MonotonicTime Since, MonotonicTime Until)> _holders = [];
+    private MonotonicTime _waitEnd = MonotonicTime.Never;
     private double _partStart;
     private MonotonicTime _nextPart = MonotonicTime.Zero;
 
     /// <summary>Gets how long a hold lasts unless it is renewed.</summary>
     public static TimeSpan HoldTime { get; } = TimeSpan.FromSeconds(1);
 
-    /// <summary>Gets when the first queued publication may continue if no hold is renewed.</summary>
-    public MonotonicTime Next { get; private set; } = MonotonicTime.Never;
+    /// <summary>Gets when to call <see cref="Advance"/> and <see cref="TryTake"/>.</summary>
+    public MonotonicTime Next => MonotonicTime.Min(_waitEnd, _steps.NextCheck);
 
     /// <summary>Gets the time in which what has waited may displace everything: enough to fetch a rumor.</summary>
-    private TimeSpan Turnover => TimeSpan.Max(settings.MinimumRetention, Attempts * delays.Answer);
+    private TimeSpan Turnover => TimeSpan.Max(_settings.MinimumRetention, Attempts * group.Delays.Answer);
 
-    /// <summary>Sets, renews or releases a member's hold.</summary>
-    public void Set(NodeId member, bool isHold, MonotonicTime now)
+    /// <summary>Returns until when the next publication waits, and why.</summary>
+    public PublicationWait FindWait(MonotonicTime now)
     {
-        if (!isHold)
+        if (_steps.MustWait(now))
+        {
+            return new PublicationWait(WaitReason.Unconfirmed, _steps.NextCheck);
+        }
+
+        if (_store.IsFull && !_store.IsOldestConfirmed && group.Peers.Members.PeerCount > 0
+            && _store.OldestArrival + _settings.MinimumRetention is var oldEnough && oldEnough > now)
+        {
+            return new PublicationWait(WaitReason.TooYoung, oldEnough);
+        }
+
+        foreach ((MonotonicTime since, MonotonicTime until) in _holders.Values)
+        {
+            if (until > now && now - since < _settings.HoldLimit)
+            {
+                return new PublicationWait(WaitReason.Held, until);
+            }
+        }
+
+        return _waiting.Count > 0 && _nextPart > now
+            ? new PublicationWait(WaitReason.Resuming, _nextPart)
+            : new PublicationWait(WaitReason.None, now);
+    }
+
+    /// <summary>Returns whether a new publication must be queued.</summary>
+    public bool MustWait(MonotonicTime now) => _waiting.Count > 0 || FindWait(now).Reason != WaitReason.None;
+
+    /// <summary>Applies the group's options.</summary>
+    public void Configure(GroupGossipOptions options) => _steps.IsPatient = options.AwaitsSilentMembers;
+
+    /// <summary>Counts a rumor that this node has published.</summary>
+    public void OnPublished(int payloadBytes, MonotonicTime now) => _steps.OnPublished(payloadBytes, now);
+
+    /// <summary>Records a member's receipt.</summary>
+    public void Receive(int member, Receipt receipt, MonotonicTime now) => _steps.Receive(member, receipt, now);
+
+    /// <summary>Sets, renews or releases the hold of a member, which may be this node.</summary>
+    public void SetHold(NodeId member, HoldKind kind, MonotonicTime now)
+    {
+        // What a member that was left behind still fetches may be gone, and must not stop the others again.
+        bool isIgnored = kind == HoldKind.Fetching
+            && group.Peers.Find(member) is >= 0 and int index && group.Peers.Members.StreamOf(index).IsLeftBehind;
+        if (kind == HoldKind.None || isIgnored)
         {
             _holders.Remove(member);
-            Next = _waiting.Count > 0 ? now : MonotonicTime.Never;
+            LookAgain(now);
             return;
         }
 
         if (!_holders.TryGetValue(member, out (MonotonicTime Since, MonotonicTime Until) hold)
-            || now - hold.Until > settings.HoldLimit)
+            || now - hold.Until > _settings.HoldLimit)
         {
             hold.Since = now;
         }
@@ -52,21 +97,29 @@ internal sealed class PublicationGate(
         _holders[member] = (hold.Since, now + HoldTime);
     }
 
-    /// <summary>Ends the holds of nodes that are no members any more.</summary>
-    public void OnViewChanged()
+    /// <summary>Stops to wait for nodes that are no members any more.</summary>
+    public void OnViewChanged(MonotonicTime now)
     {
-        window.Update();
+        _steps.OnViewChanged(now);
         foreach (NodeId holder in _holders.Keys)
         {
-            if (!peers.View.Contains(holder))
+            if (!group.Peers.View.Contains(holder))
             {
                 _holders.Remove(holder);
             }
         }
+
+        LookAgain(now);
     }
 
-    /// <summary>Returns whether a publication must wait.</summary>
-    public bool MustWait(MonotonicTime now) => _waiting.Count > 0 || FindEnd(now) > now;
+    /// <summary>Looks for silent members if that is due.</summary>
+    public void Advance(MonotonicTime now)
+    {
+        if (_steps.NextCheck <= now)
+        {
+            _steps.Check(now);
+        }
+    }
 
     /// <summary>Queues a publication.</summary>
     /// <returns>False if too many wait.</returns>
@@ -77,57 +130,47 @@ internal sealed class PublicationGate(
             return false;
         }
 
-        _partStart = _waiting.Count == 0 ? store.Stored : _partStart;
+        _partStart = _waiting.Count == 0 ? _store.Stored : _partStart;
         _waiting.Enqueue(command);
-        Next = FindEnd(now);
+        _waitEnd = FindWait(now).Until;
         return true;
     }
 
-    /// <summary>Takes a publication that no longer has to wait.</summary>
-    public bool TryTake(MonotonicTime now, out PublishRumor? command)
+    /// <summary>Takes a publication that no longer has to wait; null if there is none.</summary>
+    public PublishRumor? TryTake(MonotonicTime now)
     {
-        MonotonicTime end = _waiting.Count == 0 ? MonotonicTime.Never : MonotonicTime.Max(FindEnd(now), _nextPart);
-        Next = end;
-        command = null;
-        if (end > now || !_waiting.TryDequeue(out command))
+        _waitEnd = MonotonicTime.Never;
+        if (_waiting.Count == 0)
         {
-            return false;
+            return null;
         }
 
-        if (_waiting.Count > 0 && store.Stored - _partStart >= 1.0 / Parts && !store.IsOldestConfirmed)
+        if (FindWait(now) is { Reason: not WaitReason.None } wait)
         {
-            _partStart = store.Stored;
+            _waitEnd = wait.Until;
+            return null;
+        }
+
+        if (_waiting.Count > 1 && _store.Stored - _partStart >= 1.0 / Parts && !_store.IsOldestConfirmed)
+        {
+            _partStart = _store.Stored;
             _nextPart = now + (Turnover / Parts);
         }
 
-        return true;
+        return _waiting.Dequeue();
     }
 
-    /// <summary>Takes any publication, and ends all holds.</summary>
-    public bool TryTakeAny(out PublishRumor? command)
+    /// <summary>Ends all holds and waits.</summary>
+    /// <returns>The publications that have waited.</returns>
+    public PublishRumor[] Stop()
     {
-        Next = MonotonicTime.Never;
+        PublishRumor[] waiting = [.. _waiting];
+        _waiting.Clear();
         _holders.Clear();
-        window.Stop();
-        return _waiting.TryDequeue(out command);
+        _steps.Clear();
+        _waitEnd = MonotonicTime.Never;
+        return waiting;
     }
 
-    private MonotonicTime FindEnd(MonotonicTime now)
-    {
-        MonotonicTime end = window.Wait(now);
-        if (peers.Members.PeerCount > 0 && store.IsFull && !store.IsOldestConfirmed)
-        {
-            end = MonotonicTime.Max(end, store.OldestArrival + settings.MinimumRetention);
-        }
-
-        foreach ((MonotonicTime since, MonotonicTime until) in _holders.Values)
-        {
-            if (now - since < settings.HoldLimit)
-            {
-                end = MonotonicTime.Max(end, until);
-            }
-        }
-
-        return end;
-    }
+    private void LookAgain(MonotonicTime now) => _waitEnd = _waiting.Count > 0 ? now : MonotonicTime.Never;
 }

@@ -2,19 +2,36 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups.Gossip;
 
-/// <summary>Makes the origins of rumors, this node included, hold back while this node's readers are slow, and while it
-/// misses rumors that members may soon not retain any more.</summary>
-internal sealed class OriginHolds(
-    GroupPeers peers, RumorStore store, PublicationGate gate, MissingRumors missing, GroupEffects effects)
+/// <summary>Tells the origins of rumors how fast they may publish: by receipts, and by holds.</summary>
+/// <remarks>This node holds all origins, itself included, while its readers are slow, and while it misses rumors that
+/// members may soon not retain any more. It holds a single origin while much waits behind that origin's large
+/// payloads.</remarks>
+internal sealed class ReceiverFlow(GroupScope group, PublisherFlow publisher, MissingRumors missing)
 {
     /// <summary>How often the hold for the same late rumor is renewed before this node abandons it.</summary>
     private const int RenewalsLimit = 6;
 
-    /// <summary>How long no late rumor holds anybody after one was abandoned: others may never come, either.</summary>
-    private static readonly TimeSpan s_truce = 30 * PublicationGate.HoldTime;
+    /// <summary>The share of the limits that may wait behind large payloads before receipts stop. The rest is for what
+    /// the origin may publish without them.</summary>
+    private const double BlockedShareWithReceipts = 0.125;
+    private const double BlockedShareWithoutHold = 0.5;
 
-    private static readonly TimeSpan s_pause = PublicationGate.HoldTime / 4;
-    private static readonly TimeSpan s_pauseIfLate = PublicationGate.HoldTime / 40;
+    /// <summary>The number of incomplete large payloads of an origin at which receipts stop.</summary>
+    private const int TransfersWithReceipts = 64;
+
+    /// <summary>How long no late rumor holds anybody after one was abandoned: others may never come, either.</summary>
+    private static readonly TimeSpan s_truce = 30 * PublisherFlow.HoldTime;
+
+    private static readonly TimeSpan s_pause = PublisherFlow.HoldTime / 4;
+    private static readonly TimeSpan s_pauseIfLate = PublisherFlow.HoldTime / 40;
+    private readonly GroupPeers _peers = group.Peers;
+    private readonly RumorStore _store = group.Store;
+
+    /// <summary>An origin that requests receipts keeps its rumors until they are confirmed, so they are never late. A
+    /// group can outgrow receipts.</summary>
+    private readonly Predicate<NodeId> _isKeptByOrigin = origin => group.Store.FindOrigin(origin)?.Receipts is not null
+        && group.Peers.Members.Count <= UnconfirmedSteps.MembersLimit;
+
     private bool _isSlow;
     private bool _isLate;
     private int _renewals;
@@ -24,7 +41,52 @@ internal sealed class OriginHolds(
     /// <summary>Gets when to renew the holds.</summary>
     public MonotonicTime Next { get; private set; } = MonotonicTime.Never;
 
-    private bool IsActive => _isSlow || _isLate;
+    private HoldKind HoldOfAll => _isSlow ? HoldKind.Full : _isLate ? HoldKind.Fetching : HoldKind.None;
+
+    /// <summary>Answers a member's request for a receipt, now or when its rumors have arrived.</summary>
+    public void Receive(int member, ReceiptRequest request, MonotonicTime now)
+    {
+        _peers.Members.StreamOf(member).KnowsStreams = true;
+        if (request.After > request.Last || request.Last > long.MaxValue)
+        {
+            group.Effects.Drop();
+        }
+        else if (request.Last == 0)
+        {
+            group.Effects.Send(member, new Receipt(_peers.Group, 0));
+        }
+        else if (_store.GetOrigin(_peers.Members[member].Id, now) is { } log)
+        {
+            _store.FixStart(log, request.After + 1);
+            log.Confirmed = request.Confirmed;
+            log.Highest = Math.Max(log.Highest, request.Last);
+            (log.Receipts ??= new OwedReceipts()).Add(request, now);
+            SendReceipt(log);
+        }
+    }
+
+    /// <summary>Sends the receipt or the hold that is due, as rumors or chunks of an origin have arrived.</summary>
+    /// <param name="origin">The origin.</param>
+    /// <param name="share">Their share of the retention.</param>
+    /// <param name="now">The time.</param>
+    public void OnArrived(OriginLog origin, double share, MonotonicTime now)
+    {
+        origin.Receipts?.OnArrived(share, now);
+        SendReceipt(origin);
+        HoldKind hold = HoldOf(origin);
+        if (IsAnyLate(now) != _isLate || (hold == HoldKind.None && origin.HeldAt is not null))
+        {
+            Update(now);
+            hold = HoldOf(origin);
+        }
+
+        if (hold != HoldKind.None && !(now - origin.HeldAt < (_isLate ? s_pauseIfLate : s_pause)))
+        {
+            origin.HeldAt = now;
+            Next = MonotonicTime.Min(Next, now + (PublisherFlow.HoldTime / 2));
+            Send(origin, hold);
+        }
+    }
 
     /// <summary>Starts or ends to hold because readers are slow.</summary>
     public void SetPressure(bool isSlow, MonotonicTime now)
@@ -46,21 +108,6 @@ internal sealed class OriginHolds(
         Update(now);
     }
 
-    /// <summary>Holds the origin of a new rumor, with few messages a second.</summary>
-    public void OnRumor(OriginLog origin, MonotonicTime now)
-    {
-        if (IsAnyLate(now) != _isLate)
-        {
-            Update(now);
-        }
-
-        if (IsActive && (origin.HeldAt is not { } heldAt || now - heldAt >= (_isLate ? s_pauseIfLate : s_pause)))
-        {
-            origin.HeldAt = now;
-            Send(origin, isHold: true);
-        }
-    }
-
     /// <summary>Stops without a message.</summary>
     public void Stop()
     {
@@ -69,9 +116,12 @@ internal sealed class OriginHolds(
         Next = MonotonicTime.Never;
     }
 
+    private HoldKind HoldOf(OriginLog origin) =>
+        origin.Order?.BlockedShare >= BlockedShareWithoutHold ? HoldKind.Full : HoldOfAll;
+
     private bool IsAnyLate(MonotonicTime now)
     {
-        bool isAny = missing.Late.IsAny(missing);
+        bool isAny = missing.Late.IsAny(missing, _isKeptByOrigin);
         if (isAny && now < _truceEnd)
         {
             missing.Late.Abandon();
@@ -81,29 +131,45 @@ internal sealed class OriginHolds(
         return isAny;
     }
 
-    /// <summary>Holds all origins, or ends that if the reasons are gone.</summary>
+    /// <summary>Renews each hold, or ends it if its reasons are gone.</summary>
     private void Update(MonotonicTime now)
     {
         _isLate = IsAnyLate(now);
         _renewals = _isLate ? _renewals : 0;
-        Next = IsActive ? now + (PublicationGate.HoldTime / 2) : MonotonicTime.Never;
-        gate.Set(peers.Self, IsActive, now);
-        foreach (OriginLog origin in store.Origins)
+        bool isHolding = HoldOfAll != HoldKind.None;
+        publisher.SetHold(_peers.Self, HoldOfAll, now);
+        foreach (OriginLog origin in _store.Origins)
         {
             if (origin.HeldAt is not null)
             {
-                origin.HeldAt = IsActive ? origin.HeldAt : null;
-                Send(origin, IsActive);
+                HoldKind hold = HoldOf(origin);
+                isHolding |= hold != HoldKind.None;
+                origin.HeldAt = hold == HoldKind.None ? null : origin.HeldAt;
+                Send(origin, hold);
             }
+        }
+
+        Next = isHolding ? now + (PublisherFlow.HoldTime / 2) : MonotonicTime.Never;
+    }
+
+    private void SendReceipt(OriginLog log)
+    {
+        ulong limit = log.Order is { Transfers: > 0 } order
+            && (order.Transfers > TransfersWithReceipts || order.BlockedShare >= BlockedShareWithReceipts)
+                ? order.OldestTransfer
+                : ulong.MaxValue;
+        if (log.Receipts?.Take(log.Window, limit) is { } last && _peers.Find(log.Origin) is >= 0 and int member)
+        {
+            group.Effects.Send(member, new Receipt(_peers.Group, last));
         }
     }
 
-    private void Send(OriginLog origin, bool isHold)
+    private void Send(OriginLog origin, HoldKind hold)
     {
-        if (peers.Find(origin.Origin) is >= 0 and int index)
+        if (_peers.Find(origin.Origin) is >= 0 and int index)
         {
-            effects.Send(index, new GossipControl(
-                peers.Group, GossipMessageKind.Hold, default, 0, 0, isHold ? 1UL : 0));
+            group.Effects.Send(index, new GossipControl(
+                _peers.Group, GossipMessageKind.Hold, default, 0, 0, (ulong)hold));
         }
     }
 }

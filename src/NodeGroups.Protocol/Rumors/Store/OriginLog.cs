@@ -16,12 +16,24 @@ internal sealed class OriginLog(NodeId origin, int windowSize)
     /// <summary>Gets the window of known sequences.</summary>
     public OriginWindow Window { get; } = new(windowSize);
 
-    /// <summary>Gets or sets a value indicating whether the next rumor is the first one. Older ones do not count as
-    /// lost.</summary>
+    /// <summary>Gets or sets a value indicating whether the start is still open; see
+    /// <see cref="RumorStore.FixStart"/>.</summary>
     public bool IsFresh { get; set; } = true;
 
-    /// <summary>Gets or sets the last rumor that was published before this node took part.</summary>
-    public ulong History { get; set; }
+    /// <summary>Gets or sets a value indicating whether one of its rumors has arrived since this node joined.</summary>
+    public bool HasSentRumor { get; set; }
+
+    /// <summary>Gets the last rumor that was published before this node took part.</summary>
+    public ulong History => Window.CountFrom - 1;
+
+    /// <summary>Gets or sets the highest number that a request or digest has shown to exist.</summary>
+    public ulong Highest { get; set; }
+
+    /// <summary>Gets or sets the number up to which missing rumors have a time limit.</summary>
+    public ulong GapsUpTo { get; set; }
+
+    /// <summary>Gets or sets what waits for its turn; null if nothing ever had to.</summary>
+    public OriginOrder? Order { get; set; }
 
     /// <summary>Gets or sets when the origin was last a member, or named by a rumor or a digest.</summary>
     public MonotonicTime Mentioned { get; set; }
@@ -41,17 +53,6 @@ internal sealed class OriginLog(NodeId origin, int windowSize)
     /// <summary>Gets the smallest retained sequence; 0 if there is none.</summary>
     public ulong Oldest => _retained.Oldest;
 
-    /// <summary>Takes a rumor as the first that concerns this node, unless there was one.</summary>
-    public void StartAt(ulong sequence)
-    {
-        if (IsFresh)
-        {
-            IsFresh = false;
-            History = sequence - 1;
-            Window.CountLossesFrom(sequence);
-        }
-    }
-
     /// <summary>Finds a retained rumor.</summary>
     /// <param name="sequence">Its number.</param>
     /// <param name="most">The most rumors to return: it and the next ones of its run.</param>
@@ -67,7 +68,7 @@ internal sealed class OriginLog(NodeId origin, int windowSize)
 
     /// <summary>Records that a peer no longer retains the sequences up to a floor. The fourth such report makes them
     /// lost.</summary>
-    /// <returns>The number of rumors lost; 0 while another peer may retain them.</returns>
+    /// <returns>The number up to which rumors are lost; 0 while another peer may retain them.</returns>
     public ulong RecordGone(ulong floor)
     {
         if (floor <= Window.Floor)
@@ -82,7 +83,7 @@ internal sealed class OriginLog(NodeId origin, int windowSize)
         }
 
         _goneVotes = 0;
-        return Window.RaiseFloor(_goneFloor);
+        return _goneFloor;
     }
 
     /// <summary>Records that a peer retains a sequence. Reports that it is gone no longer count.</summary>

@@ -20,6 +20,9 @@ internal sealed class OriginTable(GossipSettings settings, NodeId self, Predicat
     /// <summary>Gets the origins in the order of their first rumors.</summary>
     public IReadOnlyList<OriginLog> All => _origins;
 
+    /// <summary>Gets how far forgotten origins had counted.</summary>
+    public FormerFloors Former { get; } = new();
+
     /// <summary>Finds an origin.</summary>
     public OriginLog? Find(NodeId origin) =>
         _latest is { } latest && latest.Origin == origin ? latest : _latest = _byOrigin.GetValueOrDefault(origin);
@@ -46,7 +49,8 @@ internal sealed class OriginTable(GossipSettings settings, NodeId self, Predicat
         }
 
         _unknownCount += isUnknown ? 1 : 0;
-        log = new OriginLog(origin, settings.WindowSize) { Mentioned = now };
+        log = new OriginLog(origin, settings.TrackedRumors) { Mentioned = now };
+        log.Window.RaiseFloor(Former.Take(origin), lost: null);
         _byOrigin.Add(origin, log);
         _origins.Add(log);
         return log;
@@ -72,7 +76,7 @@ internal sealed class OriginTable(GossipSettings settings, NodeId self, Predicat
             MonotonicTime end = log.Mentioned + settings.OriginMemory;
             if (log.RetainedCount == 0 && end <= now)
             {
-                _byOrigin.Remove(log.Origin);
+                Forget(log);
             }
             else
             {
@@ -125,11 +129,17 @@ internal sealed class OriginTable(GossipSettings settings, NodeId self, Predicat
                 break;
             }
 
-            _byOrigin.Remove(log.Origin);
+            Forget(log);
             _unknownCount--;
         }
 
         RemoveForgotten();
+    }
+
+    private void Forget(OriginLog log)
+    {
+        _byOrigin.Remove(log.Origin);
+        Former.Add(log.Origin, log.Window.Top);
     }
 
     private void RemoveForgotten()

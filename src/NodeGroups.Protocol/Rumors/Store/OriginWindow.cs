@@ -29,54 +29,24 @@ internal sealed class OriginWindow(int size)
         CountFrom = sequence;
         if (sequence > (ulong)size)
         {
-            RaiseFloor(sequence - (ulong)size);
+            RaiseFloor(sequence - (ulong)size, lost: null);
         }
     }
 
     /// <summary>Returns whether a sequence is known or lost.</summary>
     public bool Knows(ulong sequence) => sequence <= Floor || (sequence <= Top && IsSet(sequence));
 
-    /// <summary>Records a sequence.</summary>
-    /// <param name="sequence">The sequence, from 1.</param>
-    /// <param name="lost">The number of sequences lost because the window moved.</param>
-    public WindowMark Mark(ulong sequence, out ulong lost)
+    /// <summary>Counts the sequences from one on that are all known or all unknown, up to a number.</summary>
+    public int CountAlike(ulong sequence, int most)
     {
-        lost = 0;
-        if (Knows(sequence))
+        if (sequence > Top)
         {
-            return WindowMark.Known;
+            return most;
         }
 
-        ulong distance = sequence - Floor;
-        if (distance > 2 * (ulong)size)
-        {
-            return WindowMark.TooFar;
-        }
-
-        if (distance > (ulong)size)
-        {
-            lost = RaiseFloor(sequence - (ulong)size);
-        }
-
-        if (sequence == Floor + 1)
-        {
-            Floor = sequence;
-            Top = Math.Max(Top, Floor);
-            RaiseFloor();
-            return WindowMark.New;
-        }
-
-        EnsureCapacity(sequence - Floor);
-        Set(sequence);
-        Top = Math.Max(Top, sequence);
-        return WindowMark.New;
-    }
-
-    /// <summary>Counts the known sequences from one on, up to a number.</summary>
-    public int CountKnown(ulong sequence, int most)
-    {
-        int count = sequence <= Floor ? (int)Math.Min((ulong)most, Floor - sequence + 1) : 0;
-        while (count < most && Knows(sequence + (ulong)count))
+        bool isKnown = Knows(sequence);
+        int count = sequence <= Floor ? (int)Math.Min((ulong)most, Floor - sequence + 1) : 1;
+        while (count < most && Knows(sequence + (ulong)count) == isKnown)
         {
             count++;
         }
@@ -84,65 +54,69 @@ internal sealed class OriginWindow(int size)
         return count;
     }
 
-    /// <summary>Records sequences that follow the top, as far as the window need not move for them.</summary>
-    /// <returns>The number of sequences recorded.</returns>
-    public int MarkNext(ulong sequence, int most)
+    /// <summary>Records sequences that are all known or all unknown.</summary>
+    /// <param name="first">The first sequence, from 1.</param>
+    /// <param name="count">Their number.</param>
+    /// <param name="lost">Receives the sequences that are lost because the window moved.</param>
+    public WindowMark Mark(ulong first, int count, List<SequenceRange>? lost)
     {
-        if (sequence != Top + 1)
+        if (Knows(first))
         {
-            return 0;
+            return WindowMark.Known;
         }
 
-        if (Top == Floor)
+        if (first - Floor > 2 * (ulong)size)
         {
-            Top = Floor += (ulong)most;
-            return most;
+            return WindowMark.TooFar;
         }
 
-        int count = (int)Math.Min((ulong)most, (ulong)size - (Top - Floor));
-        EnsureCapacity(Top - Floor + (ulong)count);
-        for (int i = 0; i < count; i++)
+        ulong last = first + (ulong)count - 1;
+        if (last - Floor > (ulong)size)
         {
-            Set(++Top);
+            RaiseFloor(Math.Min(last - (ulong)size, first - 1), lost);
         }
 
-        return count;
+        if (first == Floor + 1)
+        {
+            Floor = last;
+        }
+        else
+        {
+            EnsureCapacity(last - Floor);
+            for (ulong sequence = first; sequence <= last; sequence++)
+            {
+                Set(sequence);
+            }
+        }
+
+        Top = Math.Max(Top, last);
+        PassKnown();
+        return WindowMark.New;
     }
 
     /// <summary>Raises the floor. Missing sequences below it are lost.</summary>
     /// <param name="floor">The new floor. One that is not above the present floor has no effect.</param>
-    /// <returns>The number of lost sequences that count.</returns>
-    public ulong RaiseFloor(ulong floor)
+    /// <param name="lost">Receives the lost sequences that count, in their order.</param>
+    public void RaiseFloor(ulong floor, List<SequenceRange>? lost)
     {
-        if (floor <= Floor)
+        while (Floor < floor)
         {
-            return 0;
-        }
-
-        ulong lost = 0;
-        ulong last = Math.Min(floor, Top);
-        for (ulong sequence = Floor + 1; sequence <= last; sequence++)
-        {
-            if (IsSet(sequence))
+            ulong last = Floor + 1;
+            while (last < Math.Min(floor, Top) && !IsSet(last + 1))
             {
-                Clear(sequence);
+                last++;
             }
-            else if (sequence >= CountFrom)
+
+            last = last > Top ? floor : last;
+            if (last >= CountFrom)
             {
-                lost++;
+                lost?.Add(new SequenceRange(Math.Max(Floor + 1, CountFrom), last));
             }
-        }
 
-        ulong from = Math.Max(Math.Max(Top, Floor) + 1, CountFrom);
-        if (floor >= from)
-        {
-            lost += floor - from + 1;
+            Floor = last;
+            Top = Math.Max(Top, Floor);
+            PassKnown();
         }
-
-        Floor = floor;
-        Top = Math.Max(Top, floor);
-        RaiseFloor();
-        return lost;
     }
 
     /// <summary>Copies the bitmap: bit i of word w stands for sequence Floor + 1 + 64 w + i.</summary>
@@ -185,7 +159,7 @@ internal sealed class OriginWindow(int size)
         _bits[place >> 6] &= ~(1UL << (int)(place & 63));
     }
 
-    private void RaiseFloor()
+    private void PassKnown()
     {
         while (Floor < Top && IsSet(Floor + 1))
         {

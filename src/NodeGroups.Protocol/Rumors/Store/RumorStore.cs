@@ -44,6 +44,13 @@ internal sealed class RumorStore(GossipSettings settings, GroupPeers peers, Pred
     /// <summary>Gets the origins in the order of their first rumors.</summary>
     public IReadOnlyList<OriginLog> Origins => _origins.All;
 
+    /// <summary>Gets how far forgotten origins had counted.</summary>
+    public FormerFloors FormerFloors => _origins.Former;
+
+    /// <summary>Gets or sets a value indicating whether this node has learned how far each origin had counted when it
+    /// joined; see <see cref="FloorQueries"/>.</summary>
+    public bool AreStartsKnown { get; set; }
+
     /// <summary>Gets how many rumors are retained.</summary>
     public int Count { get; private set; }
 
@@ -64,7 +71,7 @@ internal sealed class RumorStore(GossipSettings settings, GroupPeers peers, Pred
     public double Stored { get; private set; }
 
     /// <summary>Gets the part of the limits that payloads take.</summary>
-    public double ShareOf(int bytes, int rumors = 1) => double.MaxNative(rumors * _shareOfRumor, bytes * _shareOfByte);
+    public double ShareOf(long bytes, int rumors = 1) => double.MaxNative(rumors * _shareOfRumor, bytes * _shareOfByte);
 
     /// <summary>Finds an origin.</summary>
     public OriginLog? FindOrigin(NodeId origin) => _origins.Find(origin);
@@ -88,10 +95,29 @@ internal sealed class RumorStore(GossipSettings settings, GroupPeers peers, Pred
         {
             // The count of a group that was forgotten continues: what was published before is known.
             log.IsFresh = false;
-            log.Window.RaiseFloor(Published);
+            log.Window.RaiseFloor(Published, lost: null);
         }
 
         return log;
+    }
+
+    /// <summary>Decides at the first contact with an origin from which number on its losses count.</summary>
+    /// <param name="log">The origin.</param>
+    /// <param name="next">The number after those that the contact shows to be older.</param>
+    public void FixStart(OriginLog log, ulong next)
+    {
+        if (!log.IsFresh)
+        {
+            return;
+        }
+
+        log.IsFresh = false;
+        if (AreStartsKnown)
+        {
+            log.Window.RaiseFloor(RemovedGroups.BaseOf(next), lost: null);
+        }
+
+        log.Window.CountLossesFrom(AreStartsKnown ? log.Window.Floor + 1 : next);
     }
 
     /// <summary>Returns whether this node has, or had, a rumor.</summary>
@@ -105,46 +131,40 @@ internal sealed class RumorStore(GossipSettings settings, GroupPeers peers, Pred
 
     /// <summary>Returns whether an origin is a member of which rumors are known to be missing.</summary>
     public bool LacksOfMember(OriginLog log) =>
-        Math.Max(log.Window.Top, log.Receipts?.Highest ?? 0) > log.Window.Floor && peers.View.Contains(log.Origin);
+        Math.Max(log.Window.Top, log.Highest) > log.Window.Floor && peers.View.Contains(log.Origin);
 
     /// <summary>Finds a retained rumor.</summary>
     public RunPart? Find(NodeId origin, ulong sequence) => FindOrigin(origin)?.Find(sequence);
 
-    /// <summary>Adds a rumor, and removes the oldest ones beyond a limit, which may include the new one.</summary>
-    public RunPart Add(RumorMessage message, OriginLog origin, TimeSpan age, MonotonicTime now)
+    /// <summary>Adds as many of the first rumors as fit one entry, at least one. Then removes the oldest rumors beyond a
+    /// limit, which may include new ones.</summary>
+    /// <param name="rumors">The rumors.</param>
+    /// <param name="origin">Their origin.</param>
+    /// <param name="age">The time since their publication.</param>
+    /// <param name="now">The time.</param>
+    public RunPart Add(in RumorSlice rumors, OriginLog origin, TimeSpan age, MonotonicTime now)
     {
         StoredRun run = _free.TryPop(out StoredRun? free) ? free : new StoredRun();
-        run.Set(message, message.Sequence, origin, age, now);
-
-        // A larger payload is worth a copy only in a stream, where it takes the memory of the one that it displaces.
-        if (message.Payload.Length <= RetainedBytes.PayloadLimit || IsFull)
+        run.Set(rumors.First, rumors.Sequence, origin, age, now);
+        ReadOnlyMemory<byte> payload = rumors.First.Payload;
+        if (rumors.Run is { } several)
         {
-            run.SetPayloads(1, _payloads.Add(message.Payload.Span, out RetainedBytes.Block block), block);
+            ReadOnlySpan<byte> payloads = several.Payloads.Span;
+            int count = Math.Min(several.Count, settings.RetainedRumorsLimit);
+            ReadOnlyMemory<byte> copy =
+                _payloads.Add(ref payloads, ref count, settings.RetainedBytesLimit, out RetainedBytes.Block block);
+            run.SetPayloads(count, copy, block);
+        }
+        else if (payload.Length <= RetainedBytes.PayloadLimit || IsFull)
+        {
+            // A larger payload is worth a copy only in a stream, where it takes the memory of the one it displaces.
+            run.SetPayloads(1, _payloads.Add(payload.Span, out RetainedBytes.Block block), block);
         }
         else
         {
-            run.SetPayloads(1, OwnPayload.Of(message.Payload), block: null);
+            run.SetPayloads(1, OwnPayload.Of(payload), block: null);
         }
 
-        return Add(run, isOld: age > TimeSpan.Zero);
-    }
-
-    /// <summary>Adds one or more rumors of a run as one entry, and removes the oldest ones beyond a limit.</summary>
-    /// <param name="message">The run.</param>
-    /// <param name="index">The place of the first rumor to add.</param>
-    /// <param name="payloads">The payloads from there on; afterwards those that were not added.</param>
-    /// <param name="origin">The origin.</param>
-    /// <param name="age">The time since the publication.</param>
-    /// <param name="now">The time.</param>
-    public RunPart Add(
-        RumorRun message, int index, ref ReadOnlySpan<byte> payloads, OriginLog origin, TimeSpan age, MonotonicTime now)
-    {
-        StoredRun run = _free.TryPop(out StoredRun? free) ? free : new StoredRun();
-        run.Set(message.First, message.First.Sequence + (ulong)index, origin, age, now);
-        int count = Math.Min(message.Count - index, settings.RetainedRumorsLimit);
-        ReadOnlyMemory<byte> copy =
-            _payloads.Add(ref payloads, ref count, settings.RetainedBytesLimit, out RetainedBytes.Block block);
-        run.SetPayloads(count, copy, block);
         return Add(run, isOld: age > TimeSpan.Zero);
     }
 
@@ -185,9 +205,10 @@ internal sealed class RumorStore(GossipSettings settings, GroupPeers peers, Pred
             Remove(_needed.Count > 0 ? TakeNeeded() : _order.TakeOldest());
         }
 
+        AreStartsKnown = false;
         foreach (OriginLog origin in _origins.All)
         {
-            origin.IsFresh = true;
+            (origin.IsFresh, origin.HasSentRumor) = (true, false);
         }
     }
 

@@ -2,7 +2,7 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups.Tests.Gossip;
 
-public sealed class PublicationGateTests
+public sealed class HoldTests
 {
     private static readonly GroupGossipOptions Push3 = new(GossipStrategies.Push(), Fanout.Constant(3));
 
@@ -71,7 +71,7 @@ public sealed class PublicationGateTests
     [Test]
     public void A_fast_publisher_should_not_push_out_what_is_too_young_to_be_repaired()
     {
-        GossipProbe probe = new(0, new GossipSettings { RetainedRumorsLimit = 100 });
+        GossipProbe probe = new(0, new GossipSettings { RetainedRumorsLimit = 100 }, awaitsReceipts: false);
         probe.SetView(Push3, 0, 1, 2);
         for (int i = 0; i < 150; i++)
         {
@@ -101,11 +101,11 @@ public sealed class PublicationGateTests
         probe.Receive(1, GossipProbe.Rumor(2, 27), 1);
         probe.Receive(1, GossipProbe.Rumor(2, 28), 1);
         probe.Receive(1, GossipProbe.Rumor(2, 29), 1);
-        Assert.That(Holds(probe, 2), Is.EqualTo(new ulong[] { 1 }), "a quarter of what is retained");
+        Assert.That(Holds(probe, 2), Is.EqualTo(new ulong[] { 2 }), "a quarter of what is retained");
         Publish(probe, 1);
         Assert.That(probe.Names, Is.Empty, "its own rumors displace others, too");
         probe.Receive(1, GossipProbe.Rumor(2, 2), 1.01);
-        Assert.That(Holds(probe, 2), Is.EqualTo(new ulong[] { 1, 0 }));
+        Assert.That(Holds(probe, 2), Is.EqualTo(new ulong[] { 2, 0 }));
         probe.Engine.Advance(GossipProbe.At(1.01));
         Assert.That(probe.Names, Has.Count.EqualTo(1));
     }
@@ -116,13 +116,13 @@ public sealed class PublicationGateTests
         GossipProbe probe = new(0, new GossipSettings { RetainedRumorsLimit = 100 });
         probe.SetView(Push3, 0, 1, 2);
         ReceiveAllBut(probe, missing: 2, last: 29);
-        Assert.That(Holds(probe, 2), Is.EqualTo(new ulong[] { 1 }));
+        Assert.That(Holds(probe, 2), Is.EqualTo(new ulong[] { 2 }));
         for (double time = 1.5; time < 5; time += 0.5)
         {
             probe.Engine.Advance(GossipProbe.At(time));
         }
 
-        Assert.That(Holds(probe, 2), Is.EqualTo(new ulong[] { 1, 1, 1, 1, 1, 1, 1, 0 }));
+        Assert.That(Holds(probe, 2), Is.EqualTo(new ulong[] { 2, 2, 2, 2, 2, 2, 2, 0 }));
         probe.Receive(1, GossipProbe.Rumor(2, 30), 5);
         Assert.That(Holds(probe, 2).Last(), Is.Zero);
     }
@@ -146,7 +146,7 @@ public sealed class PublicationGateTests
             }
         }
 
-        Assert.That(Holds(probe, 2).Last(), Is.EqualTo(1));
+        Assert.That(Holds(probe, 2).Last(), Is.EqualTo(2));
         probe.Receive(1, GossipProbe.Rumor(2, 5), 6.1);
         Assert.That(Holds(probe, 2).Last(), Is.Zero);
     }
@@ -166,7 +166,7 @@ public sealed class PublicationGateTests
             }
 
             probe.Receive(1, GossipProbe.Rumor(2, sequence), time);
-            for (; Holds(probe, 2).LastOrDefault() == 1; time += 0.1, held += 0.1)
+            for (; Holds(probe, 2).LastOrDefault() == 2; time += 0.1, held += 0.1)
             {
                 Assert.That(held, Is.LessThan(5));
                 probe.Engine.Advance(GossipProbe.At(time));

@@ -1,0 +1,181 @@
+using NodeGroups.Delivery;
+using NodeGroups.Protocol;
+
+namespace NodeGroups.Gossip;
+
+/// <summary>Gives each number of each origin to the application once: as a rumor, or as a loss.</summary>
+/// <remarks>
+/// An origin's floor is the number up to which all rumors have arrived or are given up, and in the publisher's order a
+/// message is delivered when the floor reaches it. Every rise of a floor passes this class, so no loss goes unreported.
+/// A gap is given up when peers no longer retain it, when too much waits behind it, and at the latest after
+/// <see cref="GossipSettings.Retention"/>. A shorter time would lose rumors that repair can still bring.
+/// </remarks>
+internal sealed class GroupDelivery(GroupScope group)
+{
+    private const int FewGaps = 64;
+
+    private readonly List<SequenceRange> _lost = [];
+
+    /// <summary>The gaps in the order in which they were noticed. Closed ones are removed now and then.</summary>
+    private Queue<Gap> _gaps = new();
+    private int _sweepAt = FewGaps;
+    private MessageOrder _order;
+
+    /// <summary>Gets what waits for its turn.</summary>
+    public WaitingRumors Waiting { get; } = new(group.Settings);
+
+    /// <summary>Gets when <see cref="Advance"/> is due.</summary>
+    public MonotonicTime Next =>
+        _gaps.TryPeek(out Gap oldest) ? oldest.Since + group.Settings.Retention : MonotonicTime.Never;
+
+    /// <summary>Sets the order for the rumors that arrive from now on.</summary>
+    public void Configure(GroupGossipOptions options) => _order = options.Order;
+
+    /// <summary>Records that rumors have arrived which are all new or all known.</summary>
+    public WindowMark Mark(OriginLog log, in RumorSlice rumors, MonotonicTime now)
+    {
+        ulong top = log.Window.Top;
+        WindowMark mark = log.Window.Mark(rumors.Sequence, rumors.Count, _lost);
+        ReportLost(log);
+        if (mark == WindowMark.New && rumors.Sequence > top + 1)
+        {
+            AddGap(log, rumors.Sequence - 1, now);
+        }
+
+        return mark;
+    }
+
+    /// <summary>Delivers new rumors, and those that have waited for them; or keeps them until it is their
+    /// turn.</summary>
+    public void Deliver(OriginLog log, in RumorSlice rumors)
+    {
+        RumorKind kind = rumors.First.Kind;
+        bool isLarge = LargeKind.IsLarge(kind);
+        if (!group.Peers.IsMember)
+        {
+            return;
+        }
+
+        // Spread calls pass at once, as their handlers run concurrently anyway.
+        bool isOrdered = _order == MessageOrder.Publisher && LargeKind.Base(kind) == RumorKind.Message
+            && kind != RumorKind.Invocation;
+        if (isOrdered && (isLarge || log.Order is not null || rumors.Last > log.Window.Floor))
+        {
+            OrderOf(log).Add(rumors, log.Window.Floor);
+            return;
+        }
+
+        if (isLarge)
+        {
+            OrderOf(log).AddUnordered(rumors.Sequence);
+        }
+        else
+        {
+            group.Effects.Deliver(rumors);
+        }
+
+        log.Order?.Release(log.Window.Floor);
+    }
+
+    /// <summary>Reports a new rumor as lost, as this node does not accept it. Later ones must not wait for it.</summary>
+    public void Refuse(OriginLog log, ulong sequence)
+    {
+        group.Effects.Drop();
+        group.Effects.Lose(log.Origin, new SequenceRange(sequence, sequence));
+        log.Order?.Release(log.Window.Floor);
+    }
+
+    /// <inheritdoc cref="OriginOrder.EndTransfer"/>
+    public void EndTransfer(RumorMessage description, RumorMessage? whole) =>
+        group.Store.FindOrigin(description.Origin)?.Order?.EndTransfer(description, whole);
+
+    /// <summary>Gives up the missing rumors up to a number, and delivers what has waited for them.</summary>
+    public void GiveUp(OriginLog log, ulong floor)
+    {
+        log.Window.RaiseFloor(floor, _lost);
+        ReportLost(log);
+        log.Order?.Release(log.Window.Floor);
+    }
+
+    /// <summary>Records that rumors up to a number exist, so that those which do not arrive are given up.</summary>
+    public void AddGap(OriginLog log, ulong last, MonotonicTime now)
+    {
+        if (_gaps.Count >= _sweepAt)
+        {
+            _gaps = new Queue<Gap>(_gaps.Where(static gap => gap.IsOpen));
+            _sweepAt = Math.Max(FewGaps, 2 * _gaps.Count);
+        }
+
+        if (last > Math.Max(log.Window.Floor, log.GapsUpTo))
+        {
+            log.GapsUpTo = last;
+            _gaps.Enqueue(new Gap(log, last, now));
+        }
+    }
+
+    /// <summary>Gives up the oldest gaps while too much waits.</summary>
+    /// <returns>A large payload that has to be given up, too; null if there is room.</returns>
+    public RumorId? MakeRoom()
+    {
+        if (!Waiting.IsOverLimit)
+        {
+            return null;
+        }
+
+        foreach (Gap gap in _gaps)
+        {
+            while (Waiting.IsOverLimit && gap.IsOpen && gap.Log.Order?.FirstBehindGap is { } first)
+            {
+                GiveUp(gap.Log, first - 1);
+            }
+        }
+
+        OriginLog? blocked = !Waiting.IsOverLimit ? null : group.Store.Origins
+            .Where(static log => log.Order?.Transfers > 0)
+            .MaxBy(static log => log.Order!.BlockedShare);
+        return blocked is null ? null : new RumorId(group.Peers.Group, blocked.Origin, blocked.Order!.OldestTransfer);
+    }
+
+    /// <summary>Gives up the gaps that no member can fill any more.</summary>
+    public void Advance(MonotonicTime now)
+    {
+        while (_gaps.TryPeek(out Gap oldest) && (!oldest.IsOpen || Next <= now))
+        {
+            GiveUp(_gaps.Dequeue().Log, oldest.Last);
+        }
+    }
+
+    /// <summary>Delivers all that waits behind gaps and reports these, as this node leaves.</summary>
+    public void CloseGaps()
+    {
+        while (_gaps.TryDequeue(out Gap gap))
+        {
+            if (gap.Log.Order?.FirstBehindGap is not null)
+            {
+                GiveUp(gap.Log, Math.Min(gap.Last, gap.Log.Window.Top));
+            }
+
+            gap.Log.GapsUpTo = 0;
+        }
+    }
+
+    private OriginOrder OrderOf(OriginLog log) => log.Order ??= new OriginOrder(group, Waiting);
+
+    /// <summary>Reports each lost range in its place among the rumors that have waited.</summary>
+    private void ReportLost(OriginLog log)
+    {
+        foreach (SequenceRange range in _lost)
+        {
+            log.Order?.Release(range.First - 1);
+            group.Effects.Lose(log.Origin, range);
+        }
+
+        _lost.Clear();
+    }
+
+    /// <summary>Missing rumors up to a number, and when they were known to exist.</summary>
+    private readonly record struct Gap(OriginLog Log, ulong Last, MonotonicTime Since)
+    {
+        public bool IsOpen => Last > Log.Window.Floor;
+    }
+}

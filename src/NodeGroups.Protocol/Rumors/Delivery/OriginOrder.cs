@@ -1,0 +1,163 @@
+using NodeGroups.Protocol;
+
+namespace NodeGroups.Gossip;
+
+/// <summary>The rumors of one origin that wait for earlier ones, and its incomplete large payloads.</summary>
+/// <remarks>Behind a gap in the numbers all topics wait, as a missing rumor's topic is unknown. Behind an incomplete
+/// large payload only its topic waits.</remarks>
+internal sealed class OriginOrder(GroupScope group, WaitingRumors total)
+{
+    private readonly PriorityQueue<Entry, ulong> _behindGap = new();
+    private readonly Dictionary<string, Queue<Entry>> _behindLarge = [];
+
+    /// <summary>The incomplete large payloads; with their entries if they have a place in the order.</summary>
+    private readonly SortedList<ulong, Entry?> _transfers = [];
+    private int _blockedCount;
+    private long _blockedBytes;
+
+    /// <summary>Gets the number of the first rumor behind a gap; null if none waits there.</summary>
+    public ulong? FirstBehindGap => _behindGap.TryPeek(out _, out ulong first) ? first : null;
+
+    /// <summary>Gets the share of the group's limits that waits behind large payloads.</summary>
+    public double BlockedShare => group.Store.ShareOf(_blockedBytes, _blockedCount);
+
+    /// <summary>Gets the number of incomplete large payloads.</summary>
+    public int Transfers => _transfers.Count;
+
+    /// <summary>Gets the lowest number of an incomplete large payload; there must be one.</summary>
+    public ulong OldestTransfer => _transfers.GetKeyAtIndex(0);
+
+    /// <summary>Delivers messages, or keeps them until it is their turn.</summary>
+    /// <param name="rumors">The messages, or the description of a large one.</param>
+    /// <param name="floor">The number up to which all rumors have arrived or are lost.</param>
+    public void Add(in RumorSlice rumors, ulong floor)
+    {
+        Release(Math.Min(floor, rumors.Sequence - 1));
+        bool isLarge = LargeKind.IsLarge(rumors.First.Kind);
+        if (!isLarge && rumors.Last <= floor && !IsBlocked(rumors.First.Topic))
+        {
+            group.Effects.Deliver(rumors);
+        }
+        else
+        {
+            Entry entry = new(rumors.Copy()) { IsIncomplete = isLarge };
+            total.Add(entry.Count, entry.Bytes);
+            _behindGap.Enqueue(entry, rumors.Sequence);
+            if (isLarge)
+            {
+                _transfers.Add(rumors.Sequence, entry);
+            }
+        }
+
+        Release(floor);
+    }
+
+    /// <summary>Records a large payload that is delivered as soon as it is complete.</summary>
+    public void AddUnordered(ulong sequence) => _transfers.Add(sequence, null);
+
+    /// <summary>Delivers what waits behind gaps that are closed up to a number.</summary>
+    public void Release(ulong floor)
+    {
+        while (FirstBehindGap <= floor)
+        {
+            Entry entry = _behindGap.Dequeue();
+            if (!entry.IsIncomplete && !IsBlocked(entry.Topic))
+            {
+                Deliver(entry);
+                continue;
+            }
+
+            if (!_behindLarge.TryGetValue(entry.Topic, out Queue<Entry>? blocked))
+            {
+                _behindLarge.Add(entry.Topic, blocked = new Queue<Entry>());
+            }
+
+            blocked.Enqueue(entry);
+            CountBlocked(entry, 1);
+        }
+    }
+
+    /// <summary>Ends a transfer, and delivers what has waited for it.</summary>
+    /// <param name="description">The rumor that announced it.</param>
+    /// <param name="whole">The rumor with its payload; null if it is lost.</param>
+    public void EndTransfer(RumorMessage description, RumorMessage? whole)
+    {
+        if (!_transfers.Remove(description.Sequence, out Entry? entry))
+        {
+            return;
+        }
+
+        if (entry is null)
+        {
+            DeliverOrLose(description, whole);
+            return;
+        }
+
+        (entry.IsIncomplete, entry.Whole) = (false, whole);
+        total.AddLarge(whole?.Payload.Length ?? 0);
+        if (_behindLarge.TryGetValue(entry.Topic, out Queue<Entry>? blocked))
+        {
+            while (blocked.TryPeek(out Entry? next) && !next.IsIncomplete)
+            {
+                CountBlocked(blocked.Dequeue(), -1);
+                Deliver(next);
+            }
+
+            if (blocked.Count == 0)
+            {
+                _behindLarge.Remove(entry.Topic);
+            }
+        }
+    }
+
+    private bool IsBlocked(string topic) => _behindLarge.Count > 0 && _behindLarge.ContainsKey(topic);
+
+    private void CountBlocked(Entry entry, int sign)
+    {
+        _blockedCount += sign * entry.Count;
+        _blockedBytes += sign * entry.Bytes;
+    }
+
+    private void Deliver(Entry entry)
+    {
+        total.Add(-entry.Count, -entry.Bytes);
+        if (LargeKind.IsLarge(entry.Rumors.First.Kind))
+        {
+            total.AddLarge(-(entry.Whole?.Payload.Length ?? 0));
+            DeliverOrLose(entry.Rumors.First, entry.Whole);
+        }
+        else
+        {
+            group.Effects.Deliver(entry.Rumors);
+        }
+    }
+
+    private void DeliverOrLose(RumorMessage description, RumorMessage? whole)
+    {
+        if (whole is null)
+        {
+            group.Effects.Lose(description.Origin, new SequenceRange(description.Sequence, description.Sequence));
+        }
+        else
+        {
+            group.Effects.Deliver(new RumorSlice(whole));
+        }
+    }
+
+    /// <summary>Messages that wait, or the description of a large one.</summary>
+    private sealed class Entry(RumorSlice rumors)
+    {
+        public RumorSlice Rumors => rumors;
+
+        public string Topic => rumors.First.Topic;
+
+        public int Count => rumors.Count;
+
+        public int Bytes => rumors.Bytes;
+
+        public bool IsIncomplete { get; set; }
+
+        /// <summary>Gets or sets the large message once it is complete.</summary>
+        public RumorMessage? Whole { get; set; }
+    }
+}

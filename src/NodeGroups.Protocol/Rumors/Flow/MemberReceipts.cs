@@ -1,0 +1,220 @@
+using NodeGroups.Protocol;
+
+namespace NodeGroups.Gossip;
+
+/// <summary>Requests receipts for this node's rumors, and knows what each member has confirmed and which members are
+/// still awaited.</summary>
+/// <remarks>
+/// A member is silent if it sends no receipt for a number of checks although most others have answered. If most are
+/// late, that is congestion, and no member is silent. Checks are counted instead of time, so that a pause of this
+/// process does not make all others look silent.
+/// </remarks>
+internal sealed class MemberReceipts(GroupScope group)
+{
+    /// <summary>The number of checks after which a member is silent.</summary>
+    public const int SilentChecks = 8;
+
+    /// <summary>The check of the first repeated request, as the request or its receipt may be lost. The next ones
+    /// follow at doubled distances.</summary>
+    private const int FirstReminder = SilentChecks / 2;
+
+    /// <summary>The same in congestion, where more requests would add to the load. A member that has never answered by
+    /// then is taken for one of version 0.1, which has no receipts.</summary>
+    private const int FirstReminderInCongestion = 4 * SilentChecks;
+
+    /// <summary>With so few other members there is no majority, and a frozen one must not block the rest.</summary>
+    private const int FewMembers = 2;
+
+    private static readonly TimeSpan s_probation = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan s_longestWait = TimeSpan.FromSeconds(30);
+
+    private readonly RumorStore _store = group.Store;
+    private ulong _requested;
+    private int _awaited;
+    private int _congestedChecks;
+
+    /// <summary>Gets the end of the latest step that half of the awaited members have confirmed.</summary>
+    public ulong ConfirmedByHalf { get; private set; }
+
+    /// <summary>Gets the number that all awaited members have confirmed.</summary>
+    public ulong ConfirmedByAll { get; private set; }
+
+    /// <summary>Gets a value indicating whether any member is awaited.</summary>
+    public bool IsAnyAwaited => _awaited > 0;
+
+    /// <summary>Gets a value indicating whether an awaited member was silent at the last check.</summary>
+    public bool IsAnySilent { get; private set; }
+
+    private GossipMembers Members => group.Peers.Members;
+
+    private OriginLog Own => _store.FindOrigin(group.Peers.Self)!;
+
+    /// <summary>Requests receipts from all members.</summary>
+    /// <param name="before">The end of the step before. A new member owes nothing older.</param>
+    /// <param name="now">The time.</param>
+    public void Request(ulong before, MonotonicTime now)
+    {
+        for (int member = 0; member < Members.Count; member++)
+        {
+            if (member != Members.SelfIndex)
+            {
+                ref StreamPeer peer = ref Members.StreamOf(member);
+                peer.AdvancedAt = peer.Confirmed < _requested ? peer.AdvancedAt : now;
+                peer.Confirmed ??= before;
+            }
+        }
+
+        _requested = _store.Published;
+        for (int member = 0; member < Members.Count; member++)
+        {
+            SendRequest(member, now);
+        }
+    }
+
+    /// <summary>Records a receipt. One that repeats its number shows that the member is still at work.</summary>
+    public void Receive(int member, Receipt receipt, MonotonicTime now)
+    {
+        ref StreamPeer peer = ref Members.StreamOf(member);
+        peer.KnowsStreams = true;
+        if (!peer.HasAnswered)
+        {
+            (peer.HasAnswered, peer.IsLeftBehind) = (true, false);
+        }
+
+        if (peer.SilentChecks >= SilentChecks || now - peer.AdvancedAt >= s_longestWait)
+        {
+            peer.KeepsUpSince = now;
+        }
+
+        peer.SilentChecks = 0;
+        if (receipt.Last == 0 && peer.Confirmed < _requested)
+        {
+            // It has answered the query that it got in place of the request.
+            SendRequest(member, now);
+        }
+        else if (receipt.Last > peer.Confirmed && receipt.Last <= _store.Published)
+        {
+            (peer.Confirmed, peer.AdvancedAt) = (receipt.Last, now);
+            peer.IsLeftBehind &= now - peer.KeepsUpSince < s_probation;
+        }
+    }
+
+    /// <summary>Returns whether half of the awaited members have confirmed a step, and remembers that.</summary>
+    public bool TryPass(ulong last)
+    {
+        int confirming = 0;
+        for (int member = 0; member < Members.Count; member++)
+        {
+            confirming += Members.StreamOf(member) is { IsAwaited: true } peer && peer.Confirmed >= last ? 1 : 0;
+        }
+
+        if (2 * confirming < _awaited)
+        {
+            return false;
+        }
+
+        (ConfirmedByHalf, _congestedChecks) = (last, 0);
+        return true;
+    }
+
+    /// <summary>Finds the slowest members after any change, and tells the store which rumors they need.</summary>
+    public void Update()
+    {
+        bool doAllConfirm = true;
+        (_awaited, ConfirmedByAll, _store.NeededAfter) = (0, _requested, ulong.MaxValue);
+        for (int member = 0; member < Members.Count; member++)
+        {
+            ref StreamPeer peer = ref Members.StreamOf(member);
+            doAllConfirm &= peer.HasAnswered || member == Members.SelfIndex;
+            if (peer is { KnowsStreams: true, Confirmed: { } needsAfter })
+            {
+                _store.NeededAfter = Math.Min(_store.NeededAfter, needsAfter);
+            }
+
+            if (peer is { IsAwaited: true, Confirmed: { } confirmed })
+            {
+                ConfirmedByAll = Math.Min(ConfirmedByAll, confirmed);
+                _awaited++;
+            }
+        }
+
+        Own.Confirmed = doAllConfirm ? ConfirmedByAll : Own.Confirmed;
+    }
+
+    /// <summary>Counts a check for each member that owes a receipt, and repeats overdue requests.</summary>
+    /// <returns>Whether a member may become silent at a later check.</returns>
+    public bool Check(MonotonicTime now)
+    {
+        bool isAnyOpen = false;
+        IsAnySilent = false;
+        _congestedChecks += ConfirmedByHalf < _requested ? 1 : 0;
+        for (int member = 0; member < Members.Count; member++)
+        {
+            ref StreamPeer peer = ref Members.StreamOf(member);
+            if (!(peer.Confirmed < _requested))
+            {
+                continue;
+            }
+
+            bool isOverdue = peer.Confirmed < ConfirmedByHalf || _awaited <= FewMembers || Members.IsSuspected(member)
+                || (!peer.HasAnswered && _congestedChecks >= FirstReminderInCongestion)
+                || now - peer.AdvancedAt >= s_longestWait;
+            peer.SilentChecks += isOverdue ? 1 : 0;
+            bool isReminded = isOverdue
+                ? IsReminderDue(peer.SilentChecks, FirstReminder)
+                : IsReminderDue(_congestedChecks, FirstReminderInCongestion);
+            if (isReminded && peer.IsAwaited)
+            {
+                SendRequest(member, now);
+            }
+
+            IsAnySilent |= peer.IsAwaited && IsSilent(peer, now);
+            isAnyOpen |= peer.SilentChecks < SilentChecks;
+        }
+
+        return isAnyOpen;
+    }
+
+    /// <summary>Stops to await the silent members until they have kept up for a while.</summary>
+    public void LeaveSilentBehind(MonotonicTime now)
+    {
+        IsAnySilent = false;
+        for (int member = 0; member < Members.Count; member++)
+        {
+            ref StreamPeer peer = ref Members.StreamOf(member);
+            peer.IsLeftBehind |= peer.Confirmed < _requested && IsSilent(peer, now);
+        }
+    }
+
+    /// <summary>Forgets what members owe.</summary>
+    public void Clear()
+    {
+        for (int member = 0; member < Members.Count; member++)
+        {
+            Members.StreamOf(member).Confirmed = null;
+        }
+
+        (IsAnySilent, _store.NeededAfter) = (false, ulong.MaxValue);
+    }
+
+    private static bool IsReminderDue(int checks, int first) => checks >= first && int.IsPow2(checks);
+
+    private static bool IsSilent(in StreamPeer peer, MonotonicTime now) =>
+        peer.SilentChecks >= SilentChecks || now - peer.AdvancedAt >= s_longestWait;
+
+    private void SendRequest(int member, MonotonicTime now)
+    {
+        ref StreamPeer peer = ref Members.StreamOf(member);
+        if (peer is { KnowsStreams: true, Confirmed: { } confirmed })
+        {
+            // What this node cannot send any more is not worth waiting for.
+            peer.Confirmed = Math.Max(confirmed, Own.RetainedCount > 0 ? Own.Oldest - 1 : _store.Published);
+            ulong after = Math.Min(peer.Confirmed.Value, _requested);
+            group.Effects.Send(member, new ReceiptRequest(group.Peers.Group, after, _requested, Own.Confirmed));
+        }
+        else if (member != Members.SelfIndex)
+        {
+            group.Effects.QueryStreams(member, now);
+        }
+    }
+}

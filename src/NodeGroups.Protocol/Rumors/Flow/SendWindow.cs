@@ -1,0 +1,59 @@
+using NodeGroups.Protocol;
+
+namespace NodeGroups.Gossip;
+
+/// <summary>How much a publisher may have on its way before half of the members confirm it. The size follows the delay
+/// of receipts, so queues stay short whatever the group can carry.</summary>
+/// <remarks>Amounts are shares of what a node retains.</remarks>
+/// <param name="smallest">The smallest window and step.</param>
+internal sealed class SendWindow(double smallest)
+{
+    private const double Growth = 1.4;
+    private const double Reduction = 0.7;
+
+    /// <summary>The time that a step may spend in queues: far less than a probe has for its answer.</summary>
+    private static readonly TimeSpan s_queueTime = TimeSpan.FromMilliseconds(200);
+    private static readonly TimeSpan s_shortestMemory = TimeSpan.FromMinutes(1);
+
+    private TimeSpan? _shortest;
+    private MonotonicTime _shortestAt;
+
+    /// <summary>Gets the size; 0 before the first <see cref="Restart"/>.</summary>
+    public double Size { get; private set; }
+
+    /// <summary>Gets the smallest window and step.</summary>
+    public double Smallest => smallest;
+
+    /// <summary>Gets the time that recent steps took.</summary>
+    public TimeSpan StepTime { get; private set; }
+
+    /// <summary>Gets the time that a step may take. It includes the shortest time seen, so that slow strategies and
+    /// distant members keep their window.</summary>
+    public TimeSpan Target => s_queueTime + (_shortest ?? TimeSpan.Zero);
+
+    /// <summary>Sets the size for a publisher that starts, or has not used its window for a while.</summary>
+    /// <param name="members">The number of members. All may start together without knowing of each other, and each
+    /// rumor is work for each of them.</param>
+    /// <param name="used">What it has published meanwhile.</param>
+    public void Restart(int members, double used)
+    {
+        double size = Math.Max(Math.Max(smallest, 2 * used), 1.0 / members / members);
+        Size = Size == 0 ? size : Math.Min(Size, size);
+    }
+
+    /// <summary>Grows or shrinks, as half of the members have confirmed a step.</summary>
+    /// <param name="time">The time that it took.</param>
+    /// <param name="ceiling">The largest size.</param>
+    /// <param name="now">The present time.</param>
+    public void OnConfirmed(TimeSpan time, double ceiling, MonotonicTime now)
+    {
+        // A longer time says something about the path only if this node's own window cannot have caused it.
+        if (!(_shortest < time) || (Size <= smallest && now - _shortestAt >= s_shortestMemory))
+        {
+            (_shortest, _shortestAt) = (time, now);
+        }
+
+        StepTime = TimeSpan.Max(time, (0.75 * StepTime) + (0.25 * time));
+        Size = Math.Max(smallest, Math.Min(ceiling, Size * (time <= Target ? Growth : Reduction)));
+    }
+}

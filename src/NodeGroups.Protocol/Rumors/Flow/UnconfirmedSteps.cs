@@ -1,0 +1,209 @@
+using NodeGroups.Protocol;
+
+namespace NodeGroups.Gossip;
+
+/// <summary>Cuts this node's stream into steps, which members confirm, and knows when too much is unconfirmed.</summary>
+/// <remarks>
+/// TCP slows a publisher only when megabytes wait, and not at all for members behind other members. By then probes are
+/// late and missing rumors are gone. So two limits apply. The <see cref="SendWindow"/> limits what half of the members
+/// have not confirmed, and prevents congestion. This node's share of the retention limits what the slowest member has
+/// not confirmed, so that it can still fetch it.
+/// </remarks>
+internal sealed class UnconfirmedSteps(GroupScope group)
+{
+    /// <summary>Receipts need a connection to every member.</summary>
+    public const int MembersLimit = 256;
+
+    private const int RumorsOfSmallestStep = 8;
+
+    /// <summary>The part of the retention that all publishers together may leave unconfirmed. The rest is for members
+    /// that were left behind, and for publishers that have just started.</summary>
+    private const double SharedRetention = 0.8;
+
+    private static readonly TimeSpan s_patience = TimeSpan.FromMilliseconds(200);
+    private static readonly TimeSpan s_longPatience = TimeSpan.FromSeconds(5);
+
+    /// <summary>How far a member may lag. Probes wait in its queues as long as rumors, and it must not seem
+    /// dead.</summary>
+    private static readonly TimeSpan s_longestLag = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan s_publisherMemory = TimeSpan.FromSeconds(3);
+
+    private readonly RumorStore _store = group.Store;
+    private readonly MemberReceipts _receipts = new(group);
+    private readonly SendWindow _window = new(Math.Min(0.25, RumorsOfSmallestStep * ShareOfRumor(group.Settings)));
+    private readonly double _shareOfRumor = ShareOfRumor(group.Settings);
+
+    /// <summary>The steps that fewer than half of the members have confirmed.</summary>
+    private readonly Queue<Step> _underway = new();
+
+    /// <summary>The steps that half of the members have confirmed, but not all.</summary>
+    private readonly Queue<Step> _trailing = new();
+
+    /// <summary>The rumors that belong to no step yet; null if there are none.</summary>
+    private (ulong Before, double Start, MonotonicTime Since)? _open;
+    private double _published;
+    private double _ceiling = 1;
+
+    /// <summary>Gets or sets a value indicating whether silent members are awaited for seconds.</summary>
+    public bool IsPatient { get; set; }
+
+    /// <summary>Gets when <see cref="Check"/> is due.</summary>
+    public MonotonicTime NextCheck { get; private set; } = MonotonicTime.Never;
+
+    private bool IsEnabled => group.Node.Settings.AwaitsReceipts && group.Settings.MinimumRetention > TimeSpan.Zero
+        && group.Peers.IsMember && group.Peers.Members.Count is > 1 and <= MembersLimit;
+
+    /// <summary>Gets a value indicating whether the window applies. Simulated nodes without runs need no time for their
+    /// work, and their callers expect the ids of a burst at once.</summary>
+    private bool HasWindow => group.Node.Settings.RunBytes > 0;
+
+    private TimeSpan CheckInterval =>
+        ((IsPatient ? s_longPatience : s_patience) + (2 * TimeSpan.Max(_window.StepTime, 2 * group.Delays.Mean)))
+        / MemberReceipts.SilentChecks;
+
+    /// <summary>Counts a rumor of this node, and requests receipts if it ends a step.</summary>
+    public void OnPublished(int payloadBytes, MonotonicTime now)
+    {
+        if (!IsEnabled)
+        {
+            return;
+        }
+
+        (ulong before, double start, MonotonicTime since) = _open ??= (_store.Published - 1, _published, now);
+        _published += double.MaxNative(_shareOfRumor, _store.ShareOf(payloadBytes));
+        _store.NeededAfter = Math.Min(_store.NeededAfter, before);
+        double amount = _published - start;
+
+        // A window that the publisher does not fill says nothing about what the group can carry.
+        bool isUnused = HasWindow && now - since > 2 * _window.Target;
+        if (isUnused || _window.Size == 0)
+        {
+            _window.Restart(group.Peers.Members.Count, amount);
+        }
+
+        double step = HasWindow ? Math.Min(_window.Size / 2, _ceiling / 4) : _ceiling / 8;
+        if (amount >= _window.Smallest && (amount >= step || isUnused))
+        {
+            _open = null;
+            _ceiling = FindShareOfRetention(now);
+            _underway.Enqueue(new Step(_store.Published, start, now));
+            _receipts.Request(before, now);
+            ScheduleCheck(now);
+            Update(now);
+        }
+    }
+
+    /// <summary>Records a member's receipt.</summary>
+    public void Receive(int member, Receipt receipt, MonotonicTime now)
+    {
+        _receipts.Receive(member, receipt, now);
+        Update(now);
+        if (_underway.Count + _trailing.Count > 0)
+        {
+            ScheduleCheck(now);
+        }
+    }
+
+    /// <summary>Returns whether a publication must wait for receipts. Silent members are left behind here, so only when
+    /// they would hold the publisher.</summary>
+    public bool MustWait(MonotonicTime now)
+    {
+        if (_receipts.IsAnySilent && IsFull(now))
+        {
+            _receipts.LeaveSilentBehind(now);
+            Update(now);
+        }
+
+        if (!IsFull(now))
+        {
+            return false;
+        }
+
+        ScheduleCheck(now);
+        return true;
+    }
+
+    /// <summary>Looks for silent members, and repeats overdue requests.</summary>
+    public void Check(MonotonicTime now)
+    {
+        NextCheck = _receipts.Check(now) ? now + CheckInterval : MonotonicTime.Never;
+        Update(now);
+    }
+
+    /// <summary>Stops to await members that have gone.</summary>
+    public void OnViewChanged(MonotonicTime now)
+    {
+        if (_published > 0 && !IsEnabled)
+        {
+            Clear();
+        }
+
+        Update(now);
+    }
+
+    /// <summary>Ends the stream: nothing published so far is awaited.</summary>
+    public void Clear()
+    {
+        _underway.Clear();
+        _trailing.Clear();
+        _receipts.Clear();
+        (_open, _published, NextCheck) = (null, 0, MonotonicTime.Never);
+    }
+
+    /// <summary>Gets the least that a rumor counts. A node that retains more than the default must still not run further
+    /// ahead than the other members track.</summary>
+    private static double ShareOfRumor(GossipSettings settings) =>
+        1.0 / Math.Min(settings.RetainedRumorsLimit, GossipSettings.UsualWindowSize);
+
+    private bool IsFull(MonotonicTime now)
+    {
+        if (_trailing.TryPeek(out Step oldest) && (_published - oldest.Start >= _ceiling
+            || (HasWindow && now - oldest.Requested >= s_longestLag + _window.StepTime)))
+        {
+            return true;
+        }
+
+        return _underway.TryPeek(out Step next)
+            && _published - next.Start >= (HasWindow ? Math.Min(_window.Size, _ceiling) : _ceiling);
+    }
+
+    private void Update(MonotonicTime now)
+    {
+        if (_underway.Count + _trailing.Count == 0)
+        {
+            return;
+        }
+
+        _receipts.Update();
+        while (_underway.TryPeek(out Step step) && _receipts.TryPass(step.Last))
+        {
+            _trailing.Enqueue(_underway.Dequeue());
+            if (_receipts.IsAnyAwaited)
+            {
+                _window.OnConfirmed(now - step.Requested, _ceiling, now);
+            }
+        }
+
+        while (_trailing.TryPeek(out Step step) && step.Last <= _receipts.ConfirmedByAll)
+        {
+            _trailing.Dequeue();
+        }
+    }
+
+    private void ScheduleCheck(MonotonicTime now) => NextCheck = NextCheck.IsNever ? now + CheckInterval : NextCheck;
+
+    /// <summary>Divides the retention among the publishers: one half equally, the other by what each has in it, so that
+    /// many slow publishers leave room for a fast one.</summary>
+    private double FindShareOfRetention(MonotonicTime now)
+    {
+        int others = _store.Origins.Count(log => now - log.Receipts?.RequestedAt < s_publisherMemory);
+        double used = (double)_store.FindOrigin(group.Peers.Self)!.RetainedCount / Math.Max(1, _store.Count);
+        return (HasWindow ? SharedRetention : 1) * ((1.0 / (1 + others)) + used) / 2;
+    }
+
+    /// <summary>Consecutive rumors for which receipts were requested together.</summary>
+    /// <param name="Last">The number of the last one.</param>
+    /// <param name="Start">How much was published before the first one.</param>
+    /// <param name="Requested">When the receipts were requested.</param>
+    private readonly record struct Step(ulong Last, double Start, MonotonicTime Requested);
+}

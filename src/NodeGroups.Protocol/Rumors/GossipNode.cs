@@ -1,0 +1,19 @@
+using NodeGroups.Protocol;
+using NodeGroups.Protocol.Membership;
+
+namespace NodeGroups.Gossip;
+
+/// <summary>What all groups of a node share.</summary>
+internal sealed record GossipNode(
+    MachineSettings Settings,
+    NodeCounters Counters,
+    IEffects Effects,
+    Predicate<NodeId> IsClusterMember,
+    ConnectedPeers Connected)
+{
+    /// <summary>Gets the messages that have gathered.</summary>
+    public Outbox Outbox { get; } = new(Settings.RunBytes, Effects);
+
+    /// <summary>Gets the memory for large payloads.</summary>
+    public TransferBudget TransferBudget { get; } = new(Settings.Gossip.Large.BytesLimit, Counters);
+}
