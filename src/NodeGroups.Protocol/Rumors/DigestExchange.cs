@@ -256,10 +256,11 @@ internal sealed class DigestExchange(GroupScope scope, MissingRumors missing, Gr
             }
 
             log.RecordOffer(s);
-            budget -= s <= log.History ? 0 : 1;
-            FoundMissing |= s <= log.History
+            bool isHistory = s <= log.History;
+            budget -= isHistory ? 0 : 1;
+            FoundMissing |= isHistory && s < log.Window.Top
                 ? missing.AddHistory(log.Origin, s, from, now)
-                : missing.Add(log.Origin, s, from, now);
+                : missing.Add(log.Origin, s, from, now, isHistory);
         }
     }
 }

@@ -176,7 +176,7 @@ public sealed class DeliveryOrderTests
         probe.SetView(s_broadcast, 0, 1);
 
         probe.Receive(1, origin.SentOf<GossipDigest>().Single());
-        probe.Engine.Advance(default);
+        probe.Engine.Advance(GossipProbe.At(0.01));
 
         Assert.That(probe.SentOf<GossipPull>().Min(static pull => pull.Sequences[0]), Is.EqualTo(first));
     }

@@ -45,5 +45,7 @@ internal static class SampleMessages
             new byte[] { 2, 0, 7, 8, 0, 0, 1, 0, 9 });
         yield return new ReceiptRequest("orders", 128, 1152, 64);
         yield return new Receipt("orders", 1152);
+        yield return new FloorsRequest("orders");
+        yield return new Floors("orders", true, [new DigestEntry(new NodeId(3, 4), 5, 9, [2])]);
     }
 }

@@ -23,13 +23,13 @@ internal sealed class OriginWindow(int size)
 
     private ulong Capacity => (ulong)_bits.Length * 64;
 
-    /// <summary>Sets the first sequence whose loss counts, and raises the floor until the window contains it.</summary>
+    /// <summary>Sets the first sequence whose loss counts, and raises the floor until the window reaches it.</summary>
     public void CountLossesFrom(ulong sequence)
     {
         CountFrom = sequence;
         if (sequence > (ulong)size)
         {
-            RaiseFloor(sequence - (ulong)size, lost: null);
+            RaiseFloor(sequence - 1 - (ulong)size, lost: null);
         }
     }
 
