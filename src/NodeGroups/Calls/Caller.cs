@@ -31,7 +31,7 @@ internal sealed class Caller(INodeLoop loop, PendingCalls calls)
     /// <exception cref="ObjectDisposedException">The node stopped.</exception>
     public ValueTask<RawReply> CallAsync(OutgoingCall call, CancellationToken cancellationToken)
     {
-        if (MustWait(cancellationToken))
+        if (MustWait(call.Target, cancellationToken))
         {
             return CallSlowlyAsync(call, cancellationToken);
         }
@@ -60,7 +60,7 @@ internal sealed class Caller(INodeLoop loop, PendingCalls calls)
         TimeSpan timeout,
         CancellationToken cancellationToken)
     {
-        if (MustWait(cancellationToken))
+        if (MustWait(target, cancellationToken))
         {
             byte[] payload = WriteRequest(request, method.RequestFormat);
             return CallSlowlyAsync(
@@ -81,7 +81,7 @@ internal sealed class Caller(INodeLoop loop, PendingCalls calls)
     /// <exception cref="ObjectDisposedException">The node stopped.</exception>
     public ValueTask<TReply> CallAsync<TReply>(
         OutgoingCall call, ValueFormat<TReply> format, CancellationToken cancellationToken) =>
-        MustWait(cancellationToken)
+        MustWait(call.Target, cancellationToken)
             ? CallSlowlyAsync(call, format, cancellationToken)
             : CallAsync(call, ValueWaiter<TReply>.Take(format), cancellationToken);
 
@@ -127,8 +127,8 @@ internal sealed class Caller(INodeLoop loop, PendingCalls calls)
         _ => ReplyStatus.Faulted,
     };
 
-    private bool MustWait(CancellationToken cancellationToken) =>
-        Traces.HasListeners || loop.IsCongested
+    private bool MustWait(in Peer target, CancellationToken cancellationToken) =>
+        Traces.HasListeners || loop.IsCongested(target.Address)
         || loop.Stopped.IsCancellationRequested || cancellationToken.IsCancellationRequested;
 
     private ValueTask<TReply> CallAsync<TReply>(
@@ -158,7 +158,7 @@ internal sealed class Caller(INodeLoop loop, PendingCalls calls)
         CallResult result = CallResult.Cancelled;
         try
         {
-            await loop.PaceAsync(cancellationToken).ConfigureAwait(false);
+            await loop.PaceAsync(call.Target.Address, cancellationToken).ConfigureAwait(false);
             ReplyWaiter waiter = new();
             ValueTask posting = PostAsync(waiter, call, cancellationToken);
             RawReply reply = await WaitForRoomAsync(posting, waiter).ConfigureAwait(false);

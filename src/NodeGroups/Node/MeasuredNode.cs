@@ -33,7 +33,7 @@ internal sealed class MeasuredNode(NodeContext context, ReceivePump pump) : IMea
     [
         ("inputs", _runtime.QueuedInputs),
         ("handlers", _runtime.Dispatcher.Waiting),
-        ("frames", _runtime.Sender.Waiting),
+        ("frames", _runtime.Sender.Backlogs.Total),
         ("subscriptions", _runtime.Subscriptions.Unread),
     ];
 

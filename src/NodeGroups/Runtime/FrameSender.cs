@@ -8,31 +8,33 @@ namespace NodeGroups.Runtime;
 /// <summary>Encodes messages as frames and gives them to the transport without waiting for it. For the loop
 /// alone.</summary>
 /// <remarks>The transport copies the frame and completes at once unless the peer's queue is full. Such sends wait in
-/// the background, up to <see cref="WaitingLimit"/>; further frames are dropped and counted, and repair replaces
-/// them.</remarks>
+/// the background, up to a limit for each peer; further frames for that peer are dropped and counted.</remarks>
 internal sealed class FrameSender(ITransport transport, TimeProvider time, CancellationToken stopped)
 {
+    /// <summary>The number of frames that may wait for one peer.</summary>
     public const int WaitingLimit = 1024;
+
+    /// <summary>The number of waiting frames from which payloads of gossip are dropped. Repair replaces those, and the
+    /// remaining places stay free for calls, receipts and digests.</summary>
+    public const int PayloadWaitingLimit = 256;
 
     private readonly IBatchTransport? _batches = transport as IBatchTransport;
     private readonly ArrayBufferWriter<byte> _scratch = new(4096);
-    private readonly Lock _lock = new();
     private ProtocolMessage? _encoded;
-    private TaskCompletionSource? _room;
     private long _dropped;
-    private int _waiting;
 
     public long Dropped => Volatile.Read(ref _dropped);
 
-    /// <summary>The number of frames that wait for room in the queue of their peer.</summary>
-    public int Waiting => Volatile.Read(ref _waiting);
+    /// <summary>The frames that wait for room in the queue of their peer.</summary>
+    public PeerBacklogs Backlogs { get; } = new(time);
 
     public void Send(in Peer to, ProtocolMessage message)
     {
         try
         {
             Encode(to.Id, message);
-            SendEncoded(to.Address);
+            bool isPayload = message is RumorMessage or RumorRun or GossipChunk;
+            SendEncoded(to.Address, isPayload ? PayloadWaitingLimit : WaitingLimit);
         }
         catch (Exception exception) when (exception is not OutOfMemoryException)
         {
@@ -46,7 +48,7 @@ internal sealed class FrameSender(ITransport transport, TimeProvider time, Cance
         {
             Restart();
             MessageCodec.Encode(to.Id, callId, request, _scratch);
-            SendEncoded(to.Address);
+            SendEncoded(to.Address, WaitingLimit);
         }
         catch (Exception exception) when (exception is not OutOfMemoryException)
         {
@@ -60,7 +62,7 @@ internal sealed class FrameSender(ITransport transport, TimeProvider time, Cance
         {
             Restart();
             MessageCodec.Encode(to.Id, callId, reply, _scratch);
-            SendEncoded(to.Address);
+            SendEncoded(to.Address, WaitingLimit);
         }
         catch (Exception exception) when (exception is not OutOfMemoryException)
         {
@@ -68,25 +70,18 @@ internal sealed class FrameSender(ITransport transport, TimeProvider time, Cance
         }
     }
 
-    /// <inheritdoc cref="INodeLoop.IsCongested"/>
-    public bool IsCongested => Volatile.Read(ref _waiting) >= WaitingLimit / 4;
-
-    /// <inheritdoc cref="INodeLoop.PaceAsync"/>
-    public ValueTask PaceAsync(CancellationToken cancellationToken) =>
-        !IsCongested ? ValueTask.CompletedTask : PaceSlowlyAsync(cancellationToken);
-
     /// <summary>Ends a batch of the loop: what was sent in it leaves now.</summary>
     public void EndBatch() => _batches?.EndBatch();
 
-    private void SendEncoded(NodeAddress to)
+    private void SendEncoded(NodeAddress to, int waitingLimit)
     {
-        if (Volatile.Read(ref _waiting) >= WaitingLimit)
+        if (Backlogs.HasReached(to, waitingLimit))
         {
             SendOrDrop(to);
         }
         else
         {
-            Observe(SendAsync(to, stopped));
+            Observe(to, SendAsync(to, stopped));
         }
     }
 
@@ -127,10 +122,10 @@ internal sealed class FrameSender(ITransport transport, TimeProvider time, Cance
         using CancellationTokenSource now = new();
         ValueTask sending = SendAsync(to, now.Token);
         now.Cancel();
-        Observe(sending);
+        Observe(to, sending);
     }
 
-    private void Observe(ValueTask sending)
+    private void Observe(NodeAddress to, ValueTask sending)
     {
         if (sending.IsCompletedSuccessfully)
         {
@@ -138,25 +133,11 @@ internal sealed class FrameSender(ITransport transport, TimeProvider time, Cance
             return;
         }
 
-        Interlocked.Increment(ref _waiting);
-        _ = ObserveAsync(sending);
+        Backlogs.Add(to);
+        _ = ObserveAsync(to, sending);
     }
 
-    private async ValueTask PaceSlowlyAsync(CancellationToken cancellationToken)
-    {
-        Task room;
-        lock (_lock)
-        {
-            _room ??= new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-            room = _room.Task;
-        }
-
-        Task limit = Task.Delay(TimeSpan.FromMilliseconds(50), time, cancellationToken);
-        await Task.WhenAny(room, limit).ConfigureAwait(false);
-        cancellationToken.ThrowIfCancellationRequested();
-    }
-
-    private async Task ObserveAsync(ValueTask sending)
+    private async Task ObserveAsync(NodeAddress to, ValueTask sending)
     {
         try
         {
@@ -167,16 +148,6 @@ internal sealed class FrameSender(ITransport transport, TimeProvider time, Cance
             Interlocked.Increment(ref _dropped);
         }
 
-        if (Interlocked.Decrement(ref _waiting) < WaitingLimit / 8)
-        {
-            TaskCompletionSource? room;
-            lock (_lock)
-            {
-                room = _room;
-                _room = null;
-            }
-
-            room?.TrySetResult();
-        }
+        Backlogs.Remove(to);
     }
 }

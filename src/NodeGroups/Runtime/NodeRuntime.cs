@@ -100,8 +100,6 @@ internal sealed class NodeRuntime : INodeLoop, IDisposable
 
     public MonotonicTime BatchStarted { get; private set; }
 
-    public bool IsCongested => Sender.IsCongested;
-
     public TimeSpan Uptime => _timeProvider.GetElapsedTime(_origin);
 
     /// <summary>Starts the machine, before anything can be posted.</summary>
@@ -114,7 +112,10 @@ internal sealed class NodeRuntime : INodeLoop, IDisposable
         Arm();
     }
 
-    public ValueTask PaceAsync(CancellationToken cancellationToken) => Sender.PaceAsync(cancellationToken);
+    public bool IsCongested(NodeAddress target) => Sender.Backlogs.HoldsCall(target);
+
+    public ValueTask PaceAsync(NodeAddress target, CancellationToken cancellationToken) =>
+        Sender.Backlogs.PaceCallAsync(target, cancellationToken);
 
     public void Post(NodeCommand command, ReadTime time = ReadTime.Now) => _mailbox.Post(Input.Of(command), time);
 

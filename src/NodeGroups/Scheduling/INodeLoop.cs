@@ -22,11 +22,12 @@ internal interface INodeLoop
     /// <summary>The largest payload that fits a frame beside its header and names.</summary>
     int PayloadLimit { get; }
 
-    /// <summary>Whether the queues of peers are so full that new work has to wait in <see cref="PaceAsync"/>.</summary>
-    bool IsCongested { get; }
+    /// <summary>Returns whether a peer's queue is so full that a call to it has to wait in
+    /// <see cref="PaceAsync"/>.</summary>
+    bool IsCongested(NodeAddress target);
 
-    /// <summary>Waits while the loop is congested, for a limited time: one blocked peer must not stop all.</summary>
-    ValueTask PaceAsync(CancellationToken cancellationToken);
+    /// <summary>Waits for a limited time while a peer's queue is full.</summary>
+    ValueTask PaceAsync(NodeAddress target, CancellationToken cancellationToken);
 
     void Post(NodeCommand command, ReadTime time = ReadTime.Now);
 

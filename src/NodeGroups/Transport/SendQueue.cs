@@ -50,6 +50,14 @@ internal sealed class SendQueue(TransportLimits limits, TransportCounters counte
         other._waiters.Admit(other._bulk);
     }
 
+    /// <summary>Drops the frames of the application, also those whose senders wait. Frames of membership
+    /// stay.</summary>
+    public void DropBulk(TransportDropReason reason)
+    {
+        counters.Dropped(reason, _bulk.Clear());
+        Drop(reason, onlyWaiting: true);
+    }
+
     /// <summary>Drops all frames.</summary>
     /// <param name="reason">The reason to count.</param>
     /// <param name="onlyWaiting">True to drop only frames whose senders wait.</param>

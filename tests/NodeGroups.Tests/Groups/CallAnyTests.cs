@@ -50,9 +50,9 @@ internal sealed class CallAnyTests
 
         public int PayloadLimit => 1000;
 
-        public bool IsCongested => false;
+        public bool IsCongested(NodeAddress target) => false;
 
-        public ValueTask PaceAsync(CancellationToken cancellationToken) => ValueTask.CompletedTask;
+        public ValueTask PaceAsync(NodeAddress target, CancellationToken cancellationToken) => default;
 
         public void Post(NodeCommand command, ReadTime time = ReadTime.Now)
         {

@@ -35,6 +35,49 @@ internal sealed class FrameSenderTests
         Check(node, stuck.Address);
     }
 
+    [Test]
+    public async Task Payloads_should_be_dropped_before_calls_and_for_their_own_peer_alone()
+    {
+        await using TestNode node = await TestNode.OpenAsync(TcpTransportFactory.Instance, 1, limits: Small);
+        using Socket first = RawPeer.Listen(out NodeAddress stuck);
+        using Socket second = RawPeer.Listen(out NodeAddress other);
+        FrameSender sender = new(node.Transport, TimeProvider.System, node.Cancel);
+        RumorMessage rumor = new(GroupName.All, node.Id, 1, 1, RumorKind.Message, "t", new byte[4000]);
+        for (int i = 0; i < 1 + FrameSender.PayloadWaitingLimit + 10; i++)
+        {
+            sender.Send(new Peer(new NodeId(2, 2), stuck), rumor);
+        }
+
+        sender.Send(new Peer(new NodeId(2, 2), stuck), new CallCancel(1));
+        sender.Send(new Peer(new NodeId(3, 3), other), rumor);
+        sender.Send(new Peer(new NodeId(3, 3), other), rumor);
+
+        Assert.That((sender.Dropped, sender.Backlogs.Total), Is.EqualTo((10, FrameSender.PayloadWaitingLimit + 2)));
+        Assert.That((sender.Backlogs.HoldsCall(stuck), sender.Backlogs.HoldsCall(other)), Is.EqualTo((true, false)));
+    }
+
+    [Test]
+    public async Task Frames_and_waiters_of_a_dead_member_should_be_dropped_except_those_of_membership()
+    {
+        await using TestNode node = await TestNode.OpenAsync(TcpTransportFactory.Instance, 1, limits: Small);
+        using Socket listener = RawPeer.Listen(out NodeAddress address);
+        byte[] probe = TestNode.Frame(3, membership: true);
+        await node.Transport.SendAsync(address, TestNode.Frame(1, 4000), node.Cancel);
+        Task waiting = node.Transport.SendAsync(address, TestNode.Frame(2, 4000), node.Cancel).AsTask();
+        await node.Transport.SendAsync(address, probe, node.Cancel);
+        Assert.That(waiting.IsCompleted, Is.False);
+
+        ((IInspectableTransport)node.Transport).Abandon(
+            new Member(new NodeId(2, 2), "dead", address, MemberStatus.Dead, 0, []));
+
+        await waiting;
+        Assert.That(node.Counters.FramesDropped, Is.EqualTo(2));
+        using RawPeer peer = new(await listener.AcceptAsync(node.Cancel), node.Cancel);
+        await peer.ReadHandshakeAsync();
+        await peer.SendAsync(RawPeer.Introduce(HandshakeKind.Accept, 2, address, default));
+        Assert.That(await peer.ReadAsync(64), Is.EqualTo(probe));
+    }
+
     private static void Check(TestNode node, NodeAddress stuck)
     {
         const int dropped = 100;

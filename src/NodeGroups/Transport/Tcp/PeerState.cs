@@ -147,6 +147,20 @@ internal sealed class PeerState(TcpTransport transport)
         }
     }
 
+    /// <summary>Drops the application's frames for a dead member, unless another node has answered here
+    /// since.</summary>
+    public void DropBulkFor(NodeId dead)
+    {
+        lock (_gate)
+        {
+            NodeId known = _current?.Remote.Id ?? _lastId;
+            if (known == dead || known.IsNone)
+            {
+                _queue.DropBulk(TransportDropReason.Unreachable);
+            }
+        }
+    }
+
     /// <summary>Returns the reason for a dial that starts now.</summary>
     public DialKind GetDialKind()
     {

@@ -66,10 +66,12 @@ internal sealed class TcpPeer(TcpTransport transport, NodeAddress address)
         return connection.Draining;
     }
 
-    /// <summary>Breaks the connection to a member, without a signal. Frames that wait go over a new one.</summary>
+    /// <summary>Breaks the connection to a dead member, without a signal, and drops the application's frames for it.
+    /// Frames of membership go over a new connection, as they let a member that lives return.</summary>
     public void Abandon(Member member)
     {
         _name = member.Name;
+        State.DropBulkFor(member.Id);
         if (State.Current is { } current && current.Remote.Id == member.Id)
         {
             PeerActions actions = State.Detach(current, isQuiet: true);
