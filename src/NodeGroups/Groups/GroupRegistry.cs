@@ -53,6 +53,8 @@ internal sealed class GroupRegistry(NodeContext context, LedgerKeeper ledgers, C
     /// groups.</exception>
     public GroupState Join(GroupName group, GroupOptions? options, out bool isFirst)
     {
+        // Invalid options are refused before anything has changed.
+        _ = options?.ToGossip();
         lock (_changes)
         {
             GroupState state = _groups.GetOrAdd(group);
@@ -115,6 +117,8 @@ internal sealed class GroupRegistry(NodeContext context, LedgerKeeper ledgers, C
             GroupArguments.ThrowIfNowhere(member, nameof(members));
         }
 
+        // Invalid options are refused before anything has changed.
+        _ = options?.ToGossip();
         context.ThrowIfStopping();
         lock (_changes)
         {

@@ -1,4 +1,5 @@
 using Microsoft.Extensions.Configuration;
+using NodeGroups.Delivery;
 using NodeGroups.Protocol;
 using NodeGroups.Transport;
 
@@ -37,7 +38,9 @@ internal sealed class OptionsReader(NodeOptions options)
             ["GroupDefaults:Fanout"] = static (options, text) =>
                 options.GroupDefaults = options.GroupDefaults with { Fanout = Fanout.Parse(text) },
             ["GroupDefaults:SlowReceivers"] = static (options, text) =>
-                options.GroupDefaults = options.GroupDefaults with { SlowReceivers = ReadPolicy(text) },
+                options.GroupDefaults = options.GroupDefaults with { SlowReceivers = ReadName<SlowReceiverPolicy>(text) },
+            ["GroupDefaults:Order"] = static (options, text) =>
+                options.GroupDefaults = options.GroupDefaults with { Order = ReadName<MessageOrder>(text) },
             ["Processes:ChildLimit"] = static (options, text) =>
                 options.Processes.ChildLimit = SettingText.Read<int>(text),
             ["Processes:SpawnConcurrencyLimit"] = static (options, text) =>
@@ -157,11 +160,11 @@ internal sealed class OptionsReader(NodeOptions options)
     private static bool IsFromEnvironment(IConfigurationSection setting) =>
         setting.Value is { } text && Environment.GetEnvironmentVariable(setting.Key) == text;
 
-    private static SlowReceiverPolicy ReadPolicy(string text) =>
-        Enum.TryParse(text, ignoreCase: true, out SlowReceiverPolicy policy) && Enum.IsDefined(policy)
-            ? policy
-            : throw new FormatException(
-                $"'{text}' is not one of {string.Join(", ", Enum.GetNames<SlowReceiverPolicy>())}.");
+    private static TEnum ReadName<TEnum>(string text)
+        where TEnum : struct, Enum =>
+        Enum.TryParse(text, ignoreCase: true, out TEnum value) && Enum.IsDefined(value)
+            ? value
+            : throw new FormatException($"'{text}' is not one of {string.Join(", ", Enum.GetNames<TEnum>())}.");
 
     /// <summary>A section or list with a reader of its own.</summary>
     /// <param name="Read">Reads it into the options, and adds a sentence for each mistake.</param>

@@ -18,7 +18,8 @@ internal sealed record GroupOptionsData(string Strategy, string Parameters, stri
             : null;
     }
 
-    /// <summary>Finds the strategy among the node's own and the library's.</summary>
+    /// <summary>Finds the strategy among the node's own and the library's. Options that are not sent are the
+    /// node's defaults.</summary>
     /// <exception cref="CallRefusedException">This node does not know the strategy or its parameters.</exception>
     public GroupOptions ToOptions(NodeOptions node)
     {
@@ -32,7 +33,7 @@ internal sealed record GroupOptionsData(string Strategy, string Parameters, stri
         GossipStrategy? strategy = node.Strategies.FirstOrDefault(own => own.Name == Strategy)
             ?? GossipStrategies.FromText(Strategy, Parameters);
         return strategy is not null && strategy.Parameters == Parameters
-            ? new GroupOptions { Strategy = strategy, Fanout = fanout }
+            ? node.GroupDefaults with { Strategy = strategy, Fanout = fanout }
             : throw new CallRefusedException(CallResult.Refused, DescribeUnknown(node));
     }
 

@@ -143,7 +143,9 @@ internal sealed class LedgerComparer(NodeContext context, ILogger logger)
 
         try
         {
-            GroupOptions options = data.ToOptions(context.Runtime.Options);
+            // How this node receives is its own choice, so only the way of sending is adopted.
+            GroupOptions theirs = data.ToOptions(context.Runtime.Options);
+            GroupOptions options = state.Options with { Strategy = theirs.Strategy, Fanout = theirs.Fanout };
             state.Options = options;
             context.Runtime.Execute(new ConfigureGroup(group, options.ToGossip()));
         }

@@ -19,8 +19,8 @@ internal sealed class OptionsMistakeTests
         "Node:ProbeIntervall is not a setting. Did you mean Node:Membership:ProbeInterval?")]
     [TestCase(
         """{ "GroupDefaults": { "Fan": 3, "Colour": "red" } }""",
-        "Node:GroupDefaults:Colour is not a setting; there are: Strategy, Fanout, SlowReceivers.",
-        "Node:GroupDefaults:Fan is not a setting; there are: Strategy, Fanout, SlowReceivers.")]
+        "Node:GroupDefaults:Colour is not a setting; there are: Strategy, Fanout, SlowReceivers, Order.",
+        "Node:GroupDefaults:Fan is not a setting; there are: Strategy, Fanout, SlowReceivers, Order.")]
     [TestCase(
         """{ "Security": { "KeyFiel": "a" } }""",
         "Node:Security:KeyFiel is not a setting. Did you mean Node:Security:KeyFile?")]

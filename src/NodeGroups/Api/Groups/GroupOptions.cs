@@ -1,3 +1,4 @@
+using NodeGroups.Delivery;
 using NodeGroups.Protocol;
 
 namespace NodeGroups;
@@ -22,10 +23,24 @@ public sealed record GroupOptions
     /// later.</value>
     public SlowReceiverPolicy SlowReceivers { get; init; }
 
+    /// <summary>Gets the order in which this node receives the group's messages.</summary>
+    /// <value><see cref="MessageOrder.Publisher"/> by default.</value>
+    /// <remarks>Each member chooses for itself, whatever the publishers have chosen.</remarks>
+    public MessageOrder Order { get; init; }
+
     internal GroupGossipOptions ToGossip()
     {
         ArgumentNullException.ThrowIfNull(Strategy);
         ArgumentNullException.ThrowIfNull(Fanout);
-        return new GroupGossipOptions(Strategy, Fanout);
+        if (!Enum.IsDefined(Order))
+        {
+            throw new ArgumentOutOfRangeException(nameof(Order), Order, "The order must be Publisher or Arrival.");
+        }
+
+        return new GroupGossipOptions(Strategy, Fanout)
+        {
+            Order = Order,
+            AwaitsSilentMembers = SlowReceivers == SlowReceiverPolicy.HoldPublishers,
+        };
     }
 }

@@ -50,7 +50,9 @@ internal static class NodeOptionsValidator
                 (options.TimeProvider is not null, "TimeProvider must not be null."),
                 (options.LoggerFactory is not null, "LoggerFactory must not be null."),
                 (options.GroupDefaults is { Strategy: not null, Fanout: not null },
-                    "GroupDefaults must have a Strategy and a Fanout.")),
+                    "GroupDefaults must have a Strategy and a Fanout."),
+                (options.GroupDefaults is null || Enum.IsDefined(options.GroupDefaults.Order),
+                    "GroupDefaults.Order must be Publisher or Arrival.")),
         ];
     }
 
