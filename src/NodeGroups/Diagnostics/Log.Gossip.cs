@@ -7,7 +7,8 @@ internal static partial class GossipLog
 {
     [LoggerMessage(1200, LogLevel.Warning,
         "This node has lost rumors, {Detail}: they left the window or the retention before it could fetch them. "
-        + "Publish more slowly, or raise these limits.")]
+        + "Publish more slowly, or raise Gossip.Retention, Gossip.RetainedRumorsLimit (up to 262,144) or "
+        + "Gossip.RetainedBytesLimit on all members.")]
     public static partial void RumorLost(ILogger logger, string detail);
 
     [LoggerMessage(1201, LogLevel.Error, "A gossip strategy failed, and its decision was skipped: {Detail}")]
