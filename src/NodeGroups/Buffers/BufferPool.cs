@@ -10,8 +10,16 @@ namespace NodeGroups.Runtime;
 /// <param name="time">The clock.</param>
 internal sealed class BufferPool(long bytesLimit, TimeProvider time)
 {
+    /// <summary>The byte with which returned arrays are filled if <see cref="OverwritesReturned"/> is set.</summary>
+    public const byte Filler = 0xDD;
+
     private const int SmallestPower = 13;
     private const int LargestPower = 18;
+
+    /// <summary>Whether every returned array is overwritten. Tests switch this on, so that whoever reads an array
+    /// after its return fails at once, and not only when another thread happens to rent it.</summary>
+    public static readonly bool OverwritesReturned =
+        AppContext.TryGetSwitch("NodeGroups.OverwriteReturnedBuffers", out bool isOn) && isOn;
 
     private static readonly TimeSpan s_memory = TimeSpan.FromSeconds(10);
 
@@ -45,6 +53,11 @@ internal sealed class BufferPool(long bytesLimit, TimeProvider time)
 
     public void Return(byte[] array)
     {
+        if (OverwritesReturned)
+        {
+            array.AsSpan().Fill(Filler);
+        }
+
         int power = PowerOf(array.Length);
         if (power is < SmallestPower or > LargestPower)
         {
