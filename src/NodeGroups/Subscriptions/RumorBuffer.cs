@@ -40,6 +40,15 @@ internal sealed class RumorBuffer(int limit, long bytesLimit)
     /// <returns>The number of rumors dropped for it.</returns>
     public int Add(RumorRun run) => Add(new BufferedRun(run), isOldest: false);
 
+    /// <summary>Counts rumors that were dropped before they could be added.</summary>
+    public void CountDropped(long rumors)
+    {
+        lock (_lock)
+        {
+            _dropped += rumors;
+        }
+    }
+
     /// <summary>Takes the oldest rumor with the rest of its run, if there is one.</summary>
     public bool TryTakeRun(out BufferedRun run)
     {

@@ -50,6 +50,13 @@ internal abstract class Subscription
     /// <inheritdoc cref="Offer(RumorMessage)"/>
     public void Offer(RumorRun run) => Table.CountDropped(_buffer.Add(run));
 
+    /// <summary>Counts as dropped the rumors that were evicted while they waited for this subscription.</summary>
+    public void CountEvicted(long rumors)
+    {
+        _buffer.CountDropped(rumors);
+        Table.CountDropped(rumors);
+    }
+
     /// <summary>Notifies the group if this subscription has fallen behind, caught up or ended. Posts to the
     /// loop.</summary>
     /// <remarks>The loop and readers call this at the same time, after each change of the buffer. So it checks again

@@ -40,7 +40,7 @@ internal sealed class SubscriptionTable(GossipSettings settings, TimeProvider ti
 
     public UnreadableLog UnreadableLog => unreadable;
 
-    public void CountDropped(int rumors)
+    public void CountDropped(long rumors)
     {
         if (rumors > 0)
         {
@@ -58,6 +58,7 @@ internal sealed class SubscriptionTable(GossipSettings settings, TimeProvider ti
 
             // Before the subscription is in the table, so that no newer rumor overtakes these.
             _early.Take(key.Group, key.Topic).ForEach(subscription.Offer);
+            subscription.CountEvicted(_early.TakeEvicted(key));
             _subscriptions[key] = [.. _subscriptions.GetValueOrDefault(key, []), subscription];
         }
 
@@ -176,7 +177,7 @@ internal sealed class SubscriptionTable(GossipSettings settings, TimeProvider ti
             _early.Expire();
             _former.Expire();
             _isExpiryDue = false;
-            if (_early.Count + _former.Count > 0)
+            if (!_early.IsEmpty || _former.Count > 0)
             {
                 ExpireLater();
             }

@@ -154,6 +154,49 @@ internal sealed class EarlyRumorTests
         RumorMessage Create(ulong sequence, int bytes) =>
             new(group, NodeId.None, sequence, 0, RumorKind.Message, "news", new byte[bytes]);
     }
+
+    [Test]
+    public async Task Busy_topic_should_not_displace_a_quiet_one_and_its_first_subscription_should_count_evictions()
+    {
+        await using TestCluster cluster = new();
+        Node node = await cluster.StartAsync("alpha");
+        int limit = node.Runtime.Options.Gossip.RetainedRumorsLimit;
+        for (int i = 0; i < 10 + limit; i++)
+        {
+            await node.All.GossipAsync(i < 10 ? s_news : s_mark, i, cluster.Token);
+        }
+
+        node.Runtime.CatchUp();
+        await using ISubscription<int> quiet = node.All.Subscribe(s_news);
+        await using ISubscription<int> busy = node.All.Subscribe(s_mark);
+        await using ISubscription<int> second = node.All.Subscribe(s_mark);
+
+        Assert.That((quiet.Dropped, busy.Dropped, second.Dropped), Is.EqualTo((0, 10, 0)));
+        Assert.That(
+            await quiet.Take(10).Select(static rumor => rumor.Value).ToArrayAsync(cluster.Token),
+            Is.EqualTo(Enumerable.Range(0, 10)));
+        Rumor<int> oldest = await busy.FirstAsync(cluster.Token);
+        Assert.That((oldest.Value, oldest.DroppedBefore), Is.EqualTo((20, 10)));
+    }
+
+    [Test]
+    public void Topic_that_is_largest_by_bytes_should_be_evicted_and_counted_for_the_retention()
+    {
+        FakeTimeProvider time = new();
+        GossipSettings settings = new() { RetainedRumorsLimit = 100, RetainedBytesLimit = 100 };
+        EarlyRumors early = new(settings, time);
+        foreach ((string topic, int bytes) in new[] { ("small", 1), ("small", 1), ("large", 99), ("huge", 200) })
+        {
+            early.Add(new RumorMessage("g", NodeId.None, 1, 0, RumorKind.Message, topic, new byte[bytes]));
+        }
+
+        Assert.That(early.Take("g", "small"), Has.Count.EqualTo(2));
+        Assert.That((early.TakeEvicted(new TopicKey("g", "large")), early.IsEmpty), Is.EqualTo((1, false)));
+        time.Advance(2 * settings.Retention);
+        early.Expire();
+        Assert.That(early.IsEmpty, Is.True);
+    }
+
     /// <summary>Advances in steps, as a timer that is set again counts from when it fired.</summary>
     private static void Advance(FakeTimeProvider time, TimeSpan by)
     {

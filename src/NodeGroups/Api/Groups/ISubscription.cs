@@ -14,6 +14,8 @@ public interface ISubscription<T> : IAsyncEnumerable<Rumor<T>>, IAsyncDisposable
     Topic<T> Topic { get; }
 
     /// <summary>Gets how many messages were dropped because the buffer was full.</summary>
+    /// <remarks>A topic's first subscription also counts those for which there was no room before it was
+    /// made.</remarks>
     long Dropped { get; }
 
     /// <summary>Gets how many messages were dropped because they could not be deserialized. Log event 1204 has the
