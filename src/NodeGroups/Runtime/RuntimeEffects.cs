@@ -14,6 +14,8 @@ internal sealed class RuntimeEffects(NodeRuntime runtime, ILogger logger) : IEff
         () => runtime.Groups.GetOrAdd(GroupName.All).View.Members.Count,
         runtime.History);
 
+    private readonly DeadMembers _dead = new();
+
     /// <inheritdoc cref="NoticeLog.Flush"/>
     public void FlushLog() => _notices.Flush();
 
@@ -35,6 +37,12 @@ internal sealed class RuntimeEffects(NodeRuntime runtime, ILogger logger) : IEff
         }
 
         runtime.Groups.Publish(change, runtime.Machine);
+
+        // Nobody knows the last numbers of a dead member, nor all that one has published while it was cut off.
+        if (_dead.Record(change))
+        {
+            runtime.Subscriptions.WarnOfLoss(change.Group);
+        }
     }
 
     public void Joined() => runtime.Joined.TrySetResult();
@@ -61,6 +69,8 @@ internal sealed class RuntimeEffects(NodeRuntime runtime, ILogger logger) : IEff
         }
     }
 
+    public void ReportLoss(RumorId first, long count) => runtime.Subscriptions.ReportLoss(first, count);
+
     public void Published(long token, RumorId rumor) => runtime.Publications.Remove(token)?.TrySetResult(rumor);
 
     public void TransferChanged(TransferProgress progress) =>
@@ -80,5 +90,14 @@ internal sealed class RuntimeEffects(NodeRuntime runtime, ILogger logger) : IEff
     public void ProbeAnswered(NodeId member, TimeSpan roundTrip) =>
         RuntimeDiagnostics.ProbeAnswered(runtime.MetricTag, roundTrip);
 
-    public void Notify(ProtocolNotice notice) => _notices.Write(notice);
+    public void Notify(ProtocolNotice notice)
+    {
+        // Members that took this node for failed may have sent it nothing meanwhile, in any group.
+        if (notice.Kind == ProtocolNoticeKind.SelfRefuted)
+        {
+            runtime.Subscriptions.WarnOfLoss(group: default);
+        }
+
+        _notices.Write(notice);
+    }
 }

@@ -24,12 +24,16 @@ internal sealed class FormerTopics(GossipSettings settings, TimeProvider timePro
     }
 
     /// <summary>Removes a topic that has a subscription again, or has expired.</summary>
-    public void Remove(TopicKey topic)
+    /// <returns>False if the topic is not one of these.</returns>
+    public bool Remove(TopicKey topic)
     {
-        if (_topics.Remove(topic, out LinkedListNode<Former>? former))
+        if (!_topics.Remove(topic, out LinkedListNode<Former>? former))
         {
-            _order.Remove(former);
+            return false;
         }
+
+        _order.Remove(former);
+        return true;
     }
 
     /// <summary>Restarts the retention time of a topic for which a rumor has arrived.</summary>

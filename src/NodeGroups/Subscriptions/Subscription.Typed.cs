@@ -8,12 +8,9 @@ internal sealed class Subscription<T>(
     SubscriptionTable table, GroupName group, Topic<T> topic, SubscriptionOptions options, ReaderPressure? pressure)
     : Subscription(table, group, topic.Name, options, pressure), ISubscription<T>
 {
-    private long _unreadable;
     private long _logged;
 
     public Topic<T> Topic { get; } = topic;
-
-    public long Unreadable => Volatile.Read(ref _unreadable);
 
     public IAsyncEnumerator<Rumor<T>> GetAsyncEnumerator(CancellationToken cancellationToken = default) =>
         new Reader(this, cancellationToken);
@@ -32,10 +29,15 @@ internal sealed class Subscription<T>(
         {
             if (Read(rumor.Payload, out T? value) is not { } cause)
             {
-                return new Rumor<T>(value!, rumor.Id, rumor.First.Hops) { DroppedBefore = TakeDropped() };
+                RumorId id = rumor.Id;
+                return new Rumor<T>(value!, id, rumor.First.Hops)
+                {
+                    DroppedBefore = TakeDropped(),
+                    LostBefore = TakeLost(id),
+                };
             }
 
-            long count = Interlocked.Increment(ref _unreadable);
+            long count = CountUnreadable();
             Table.UnreadableLog.Write(rumor.ToMessage(), typeof(T), cause, count, ref _logged);
         }
 

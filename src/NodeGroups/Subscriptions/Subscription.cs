@@ -1,3 +1,4 @@
+using NodeGroups.Delivery;
 using NodeGroups.Protocol;
 
 namespace NodeGroups.Runtime;
@@ -9,6 +10,8 @@ internal abstract class Subscription
     public const int UnderwayLimit = 65_536;
 
     private readonly RumorBuffer _buffer;
+    private readonly LossLedger _gaps = new();
+    private readonly LossTotals _missed = new();
     private readonly ReaderPressure? _pressure;
     private readonly int _limit;
     private readonly long _bytesLimit;
@@ -34,6 +37,10 @@ internal abstract class Subscription
 
     public long Dropped => _buffer.Dropped;
 
+    public long Lost => _missed.Lost;
+
+    public long Unreadable => _missed.Unreadable;
+
     public int Unread => _buffer.Count;
 
     /// <summary>Whether the buffer is three quarters full, by number or bytes.</summary>
@@ -45,17 +52,31 @@ internal abstract class Subscription
         _buffer.Count <= _limit * 0.25 && _buffer.Bytes <= _bytesLimit * 0.25;
 
     /// <summary>Buffers a rumor. The caller must then call <see cref="UpdatePressure"/>, holding no lock.</summary>
-    public void Offer(RumorMessage rumor) => Table.CountDropped(_buffer.Add(rumor));
+    public void Offer(RumorMessage rumor) => ReportDropped(_buffer.Add(rumor));
 
     /// <inheritdoc cref="Offer(RumorMessage)"/>
-    public void Offer(RumorRun run) => Table.CountDropped(_buffer.Add(run));
+    public void Offer(RumorRun run) => ReportDropped(_buffer.Add(run));
 
     /// <summary>Counts as dropped the rumors that were evicted while they waited for this subscription.</summary>
     public void CountEvicted(long rumors)
     {
         _buffer.CountDropped(rumors);
-        Table.CountDropped(rumors);
+        ReportDropped(rumors);
     }
+
+    /// <summary>Records consecutive rumors of the group that this node has given up.</summary>
+    public void ReportLoss(RumorId first, long count)
+    {
+        _gaps.Add(first, count);
+        _missed.AddLost(count);
+    }
+
+    /// <inheritdoc cref="LossTotals.Warn"/>
+    public void WarnOfLoss() => _missed.Warn();
+
+    /// <inheritdoc cref="ISubscription{T}.WatchLossAsync"/>
+    public IAsyncEnumerable<LossReport> WatchLossAsync(CancellationToken cancellationToken = default) =>
+        _missed.WatchAsync(cancellationToken);
 
     /// <summary>Notifies the group if this subscription has fallen behind, caught up or ended. Posts to the
     /// loop.</summary>
@@ -102,6 +123,7 @@ internal abstract class Subscription
     {
         _hasEnded = true;
         _buffer.End(discards: false);
+        _missed.End();
         UpdatePressure();
     }
 
@@ -117,6 +139,7 @@ internal abstract class Subscription
             if (_buffer.TryTakeRun(out BufferedRun run))
             {
                 _ = TakeDropped();
+                _ = TakeLost(run.NextId);
                 Read(run, handler, cancellationToken);
             }
             else if (WhenFilled() is { } filled)
@@ -136,6 +159,12 @@ internal abstract class Subscription
         long dropped = Dropped;
         return dropped == _reported ? 0 : dropped - Interlocked.Exchange(ref _reported, dropped);
     }
+
+    /// <inheritdoc cref="LossLedger.TakeBefore"/>
+    protected long TakeLost(in RumorId rumor) => _gaps.TakeBefore(rumor);
+
+    /// <inheritdoc cref="LossTotals.AddUnreadable"/>
+    protected long CountUnreadable() => _missed.AddUnreadable();
 
     /// <inheritdoc cref="RumorBuffer.WhenFilled"/>
     protected Task? WhenFilled() => _buffer.WhenFilled();
@@ -160,6 +189,15 @@ internal abstract class Subscription
         End();
     }
 
+    private void ReportDropped(long rumors)
+    {
+        if (rumors > 0)
+        {
+            Table.CountDropped(rumors);
+            _missed.AddDropped(rumors);
+        }
+    }
+
     private void Read(BufferedRun run, Action<ReadOnlySpan<byte>, RumorId> handler, CancellationToken cancellationToken)
     {
         try
@@ -179,7 +217,7 @@ internal abstract class Subscription
         }
         finally
         {
-            Table.CountDropped(run.Count > 0 ? _buffer.PutBack(run) : 0);
+            ReportDropped(run.Count > 0 ? _buffer.PutBack(run) : 0);
             UpdatePressure();
         }
     }

@@ -5,7 +5,8 @@ using NodeGroups.Protocol;
 namespace NodeGroups.Runtime;
 
 /// <summary>The subscriptions of a node. Thread-safe; delivery takes no lock.</summary>
-/// <remarks>The first subscription of a topic also gets the rumors that arrived before it.</remarks>
+/// <remarks>The first subscription of a topic also gets the rumors that arrived before it, and learns of the
+/// losses among them.</remarks>
 /// <param name="settings">How long and how much to retain.</param>
 /// <param name="timeProvider">The clock.</param>
 /// <param name="unreadable">Reports messages that a subscription cannot read.</param>
@@ -15,6 +16,7 @@ internal sealed class SubscriptionTable(GossipSettings settings, TimeProvider ti
     private readonly LoopLock _lock = new();
     private readonly EarlyRumors _early = new(settings, timeProvider);
     private readonly FormerTopics _former = new(settings, timeProvider);
+    private readonly RecentLosses _losses = new(settings, timeProvider);
     private ITimer? _expiry;
     private bool _isExpiryDue;
     private long _dropped;
@@ -40,13 +42,7 @@ internal sealed class SubscriptionTable(GossipSettings settings, TimeProvider ti
 
     public UnreadableLog UnreadableLog => unreadable;
 
-    public void CountDropped(long rumors)
-    {
-        if (rumors > 0)
-        {
-            Interlocked.Add(ref _dropped, rumors);
-        }
-    }
+    public void CountDropped(long rumors) => Interlocked.Add(ref _dropped, rumors);
 
     public void Add(Subscription subscription)
     {
@@ -54,7 +50,10 @@ internal sealed class SubscriptionTable(GossipSettings settings, TimeProvider ti
         {
             ObjectDisposedException.ThrowIf(_ended, typeof(INode));
             TopicKey key = subscription.Key;
-            _former.Remove(key);
+            if (!_former.Remove(key) && !_subscriptions.ContainsKey(key))
+            {
+                _losses.Tell(subscription);
+            }
 
             // Before the subscription is in the table, so that no newer rumor overtakes these.
             _early.Take(key.Group, key.Topic).ForEach(subscription.Offer);
@@ -120,6 +119,35 @@ internal sealed class SubscriptionTable(GossipSettings settings, TimeProvider ti
         return true;
     }
 
+    /// <summary>Tells all subscriptions of a group of lost rumors, as the topics of those are unknown.</summary>
+    public void ReportLoss(RumorId first, long count)
+    {
+        using (_lock.EnterScope())
+        {
+            _losses.Add(first, count);
+            ExpireLater();
+            foreach (Subscription subscription in FindAll(first.Group))
+            {
+                subscription.ReportLoss(first, count);
+            }
+        }
+    }
+
+    /// <summary>Warns subscriptions that rumors may be missing which nobody can count.</summary>
+    /// <param name="group">Their group; none for all groups.</param>
+    public void WarnOfLoss(GroupName group)
+    {
+        using (_lock.EnterScope())
+        {
+            _losses.Warn(group);
+            ExpireLater();
+            foreach (Subscription subscription in FindAll(group))
+            {
+                subscription.WarnOfLoss();
+            }
+        }
+    }
+
     public void End()
     {
         Subscription[] left;
@@ -134,6 +162,10 @@ internal sealed class SubscriptionTable(GossipSettings settings, TimeProvider ti
 
         Array.ForEach(left, static subscription => subscription.End());
     }
+
+    /// <summary>Returns the subscriptions of a group, or those of all groups if none is named.</summary>
+    private IEnumerable<Subscription> FindAll(GroupName group) =>
+        _subscriptions.Where(topic => group.IsNone || topic.Key.Group == group).SelectMany(static topic => topic.Value);
 
     /// <summary>Finds subscriptions that have just been added, or else keeps a rumor for the first one.</summary>
     private bool TryFind(RumorMessage rumor, [NotNullWhen(true)] out Subscription[]? subscriptions)
@@ -155,7 +187,7 @@ internal sealed class SubscriptionTable(GossipSettings settings, TimeProvider ti
         }
     }
 
-    /// <summary>Schedules the removal of expired rumors and topics.</summary>
+    /// <summary>Schedules the removal of expired rumors, topics and losses.</summary>
     private void ExpireLater()
     {
         if (_isExpiryDue || _ended)
@@ -176,8 +208,9 @@ internal sealed class SubscriptionTable(GossipSettings settings, TimeProvider ti
         {
             _early.Expire();
             _former.Expire();
+            _losses.Expire();
             _isExpiryDue = false;
-            if (!_early.IsEmpty || _former.Count > 0)
+            if (!_early.IsEmpty || !_losses.IsEmpty || _former.Count > 0)
             {
                 ExpireLater();
             }

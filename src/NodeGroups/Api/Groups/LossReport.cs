@@ -1,0 +1,20 @@
+namespace NodeGroups.Delivery;
+
+/// <summary>What a subscription has missed since the previous report; see
+/// <see cref="ISubscription{T}.WatchLossAsync"/>. Immutable.</summary>
+public sealed record LossReport
+{
+    /// <summary>Gets how many of the group's messages will never reach this node. Their topics are unknown.</summary>
+    public long Lost { get; init; }
+
+    /// <summary>Gets how many messages the subscription dropped for lack of room.</summary>
+    public long Dropped { get; init; }
+
+    /// <summary>Gets how many messages could not be deserialized.</summary>
+    public long Unreadable { get; init; }
+
+    /// <summary>Gets a value indicating whether messages may be missing that nobody can count.</summary>
+    /// <value>True if a member of the group was declared dead, if such a member has returned, or if others took this
+    /// node for failed.</value>
+    public bool MayHaveLostMore { get; init; }
+}

@@ -1,0 +1,68 @@
+using NodeGroups.Protocol;
+
+namespace NodeGroups.Runtime;
+
+/// <summary>The losses and warnings of the last retention time, kept for first subscriptions: these get the rumors
+/// that came before them, so they have to learn of the gaps between those. Not thread-safe.</summary>
+internal sealed class RecentLosses(GossipSettings settings, TimeProvider timeProvider)
+{
+    /// <summary>The most losses that are kept. An older one leaves only a warning for its group.</summary>
+    public const int Limit = 4096;
+
+    private readonly Queue<(RumorId First, long Count, long Time)> _losses = new();
+
+    /// <summary>The time of each group's last warning. One without a group concerns all groups.</summary>
+    private readonly Dictionary<GroupName, long> _warnings = [];
+
+    public bool IsEmpty => _losses.Count == 0 && _warnings.Count == 0;
+
+    public void Add(RumorId first, long count)
+    {
+        _losses.Enqueue((first, count, timeProvider.GetTimestamp()));
+        if (_losses.Count > Limit)
+        {
+            Warn(_losses.Dequeue().First.Group);
+        }
+    }
+
+    /// <summary>Records a warning for a group, or for all if none is named.</summary>
+    public void Warn(GroupName group) => _warnings[group] = timeProvider.GetTimestamp();
+
+    /// <summary>Tells a subscription what is kept for its group.</summary>
+    public void Tell(Subscription subscription)
+    {
+        Expire();
+        GroupName group = subscription.Key.Group;
+        foreach ((RumorId first, long count, _) in _losses)
+        {
+            if (first.Group == group)
+            {
+                subscription.ReportLoss(first, count);
+            }
+        }
+
+        if (_warnings.ContainsKey(group) || _warnings.ContainsKey(default))
+        {
+            subscription.WarnOfLoss();
+        }
+    }
+
+    /// <summary>Removes what is older than the retention.</summary>
+    public void Expire()
+    {
+        while (_losses.Count > 0 && IsOld(_losses.Peek().Time))
+        {
+            _losses.Dequeue();
+        }
+
+        foreach ((GroupName group, long time) in _warnings)
+        {
+            if (IsOld(time))
+            {
+                _warnings.Remove(group);
+            }
+        }
+    }
+
+    private bool IsOld(long time) => timeProvider.GetElapsedTime(time) > settings.Retention;
+}
