@@ -37,8 +37,8 @@ internal sealed class OptionsReader(NodeOptions options)
                 options.GroupDefaults = options.GroupDefaults with { Strategy = GossipStrategies.Parse(text) },
             ["GroupDefaults:Fanout"] = static (options, text) =>
                 options.GroupDefaults = options.GroupDefaults with { Fanout = Fanout.Parse(text) },
-            ["GroupDefaults:SlowReceivers"] = static (options, text) =>
-                options.GroupDefaults = options.GroupDefaults with { SlowReceivers = ReadName<SlowReceiverPolicy>(text) },
+            ["GroupDefaults:SlowReceivers"] = static (options, text) => options.GroupDefaults =
+                options.GroupDefaults with { SlowReceivers = ReadName<SlowReceiverPolicy>(text) },
             ["GroupDefaults:Order"] = static (options, text) =>
                 options.GroupDefaults = options.GroupDefaults with { Order = ReadName<MessageOrder>(text) },
             ["Processes:ChildLimit"] = static (options, text) =>

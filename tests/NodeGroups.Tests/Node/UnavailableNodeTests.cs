@@ -17,7 +17,8 @@ internal sealed class UnavailableNodeTests
         "IGroup.WatchAsync", "IGroup.WatchTransfersAsync",
         "IGroupRegistry.Names", "IGroupRegistry.Get", "IGroupRegistry.TryGet", "IGroupRegistry.Find",
         "ICallbackRegistry.Renew", "ICallbackRegistry.Revoke", "IServiceCatalogue.Offered", "IServiceCatalogue.Active",
-        "ISubscription.Topic", "ISubscription.Dropped", "ISubscription.Unreadable",
+        "ISubscription.Topic", "ISubscription.Dropped", "ISubscription.Unreadable", "ISubscription.Lost",
+        "ISubscription.WatchLossAsync",
     ];
 
     private static readonly Type[] Interfaces =
