@@ -4,13 +4,12 @@ namespace NodeGroups.Gossip;
 
 /// <summary>Requests the chunks of a group's payloads: from the parents in the stripes' trees, and from other members
 /// what those do not bring.</summary>
-internal sealed class ChunkRequester(
-    ITransferGroup group,
-    MachineSettings settings,
-    NodeCounters counters,
-    IEffects effects,
-    DeterministicRandom random,
-    Dictionary<NodeId, PeerPipe> pipes)
+/// <remarks>
+/// All payloads share the room in the <see cref="PeerPipe"/> to a peer, and the oldest get it first. A request can wait
+/// at a parent that in turn waits for room, so full pipes could block each other in a circle. Therefore the first
+/// payload of each origin may always have one request for each stripe.
+/// </remarks>
+internal sealed class ChunkRequester
 {
     private const int ProbesPerRound = 3;
     private const int HoldersLimit = 16;
@@ -20,11 +19,34 @@ internal sealed class ChunkRequester(
     private static readonly TimeSpan ShortestPatience = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan LongestPatience = TimeSpan.FromSeconds(4);
     private static readonly TimeSpan LongestProbeInterval = TimeSpan.FromSeconds(2);
-    private readonly int _window = settings.Gossip.Large.ChunksInFlightPerPeer;
-    private readonly Dictionary<NodeId, PeerPipe> _pipes = pipes;
-    private readonly SilentParents _silent = new(group, settings, counters, effects, pipes);
+    private readonly ITransferGroup _group;
+    private readonly MachineSettings _settings;
+    private readonly NodeCounters _counters;
+    private readonly IEffects _effects;
+    private readonly DeterministicRandom _random;
+    private readonly int _window;
+    private readonly LostChunks _lost;
+    private readonly SilentParents _silent;
+    private readonly Dictionary<NodeId, PeerPipe> _pipes = [];
     private readonly List<int> _chosen = [];
     private LearnedDelay _patience = new(2, LongestPatience);
+
+    /// <summary>Creates the requester of a group.</summary>
+    public ChunkRequester(
+        ITransferGroup group,
+        MachineSettings settings,
+        NodeCounters counters,
+        IEffects effects,
+        DeterministicRandom random)
+    {
+        (_group, _settings, _counters, _effects, _random) = (group, settings, counters, effects, random);
+        _window = settings.Gossip.Large.ChunksInFlightPerPeer;
+        _lost = new LostChunks(group, settings, counters, effects);
+        _silent = new SilentParents(group, settings, counters, _lost, _pipes);
+    }
+
+    /// <summary>Gets the payloads whose chunks are requested.</summary>
+    public TransferQueue Active { get; } = new();
 
     private TimeSpan Patience => _patience.AtLeast(ShortestPatience);
 
@@ -32,35 +54,42 @@ internal sealed class ChunkRequester(
     public void RequestFromParents(Transfer transfer, MonotonicTime now)
     {
         _silent.Check(transfer, now);
-        ChunkRequests requests = transfer.Requests!;
-        Peer[] parents = requests.ParentsIn(group.Members);
+        transfer.NextCheck = MonotonicTime.Min(transfer.NextCheck, _lost.Check(transfer, now));
+        Peer[] parents = transfer.Requests!.ParentsIn(_group.Members);
         for (int stripe = 0; stripe < parents.Length; stripe++)
         {
-            PeerPipe pipe = PipeOf(parents[stripe].Id);
-            if (pipe.SilentUntil > now || pipe.Outstanding > _window / 2)
-            {
-                continue;
-            }
+            RequestStripe(transfer, parents, stripe, now);
+        }
+    }
 
-            _chosen.Clear();
-            int room = _window - pipe.Outstanding;
-            for (int i = stripe; i < requests.Count && _chosen.Count < room; i += parents.Length)
+    /// <summary>Gives the room in the pipe to a peer to the oldest payloads that need it.</summary>
+    public void Refill(NodeId peer, MonotonicTime now)
+    {
+        if (!_pipes.TryGetValue(peer, out PeerPipe? pipe) || !pipe.IsWanted || !HasRoom(pipe))
+        {
+            return;
+        }
+
+        for (int i = 0; i < Active.Count && HasRoom(pipe); i++)
+        {
+            Peer[] parents = Active[i].Requests!.ParentsIn(_group.Members);
+            for (int stripe = 0; stripe < parents.Length; stripe++)
             {
-                if (requests.IsOpen(i) && !requests.IsStray(i))
+                if (parents[stripe].Id == peer)
                 {
-                    _chosen.Add(i);
+                    RequestStripe(Active[i], parents, stripe, now);
                 }
             }
-
-            RequestChosen(transfer, parents[stripe], waits: true, now);
         }
+
+        pipe.IsWanted = !HasRoom(pipe);
     }
 
     /// <summary>Requests from a member what it reported to hold.</summary>
     public void RequestFromHolder(Transfer transfer, NodeId member, MonotonicTime now)
     {
         PeerPipe pipe = PipeOf(member);
-        if (pipe.Outstanding <= _window / 2
+        if (HasRoom(pipe)
             && transfer.Requests!.Holders.TryGetValue(member, out IReadOnlyList<ulong>? held)
             && FindPeer(transfer, member) is { } peer)
         {
@@ -72,10 +101,10 @@ internal sealed class ChunkRequester(
     /// <summary>Receives the list of chunks of a payload that a member holds.</summary>
     public void Receive(NodeId from, GossipChunkDigest digest, Transfer? transfer, MonotonicTime now)
     {
-        bool isAnswer = _silent.OnReceived(from, isChunk: false, now);
-        if (transfer?.Requests is not { } requests || FindPeer(transfer, from) is null)
+        bool isExpected = _silent.OnReceived(from, isChunk: false, now);
+        if (transfer?.Requests is not { } requests || FindPeer(transfer, from) is not { } peer)
         {
-            counters.MessagesDropped += isAnswer ? 0 : 1;
+            _counters.MessagesDropped += isExpected ? 0 : 1;
             return;
         }
 
@@ -85,9 +114,14 @@ internal sealed class ChunkRequester(
         }
 
         requests.Holders[from] = digest.Held;
+        long? lastQueried = requests.QueriesTo(from).OnList();
+        RepeatLost(transfer, peer, digest.Held, lastQueried ?? 0);
         for (int i = 0; i < requests.Count; i++)
         {
-            if (requests[i].IsTo(from) && !ChunkMap.Has(digest.Held, i) && (!isAnswer || requests.IsStray(i)))
+            // A parent sends a chunk when it gets it, so the answer to a query only refuses earlier strays.
+            if (requests[i].IsTo(from)
+                && !ChunkMap.Has(digest.Held, i)
+                && (lastQueried is null || (requests.IsStray(i) && requests[i].Order <= lastQueried)))
             {
                 requests.Abandon(i);
             }
@@ -109,13 +143,13 @@ internal sealed class ChunkRequester(
 
         if (transfer.Chunks.Held.Has(chunk.Index))
         {
-            counters.ChunksRedundant++;
+            _counters.ChunksRedundant++;
             return false;
         }
 
         if (requests is null || !transfer.Description.Fits(chunk.Index, chunk.Payload.Span))
         {
-            counters.ChunksRefused++;
+            _counters.ChunksRefused++;
             if (requests?[chunk.Index].IsTo(from) == true)
             {
                 requests.Abandon(chunk.Index);
@@ -131,9 +165,10 @@ internal sealed class ChunkRequester(
         if (isAnswer)
         {
             _patience.AddLag(now - MonotonicTime.Max(request.At, pipe.LastChunk));
+            requests.QueriesTo(from).OnChunk(request.Order);
         }
 
-        counters.ChunksReceived++;
+        _counters.ChunksReceived++;
         requests.Release(chunk.Index);
         pipe.OnChunk(now, isAnswer ? request.Order : 0);
         transfer.Chunks.Add(chunk.Index, chunk.Payload.Span);
@@ -160,7 +195,7 @@ internal sealed class ChunkRequester(
         if (now >= requests.NextProbe)
         {
             TimeSpan pause = TimeSpan.Min((now - transfer.LastProgress) / 4, LongestProbeInterval);
-            requests.NextProbe = now + TimeSpan.Max(pause, settings.Gossip.RepairInterval);
+            requests.NextProbe = now + TimeSpan.Max(pause, _settings.Gossip.RepairInterval);
             requests.ProbesLeft = ProbesPerRound;
             Probe(transfer, now);
         }
@@ -179,15 +214,65 @@ internal sealed class ChunkRequester(
 
         bool isFirst = transfer.NextClaim == MonotonicTime.Zero;
         transfer.NextClaim = now + ClaimInterval;
-        int origin = group.Members.IndexOf(transfer.Rumor.Origin);
-        if (!isFirst && origin >= 0 && random.NextInt32(group.Members.PeerCount) < ClaimsPerInterval)
+        int origin = _group.Members.IndexOf(transfer.Rumor.Origin);
+        if (!isFirst && origin >= 0 && _random.NextInt32(_group.Members.PeerCount) < ClaimsPerInterval)
         {
-            SendPull(transfer, group.Members[origin], waits: false, []);
+            SendPull(transfer, _group.Members[origin], waits: false, []);
         }
     }
 
     /// <summary>Forgets what it knows of peers, when no chunk is requested.</summary>
     public void ForgetPeers() => _pipes.Clear();
+
+    /// <summary>Returns whether half of a pipe is free. Then one pull can request several chunks.</summary>
+    private bool HasRoom(PeerPipe pipe) => pipe.Outstanding <= _window / 2;
+
+    /// <summary>Requests the next chunks of a stripe from its parent, as far as there is room.</summary>
+    private void RequestStripe(Transfer transfer, Peer[] parents, int stripe, MonotonicTime now)
+    {
+        ChunkRequests requests = transfer.Requests!;
+        PeerPipe pipe = PipeOf(parents[stripe].Id);
+        if (pipe.SilentUntil > now)
+        {
+            return;
+        }
+
+        int room = HasRoom(pipe) ? _window - pipe.Outstanding
+            : Active.IsFirstOfOrigin(transfer) && !requests.IsRequested(stripe, parents.Length) ? 1
+            : 0;
+        _chosen.Clear();
+        for (int i = stripe; i < requests.Count && _chosen.Count < room; i += parents.Length)
+        {
+            if (requests.IsOpen(i) && !requests.IsStray(i))
+            {
+                _chosen.Add(i);
+            }
+        }
+
+        pipe.IsWanted |= _chosen.Count == room;
+        RequestChosen(transfer, parents[stripe], waits: true, now);
+    }
+
+    /// <summary>Requests again the chunks that a peer holds and should have sent before it answered a query; see
+    /// <see cref="LostChunks"/>.</summary>
+    private void RepeatLost(Transfer transfer, in Peer peer, IReadOnlyList<ulong> held, long lastRequest)
+    {
+        ChunkRequests requests = transfer.Requests!;
+        _chosen.Clear();
+        for (int i = 0; i < requests.Count && _chosen.Count < _window; i++)
+        {
+            if (requests[i].IsTo(peer.Id) && requests[i].Order <= lastRequest && ChunkMap.Has(held, i))
+            {
+                requests[i] = requests[i].Pipe!.Repeat(requests[i]);
+                _chosen.Add(i);
+            }
+        }
+
+        if (_chosen.Count > 0)
+        {
+            SendPull(transfer, peer, waits: true, [.. _chosen]);
+        }
+    }
 
     /// <summary>Requests strays from random members, and from the announcer now and then.</summary>
     private void Probe(Transfer transfer, MonotonicTime now)
@@ -203,12 +288,13 @@ internal sealed class ChunkRequester(
 
             requests.ProbesLeft--;
             Peer peer = ++requests.Probes % 4 == 0 ? transfer.Announcer : DrawMember();
-            if (peer.Id.IsNone || peer.Id == settings.Id)
+            if (peer.Id.IsNone || peer.Id == _settings.Id)
             {
                 continue;
             }
 
-            int room = _window - PipeOf(peer.Id).Outstanding;
+            // Later payloads keep the pipes full, and must not starve the first one.
+            int room = Math.Max(_window - PipeOf(peer.Id).Outstanding, Active.IsFirstOfOrigin(transfer) ? 1 : 0);
             if (_chosen.Count > room)
             {
                 _chosen.RemoveRange(room, _chosen.Count - room);
@@ -221,7 +307,7 @@ internal sealed class ChunkRequester(
     private void ChooseStrays(Transfer transfer, int room, IReadOnlyList<ulong>? held, MonotonicTime now)
     {
         ChunkRequests requests = transfer.Requests!;
-        Peer[] parents = requests.ParentsIn(group.Members);
+        Peer[] parents = requests.ParentsIn(_group.Members);
         _chosen.Clear();
         for (int i = 0; i < requests.Count && _chosen.Count < room; i++)
         {
@@ -242,6 +328,11 @@ internal sealed class ChunkRequester(
         }
 
         PeerPipe pipe = PipeOf(peer.Id);
+        if (!waits)
+        {
+            transfer.Requests!.QueriesTo(peer.Id).OnStraysRequested(pipe.LastOrder);
+        }
+
         foreach (int chunk in _chosen)
         {
             transfer.Requests![chunk] = pipe.Request(now);
@@ -252,9 +343,9 @@ internal sealed class ChunkRequester(
 
     private void SendPull(Transfer transfer, in Peer to, bool waits, int[] chunks)
     {
-        counters.GossipControlsSent++;
-        effects.Send(to, new GossipChunkPull(
-            group.Name, transfer.Rumor.Origin, transfer.Rumor.Sequence, waits, chunks));
+        _counters.GossipControlsSent++;
+        _effects.Send(to, new GossipChunkPull(
+            _group.Name, transfer.Rumor.Origin, transfer.Rumor.Sequence, waits, chunks));
     }
 
     private bool IsExpired(Transfer transfer, in ChunkRequest request, PeerPipe pipe, MonotonicTime now)
@@ -283,13 +374,13 @@ internal sealed class ChunkRequester(
     private Peer DrawMember()
     {
         Span<NodeId> drawn = stackalloc NodeId[1];
-        GossipMembers members = group.Members;
-        return members.Draw(drawn, random) == 0 ? default : members[members.IndexOf(drawn[0])];
+        GossipMembers members = _group.Members;
+        return members.Draw(drawn, _random) == 0 ? default : members[members.IndexOf(drawn[0])];
     }
 
     private Peer? FindPeer(Transfer transfer, NodeId id)
     {
-        int index = group.Members.IndexOf(id);
-        return index >= 0 ? group.Members[index] : id == transfer.Announcer.Id ? transfer.Announcer : null;
+        int index = _group.Members.IndexOf(id);
+        return index >= 0 ? _group.Members[index] : id == transfer.Announcer.Id ? transfer.Announcer : null;
     }
 }

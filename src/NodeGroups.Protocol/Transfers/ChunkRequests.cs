@@ -8,6 +8,7 @@ internal sealed class ChunkRequests(Transfer transfer)
 {
     private readonly ChunkRequest[] _requests = new ChunkRequest[transfer.Description.ChunkCount];
     private readonly ChunkMap _strays = new(transfer.Description.ChunkCount);
+    private readonly Dictionary<NodeId, ChunkQueries> _queries = [];
     private GossipMembers? _plannedFor;
     private Peer[] _parents = [];
 
@@ -33,8 +34,33 @@ internal sealed class ChunkRequests(Transfer transfer)
     /// <summary>Gets or sets the present request for a chunk.</summary>
     public ref ChunkRequest this[int chunk] => ref _requests[chunk];
 
+    /// <summary>Returns the queries to a peer.</summary>
+    public ChunkQueries QueriesTo(NodeId peer)
+    {
+        if (!_queries.TryGetValue(peer, out ChunkQueries? queries))
+        {
+            _queries.Add(peer, queries = new ChunkQueries());
+        }
+
+        return queries;
+    }
+
     /// <summary>Returns whether a chunk is neither here nor requested.</summary>
     public bool IsOpen(int chunk) => _requests[chunk].Pipe is null && !transfer.Chunks.Held.Has(chunk);
+
+    /// <summary>Returns whether any chunk of a stripe is requested.</summary>
+    public bool IsRequested(int stripe, int stripes)
+    {
+        for (int i = stripe; i < Count; i += stripes)
+        {
+            if (_requests[i].Pipe is not null)
+            {
+                return true;
+            }
+        }
+
+        return false;
+    }
 
     /// <summary>Returns whether the tree did not bring a chunk, so that other members get the request.</summary>
     public bool IsStray(int chunk) => _strays.Has(chunk);

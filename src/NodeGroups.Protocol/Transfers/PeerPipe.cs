@@ -6,7 +6,7 @@ namespace NodeGroups.Gossip;
 /// messages.</summary>
 internal sealed class PeerPipe(NodeId peer)
 {
-    private long _requests;
+    private int _answersDue;
     private MonotonicTime _busySince;
     private MonotonicTime _lastMessage;
 
@@ -15,6 +15,12 @@ internal sealed class PeerPipe(NodeId peer)
 
     /// <summary>Gets the number of requested chunks that have not arrived.</summary>
     public int Outstanding { get; private set; }
+
+    /// <summary>Gets or sets a value indicating whether a payload may be waiting for room here.</summary>
+    public bool IsWanted { get; set; }
+
+    /// <summary>Gets the order of the last request.</summary>
+    public long LastOrder { get; private set; }
 
     /// <summary>Gets the highest order of the requests that were answered.</summary>
     public long Answered { get; private set; }
@@ -35,7 +41,7 @@ internal sealed class PeerPipe(NodeId peer)
     public bool IsQueried => Queried > SilentSince;
 
     /// <summary>Gets a value indicating whether the next digest answers a query. Chunks can arrive before it.</summary>
-    public bool IsAnswerDue { get; private set; }
+    public bool IsAnswerDue => _answersDue > 0;
 
     /// <summary>Gets the number of answers since the last chunk.</summary>
     public int Answers { get; private set; }
@@ -48,25 +54,27 @@ internal sealed class PeerPipe(NodeId peer)
     public ChunkRequest Request(MonotonicTime now)
     {
         _busySince = Outstanding++ == 0 ? now : _busySince;
-        return new ChunkRequest(this, now, ++_requests);
+        return new ChunkRequest(this, now, ++LastOrder);
     }
+
+    /// <summary>Repeats a request. It keeps its time, so that a peer which never delivers is still given up.</summary>
+    public ChunkRequest Repeat(in ChunkRequest request) => request with { Order = ++LastOrder };
 
     /// <summary>Ends a request: the chunk has arrived, or is no longer expected from here.</summary>
     public void Release() => Outstanding--;
 
-    /// <summary>Records a query.</summary>
-    public void OnQueried(MonotonicTime now)
-    {
-        Queried = now;
-        IsAnswerDue = true;
-    }
+    /// <summary>Records a query whether the peer is running.</summary>
+    public void OnQueried(MonotonicTime now) => Queried = now;
+
+    /// <summary>Records that a digest will answer a query of any kind.</summary>
+    public void ExpectAnswer() => _answersDue++;
 
     /// <summary>Records any chunk or digest from the peer.</summary>
     public void OnReceived(bool isChunk, MonotonicTime now)
     {
         _lastMessage = now;
         AbsentUntil = MonotonicTime.Zero;
-        IsAnswerDue &= isChunk;
+        _answersDue -= !isChunk && IsAnswerDue ? 1 : 0;
         Answers = isChunk ? 0 : Math.Min(Answers + 1, 8);
     }
 

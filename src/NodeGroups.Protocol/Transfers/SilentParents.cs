@@ -13,10 +13,9 @@ internal sealed class SilentParents(
     ITransferGroup group,
     MachineSettings settings,
     NodeCounters counters,
-    IEffects effects,
+    LostChunks lost,
     IReadOnlyDictionary<NodeId, PeerPipe> pipes)
 {
-    private const int LatenessInLatencies = 6;
     private const int LongestBackOff = 8;
     private static readonly TimeSpan LongestAnswer = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan Suspension = TimeSpan.FromSeconds(4); // longer lags say nothing of the network
@@ -25,8 +24,7 @@ internal sealed class SilentParents(
     private LearnedDelay _lateness = new(2, settings.Gossip.RepairInterval);
     private LearnedDelay _answer = new(2, LongestAnswer);
 
-    private TimeSpan Lateness => _lateness.AtLeast(
-        TimeSpan.Max(settings.Gossip.RepairInterval / 8, LatenessInLatencies * _delays.Bound));
+    private TimeSpan Lateness => _lateness.AtLeast(lost.Lateness);
 
     /// <summary>Records a chunk or a digest of a peer.</summary>
     /// <returns>Whether it answers a query.</returns>
@@ -93,9 +91,7 @@ internal sealed class SilentParents(
             }
 
             pipe.OnQueried(now);
-            counters.GossipControlsSent++;
-            effects.Send(parent, new GossipChunkPull(
-                group.Name, transfer.Rumor.Origin, transfer.Rumor.Sequence, Waits: false, [transfer.Requests.Count]));
+            lost.Query(transfer, parent, pipe, now);
         }
 
         MonotonicTime end = pipe.Queried + _answer.AtLeast(_delays.Answer);

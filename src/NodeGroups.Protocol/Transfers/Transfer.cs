@@ -44,8 +44,8 @@ internal sealed class Transfer(
     /// <summary>Gets or sets when the origin is next notified that this node still needs it.</summary>
     public MonotonicTime NextClaim { get; set; }
 
-    /// <summary>Gets or sets when its parents in the stripes' trees are next checked; see
-    /// <see cref="SilentParents"/>.</summary>
+    /// <summary>Gets or sets when its requests are next checked; see <see cref="SilentParents"/> and
+    /// <see cref="LostChunks"/>.</summary>
     public MonotonicTime NextCheck { get; set; } = MonotonicTime.Never;
 
     /// <summary>Gets or sets when it became complete.</summary>

@@ -19,16 +19,17 @@ internal sealed class TransferEngine(
 {
     private const int WaitingLimit = 1024;
     private readonly GossipSettings _settings = settings.Gossip;
-    private readonly ChunkRequester _requester = new(group, settings, counters, effects, random, []);
+    private readonly ChunkRequester _requester = new(group, settings, counters, effects, random);
     private readonly ChunkServer _server = new(group, settings.Id, counters, effects);
     private readonly Dictionary<(NodeId Origin, ulong Sequence), Transfer> _transfers = [];
-    private readonly List<Transfer> _waiting = [];
-    private readonly List<Transfer> _active = [];
+    private readonly TransferQueue _waiting = new();
     private readonly List<Transfer> _complete = []; // the oldest first
     private readonly Queue<PublishRumor> _publications = new();
 
     /// <summary>Gets when <see cref="Advance"/> is next due.</summary>
     public MonotonicTime Next { get; private set; } = MonotonicTime.Never;
+
+    private TransferQueue Active => _requester.Active;
 
     /// <summary>Publishes a payload, at once or when there is memory for it, and then reports its name.</summary>
     public void Publish(PublishRumor command, MonotonicTime now)
@@ -88,12 +89,15 @@ internal sealed class TransferEngine(
         if (transfer.IsComplete)
         {
             Complete(transfer, now);
+            _requester.Refill(from, now);
+            AdmitWaiting(now);
             return;
         }
 
         transfer.Report(TransferState.Running, effects);
-        _requester.RequestFromParents(transfer, now);
         _requester.RequestFromHolder(transfer, from, now);
+        _requester.Refill(from, now);
+        _requester.RequestFromParents(transfer, now);
     }
 
     /// <summary>Receives a request for chunks.</summary>
@@ -101,8 +105,11 @@ internal sealed class TransferEngine(
         _server.Receive(from, pull, Find(pull.Origin, pull.Sequence), now);
 
     /// <summary>Receives the list of chunks that a member holds.</summary>
-    public void Receive(NodeId from, GossipChunkDigest digest, MonotonicTime now) =>
+    public void Receive(NodeId from, GossipChunkDigest digest, MonotonicTime now)
+    {
         _requester.Receive(from, digest, Find(digest.Origin, digest.Sequence), now);
+        _requester.Refill(from, now);
+    }
 
     /// <summary>Does what is due.</summary>
     public void Advance(MonotonicTime now)
@@ -119,13 +126,14 @@ internal sealed class TransferEngine(
         }
 
         AdmitWaiting(now);
-        for (int i = _active.Count - 1; i >= 0; i--)
+        for (int i = 0; i < Active.Count;)
         {
-            Transfer transfer = _active[i];
+            Transfer transfer = Active[i];
             if (now - transfer.LastProgress < _settings.Large.StallTimeout)
             {
                 _requester.Retry(transfer, now);
                 Wake(transfer.NextCheck);
+                i++;
             }
             else
             {
@@ -134,12 +142,12 @@ internal sealed class TransferEngine(
             }
         }
 
-        if (_active.Count == 0)
+        if (Active.Count == 0)
         {
             _requester.ForgetPeers();
         }
 
-        if (_active.Count + _waiting.Count + _publications.Count > 0)
+        if (Active.Count + _waiting.Count + _publications.Count > 0)
         {
             Wake(now + _settings.RepairInterval);
         }
@@ -188,7 +196,7 @@ internal sealed class TransferEngine(
 
         transfer.Requests?.Clear();
         _transfers.Remove(transfer.Key);
-        _active.Remove(transfer);
+        Active.Remove(transfer);
         _complete.Remove(transfer);
         budget.Release(transfer);
     }
@@ -243,7 +251,7 @@ internal sealed class TransferEngine(
                 continue;
             }
 
-            _waiting.RemoveAt(i);
+            _waiting.Remove(transfer);
             if (isLate)
             {
                 _transfers.Remove(transfer.Key);
@@ -252,16 +260,17 @@ internal sealed class TransferEngine(
         }
     }
 
+    /// <summary>Starts to request a payload if there is memory, and no earlier one of its origin waits.</summary>
     private bool TryAdmit(Transfer transfer, MonotonicTime now)
     {
-        if (!budget.TryReserve(transfer, now))
+        if (!_waiting.IsFirstOfOrigin(transfer) || !budget.TryReserve(transfer, now))
         {
             return false;
         }
 
         transfer.Requests = new ChunkRequests(transfer);
         transfer.LastProgress = now;
-        _active.Add(transfer);
+        Active.Add(transfer);
         transfer.Report(TransferState.Running, effects);
         _requester.RequestFromParents(transfer, now);
         Wake(transfer.NextCheck);
@@ -271,11 +280,15 @@ internal sealed class TransferEngine(
     private void Complete(Transfer transfer, MonotonicTime now)
     {
         transfer.Requests = null;
-        _active.Remove(transfer);
+        Active.Remove(transfer);
         counters.TransfersCompleted++;
         Keep(transfer, now);
         transfer.Report(TransferState.Completed, effects);
         group.Deliver(transfer.Rumor, transfer.Chunks.Payload);
+        if (Active.FirstOf(transfer.Rumor.Origin) is { } next)
+        {
+            _requester.RequestFromParents(next, now);
+        }
     }
 
     private void Keep(Transfer transfer, MonotonicTime now)

@@ -172,6 +172,42 @@ public sealed class TransferEngineTests
         Assert.That(probe.SentOf<GossipChunkPull>().Single().Chunks, Has.Count.EqualTo(Large.ChunksInFlightPerPeer));
     }
 
+    [Test]
+    public void Waiting_payloads_of_one_origin_should_be_admitted_by_their_numbers()
+    {
+        GossipProbe probe = Create(Settings with
+        {
+            PayloadBytesLimit = 50_000,
+            Large = Large with { BytesLimit = 100_000 },
+        });
+        probe.Receive(1, Announcement(1));
+        probe.Receive(1, Announcement(3));
+        probe.Receive(1, Announcement(2));
+        probe.Receive(1, Chunk(0));
+        probe.Receive(1, Chunk(1));
+        probe.Receive(1, Announcement(4));
+        probe.Receive(1, Chunk(2));
+        Assert.That(
+            probe.Transfers.Where(t => t.State == TransferState.Running).Select(t => t.Rumor.Sequence).Distinct(),
+            Is.EqualTo(new ulong[] { 1, 2 }));
+    }
+
+    [Test]
+    public void Chunk_that_the_answer_to_a_query_lists_should_be_requested_again_once()
+    {
+        GossipProbe probe = new(0, Settings);
+        probe.SetView(new GroupGossipOptions(GossipStrategies.Push(), Fanout.Constant(1)), 0, 1);
+        probe.Receive(1, Announcement(1));
+        probe.Receive(1, Chunk(0));
+        Run(probe, 0, 0.5);
+        Assert.That(probe.SentOf<GossipChunkPull>().Last().Chunks, Is.EqualTo(new[] { 3 }), "a query to the origin");
+        probe.Sent.Clear();
+        GossipChunkDigest answer = new("g", GossipProbe.IdOf(1), 1, [0b011]);
+        probe.Receive(1, answer, 0.5);
+        probe.Receive(1, answer, 0.5);
+        Assert.That(probe.SentOf<GossipChunkPull>().SelectMany(p => p.Chunks), Is.EqualTo(new[] { 1 }));
+    }
+
     private static GossipProbe Create(GossipSettings? settings = null)
     {
         GossipProbe probe = new(0, settings ?? Settings);
