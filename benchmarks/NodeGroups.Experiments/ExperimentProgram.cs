@@ -5,12 +5,22 @@ namespace NodeGroups.Experiments;
 /// <summary>Chooses the experiment that the arguments name.</summary>
 internal static class ExperimentProgram
 {
+    /// <summary>Gets what this program can be as a child of an experiment.</summary>
+    private static NodeHostOptions Host => new()
+    {
+        StartActions =
+        {
+            [StoppedNode.StartAction] = async (node, name, token) => await StoppedNode.ServeAsync(node, name!, token),
+            [StreamNode.StartAction] = async (node, name, token) => await StreamNode.JoinAsync(node, name!, token),
+        },
+    };
+
     /// <summary>Runs an experiment, or what one has started this program for.</summary>
     public static int Start(string[] args)
     {
         if (NodeHost.IsSpawned(args))
         {
-            return NodeHost.RunAsync(args, StoppedNode.Host).GetAwaiter().GetResult();
+            return NodeHost.RunAsync(args, Host).GetAwaiter().GetResult();
         }
 
         if (args is [HostNode.Switch or Strangers.Switch, ..])
@@ -102,6 +112,9 @@ internal static class ExperimentProgram
                     .GetAwaiter().GetResult();
             case "overload":
                 return OverloadCommand.RunAsync(Arguments.Parse(args.AsSpan(1)), output, error)
+                    .GetAwaiter().GetResult();
+            case "streams":
+                return StreamsCommand.RunAsync(Arguments.Parse(args.AsSpan(1)), output, error)
                     .GetAwaiter().GetResult();
             case "upgrade":
                 return UpgradeCommand.RunAsync(Arguments.Parse(args.AsSpan(1)), output, error)

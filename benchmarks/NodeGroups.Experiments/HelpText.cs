@@ -23,6 +23,7 @@ internal static class HelpText
           orphans    whether child processes outlive a killed parent
           pace       how fast this machine starts small .NET programs
           overload   nodes that publish faster than they can deliver, while one leaves
+          streams    streams of messages with a stopped process, under load, and in bursts
           upgrade    nodes of two versions that replace each other under load
           rotate     a new key for processes under load
           long-run   a simulated cluster under faults for weeks, whose tables must not grow
@@ -282,6 +283,7 @@ internal static class HelpText
         "orphans" => Orphans,
         "pace" => PaceCommand.Help,
         "overload" => OverloadCommand.Help,
+        "streams" => StreamsCommand.Help,
         "long-run" => LongRunCommand.Help,
         "flood" => FloodCommand.Help,
         "stress" => Stress,

@@ -21,15 +21,6 @@ internal sealed class StoppedNode
     /// <summary>Reports when rumors arrived, from a first number on; 0 for one that did not arrive in time.</summary>
     public static RpcMethod<int[], long[]> Stamps { get; } = RpcMethod.Create<int[], long[]>("stopped.stamps");
 
-    /// <summary>Gets what this program is as a child of the experiment.</summary>
-    public static NodeHostOptions Host { get; } = new()
-    {
-        StartActions =
-        {
-            [StartAction] = async (node, strategy, token) => await ServeAsync(node, strategy!, token),
-        },
-    };
-
     public IGroup Group => _group;
 
     public static async Task<StoppedNode> ServeAsync(INode node, string strategy, CancellationToken cancellationToken)

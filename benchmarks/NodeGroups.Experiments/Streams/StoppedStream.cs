@@ -1,0 +1,122 @@
+using System.Diagnostics;
+using System.Globalization;
+
+namespace NodeGroups.Experiments;
+
+/// <summary>The case <c>stopped</c> of the experiment <c>streams</c>: what a frozen member costs the others.</summary>
+internal static class StoppedStream
+{
+    private static readonly CallOptions Patient = CallOptions.Default with { Timeout = StreamsCommand.Patience };
+    private static readonly TimeSpan CallInterval = TimeSpan.FromMilliseconds(20);
+
+    /// <summary>Returns whether the running members got every message.</summary>
+    public static async Task<bool> RunAsync(StreamLoad load, TextWriter output, TextWriter error)
+    {
+        if (OperatingSystem.IsWindows())
+        {
+            throw new UsageException("The case stopped needs SIGSTOP, which Windows does not have.");
+        }
+
+        error.WriteLine($"starting {load.Nodes} processes");
+        using CancellationTokenSource limit = new(StreamsCommand.StartLimit);
+        NodeOptions options = new() { Name = "parent" };
+        options.Processes.ChildLimit = load.Nodes;
+        await using Node node = await Node.StartAsync(options, limit.Token);
+        StreamNode self = await StreamNode.JoinAsync(node, load.Strategy, limit.Token);
+        NodeProcessOptions child = new()
+        {
+            StartAction = StreamNode.StartAction,
+            StartArgument = load.Strategy,
+            StartTimeout = StreamsCommand.StartLimit,
+        };
+        IReadOnlyList<NodeProcess> children = await node.SpawnManyAsync(load.Nodes - 1, child, limit.Token);
+        await self.Group.WaitForMembersAsync(load.Nodes, limit.Token);
+        NodeProcess[] healthy = [.. children.SkipLast(1)];
+        if (load.Warm > TimeSpan.Zero)
+        {
+            output.WriteLine($"all running: {await MeasureAsync(node, self, healthy, load, load.Warm)}");
+        }
+
+        try
+        {
+            await StopAsync(children[^1]);
+            output.WriteLine($"one stopped: {await MeasureAsync(node, self, healthy, load, load.Duration)}");
+            long missing = await DrainAsync(node, self, healthy);
+            output.WriteLine($"missing {missing}, members at the end {self.Group.View.Members.Count} of {load.Nodes}");
+            return missing == 0;
+        }
+        finally
+        {
+            children[^1].Kill();
+        }
+    }
+
+    /// <summary>Publishes for a time while it calls the healthy children in turn, and describes the outcome.</summary>
+    private static async Task<string> MeasureAsync(
+        Node node, StreamNode self, NodeProcess[] healthy, StreamLoad load, TimeSpan duration)
+    {
+        self.ForgetWaits();
+        int published = self.Published;
+        long received = await FewestReceivedAsync(node, self, healthy);
+        long start = Stopwatch.GetTimestamp();
+        Task offering = Task.Run(() => self.OfferAsync(0, load.Rate, load.Bytes, duration));
+        List<double> calls = [];
+        while (healthy.Length > 0 && !offering.IsCompleted)
+        {
+            long called = Stopwatch.GetTimestamp();
+            await node.CallAsync(healthy[calls.Count % healthy.Length].Member, StreamNode.Count, 0, Patient);
+            calls.Add(Stopwatch.GetElapsedTime(called).TotalMilliseconds);
+            await Task.WhenAny(offering, Task.Delay(CallInterval));
+        }
+
+        await offering;
+        received = await FewestReceivedAsync(node, self, healthy) - received;
+        double seconds = Stopwatch.GetElapsedTime(start).TotalSeconds;
+        calls.Sort();
+        string latency = calls.Count == 0 ? "no other member to call" : string.Create(
+            CultureInfo.InvariantCulture,
+            $"calls {calls[calls.Count / 2]:F1} ms (median), {calls[calls.Count * 99 / 100]:F1} ms (p99)");
+        return string.Create(
+            CultureInfo.InvariantCulture,
+            $"offered {load.Rate}/s, published {(self.Published - published) / seconds:F0}/s, "
+            + $"received {received / seconds:F0}/s, longest wait {self.LongestWait.TotalSeconds:F3} s, {latency}");
+    }
+
+    /// <summary>Returns how many messages the running member with the fewest has.</summary>
+    private static async Task<long> FewestReceivedAsync(Node node, StreamNode self, NodeProcess[] healthy)
+    {
+        long fewest = self.Received;
+        foreach (NodeProcess child in healthy)
+        {
+            fewest = Math.Min(fewest, await node.CallAsync(child.Member, StreamNode.Count, 0, Patient));
+        }
+
+        return fewest;
+    }
+
+    /// <summary>Waits for all messages, and returns how many the member with the fewest still misses.</summary>
+    private static async Task<long> DrainAsync(Node node, StreamNode self, NodeProcess[] healthy)
+    {
+        long start = Stopwatch.GetTimestamp();
+        while (true)
+        {
+            long missing = self.Published - await FewestReceivedAsync(node, self, healthy);
+            if (missing <= 0 || Stopwatch.GetElapsedTime(start) >= StreamsCommand.Patience)
+            {
+                return missing;
+            }
+
+            await Task.Delay(CallInterval);
+        }
+    }
+
+    private static async Task StopAsync(NodeProcess child)
+    {
+        using Process kill = Process.Start("kill", ["-STOP", child.ProcessId.ToString(CultureInfo.InvariantCulture)]);
+        await kill.WaitForExitAsync();
+        if (kill.ExitCode != 0)
+        {
+            throw new IOException($"The child process {child.ProcessId} could not be stopped.");
+        }
+    }
+}
