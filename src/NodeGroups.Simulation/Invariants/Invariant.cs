@@ -13,6 +13,7 @@ public static class Invariant
     [
         new AtMostOnceDelivery(),
         new NothingInvented(),
+        new DeliveredOrLost(),
         new PrecedenceNeverDecreases(membership.TombstoneRetention),
         new LeftIsFinal(),
         new ViewStreamIsComplete(),

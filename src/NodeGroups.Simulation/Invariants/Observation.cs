@@ -1,3 +1,4 @@
+using NodeGroups.Delivery;
 using NodeGroups.Protocol;
 
 namespace NodeGroups.Simulation;
@@ -66,7 +67,18 @@ public sealed record RumorPublished(
 /// <param name="IsMember">True if it is a member of the group.</param>
 /// <param name="Rumor">The rumor.</param>
 public sealed record RumorDelivered(MonotonicTime At, NodeId Receiver, bool IsMember, RumorMessage Rumor)
-    : Observation(At);
+    : Observation(At)
+{
+    /// <summary>Gets the order that the receiver has chosen for the group.</summary>
+    public MessageOrder Order { get; init; }
+}
+
+/// <summary>A node reported consecutive rumors of one origin that it will never deliver.</summary>
+/// <param name="At">The virtual time.</param>
+/// <param name="Receiver">The reporting process.</param>
+/// <param name="First">The first of the rumors.</param>
+/// <param name="Count">Their number.</param>
+public sealed record LossReported(MonotonicTime At, NodeId Receiver, RumorId First, long Count) : Observation(At);
 
 /// <summary>A node announced a change of a view.</summary>
 /// <param name="At">The virtual time.</param>

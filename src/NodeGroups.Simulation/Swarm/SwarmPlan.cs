@@ -28,6 +28,10 @@ public sealed record SwarmPlan(
     bool Holds,
     bool Departures)
 {
+    /// <summary>Gets a value indicating whether nodes use runs, as real nodes do, and publish in bursts. Odd seeds do,
+    /// unless <see cref="SwarmOptions.Simulation"/> decides.</summary>
+    public bool Runs { get; init; }
+
     /// <summary>Draws a plan.</summary>
     /// <param name="seed">The random seed.</param>
     /// <param name="options">The limits.</param>
@@ -39,7 +43,10 @@ public sealed record SwarmPlan(
         int nodes = options.MinimumNodes + random.NextInt32(options.MaximumNodes - options.MinimumNodes + 1);
         return new SwarmPlan(
             nodes, Share(0.2), Share(0.3), Share(0.3),
-            OneIn(2), OneIn(3), OneIn(2), OneIn(3), OneIn(2), OneIn(3), OneIn(3));
+            OneIn(2), OneIn(3), OneIn(2), OneIn(3), OneIn(2), OneIn(3), OneIn(3))
+        {
+            Runs = options.Simulation?.UseRuns ?? seed % 2 == 1,
+        };
 
         bool OneIn(int count) => random.NextInt32(count) == 0;
 

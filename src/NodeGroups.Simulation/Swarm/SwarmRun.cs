@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Text;
 using NodeGroups.Protocol;
 
 namespace NodeGroups.Simulation;
@@ -10,6 +11,8 @@ namespace NodeGroups.Simulation;
 /// </remarks>
 public sealed class SwarmRun
 {
+    private const int BurstDoublings = 8;
+
     private static readonly TimeSpan ComplaintInterval = TimeSpan.FromMilliseconds(100);
     private static readonly GroupName StableGroup = new("stable");
     private static readonly GroupName LooseGroup = new("loose");
@@ -22,6 +25,7 @@ public sealed class SwarmRun
     private readonly List<RumorId> _owed = [];
     private MonotonicTime _safetyEnd;
     private int _stableCount;
+    private int _waiting;
 
     private SwarmRun(Simulation simulation, SwarmPlan plan, SwarmOptions options)
     {
@@ -47,6 +51,7 @@ public sealed class SwarmRun
         {
             Gossip = new GossipSettings { Retention = TimeSpan.FromMinutes(10) },
             EvidenceSignals = plan.Evidence,
+            UseRuns = plan.Runs,
             ReplayHint = string.Create(
                 CultureInfo.InvariantCulture, $"SwarmRun.Run({seed}), NODEGROUPS_SEED={seed}; {plan}"),
         };
@@ -168,14 +173,36 @@ public sealed class SwarmRun
         }
 
         string text = string.Create(CultureInfo.InvariantCulture, $"at {_simulation.Now}");
+        if (!_plan.Runs)
+        {
+            Publish(node, "news", text);
+            return;
+        }
+
+        // Most bursts are short. A change of the topic ends a run, and the texts differ so that a mix-up shows.
+        int count = 1 + _random.NextInt32(1 << _random.NextInt32(BurstDoublings));
+        for (int i = 0; i < count; i++)
+        {
+            string topic = _random.NextInt32(16) == 0 ? "other" : "news";
+            Publish(node, topic, string.Create(CultureInfo.InvariantCulture, $"{i} {text}"));
+        }
+    }
+
+    private void Publish(SimulatedNode node, string topic, string text)
+    {
         if (node.Index < _stableCount)
         {
-            _owed.Add(node.Group(StableGroup).Gossip("news", text));
+            _waiting++;
+            node.Group(StableGroup).Gossip(topic, Encoding.UTF8.GetBytes(text), id =>
+            {
+                _waiting--;
+                _owed.Add(id);
+            });
         }
         else
         {
-            node.Group(LooseGroup).Gossip("news", text);
-            node.All.Gossip("news", text);
+            node.Group(LooseGroup).Gossip(topic, text);
+            node.All.Gossip(topic, text);
         }
     }
 
@@ -213,6 +240,11 @@ public sealed class SwarmRun
                 string seen = string.Join(' ', node.All.View.Members);
                 return $"{node} sees {node.All.View}: [{seen}], not the {running.Length} that run.";
             }
+        }
+
+        if (_waiting > 0)
+        {
+            return $"{_waiting} publications still wait.";
         }
 
         foreach (SimulatedNode node in Stable)

@@ -14,4 +14,7 @@ internal enum EventKind
 
     /// <summary>The scenario runs an action.</summary>
     Action = 4,
+
+    /// <summary>A busy node has spent the time for its oldest waiting frame.</summary>
+    Work = 5,
 }

@@ -1,3 +1,4 @@
+using NodeGroups.Delivery;
 using NodeGroups.Protocol;
 
 namespace NodeGroups.Simulation;
@@ -10,10 +11,17 @@ namespace NodeGroups.Simulation;
 internal sealed class NodeLife(Simulation simulation, SimulatedNode node, NodeMachine machine) : IEffects
 {
     private const int BacklogLimit = 1_000_000;
+    private const byte Overwritten = 0xDD;
 
     private readonly Queue<Action> _effects = new();
     private readonly Queue<SimulationEvent> _backlog = new();
-    private readonly Dictionary<long, PublishRumor> _publishing = [];
+    private readonly Dictionary<long, Publication> _publishing = [];
+    private readonly Dictionary<GroupName, MessageOrder> _orders = new()
+    {
+        [GroupName.All] = machine.Settings.AllOptions.Order,
+    };
+
+    private readonly Inbox _inbox = new();
     private readonly Dictionary<long, SimulatedCall> _calls = [];
     private readonly HashSet<NodeId> _connected = [];
     private readonly List<long> _contacts = [];
@@ -22,7 +30,6 @@ internal sealed class NodeLife(Simulation simulation, SimulatedNode node, NodeMa
     private bool _carryingOut;
     private long _tokens;
     private long _wakeAt = long.MaxValue;
-    private RumorId _published;
 
     public SimulatedNode Node => node;
 
@@ -37,6 +44,8 @@ internal sealed class NodeLife(Simulation simulation, SimulatedNode node, NodeMa
     public bool IsPaused { get; private set; }
 
     public bool HasJoined { get; private set; }
+
+    public int WaitingFrames => _inbox.Count;
 
     public void Start() => Input(now => machine.Start(now, this));
 
@@ -53,13 +62,23 @@ internal sealed class NodeLife(Simulation simulation, SimulatedNode node, NodeMa
         }
     }
 
-    public RumorId Publish(GroupName group, string topic, ReadOnlyMemory<byte> payload)
+    /// <summary>Publishes as a real node does: directly if nothing holds the rumor back, else by a command.</summary>
+    /// <returns>The id, or the default value if the publication waits or is refused.</returns>
+    public RumorId Publish(GroupName group, string topic, ReadOnlyMemory<byte> payload, Action<RumorId>? onPublished)
     {
-        PublishRumor command = new(++_tokens, group, RumorKind.Message, topic, payload);
-        _publishing.Add(command.Token, command);
-        _published = default;
-        Execute(command);
-        return _published;
+        Publication publication = new(topic, payload, onPublished);
+        Input(now =>
+        {
+            if (machine.TryPublish(group, RumorKind.Message, topic, payload, now, this) is RumorId id)
+            {
+                Complete(publication, id);
+                return;
+            }
+
+            _publishing.Add(++_tokens, publication);
+            machine.Execute(new PublishRumor(_tokens, group, RumorKind.Message, topic, payload), now, this);
+        });
+        return publication.Id;
     }
 
     public void StartCall(SimulatedCall call, Peer target, GroupName group, ReadOnlyMemory<byte> payload)
@@ -67,10 +86,15 @@ internal sealed class NodeLife(Simulation simulation, SimulatedNode node, NodeMa
         long token = ++_tokens;
         _calls.Add(token, call);
         simulation.Observe(new CallStarted(simulation.Now, Id, token, call.Timeout));
-        Execute(new StartCall(token, target, group, call.Method, call.Timeout, string.Empty, payload));
+        RequestContent request = new(group, call.Method, call.Timeout, string.Empty, payload);
+        Input(now => machine.Call(token, target, request, now, this));
     }
 
-    public void Execute(NodeCommand command) => Input(now => machine.Execute(command, now, this));
+    public void Execute(NodeCommand command) => Input(now =>
+    {
+        machine.Execute(command, now, this);
+        NoteOrder(command);
+    });
 
     /// <summary>Handles an event, or keeps it until a paused node resumes.</summary>
     public void Handle(in SimulationEvent happening)
@@ -82,7 +106,7 @@ internal sealed class NodeLife(Simulation simulation, SimulatedNode node, NodeMa
 
         if (IsPaused)
         {
-            if (_backlog.Count < BacklogLimit)
+            if (_backlog.Count < BacklogLimit || happening.Kind != EventKind.Deliver)
             {
                 _backlog.Enqueue(happening);
             }
@@ -99,21 +123,32 @@ internal sealed class NodeLife(Simulation simulation, SimulatedNode node, NodeMa
             case EventKind.Wake:
                 Wake(happening.Ticks);
                 break;
-            case EventKind.Signal:
-                Execute((ReportPeerSignal)happening.Data!);
+            case EventKind.Signal or EventKind.Deliver:
+                Accept(happening.Data!);
                 break;
-            case EventKind.Deliver:
-                Flight flight = (Flight)happening.Data!;
-                Receive(flight.Sender.Peer, flight.Message);
+            case EventKind.Work:
+                Work();
                 break;
             default:
                 throw new InvalidOperationException($"No life handles {happening.Kind}.");
         }
     }
 
-    /// <summary>Passes a message to the machine.</summary>
-    public void Receive(Peer from, ProtocolMessage message) =>
-        Input(now => machine.Receive(from, message, now, this));
+    /// <summary>Passes a message to the machine. The payloads of a run are overwritten afterwards, because a real node
+    /// reads the next frame into their memory.</summary>
+    public void Receive(Peer from, ProtocolMessage message) => Input(now =>
+    {
+        if (message is RumorRun run)
+        {
+            byte[] frame = run.Payloads.ToArray();
+            machine.Receive(from, run with { Payloads = frame }, now, this);
+            Array.Fill(frame, Overwritten);
+        }
+        else
+        {
+            machine.Receive(from, message, now, this);
+        }
+    });
 
     /// <summary>Returns whether this is the first frame between the two processes.</summary>
     public bool Connect(NodeId other) => _connected.Add(other);
@@ -171,15 +206,20 @@ internal sealed class NodeLife(Simulation simulation, SimulatedNode node, NodeMa
 
     void IEffects.LeaveCompleted() => _effects.Enqueue(() => simulation.EndLife(this, PeerSignal.Closed));
 
-    void IEffects.DeliverRumor(RumorMessage rumor) => _effects.Enqueue(() => simulation.OnRumor(this, rumor));
+    void IEffects.DeliverRumor(RumorMessage rumor) => Deliver(rumor);
+
+    // The run is copied here because its memory is valid only during this call.
+    void IEffects.DeliverRun(RumorRun run) =>
+        Array.ForEach((run with { Payloads = run.Payloads.ToArray() }).ToMessages(), Deliver);
+
+    void IEffects.ReportLoss(RumorId first, long count) =>
+        _effects.Enqueue(() => simulation.OnLoss(this, first, count));
 
     void IEffects.Published(long token, RumorId rumor)
     {
-        _published = rumor;
-        if (_publishing.Remove(token, out PublishRumor? command) && !rumor.Group.IsNone)
+        if (_publishing.Remove(token, out Publication? publication))
         {
-            simulation.Coverage.RumorsPublished++;
-            simulation.Observe(new RumorPublished(simulation.Now, Id, rumor, command.Topic, command.Payload));
+            Complete(publication, rumor);
         }
     }
 
@@ -188,7 +228,11 @@ internal sealed class NodeLife(Simulation simulation, SimulatedNode node, NodeMa
     void IEffects.Invoke(in Peer caller, CallRequest request)
     {
         Peer asker = caller;
-        _effects.Enqueue(() => Execute(node.RunHandler(asker, request)));
+        _effects.Enqueue(() =>
+        {
+            ReplyContent reply = node.RunHandler(request);
+            Input(now => machine.Reply(asker, request.CallId, reply, now, this));
+        });
     }
 
     void IEffects.CancelInvocation(in Peer caller, ulong callId)
@@ -214,6 +258,95 @@ internal sealed class NodeLife(Simulation simulation, SimulatedNode node, NodeMa
 
     void IEffects.Notify(ProtocolNotice notice) => _effects.Enqueue(() => simulation.OnNotice(this, notice));
 
+    private void Deliver(RumorMessage rumor)
+    {
+        MessageOrder order = _orders.GetValueOrDefault(rumor.Group);
+        _effects.Enqueue(() => simulation.OnRumor(this, rumor, order));
+    }
+
+    /// <summary>Remembers the order that a command asks for, so that the invariants know what was promised.</summary>
+    private void NoteOrder(NodeCommand command)
+    {
+        switch (command)
+        {
+            case JoinGroup join:
+                _orders[join.Group] = join.Options.Order;
+                break;
+            case DefineGroup define:
+                _orders[define.Group] = define.Options.Order;
+                break;
+            case ConfigureGroup configure:
+                _orders[configure.Group] = configure.Options.Order;
+                break;
+        }
+    }
+
+    private void Complete(Publication publication, RumorId id)
+    {
+        // The machine refuses a publication with an id that has no origin.
+        if (!id.Origin.IsNone)
+        {
+            publication.Id = id;
+            simulation.Coverage.RumorsPublished++;
+            simulation.Observe(new RumorPublished(simulation.Now, Id, id, publication.Topic, publication.Payload));
+        }
+
+        if (publication.OnPublished is { } onPublished)
+        {
+            _effects.Enqueue(() => onPublished(publication.Id));
+        }
+    }
+
+    /// <summary>Handles a frame or signal at once if that takes no time and nothing waits, else in its turn.</summary>
+    private void Accept(object arrival)
+    {
+        if (node.TimePerFrame == TimeSpan.Zero && !_inbox.IsInBatch)
+        {
+            Read(arrival);
+            return;
+        }
+
+        _inbox.Add(arrival);
+        if (!_inbox.IsInBatch)
+        {
+            ScheduleWork();
+        }
+    }
+
+    private void ScheduleWork()
+    {
+        _inbox.EnsureBatch();
+        simulation.Queue.Push((simulation.Now + node.TimePerFrame).Ticks, EventKind.Work, this, null);
+    }
+
+    /// <summary>Handles the oldest waiting frame, and sends the gathered gossip if it was the last of its
+    /// batch.</summary>
+    private void Work()
+    {
+        Read(_inbox.Take());
+        if (IsRunning && !_inbox.IsInBatch)
+        {
+            Input(_ => machine.Flush(this));
+        }
+
+        if (IsRunning && _inbox.Count > 0)
+        {
+            ScheduleWork();
+        }
+    }
+
+    private void Read(object arrival)
+    {
+        if (arrival is Flight flight)
+        {
+            Receive(flight.Sender.Peer, flight.Message);
+        }
+        else
+        {
+            Execute((ReportPeerSignal)arrival);
+        }
+    }
+
     private void Wake(long due)
     {
         if (due != _wakeAt)
@@ -234,7 +367,10 @@ internal sealed class NodeLife(Simulation simulation, SimulatedNode node, NodeMa
                 machine.Advance(now, this);
             }
 
-            machine.Flush(this);
+            if (!_inbox.IsInBatch)
+            {
+                machine.Flush(this);
+            }
         });
     }
 
@@ -272,7 +408,7 @@ internal sealed class NodeLife(Simulation simulation, SimulatedNode node, NodeMa
 
     private void Arm()
     {
-        MonotonicTime next = machine.HasUnsent ? simulation.Now : machine.NextDeadline;
+        MonotonicTime next = machine.HasUnsent && !_inbox.IsInBatch ? simulation.Now : machine.NextDeadline;
         if (!IsRunning || next.IsNever)
         {
             return;

@@ -1,3 +1,4 @@
+using NodeGroups.Delivery;
 using NodeGroups.Protocol;
 
 namespace NodeGroups.Simulation;
@@ -86,14 +87,20 @@ internal static class Shell
         simulation.Observe(new ViewChanged(simulation.Now, life.Id, change));
     }
 
-    public static void OnRumor(this Simulation simulation, NodeLife life, RumorMessage rumor)
+    public static void OnRumor(this Simulation simulation, NodeLife life, RumorMessage rumor, MessageOrder order)
     {
         simulation.Coverage.RumorsDelivered++;
         simulation.Record(TranscriptKind.Rumor, life.Node.Index, -1, rumor.Sequence ^ rumor.Origin.High, rumor);
         bool isMember = life.Machine.FindView(rumor.Group) is GroupView view && view.Contains(life.Id);
-        simulation.Observe(new RumorDelivered(simulation.Now, life.Id, isMember, rumor));
+        simulation.Observe(new RumorDelivered(simulation.Now, life.Id, isMember, rumor) { Order = order });
         life.Node.Group(rumor.Group).Receive(new ReceivedRumor(
             rumor.Id, rumor.Topic, rumor.Payload, rumor.Hops, simulation.Now, life.Id));
+    }
+
+    public static void OnLoss(this Simulation simulation, NodeLife life, RumorId first, long count)
+    {
+        simulation.Observe(new LossReported(simulation.Now, life.Id, first, count));
+        life.Node.Group(first.Group).Note(new ReportedLoss(first, count, simulation.Now, life.Id));
     }
 
     public static void OnNotice(this Simulation simulation, NodeLife life, ProtocolNotice notice)

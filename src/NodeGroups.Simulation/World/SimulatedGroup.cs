@@ -9,6 +9,7 @@ public sealed class SimulatedGroup
     private readonly SimulatedNode _node;
     private readonly int _receivedLimit;
     private readonly List<ReceivedRumor> _received = [];
+    private readonly List<ReportedLoss> _losses = [];
     private readonly Dictionary<RumorId, TransferProgress> _transfers = [];
 
     internal SimulatedGroup(SimulatedNode node, GroupName name, int receivedLimit)
@@ -34,6 +35,12 @@ public sealed class SimulatedGroup
     /// <summary>Gets the number of rumors that this node received, restarts included.</summary>
     public long ReceivedCount { get; private set; }
 
+    /// <summary>Gets the losses that this node reported, restarts included, in order.</summary>
+    public IReadOnlyList<ReportedLoss> Losses => _losses;
+
+    /// <summary>Gets the number of rumors that this node reported as lost, restarts included.</summary>
+    public long LostCount { get; private set; }
+
     /// <summary>Gets the latest progress of each large payload, restarts included.</summary>
     public IReadOnlyDictionary<RumorId, TransferProgress> Transfers => _transfers;
 
@@ -43,13 +50,22 @@ public sealed class SimulatedGroup
     /// <summary>Publishes a rumor.</summary>
     /// <param name="topic">The topic; see <see cref="NameRules"/>.</param>
     /// <param name="payload">The bytes; must not change afterwards.</param>
-    /// <returns>The rumor's name; the default value if the node does not know the group, or if the payload is large and
-    /// waits for memory.</returns>
+    /// <returns>The rumor's name; the default value if the node does not know the group, or if the publication
+    /// waits: for memory, for a slow member or, with <see cref="SimulationOptions.UseRuns"/>, for receipts.</returns>
     /// <exception cref="InvalidOperationException">The node does not run.</exception>
-    public RumorId Gossip(string topic, ReadOnlyMemory<byte> payload)
+    public RumorId Gossip(string topic, ReadOnlyMemory<byte> payload) => Gossip(topic, payload, null);
+
+    /// <summary>Publishes a rumor, and tells when it no longer waits.</summary>
+    /// <inheritdoc cref="Gossip(string, ReadOnlyMemory{byte})"/>
+    /// <param name="topic">The topic; see <see cref="NameRules"/>.</param>
+    /// <param name="payload">The bytes; must not change afterwards.</param>
+    /// <param name="onPublished">Called with the rumor's name when a real node's <c>GossipAsync</c> would complete, or
+    /// with the default value if the rumor is refused. It is not called if the node crashes first. Null for
+    /// none.</param>
+    public RumorId Gossip(string topic, ReadOnlyMemory<byte> payload, Action<RumorId>? onPublished)
     {
         NameRules.ThrowIfInvalid(topic);
-        return _node.RunningLife.Publish(Name, topic, payload);
+        return _node.RunningLife.Publish(Name, topic, payload, onPublished);
     }
 
     /// <summary>Publishes a text as UTF-8.</summary>
@@ -59,6 +75,12 @@ public sealed class SimulatedGroup
     public RumorId Gossip(string topic, string text) => Gossip(topic, Encoding.UTF8.GetBytes(text));
 
     internal void Note(TransferProgress progress) => _transfers[progress.Rumor] = progress;
+
+    internal void Note(ReportedLoss loss)
+    {
+        LostCount += loss.Count;
+        _losses.Add(loss);
+    }
 
     internal void Receive(ReceivedRumor rumor)
     {

@@ -21,6 +21,7 @@ public sealed class SimulatedNode
         Index = index;
         Name = name;
         Address = address;
+        TimePerFrame = simulation.Options.TimePerFrame;
         All = Group(GroupName.All);
         Local = Group(GroupName.Local);
     }
@@ -51,6 +52,24 @@ public sealed class SimulatedNode
 
     /// <summary>Gets whether the current process has joined the cluster.</summary>
     public bool HasJoined => _life is { IsRunning: true, HasJoined: true };
+
+    /// <summary>Gets or sets the virtual time that the node needs for each received frame, whatever its size.</summary>
+    /// <value>Not negative; at first <see cref="SimulationOptions.TimePerFrame"/>. A restart keeps it.</value>
+    /// <remarks>Frames wait in the order of their arrival and are handled in batches of at most 64. Gossip that has
+    /// gathered is sent at the end of a batch. Timers and the scenario's commands do not wait.</remarks>
+    /// <exception cref="ArgumentOutOfRangeException">The value is negative.</exception>
+    public TimeSpan TimePerFrame
+    {
+        get;
+        set
+        {
+            ArgumentOutOfRangeException.ThrowIfLessThan(value, TimeSpan.Zero);
+            field = value;
+        }
+    }
+
+    /// <summary>Gets the number of frames that wait because of <see cref="TimePerFrame"/>.</summary>
+    public int WaitingFrames => _life is { IsRunning: true } life ? life.WaitingFrames : 0;
 
     /// <summary>Gets the counters of the current or last process.</summary>
     public NodeCounters Counters => Life!.Machine.Counters;
@@ -190,22 +209,22 @@ public sealed class SimulatedNode
         _life.Start();
     }
 
-    internal CompleteInvocation RunHandler(in Peer caller, CallRequest request)
+    internal ReplyContent RunHandler(CallRequest request)
     {
         if (!_handlers.TryGetValue(request.Method, out Func<ReadOnlyMemory<byte>, ReadOnlyMemory<byte>>? handler))
         {
-            return new(caller, request.CallId, CallResult.UnknownMethod, $"No handler for {request.Method}.", default);
+            return new(CallResult.UnknownMethod, $"No handler for {request.Method}.", default);
         }
 
         try
         {
-            return new(caller, request.CallId, CallResult.Replied, string.Empty, handler(request.Payload));
+            return new(CallResult.Replied, string.Empty, handler(request.Payload));
         }
 #pragma warning disable CA1031 // Whatever a handler throws is the caller's answer.
         catch (Exception failure) when (failure is not InvariantViolationException)
 #pragma warning restore CA1031
         {
-            return new(caller, request.CallId, CallResult.HandlerFailed, failure.Message, default);
+            return new(CallResult.HandlerFailed, failure.Message, default);
         }
     }
 }

@@ -12,6 +12,9 @@ namespace NodeGroups.Simulation;
 /// </remarks>
 public sealed class Simulation : IDisposable
 {
+    /// <summary>The size of a run on a real node with the default transport settings.</summary>
+    private const int RunBytes = 64_512;
+
     private static readonly TimeSpan CheckInterval = TimeSpan.FromSeconds(1);
 
     private readonly DeterministicRandom _random;
@@ -25,12 +28,14 @@ public sealed class Simulation : IDisposable
     /// <summary>Creates a simulation without nodes, at time zero.</summary>
     /// <param name="seed">The random seed; any value.</param>
     /// <param name="options">The settings; null for the defaults.</param>
-    /// <exception cref="ArgumentOutOfRangeException">A limit in <paramref name="options"/> is below 1.</exception>
+    /// <exception cref="ArgumentOutOfRangeException">A limit in <paramref name="options"/> is below 1, or its time per
+    /// frame is negative.</exception>
     public Simulation(ulong seed, SimulationOptions? options = null)
     {
         Seed = seed;
         Options = options ?? new SimulationOptions();
         ArgumentOutOfRangeException.ThrowIfLessThan(Options.TranscriptLineLimit, 1, nameof(options));
+        ArgumentOutOfRangeException.ThrowIfLessThan(Options.TimePerFrame, TimeSpan.Zero, nameof(options));
         _random = new DeterministicRandom(seed);
         _idRandom = _random.Split("ids");
         Transcript = new Transcript(Options.TranscriptLineLimit, Options.TranscriptSink);
@@ -178,6 +183,7 @@ public sealed class Simulation : IDisposable
             Membership = Options.Membership,
             Gossip = Options.Gossip,
             AllOptions = Options.Strategy,
+            RunBytes = Options.UseRuns ? RunBytes : 0,
         };
         MachineSettings settings = configure is null
             ? own

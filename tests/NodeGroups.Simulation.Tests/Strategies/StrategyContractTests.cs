@@ -64,6 +64,7 @@ public sealed class StrategyContractTests
         List<string> failures = [];
         List<double> times = [];
         long repaired = 0;
+        long deliveries = 0;
         for (ulong seed = first; seed < first + (ulong)count; seed++)
         {
             try
@@ -71,6 +72,7 @@ public sealed class StrategyContractTests
                 ContractResult result = ContractRun.Run(promise, fault, seed);
                 coverage.Add(result.Coverage);
                 repaired += result.Repaired;
+                deliveries += result.Deliveries;
                 times.Add(result.RepairTime.TotalSeconds);
             }
             catch (Exception failure) when (failure is InvariantViolationException or SimulationTimeoutException
@@ -86,7 +88,7 @@ public sealed class StrategyContractTests
         }
 
         if (fault == ContractFault.None && count >= ManySeeds && promise.MostRepaired < 1
-            && repaired > ContractRun.Deliveries * count * promise.MostRepaired / 4)
+            && repaired > deliveries * promise.MostRepaired / 4)
         {
             failures.Add($"{promise}/{fault}: {repaired} repaired in {count} runs.");
         }
