@@ -51,6 +51,7 @@ internal sealed class SampleTests
             foreach (string spread in (string[])["gossip", "broadcast"])
             {
                 Assert.That(Number(report, spread, "coverage"), Is.EqualTo(1), spread);
+                Assert.That(Number(report, spread, "outOfOrder"), Is.Zero, spread);
                 Assert.That(Number(report, spread, "expected"), Is.EqualTo(9), spread);
                 Assert.That(Number(report, spread, "duplicateDeliveries"), Is.Zero, spread);
                 Assert.That(Number(report, spread, "lastDeliveryMsP50"), Is.Positive, spread);

@@ -45,11 +45,17 @@ internal sealed class ClusterNode
         await _broadcast.WaitForViewAsync(view => view.Members.Count == count, cancellationToken);
     }
 
-    public async Task<long> PublishAsync(bool broadcast, int rumor, int payload, CancellationToken cancellationToken)
+    /// <summary>Publishes consecutive rumors in a row, and returns the stamp of the start.</summary>
+    public async Task<long> PublishAsync(
+        bool broadcast, int rumor, int count, int payload, CancellationToken cancellationToken)
     {
-        RunRumor value = RunRumor.Create(rumor, payload);
+        RunRumor[] values = [.. Enumerable.Range(rumor, count).Select(number => RunRumor.Create(number, payload))];
         long stamp = Stopwatch.GetTimestamp();
-        await (broadcast ? _broadcast : _gossip).GossipAsync(ClusterMessages.Rumors, value, cancellationToken);
+        foreach (RunRumor value in values)
+        {
+            await (broadcast ? _broadcast : _gossip).GossipAsync(ClusterMessages.Rumors, value, cancellationToken);
+        }
+
         return stamp;
     }
 
@@ -74,7 +80,9 @@ internal sealed class ClusterNode
             totals.RumorsRedundant,
             totals.PayloadsSent,
             _gossiped.Duplicates,
-            _broadcasted.Duplicates);
+            _broadcasted.Duplicates,
+            _gossiped.OutOfOrder,
+            _broadcasted.OutOfOrder);
     }
 
     public async Task<long> WaitUntilGoneAsync(IReadOnlyList<NodeId> ids, CancellationToken cancellationToken)
@@ -93,7 +101,7 @@ internal sealed class ClusterNode
         {
             await foreach (Rumor<RunRumor> rumor in subscription)
             {
-                log.Note(rumor.Value.Number, Stopwatch.GetTimestamp());
+                log.Note(rumor.Origin, rumor.Value.Number, Stopwatch.GetTimestamp());
             }
         }
     }

@@ -41,8 +41,8 @@ internal sealed class InProcessNode : NodeHandle
         _served.WaitForMembersAsync(count, cancellationToken);
 
     public override Task<long> PublishAsync(
-        bool broadcast, int rumor, int payload, CancellationToken cancellationToken) =>
-        _served.PublishAsync(broadcast, rumor, payload, cancellationToken);
+        bool broadcast, int rumor, int count, int payload, CancellationToken cancellationToken) =>
+        _served.PublishAsync(broadcast, rumor, count, payload, cancellationToken);
 
     public override Task<long> WaitForRumorAsync(bool broadcast, int rumor, CancellationToken cancellationToken) =>
         _served.WaitForRumorAsync(broadcast, rumor, cancellationToken);

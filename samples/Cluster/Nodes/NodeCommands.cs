@@ -3,8 +3,8 @@ using NodeGroups;
 
 namespace Cluster.Nodes;
 
-/// <summary>A rumor that a node is to publish, or to wait for.</summary>
-internal sealed record RumorCommand(bool Broadcast, int Rumor, int Payload);
+/// <summary>Consecutive rumors that a node is to publish, or one that it is to wait for.</summary>
+internal sealed record RumorCommand(bool Broadcast, int Rumor, int Count, int Payload);
 
 /// <summary>The methods by which the parent drives its child processes, and what a child does with them.</summary>
 /// <remarks>A child that starts makes no JSON metadata for them; each is made at its first call.</remarks>
@@ -46,7 +46,7 @@ internal static class NodeCommands
             return true;
         });
         node.Handle(Publish, async (rumor, _, token) =>
-            await served.PublishAsync(rumor.Broadcast, rumor.Rumor, rumor.Payload, token));
+            await served.PublishAsync(rumor.Broadcast, rumor.Rumor, rumor.Count, rumor.Payload, token));
         node.Handle(WaitForRumor, async (rumor, _, token) =>
             await served.WaitForRumorAsync(rumor.Broadcast, rumor.Rumor, token));
         node.Handle(CallAll, async (_, _, token) => await served.CallAllAsync(token));

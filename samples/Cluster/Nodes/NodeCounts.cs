@@ -4,15 +4,20 @@ namespace Cluster.Nodes;
 /// <remarks>A class: JSON code for a structure would have to be compiled for it alone, in every child.</remarks>
 /// <param name="GossipDuplicates">Gossiped rumors that its handler saw again; must stay 0.</param>
 /// <param name="BroadcastDuplicates">The same for those of the broadcast group.</param>
+/// <param name="GossipOutOfOrder">Gossiped rumors that its handler saw after a later one of the same origin; must
+/// stay 0.</param>
+/// <param name="BroadcastOutOfOrder">The same for those of the broadcast group.</param>
 internal sealed record NodeCounts(
     long Published,
     long Delivered,
     long Redundant,
     long PayloadsSent,
     long GossipDuplicates,
-    long BroadcastDuplicates)
+    long BroadcastDuplicates,
+    long GossipOutOfOrder,
+    long BroadcastOutOfOrder)
 {
-    public static readonly NodeCounts None = new(0, 0, 0, 0, 0, 0);
+    public static readonly NodeCounts None = new(0, 0, 0, 0, 0, 0, 0, 0);
 
     /// <summary>Gets the payloads that came over the wire: others' rumors, and further copies.</summary>
     public long PayloadsReceived => Delivered - Published + Redundant;
@@ -23,7 +28,9 @@ internal sealed record NodeCounts(
         left.Redundant + right.Redundant,
         left.PayloadsSent + right.PayloadsSent,
         left.GossipDuplicates + right.GossipDuplicates,
-        left.BroadcastDuplicates + right.BroadcastDuplicates);
+        left.BroadcastDuplicates + right.BroadcastDuplicates,
+        left.GossipOutOfOrder + right.GossipOutOfOrder,
+        left.BroadcastOutOfOrder + right.BroadcastOutOfOrder);
 
     public static NodeCounts operator -(NodeCounts left, NodeCounts right) => new(
         left.Published - right.Published,
@@ -31,5 +38,7 @@ internal sealed record NodeCounts(
         left.Redundant - right.Redundant,
         left.PayloadsSent - right.PayloadsSent,
         left.GossipDuplicates - right.GossipDuplicates,
-        left.BroadcastDuplicates - right.BroadcastDuplicates);
+        left.BroadcastDuplicates - right.BroadcastDuplicates,
+        left.GossipOutOfOrder - right.GossipOutOfOrder,
+        left.BroadcastOutOfOrder - right.BroadcastOutOfOrder);
 }

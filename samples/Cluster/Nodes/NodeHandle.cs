@@ -23,9 +23,9 @@ internal abstract class NodeHandle(int index) : IAsyncDisposable
     /// <summary>Completes when the node sees exactly so many members in <c>all</c> and in both groups.</summary>
     public abstract Task WaitForMembersAsync(int count, CancellationToken cancellationToken);
 
-    /// <summary>Publishes a rumor and gets the stamp taken just before.</summary>
+    /// <summary>Publishes consecutive rumors in a row and gets the stamp taken just before.</summary>
     public abstract Task<long> PublishAsync(
-        bool broadcast, int rumor, int payload, CancellationToken cancellationToken);
+        bool broadcast, int rumor, int count, int payload, CancellationToken cancellationToken);
 
     /// <summary>Completes when the node's handler has seen the rumor, with the stamp of that moment.</summary>
     public abstract Task<long> WaitForRumorAsync(bool broadcast, int rumor, CancellationToken cancellationToken);

@@ -18,11 +18,11 @@ internal sealed class ProcessNode(int index, INode parent, NodeProcess process) 
         CallAsync(NodeCommands.WaitForMembers, count, cancellationToken);
 
     public override Task<long> PublishAsync(
-        bool broadcast, int rumor, int payload, CancellationToken cancellationToken) =>
-        CallAsync(NodeCommands.Publish, new RumorCommand(broadcast, rumor, payload), cancellationToken);
+        bool broadcast, int rumor, int count, int payload, CancellationToken cancellationToken) =>
+        CallAsync(NodeCommands.Publish, new RumorCommand(broadcast, rumor, count, payload), cancellationToken);
 
     public override Task<long> WaitForRumorAsync(bool broadcast, int rumor, CancellationToken cancellationToken) =>
-        CallAsync(NodeCommands.WaitForRumor, new RumorCommand(broadcast, rumor, 0), cancellationToken);
+        CallAsync(NodeCommands.WaitForRumor, new RumorCommand(broadcast, rumor, 1, 0), cancellationToken);
 
     public override Task<CallOutcome> CallAllAsync(CancellationToken cancellationToken) =>
         CallAsync(NodeCommands.CallAll, true, cancellationToken);

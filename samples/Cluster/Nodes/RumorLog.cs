@@ -1,19 +1,34 @@
 using System.Collections.Concurrent;
+using NodeGroups;
 
 namespace Cluster.Nodes;
 
 /// <summary>When one node's handler saw each rumor of a group, on the monotonic clock that all processes of a machine
-/// share. Thread-safe.</summary>
+/// share. One handler writes, and any thread may read.</summary>
 internal sealed class RumorLog
 {
     private readonly ConcurrentDictionary<int, TaskCompletionSource<long>> _rumors = new();
+    private readonly Dictionary<NodeId, int> _highest = [];
     private int _duplicates;
+    private int _outOfOrder;
 
     /// <summary>Gets how often the handler saw a rumor that it had seen before.</summary>
     public int Duplicates => Volatile.Read(ref _duplicates);
 
-    public void Note(int rumor, long stamp)
+    /// <summary>Gets how often the handler saw a rumor after a later one of the same origin.</summary>
+    public int OutOfOrder => Volatile.Read(ref _outOfOrder);
+
+    public void Note(NodeId origin, int rumor, long stamp)
     {
+        if (rumor < _highest.GetValueOrDefault(origin))
+        {
+            Interlocked.Increment(ref _outOfOrder);
+        }
+        else
+        {
+            _highest[origin] = rumor;
+        }
+
         if (!Of(rumor).TrySetResult(stamp))
         {
             Interlocked.Increment(ref _duplicates);

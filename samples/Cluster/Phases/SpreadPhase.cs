@@ -2,7 +2,8 @@ using Cluster.Nodes;
 
 namespace Cluster.Phases;
 
-/// <summary>Publishes rumors from random nodes, one at a time, and waits until every node has each.</summary>
+/// <summary>Publishes rumors from random nodes, one at a time, and waits until every node has each. A burst from one
+/// node follows, because only rumors in a row can overtake each other.</summary>
 /// <remarks>
 /// Gossip and broadcast take turns: one after the other, the first would run while the runtime still compiles, the
 /// second with what the first has warmed up, and each with what else the machine does in its minute.
@@ -11,6 +12,9 @@ internal sealed class SpreadPhase(RunContext context)
 {
     /// <summary>Rumors of each group before the measured ones. The very first is told apart.</summary>
     public const int WarmUpRumors = 3;
+
+    private const int BurstRumors = 10;
+    private const int BurstPayloadLimit = 4096;
 
     private static readonly TimeSpan RumorLimit = TimeSpan.FromSeconds(20);
     private static readonly TimeSpan LateLimit = TimeSpan.FromSeconds(2);
@@ -42,6 +46,12 @@ internal sealed class SpreadPhase(RunContext context)
             context.Log.Progress(i + 1, rumors + WarmUpRumors);
         }
 
+        foreach (SpreadTally tally in tallies.Where(tally => !tally.IsHopeless))
+        {
+            await PhaseTimeout.RunAsync(
+                StepLimit, token => BurstAsync(tally, rumors + WarmUpRumors, token), cancellationToken);
+        }
+
         NodeCounts all = Sum(Spent(first, await CountAsync(cancellationToken)));
         foreach (SpreadTally tally in tallies)
         {
@@ -60,7 +70,7 @@ internal sealed class SpreadPhase(RunContext context)
         // The counts show that every node already waits, so the rumor meets no other traffic.
         NodeCounts[] before = await CountAsync(cancellationToken);
         NodeHandle origin = context.Nodes[context.Random.NextInt32(context.Nodes.Count)];
-        long start = await origin.PublishAsync(broadcast, rumor, context.Arguments.Payload, cancellationToken);
+        long start = await origin.PublishAsync(broadcast, rumor, 1, context.Arguments.Payload, cancellationToken);
         Task<long[]> complete = Task.WhenAll(deliveries);
         try
         {
@@ -83,6 +93,18 @@ internal sealed class SpreadPhase(RunContext context)
         else if (rumor == 0)
         {
             tally.NoteFirst(lastDelivery);
+        }
+    }
+
+    /// <summary>Lets one node publish rumors in a row, and waits until every node has them all.</summary>
+    private async Task BurstAsync(SpreadTally tally, int first, CancellationToken cancellationToken)
+    {
+        int payload = Math.Min(context.Arguments.Payload, BurstPayloadLimit);
+        await context.Nodes[^1].PublishAsync(tally.IsBroadcast, first, BurstRumors, payload, cancellationToken);
+        for (int rumor = first; rumor < first + BurstRumors; rumor++)
+        {
+            await Task.WhenAll(
+                context.Nodes.Select(node => node.WaitForRumorAsync(tally.IsBroadcast, rumor, cancellationToken)));
         }
     }
 

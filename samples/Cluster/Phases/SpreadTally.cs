@@ -13,6 +13,7 @@ internal sealed class SpreadTally(RunContext context, bool broadcast)
     private NodeCounts _total = NodeCounts.None;
     private long _busiest;
     private long _duplicates;
+    private long _outOfOrder;
     private int _misses;
     private long _delivered;
     private int _measured;
@@ -47,13 +48,13 @@ internal sealed class SpreadTally(RunContext context, bool broadcast)
         _lastDeliveries.Add(lastDelivery);
         _total = spent.Aggregate(_total, (sum, counts) => sum + counts);
         _busiest = Math.Max(_busiest, spent.Max(counts => counts.PayloadsSent));
-        NoteDuplicates(_total);
+        NoteFaults(_total);
     }
 
     /// <summary>Ends with what the nodes counted from the first rumor to the last, and tells what is wrong.</summary>
     public void End(NodeCounts all)
     {
-        NoteDuplicates(all);
+        NoteFaults(all);
         SpreadReport report = Report!;
         if (report.Coverage < 1 || _misses > 0)
         {
@@ -65,14 +66,20 @@ internal sealed class SpreadTally(RunContext context, bool broadcast)
             context.Problems.Add($"{Name}: {report.DuplicateDeliveries} duplicate deliveries");
         }
 
+        if (report.OutOfOrder > 0)
+        {
+            context.Problems.Add($"{Name}: {report.OutOfOrder} messages out of order");
+        }
+
         context.Log.Done(
             $"{Name}: {report.Rumors} rumors, {report.Delivered} of {report.Expected} deliveries, "
-            + $"the last after {report.LastDeliveryMsP50:F2} ms (median)");
+            + $"{report.OutOfOrder} out of order, the last after {report.LastDeliveryMsP50:F2} ms (median)");
     }
 
-    private void NoteDuplicates(NodeCounts counts)
+    private void NoteFaults(NodeCounts counts)
     {
         _duplicates = IsBroadcast ? counts.BroadcastDuplicates : counts.GossipDuplicates;
+        _outOfOrder = IsBroadcast ? counts.BroadcastOutOfOrder : counts.GossipOutOfOrder;
         Report = CreateReport();
     }
 
@@ -87,6 +94,7 @@ internal sealed class SpreadTally(RunContext context, bool broadcast)
             Expected = expected,
             Delivered = _delivered,
             Coverage = expected == 0 ? 0 : (double)_delivered / expected,
+            OutOfOrder = _outOfOrder,
             DuplicateDeliveries = (int)_duplicates,
             LastDeliveryMsP50 = Statistics.Percentile(_lastDeliveries, 0.5),
             LastDeliveryMsP99 = Statistics.Percentile(_lastDeliveries, 0.99),

@@ -97,6 +97,7 @@ internal static class HumanReport
             .AddColumn(new TableColumn(left).RightAligned())
             .AddColumn(new TableColumn(Strategies.Broadcast).RightAligned());
         Row("coverage", spread => spread.Coverage.ToString("P2", CultureInfo.InvariantCulture));
+        Row("messages out of order", spread => Number(spread.OutOfOrder));
         Row("last delivery, median", spread => Ms(spread.LastDeliveryMsP50));
         Row("last delivery, p99", spread => Ms(spread.LastDeliveryMsP99));
         Row("the first of all, not counted", spread => Ms(spread.FirstMs));

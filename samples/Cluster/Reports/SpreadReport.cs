@@ -16,6 +16,10 @@ internal sealed record SpreadReport
 
     public required double Coverage { get; init; }
 
+    /// <summary>Gets how often a handler saw a rumor after a later one of the same origin, including the rumors of the
+    /// final burst; must be 0.</summary>
+    public required long OutOfOrder { get; init; }
+
     /// <summary>Gets how often a handler saw a rumor again; must be 0.</summary>
     public required int DuplicateDeliveries { get; init; }
 
