@@ -1,0 +1,60 @@
+using NodeGroups.Simulation;
+
+namespace SimulationTests.Streams;
+
+/// <summary>One silent or returning member costs the publishers next to nothing.</summary>
+public sealed class AbsentMemberTests
+{
+    private static readonly TimeSpan WaitLimit = TimeSpan.FromMilliseconds(250);
+
+    [TestCase(2, 1)]
+    [TestCase(5, 1)]
+    [TestCase(12, 11)]
+    public void A_silent_member_should_not_stop_the_publishers(int count, int publisherCount)
+    {
+        using StreamCluster cluster = new(count, new SimulationOptions { ReceivedRumorsLimit = 0 });
+        int perSecond = 10_000 / publisherCount;
+        StreamPublisher[] publishers =
+            [.. cluster.Nodes[..publisherCount].Select(node => cluster.Publish(node, perSecond, seconds: 3))];
+        cluster.Run(1);
+        cluster.Nodes[^1].Pause();
+        cluster.Run(2);
+
+        Assert.That(publishers.Max(static publisher => publisher.LongestWait), Is.LessThanOrEqualTo(WaitLimit));
+        Assert.That(publishers.Min(static publisher => publisher.Published), Is.GreaterThan(0.8 * 3 * perSecond));
+    }
+
+    [Test]
+    public void A_burst_should_not_wait_for_a_silent_member()
+    {
+        using StreamCluster cluster = new(5);
+        cluster.Nodes[^1].Pause();
+        int published = 0;
+        for (int i = 0; i < 1_000; i++)
+        {
+            cluster.Nodes[0].All.Gossip("burst", new byte[64], _ => published++);
+        }
+
+        cluster.Run(0.5);
+        Assert.That(published, Is.EqualTo(1_000));
+    }
+
+    [Test]
+    public void A_returning_member_should_not_stop_the_publisher()
+    {
+        using StreamCluster cluster = new(5, new SimulationOptions { ReceivedRumorsLimit = 0 });
+        SimulatedNode absent = cluster.Nodes[^1];
+        StreamPublisher publisher = cluster.Publish(cluster.Nodes[0], 20_000, seconds: 6);
+        cluster.Run(0.5);
+        cluster.CutOff(absent);
+        cluster.Run(3);
+        cluster.Simulation.Network.Heal();
+        cluster.Run(20);
+
+        using (Assert.EnterMultipleScope())
+        {
+            Assert.That(publisher.LongestWait, Is.LessThanOrEqualTo(WaitLimit));
+            Assert.That(absent.All.ReceivedCount + absent.All.LostCount, Is.EqualTo(publisher.Published));
+        }
+    }
+}
