@@ -14,6 +14,7 @@ public static class Invariant
         new AtMostOnceDelivery(),
         new NothingInvented(),
         new DeliveredOrLost(),
+        new PublisherOrder(),
         new PrecedenceNeverDecreases(membership.TombstoneRetention),
         new LeftIsFinal(),
         new ViewStreamIsComplete(),
