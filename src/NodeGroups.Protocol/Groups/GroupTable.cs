@@ -59,6 +59,7 @@ internal sealed class GroupTable(NodeId self, GroupGossipOptions allOptions)
     {
         Entry entry = Ensure(command.Group);
         bool changed = entry.IsJoined;
+        entry.IsViewDue |= !TakesPart(command.Group);
         entry.IsJoined = false;
         entry.Defined = [.. command.Members];
         entry.Options = command.Options;
@@ -160,7 +161,8 @@ internal sealed class GroupTable(NodeId self, GroupGossipOptions allOptions)
         List<Member> joined = [];
         List<Member> left = [];
         List<Member> failed = [];
-        bool refreshed = entry.View is null;
+        bool refreshed = entry.View is null || entry.IsViewDue;
+        entry.IsViewDue = false;
         int i = 0;
         int j = 0;
         while (i < before.Length || j < members.Length)
@@ -209,5 +211,8 @@ internal sealed class GroupTable(NodeId self, GroupGossipOptions allOptions)
         public Peer[]? Defined { get; set; }
 
         public GroupView? View { get; set; }
+
+        /// <summary>Whether the view must be reported even if it is the same: gossip starts with that report.</summary>
+        public bool IsViewDue { get; set; }
     }
 }

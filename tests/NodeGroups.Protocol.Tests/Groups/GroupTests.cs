@@ -26,6 +26,19 @@ internal sealed class GroupTests
     }
 
     [Test]
+    public void Group_defined_with_the_members_of_its_live_view_should_take_publications()
+    {
+        LoneMachine node = new();
+        Member member = LoneMachine.Record(2, groups: Name);
+        node.Hear(2, member);
+
+        node.Execute(new DefineGroup(Name, [member.ToPeer()], GroupGossipOptions.Default));
+        node.Execute(new PublishRumor(1, Name, RumorKind.Message, "topic", new byte[1]));
+
+        Assert.That(node.Machine.Counters.RumorsPublished, Is.EqualTo(1));
+    }
+
+    [Test]
     public void Versions_should_grow_by_one_and_each_change_should_start_where_the_last_ended()
     {
         MachinePump pump = new(6, 2);
