@@ -173,8 +173,13 @@ internal sealed class TransferEngine(
     }
 
     /// <summary>Gives up all incomplete payloads.</summary>
-    public void AbandonIncomplete() =>
-        _active.Concat(_waiting).ToList().ForEach(transfer => Abandon(transfer.Key.Origin, transfer.Key.Sequence));
+    public void AbandonIncomplete()
+    {
+        foreach (Transfer transfer in _transfers.Values.Where(static one => !one.IsComplete).ToList())
+        {
+            Abandon(transfer.Rumor.Origin, transfer.Rumor.Sequence);
+        }
+    }
 
     /// <summary>Forgets everything, as this node no longer knows the group.</summary>
     public void Clear()

@@ -41,6 +41,9 @@ internal sealed class GossipSwarm
         foreach (GossipProbe node in Nodes)
         {
             Introduce(node);
+
+            // The first members know that nothing was published before, so they send only what a test causes.
+            node.Receive(node == Nodes[0] ? 1 : 0, new Floors("g", IsComplete: true, []));
         }
     }
 

@@ -161,10 +161,11 @@ public sealed class StrategyHostilityTests
         Assert.That(probe.SentOf<RumorMessage>(), Is.Empty, "not passed on");
         probe.Receive(2, new GossipPull("g", GossipProbe.IdOf(1), [1]), 5);
         Assert.That(probe.SentOf<RumorMessage>(), Is.Empty, "not kept");
-        probe.Receive(1, GossipProbe.Rumor(1, 1), 5);
+        Assert.That(probe.Losses, Is.EqualTo([(1UL, 1L, 0)]), "told");
+        probe.Receive(1, GossipProbe.Rumor(1, 2), 5);
         Assert.That(probe.Delivered, Has.Count.EqualTo(1));
         probe.Sent.Clear();
-        probe.Receive(2, new GossipPull("g", GossipProbe.IdOf(1), [1]), 5);
+        probe.Receive(2, new GossipPull("g", GossipProbe.IdOf(1), [2]), 5);
         Assert.That(probe.SentOf<RumorMessage>().Count(), Is.EqualTo(1), "what is valid is");
     }
 
