@@ -27,6 +27,7 @@ internal sealed class NodeLife(Simulation simulation, SimulatedNode node, NodeMa
     private readonly List<long> _contacts = [];
     private readonly ProgressGuard _progress = new();
     private readonly WatchedViews _views = new(simulation, machine);
+    private GroupName? _leaving;
     private bool _carryingOut;
     private long _tokens;
     private long _wakeAt = long.MaxValue;
@@ -92,7 +93,10 @@ internal sealed class NodeLife(Simulation simulation, SimulatedNode node, NodeMa
 
     public void Execute(NodeCommand command) => Input(now =>
     {
+        // A node that leaves a group still delivers what has waited there for earlier rumors.
+        _leaving = command is LeaveGroup leave && IsMember(leave.Group) ? leave.Group : default(GroupName?);
         machine.Execute(command, now, this);
+        _leaving = null;
         NoteOrder(command);
     });
 
@@ -261,8 +265,11 @@ internal sealed class NodeLife(Simulation simulation, SimulatedNode node, NodeMa
     private void Deliver(RumorMessage rumor)
     {
         MessageOrder order = _orders.GetValueOrDefault(rumor.Group);
-        _effects.Enqueue(() => simulation.OnRumor(this, rumor, order));
+        bool isLeaving = rumor.Group == _leaving;
+        _effects.Enqueue(() => simulation.OnRumor(this, rumor, isLeaving || IsMember(rumor.Group), order));
     }
+
+    private bool IsMember(GroupName group) => machine.FindView(group) is GroupView view && view.Contains(Id);
 
     /// <summary>Remembers the order that a command asks for, so that the invariants know what was promised.</summary>
     private void NoteOrder(NodeCommand command)

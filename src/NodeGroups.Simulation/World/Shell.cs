@@ -87,11 +87,11 @@ internal static class Shell
         simulation.Observe(new ViewChanged(simulation.Now, life.Id, change));
     }
 
-    public static void OnRumor(this Simulation simulation, NodeLife life, RumorMessage rumor, MessageOrder order)
+    public static void OnRumor(
+        this Simulation simulation, NodeLife life, RumorMessage rumor, bool isMember, MessageOrder order)
     {
         simulation.Coverage.RumorsDelivered++;
         simulation.Record(TranscriptKind.Rumor, life.Node.Index, -1, rumor.Sequence ^ rumor.Origin.High, rumor);
-        bool isMember = life.Machine.FindView(rumor.Group) is GroupView view && view.Contains(life.Id);
         simulation.Observe(new RumorDelivered(simulation.Now, life.Id, isMember, rumor) { Order = order });
         life.Node.Group(rumor.Group).Receive(new ReceivedRumor(
             rumor.Id, rumor.Topic, rumor.Payload, rumor.Hops, simulation.Now, life.Id));
