@@ -32,6 +32,10 @@ internal sealed class RepairSchedule(
     private ulong _digestsReceived;
     private MonotonicTime _lastRound;
     private MonotonicTime _postponedSince;
+    private MonotonicTime? _lastRumor;
+
+    /// <summary>Until when further rumors of a stream are expected.</summary>
+    private MonotonicTime _streamEnd;
     private bool _isPostponed;
     private bool _hasCompared;
     private TimeSpan _spreadLeft;
@@ -70,6 +74,9 @@ internal sealed class RepairSchedule(
     /// <param name="isOld">Whether the others have had it for long, and so send no digests for it.</param>
     public void OnRumor(int hops, int members, MonotonicTime now, bool isOld = false)
     {
+        TimeSpan pause = delays.RepairInterval / 4;
+        _streamEnd = now - _lastRumor < pause ? now + pause : _streamEnd;
+        _lastRumor = now;
         Round = 0;
         _digestsReceived = isOld ? ManyDigests : 0;
         _spreadLeft = delays.SpreadLeft(hops, members);
@@ -116,6 +123,9 @@ internal sealed class RepairSchedule(
         bool isEager = hasPeers && _delay < idle;
         _delay = isEager ? _delay : idle;
         Next = isEager || isRetaining ? now + Jitter(_delay) : MonotonicTime.Never;
+
+        // The quick rounds are for the end of a stream. In each of its short pauses, they would cost more than it does.
+        Next = MonotonicTime.Max(Next, _streamEnd);
     }
 
     /// <summary>Cancels the next round.</summary>

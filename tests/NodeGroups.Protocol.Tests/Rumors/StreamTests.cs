@@ -98,7 +98,7 @@ public sealed class StreamTests
         Publish(probe, Retained);
 
         RunUntil(probe, 29.9);
-        Assert.That(probe.Names, Has.Count.EqualTo(Retained / 16));
+        Assert.That(probe.Names, Has.Count.EqualTo(8));
 
         RunUntil(probe, 31);
         Assert.That(probe.Names, Has.Count.EqualTo(Retained));

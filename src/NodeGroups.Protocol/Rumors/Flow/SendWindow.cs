@@ -11,6 +11,9 @@ internal sealed class SendWindow(double smallest)
     private const double Growth = 1.4;
     private const double Reduction = 0.7;
 
+    /// <summary>What the first windows of all members make the whole group receive: 2,048 small rumors.</summary>
+    private const double FirstShare = 1.0 / 8;
+
     /// <summary>The time that a step may spend in queues: far less than a probe has for its answer.</summary>
     private static readonly TimeSpan s_queueTime = TimeSpan.FromMilliseconds(200);
     private static readonly TimeSpan s_shortestMemory = TimeSpan.FromMinutes(1);
@@ -37,7 +40,7 @@ internal sealed class SendWindow(double smallest)
     /// <param name="used">What it has published meanwhile.</param>
     public void Restart(int members, double used)
     {
-        double size = Math.Max(Math.Max(smallest, 2 * used), 1.0 / members / members);
+        double size = Math.Max(Math.Max(smallest, 2 * used), FirstShare / members / members);
         Size = Size == 0 ? size : Math.Min(Size, size);
     }
 
