@@ -23,6 +23,9 @@ internal struct StreamPeer
     /// <summary>Whether it has ever sent a receipt.</summary>
     public bool HasAnswered;
 
+    /// <summary>The highest number in its receipts. <see cref="Confirmed"/> is higher if rumors were displaced.</summary>
+    public ulong Reached;
+
     /// <summary>When its confirmed number last rose, or it started to owe a receipt.</summary>
     public MonotonicTime AdvancedAt;
 

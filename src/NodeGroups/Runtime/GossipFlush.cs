@@ -13,18 +13,24 @@ internal sealed class GossipFlush(INodeLoop loop) : ILoopInput, IThreadPoolWorkI
     private MonotonicTime _burstEnd;
     private bool _isScheduled;
 
+    /// <summary>Gets or sets a value indicating whether this batch has let a waiting publication pass. Its publisher
+    /// is likely to go on with a burst, which should leave as one run.</summary>
+    public bool HasResumed { get; set; }
+
     /// <summary>Ends a batch.</summary>
     /// <param name="machine">The machine.</param>
     /// <param name="effects">Receives the effects.</param>
     /// <param name="isPublication">Whether the last input was a publication.</param>
     public void EndBatch(NodeMachine machine, IEffects effects, bool isPublication)
     {
-        if (!machine.HasUnsent || (isPublication && _isScheduled))
+        bool hasResumed = HasResumed && !isPublication;
+        HasResumed = false;
+        if (!machine.HasUnsent || ((isPublication || hasResumed) && _isScheduled))
         {
             return;
         }
 
-        if (isPublication && loop.BatchStarted < _burstEnd)
+        if (hasResumed || (isPublication && loop.BatchStarted < _burstEnd))
         {
             _isScheduled = true;
             ThreadPool.UnsafeQueueUserWorkItem(this, preferLocal: false);

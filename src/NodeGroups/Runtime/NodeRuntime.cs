@@ -132,6 +132,13 @@ internal sealed class NodeRuntime : INodeLoop, IDisposable
     public ValueTask PostAsync(List<Input> received, CancellationToken cancellationToken) =>
         _mailbox.PostAllAsync(received, cancellationToken);
 
+    /// <summary>Ends the wait of a posted publication. For the loop alone.</summary>
+    public void OnPublished(long token, RumorId rumor)
+    {
+        _gossip.HasResumed = true;
+        Publications.Remove(token)?.TrySetResult(rumor);
+    }
+
     public void Flush() => _mailbox.Flush();
 
     /// <summary>Publishes on this thread, if the loop is idle and nothing holds the rumor back.</summary>

@@ -71,7 +71,7 @@ internal sealed class RuntimeEffects(NodeRuntime runtime, ILogger logger) : IEff
 
     public void ReportLoss(RumorId first, long count) => runtime.Subscriptions.ReportLoss(first, count);
 
-    public void Published(long token, RumorId rumor) => runtime.Publications.Remove(token)?.TrySetResult(rumor);
+    public void Published(long token, RumorId rumor) => runtime.OnPublished(token, rumor);
 
     public void TransferChanged(TransferProgress progress) =>
         runtime.Groups.GetOrAdd(progress.Rumor.Group).Transfers.Publish(progress);

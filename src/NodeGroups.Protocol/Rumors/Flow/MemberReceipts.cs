@@ -92,9 +92,10 @@ internal sealed class MemberReceipts(GroupScope group)
             // It has answered the query that it got in place of the request.
             SendRequest(member, now);
         }
-        else if (receipt.Last > peer.Confirmed && receipt.Last <= _store.Published)
+        else if (receipt.Last > peer.Reached && receipt.Last <= _store.Published)
         {
-            (peer.Confirmed, peer.AdvancedAt) = (receipt.Last, now);
+            (peer.Reached, peer.AdvancedAt) = (receipt.Last, now);
+            peer.Confirmed = receipt.Last > peer.Confirmed ? receipt.Last : peer.Confirmed;
             peer.IsLeftBehind &= now - peer.KeepsUpSince < s_probation;
         }
     }

@@ -21,8 +21,8 @@ internal sealed class OwedReceipts
     private MonotonicTime _arrivingSince;
     private bool _isProgressDue;
 
-    /// <summary>Gets the time of the latest request.</summary>
-    public MonotonicTime RequestedAt { get; private set; }
+    /// <summary>Gets the time of the latest request; null if the origin has only sent a query.</summary>
+    public MonotonicTime? RequestedAt { get; private set; }
 
     /// <summary>Gets the number after which the origin keeps its rumors for this node, as of the latest
     /// request.</summary>

@@ -29,7 +29,8 @@ internal sealed class ReceiverFlow(GroupScope group, PublisherFlow publisher, Mi
 
     /// <summary>An origin that requests receipts keeps its rumors until they are confirmed, so they are never late. A
     /// group can outgrow receipts.</summary>
-    private readonly Predicate<NodeId> _isKeptByOrigin = origin => group.Store.FindOrigin(origin)?.Receipts is not null
+    private readonly Predicate<NodeId> _isKeptByOrigin = origin =>
+        group.Store.FindOrigin(origin)?.Receipts?.RequestedAt is not null
         && group.Peers.Members.Count <= UnconfirmedSteps.MembersLimit;
 
     private bool _isSlow;
@@ -54,6 +55,9 @@ internal sealed class ReceiverFlow(GroupScope group, PublisherFlow publisher, Mi
         else if (request.Last == 0)
         {
             group.Effects.Send(member, new Receipt(_peers.Group, 0));
+
+            // Its first request may wait behind many rumors, and this node must not look silent meanwhile.
+            _store.FindOrigin(_peers.Members[member].Id)?.Receipts ??= new OwedReceipts();
         }
         else if (_store.GetOrigin(_peers.Members[member].Id, now) is { } log)
         {

@@ -14,7 +14,9 @@ internal sealed class StreamBlocks
 {
     private const int MembersLimit = 256;
     private const int FewRumors = 4;
-    private const int Burst = 16;
+
+    /// <summary>The smallest step of flow control: an overloaded origin publishes as many between its waits.</summary>
+    private const int Burst = 8;
     private static readonly TimeSpan s_longestHold = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan s_span = TimeSpan.FromMilliseconds(100);
     private MonotonicTime _started;
