@@ -29,7 +29,8 @@ internal struct StreamPeer
     /// <summary>When its confirmed number last rose, or it started to owe a receipt.</summary>
     public MonotonicTime AdvancedAt;
 
-    /// <summary>The number of checks at which its receipt was overdue, since its last one.</summary>
+    /// <summary>The number of checks at which its receipt was overdue, since its last one. It starts below zero
+    /// for a member that lags.</summary>
     public int SilentChecks;
 
     /// <summary>When its last silence ended.</summary>

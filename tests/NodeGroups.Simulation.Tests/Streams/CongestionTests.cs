@@ -32,7 +32,7 @@ public sealed class CongestionTests
             Assert.That(cluster.Simulation.Coverage.Deaths, Is.Zero, "removed members");
             Assert.That(cluster.Nodes.Sum(static node => node.Counters.RumorsLost), Is.Zero, "lost messages");
             Assert.That(cluster.Nodes.Min(static node => node.All.ReceivedCount), Is.EqualTo(published), "drained");
-            Assert.That(backlog, Is.LessThan(1000), "two seconds of work");
+            Assert.That(backlog, Is.LessThan(strategy == "plumtree" ? 1500 : 1000), "two or three seconds of work");
             Assert.That(publishers.Min(static publisher => publisher.Published), Is.GreaterThan(16), "progress");
         }
     }

@@ -72,7 +72,11 @@ internal sealed class MemberReceipts(GroupScope group)
     }
 
     /// <summary>Records a receipt. One that repeats its number shows that the member is still at work.</summary>
-    public void Receive(int member, Receipt receipt, MonotonicTime now)
+    /// <param name="member">The member.</param>
+    /// <param name="receipt">Its receipt.</param>
+    /// <param name="lagChecks">For how many checks the slowest member has lagged.</param>
+    /// <param name="now">The time.</param>
+    public void Receive(int member, Receipt receipt, int lagChecks, MonotonicTime now)
     {
         ref StreamPeer peer = ref Members.StreamOf(member);
         peer.KnowsStreams = true;
@@ -86,7 +90,8 @@ internal sealed class MemberReceipts(GroupScope group)
             peer.KeepsUpSince = now;
         }
 
-        peer.SilentChecks = 0;
+        // A member that works through a queue has a longer round trip, and so more time for its next receipt.
+        peer.SilentChecks = peer.IsAwaited && receipt.Last < ConfirmedByHalf ? -lagChecks : 0;
         if (receipt.Last == 0 && peer.Confirmed < _requested)
         {
             // It has answered the query that it got in place of the request.

@@ -12,7 +12,7 @@ internal sealed class OwedReceipts
 
     /// <summary>The share of the retention that is worth a receipt without a request: 32 small rumors.</summary>
     private const double ProgressShare = 1.0 / 512;
-    private static readonly TimeSpan s_progressInterval = TimeSpan.FromMilliseconds(75);
+    private static readonly TimeSpan s_progressInterval = TimeSpan.FromMilliseconds(50);
 
     private readonly Queue<ulong> _owed = new();
     private ulong _complete;

@@ -96,7 +96,8 @@ internal sealed class UnconfirmedSteps(GroupScope group)
     /// <summary>Records a member's receipt.</summary>
     public void Receive(int member, Receipt receipt, MonotonicTime now)
     {
-        _receipts.Receive(member, receipt, now);
+        TimeSpan lag = _trailing.TryPeek(out Step oldest) ? now - oldest.Requested : TimeSpan.Zero;
+        _receipts.Receive(member, receipt, (int)(TimeSpan.Min(lag, s_longestLag) / CheckInterval), now);
         Update(now);
         if (_underway.Count + _trailing.Count > 0)
         {
