@@ -91,7 +91,9 @@ internal sealed class MemberReceipts(GroupScope group)
         }
 
         // A member that works through a queue has a longer round trip, and so more time for its next receipt.
-        peer.SilentChecks = peer.IsAwaited && receipt.Last < ConfirmedByHalf ? -lagChecks : 0;
+        peer.SilentChecks = peer.IsAwaited && peer.Confirmed < ConfirmedByHalf
+            ? Math.Min(peer.SilentChecks, -lagChecks)
+            : 0;
         if (receipt.Last == 0 && peer.Confirmed < _requested)
         {
             // It has answered the query that it got in place of the request.

@@ -97,7 +97,7 @@ internal sealed class UnconfirmedSteps(GroupScope group)
     public void Receive(int member, Receipt receipt, MonotonicTime now)
     {
         TimeSpan lag = _trailing.TryPeek(out Step oldest) ? now - oldest.Requested : TimeSpan.Zero;
-        _receipts.Receive(member, receipt, (int)(TimeSpan.Min(lag, s_longestLag) / CheckInterval), now);
+        _receipts.Receive(member, receipt, (int)(TimeSpan.Min(lag, s_longPatience) / CheckInterval), now);
         Update(now);
         if (_underway.Count + _trailing.Count > 0)
         {
