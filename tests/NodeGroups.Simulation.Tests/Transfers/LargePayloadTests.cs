@@ -182,7 +182,11 @@ public sealed class LargePayloadTests
     private static double CopiesOfTheOrigin(ulong seed, int jitter)
     {
         // So slow a network needs a minute, as long as messages are retained by default.
-        GossipSettings settings = new() { Retention = TimeSpan.FromMinutes(3) };
+        GossipSettings settings = new()
+        {
+            Retention = TimeSpan.FromMinutes(3),
+            Large = new LargePayloadSettings { StallTimeout = TimeSpan.FromMinutes(2) },
+        };
         using LargeCluster cluster = new(seed, 50, settings);
         cluster.Simulation.Network.Latency = new Latency(TimeSpan.FromSeconds(0.2), TimeSpan.FromSeconds(jitter));
         cluster.RunUntilAllHave(cluster.Publish(0, Bytes));
