@@ -91,7 +91,10 @@ internal sealed class DigestExchange(GroupScope scope, MissingRumors missing, Gr
         entries.AddRange(_store.FormerFloors.All
             .Select(static former => new DigestEntry(former.Key, 0, former.Value, []))
             .Take(ProtocolLimits.EntriesPerDigest - entries.Count));
-        return new Floors(scope.Peers.Group, hasAll && _store.AreStartsKnown, entries);
+        return new Floors(scope.Peers.Group, hasAll && _store.AreStartsKnown, entries)
+        {
+            Members = scope.Peers.View.Members.Count,
+        };
     }
 
     /// <summary>Compares a peer's entries with what this node has had, and records what the peer can send.</summary>

@@ -8,6 +8,10 @@ namespace NodeGroups.Gossip;
 /// The answer of a member that knows all starts settles it. In a new group there is no such member: there it is enough
 /// that all members have answered, or all that were asked in a late attempt. Released nodes do not answer. Until it is
 /// settled, the first contact with an origin is its start.
+/// <para>
+/// When two clusters merge, this node joins the other one, and asks again. It takes for a merge that several members,
+/// a quarter of all, are new to it within a while. So it counts the history of a much smaller cluster as lost.
+/// </para>
 /// </remarks>
 internal sealed class FloorQueries(GroupScope group, RepairPartners partners)
 {
@@ -22,11 +26,40 @@ internal sealed class FloorQueries(GroupScope group, RepairPartners partners)
     private const int AttemptsLimit = 8;
 
     private readonly HashSet<NodeId> _answered = [];
+    private MonotonicTime _firstStart = MonotonicTime.Never;
+    private (int Count, MonotonicTime Until) _unseen;
+    private bool _isMerging;
     private NodeId[] _asked = [];
     private int _attempts;
 
     /// <summary>Gets when <see cref="Ask"/> is due.</summary>
     public MonotonicTime Next { get; private set; } = MonotonicTime.Never;
+
+    /// <summary>Asks again after a merge, and stops to wait for answers if this node may be cut off.</summary>
+    public void OnViewChanged(GroupViewChange change, MonotonicTime now)
+    {
+        if (now >= _unseen.Until)
+        {
+            _unseen = (0, now + group.Settings.IdleRepairInterval);
+        }
+
+        int unseen = change.Joined.Count(member => !group.Peers.HasFailed(member.Id));
+        _unseen.Count += unseen;
+        IReadOnlyList<Member> members = change.Current.Members;
+        if (group.Store.AreStartsKnown && !_firstStart.IsNever)
+        {
+            // A young group without rumors that gains members is only growing.
+            _isMerging = unseen > 0 && _unseen.Count > 1 && 4 * _unseen.Count >= members.Count
+                && (group.Store.Origins.Count > 0 || now - _firstStart >= group.Settings.IdleRepairInterval);
+            group.Store.AreStartsKnown = !_isMerging;
+        }
+        else if ((_answered.Count > 0 || _isMerging)
+            && members.Any(static member => member.Status == MemberStatus.Suspect))
+        {
+            // Floors from after a cut would make history of what was lost in it.
+            Settle();
+        }
+    }
 
     /// <summary>Starts to ask, unless the starts are known or an attempt is scheduled.</summary>
     public void Start(MonotonicTime now)
@@ -34,6 +67,7 @@ internal sealed class FloorQueries(GroupScope group, RepairPartners partners)
         if (!group.Store.AreStartsKnown && Next.IsNever && group.Peers.IsMember)
         {
             _attempts = Math.Min(_attempts, AttemptsBeforeTrust);
+            _firstStart = MonotonicTime.Min(_firstStart, now);
             Next = now;
         }
     }
@@ -56,7 +90,7 @@ internal sealed class FloorQueries(GroupScope group, RepairPartners partners)
     }
 
     /// <summary>Records an answer whose floors have been applied.</summary>
-    public void OnAnswer(NodeId from, bool isComplete)
+    public void OnAnswer(NodeId from, Floors floors)
     {
         if (group.Store.AreStartsKnown)
         {
@@ -64,7 +98,11 @@ internal sealed class FloorQueries(GroupScope group, RepairPartners partners)
         }
 
         _answered.Add(from);
-        if (isComplete || group.Peers.View.Members.All(one => one.Id == group.Peers.Self || _answered.Contains(one.Id)))
+
+        // A node that joins two clusters at once must hear from both. The answer may not count this node yet.
+        bool speaksForAll = 4L * (floors.Members + 1L) > 3L * group.Peers.View.Members.Count;
+        if ((floors.IsComplete && speaksForAll && !_isMerging)
+            || group.Peers.View.Members.All(one => one.Id == group.Peers.Self || _answered.Contains(one.Id)))
         {
             Settle();
         }
@@ -74,7 +112,7 @@ internal sealed class FloorQueries(GroupScope group, RepairPartners partners)
     public void Stop()
     {
         _answered.Clear();
-        (_asked, _attempts, Next) = ([], 0, MonotonicTime.Never);
+        (_asked, _attempts, _isMerging, Next) = ([], 0, false, MonotonicTime.Never);
     }
 
     private void Settle()

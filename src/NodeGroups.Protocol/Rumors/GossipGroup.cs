@@ -66,6 +66,7 @@ internal sealed class GossipGroup : ITransferGroup
     {
         _store.ForgetOrigins(now);
         _peers.SetView(change.Current);
+        _peers.AddFailed(change.Failed);
         _store.ForgetOrigins(now);
         _publisherFlow.OnViewChanged(now);
         bool isFirst = !IsActive;
@@ -182,8 +183,8 @@ internal sealed class GossipGroup : ITransferGroup
                 _repair.Receive(member, digest, now);
                 _strategy.OnMessage(from.Id, GossipMessage.Digest(), now);
                 break;
-            case FloorsRequest when _peers.Find(from.Id) is >= 0 and int member:
-                _repair.SendFloors(member);
+            case FloorsRequest:
+                _repair.SendFloors(from);
                 break;
             case Floors floors when _peers.Find(from.Id) is >= 0 and int member:
                 _repair.Receive(member, floors, now);

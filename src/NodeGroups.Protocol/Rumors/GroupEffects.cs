@@ -28,10 +28,13 @@ internal sealed class GroupEffects(
     public bool IsOld(in RunPart rumors, MonotonicTime now) => rumors.Run.AgeAt(now) >= _young;
 
     /// <summary>Sends a message without payload.</summary>
-    public void Send(int member, GossipEnvelope message)
+    public void Send(int member, GossipEnvelope message) => Send(peers.Members[member], message);
+
+    /// <summary>Sends a message without payload to a node that need not be a member.</summary>
+    public void Send(in Peer to, GossipEnvelope message)
     {
         counters.GossipControlsSent++;
-        outbox.Send(peers.Members[member], message);
+        outbox.Send(to, message);
     }
 
     /// <summary>Asks a member whether it knows runs and receipts, ever less often.</summary>

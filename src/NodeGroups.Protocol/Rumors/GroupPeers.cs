@@ -5,6 +5,9 @@ namespace NodeGroups.Gossip;
 /// <summary>The members of one group in this node's present view.</summary>
 internal sealed class GroupPeers(GroupName group, NodeId self)
 {
+    private const int FailedLimit = 4096;
+
+    private readonly HashSet<NodeId> _failed = [];
     private GossipMembers? _members;
     private GossipMembers? _former;
 
@@ -41,6 +44,20 @@ internal sealed class GroupPeers(GroupName group, NodeId self)
 
     /// <summary>Finds another member; negative if the node is none.</summary>
     public int Find(NodeId peer) => peer == self ? -1 : Members.IndexOf(peer);
+
+    /// <summary>Returns whether a node was a member that was declared dead. It may only have been cut off.</summary>
+    public bool HasFailed(NodeId node) => _failed.Contains(node);
+
+    /// <summary>Remembers members that were declared dead, up to a limit.</summary>
+    public void AddFailed(IReadOnlyList<Member> members)
+    {
+        if (_failed.Count > FailedLimit)
+        {
+            _failed.Clear();
+        }
+
+        _failed.UnionWith(members.Select(static member => member.Id));
+    }
 
     /// <summary>Replaces the view. Members keep the strategy's state.</summary>
     public void SetView(GroupView view)

@@ -71,6 +71,7 @@ internal sealed class GroupRepair
     public void OnViewChanged(GroupViewChange change, bool isFirst, bool isIntroduced, MonotonicTime now)
     {
         _hasCompared &= !isFirst;
+        _floors.OnViewChanged(change, now);
         if (!_peers.HasOthers)
         {
             return;
@@ -210,8 +211,8 @@ internal sealed class GroupRepair
         }
     }
 
-    /// <summary>Tells a member how far all origins have counted.</summary>
-    public void SendFloors(int member) => _effects.Send(member, _exchange.WriteFloors());
+    /// <summary>Tells how far all origins have counted. A joining node asks before it is in the view.</summary>
+    public void SendFloors(in Peer to) => _effects.Send(to, _exchange.WriteFloors());
 
     /// <summary>Compares a member's floors with what this node has had.</summary>
     public void Receive(int from, Floors floors, MonotonicTime now)
@@ -222,7 +223,7 @@ internal sealed class GroupRepair
         }
 
         Compare(from, floors.Entries, isOffer: false, now);
-        _floors.OnAnswer(_peers.Members[from].Id, floors.IsComplete);
+        _floors.OnAnswer(_peers.Members[from].Id, floors);
     }
 
     /// <summary>Sends the requested rumors that are retained, up to a number of bytes in each interval, and a digest if

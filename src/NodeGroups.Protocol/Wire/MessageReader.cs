@@ -24,8 +24,7 @@ internal static class MessageReader
         MessageTag.GossipDigest => ReadDigest(ref reader),
         MessageTag.FloorsRequest =>
             reader.TryReadName(optional: false, out GroupName group) ? new FloorsRequest(group) : null,
-        MessageTag.Floors =>
-            ReadDigest(ref reader) is { } digest ? new Floors(digest.Group, digest.WantsReply, digest.Entries) : null,
+        MessageTag.Floors => ReadFloors(ref reader),
         MessageTag.GossipPull => ReadPull(ref reader),
         MessageTag.GossipAges => ReadAges(ref reader),
         MessageTag.GossipChunk or MessageTag.GossipChunkPull or MessageTag.GossipChunkDigest =>
@@ -118,6 +117,11 @@ internal static class MessageReader
         && reader.TryReadList(
             ProtocolLimits.EntriesPerDigest, WireLimits.DigestEntryBytes, TryReadEntry, out DigestEntry[] entries)
             ? new GossipDigest(group, wantsReply, entries)
+            : null;
+
+    private static Floors? ReadFloors(ref WireReader reader) =>
+        ReadDigest(ref reader) is { } digest && reader.TryReadVarint(int.MaxValue, out ulong members)
+            ? new Floors(digest.Group, digest.WantsReply, digest.Entries) { Members = (int)members }
             : null;
 
     private static bool TryReadEntry(ref WireReader reader, out DigestEntry entry)

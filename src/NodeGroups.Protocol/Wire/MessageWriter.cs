@@ -17,7 +17,7 @@ internal static class MessageWriter
         GossipAges m => 48L + m.Group.Value.Length + (2L * WireLimits.VarintBytes * m.Ages.Count),
         GossipDigest m => Bound(m),
         FloorsRequest m => 16L + m.Group.Value.Length,
-        Floors m => Bound(AsDigest(m)),
+        Floors m => Bound(AsDigest(m)) + WireLimits.VarintBytes,
         GossipChunk or GossipChunkPull or GossipChunkDigest => ChunkMessageFormat.Bound((GossipEnvelope)message),
         RumorRun or ReceiptRequest or Receipt => StreamMessageFormat.Bound((GossipEnvelope)message),
         MembershipMessage m => Bound(m.Updates),
@@ -98,6 +98,7 @@ internal static class MessageWriter
                 return MessageTag.FloorsRequest;
             case Floors floors:
                 WriteDigest(ref writer, AsDigest(floors));
+                writer.WriteVarint((uint)floors.Members);
                 return MessageTag.Floors;
             case RumorRun or ReceiptRequest or Receipt:
                 return StreamMessageFormat.Write(ref writer, message);
@@ -121,7 +122,7 @@ internal static class MessageWriter
         }
     }
 
-    /// <summary>Floors have the body of a digest, with another meaning of its flag.</summary>
+    /// <summary>Floors start with the body of a digest, with another meaning of its flag.</summary>
     private static GossipDigest AsDigest(Floors floors) => new(floors.Group, floors.IsComplete, floors.Entries);
 
     private static void WriteDigest(ref WireWriter writer, GossipDigest message)

@@ -111,13 +111,16 @@ internal sealed class RumorStore(GossipSettings settings, GroupPeers peers, Pred
             return;
         }
 
+        // An origin that was never a member here may come from another cluster, with a history of its own.
+        bool isKnown = AreStartsKnown
+            && (peers.View.Contains(log.Origin) || peers.HasFailed(log.Origin) || log.Window.Floor > 0);
         log.IsFresh = false;
-        if (AreStartsKnown)
+        if (isKnown)
         {
             log.Window.RaiseFloor(RemovedGroups.BaseOf(next), lost: null);
         }
 
-        log.Window.CountLossesFrom(AreStartsKnown ? log.Window.Floor + 1 : next);
+        log.Window.CountLossesFrom(isKnown ? log.Window.Floor + 1 : next);
     }
 
     /// <summary>Returns whether this node has, or had, a rumor.</summary>
