@@ -1,9 +1,9 @@
 #!/usr/bin/env bash
-# Builds tests/Hosts/UpgradeNode against the released version, which lies in the history of this repository, and prints
-# the path of the program. Usage: eng/build-released.sh FOLDER
+# Builds tests/Hosts/UpgradeNode against a released version, which lies in the history of this repository, and prints
+# the path of the program. Usage: eng/build-released.sh FOLDER [COMMIT]
 set -euo pipefail
 cd "$(dirname "$0")/.."
-released=79d67ee
+released=${2:-79d67ee}
 folder=$1
 program=tests/Hosts/UpgradeNode
 
