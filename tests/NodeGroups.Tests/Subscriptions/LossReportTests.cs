@@ -14,10 +14,10 @@ internal sealed class LossReportTests
     private static readonly NodeId s_other = new(2, 2);
     private static readonly LossReport s_warning = new() { MayHaveLostMore = true };
 
-    private FakeTimeProvider _time;
-    private TestCluster _cluster;
-    private Node _node;
-    private IEffects _effects;
+    private FakeTimeProvider _time = null!;
+    private TestCluster _cluster = null!;
+    private Node _node = null!;
+    private IEffects _effects = null!;
 
     [SetUp]
     public async Task StartAsync()
