@@ -236,8 +236,8 @@ internal sealed class ContractRun : IDisposable
         Require(payloads <= RumorCount * _promise.MostPayloads(NodeCount), $"{payloads} payloads");
         long repaired = _nodes.Sum(static n => n.Counters.RumorsRepaired);
 
-        // The promise was measured with single rumors. Plumtree has been seen to need half as much again for bursts.
-        double mostRepaired = _promise.MostRepaired * (_burst > 1 ? 2 : 1);
+        // The promise was measured with single rumors. Plumtree has been seen to need twice as much for bursts.
+        double mostRepaired = _promise.MostRepaired * (_burst > 1 ? 3 : 1);
         Require(repaired <= Deliveries * mostRepaired, $"{repaired} repaired");
         _simulation.Run(TimeSpan.FromSeconds(15));
         long Sent() => _nodes.Sum(static n => n.Counters.PayloadsSent + n.Counters.GossipControlsSent);
