@@ -9,7 +9,7 @@ public sealed class NamespaceTests
     [
         new TestCaseData(Packages.Protocol, new[] { "NodeGroups", "NodeGroups.Delivery", "NodeGroups.Protocol" }),
         new TestCaseData(Packages.Core, new[] { "NodeGroups", "NodeGroups.Delivery" }),
-        new TestCaseData(Packages.Simulation, new[] { "NodeGroups.Simulation" }),
+        new TestCaseData(Packages.Simulation, new[] { "NodeGroups.Delivery", "NodeGroups.Simulation" }),
         new TestCaseData(Packages.AspNetCore, new[] { "NodeGroups" }),
     ];
 

@@ -73,13 +73,6 @@ public sealed record RumorDelivered(MonotonicTime At, NodeId Receiver, bool IsMe
     public MessageOrder Order { get; init; }
 }
 
-/// <summary>A node reported consecutive rumors of one origin that it will never deliver.</summary>
-/// <param name="At">The virtual time.</param>
-/// <param name="Receiver">The reporting process.</param>
-/// <param name="First">The first of the rumors.</param>
-/// <param name="Count">Their number.</param>
-public sealed record LossReported(MonotonicTime At, NodeId Receiver, RumorId First, long Count) : Observation(At);
-
 /// <summary>A node announced a change of a view.</summary>
 /// <param name="At">The virtual time.</param>
 /// <param name="Observer">The node whose view changed.</param>

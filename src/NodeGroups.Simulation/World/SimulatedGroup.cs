@@ -1,4 +1,5 @@
 using System.Text;
+using NodeGroups.Delivery;
 using NodeGroups.Protocol;
 
 namespace NodeGroups.Simulation;
