@@ -23,7 +23,7 @@ internal sealed class ReturnedBufferTests
     [Test]
     public async Task Batch_should_be_returned_only_after_its_run_is_read()
     {
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         Node[] nodes = await cluster.StartManyAsync(2);
         await using ISubscription<ReadOnlyMemory<byte>> subscription = nodes[0].All.Subscribe(Topic.CreateBytes("t"));
         RumorMessage first = new(GroupName.All, nodes[1].Id, 1, 1, RumorKind.Message, "t", default);

@@ -10,7 +10,7 @@ internal sealed class CallbackSecretTests
     [TestCase(31)]
     public async Task Token_with_one_wrong_digit_should_not_reach_the_callback(int place)
     {
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         Node[] nodes = await cluster.StartManyAsync(2);
         char[] token = Invert(nodes[0]).Token.ToCharArray();
         int digit = Array.IndexOf(token, '.') + 1 + place;
@@ -24,7 +24,7 @@ internal sealed class CallbackSecretTests
     [Test]
     public async Task Secret_should_be_in_no_log_and_no_error_whatever_fails()
     {
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         using FakeLoggers loggers = new();
         Node owner = await cluster.StartAsync("owner", options => options.LoggerFactory = loggers);
         Node caller = await cluster.StartAsync("caller", options => options.LoggerFactory = loggers);
@@ -48,7 +48,7 @@ internal sealed class CallbackSecretTests
     [Test]
     public async Task Node_should_remember_as_many_ended_callbacks_as_its_limit()
     {
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         Node node = await cluster.StartAsync("owner", options => options.CallbackLimit = 2);
         List<RemoteCallback<int, int>> ended = [];
         for (int i = 0; i < 3; i++)

@@ -9,7 +9,7 @@ internal sealed class CallbackTests
     [Test]
     public async Task Callback_should_travel_inside_an_argument_and_call_back_into_the_closure()
     {
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         Node[] nodes = await cluster.StartManyAsync(2);
         nodes[1].Handle(CallbackMethods.Work, async (job, _, token) =>
         {
@@ -38,7 +38,7 @@ internal sealed class CallbackTests
     [Test]
     public async Task One_counter_called_by_five_members_should_give_each_its_own_value()
     {
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         Node[] nodes = await cluster.StartManyAsync(5);
         foreach (Node node in nodes)
         {
@@ -59,7 +59,7 @@ internal sealed class CallbackTests
     [Test]
     public async Task Concurrent_callbacks_should_never_cross()
     {
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         Node[] nodes = await cluster.StartManyAsync(3);
         RemoteCallback<int, string>[] callbacks = [.. Enumerable.Range(0, 200).Select(i =>
             nodes[i % 3].Callbacks.Create(
@@ -83,7 +83,7 @@ internal sealed class CallbackTests
     [TestCase(3)]
     public async Task Callback_should_end_with_the_lease_of_the_options_although_it_is_called(int? minutes)
     {
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         FakeTimeProvider time = new();
         Node owner = await cluster.StartAsync("owner", options =>
         {
@@ -105,7 +105,7 @@ internal sealed class CallbackTests
     [Test]
     public async Task Ended_callbacks_should_report_how_they_ended()
     {
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         FakeTimeProvider time = new();
         Node owner = await cluster.StartAsync("owner", options => options.TimeProvider = time);
         Node caller = await cluster.StartAsync("caller");
@@ -147,7 +147,7 @@ internal sealed class CallbackTests
     [Test]
     public async Task Callbacks_should_be_limited_and_make_room_when_a_lease_runs_out()
     {
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         FakeTimeProvider time = new();
         Node node = await cluster.StartAsync("owner", options =>
         {
@@ -164,7 +164,7 @@ internal sealed class CallbackTests
     [Test]
     public async Task Callback_should_refuse_an_argument_of_another_type_and_report_its_exception()
     {
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         Node node = await cluster.StartAsync("owner");
         RemoteCallback<int, int> echo = Echo(node, null);
         RemoteCallback<string, int> wrong = new(echo.Token);
@@ -184,7 +184,7 @@ internal sealed class CallbackTests
     [Test]
     public async Task Callback_should_not_answer_for_a_later_process_at_the_same_address()
     {
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         Node caller = await cluster.StartAsync("caller");
         Node first = await cluster.StartAsync("owner");
         RemoteCallback<int, int> echo = Echo(first, null);
@@ -199,7 +199,7 @@ internal sealed class CallbackTests
     [Test]
     public async Task Secrets_should_be_drawn_at_random_in_all_their_digits()
     {
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         Node node = await cluster.StartAsync("alpha");
         string[] secrets = [.. Enumerable.Range(0, 64).Select(_ => Echo(node, null).Token.Split('.', '@')[1])];
         IEnumerable<int> digits =

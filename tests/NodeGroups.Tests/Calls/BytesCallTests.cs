@@ -11,7 +11,7 @@ internal sealed class BytesCallTests
     [TestCase(100_000)]
     public async Task Bytes_should_arrive_unchanged(int length)
     {
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         Node[] nodes = await cluster.StartManyAsync(2);
         nodes[1].Handle(s_reverse, static (bytes, _, _) =>
         {
@@ -29,7 +29,7 @@ internal sealed class BytesCallTests
     [Test]
     public async Task Schedules_should_refuse_bytes_as_they_store_json()
     {
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         Node node = await cluster.StartAsync("a");
         TimeSpan second = TimeSpan.FromSeconds(1);
 

@@ -23,7 +23,7 @@ internal sealed class CallKindTests(CallKind kind)
     private static readonly CallKind[] s_kinds = Enum.GetValues<CallKind>();
     private static readonly CallOptions s_patient = new() { Timeout = TimeSpan.FromHours(1) };
 
-    private TestCluster _cluster = null!;
+    private MemoryCluster _cluster = null!;
     private Node _caller = null!;
     private Node _server = null!;
     private RemoteCallback<int, int> _callback = null!;
@@ -39,7 +39,7 @@ internal sealed class CallKindTests(CallKind kind)
         _answer = null;
         _started = new(TaskCreationOptions.RunContinuationsAsynchronously);
         _cancelled = new(TaskCreationOptions.RunContinuationsAsynchronously);
-        _cluster = new TestCluster();
+        _cluster = new MemoryCluster();
     }
 
     [TearDown]

@@ -7,7 +7,7 @@ internal sealed class CallTests
     [Test]
     public async Task Call_should_return_the_handlers_value()
     {
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         Node[] nodes = await cluster.StartManyAsync(2);
         CallContext seen = default;
         using IDisposable served = nodes[1].Handle(Methods.Ask, (question, call, _) =>
@@ -30,7 +30,7 @@ internal sealed class CallTests
     [Test]
     public async Task Value_too_large_for_a_frame_should_report_size_limit_and_remedy()
     {
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         Node node = await cluster.StartAsync("a");
         string large = new('x', node.Runtime.PayloadLimit);
         node.Handle(Methods.EchoText, (_, _, _) => ValueTask.FromResult<string?>(large));
@@ -48,7 +48,7 @@ internal sealed class CallTests
     [Test]
     public async Task Falsy_values_should_be_replies()
     {
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         Node[] nodes = await cluster.StartManyAsync(3);
         foreach (Node node in nodes)
         {
@@ -74,7 +74,7 @@ internal sealed class CallTests
     [Test]
     public async Task Group_call_should_give_one_outcome_per_member()
     {
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         Node[] nodes = await cluster.StartManyAsync(4);
         nodes[0].Handle(Methods.Echo, (value, _, _) => ValueTask.FromResult(value));
         nodes[1].Handle<int, int>(Methods.Echo, (_, _, _) => throw new InvalidOperationException("no stock"));
@@ -99,7 +99,7 @@ internal sealed class CallTests
     [Test]
     public async Task Cancelling_should_cancel_the_handler()
     {
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         Node[] nodes = await cluster.StartManyAsync(2);
         TaskCompletionSource started = new();
         TaskCompletionSource cancelled = new();
@@ -121,7 +121,7 @@ internal sealed class CallTests
     [Test]
     public async Task Call_should_fail_as_unreachable_when_no_node_listens()
     {
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         Node node = await cluster.StartAsync("alpha");
         CallFailedException? failure = Assert.ThrowsAsync<CallFailedException>(async () =>
             await node.CallAsync(new NodeAddress("nobody", 1), Methods.Echo, 1, null, cluster.Token));
@@ -131,7 +131,7 @@ internal sealed class CallTests
     [Test]
     public async Task Call_any_should_pass_over_members_without_the_method()
     {
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         Node[] nodes = await cluster.StartManyAsync(4);
         nodes[3].Handle(Methods.Echo, (value, _, _) => ValueTask.FromResult(value));
         Assert.That(await nodes[0].All.CallAnyAsync(Methods.Echo, 5, null, cluster.Token), Is.EqualTo(5));
@@ -141,7 +141,7 @@ internal sealed class CallTests
     [Test]
     public async Task Quorum_should_abandon_the_rest()
     {
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         Node[] nodes = await cluster.StartManyAsync(3);
         nodes[0].Handle(Methods.Echo, (value, _, _) => ValueTask.FromResult(value));
         nodes[1].Handle(Methods.Echo, (value, _, _) => ValueTask.FromResult(value));
@@ -159,7 +159,7 @@ internal sealed class CallTests
     [Test]
     public async Task Duplicate_and_reserved_methods_should_be_refused()
     {
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         Node node = await cluster.StartAsync("alpha");
         IDisposable served = node.Handle(Methods.Echo, (value, _, _) => ValueTask.FromResult(value));
         Assert.That(
@@ -175,7 +175,7 @@ internal sealed class CallTests
     [Test]
     public async Task Bad_argument_should_fault()
     {
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         Node node = await cluster.StartAsync("alpha");
         using IDisposable served = node.Handle(Methods.Echo, (value, _, _) => ValueTask.FromResult(value));
         RpcMethod<string, int> wrong = RpcMethod.Create("test.echo", TestJson.Default.String, TestJson.Default.Int32);

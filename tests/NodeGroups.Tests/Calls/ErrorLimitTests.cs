@@ -9,7 +9,7 @@ internal sealed class ErrorLimitTests
     [TestCase("€", 332)]
     public async Task Long_message_should_arrive_cut_at_a_character(string character, int count)
     {
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         Node[] nodes = await cluster.StartManyAsync(2);
         nodes[1].Handle(Methods.Echo, (_, _, _) => throw new InvalidOperationException(
             new string(character[0], 5000)));

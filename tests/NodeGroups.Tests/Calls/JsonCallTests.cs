@@ -11,7 +11,7 @@ internal sealed class JsonCallTests
     [Test]
     public async Task Each_failure_should_have_its_own_outcome_for_that_member_only()
     {
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         Node[] nodes = await cluster.StartManyAsync(6);
         nodes[0].Handle(Methods.Echo, (value, _, _) => ValueTask.FromResult(value));
         nodes[1].Handle(Methods.EchoFlag, (value, _, _) => ValueTask.FromResult(value));
@@ -44,7 +44,7 @@ internal sealed class JsonCallTests
     public async Task Name_of_a_type_in_an_argument_should_stay_data()
     {
         const string Json = """{"$type":"System.Text.StringBuilder, System.Runtime","Capacity":7}""";
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         Node[] nodes = await cluster.StartManyAsync(2);
         nodes[1].Handle(
             RpcMethod.Create<object, string>("test.echo"),
@@ -63,7 +63,7 @@ internal sealed class JsonCallTests
     [TestCase("{\"a\":[1,2.5,null]}")]
     public async Task Any_json_should_be_an_argument_and_a_value(string json)
     {
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         Node[] nodes = await cluster.StartManyAsync(2);
         nodes[1].Handle(s_echo, (value, _, _) => ValueTask.FromResult(value));
         using JsonDocument document = JsonDocument.Parse(json);
@@ -75,7 +75,7 @@ internal sealed class JsonCallTests
     [Test]
     public async Task Missing_argument_should_be_null_and_unreadable_for_a_number()
     {
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         Node node = await cluster.StartAsync("alpha");
         node.Handle(Methods.Echo, (value, _, _) => ValueTask.FromResult(value));
         CallFailedException? failure = Assert.ThrowsAsync<CallFailedException>(async () =>
@@ -86,7 +86,7 @@ internal sealed class JsonCallTests
     [Test]
     public async Task One_member_should_be_called_through_the_group()
     {
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         Node[] nodes = await cluster.StartManyAsync(2);
         IGroup group = nodes[0].Groups.Put("shards", [nodes[1].Address]);
         GroupName seen = default;
@@ -102,7 +102,7 @@ internal sealed class JsonCallTests
     [Test]
     public async Task Handlers_should_be_listed_and_removed_at_run_time()
     {
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         Node node = await cluster.StartAsync("alpha");
         IDisposable served = node.Handle(Methods.Echo, (value, _, _) => ValueTask.FromResult(value));
         Assert.That(node.Methods, Does.Contain("test.echo"));
@@ -117,7 +117,7 @@ internal sealed class JsonCallTests
     [Test]
     public async Task Streaming_should_end_at_the_deadline_with_an_outcome_for_each_member()
     {
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         Node[] nodes = await cluster.StartManyAsync(3);
         TaskCompletionSource cancelled = new(TaskCreationOptions.RunContinuationsAsynchronously);
         nodes[0].Handle(Methods.Echo, (value, _, _) => ValueTask.FromResult(value));
@@ -143,7 +143,7 @@ internal sealed class JsonCallTests
     [Test]
     public async Task Group_of_none_should_answer_at_once()
     {
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         Node node = await cluster.StartAsync("alpha");
         IGroup group = node.Groups.Put("nobody", []);
         Assert.That(await group.CallAllAsync(Methods.Echo, 1, null, cluster.Token), Is.Empty);

@@ -10,7 +10,7 @@ internal sealed class LateCancellationTests
     [Test]
     public async Task Cancelling_a_call_that_has_ended_should_leave_the_next_one_alone()
     {
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         Node node = await cluster.StartAsync("n0");
         TaskCompletionSource release = new(TaskCreationOptions.RunContinuationsAsynchronously);
         node.Handle(Methods.Echo, (value, _, _) => ValueTask.FromResult(value));

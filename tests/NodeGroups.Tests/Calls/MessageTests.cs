@@ -23,7 +23,7 @@ internal sealed class MessageTests
     [Test]
     public async Task Bad_value_should_be_reported_with_the_name_of_its_parameter()
     {
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         Node node = await cluster.StartAsync("a", options =>
         {
             options.Transport = new TransportLimits { FrameBytes = 65_536 };
@@ -51,7 +51,7 @@ internal sealed class MessageTests
     [Test]
     public async Task Publishing_in_a_group_without_joining_should_explain_what_to_do()
     {
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         Node[] nodes = await cluster.StartManyAsync(2);
         await nodes[0].JoinAsync("team", cancellationToken: cluster.Token);
         IGroup left = await nodes[1].JoinAsync("team", cancellationToken: cluster.Token);

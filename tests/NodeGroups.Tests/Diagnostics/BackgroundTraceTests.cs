@@ -35,7 +35,7 @@ internal sealed class BackgroundTraceTests : IDisposable
     [Test]
     public async Task Each_run_of_a_schedule_should_be_a_trace_of_its_own()
     {
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         Node node = await cluster.StartAsync("alpha");
         ConcurrentQueue<ActivityTraceId> runs = [];
         TaskCompletionSource ranThrice = new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -64,7 +64,7 @@ internal sealed class BackgroundTraceTests : IDisposable
     [Test]
     public async Task Node_started_inside_an_activity_should_keep_in_step_outside_of_it()
     {
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         FakeTimeProvider time = new();
         TaskCompletionSource<Activity?> activated = new(TaskCreationOptions.RunContinuationsAsynchronously);
         Node first = await cluster.StartAsync("first");
@@ -105,7 +105,7 @@ internal sealed class BackgroundTraceTests : IDisposable
     [Test]
     public async Task Timers_made_inside_an_activity_should_run_outside_of_it()
     {
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         ContextTimes time = new();
         using (_application.StartActivity("request"))
         {
@@ -124,7 +124,7 @@ internal sealed class BackgroundTraceTests : IDisposable
     [Test]
     public async Task Child_spawned_inside_an_activity_should_run_outside_of_it()
     {
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         NodeHostOptions host = new();
         bool hasRun = false;
         Activity? inChild = null;
@@ -164,7 +164,7 @@ internal sealed class BackgroundTraceTests : IDisposable
     [Test]
     public async Task Node_started_inside_an_activity_should_serve_calls_outside_of_it()
     {
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         Node caller = await cluster.StartAsync("caller");
         Node node;
         using (_application.StartActivity("request"))

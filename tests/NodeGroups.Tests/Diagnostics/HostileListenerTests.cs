@@ -29,7 +29,7 @@ internal sealed class HostileListenerTests
         };
         ActivitySource.AddActivityListener(activities);
 
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         Node[] nodes = await cluster.StartManyAsync(3);
         using IDisposable served = nodes[0].Handle(Methods.Echo, (value, _, _) => value == 0
             ? throw new InvalidOperationException()

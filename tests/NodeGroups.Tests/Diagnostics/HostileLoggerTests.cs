@@ -9,7 +9,7 @@ internal sealed class HostileLoggerTests
     [Test]
     public async Task Node_should_run_and_end_as_usual_when_its_logger_throws()
     {
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         Node[] nodes = new Node[3];
         for (int i = 0; i < nodes.Length; i++)
         {
@@ -34,7 +34,7 @@ internal sealed class HostileLoggerTests
     public async Task Node_should_serve_and_see_others_while_its_logger_blocks()
     {
         using ManualResetEventSlim released = new();
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         try
         {
             Node slow = await cluster.StartAsync(

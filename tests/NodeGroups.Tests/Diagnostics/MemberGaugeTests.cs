@@ -7,7 +7,7 @@ internal sealed class MemberGaugeTests
     [Test]
     public async Task Gauge_should_count_a_failed_member_until_it_is_replaced_and_none_that_left()
     {
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         Node observer = await cluster.StartAsync("gauge-observer");
         Node failing = await cluster.StartAsync("failing");
         Node leaving = await cluster.StartAsync("leaving");

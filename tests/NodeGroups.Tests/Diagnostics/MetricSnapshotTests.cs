@@ -66,7 +66,7 @@ internal sealed class MetricSnapshotTests
         probes.SetMeasurementEventCallback<double>((_, _, tags, _) =>
             probed.GetValueOrDefault($"{tags[0].Value}")?.TrySetResult());
         probes.Start();
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         Node[] nodes = [await StartAsync("one"), await StartAsync("two")];
         foreach (Node node in nodes)
         {
@@ -115,7 +115,7 @@ internal sealed class MetricSnapshotTests
         List<Metric> exported = [];
         using MeterProvider meters = Sdk.CreateMeterProviderBuilder()
             .AddMeter(NodeGroupsTelemetry.SourceName).AddInMemoryExporter(exported).Build();
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         await cluster.StartAsync("twin");
         Node second = await StartTwinAsync(2);
         await StartTwinAsync(3);
@@ -160,7 +160,7 @@ internal sealed class MetricSnapshotTests
             }
         });
         listener.Start();
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         Node[] nodes = await cluster.StartManyAsync(2);
 
         Assert.ThrowsAsync<CallFailedException>(async () =>

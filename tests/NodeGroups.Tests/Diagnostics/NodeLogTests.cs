@@ -65,7 +65,7 @@ internal sealed class NodeLogTests
     {
         using FakeLoggers logs = new();
         using FakeLoggers betaLogs = new();
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         Node alpha = await cluster.StartAsync("alpha", options => options.LoggerFactory = logs);
         await cluster.StartAsync("beta", options => options.LoggerFactory = betaLogs);
         Node gamma = await cluster.StartAsync("gamma");
@@ -90,7 +90,7 @@ internal sealed class NodeLogTests
     [Test]
     public async Task Node_that_is_stopped_while_it_joins_should_log_that_it_had_not_joined()
     {
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         using CancellationTokenSource stop = CancellationTokenSource.CreateLinkedTokenSource(cluster.Token);
         using FakeLoggers logs = new(line =>
         {

@@ -9,7 +9,7 @@ internal sealed class PassingTraceTests
     [Test]
     public async Task Nodes_without_listeners_should_forward_the_trace_of_their_caller()
     {
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         Node[] nodes = await cluster.StartManyAsync(3);
         (ActivityTraceId Trace, ActivitySpanId Parent) seen = default;
         nodes[1].Handle(Methods.Echo, (value, _, token) =>

@@ -10,7 +10,7 @@ internal sealed class PlanTelemetryTests
     [Test]
     public async Task Plan_of_a_published_rumor_should_be_measured_and_logged()
     {
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         using FakeLoggers logs = new();
         await cluster.StartAsync("seed");
         Node publisher = await cluster.StartAsync("publisher", options => options.LoggerFactory = logs);
@@ -42,7 +42,7 @@ internal sealed class PlanTelemetryTests
     [Test]
     public async Task Large_payload_should_be_planned_once_as_striped()
     {
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         using FakeLoggers logs = new();
         await cluster.StartAsync("seed");
         Node publisher = await cluster.StartAsync("large", options => options.LoggerFactory = logs);

@@ -23,7 +23,7 @@ internal sealed class TelemetryTests
     [Test]
     public async Task Every_instrument_should_be_named_described_and_have_a_unit()
     {
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         await cluster.StartAsync("a");
         List<Instrument> instruments = [];
         using MeterListener listener = new();
@@ -49,7 +49,7 @@ internal sealed class TelemetryTests
     [Test]
     public async Task Probe_that_is_answered_should_be_measured()
     {
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         TaskCompletionSource<double> measured = new(TaskCreationOptions.RunContinuationsAsynchronously);
         using MeterListener listener = new();
         listener.InstrumentPublished = (instrument, self) =>
@@ -76,7 +76,7 @@ internal sealed class TelemetryTests
     [Test]
     public async Task Measurement_of_a_call_should_allocate_nothing()
     {
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         Node node = await cluster.StartAsync("a");
         int measured = 0;
         using MeterListener listener = new();
@@ -109,7 +109,7 @@ internal sealed class TelemetryTests
     [Test]
     public async Task Calls_of_the_library_should_be_activities_only_within_one_of_the_application()
     {
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         ConcurrentQueue<Activity> started = [];
         using ActivitySource application = new("application");
         using ActivityListener listener = new()

@@ -52,7 +52,7 @@ internal sealed class TracePropagationTests : IDisposable
     [Test]
     public async Task Call_should_name_both_ends_and_the_outcome()
     {
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         Node[] nodes = await cluster.StartManyAsync(2);
         nodes[1].Handle(s_echo, (text, _, _) => text.Length > 0
             ? ValueTask.FromResult(text)
@@ -85,7 +85,7 @@ internal sealed class TracePropagationTests : IDisposable
     [Test]
     public async Task Publication_in_an_activity_should_be_tied_to_the_runs_of_its_handlers()
     {
-        TestCluster cluster = new();
+        MemoryCluster cluster = new();
         Node[] nodes = await cluster.StartManyAsync(3);
         using Gathering arrived = new(nodes.Length);
         foreach (Node node in nodes)
@@ -128,7 +128,7 @@ internal sealed class TracePropagationTests : IDisposable
     [Test]
     public async Task Test_message_of_the_live_page_should_show_which_members_handled_it()
     {
-        TestCluster cluster = new();
+        MemoryCluster cluster = new();
         Node[] nodes = await cluster.StartManyAsync(3);
         using (_application.StartActivity("request"))
         {
@@ -150,7 +150,7 @@ internal sealed class TracePropagationTests : IDisposable
     [Test]
     public async Task Publication_that_fails_should_be_a_failed_activity()
     {
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         Node node = await cluster.StartAsync("alpha");
         IGroup gone = node.Groups.Put("gone", [node.Address]);
         node.Groups.Delete("gone");

@@ -57,7 +57,7 @@ internal sealed class DepthTests
     [Test]
     public async Task Options_should_limit_the_depth_of_values_and_inform_the_sender()
     {
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         Node node = await cluster.StartAsync("alpha");
         using (Assert.EnterMultipleScope())
         {
@@ -92,7 +92,7 @@ internal sealed class DepthTests
     [Test]
     public async Task Any_json_should_be_as_deep_as_values_of_a_type()
     {
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         Node node = await cluster.StartAsync("alpha");
         RpcMethod<JsonElement, JsonElement> echo = RpcMethod.Json("links.echo");
         node.Handle(echo, (value, _, _) => ValueTask.FromResult(value));
@@ -109,7 +109,7 @@ internal sealed class DepthTests
     [Test]
     public async Task What_a_group_remembers_should_be_refused_at_the_call_when_members_could_not_read_it()
     {
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         Node node = await cluster.StartAsync("alpha");
         TaskCompletionSource<string> ran = new(TaskCreationOptions.RunContinuationsAsynchronously);
         RpcMethod<JsonElement, JsonElement> method = RpcMethod.Json("links.run");

@@ -67,7 +67,7 @@ internal sealed class IdentityJsonTests
     [TestCaseSource(nameof(s_ways))]
     public async Task A_status_should_arrive_whole(JsonSerializerOptions options)
     {
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         Node node = await cluster.StartAsync("alpha");
         await node.ScheduleAsync(TimeSpan.FromHours(1), Methods.Count, 1, cluster.Token);
         NodeStatus status = node.GetStatus();
@@ -112,7 +112,7 @@ internal sealed class IdentityJsonTests
     public async Task A_schedule_should_be_cancelled_by_a_call_that_names_it()
     {
         RpcMethod<ScheduleId, bool> cancel = RpcMethod.Create<ScheduleId, bool>("jobs.cancel");
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         Node[] nodes = await cluster.StartManyAsync(2);
         nodes[1].Handle(cancel, async (id, _, token) =>
             (await nodes[1].All.CancelScheduleAsync(id, token)).Results.All(cancelled => cancelled));

@@ -27,7 +27,7 @@ internal sealed class OwnOptionsTests
         RpcMethod<Question, Answer> ask = RpcMethod.Create<Question, Answer>("test.ask", options);
         Topic<Answer> answers = Topic.Create<Answer>("test.answers", options);
         (bool, IJsonTypeInfoResolver?) after = (options.IsReadOnly, options.TypeInfoResolver);
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         Node node = await cluster.StartAsync("alpha");
         node.Handle(ask, (question, _, _) => ValueTask.FromResult(new Answer(question.Text, 6)));
         await using ISubscription<Answer> heard = node.All.Subscribe(answers);

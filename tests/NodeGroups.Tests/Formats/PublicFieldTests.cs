@@ -9,7 +9,7 @@ internal sealed class PublicFieldTests
     [Test]
     public async Task Tuples_should_be_arguments_values_and_messages()
     {
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         Node node = await cluster.StartAsync("alpha");
         RpcMethod<(int A, int B), (int Sum, string Text)> add =
             RpcMethod.Create<(int A, int B), (int Sum, string Text)>("add");

@@ -43,7 +43,7 @@ internal sealed class SpellingTests
     [Test]
     public async Task Generated_and_found_metadata_should_read_each_other()
     {
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         Node node = await cluster.StartAsync("alpha");
         RpcMethod<Crate, Crate> generated =
             RpcMethod.Create("crates.turn", CrateJson.Default.Crate, CrateJson.Default.Crate);
@@ -66,7 +66,7 @@ internal sealed class SpellingTests
     [Test]
     public async Task Subscriptions_should_read_both_spellings()
     {
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         Node node = await cluster.StartAsync("alpha");
         Topic<Crate> generated = Topic.Create("crates", CrateJson.Default.Crate);
         Topic<Crate> found = Topic.Create<Crate>("crates");
@@ -93,7 +93,7 @@ internal sealed class SpellingTests
     [Test]
     public async Task Callbacks_should_read_both_spellings()
     {
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         Node node = await cluster.StartAsync("alpha");
         RemoteCallback<Crate, int> width = node.Callbacks.Create(
             (crate, _, _) => ValueTask.FromResult(crate.Size.Width), CrateJson.Default.Crate, CrateJson.Default.Int32);
@@ -103,7 +103,7 @@ internal sealed class SpellingTests
     [Test]
     public async Task Configurations_should_be_read_in_both_spellings()
     {
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         Node node = await cluster.StartAsync("alpha");
         Crate? read = null;
         node.Catalogue.Offer("crates", (context, _) =>

@@ -18,7 +18,7 @@ internal sealed class ThrowingValueTests
     [Test]
     public async Task Argument_that_throws_while_it_is_read_should_be_a_bad_argument_with_the_cause()
     {
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         Node node = await cluster.StartAsync("alpha");
         using (Assert.EnterMultipleScope())
         {
@@ -46,7 +46,7 @@ internal sealed class ThrowingValueTests
     [TestCaseSource(nameof(s_kinds))]
     public async Task Value_that_throws_while_it_is_read_should_be_a_fault_of_that_member(string kind)
     {
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         Node[] nodes = await cluster.StartManyAsync(2);
         RpcMethod<int, Dictionary<string, string>> served = RpcMethod.Create(
             "shops.find", ThrowingJson.Default.Int32, ThrowingJson.Default.DictionaryStringString);
@@ -69,7 +69,7 @@ internal sealed class ThrowingValueTests
     [Test]
     public async Task Message_that_throws_while_it_is_read_should_be_counted_and_leave_the_next_ones_alone()
     {
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         Node[] nodes = await cluster.StartManyAsync(2);
         Topic<Dictionary<string, string>> sent =
             Topic.Create("shops.opened", ThrowingJson.Default.DictionaryStringString);
@@ -92,7 +92,7 @@ internal sealed class ThrowingValueTests
     [Test]
     public async Task Value_that_throws_while_it_is_written_should_fail_at_its_writer()
     {
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         Node node = await cluster.StartAsync("alpha");
         RpcMethod<ThrowingGetter, ThrowingGetter> method =
             RpcMethod.Create("shops.move", ThrowingJson.Default.ThrowingGetter, ThrowingJson.Default.ThrowingGetter);
@@ -118,7 +118,7 @@ internal sealed class ThrowingValueTests
     [Test]
     public async Task Value_whose_exception_has_no_text_should_fail_its_own_call_only()
     {
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         Node node = await cluster.StartAsync("alpha");
         RpcMethod<string, ThrowingGetter> method =
             RpcMethod.Create("shops.find", ThrowingJson.Default.String, ThrowingJson.Default.ThrowingGetter);
@@ -137,7 +137,7 @@ internal sealed class ThrowingValueTests
     [Test]
     public async Task Callback_should_report_why_its_argument_or_value_could_not_be_sent()
     {
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         Node node = await cluster.StartAsync("alpha");
         RemoteCallback<ThrowingRecord, ThrowingGetter> find = node.Callbacks.Create(
             (_, _, _) => ValueTask.FromResult(new ThrowingGetter { Thrown = "late" }),
@@ -163,7 +163,7 @@ internal sealed class ThrowingValueTests
                 cluster.Token))!.Error;
     }
 
-    private static async Task<CallError> FailAsync(TestCluster cluster, Node node, string method, string json)
+    private static async Task<CallError> FailAsync(MemoryCluster cluster, Node node, string method, string json)
     {
         using JsonDocument argument = JsonDocument.Parse(json);
         CallOptions options = CallOptions.Default with { Timeout = TimeSpan.FromSeconds(30) };

@@ -9,7 +9,7 @@ internal sealed class BuiltInGroupTests
     [TestCase(false)]
     public async Task Built_in_groups_should_have_every_operation(bool local)
     {
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         Node[] nodes = await cluster.StartManyAsync(2);
         IGroup group = local ? nodes[0].Local : nodes[0].All;
         int size = local ? 1 : 2;
@@ -46,7 +46,7 @@ internal sealed class BuiltInGroupTests
     [TestCase("local")]
     public async Task Reserved_names_should_be_refused(string name)
     {
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         Node node = await cluster.StartAsync("alpha");
         using (Assert.EnterMultipleScope())
         {
@@ -64,7 +64,7 @@ internal sealed class BuiltInGroupTests
     [Test]
     public async Task Two_nodes_should_see_two_views_under_one_name()
     {
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         Node[] nodes = await cluster.StartManyAsync(3);
         nodes[0].Groups.Put("c", [nodes[1].Address]);
         nodes[1].Groups.Put("c", [nodes[0].Address, nodes[1].Address]);

@@ -8,7 +8,7 @@ internal sealed class CallOutcomeTests
     [Test]
     public async Task Streaming_should_give_replies_as_they_come_and_end_with_the_quorum()
     {
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         Node[] nodes = [.. (await cluster.StartManyAsync(3)).OrderBy(node => node.Id)];
         TaskCompletionSource begun = new(TaskCreationOptions.RunContinuationsAsynchronously);
         TaskCompletionSource cancelled = new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -45,7 +45,7 @@ internal sealed class CallOutcomeTests
     [TestCase(CallKind.Each)]
     public async Task Caller_that_has_enough_should_cancel_the_other_handlers(CallKind kind)
     {
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         Node[] nodes = await cluster.StartManyAsync(2);
         TaskCompletionSource begun = new(TaskCreationOptions.RunContinuationsAsynchronously);
         TaskCompletionSource cancelled = new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -78,7 +78,7 @@ internal sealed class CallOutcomeTests
     [Test]
     public async Task Failure_should_not_count_for_a_quorum()
     {
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         Node[] nodes = await cluster.StartManyAsync(2);
         TaskCompletionSource failureSeen = new(TaskCreationOptions.RunContinuationsAsynchronously);
         nodes[1].Handle(Methods.Echo, async (value, _, token) =>
@@ -100,7 +100,7 @@ internal sealed class CallOutcomeTests
     [Test]
     public async Task Failure_should_not_end_a_call_of_all_with_a_quorum()
     {
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         Node[] nodes = await cluster.StartManyAsync(2);
         nodes[1].Handle(Methods.Echo, async (value, _, token) =>
         {
@@ -120,7 +120,7 @@ internal sealed class CallOutcomeTests
     [Test]
     public async Task Call_any_should_try_no_other_member_when_the_call_may_have_run()
     {
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         Node[] nodes = await cluster.StartManyAsync(3);
         int runs = 0;
         foreach (Node node in nodes)

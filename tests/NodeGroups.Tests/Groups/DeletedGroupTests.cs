@@ -10,7 +10,7 @@ internal sealed class DeletedGroupTests
     [Test]
     public async Task Handle_of_a_deleted_group_should_refuse_what_acts_on_members()
     {
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         Node node = await cluster.StartAsync("alpha");
         node.Handle(Methods.Echo, (value, _, _) => ValueTask.FromResult(value));
         IGroup gone = node.Groups.Put("gone", [node.Address]);
@@ -54,7 +54,7 @@ internal sealed class DeletedGroupTests
     [Test]
     public async Task Handle_of_a_group_that_comes_again_should_serve_as_before()
     {
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         Node node = await cluster.StartAsync("alpha");
         node.Handle(Methods.Echo, (value, _, _) => ValueTask.FromResult(value));
         IGroup old = node.Groups.Put("back", [node.Address]);
@@ -73,7 +73,7 @@ internal sealed class DeletedGroupTests
     [Test]
     public async Task Group_that_is_empty_should_be_known()
     {
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         Node node = await cluster.StartAsync("alpha");
         IGroup empty = node.Groups.Put("empty", []);
         GroupReply<int> reply = await empty.CallAllAsync(Methods.Echo, 1, cluster.Token);

@@ -17,7 +17,7 @@ internal sealed class GossipRuleTests
     [TestCaseSource(nameof(Fanouts))]
     public async Task Rumor_should_reach_every_member_whatever_the_fanout(Fanout fanout)
     {
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         Node[] nodes = new Node[4];
         for (int i = 0; i < nodes.Length; i++)
         {
@@ -37,7 +37,7 @@ internal sealed class GossipRuleTests
     [Test]
     public async Task Group_of_one_or_none_should_complete_at_once()
     {
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         Node node = await cluster.StartAsync("alpha");
         IGroup one = node.Groups.Put("one", [node.Address]);
         IGroup none = node.Groups.Put("none", []);
@@ -55,7 +55,7 @@ internal sealed class GossipRuleTests
     [Test]
     public async Task Equal_messages_should_be_rumors_of_their_own_and_reach_the_sender_once()
     {
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         Node[] nodes = await cluster.StartManyAsync(3);
         ISubscription<int>[] heard = [.. nodes.Select(node => node.All.Subscribe(Methods.Numbers))];
         RumorId[] ids = await Task.WhenAll(Enumerable.Range(0, 10)
@@ -71,7 +71,7 @@ internal sealed class GossipRuleTests
     [Test]
     public async Task Sender_outside_the_group_should_not_handle_its_own_rumor()
     {
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         Node[] nodes = await cluster.StartManyAsync(3);
         await nodes[0].All.PutGroupAsync("pair", [nodes[1].Address, nodes[2].Address], cluster.Token);
         IGroup pair = nodes[0].Groups.Find("pair")!;
@@ -90,7 +90,7 @@ internal sealed class GossipRuleTests
     }
 
     private static async Task<List<Rumor<int>>> TakeAsync(
-        ISubscription<int> subscription, int count, TestCluster cluster)
+        ISubscription<int> subscription, int count, MemoryCluster cluster)
     {
         List<Rumor<int>> rumors = [];
         await foreach (Rumor<int> rumor in subscription.WithCancellation(cluster.Token))

@@ -31,7 +31,7 @@ internal sealed class GroupOptionsTests
     [Test]
     public async Task Group_wide_put_should_give_all_members_the_same_options()
     {
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         Node[] nodes = await cluster.StartManyAsync(3);
         GroupOptions options = new() { Strategy = GossipStrategies.RingPush(), Fanout = Fanout.Log(1) };
         GroupReply<GroupView> put = await nodes[0].All.PutGroupAsync(
@@ -46,7 +46,7 @@ internal sealed class GroupOptionsTests
     [Test]
     public async Task Custom_strategy_should_be_found_by_name_and_fault_only_where_it_is_not_registered()
     {
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         GossipStrategy own = GossipStrategies.Custom("mine", GossipStrategies.Push().Create);
         Node first = await cluster.StartAsync("first", options => options.Strategies.Add(own));
         Node second = await cluster.StartAsync("second");
@@ -72,7 +72,7 @@ internal sealed class GroupOptionsTests
     [Test]
     public async Task Options_should_be_the_defaults_when_a_group_is_created_again()
     {
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         Node node = await cluster.StartAsync("alpha");
         GroupOptions own = new() { Strategy = GossipStrategies.Broadcast };
         Assert.That(node.Groups.Put("shards", [], own).Options, Is.EqualTo(own));

@@ -7,7 +7,7 @@ internal sealed class GroupTests
     [Test]
     public async Task Joined_group_should_be_seen_by_its_members_and_left_on_dispose()
     {
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         Node[] nodes = await cluster.StartManyAsync(3);
         await using IGroup first = await nodes[0].JoinAsync("orders", null, cluster.Token);
         IGroup second = await nodes[1].JoinAsync("orders", null, cluster.Token);
@@ -21,7 +21,7 @@ internal sealed class GroupTests
     [Test]
     public async Task Joining_again_should_keep_the_options_and_the_node_should_leave_with_the_last_handle()
     {
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         Node node = await cluster.StartAsync("alpha");
         GroupOptions chosen = new() { Strategy = GossipStrategies.Broadcast };
         IGroup first = await node.JoinAsync("orders", chosen, cluster.Token);
@@ -37,7 +37,7 @@ internal sealed class GroupTests
     [Test]
     public async Task Joining_that_is_given_up_should_leave_again()
     {
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         Node node = await cluster.StartAsync("alpha");
         using CancellationTokenSource given = new();
         Task<IGroup> joining = node.JoinAsync("orders", null, given.Token).AsTask();
@@ -54,7 +54,7 @@ internal sealed class GroupTests
     [Test]
     public async Task Group_beyond_the_limit_should_be_refused_at_the_call()
     {
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         Node[] nodes = await cluster.StartManyAsync(2);
         IGroup last = await nodes[0].JoinAsync("last", null, cluster.Token);
         for (int i = 1; i < ProtocolLimits.GroupsPerMember; i++)
@@ -81,7 +81,7 @@ internal sealed class GroupTests
     [Test]
     public async Task Defined_group_should_belong_to_the_node_that_holds_it()
     {
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         Node[] nodes = await cluster.StartManyAsync(3);
         IGroup defined = nodes[0].Groups.Put("browncs", [nodes[1].Address, nodes[2].Address]);
         using (Assert.EnterMultipleScope())
@@ -113,7 +113,7 @@ internal sealed class GroupTests
     [Test]
     public async Task Delete_of_a_joined_group_should_advise_to_leave_it()
     {
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         Node node = await cluster.StartAsync("alpha");
         await using IGroup team = await node.JoinAsync("team", null, cluster.Token);
         GroupReply<bool> remote = await node.Local.DeleteGroupAsync("team", cluster.Token);
@@ -131,7 +131,7 @@ internal sealed class GroupTests
     [Test]
     public async Task Defined_group_should_be_callable()
     {
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         Node[] nodes = await cluster.StartManyAsync(3);
         foreach (Node node in nodes)
         {
@@ -146,7 +146,7 @@ internal sealed class GroupTests
     [Test]
     public async Task Administration_should_reach_every_member()
     {
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         Node[] nodes = await cluster.StartManyAsync(3);
         GroupReply<GroupView> put = await nodes[0].All.PutGroupAsync("shards", [nodes[1].Address], cluster.Token);
         GroupReply<bool> added = await nodes[0].All.AddToGroupAsync("shards", nodes[2].Address, cluster.Token);
@@ -168,7 +168,7 @@ internal sealed class GroupTests
     [Test]
     public async Task Gossip_should_reach_every_subscriber_once()
     {
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         Node[] nodes = await cluster.StartManyAsync(5);
         List<ISubscription<int>> subscriptions = [.. nodes.Select(node => node.All.Subscribe(Methods.Numbers))];
         for (int i = 0; i < 20; i++)
@@ -198,7 +198,7 @@ internal sealed class GroupTests
     [Test]
     public async Task Gossiped_invocation_should_run_on_every_member_once()
     {
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         Node[] nodes = await cluster.StartManyAsync(4);
         using SemaphoreSlim ran = new(0);
         int count = 0;
@@ -225,7 +225,7 @@ internal sealed class GroupTests
     [Test]
     public async Task Full_subscription_should_drop_the_oldest_and_count()
     {
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         Node node = await cluster.StartAsync("alpha");
         await using ISubscription<int> numbers =
             node.All.Subscribe(Methods.Numbers, new SubscriptionOptions { BufferLimit = 2 });
@@ -251,7 +251,7 @@ internal sealed class GroupTests
     [Test]
     public async Task Gossip_in_a_deleted_group_should_report_it()
     {
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         Node node = await cluster.StartAsync("alpha");
         IGroup group = node.Groups.Put("g", [node.Address]);
         node.Groups.Delete("g");

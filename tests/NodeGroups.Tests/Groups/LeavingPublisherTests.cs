@@ -9,7 +9,7 @@ internal sealed class LeavingPublisherTests
     public async Task Large_messages_should_arrive_when_their_publisher_leaves_the_group_after_them()
     {
         const int count = 3;
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         Node[] nodes = await cluster.StartManyAsync(3);
         IGroup[] groups = [.. await Task.WhenAll(nodes.Select(
             node => node.JoinAsync("g", cancellationToken: cluster.Token).AsTask()))];

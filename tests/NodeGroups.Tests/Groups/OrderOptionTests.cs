@@ -24,7 +24,7 @@ internal sealed class OrderOptionTests
     public async Task Unknown_order_should_be_refused_and_change_nothing()
     {
         GroupOptions invalid = new() { Order = (MessageOrder)7 };
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         Node node = await cluster.StartAsync("alpha");
 
         Assert.That(
@@ -53,7 +53,7 @@ internal sealed class OrderOptionTests
     [Test]
     public async Task Member_that_adopts_the_options_of_a_group_should_keep_how_it_receives()
     {
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         Node first = await cluster.StartAsync("first");
         await first.JoinAsync("g", new GroupOptions { Fanout = Fanout.Parse("7") }, cluster.Token);
         Node second = await cluster.StartAsync("second", options => options.GroupDefaults = s_own);

@@ -5,7 +5,7 @@ internal sealed class PlanGossipTests
     [Test]
     public async Task Group_should_return_the_plan_of_auto_for_its_members_and_options()
     {
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         Node[] nodes = await cluster.StartManyAsync(3);
         IGroup wished = nodes[0].Groups.Put("wished", nodes.Select(node => node.Address));
         GossipPlan plan = nodes[0].All.PlanGossip(100);

@@ -22,7 +22,7 @@ internal sealed class BlockingHandlerTests
         using CountdownEvent left = new(count);
         using ManualResetEventSlim release = new();
         TaskCompletionSource allBlock = new(TaskCreationOptions.RunContinuationsAsynchronously);
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         Node caller = await cluster.StartAsync("caller");
         Node busy = await cluster.StartAsync("busy", options => options.HandlerConcurrencyLimit = count + 1);
         busy.Handle(Methods.Echo, (value, _, _) => ValueTask.FromResult(value));
@@ -66,7 +66,7 @@ internal sealed class BlockingHandlerTests
         try
         {
             using CountdownEvent left = new(Count);
-            await using TestCluster cluster = new();
+            await using MemoryCluster cluster = new();
             Node node = await cluster.StartAsync("alpha");
             node.Handle(s_block, (_, _, token) =>
             {
@@ -100,7 +100,7 @@ internal sealed class BlockingHandlerTests
             }
         });
         using ManualResetEventSlim release = new();
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         Node node = await cluster.StartAsync("busy", options => options.LoggerFactory = loggers);
         node.Handle(s_block, (value, _, token) =>
         {

@@ -27,7 +27,7 @@ internal sealed class DroppedInvocationTests : IDisposable
     [Test]
     public async Task Invocation_without_a_handler_should_be_counted_and_named()
     {
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         Node node = await StartAsync(cluster);
         await node.All.GossipCallAsync(Methods.Echo, 1, cluster.Token);
         Assert.That(await ReadLineAsync(node, cluster), Does.Contain(Methods.Echo.Name).And.Contain("No handler"));
@@ -36,7 +36,7 @@ internal sealed class DroppedInvocationTests : IDisposable
     [Test]
     public async Task Invocation_whose_argument_cannot_be_read_should_be_counted_and_named()
     {
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         Node node = await StartAsync(cluster);
         node.Handle(Methods.Echo, (value, _, _) => ValueTask.FromResult(value));
         RpcMethod<string, int> wrong =
@@ -48,7 +48,7 @@ internal sealed class DroppedInvocationTests : IDisposable
     [Test]
     public async Task Invocation_without_a_place_should_be_counted_and_named()
     {
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         Node node = await StartAsync(cluster);
         TaskCompletionSource release = new(TaskCreationOptions.RunContinuationsAsynchronously);
         node.Handle(Methods.Echo, async (value, _, token) =>
@@ -68,7 +68,7 @@ internal sealed class DroppedInvocationTests : IDisposable
     [Test]
     public async Task Call_that_had_no_place_until_it_was_given_up_should_be_named()
     {
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         Node node = await StartAsync(cluster);
         TaskCompletionSource release = new(TaskCreationOptions.RunContinuationsAsynchronously);
         node.Handle(Methods.Echo, async (value, _, token) =>
@@ -90,7 +90,7 @@ internal sealed class DroppedInvocationTests : IDisposable
         Assert.That(await first, Is.EqualTo(1));
     }
 
-    private Task<Node> StartAsync(TestCluster cluster) => cluster.StartAsync("n0", options =>
+    private Task<Node> StartAsync(MemoryCluster cluster) => cluster.StartAsync("n0", options =>
     {
         options.LoggerFactory = _loggers;
         options.HandlerConcurrencyLimit = 1;
@@ -98,7 +98,7 @@ internal sealed class DroppedInvocationTests : IDisposable
     });
 
     /// <summary>Waits for the line; the count is there before.</summary>
-    private async Task<string> ReadLineAsync(Node node, TestCluster cluster)
+    private async Task<string> ReadLineAsync(Node node, MemoryCluster cluster)
     {
         await _told.Task.WaitAsync(cluster.Token);
         Assert.That(node.Measured.Drops(), Has.Member(("handler", 1L)));

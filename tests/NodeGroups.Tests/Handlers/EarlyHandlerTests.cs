@@ -8,7 +8,7 @@ internal sealed class EarlyHandlerTests
     [Test]
     public async Task Handler_of_the_options_should_answer_calls_that_come_while_the_node_joins()
     {
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         Node caller = await cluster.StartAsync("caller");
         Task<int> first = CallFirstMemberAsync();
         await using ServiceProvider provider = new ServiceCollection()

@@ -25,7 +25,7 @@ internal sealed class ForeignAddressTests
     [TestCase("cache.localhost.")]
     public async Task Address_should_be_refused_in_every_notation(string host)
     {
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         Node[] nodes = await cluster.StartManyAsync(2);
 
         Assert.That(await PutAsync(nodes[0], nodes[1], host, cluster.Token), Is.EqualTo(CallResult.BadArgument));
@@ -35,7 +35,7 @@ internal sealed class ForeignAddressTests
     [TestCase(7401, CallResult.BadArgument)]
     public async Task Address_should_be_accepted_only_if_a_member_has_its_host_and_port(int port, CallResult expected)
     {
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         Node target = await cluster.StartAsync("target");
         Node local = await cluster.StartAsync("local", options => options.Listen = NodeAddress.Loopback(port));
         await target.All.WaitForMembersAsync(2, cluster.Token);
@@ -47,7 +47,7 @@ internal sealed class ForeignAddressTests
     [TestCase("169.254.7.7", CallResult.BadArgument)]
     public async Task Node_for_one_machine_should_accept_that_machine_but_not_its_link(string host, CallResult expected)
     {
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         Node target = await cluster.StartAsync("target", options => options.Listen = NodeAddress.Loopback(7400));
         Node caller = await cluster.StartAsync("caller");
 
@@ -57,7 +57,7 @@ internal sealed class ForeignAddressTests
     [Test]
     public async Task Node_should_dial_back_members_only()
     {
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         Node[] nodes = await cluster.StartManyAsync(2);
         Node outsider = await cluster.StartAsync("outsider", options => options.Seeds.Clear());
 

@@ -9,7 +9,7 @@ internal sealed class GossipPoisonTests
     [Test]
     public async Task An_invocation_that_throws_should_run_once_be_counted_and_not_delay_others()
     {
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         Node[] nodes = await cluster.StartManyAsync(3);
         RpcMethod<int, int> method = RpcMethod.Create(
             "test.poison", TestJson.Default.Int32, TestJson.Default.Int32);

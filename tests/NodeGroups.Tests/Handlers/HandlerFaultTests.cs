@@ -19,7 +19,7 @@ internal sealed class HandlerFaultTests
     public async Task Handler_that_throws_should_cost_its_own_message_only()
     {
         using UnobservedErrors unobserved = new();
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         Node[] nodes = await cluster.StartManyAsync(2);
         int onceRuns = 0;
         nodes[1].Handle(Methods.EchoText, async ValueTask<string?> (string way, CallContext _, CancellationToken _) =>
@@ -85,7 +85,7 @@ internal sealed class HandlerFaultTests
             }
         });
         meters.Start();
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         Node[] nodes = await cluster.StartManyAsync(2);
         using CountdownEvent left = new(rumors);
         TaskCompletionSource all = new(TaskCreationOptions.RunContinuationsAsynchronously);

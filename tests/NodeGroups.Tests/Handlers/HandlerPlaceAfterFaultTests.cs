@@ -12,7 +12,7 @@ internal sealed class HandlerPlaceAfterFaultTests
     [Test]
     public async Task Handler_should_be_answered_for_when_the_message_of_its_exception_throws()
     {
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         Node node = await StartWithOnePlaceAsync(cluster);
         node.Handle(Methods.EchoText, ValueTask<string?> (_, _, _) => throw new Mute());
 
@@ -38,7 +38,7 @@ internal sealed class HandlerPlaceAfterFaultTests
             ActivityStopped = activity => ThrowIf(!atStart && activity.Kind == ActivityKind.Server),
         };
         ActivitySource.AddActivityListener(listener);
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         Node node = await StartWithOnePlaceAsync(cluster);
         node.Handle(traced, (value, _, _) => ValueTask.FromResult(value));
 
@@ -63,7 +63,7 @@ internal sealed class HandlerPlaceAfterFaultTests
         meters.SetMeasurementEventCallback<long>(
             (_, _, tags, _) => ThrowIf(hasThrown |= tags[0].Value is "test.failing-with-meter"));
         meters.Start();
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         Node node = await StartWithOnePlaceAsync(cluster);
         node.Handle(failing, ValueTask<int> (_, _, _) => throw new NotSupportedException("no"));
 
@@ -74,7 +74,7 @@ internal sealed class HandlerPlaceAfterFaultTests
         Assert.That(await node.CallAsync(node.Address, Methods.Echo, 7, s_patient, cluster.Token), Is.EqualTo(7));
     }
 
-    private static async Task<Node> StartWithOnePlaceAsync(TestCluster cluster)
+    private static async Task<Node> StartWithOnePlaceAsync(MemoryCluster cluster)
     {
         Node node = await cluster.StartAsync("n0", options => options.HandlerConcurrencyLimit = 1);
         node.Handle(Methods.Echo, (value, _, _) => ValueTask.FromResult(value));

@@ -20,7 +20,7 @@ internal sealed class HandlersThatWaitTests
     [TestCase(Places)]
     public async Task Handlers_should_reach_methods_of_their_own_node_when_they_hold_all_places(int places)
     {
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         Node node = await StartAsync(cluster, "n0", places);
         using Gathering all = new(places);
         node.Handle(s_outer, async (value, _, token) =>
@@ -36,7 +36,7 @@ internal sealed class HandlersThatWaitTests
     [TestCase(Places)]
     public async Task Handlers_should_reach_their_own_node_through_another_when_they_hold_all_places(int places)
     {
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         Node first = await StartAsync(cluster, "n0", places);
         Node second = await StartAsync(cluster, "n1", places);
         using Gathering all = new(places);
@@ -57,7 +57,7 @@ internal sealed class HandlersThatWaitTests
     [Test]
     public async Task Library_and_handlers_of_others_should_be_served_while_handlers_wait_in_all_places()
     {
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         Node busy = await StartAsync(cluster, "busy", Places);
         Node other = await StartAsync(cluster, "other", Places);
         using Gathering all = new(Places);
@@ -86,7 +86,7 @@ internal sealed class HandlersThatWaitTests
     [Test]
     public async Task Handler_in_the_only_place_should_be_alone_while_it_waits_for_another_node()
     {
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         Node node = await StartAsync(cluster, "n0", places: 1);
         Node other = await StartAsync(cluster, "n1", places: 1);
         TaskCompletionSource reached = new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -116,7 +116,7 @@ internal sealed class HandlersThatWaitTests
     [Test]
     public async Task Handler_should_reach_its_own_node_while_that_takes_no_more_calls()
     {
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         Node node = await StartAsync(cluster, "n0", places: 1);
         TaskCompletionSource started = new(TaskCreationOptions.RunContinuationsAsynchronously);
         TaskCompletionSource release = new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -142,7 +142,7 @@ internal sealed class HandlersThatWaitTests
     [Test]
     public async Task Handler_that_ends_before_its_call_should_leave_as_many_places_as_there_were()
     {
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         Node node = await StartAsync(cluster, "n0", places: 1);
         TaskCompletionSource started = new(TaskCreationOptions.RunContinuationsAsynchronously);
         TaskCompletionSource release = new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -177,7 +177,7 @@ internal sealed class HandlersThatWaitTests
     public async Task Call_should_leave_the_queue_when_its_caller_gives_it_up_or_its_time_is_over([Values] bool cancels)
     {
         FakeTimeProvider time = new();
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         Node node = await cluster.StartAsync("n0", options =>
         {
             options.HandlerConcurrencyLimit = 1;
@@ -223,14 +223,14 @@ internal sealed class HandlersThatWaitTests
             node.CallAsync(node.Address, s_outer, value, new CallOptions { Timeout = timeout }, token).AsTask();
     }
 
-    private static async Task<Node> StartAsync(TestCluster cluster, string name, int places)
+    private static async Task<Node> StartAsync(MemoryCluster cluster, string name, int places)
     {
         Node node = await cluster.StartAsync(name, options => options.HandlerConcurrencyLimit = places);
         node.Handle(Methods.Echo, (value, _, _) => ValueTask.FromResult(value));
         return node;
     }
 
-    private static Task<int[]> CallManyAsync(Node caller, Node target, int count, TestCluster cluster) =>
+    private static Task<int[]> CallManyAsync(Node caller, Node target, int count, MemoryCluster cluster) =>
         Task.WhenAll(Enumerable.Range(0, count).Select(
             value => caller.CallAsync(target.Address, s_outer, value, s_patient, cluster.Token).AsTask()));
 }

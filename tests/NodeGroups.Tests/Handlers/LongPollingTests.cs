@@ -21,7 +21,7 @@ internal sealed class LongPollingTests : IDisposable
     [Test]
     public async Task News_should_be_served_while_callers_wait_for_them_in_all_places()
     {
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         Node node = await StartAsync(cluster);
         Node client = await cluster.StartAsync("client");
 
@@ -31,7 +31,7 @@ internal sealed class LongPollingTests : IDisposable
     [Test]
     public async Task News_should_be_served_through_another_node_whose_handlers_forward_all_calls()
     {
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         Node node = await StartAsync(cluster);
         Node gateway = await cluster.StartAsync("gateway");
         gateway.Handle(s_poll, (value, _, token) => PassOnAsync(s_poll, value, token));
@@ -45,7 +45,7 @@ internal sealed class LongPollingTests : IDisposable
 
     public void Dispose() => _all.Dispose();
 
-    private async Task<Node> StartAsync(TestCluster cluster)
+    private async Task<Node> StartAsync(MemoryCluster cluster)
     {
         Node node = await cluster.StartAsync("n0", options => options.HandlerConcurrencyLimit = Places);
         node.Handle(s_poll, async (_, _, token) =>
@@ -65,7 +65,7 @@ internal sealed class LongPollingTests : IDisposable
         return node;
     }
 
-    private async Task PollAndPublishAsync(Node client, NodeAddress target, TestCluster cluster)
+    private async Task PollAndPublishAsync(Node client, NodeAddress target, MemoryCluster cluster)
     {
         Task<int[]> polls = Task.WhenAll(Enumerable.Range(0, Callers).Select(
             value => client.CallAsync(target, s_poll, value, s_patient, cluster.Token).AsTask()));

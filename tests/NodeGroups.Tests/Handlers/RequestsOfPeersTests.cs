@@ -19,7 +19,7 @@ internal sealed class RequestsOfPeersTests
                 dropped.TrySetResult(line);
             }
         });
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         Node caller = await cluster.StartAsync("caller");
         Node target = await cluster.StartAsync("target", options =>
         {
@@ -50,7 +50,7 @@ internal sealed class RequestsOfPeersTests
     [TestCase("ff02::1")]
     public async Task Group_defined_by_a_peer_should_not_have_a_node_connect_to_its_own_machine_or_link(string host)
     {
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         Node[] nodes = await cluster.StartManyAsync(2);
         GroupRequest request = new("orders", [nodes[1].Address, new NodeAddress(host, 6379)]);
         CallFailedException? put = Assert.ThrowsAsync<CallFailedException>(async () =>
@@ -70,7 +70,7 @@ internal sealed class RequestsOfPeersTests
     [Test]
     public async Task Group_defined_by_a_peer_may_have_members_that_the_node_does_not_know_yet()
     {
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         Node[] nodes = await cluster.StartManyAsync(2);
         GroupRequest request = new("orders", [nodes[1].Address, new NodeAddress("10.0.0.9", 7400)]);
         GroupViewData view =

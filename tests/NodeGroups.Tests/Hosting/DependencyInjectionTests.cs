@@ -109,7 +109,7 @@ internal sealed class DependencyInjectionTests
     [Test]
     public async Task Host_should_stop_without_an_error_when_a_handler_outlasts_its_time()
     {
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         Node other = await cluster.StartAsync("other");
         using FakeLoggers logs = new();
         TaskCompletionSource runs = new(TaskCreationOptions.RunContinuationsAsynchronously);

@@ -89,7 +89,7 @@ internal sealed class HostStartTests
     [Test]
     public async Task Start_should_fail_when_a_group_has_a_member_that_is_nowhere()
     {
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         GroupStart group = new("shards", new GroupOptionsData("push", "", "2"), [NodeAddress.Loopback(0)]);
         HostPlan plan = new(cluster.Options("child"), [group], StartAction: null, StartArgument: null);
         HostStartException? failure = Assert.ThrowsAsync<HostStartException>(

@@ -11,7 +11,7 @@ internal sealed class HostStopTests
     [Test]
     public async Task Host_should_flush_its_readiness_line_and_give_its_node_eight_seconds_to_leave()
     {
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         using CancellationTokenSource stop = CancellationTokenSource.CreateLinkedTokenSource(cluster.Token);
         using FlushedWriter output = new();
         HeldCall call = new();
@@ -33,7 +33,7 @@ internal sealed class HostStopTests
     [Test]
     public async Task Host_should_log_a_request_to_stop_only_if_there_was_one([Values] bool isRequested)
     {
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         using CancellationTokenSource stop = CancellationTokenSource.CreateLinkedTokenSource(cluster.Token);
         using FlushedWriter output = new();
         using FakeLoggers loggers = new();

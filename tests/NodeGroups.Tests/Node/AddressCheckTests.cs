@@ -79,7 +79,7 @@ internal sealed class AddressCheckTests
     [Test]
     public async Task Member_of_the_same_machine_should_not_prove_a_loopback_address()
     {
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         await cluster.StartAsync("near");
         await cluster.StartAsync("far");
         Node node = await cluster.StartAsync("node", options =>

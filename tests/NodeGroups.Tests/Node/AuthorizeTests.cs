@@ -20,7 +20,7 @@ internal sealed class AuthorizeTests
     [TestCase(true)]
     public async Task Change_should_need_the_permission_of_the_application(bool throws)
     {
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         List<string> asked = [];
         Node guarded = await cluster.StartAsync("guarded", options => options.Authorize = call =>
         {
@@ -44,7 +44,7 @@ internal sealed class AuthorizeTests
     [Test]
     public async Task Every_method_that_changes_something_should_need_the_permission()
     {
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         ConcurrentDictionary<string, bool> asked = [];
         Node tool = await cluster.StartAsync("tool");
         Node guarded = await cluster.StartAsync("guarded", options =>
@@ -73,7 +73,7 @@ internal sealed class AuthorizeTests
     [Test]
     public async Task Service_and_schedule_should_change_on_no_member_if_one_refuses()
     {
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         Node guarded = await cluster.StartAsync("guarded", options => options.Authorize = _ => false);
         Node other = await cluster.StartAsync("other");
         await other.All.WaitForMembersAsync(2, cluster.Token);

@@ -10,7 +10,7 @@ internal sealed class CallerNameTests
     [Test]
     public async Task Authorize_should_decide_by_the_certificate_and_not_by_the_name_that_a_member_chose()
     {
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         using TestAuthority authority = new();
         Node guarded = await StartAsync(cluster, authority, "guarded", "shop");
         Node admin = await StartAsync(cluster, authority, "plain", "admin");
@@ -29,7 +29,7 @@ internal sealed class CallerNameTests
     [Test]
     public async Task Gossiped_call_should_have_no_caller_name()
     {
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         using TestAuthority authority = new();
         Node served = await StartAsync(cluster, authority, "served", "shop");
         Node caller = await StartAsync(cluster, authority, "caller", "admin");
@@ -47,7 +47,7 @@ internal sealed class CallerNameTests
         Assert.That((context.Caller, context.CallerName), Is.EqualTo((caller.Id, (string?)null)));
     }
 
-    private static Task<Node> StartAsync(TestCluster cluster, TestAuthority authority, string name, string certified) =>
+    private static Task<Node> StartAsync(MemoryCluster cluster, TestAuthority authority, string name, string certified) =>
         cluster.StartAsync(name, options =>
         {
             options.TransportFactory = null;

@@ -33,7 +33,7 @@ internal sealed class CancelledTokenTests
     public async Task Operation_should_not_start(Func<Node, ValueTask> operation)
     {
         int handled = 0;
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         Node node = await cluster.StartAsync("a", options => options.Services["offer"] = (context, token) =>
         {
             Interlocked.Increment(ref handled);
@@ -55,7 +55,7 @@ internal sealed class CancelledTokenTests
     [Test]
     public async Task Node_should_not_start()
     {
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
 
         Assert.That(
             async () => await Node.StartAsync(cluster.Options("a"), s_cancelled),

@@ -44,7 +44,7 @@ internal sealed class CancelledWhileWaitingTests
     [TestCaseSource(nameof(s_operations))]
     public async Task Operation_should_end_with_the_token_of_the_caller_that_cancels(object operation)
     {
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         Node[] nodes = await cluster.StartManyAsync(2);
         nodes[1].Handle(s_echo, (text, _, _) => ValueTask.FromResult(text));
         await nodes[1].JoinAsync("group", null, cluster.Token);

@@ -9,7 +9,7 @@ internal sealed class EndingNodeTests
     public async Task Message_published_just_before_the_end_should_reach_every_member(int bytes)
     {
         Topic<ReadOnlyMemory<byte>> blobs = Topic.CreateBytes("blobs");
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         Node[] nodes = await cluster.StartManyAsync(16);
         ISubscription<ReadOnlyMemory<byte>>[] readers = [.. nodes[1..].Select(node => node.All.Subscribe(blobs))];
         await nodes[0].All.GossipAsync(blobs, new byte[bytes], cluster.Token);
@@ -28,7 +28,7 @@ internal sealed class EndingNodeTests
     [Test]
     public async Task Call_that_was_taken_should_be_answered_though_the_node_has_left_the_views()
     {
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         Node[] nodes = await cluster.StartManyAsync(2);
         TaskCompletionSource taken = new(TaskCreationOptions.RunContinuationsAsynchronously);
         TaskCompletionSource mayEnd = new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -51,7 +51,7 @@ internal sealed class EndingNodeTests
     [Test]
     public async Task Callers_of_any_member_should_not_notice_that_members_are_replaced()
     {
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         List<Node> serving = [];
         Node caller = await cluster.StartAsync("caller");
         await StartWorkerAsync();

@@ -7,7 +7,7 @@ namespace NodeGroups.Tests.Runtime;
 internal sealed class HandoverTests
 {
     private TaskCompletionSource<string> _warning = null!;
-    private TestCluster _cluster = null!;
+    private MemoryCluster _cluster = null!;
     private FakeLoggers _loggers = null!;
     private Node _publisher = null!;
     private Node _member = null!;
@@ -18,7 +18,7 @@ internal sealed class HandoverTests
     {
         _warning = new TaskCompletionSource<string>(TaskCreationOptions.RunContinuationsAsynchronously);
         _loggers = new FakeLoggers(line => _ = line.Contains("had confirmed") && _warning.TrySetResult(line));
-        _cluster = new TestCluster();
+        _cluster = new MemoryCluster();
         _publisher = await _cluster.StartAsync("publisher", options => options.LoggerFactory = _loggers);
         _member = await _cluster.StartAsync("member");
 

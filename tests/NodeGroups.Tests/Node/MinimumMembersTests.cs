@@ -6,7 +6,7 @@ internal sealed class MinimumMembersTests
     [Test]
     public async Task Nodes_should_wait_for_each_other_and_start_together()
     {
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         NodeOptions options = Options(cluster, 0, 3);
         TaskCompletionSource<INode> created = new();
         options.Created = created.SetResult;
@@ -32,7 +32,7 @@ internal sealed class MinimumMembersTests
     [Test]
     public async Task Start_should_fail_with_the_number_of_members_it_found()
     {
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         Node other = await cluster.StartAsync("n0");
         NodeOptions options = Options(cluster, 1, 3);
         options.JoinTimeout = TimeSpan.FromMilliseconds(500);
@@ -49,7 +49,7 @@ internal sealed class MinimumMembersTests
     [Test]
     public async Task Member_that_does_not_see_this_node_should_not_count()
     {
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         Node[] nodes = await cluster.StartManyAsync(2);
         Queue<TaskCompletionSource<bool>> answers = new([new(), new()]);
         TaskCompletionSource<bool>[] all = [.. answers];
@@ -77,7 +77,7 @@ internal sealed class MinimumMembersTests
         Assert.That(wait.Found, Is.EqualTo(2));
     }
 
-    private static NodeOptions Options(TestCluster cluster, int index, int minimum)
+    private static NodeOptions Options(MemoryCluster cluster, int index, int minimum)
     {
         NodeOptions options = cluster.Options($"n{index}");
         options.Seeds.Clear();

@@ -10,7 +10,7 @@ public sealed class NodeHealthTests
     [Test]
     public async Task Node_should_be_ready_from_its_start_to_its_end_whatever_happens_to_others()
     {
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         Node[] nodes = await cluster.StartManyAsync(2);
         NodeHealth up = nodes[0].GetHealth();
         nodes[1].Abort();

@@ -8,7 +8,7 @@ internal sealed class NodeShutdownTests
     [Test]
     public async Task Parts_that_hang_should_each_be_given_up_when_their_own_share_is_over()
     {
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         Node node = await cluster.StartAsync("alpha");
         TaskCompletionSource mayEnd = new(TaskCreationOptions.RunContinuationsAsynchronously);
         await HangAsync(node, mayEnd.Task, cluster.Token);

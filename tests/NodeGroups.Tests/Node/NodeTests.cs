@@ -7,7 +7,7 @@ internal sealed class NodeTests
     [Test]
     public async Task Node_should_start_alone_without_seeds()
     {
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         Node node = await cluster.StartAsync("alpha");
         using (Assert.EnterMultipleScope())
         {
@@ -21,7 +21,7 @@ internal sealed class NodeTests
     public async Task Log_should_distinguish_a_started_from_a_joined_cluster()
     {
         using FakeLoggers logs = new();
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         await cluster.StartAsync("alpha", options => options.LoggerFactory = logs);
         await cluster.StartAsync("beta", options => options.LoggerFactory = logs);
         Assert.That(
@@ -32,7 +32,7 @@ internal sealed class NodeTests
     [Test]
     public async Task Nodes_should_see_each_other_when_they_have_joined()
     {
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         Node[] nodes = await cluster.StartManyAsync(4);
         Assert.That(nodes.Select(node => node.All.View.Members.Count), Is.All.EqualTo(4));
     }
@@ -40,7 +40,7 @@ internal sealed class NodeTests
     [Test]
     public async Task Joining_node_should_see_a_large_cluster_as_soon_as_it_has_started()
     {
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         await cluster.StartManyAsync(40);
         Node newcomer = await cluster.StartAsync("newcomer");
         Assert.That(newcomer.All.View.Members, Has.Count.EqualTo(41));
@@ -49,7 +49,7 @@ internal sealed class NodeTests
     [Test]
     public async Task Node_should_name_the_seeds_that_did_not_answer()
     {
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         NodeAddress seed = new("nobody", 1);
         JoinFailedException? failure = Assert.ThrowsAsync<JoinFailedException>(async () =>
             await cluster.StartAsync("alpha", options =>
@@ -64,7 +64,7 @@ internal sealed class NodeTests
     [Test]
     public async Task Node_should_report_that_a_seed_belongs_to_another_cluster()
     {
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         Node seed = await cluster.StartAsync("alpha", options => options.ClusterId = "blue");
         JoinFailedException? failure = Assert.ThrowsAsync<JoinFailedException>(async () =>
             await cluster.StartAsync("beta", options =>
@@ -82,7 +82,7 @@ internal sealed class NodeTests
     [Test]
     public async Task Cancelled_start_should_report_what_the_seeds_did()
     {
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         using CancellationTokenSource cancellation = new();
         NodeOptions options = cluster.Options("alpha");
         options.Seeds.Add(new NodeAddress("nobody", 1));
@@ -99,7 +99,7 @@ internal sealed class NodeTests
     [Test]
     public async Task Start_should_be_cancellable()
     {
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         using CancellationTokenSource cancellation = new();
         NodeOptions options = cluster.Options("alpha");
         options.Seeds.Add(new NodeAddress("nobody", 1));
@@ -111,7 +111,7 @@ internal sealed class NodeTests
     [Test]
     public async Task Dispose_should_leave_and_be_repeatable()
     {
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         Node[] nodes = await cluster.StartManyAsync(2);
         Task<GroupViewChange> end = nodes[0].All.WatchAsync(cluster.Token)
             .FirstAsync(change => change.Current.Members.Count == 1, cluster.Token).AsTask();
@@ -135,7 +135,7 @@ internal sealed class NodeTests
     [Test]
     public async Task End_should_not_wait_for_a_handler_that_never_ends()
     {
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         Node[] nodes = await cluster.StartManyAsync(2);
         TaskCompletionSource started = new(TaskCreationOptions.RunContinuationsAsynchronously);
         TaskCompletionSource released = new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -162,7 +162,7 @@ internal sealed class NodeTests
     [Test]
     public async Task Abort_should_look_like_a_failure_to_others()
     {
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         Node[] nodes = await cluster.StartManyAsync(3);
         nodes[2].Abort();
         await foreach (GroupViewChange change in nodes[0].All.WatchAsync(cluster.Token))
@@ -180,7 +180,7 @@ internal sealed class NodeTests
     [Test]
     public async Task Status_should_describe_the_node()
     {
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         Node[] nodes = await cluster.StartManyAsync(2);
         NodeStatus status = nodes[0].GetStatus();
         GroupStatus all = await nodes[0].All.GetStatusAsync(cluster.Token);

@@ -10,7 +10,7 @@ internal sealed class OptionEffectTests
     [Test]
     public async Task Protocol_should_run_with_the_settings_of_the_options()
     {
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         MembershipSettings membership = new() { SyncsServedLimit = 3 };
         GossipSettings gossip = new() { StrangersLimit = 5 };
 
@@ -25,7 +25,7 @@ internal sealed class OptionEffectTests
     [TestCase(100)]
     public async Task Senders_should_wait_while_the_inbox_is_at_its_limit(int limit)
     {
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         using ManualResetEventSlim release = new();
         BlockingStrategy strategy = new(release, cluster.Token);
         Node node = await cluster.StartAsync("alpha", options =>

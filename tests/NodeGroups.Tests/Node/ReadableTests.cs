@@ -8,7 +8,7 @@ internal sealed class ReadableTests
     [Test]
     public async Task Nodes_groups_and_status_should_be_one_line_for_people()
     {
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         Node node = await cluster.StartAsync("alpha");
         IGroup group = node.Groups.Put("shards", [node.Address, NodeAddress.Loopback(1)]);
         string self = $"alpha({node.Id.ToShortString()})@alpha:7400";

@@ -12,7 +12,7 @@ internal sealed class ReadyFileTests
         using TemporaryFolder folder = new();
         string path = folder.Write("ready", "left by a crash", executable: false);
         bool? existed = null;
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         Node node = await cluster.StartAsync("node", options =>
         {
             options.ReadyFile = path;
@@ -50,7 +50,7 @@ internal sealed class ReadyFileTests
     public async Task File_that_cannot_be_written_should_stop_the_start()
     {
         using TemporaryFolder folder = new();
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         foreach (string path in new[] { folder.Path("no/such/folder"), folder.Path(".") })
         {
             Assert.That(

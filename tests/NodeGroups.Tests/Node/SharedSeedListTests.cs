@@ -18,7 +18,7 @@ internal sealed class SharedSeedListTests
     [Test]
     public async Task Start_that_is_cancelled_after_others_saw_the_node_should_be_a_departure()
     {
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         Node first = await cluster.StartAsync("first");
         using CancellationTokenSource stop = new();
         IAsyncEnumerator<GroupViewChange> changes = first.All.WatchAsync(cluster.Token).GetAsyncEnumerator();
@@ -49,7 +49,7 @@ internal sealed class SharedSeedListTests
     [Test]
     public async Task First_node_of_a_list_should_start_alone_and_the_others_join_it()
     {
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         Node[] nodes = new Node[3];
         for (int i = 0; i < nodes.Length; i++)
         {

@@ -30,7 +30,7 @@ internal sealed class UnavailableNodeTests
     [Test]
     public async Task Every_member_should_return_or_throw_and_never_hang_when_the_node_has_ended()
     {
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         Node node = await cluster.StartAsync("ended");
         IGroup group = await node.JoinAsync("orders", cancellationToken: cluster.Token);
         ISubscription<int> subscription = group.Subscribe(Methods.Numbers);
@@ -76,7 +76,7 @@ internal sealed class UnavailableNodeTests
     [Test]
     public async Task Started_work_should_end_when_the_node_ends()
     {
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         Node node = await cluster.StartAsync("ended");
         IGroup group = await node.JoinAsync("orders", cancellationToken: cluster.Token);
         ISubscription<int> subscription = group.Subscribe(Methods.Numbers);

@@ -22,7 +22,7 @@ internal sealed class ChildSessionTests
     [Test]
     public async Task Killed_child_should_fail_instead_of_leaving([Values] bool isReady)
     {
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         Node seed = await cluster.StartAsync("seed");
         Task<Member[]>? failed = null;
         NodeHostOptions host = new()
@@ -46,7 +46,7 @@ internal sealed class ChildSessionTests
     [Test]
     public async Task Introduced_child_should_begin_to_probe_members()
     {
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         Node seed = await cluster.StartAsync("seed");
         INode? node = null;
         NodeHostOptions host = new()
@@ -73,7 +73,7 @@ internal sealed class ChildSessionTests
     [TestCase(90, 90)]
     public async Task End_of_input_should_give_four_seconds_unless_the_parent_has_sent_a_grace(int? sent, int expected)
     {
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         HeldCall call = new();
         NodeHostOptions host = new() { OnStart = call.StartAsync };
         using Child child = new(cluster, host);
@@ -174,7 +174,7 @@ internal sealed class ChildSessionTests
         private readonly TaskCompletionSource _ready = new(TaskCreationOptions.RunContinuationsAsynchronously);
         private readonly CancellationToken _safety;
 
-        public Child(TestCluster cluster, NodeHostOptions host)
+        public Child(MemoryCluster cluster, NodeHostOptions host)
         {
             _safety = cluster.Token;
             Session = new ChildSession(

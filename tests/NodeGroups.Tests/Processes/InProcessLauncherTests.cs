@@ -20,7 +20,7 @@ internal sealed class InProcessLauncherTests
     [Test]
     public async Task Disposed_child_should_have_exited_and_released_its_streams()
     {
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         LaunchedNode child = await NodeLaunchers.InProcess().LaunchAsync(Launch, cluster.Token);
 
         await child.DisposeAsync().AsTask().WaitAsync(cluster.Token);
@@ -36,7 +36,7 @@ internal sealed class InProcessLauncherTests
     [Test]
     public async Task Output_should_end_with_the_child()
     {
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         await using LaunchedNode child = await NodeLaunchers.InProcess().LaunchAsync(Launch, cluster.Token);
         using StreamReader output = new(child.Output, leaveOpen: true);
 
@@ -48,7 +48,7 @@ internal sealed class InProcessLauncherTests
     [Test]
     public async Task Child_that_is_killed_in_its_start_action_should_not_leave_in_order()
     {
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         using CancellationTokenSource spawn = new();
         TaskCompletionSource entered = new(TaskCreationOptions.RunContinuationsAsynchronously);
         NodeHostOptions host = new()
@@ -75,7 +75,7 @@ internal sealed class InProcessLauncherTests
     [Test]
     public async Task Child_should_have_the_strategies_and_the_group_defaults_of_its_parent()
     {
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         GroupOptions? got = null;
         NodeHostOptions host = new()
         {
@@ -96,7 +96,7 @@ internal sealed class InProcessLauncherTests
     [Test]
     public async Task Child_should_refuse_to_start_in_a_group_whose_strategy_it_does_not_know()
     {
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         NodeHostOptions host = new() { Configure = static options => options.Strategies.Clear() };
         Node parent = await cluster.StartAsync("parent", static options => options.Strategies.Add(s_own));
         IGroup orders = await parent.JoinAsync("orders", new GroupOptions { Strategy = s_own }, cluster.Token);
@@ -113,7 +113,7 @@ internal sealed class InProcessLauncherTests
     [Test]
     public async Task Unforeseen_error_of_a_child_should_reach_its_parent()
     {
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         NodeHostOptions host = new()
         {
             Configure = static _ => throw new TypeInitializationException("Engine", new IOException("no descriptor")),

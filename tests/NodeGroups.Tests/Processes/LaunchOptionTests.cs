@@ -10,7 +10,7 @@ internal sealed class LaunchOptionTests
     [Platform(Exclude = "Win")]
     public async Task Program_should_get_its_arguments_folder_and_environment()
     {
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         Node parent = await cluster.StartAsync("parent");
         NodeProcessOptions options = Shell("echo \"$0|$(pwd)|$COLOUR|${HOME-removed}\"; exit 7") with
         {
@@ -29,7 +29,7 @@ internal sealed class LaunchOptionTests
     [Platform(Exclude = "Win")]
     public async Task Output_should_be_logged_only_if_it_has_no_receiver([Values] bool hasReceiver)
     {
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         using FakeLoggers loggers = new();
         Node parent = await cluster.StartAsync("parent", options => options.LoggerFactory = loggers);
         int received = 0;
@@ -51,7 +51,7 @@ internal sealed class LaunchOptionTests
     [Test]
     public async Task Child_should_run_with_the_settings_of_its_parent()
     {
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         TaskCompletionSource<NodeOptions> started = new(TaskCreationOptions.RunContinuationsAsynchronously);
         NodeHostOptions host = new();
         host.StartActions["report"] = (node, _, _) =>

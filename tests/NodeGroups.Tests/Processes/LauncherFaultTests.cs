@@ -9,7 +9,7 @@ internal sealed class LauncherFaultTests
     [TestCase(false, "returned null")]
     public async Task Spawn_should_report_what_a_launcher_did(bool throws, string text)
     {
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         Node parent = await cluster.StartAsync("parent");
         NodeProcessOptions options = new() { Launcher = new OddLauncher(throws) };
         SpawnFailedException? failure = Assert.ThrowsAsync<SpawnFailedException>(

@@ -9,7 +9,7 @@ internal sealed class RemoteControlTests
     [Test]
     public async Task Remote_stop_and_spawn_should_be_refused_by_default()
     {
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         using FakeLoggers loggers = new();
         Node[] nodes =
         [
@@ -42,7 +42,7 @@ internal sealed class RemoteControlTests
     [Test]
     public async Task Remote_stop_should_answer_first_then_end_the_node()
     {
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         Node caller = await cluster.StartAsync("caller");
         Node target = await cluster.StartAsync("target", options => options.Processes.AllowRemoteStop = true);
         await caller.All.WaitForMembersAsync(2, cluster.Token);
@@ -57,7 +57,7 @@ internal sealed class RemoteControlTests
     [Test]
     public async Task Authorize_should_decide_for_each_caller()
     {
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         Node friend = await cluster.StartAsync("friend");
         Node stranger = await cluster.StartAsync("stranger");
         Node target = await cluster.StartAsync("target", options =>
@@ -77,7 +77,7 @@ internal sealed class RemoteControlTests
     [Test]
     public async Task Authorize_that_throws_should_refuse_the_caller_without_the_reason()
     {
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         Node caller = await cluster.StartAsync("caller");
         Node target = await cluster.StartAsync("target", options =>
         {
@@ -98,7 +98,7 @@ internal sealed class RemoteControlTests
     [Test]
     public async Task Stop_of_a_whole_group_inside_a_handler_should_not_deadlock()
     {
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         Node caller = await cluster.StartAsync("caller");
         Node[] nodes =
         [
@@ -128,7 +128,7 @@ internal sealed class RemoteControlTests
     [Test]
     public async Task Remote_spawn_should_start_the_program_of_a_profile()
     {
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         NodeHostOptions host = new();
         TaskCompletionSource<string?> started = new(TaskCreationOptions.RunContinuationsAsynchronously);
         host.StartActions["warm-up"] = (_, argument, _) =>

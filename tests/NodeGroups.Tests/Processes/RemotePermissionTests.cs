@@ -9,7 +9,7 @@ internal sealed class RemotePermissionTests
     public async Task Request_should_need_its_switch_and_both_authorizations(
         [Values] bool allowsStop, [Values] bool allowsSpawn, [Values] Refuser refuser)
     {
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         Node caller = await cluster.StartAsync("caller");
         Node target = await cluster.StartAsync("target", options =>
         {
@@ -38,7 +38,7 @@ internal sealed class RemotePermissionTests
     [Test]
     public async Task Child_should_not_inherit_that_others_may_stop_its_parent()
     {
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         Node other = await cluster.StartAsync("other");
         Node parent = await cluster.StartAsync("parent", static options =>
         {

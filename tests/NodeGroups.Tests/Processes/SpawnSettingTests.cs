@@ -8,7 +8,7 @@ internal sealed class SpawnSettingTests
     [Test]
     public async Task Child_should_have_the_address_and_the_random_seed_of_its_options()
     {
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         Node parent = await cluster.StartAsync("parent");
         ulong seed = 0;
         NodeHostOptions host = new();
@@ -34,7 +34,7 @@ internal sealed class SpawnSettingTests
     [TestCase(40, 40)]
     public async Task Child_should_get_the_grace_of_its_options_unless_the_stop_has_one(int? seconds, int expected)
     {
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         Node parent = await cluster.StartAsync("parent");
         List<string> written = [];
         NodeProcessOptions options = new()
@@ -55,7 +55,7 @@ internal sealed class SpawnSettingTests
     [TestCase(3)]
     public async Task As_many_children_should_start_at_a_time_as_the_limit_allows(int limit)
     {
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         CountingLauncher launcher = new(limit);
         Node parent = await cluster.StartAsync("parent", options =>
             (options.Processes.Launcher, options.Processes.SpawnConcurrencyLimit) = (launcher, limit));

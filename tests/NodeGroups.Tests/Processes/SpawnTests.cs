@@ -30,7 +30,7 @@ internal sealed class SpawnTests
     [Test]
     public async Task Spawn_of_no_child_should_give_none_whatever_the_group()
     {
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         Node[] nodes = await cluster.StartManyAsync(2);
         Assert.That(await nodes[0].All.SpawnManyAsync(0, SpawnFixture.Child(), cluster.Token), Is.Empty);
     }

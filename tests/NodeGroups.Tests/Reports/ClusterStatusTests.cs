@@ -10,7 +10,7 @@ public sealed class ClusterStatusTests
     [Test]
     public async Task Failed_member_should_lead_the_report_until_its_successor_joins()
     {
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         Node[] nodes = await cluster.StartManyAsync(3);
         await nodes[2].JoinAsync("orders", cancellationToken: cluster.Token);
         await nodes[0].All.WaitForViewAsync(
@@ -69,7 +69,7 @@ public sealed class ClusterStatusTests
     public async Task Uptime_should_grow_between_two_answers_of_a_member()
     {
         FakeTimeProvider time = new();
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         Node node = await cluster.StartAsync("a", options => options.TimeProvider = time);
         ClusterStatus first = await node.GetClusterStatusAsync(cluster.Token);
         time.Advance(TimeSpan.FromSeconds(4));
@@ -82,7 +82,7 @@ public sealed class ClusterStatusTests
     public async Task Traffic_should_be_recorded_from_the_first_report_on()
     {
         FakeTimeProvider time = new();
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         Node node = await cluster.StartAsync("a", options => options.TimeProvider = time);
         ClusterStatus first = await node.GetClusterStatusAsync(cluster.Token);
         RpcMethod<int, int> echo = RpcMethod.Create<int, int>("test.echo");
@@ -107,7 +107,7 @@ public sealed class ClusterStatusTests
     public async Task Groups_should_count_the_messages_that_their_members_had_to_fetch()
     {
         const int Count = 100;
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         Node[] nodes = await cluster.StartManyAsync(2);
         IGroup sender = await nodes[0].JoinAsync("orders", cancellationToken: cluster.Token);
         IGroup receiver = await nodes[1].JoinAsync("orders", cancellationToken: cluster.Token);
@@ -166,7 +166,7 @@ public sealed class ClusterStatusTests
     [Test]
     public async Task Test_message_should_be_confirmed_by_all_other_members()
     {
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         Node[] nodes = await cluster.StartManyAsync(4);
         TestMessageResult report = await nodes[1].SendTestMessageAsync(cluster.Token);
 
@@ -183,7 +183,7 @@ public sealed class ClusterStatusTests
     public async Task Test_messages_should_be_a_second_apart()
     {
         FakeTimeProvider time = new();
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         Node node = await cluster.StartAsync("a", options => options.TimeProvider = time);
         TestMessageResult alone = await node.SendTestMessageAsync(cluster.Token);
         CallFailedException? early = Assert.ThrowsAsync<CallFailedException>(

@@ -9,12 +9,12 @@ public sealed class ForwardMethodsTests
 {
     private static readonly RpcMethod<string, string> s_greet = RpcMethod.Create<string, string>("test.greet");
 
-    private TestCluster _cluster = null!;
+    private MemoryCluster _cluster = null!;
     private Node _target = null!;
     private Node _caller = null!;
 
     [SetUp]
-    public void Create() => _cluster = new TestCluster();
+    public void Create() => _cluster = new MemoryCluster();
 
     [TearDown]
     public async Task EndAsync() => await _cluster.DisposeAsync();

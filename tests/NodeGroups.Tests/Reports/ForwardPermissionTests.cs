@@ -15,7 +15,7 @@ internal sealed class ForwardPermissionTests
     public async Task Message_should_need_permission_unless_it_comes_from_a_member(
         bool isMember, bool hasCertificates, bool? answer, bool isPublished)
     {
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         Node asked = await cluster.StartAsync("asked", options =>
         {
             options.Security = hasCertificates ? ClusterSecurity.FromCertificates("a", "b", "c") : null;

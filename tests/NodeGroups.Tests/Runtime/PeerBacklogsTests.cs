@@ -57,7 +57,7 @@ internal sealed class PeerBacklogsTests
     public async Task Node_should_call_and_publish_at_once_beside_a_member_with_a_full_queue()
     {
         FakeTimeProvider time = new();
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         Node node = await cluster.StartAsync("alpha", options => options.TimeProvider = time);
         Fill(node.Runtime.Sender.Backlogs, 2, 2);
 

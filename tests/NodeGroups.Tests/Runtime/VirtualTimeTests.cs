@@ -10,7 +10,7 @@ internal sealed class VirtualTimeTests
     [Test]
     public async Task Crashed_node_should_be_removed_when_its_time_has_come()
     {
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         Node alpha = await StartAsync(cluster, "alpha", 1);
         Node beta = await StartAsync(cluster, "beta", 2);
         Node lost = await StartAsync(cluster, "lost", 3);
@@ -29,7 +29,7 @@ internal sealed class VirtualTimeTests
     [Test]
     public async Task Burst_should_not_wait_for_a_silent_member_while_the_clock_stands_still()
     {
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         Node alpha = await StartAsync(cluster, "alpha", 1);
         Node beta = await StartAsync(cluster, "beta", 2);
         await PassUntilAsync(() => alpha.All.View.Members.Count == 2, cluster.Token, alpha, beta);
@@ -51,7 +51,7 @@ internal sealed class VirtualTimeTests
     public async Task Node_should_end_when_its_clock_is_advanced_though_a_handler_does_not_return()
     {
         WaitingTimes time = new();
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         Node node = await cluster.StartAsync("alpha", options => options.TimeProvider = time);
         TaskCompletionSource called = new(TaskCreationOptions.RunContinuationsAsynchronously);
         TaskCompletionSource<int> never = new();
@@ -72,7 +72,7 @@ internal sealed class VirtualTimeTests
         await ending;
     }
 
-    private async Task<Node> StartAsync(TestCluster cluster, string name, ulong number)
+    private async Task<Node> StartAsync(MemoryCluster cluster, string name, ulong number)
     {
         Node node = await cluster.StartAsync(name, options =>
         {

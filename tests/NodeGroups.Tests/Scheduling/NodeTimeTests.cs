@@ -41,7 +41,7 @@ internal sealed class NodeTimeTests
     public async Task Node_should_run_on_when_its_clock_throws_for_a_while()
     {
         WildTime wild = new();
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         Node alpha = await cluster.StartAsync("alpha", options => options.TimeProvider = wild);
         Node beta = await cluster.StartAsync("beta");
         alpha.Handle(s_double, (value, _, _) => ValueTask.FromResult(2 * value));

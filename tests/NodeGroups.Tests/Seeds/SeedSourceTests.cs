@@ -10,7 +10,7 @@ internal sealed class SeedSourceTests
     public async Task Node_should_join_through_an_address_that_a_source_finds_at_its_second_attempt()
     {
         using FakeLoggers logs = new();
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         Node first = await cluster.StartAsync("first");
         int calls = 0;
         Node second = await cluster.StartAsync("second", options =>
@@ -31,7 +31,7 @@ internal sealed class SeedSourceTests
     [Test]
     public async Task Node_that_its_source_names_alone_should_start_a_cluster()
     {
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         Node node = await cluster.StartAsync("alone", options =>
         {
             options.JoinTimeout = TimeSpan.FromSeconds(1);
@@ -43,7 +43,7 @@ internal sealed class SeedSourceTests
     [Test]
     public async Task Start_should_report_why_no_seed_node_was_found()
     {
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         JoinFailedException? failure = Assert.ThrowsAsync<JoinFailedException>(async () =>
             await cluster.StartAsync("alone", options =>
             {

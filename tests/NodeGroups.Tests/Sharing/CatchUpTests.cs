@@ -9,7 +9,7 @@ internal sealed class CatchUpTests
     [Test]
     public async Task Member_should_get_what_a_group_shares_though_others_have_just_joined_too()
     {
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         Node old = await cluster.StartAsync("old", Offer);
         Node young = await cluster.StartAsync("young", Offer);
         foreach (GroupName name in s_groups)
@@ -35,7 +35,7 @@ internal sealed class CatchUpTests
     [Test]
     public async Task Member_that_joins_should_wait_for_services_that_gossip_brought_first()
     {
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         Node first = await cluster.StartAsync("first", Offer);
         first.Handle(Methods.Echo, (value, _, _) => ValueTask.FromResult(value));
         Node last = await cluster.StartAsync("last", options => options.Services.Add("test", async (_, token) =>
@@ -66,7 +66,7 @@ internal sealed class CatchUpTests
     [Test]
     public async Task Members_that_have_all_just_joined_should_soon_be_queried_no_more()
     {
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         Node[] nodes = await cluster.StartManyAsync(3);
         await Task.WhenAll(nodes.Select(node => node.JoinAsync("orders", null, cluster.Token).AsTask()));
         Assert.That(nodes.Select(node => node.Ledgers.IsCatchingUp("orders")), Is.All.False);

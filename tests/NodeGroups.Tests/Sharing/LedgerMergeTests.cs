@@ -9,7 +9,7 @@ internal sealed class LedgerMergeTests
     [TestCase(false)]
     public async Task Entry_should_be_taken_only_from_a_member_of_the_group(bool isAuthorized)
     {
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         Node keeper = await cluster.StartAsync("keeper", options => options.Authorize = _ => isAuthorized);
         Node sender = await cluster.StartAsync("sender");
         IGroup orders = await keeper.JoinAsync("orders", null, cluster.Token);
@@ -32,7 +32,7 @@ internal sealed class LedgerMergeTests
     [Test]
     public async Task Entry_gossiped_from_outside_the_group_should_need_the_permission()
     {
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         TaskCompletionSource<string> outcome = new(TaskCreationOptions.RunContinuationsAsynchronously);
         Node keeper = await cluster.StartAsync("keeper", options => options.Authorize = call =>
         {

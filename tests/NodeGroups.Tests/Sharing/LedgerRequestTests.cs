@@ -10,7 +10,7 @@ internal sealed class LedgerRequestTests
     [Test]
     public async Task Member_that_missed_a_change_should_get_it_by_comparing()
     {
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         FakeTimeProvider time = new();
         TaskCompletionSource activated = new(TaskCreationOptions.RunContinuationsAsynchronously);
         Node first = await cluster.StartAsync("first");
@@ -42,7 +42,7 @@ internal sealed class LedgerRequestTests
     [Test]
     public async Task Version_far_above_all_known_should_be_refused_and_changes_continue()
     {
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         Node node = await cluster.StartAsync("alpha", options =>
             options.Services.Add("test", (_, _) => ValueTask.CompletedTask));
         foreach (long version in new[] { 1L << 33, long.MaxValue / 2, long.MaxValue })
@@ -60,7 +60,7 @@ internal sealed class LedgerRequestTests
     [Test]
     public async Task Group_should_have_a_bounded_number_of_services_and_schedules_and_make_room_by_removals()
     {
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         Node node = await cluster.StartAsync("alpha", options =>
             options.Services.Add("one-more", (_, _) => ValueTask.CompletedTask));
         SharedGroup all = node.Ledgers.Get(GroupName.All);
@@ -93,7 +93,7 @@ internal sealed class LedgerRequestTests
     [Test]
     public async Task Broken_requests_should_be_answered_as_such()
     {
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         Node node = await cluster.StartAsync("alpha");
         (string Method, string Argument)[] broken =
         [
@@ -120,7 +120,7 @@ internal sealed class LedgerRequestTests
     [Test]
     public async Task Broken_entries_among_many_should_cost_one_line_and_the_others_count()
     {
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         using FakeLoggers loggers = new();
         Node node = await cluster.StartAsync("alpha", options => options.LoggerFactory = loggers);
         LedgerEntry good = new()
@@ -151,7 +151,7 @@ internal sealed class LedgerRequestTests
     [Test]
     public async Task Broken_entries_should_be_refused()
     {
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         Node node = await cluster.StartAsync("alpha");
         LedgerEntry good = new()
         {

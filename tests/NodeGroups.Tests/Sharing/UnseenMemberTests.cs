@@ -10,7 +10,7 @@ internal sealed class UnseenMemberTests
     [Test]
     public async Task Schedule_should_reach_a_member_that_requested_the_ledger_just_before_its_creation()
     {
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         Node[] nodes = await cluster.StartManyAsync(2);
         IGroup group = await nodes[0].JoinAsync("orders", null, cluster.Token);
         Task ran = WaitForRunAsync(nodes[1]);
@@ -26,7 +26,7 @@ internal sealed class UnseenMemberTests
     [Test]
     public async Task Schedule_should_reach_a_member_that_is_not_in_the_view_of_its_maker()
     {
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         Node[] nodes = await cluster.StartManyAsync(3);
         IGroup joined = await nodes[0].JoinAsync("orders", null, cluster.Token);
         await nodes[1].JoinAsync("orders", null, cluster.Token);

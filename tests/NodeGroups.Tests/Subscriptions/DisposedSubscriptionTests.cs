@@ -10,7 +10,7 @@ internal sealed class DisposedSubscriptionTests
     [Test]
     public async Task Disposed_subscriptions_should_leave_nothing_in_memory_while_their_node_runs()
     {
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         Node node = await cluster.StartAsync("alpha");
         GroupOptions options = new() { SlowReceivers = SlowReceiverPolicy.HoldPublishers };
         IGroup group = await node.JoinAsync("held", options, cluster.Token);
@@ -31,7 +31,7 @@ internal sealed class DisposedSubscriptionTests
     [Test]
     public async Task Stream_should_end_at_once_when_its_reader_disposes_it()
     {
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         Node node = await cluster.StartAsync("alpha");
         ISubscription<int> subscription = node.All.Subscribe(s_numbers);
         await PublishAsync(node.All, 100, cluster.Token);
@@ -50,7 +50,7 @@ internal sealed class DisposedSubscriptionTests
     [Test]
     public async Task Stream_should_end_at_once_when_its_token_is_cancelled_and_keep_the_rest()
     {
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         Node node = await cluster.StartAsync("alpha");
         await using ISubscription<int> subscription = node.All.Subscribe(s_numbers);
         await PublishAsync(node.All, 3, cluster.Token);
@@ -81,7 +81,7 @@ internal sealed class DisposedSubscriptionTests
     [Test]
     public async Task Stream_should_end_when_it_is_disposed_while_its_reader_waits()
     {
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         Node node = await cluster.StartAsync("alpha");
         ISubscription<int> subscription = node.All.Subscribe(s_numbers);
         Task<List<int>> reading = ReadToEndAsync(subscription, cluster.Token);
@@ -93,7 +93,7 @@ internal sealed class DisposedSubscriptionTests
     [Test]
     public async Task Second_reader_should_continue_where_the_first_one_stopped()
     {
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         Node node = await cluster.StartAsync("alpha");
         await using ISubscription<int> subscription = node.All.Subscribe(s_numbers);
         await PublishAsync(node.All, 3, cluster.Token);
@@ -113,7 +113,7 @@ internal sealed class DisposedSubscriptionTests
     [Test]
     public async Task What_waits_when_the_node_stops_should_still_be_read_unless_the_subscription_is_disposed()
     {
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         Node node = await cluster.StartAsync("alpha");
         ISubscription<int> kept = node.All.Subscribe(s_numbers);
         ISubscription<int> disposed = node.All.Subscribe(s_numbers);

@@ -13,7 +13,7 @@ internal sealed class EarlyRumorTests
     [Test]
     public async Task First_subscription_should_get_in_order_what_came_before_it_and_later_ones_should_not()
     {
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         Node[] nodes = await cluster.StartManyAsync(2);
         IGroup from = await nodes[0].JoinAsync("readers", cancellationToken: cluster.Token);
         IGroup to = await nodes[1].JoinAsync("readers", cancellationToken: cluster.Token);
@@ -64,7 +64,7 @@ internal sealed class EarlyRumorTests
     [Test]
     public async Task First_subscription_should_get_what_arrives_while_it_is_made_when_it_holds_publishers()
     {
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         Node node = await cluster.StartAsync("alpha");
         GroupOptions options = new() { SlowReceivers = SlowReceiverPolicy.HoldPublishers };
         IGroup group = await node.JoinAsync("readers", options, cluster.Token);
@@ -96,7 +96,7 @@ internal sealed class EarlyRumorTests
     public async Task Early_rumors_should_go_when_their_time_is_over_though_none_comes_any_more()
     {
         FakeTimeProvider time = new();
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         Node node = await cluster.StartAsync("alpha", options => options.TimeProvider = time);
         for (int i = 0; i < 10; i++)
         {
@@ -112,7 +112,7 @@ internal sealed class EarlyRumorTests
     public async Task Topics_should_be_forgotten_after_the_retention_without_a_subscriber()
     {
         FakeTimeProvider time = new();
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         Node node = await cluster.StartAsync("alpha", options => options.TimeProvider = time);
         TimeSpan retention = node.Runtime.Options.Gossip.Retention;
         for (int i = 0; i < 100; i++)
@@ -158,7 +158,7 @@ internal sealed class EarlyRumorTests
     [Test]
     public async Task Busy_topic_should_not_displace_a_quiet_one_and_its_first_subscription_should_count_evictions()
     {
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         Node node = await cluster.StartAsync("alpha");
         int limit = node.Runtime.Options.Gossip.RetainedRumorsLimit;
         for (int i = 0; i < 10 + limit; i++)

@@ -8,7 +8,7 @@ internal sealed class GroupStatesTests
     [Test]
     public async Task Group_whose_last_member_left_should_be_known_no_more_and_come_again_to_its_handle()
     {
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         Node[] nodes = await cluster.StartManyAsync(2);
         IGroup first = await nodes[0].JoinAsync("orders", null, cluster.Token);
         IGroup handle = await nodes[1].JoinAsync("orders", null, cluster.Token);
@@ -30,7 +30,7 @@ internal sealed class GroupStatesTests
     [Test]
     public async Task Names_refused_beyond_the_limit_should_not_be_kept()
     {
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         Node node = await cluster.StartAsync("alpha");
         for (int i = 0; i < ProtocolLimits.GroupsPerMember; i++)
         {

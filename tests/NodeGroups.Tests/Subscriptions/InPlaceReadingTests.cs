@@ -12,7 +12,7 @@ internal sealed class InPlaceReadingTests
     [Test]
     public async Task Reader_should_get_what_waits_when_the_node_has_stopped()
     {
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         Node node = (await cluster.StartManyAsync(1))[0];
         ISubscription<ReadOnlyMemory<byte>> subscription = Fill(node);
         await node.DisposeAsync();
@@ -26,7 +26,7 @@ internal sealed class InPlaceReadingTests
     [Test]
     public async Task Later_messages_should_stay_when_the_reading_ends([Values] bool throws)
     {
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         Node node = (await cluster.StartManyAsync(1))[0];
         ISubscription<ReadOnlyMemory<byte>> subscription = Fill(node);
         await node.DisposeAsync();
@@ -46,7 +46,7 @@ internal sealed class InPlaceReadingTests
     [Test]
     public async Task Caller_should_continue_while_the_handler_works()
     {
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         Node node = (await cluster.StartManyAsync(1))[0];
         ISubscription<ReadOnlyMemory<byte>> subscription = Fill(node);
         await node.DisposeAsync();
@@ -62,7 +62,7 @@ internal sealed class InPlaceReadingTests
     [Test]
     public async Task Drops_before_messages_read_in_place_should_not_be_reported_later()
     {
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         Node node = (await cluster.StartManyAsync(1))[0];
         ISubscription<ReadOnlyMemory<byte>> subscription = Fill(node, new SubscriptionOptions { BufferLimit = 3 });
         using CancellationTokenSource stop = new();
@@ -77,7 +77,7 @@ internal sealed class InPlaceReadingTests
     [Test]
     public async Task Disposing_should_discard_the_rest_of_a_run()
     {
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         ISubscription<ReadOnlyMemory<byte>> subscription = Fill((await cluster.StartManyAsync(1))[0]);
         List<Task> disposals = [];
 

@@ -47,7 +47,7 @@ internal sealed class LargePayloadTests
     [Test]
     public async Task Payload_at_the_limit_should_be_taken_and_beyond_refused_at_the_call()
     {
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         const int Limit = 300_000;
         static void Configure(NodeOptions options) => options.Gossip = new GossipSettings { PayloadBytesLimit = Limit };
         Node first = await cluster.StartAsync("n0", Configure);
@@ -64,7 +64,7 @@ internal sealed class LargePayloadTests
     [Test]
     public async Task Publisher_should_be_free_to_change_its_bytes_afterwards()
     {
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         Node[] nodes = await cluster.StartManyAsync(2);
         await using ISubscription<ReadOnlyMemory<byte>> blobs = nodes[1].All.Subscribe(Blobs);
         byte[] bytes = new byte[100_000];
@@ -76,7 +76,7 @@ internal sealed class LargePayloadTests
     [Test]
     public async Task Slow_reader_should_hold_no_more_bytes_than_allowed()
     {
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         Node[] nodes = await cluster.StartManyAsync(1);
         SubscriptionOptions options = new() { BufferBytesLimit = 250_000 };
         await using ISubscription<ReadOnlyMemory<byte>> blobs = nodes[0].All.Subscribe(Blobs, options);

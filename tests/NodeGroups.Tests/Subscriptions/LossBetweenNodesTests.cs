@@ -11,14 +11,14 @@ internal sealed class LossBetweenNodesTests(int tooManyBytes)
 {
     private static readonly Topic<ReadOnlyMemory<byte>> s_blobs = Topic.CreateBytes("blobs");
 
-    private TestCluster _cluster = null!;
+    private MemoryCluster _cluster = null!;
     private Node _publisher = null!;
     private ISubscription<ReadOnlyMemory<byte>> _subscription = null!;
 
     [SetUp]
     public async Task StartAsync()
     {
-        _cluster = new TestCluster();
+        _cluster = new MemoryCluster();
         _publisher = await _cluster.StartAsync("publisher");
         Node receiver = await _cluster.StartAsync(
             "receiver", static options => options.Gossip = new GossipSettings { PayloadBytesLimit = 1000 });

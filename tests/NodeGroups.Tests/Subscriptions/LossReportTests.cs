@@ -15,14 +15,14 @@ internal sealed class LossReportTests
     private static readonly LossReport s_warning = new() { MayHaveLostMore = true };
 
     private FakeTimeProvider _time = null!;
-    private TestCluster _cluster = null!;
+    private MemoryCluster _cluster = null!;
     private Node _node = null!;
     private IEffects _effects = null!;
 
     [SetUp]
     public async Task StartAsync()
     {
-        (_time, _cluster) = (new FakeTimeProvider(), new TestCluster());
+        (_time, _cluster) = (new FakeTimeProvider(), new MemoryCluster());
         _node = await _cluster.StartAsync("alpha", options => options.TimeProvider = _time);
         _effects = new RuntimeEffects(_node.Runtime, NullLogger.Instance);
     }

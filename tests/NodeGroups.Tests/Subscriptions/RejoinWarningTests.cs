@@ -8,7 +8,7 @@ internal sealed class RejoinWarningTests
     [Test]
     public async Task Subscription_should_be_warned_when_its_node_joins_the_group_again()
     {
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         Node other = await cluster.StartAsync("other");
         Node node = await cluster.StartAsync("node");
         await using IGroup staying = await other.JoinAsync("orders", cancellationToken: cluster.Token);

@@ -11,7 +11,7 @@ public sealed class SlowReceiverTests
     [Test]
     public async Task A_publication_should_wait_for_a_slow_reader_if_the_group_is_set_to()
     {
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         Node node = await cluster.StartAsync("alpha");
         GroupOptions options = new() { SlowReceivers = SlowReceiverPolicy.HoldPublishers };
         IGroup group = await node.JoinAsync("held", options, cluster.Token);
@@ -44,7 +44,7 @@ public sealed class SlowReceiverTests
     public async Task A_burst_should_wait_for_the_reader()
     {
         const int burst = 10_000;
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         Node node = await cluster.StartAsync("alpha");
         await using ISubscription<int> subscription = node.All.Subscribe(Numbers);
         for (int i = 0; i < burst; i++)
@@ -66,7 +66,7 @@ public sealed class SlowReceiverTests
     [Test]
     public async Task A_rumor_should_count_those_dropped_before_it()
     {
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         Node node = await cluster.StartAsync("alpha");
         await using ISubscription<int> subscription = node.All.Subscribe(Numbers, Hundred);
         for (int i = 0; i < 130; i++)
@@ -92,7 +92,7 @@ public sealed class SlowReceiverTests
     [Test]
     public async Task A_subscription_that_holds_publishers_should_have_room_for_what_is_under_way()
     {
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         Node node = await cluster.StartAsync("alpha");
         GroupOptions options = new() { SlowReceivers = SlowReceiverPolicy.HoldPublishers };
         IGroup group = await node.JoinAsync("held", options, cluster.Token);
@@ -112,7 +112,7 @@ public sealed class SlowReceiverTests
     [Test]
     public async Task Disposed_subscription_should_release_publishers()
     {
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         Node node = await cluster.StartAsync("alpha", o => o.GroupDefaults = new GroupOptions
         {
             SlowReceivers = SlowReceiverPolicy.HoldPublishers,
@@ -130,7 +130,7 @@ public sealed class SlowReceiverTests
     [Test]
     public async Task A_disposed_subscription_should_not_hold_publishers_when_a_rumor_still_reaches_it()
     {
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         Node node = await cluster.StartAsync("alpha");
         GroupOptions options = new() { SlowReceivers = SlowReceiverPolicy.HoldPublishers };
         IGroup group = await node.JoinAsync("held", options, cluster.Token);
@@ -151,7 +151,7 @@ public sealed class SlowReceiverTests
     [Test]
     public async Task A_slow_reader_should_hold_publishers_in_a_group_that_its_node_has_left_and_joined_again()
     {
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         Node node = await cluster.StartAsync("alpha");
         GroupOptions options = new() { SlowReceivers = SlowReceiverPolicy.HoldPublishers };
         IGroup first = await node.JoinAsync("held", options, cluster.Token);

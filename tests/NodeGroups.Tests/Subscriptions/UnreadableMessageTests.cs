@@ -31,7 +31,7 @@ internal sealed class UnreadableMessageTests
     {
         Channel<string> lines = Channel.CreateUnbounded<string>();
         using FakeLoggers loggers = new(line => lines.Writer.TryWrite(line));
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         Node node = await cluster.StartAsync("alpha", options => options.LoggerFactory = loggers);
         await using ISubscription<T> subscription = node.All.Subscribe(topic);
         Topic<PlainNumber> sent = Topic.Create<PlainNumber>(topic.Name);
@@ -54,7 +54,7 @@ internal sealed class UnreadableMessageTests
         Channel<string> lines = Channel.CreateUnbounded<string>();
         using FakeLoggers loggers = new(line => lines.Writer.TryWrite(line));
         FakeTimeProvider time = new();
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         Node node = await cluster.StartAsync("alpha", options =>
         {
             options.LoggerFactory = loggers;

@@ -9,7 +9,7 @@ internal sealed class ViewStreamTests
     [Test]
     public async Task Slow_watcher_should_delay_no_other_and_miss_no_result()
     {
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         Node first = await cluster.StartAsync("first");
         first.Handle(Methods.Echo, (value, _, _) => ValueTask.FromResult(value));
         await using IAsyncEnumerator<GroupViewChange> slow = first.All.WatchAsync(cluster.Token).GetAsyncEnumerator();
@@ -82,7 +82,7 @@ internal sealed class ViewStreamTests
     [Test]
     public async Task Failed_member_should_leave_every_view_as_failed_and_every_group()
     {
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         Node[] nodes = await cluster.StartManyAsync(3);
         IGroup[] groups = new IGroup[3];
         for (int i = 0; i < groups.Length; i++)

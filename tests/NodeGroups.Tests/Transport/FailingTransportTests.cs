@@ -11,7 +11,7 @@ internal sealed class FailingTransportTests
     [TestCase(false)]
     public async Task Node_should_receive_again_after_a_frame_or_a_stream_that_fails(bool failsByFrame)
     {
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         Node sound = await cluster.StartAsync("sound");
         FailingNetwork network = new(cluster.Network, failsByFrame);
         Node node = await cluster.StartAsync("failing", options => options.TransportFactory = network);

@@ -14,7 +14,7 @@ internal sealed class ScheduleTests
     [Test]
     public async Task Every_member_should_run_and_any_member_should_cancel()
     {
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         Node[] nodes = await cluster.StartManyAsync(3);
         SemaphoreSlim[] runs = [.. nodes.Select(_ => new SemaphoreSlim(0))];
         for (int i = 0; i < nodes.Length; i++)
@@ -50,7 +50,7 @@ internal sealed class ScheduleTests
     [Test]
     public async Task Throwing_run_should_be_in_the_status_and_the_next_should_happen()
     {
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         Node node = await cluster.StartAsync("alpha");
         using SemaphoreSlim ran = new(0);
         node.Handle<int>(Methods.Count, (_, _, _) =>
@@ -77,7 +77,7 @@ internal sealed class ScheduleTests
     public async Task Handler_that_ignores_the_end_of_its_time_should_fail_once_and_hold_back_the_next_run()
     {
         FakeTimeProvider time = new();
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         Node node = await cluster.StartAsync("alpha", options => options.TimeProvider = time);
         ScheduleOptions options = new() { RunTimeout = TimeSpan.FromMilliseconds(50) };
         TimeSpan interval = TimeSpan.FromMilliseconds(100);
@@ -115,7 +115,7 @@ internal sealed class ScheduleTests
     public async Task Run_that_waits_for_a_place_beyond_its_time_should_fail_and_never_start()
     {
         FakeTimeProvider time = new();
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         Node node = await cluster.StartAsync("alpha", options =>
         {
             options.TimeProvider = time;
@@ -157,7 +157,7 @@ internal sealed class ScheduleTests
     {
         FakeTimeProvider time = new();
         using FakeLoggers loggers = new();
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         Node node = await cluster.StartAsync("alpha", options =>
         {
             options.TimeProvider = time;
@@ -181,7 +181,7 @@ internal sealed class ScheduleTests
     [Test]
     public async Task Scheduled_gossip_should_continue_from_another_member_when_its_creator_is_gone()
     {
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         Node[] nodes = await cluster.StartManyAsync(3);
         await using ISubscription<int> heard = nodes[1].All.Subscribe(Methods.Numbers);
         await nodes[0].All.ScheduleGossipAsync(s_interval, Methods.Numbers, 7, cluster.Token);
@@ -216,7 +216,7 @@ internal sealed class ScheduleTests
     [Test]
     public async Task Schedule_that_its_maker_refuses_should_be_on_no_member()
     {
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         Node maker = await cluster.StartAsync("maker", options => options.ScheduleLimit = 0);
         Node other = await cluster.StartAsync("other");
         await maker.All.WaitForMembersAsync(2, cluster.Token);
@@ -229,7 +229,7 @@ internal sealed class ScheduleTests
     [Test]
     public async Task Schedules_should_be_unique_bounded_and_checked()
     {
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         Node node = await cluster.StartAsync("alpha", options => options.ScheduleLimit = 2);
         Schedule first = await node.ScheduleAsync(s_never, Methods.Count, 1, cluster.Token);
         Schedule second = await node.ScheduleAsync(s_never, Methods.Count, 1, cluster.Token);
@@ -253,7 +253,7 @@ internal sealed class ScheduleTests
     [Test]
     public async Task Schedule_that_cannot_be_made_should_take_no_place()
     {
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         Node node = await cluster.StartAsync("alpha");
         ScheduleHost host = new(node.Context, node.All, new ScheduleSlots(1), NullLogger.Instance);
         ScheduleData valid = new(

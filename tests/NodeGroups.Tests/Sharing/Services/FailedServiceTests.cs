@@ -16,7 +16,7 @@ internal sealed class FailedServiceTests
     [Test]
     public async Task Service_that_fails_on_a_member_that_joins_later_should_be_tried_again_with_growing_pauses()
     {
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         using FakeLoggers loggers = new(Announce);
         Node first = await cluster.StartAsync("first");
         first.Catalogue.Offer("test", (_, _) => ValueTask.CompletedTask);
@@ -51,7 +51,7 @@ internal sealed class FailedServiceTests
     [Test]
     public async Task Set_up_that_hangs_should_be_tried_again_when_it_has_ended()
     {
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         using FakeLoggers loggers = new(Announce);
         Node node = await cluster.StartAsync("alpha", options => Observe(options, loggers));
         TaskCompletionSource begun = new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -84,7 +84,7 @@ internal sealed class FailedServiceTests
     [Test]
     public async Task Exceptions_that_throw_when_they_are_read_should_be_reported_by_their_type()
     {
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         Node node = await cluster.StartAsync("alpha");
         node.Catalogue.Offer("factory", (_, _) => throw new MuteException());
         node.Catalogue.Offer("action", (context, _) =>
@@ -108,7 +108,7 @@ internal sealed class FailedServiceTests
     [Test]
     public async Task Actions_of_a_removal_should_all_run_though_one_finds_no_memory()
     {
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         Node node = await cluster.StartAsync("alpha");
         bool hasRun = false;
         node.Catalogue.Offer("test", (context, _) =>
@@ -129,7 +129,7 @@ internal sealed class FailedServiceTests
     [Test]
     public async Task Callback_that_throws_at_the_end_of_the_time_should_do_no_harm()
     {
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         using FakeLoggers loggers = new(Announce);
         Node node = await cluster.StartAsync("alpha", options => Observe(options, loggers));
         TaskCompletionSource begun = new(TaskCreationOptions.RunContinuationsAsynchronously);

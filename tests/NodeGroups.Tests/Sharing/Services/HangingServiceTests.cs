@@ -9,7 +9,7 @@ internal sealed class HangingServiceTests
     [Test]
     public async Task Removal_should_end_a_set_up_that_hangs()
     {
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         Node node = await cluster.StartAsync("a");
         TaskCompletionSource begun = new();
         node.Catalogue.Offer("test", async (_, token) =>
@@ -31,7 +31,7 @@ internal sealed class HangingServiceTests
     {
         FakeTimeProvider time = new();
         using ManualResetEventSlim mayEnd = new();
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         Node node = await cluster.StartAsync("a", options => options.TimeProvider = time);
         TaskCompletionSource begun = new(TaskCreationOptions.RunContinuationsAsynchronously);
         node.Catalogue.Offer("test", (_, _) =>
@@ -62,7 +62,7 @@ internal sealed class HangingServiceTests
     {
         FakeTimeProvider time = new();
         using ManualResetEventSlim mayEnd = new();
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         Node node = await cluster.StartAsync("a", options => options.TimeProvider = time);
         TaskCompletionSource begun = new(TaskCreationOptions.RunContinuationsAsynchronously);
         node.Catalogue.Offer("test", (context, _) =>

@@ -8,7 +8,7 @@ internal sealed class NestedServiceTests
     [Test]
     public async Task Factory_should_activate_another_service_on_all_members()
     {
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         Node[] nodes = await cluster.StartManyAsync(3);
         foreach (Node node in nodes)
         {
@@ -29,7 +29,7 @@ internal sealed class NestedServiceTests
     [Test]
     public async Task Service_that_is_being_set_up_should_not_delay_another()
     {
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         Node node = await cluster.StartAsync("alpha");
         TaskCompletionSource begun = new(TaskCreationOptions.RunContinuationsAsynchronously);
         TaskCompletionSource mayEnd = new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -52,7 +52,7 @@ internal sealed class NestedServiceTests
     [Test]
     public async Task Services_that_activate_each_other_should_learn_it_and_all_be_active([Values(1, 3)] int members)
     {
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         Node[] nodes = await cluster.StartManyAsync(members);
         (string Service, string Next)[] circle = [("a", "b"), ("b", "c"), ("c", "a")];
         List<string> refusals = [];
@@ -94,7 +94,7 @@ internal sealed class NestedServiceTests
     [Test]
     public async Task Services_activated_at_once_that_activate_each_other_should_be_active()
     {
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         Node node = await cluster.StartAsync("alpha");
         using Barrier bothBegan = new(2);
         node.Catalogue.Offer("a", (context, token) => ActivateAsync(context, "b", token));
@@ -116,7 +116,7 @@ internal sealed class NestedServiceTests
     [Test]
     public async Task Action_at_the_removal_should_remove_another_service_and_not_wait_for_its_own()
     {
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         Node node = await cluster.StartAsync("alpha");
         MemberReply<bool>? other = null;
         MemberReply<bool>? itself = null;

@@ -9,7 +9,7 @@ internal sealed class ServiceConfigurationTests
     [TestCase("null", null)]
     public async Task Configuration_should_be_read_without_generated_metadata(string json, string? expected)
     {
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         Node node = await cluster.StartAsync("alpha");
         Answer? read = new("none", 0);
         node.Catalogue.Offer("test", (context, _) =>

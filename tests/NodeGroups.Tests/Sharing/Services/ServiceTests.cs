@@ -8,7 +8,7 @@ internal sealed class ServiceTests
     [Test]
     public async Task Node_outside_the_group_should_activate_and_then_remove()
     {
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         Node[] nodes = await cluster.StartManyAsync(3);
         foreach (Node node in nodes[1..])
         {
@@ -31,7 +31,7 @@ internal sealed class ServiceTests
     [Test]
     public async Task Activation_should_have_an_outcome_for_each_member()
     {
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         Node[] nodes = await cluster.StartManyAsync(3);
         nodes[0].Catalogue.Offer("test", EchoPlus);
         nodes[1].Catalogue.Offer("test", async (context, token) =>
@@ -64,7 +64,7 @@ internal sealed class ServiceTests
     [Test]
     public async Task Each_group_should_have_an_instance_of_its_own()
     {
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         Node[] nodes = await cluster.StartManyAsync(2);
         foreach (Node node in nodes)
         {
@@ -104,7 +104,7 @@ internal sealed class ServiceTests
     [Test]
     public async Task Removal_should_wait_for_running_handlers_before_it_undoes_what_they_use()
     {
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         Node node = await cluster.StartAsync("alpha");
         TaskCompletionSource started = new(TaskCreationOptions.RunContinuationsAsynchronously);
         TaskCompletionSource mayEnd = new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -146,7 +146,7 @@ internal sealed class ServiceTests
     [Test]
     public async Task Joining_node_should_get_the_services_the_schedules_and_the_options_of_a_live_group()
     {
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         Node[] nodes = await cluster.StartManyAsync(2);
         GroupOptions options = new() { Strategy = GossipStrategies.RingPush(), Fanout = Fanout.Constant(2) };
         IGroup group = await nodes[0].JoinAsync("orders", options, cluster.Token);
@@ -177,7 +177,7 @@ internal sealed class ServiceTests
     [Test]
     public async Task Service_of_all_should_reach_a_node_that_starts_later()
     {
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         Node first = await cluster.StartAsync("first");
         await first.All.ActivateServiceAsync("test", cancellationToken: cluster.Token);
         TaskCompletionSource<ServiceContext> activated = new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -193,7 +193,7 @@ internal sealed class ServiceTests
     [Test]
     public async Task Service_that_is_offered_later_should_be_activated_then()
     {
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         Node node = await cluster.StartAsync("alpha");
         GroupReply<bool> unknown = await node.Local.ActivateServiceAsync("test", cancellationToken: cluster.Token);
         Assert.That(unknown[0].Error!.Reason, Is.EqualTo(CallResult.UnknownService));
@@ -212,7 +212,7 @@ internal sealed class ServiceTests
     [Test]
     public async Task New_configuration_should_restart_the_service_and_the_same_should_change_nothing()
     {
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         Node node = await cluster.StartAsync("alpha");
         List<string> events = [];
         node.Catalogue.Offer("test", (context, _) =>
@@ -243,7 +243,7 @@ internal sealed class ServiceTests
     [Test]
     public async Task Two_activations_at_once_should_end_the_same_on_all_members()
     {
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         Node[] nodes = await cluster.StartManyAsync(4);
         foreach (Node node in nodes)
         {
@@ -263,7 +263,7 @@ internal sealed class ServiceTests
     [Test]
     public async Task Member_that_does_not_hold_the_group_should_report_it()
     {
-        await using TestCluster cluster = new();
+        await using MemoryCluster cluster = new();
         Node[] nodes = await cluster.StartManyAsync(2);
         nodes[1].Catalogue.Offer("test", EchoPlus);
         IGroup own = nodes[0].Groups.Put("mine", [nodes[1].Address]);

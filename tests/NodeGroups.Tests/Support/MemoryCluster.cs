@@ -1,7 +1,7 @@
 namespace NodeGroups.Tests;
 
 /// <summary>Nodes of one test over one in-memory network; ends them all.</summary>
-internal sealed class TestCluster : IAsyncDisposable
+internal sealed class MemoryCluster : IAsyncDisposable
 {
     private readonly List<Node> _nodes = [];
 
