@@ -17,10 +17,10 @@ internal sealed class CallbackRegistry : ICallbackRegistry, IDisposable
 
     public CallbackRegistry(NodeContext context)
     {
-        NodeOptions options = context.Runtime.Options;
+        NodeOptions options = context.Options;
         _context = context;
         _table = new CallbackTable(options.CallbackLimit);
-        context.Runtime.Dispatcher.Handlers.Add(new InvokeHandler(this));
+        context.Dispatcher.Handlers.Add(new InvokeHandler(this));
         _cleaning = options.TimeProvider.CreateTimer(
             static state => ((CallbackRegistry)state!).Clean(), this, s_cleanInterval, s_cleanInterval);
     }
@@ -90,7 +90,7 @@ internal sealed class CallbackRegistry : ICallbackRegistry, IDisposable
 
     private TimeSpan Lease(TimeSpan? lease)
     {
-        TimeSpan chosen = lease ?? _context.Runtime.Options.CallbackLease;
+        TimeSpan chosen = lease ?? _context.Options.CallbackLease;
         ArgumentOutOfRangeException.ThrowIfLessThanOrEqual(chosen, TimeSpan.Zero, nameof(lease));
         return chosen;
     }

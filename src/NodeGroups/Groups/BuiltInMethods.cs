@@ -40,7 +40,7 @@ internal static class BuiltInMethods
     public static void Register(NodeContext context)
     {
         INode node = context.Node;
-        HandlerTable handlers = context.Runtime.Dispatcher.Handlers;
+        HandlerTable handlers = context.Dispatcher.Handlers;
         IGroupRegistry groups = node.Groups;
         LibraryHandlers.Add(handlers, Status, _ => node.GetStatus());
         LibraryHandlers.Add(handlers, Ping, text => text);
@@ -49,7 +49,7 @@ internal static class BuiltInMethods
             groups.Put(
                 request.Group,
                 ForeignAddresses.Check(node, MembersOf(request)),
-                request.Options?.ToOptions(context.Runtime.Options)).View), context.Permission);
+                request.Options?.ToOptions(context.Options)).View), context.Permission);
         LibraryHandlers.Add(handlers, GetGroup, request => GroupViewData.From(groups.Get(request.Group)));
         LibraryHandlers.Add(handlers, AddToGroup, request => groups.Add(
             request.Group, OneOf(ForeignAddresses.Check(node, MembersOf(request)))), context.Permission);
@@ -68,7 +68,7 @@ internal static class BuiltInMethods
     /// <summary>Dials only members: their addresses are dialled anyway.</summary>
     /// <exception cref="CallRefusedException">The caller is not in view, so this node cannot tell.</exception>
     private static async ValueTask<bool> DialBackAsync(NodeContext context, NodeId caller) =>
-        context.Runtime.Transport is IInspectableTransport transport
+        context.Transport is IInspectableTransport transport
         && context.Node.All.View.Find(caller) is { } member
             ? await transport.IsReachableAsync(member.ToPeer()).ConfigureAwait(false)
             : throw new CallRefusedException(CallResult.Refused, "The caller is not a member here.");

@@ -105,11 +105,11 @@ internal sealed class Group(GroupRegistry groups, GroupState state, bool leavesO
         ArgumentOutOfRangeException.ThrowIfLessThan(options.BufferLimit, 1, nameof(options));
         ArgumentOutOfRangeException.ThrowIfGreaterThan(options.BufferLimit, 1_048_576, nameof(options));
         ArgumentOutOfRangeException.ThrowIfLessThan(options.BufferBytesLimit, 1, nameof(options));
-        NodeRuntime runtime = _context.Runtime;
-        ReaderPressure? pressure =
-            state.Options.SlowReceivers == SlowReceiverPolicy.HoldPublishers ? state.GetPressure(runtime) : null;
-        Subscription<T> subscription = new(runtime.Subscriptions, Name, topic, options, pressure);
-        runtime.Subscriptions.Add(subscription);
+        ReaderPressure? pressure = state.Options.SlowReceivers == SlowReceiverPolicy.HoldPublishers
+            ? state.GetPressure(_context.Runtime)
+            : null;
+        Subscription<T> subscription = new(_context.Subscriptions, Name, topic, options, pressure);
+        _context.Subscriptions.Add(subscription);
         return subscription;
     }
 

@@ -8,7 +8,7 @@ namespace NodeGroups;
 /// <summary>The groups of one node. Changes run one after another.</summary>
 internal sealed class GroupRegistry(NodeContext context, LedgerKeeper ledgers, ChildTable children) : IGroupRegistry
 {
-    private readonly GroupStates _groups = context.Runtime.Groups;
+    private readonly GroupStates _groups = context.Groups;
     private readonly Lock _changes = new();
 
     public IReadOnlyList<GroupName> Names => _groups.Names();
@@ -90,7 +90,7 @@ internal sealed class GroupRegistry(NodeContext context, LedgerKeeper ledgers, C
     {
         if (!context.IsStopping && state.JoinHandles == 1)
         {
-            EndBudget usual = new(grace: null, hasChildren: false, context.Runtime.Options.TimeProvider);
+            EndBudget usual = new(grace: null, hasChildren: false, context.Options.TimeProvider);
             await Handover.WaitAsync(context, [state], usual).ConfigureAwait(false);
         }
 

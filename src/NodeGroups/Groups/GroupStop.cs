@@ -56,7 +56,7 @@ internal sealed class GroupStop(NodeContext context, ChildTable children)
     private async Task WaitUntilLeftAsync(MemberReply<bool>[] replies, CancellationToken cancellationToken)
     {
         NodeId[] leaving = [.. replies.Where(reply => reply.HasValue).Select(reply => reply.Member.Id)];
-        using CancellationTokenSource overdue = new(s_leaveLimit, context.Runtime.Options.TimeProvider);
+        using CancellationTokenSource overdue = new(s_leaveLimit, context.Options.TimeProvider);
         using CancellationTokenSource limit =
             CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, overdue.Token);
         try

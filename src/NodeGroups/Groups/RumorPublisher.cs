@@ -60,7 +60,7 @@ internal sealed class RumorPublisher(NodeContext context)
     {
         context.ThrowIfStopped();
         NodeRuntime runtime = context.Runtime;
-        GossipSettings settings = runtime.Options.Gossip;
+        GossipSettings settings = context.Options.Gossip;
         if (payload.Length > settings.PayloadBytesLimit)
         {
             throw new ArgumentException(
@@ -105,11 +105,11 @@ internal sealed class RumorPublisher(NodeContext context)
     private GroupState? FindCongested(GroupName group)
     {
         PeerBacklogs backlogs = context.Runtime.Sender.Backlogs;
-        return backlogs.IsAnyFull && context.Runtime.Groups.Find(group) is { } state
+        return backlogs.IsAnyFull && context.Groups.Find(group) is { } state
             && backlogs.HoldsPublication(state.View, context.Id) ? state : null;
     }
 
-    private UnknownGroupException Explain(GroupName group) => context.Runtime.Groups.Find(group) is not null
+    private UnknownGroupException Explain(GroupName group) => context.Groups.Find(group) is not null
         ? new UnknownGroupException(
             group, $"Only members can publish in the live group '{group}': join it with node.JoinAsync.")
         : new UnknownGroupException(group);

@@ -50,7 +50,7 @@ internal sealed class AddressCheck(NodeContext context, Func<Member, Task<bool?>
                 .ConfigureAwait(false);
             foreach (TimeSpan pause in pauses)
             {
-                await Task.Delay(pause, runtime.Options.TimeProvider, runtime.Stopped).ConfigureAwait(false);
+                await Task.Delay(pause, context.Options.TimeProvider, runtime.Stopped).ConfigureAwait(false);
                 if (Choose() is not { } member || await dialBack(member).ConfigureAwait(false) is not { } isReached)
                 {
                     continue;

@@ -30,7 +30,7 @@ internal static class HealthReader
 
         if (!node.HasStarted)
         {
-            return Unready($"The node waits for members: {node.Runtime.Options.MinimumMembers} are required.");
+            return Unready($"The node waits for members: {node.Context.Options.MinimumMembers} are required.");
         }
 
         if (hasEndedReceiving)
@@ -39,14 +39,14 @@ internal static class HealthReader
         }
 
         // A restart would not help, and a new file needs none: the node stays live.
-        if (node.Runtime.Transport is IInspectableTransport { CredentialProblem: { } problem })
+        if (node.Context.Transport is IInspectableTransport { CredentialProblem: { } problem })
         {
             return Unready($"Other nodes refuse this one: {problem}.");
         }
 
         int members = node.All.View.Members.Count;
-        IReadOnlyList<MemberLoss> losses = members == 1 ? node.Runtime.History.Losses : [];
-        if (node.Runtime.Transport is IInspectableTransport transport
+        IReadOnlyList<MemberLoss> losses = members == 1 ? node.Context.History.Losses : [];
+        if (node.Context.Transport is IInspectableTransport transport
             && losses.Select(loss => transport.DistrustAt(loss.Member.Address)).OfType<string>().FirstOrDefault()
                 is { } reason)
         {

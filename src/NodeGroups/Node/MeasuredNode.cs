@@ -15,18 +15,18 @@ internal sealed class MeasuredNode(NodeContext context, ReceivePump pump) : IMea
 
     public IReadOnlyList<Member> Members => context.Node.All.View.Members;
 
-    public int FailedCount => _runtime.History.Losses.Count;
+    public int FailedCount => context.History.Losses.Count;
 
     public NodeCounters Counters => _runtime.Machine.Counters;
 
-    public TransportCounters? TransportCounters => (_runtime.Transport as IInspectableTransport)?.Counters;
+    public TransportCounters? TransportCounters => (context.Transport as IInspectableTransport)?.Counters;
 
-    public int? Connections => (_runtime.Transport as IInspectableTransport)?.Connections;
+    public int? Connections => (context.Transport as IInspectableTransport)?.Connections;
 
-    public long RumorsDropped => _runtime.Subscriptions.Dropped;
+    public long RumorsDropped => context.Subscriptions.Dropped;
 
     public IEnumerable<(string KeyId, long Count)> CountKeys() =>
-        _runtime.Transport is not IInspectableTransport transport ? []
+        context.Transport is not IInspectableTransport transport ? []
             : Members.Where(member => member.Id != context.Id)
                 .CountBy(member => transport.KeyIdOf(member.Id) ?? "unmet")
                 .Select(static count => (count.Key, (long)count.Value));
@@ -34,9 +34,9 @@ internal sealed class MeasuredNode(NodeContext context, ReceivePump pump) : IMea
     public IEnumerable<(string Queue, long Count)> Queues() =>
     [
         ("inputs", _runtime.QueuedInputs),
-        ("handlers", _runtime.Dispatcher.Waiting),
+        ("handlers", context.Dispatcher.Waiting),
         ("frames", _runtime.Sender.Backlogs.Total),
-        ("subscriptions", _runtime.Subscriptions.Unread),
+        ("subscriptions", context.Subscriptions.Unread),
     ];
 
     public IEnumerable<(string Reason, long Count)> Drops()
@@ -44,7 +44,7 @@ internal sealed class MeasuredNode(NodeContext context, ReceivePump pump) : IMea
         yield return ("unreadable", pump.Unreadable);
         yield return ("misdirected", pump.Misdirected);
         yield return ("send-queue-full", _runtime.Sender.Dropped);
-        yield return ("handler", _runtime.Dispatcher.Dropped);
+        yield return ("handler", context.Dispatcher.Dropped);
         yield return ("failed-input", _runtime.Failures.Count);
         yield return ("protocol", Counters.MessagesDropped);
         if (TransportCounters is { } counters)
@@ -79,13 +79,13 @@ internal sealed class MeasuredNode(NodeContext context, ReceivePump pump) : IMea
         LargeBytesHeld = Counters.LargeBytesHeld,
         CallsStarted = Counters.CallsStarted,
         CallsServed = Counters.CallsServed,
-        LibraryCallsStarted = _runtime.Calls.LibraryCalls,
-        LibraryCallsServed = _runtime.Arrivals.LibraryCalls,
+        LibraryCallsStarted = context.Calls.LibraryCalls,
+        LibraryCallsServed = context.Arrivals.LibraryCalls,
         ProbesSent = Counters.ProbesSent,
         ProbesFailed = Counters.ProbesFailed,
         InputsQueued = _runtime.QueuedInputs,
-        HandlersRunning = _runtime.Dispatcher.Running,
-        HandlersQueued = _runtime.Dispatcher.Waiting,
+        HandlersRunning = context.Dispatcher.Running,
+        HandlersQueued = context.Dispatcher.Waiting,
         HeapUsedBytes = heapUsed,
         HeapTotalBytes = heapTotal,
     };

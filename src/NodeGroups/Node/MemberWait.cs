@@ -51,7 +51,7 @@ internal sealed class MemberWait(
                 return;
             }
 
-            await Task.Delay(s_pause, context.Runtime.Options.TimeProvider, cancellationToken).ConfigureAwait(false);
+            await Task.Delay(s_pause, context.Options.TimeProvider, cancellationToken).ConfigureAwait(false);
         }
     }
 

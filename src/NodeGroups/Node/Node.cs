@@ -24,14 +24,14 @@ public sealed class Node : INode
     {
         ILogger logger = options.LoggerFactory.CreateLogger(LogCategories.Node);
         ((NodeTime)options.TimeProvider).Logger = logger;
-        Context = new NodeContext(this, new NodeRuntime(options, transport, settings), logger);
-        _pump = new ReceivePump(Runtime, logger, options.TimeProvider);
+        Context = BuildCore(options, transport, settings, logger);
+        _pump = new ReceivePump(Runtime, transport, logger, options.TimeProvider);
         Measured = new MeasuredNode(Context, _pump);
         Ledgers = new LedgerKeeper(Context);
         ChildTable = new ChildTable(Context);
         _groups = new GroupRegistry(Context, Ledgers, ChildTable);
-        All = new Group(_groups, Runtime.Groups.GetOrAdd(GroupName.All), leavesOnDispose: false);
-        Local = new Group(_groups, Runtime.Groups.GetOrAdd(GroupName.Local), leavesOnDispose: false);
+        All = new Group(_groups, Context.Groups.GetOrAdd(GroupName.All), leavesOnDispose: false);
+        Local = new Group(_groups, Context.Groups.GetOrAdd(GroupName.Local), leavesOnDispose: false);
         _callbacks = new CallbackRegistry(Context);
         BuiltInMethods.Register(Context);
         _reporter = new ClusterReporter(Context, () => Measured.ReadTotals(heapUsed: 0, heapTotal: 0));
@@ -63,7 +63,7 @@ public sealed class Node : INode
     public IGroupRegistry Groups => _groups;
 
     /// <inheritdoc/>
-    public IReadOnlyList<string> Methods => Runtime.Dispatcher.Handlers.Methods;
+    public IReadOnlyList<string> Methods => Context.Dispatcher.Handlers.Methods;
 
     /// <inheritdoc/>
     public ICallbackRegistry Callbacks => _callbacks;
@@ -121,7 +121,7 @@ public sealed class Node : INode
         ArgumentNullException.ThrowIfNull(handler);
         Context.ThrowIfStopping();
         ReservedNames.ThrowIfReserved(method.Name);
-        return Runtime.Dispatcher.Handlers.Add(new Handler<TRequest, TReply>(method, handler));
+        return Context.Dispatcher.Handlers.Add(new Handler<TRequest, TReply>(method, handler));
     }
 
     /// <inheritdoc/>
@@ -177,7 +177,7 @@ public sealed class Node : INode
     {
         Context.Stop();
         Context.RefuseCalls();
-        (Runtime.Transport as IInspectableTransport)?.Abort();
+        (Context.Transport as IInspectableTransport)?.Abort();
         Runtime.Close();
         ChildTable.Abort();
         _ = EndAsync(graceful: false, grace: null, CancellationToken.None);
@@ -207,10 +207,10 @@ public sealed class Node : INode
     {
         lock (_ending)
         {
-            if (_disposing is null && !string.IsNullOrWhiteSpace(Runtime.Options.ReadyFile))
+            if (_disposing is null && !string.IsNullOrWhiteSpace(Context.Options.ReadyFile))
             {
                 _readyFile = new ReadyFile(
-                    Runtime.Options.ReadyFile, () => GetHealth().IsReady, Runtime.Options.TimeProvider);
+                    Context.Options.ReadyFile, () => GetHealth().IsReady, Context.Options.TimeProvider);
             }
         }
     }
@@ -223,7 +223,38 @@ public sealed class Node : INode
         EndAsync(graceful: true, grace, hurry);
 
     /// <summary>Waits until the log lines so far are written, unless the application's logger is slow.</summary>
-    internal Task FlushLogAsync() => ((NodeLoggerFactory)Runtime.Options.LoggerFactory).FlushAsync();
+    internal Task FlushLogAsync() => ((NodeLoggerFactory)Context.Options.LoggerFactory).FlushAsync();
+
+    /// <summary>Builds the loop and the parts that carry out its effects. All other parts build on these.</summary>
+    private NodeContext BuildCore(NodeOptions options, ITransport transport, MachineSettings settings, ILogger logger)
+    {
+        TimeProvider time = options.TimeProvider;
+        NodeRuntime loop = new(options, transport, settings, logger);
+        GroupStates groups = new(options.GroupDefaults);
+        GroupState all = groups.GetOrAdd(GroupName.All);
+        SubscriptionTable subscriptions = new(options.Gossip, time, new UnreadableLog(logger, time, all));
+        HandlerDispatcher dispatcher = new(
+            loop,
+            options,
+            options.LoggerFactory.CreateLogger(LogCategories.Calls),
+            caller => (transport as IInspectableTransport)?.ProvenNameOf(caller));
+        CallArrivals arrivals = new(loop, settings.Id);
+        PendingCalls calls = new(loop.Flush);
+        MemberHistory history = new(time, 5 * settings.Membership.ProbeInterval);
+        NoticeLog notices = new(logger, transport, time, () => all.View.Members.Count, history);
+        loop.Attach(new RuntimeEffects(loop, transport, groups, subscriptions, dispatcher, arrivals, calls, notices));
+        return new NodeContext(loop, options, calls)
+        {
+            Node = this,
+            Transport = transport,
+            Groups = groups,
+            Subscriptions = subscriptions,
+            Dispatcher = dispatcher,
+            Arrivals = arrivals,
+            History = history,
+            Logger = logger,
+        };
+    }
 
     private Task EndAsync(bool graceful, TimeSpan? grace, CancellationToken hurry)
     {
@@ -233,7 +264,7 @@ public sealed class Node : INode
             {
                 Context.Stop();
                 _readyFile?.Close();
-                EndBudget budget = new(grace, hasChildren: ChildTable.HasAny, Runtime.Options.TimeProvider);
+                EndBudget budget = new(grace, hasChildren: ChildTable.HasAny, Context.Options.TimeProvider);
                 _disposing = Background.Run(() => EndOnceAsync(graceful, new NodeShutdown(this, budget, hurry)));
             }
 
@@ -250,12 +281,12 @@ public sealed class Node : INode
         }
         else
         {
-            _ = Runtime.Dispatcher.StopAsync();
+            _ = Context.Dispatcher.StopAsync();
             _ = Ledgers.EndServicesAsync();
         }
 
         RuntimeDiagnostics.Remove(Measured);
-        Task closing = Runtime.Transport.DisposeAsync().AsTask();
+        Task closing = Context.Transport.DisposeAsync().AsTask();
         await shutdown.BoundAsync(closing, EndPart.Transport, "the transport").ConfigureAwait(false);
         Runtime.Close();
         _callbacks.Dispose();

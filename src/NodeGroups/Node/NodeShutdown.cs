@@ -19,7 +19,7 @@ internal sealed class NodeShutdown(Node node, EndBudget budget, CancellationToke
     /// <summary>Runs all parts except closing the transport. Never throws.</summary>
     public async Task LeaveAsync()
     {
-        await Handover.WaitAsync(node.Context, [.. _runtime.Groups.Present], budget).ConfigureAwait(false);
+        await Handover.WaitAsync(node.Context, [.. node.Context.Groups.Present], budget).ConfigureAwait(false);
         _runtime.Post(new AnnounceLeave());
         await BoundAsync(FinishHandlersAsync(), EndPart.Handlers, "running handlers").ConfigureAwait(false);
         await BoundAsync(node.Ledgers.EndServicesAsync(), EndPart.Services, "services").ConfigureAwait(false);
@@ -61,8 +61,8 @@ internal sealed class NodeShutdown(Node node, EndBudget budget, CancellationToke
     {
         // Messages keep their order: the announcement reaches a caller before the ping, and its reply follows its
         // earlier calls.
-        await Task.WhenAll(_runtime.Arrivals.Recent.Select(ConfirmAsync)).ConfigureAwait(false);
-        await _runtime.Dispatcher.StopAsync().ConfigureAwait(false);
+        await Task.WhenAll(node.Context.Arrivals.Recent.Select(ConfirmAsync)).ConfigureAwait(false);
+        await node.Context.Dispatcher.StopAsync().ConfigureAwait(false);
     }
 
     private async Task ConfirmAsync(Peer caller)

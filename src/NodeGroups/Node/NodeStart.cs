@@ -139,7 +139,7 @@ internal static class NodeStart
     private static async Task JoinAsync(
         Node node, NodeOptions options, SeedFinder seeds, CancellationToken cancellationToken)
     {
-        NodeAddress listensAt = node.Runtime.Transport.LocalAddress;
+        NodeAddress listensAt = node.Context.Transport.LocalAddress;
         NodeLog.Started(node.Context.Logger, listensAt, options.ClusterId);
         if (node.Address != listensAt)
         {
@@ -186,7 +186,7 @@ internal static class NodeStart
     {
         await node.Runtime.Joined.Task.WaitAsync(cancellationToken).ConfigureAwait(false);
         node.Ledgers.Start();
-        if (node.Runtime.Transport is TcpTransport)
+        if (node.Context.Transport is TcpTransport)
         {
             _ = Background.Run(() => new AddressCheck(node.Context).RunAsync(AddressCheck.PausesFor(node.Address)));
         }
@@ -200,7 +200,7 @@ internal static class NodeStart
         Node node, NodeOptions options, IReadOnlyList<NodeAddress> seeds)
     {
         Task joined = node.Runtime.Joined.Task;
-        if (node.Runtime.Transport is IInspectableTransport transport && seeds.Any(transport.IsConnected))
+        if (node.Context.Transport is IInspectableTransport transport && seeds.Any(transport.IsConnected))
         {
             await joined.WaitAsync(s_answerLimit, options.TimeProvider)
                 .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
@@ -214,8 +214,8 @@ internal static class NodeStart
     /// <exception cref="JoinFailedException">Another node answers at the address.</exception>
     private static async Task CheckSeedAsync(Node node, NodeOptions options)
     {
-        if (node.Address != node.Runtime.Transport.LocalAddress && options.Seeds.Contains(node.Address)
-            && node.Runtime.Transport is IInspectableTransport transport
+        if (node.Address != node.Context.Transport.LocalAddress && options.Seeds.Contains(node.Address)
+            && node.Context.Transport is IInspectableTransport transport
             && await transport.QueryAsync(node.Address).ConfigureAwait(false) is { IsNone: false } other
             && other != node.Id)
         {
@@ -227,7 +227,7 @@ internal static class NodeStart
     private static JoinFailedException Explain(
         Node node, NodeOptions options, SeedFinder seeds, MemberWait members, TimeSpan elapsed)
     {
-        IInspectableTransport? transport = node.Runtime.Transport as IInspectableTransport;
+        IInspectableTransport? transport = node.Context.Transport as IInspectableTransport;
         IEnumerable<(NodeAddress Address, string? Problem)> problems =
             seeds.Seeds.Select(seed => (seed, transport?.ProblemAt(seed)));
         return node.Runtime.Joined.Task.IsCompletedSuccessfully && options.MinimumMembers > 1

@@ -21,12 +21,12 @@ internal static class StatusReader
             ProcessId = Environment.ProcessId,
             RuntimeVersion = RuntimeInformation.FrameworkDescription,
             Version = AssemblyVersions.Library,
-            ApplicationVersion = node.Runtime.Options.ApplicationVersion ?? AssemblyVersions.Application,
+            ApplicationVersion = node.Context.Options.ApplicationVersion ?? AssemblyVersions.Application,
             HeapUsedBytes = used,
             HeapTotalBytes = total,
             Groups = groups,
             Methods = node.Methods,
-            HeldGroups = [.. groups.Select(node.Runtime.Groups.Find).Where(state => state is { IsHeld: true })
+            HeldGroups = [.. groups.Select(node.Context.Groups.Find).Where(state => state is { IsHeld: true })
                 .Select(state => Describe(state!))],
             OfferedServices = node.Catalogue.Offered,
             Services = node.Catalogue.Active,
@@ -38,8 +38,8 @@ internal static class StatusReader
                     child.Id, child.Name, child.Address, child.ProcessId)),
             ],
             MemberKeys = node.Measured.CountKeys().ToDictionary(static key => key.KeyId, static key => (int)key.Count),
-            AcceptedKeys = (node.Runtime.Transport as IInspectableTransport)?.AcceptedKeys ?? [],
-            Refusals = (node.Runtime.Transport as IInspectableTransport)?.Refusals ?? [],
+            AcceptedKeys = (node.Context.Transport as IInspectableTransport)?.AcceptedKeys ?? [],
+            Refusals = (node.Context.Transport as IInspectableTransport)?.Refusals ?? [],
             Totals = node.Measured.ReadTotals(used, total),
         };
     }

@@ -9,14 +9,14 @@ internal sealed class ChildTable(NodeContext node) : IDisposable
 {
     private readonly Lock _lock = new();
     private readonly Dictionary<NodeId, NodeProcess> _children = [];
-    private readonly ProcessSettings _settings = node.Runtime.Options.Processes;
-    private readonly SemaphoreSlim _starts = new(node.Runtime.Options.Processes.SpawnConcurrencyLimit);
+    private readonly ProcessSettings _settings = node.Options.Processes;
+    private readonly SemaphoreSlim _starts = new(node.Options.Processes.SpawnConcurrencyLimit);
     private readonly CancellationTokenSource _ending = new();
     private readonly List<Task> _spawning = [];
     private int _reserved;
     private int _lastNumber;
 
-    public ILogger Logger { get; } = node.Runtime.Options.LoggerFactory.CreateLogger(LogCategories.Processes);
+    public ILogger Logger { get; } = node.Options.LoggerFactory.CreateLogger(LogCategories.Processes);
 
     /// <summary>The running children, in the order of their names.</summary>
     public IReadOnlyList<NodeProcess> Children

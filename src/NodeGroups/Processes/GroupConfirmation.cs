@@ -25,7 +25,7 @@ internal static class GroupConfirmation
         CancellationToken cancellationToken)
     {
         using CancellationTokenSource late =
-            new(limit > TimeSpan.Zero ? limit : TimeSpan.Zero, context.Runtime.Options.TimeProvider);
+            new(limit > TimeSpan.Zero ? limit : TimeSpan.Zero, context.Options.TimeProvider);
         using CancellationTokenSource bound =
             CancellationTokenSource.CreateLinkedTokenSource(late.Token, cancellationToken);
         Task confirmed = isDefined
@@ -80,7 +80,7 @@ internal static class GroupConfirmation
             await Task.WhenAll(open.Select(ConfirmOneAsync)).ConfigureAwait(false);
             if (!Array.TrueForAll(open, member => confirmed.Contains(member.Id)))
             {
-                await Task.Delay(s_retryInterval, context.Runtime.Options.TimeProvider, cancellationToken)
+                await Task.Delay(s_retryInterval, context.Options.TimeProvider, cancellationToken)
                     .ConfigureAwait(false);
             }
         }
@@ -125,7 +125,7 @@ internal static class GroupConfirmation
     /// them.</summary>
     private static async Task UndoAsync(NodeContext context, IGroup group, NodeProcess[] children)
     {
-        using CancellationTokenSource limit = new(s_undoLimit, context.Runtime.Options.TimeProvider);
+        using CancellationTokenSource limit = new(s_undoLimit, context.Options.TimeProvider);
         Task removed = Task.WhenAll(children.Select(child =>
             group.RemoveFromGroupAsync(group.Name, child.Address, limit.Token).AsTask()));
         await removed.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);

@@ -15,8 +15,8 @@ internal static class ProcessMethods
 
     public static void Register(NodeContext context, ILogger logger)
     {
-        HandlerTable handlers = context.Runtime.Dispatcher.Handlers;
-        ProcessSettings settings = context.Runtime.Options.Processes;
+        HandlerTable handlers = context.Dispatcher.Handlers;
+        ProcessSettings settings = context.Options.Processes;
         Permission permission = new(default, settings.Authorize, "NodeOptions.Processes.Authorize");
         LibraryHandlers.Add(handlers, AwaitView, (request, _, token) => AwaitViewAsync(context.Node, request, token));
         LibraryHandlers.Add(handlers, RemoteControl.Stop, (_, call, _) =>
@@ -46,7 +46,7 @@ internal static class ProcessMethods
     /// <summary>Registers the method by which a child proves its identity to its parent. It replies again if a reply is
     /// lost.</summary>
     public static void RegisterProof(NodeContext context, ChildStart start) =>
-        LibraryHandlers.Add(context.Runtime.Dispatcher.Handlers, Prove, (question, call, _) =>
+        LibraryHandlers.Add(context.Dispatcher.Handlers, Prove, (question, call, _) =>
             call.Caller == start.Parent && start.Proof.IsQuestion(question)
                 ? ValueTask.FromResult(start.Proof.Answer)
                 : throw new CallRefusedException(CallResult.Refused, "Only the parent may ask for the proof."));

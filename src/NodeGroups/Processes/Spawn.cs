@@ -17,7 +17,7 @@ internal sealed class Spawn(
     private static readonly TimeSpan s_exitAfterProblem = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan s_proofRetryInterval = TimeSpan.FromMilliseconds(200);
 
-    private readonly NodeOptions _parent = node.Runtime.Options;
+    private readonly NodeOptions _parent = node.Options;
     private readonly ChildProof _proof = ChildProof.Create();
 
     /// <exception cref="SpawnFailedException">The child did not start. No process is left.</exception>

@@ -23,7 +23,7 @@ internal static class ClusterMethods
 
     public static void Register(NodeContext context, ClusterReporter reporter)
     {
-        HandlerTable handlers = context.Runtime.Dispatcher.Handlers;
+        HandlerTable handlers = context.Dispatcher.Handlers;
         TestMessages messages = new(context);
         LibraryHandlers.Add(handlers, Report, (_, _, cancellationToken) => reporter.ReadAsync(cancellationToken));
         LibraryHandlers.Add(handlers, Test, (_, _, cancellationToken) => messages.SendAsync(cancellationToken));

@@ -9,9 +9,9 @@ namespace NodeGroups.Runtime;
 /// <param name="readTotals">Reads the node's totals.</param>
 internal sealed class ClusterReporter(NodeContext context, Func<NodeTotals> readTotals) : IDisposable
 {
-    private readonly MemberHistory _history = context.Runtime.History;
+    private readonly MemberHistory _history = context.History;
     private readonly MemberStatuses _statuses = new(context);
-    private readonly TrafficHistory _traffic = new(context.Runtime.Options.TimeProvider, readTotals);
+    private readonly TrafficHistory _traffic = new(context.Options.TimeProvider, readTotals);
 
     public async ValueTask<ClusterStatus> ReadAsync(CancellationToken cancellationToken)
     {
@@ -23,7 +23,7 @@ internal sealed class ClusterReporter(NodeContext context, Func<NodeTotals> read
         NodeStatus?[] answers = [.. present.Select(member => samples.GetValueOrDefault(member.Id)?.Status)];
         ClusterStatus status = new()
         {
-            ClusterId = context.Runtime.Options.ClusterId,
+            ClusterId = context.Options.ClusterId,
             Reporter = context.Id,
             ReporterName = context.Name,
             ReporterAddress = context.Address,
@@ -70,7 +70,7 @@ internal sealed class ClusterReporter(NodeContext context, Func<NodeTotals> read
     /// <summary>Returns the latest refusals. A node that several members refuse for one reason is one entry.</summary>
     private IEnumerable<ConnectionRefusal> MergeRefusals(IReadOnlyDictionary<NodeId, MemberSample> samples) =>
         samples.Where(sample => sample.Key != context.Id).SelectMany(static sample => sample.Value.Status.Refusals)
-            .Concat((context.Runtime.Transport as IInspectableTransport)?.Refusals ?? [])
+            .Concat((context.Transport as IInspectableTransport)?.Refusals ?? [])
             .GroupBy(static refusal => (refusal.Peer, refusal.Reason))
             .Select(static same => same.MinBy(static refusal => refusal.Age)! with
             {
@@ -111,7 +111,7 @@ internal sealed class ClusterReporter(NodeContext context, Func<NodeTotals> read
         Name = loss.Member.Name,
         Address = loss.Member.Address,
         Status = MemberStatus.Dead,
-        Since = context.Runtime.Options.TimeProvider.GetElapsedTime(loss.At),
+        Since = context.Options.TimeProvider.GetElapsedTime(loss.At),
         Cause = loss.Cause,
         Groups = loss.Member.Groups,
     };
@@ -127,7 +127,7 @@ internal sealed class ClusterReporter(NodeContext context, Func<NodeTotals> read
         Version = sample?.Status.Version ?? string.Empty,
         ApplicationVersion = sample?.Status.ApplicationVersion ?? string.Empty,
         Uptime = sample is null ? null
-            : sample.Status.Uptime + context.Runtime.Options.TimeProvider.GetElapsedTime(sample.At),
+            : sample.Status.Uptime + context.Options.TimeProvider.GetElapsedTime(sample.At),
         RoundTrip = sample?.RoundTrip,
         CallsPerSecond = sample?.RateOf(static totals => totals.CallsServed - totals.LibraryCallsServed),
         DropsPerSecond = sample?.RateOf(static totals => totals.MessagesDropped + totals.RumorsDropped),

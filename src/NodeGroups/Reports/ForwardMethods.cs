@@ -19,14 +19,14 @@ internal static class ForwardMethods
 
     public static void Register(NodeContext context)
     {
-        NodeOptions options = context.Runtime.Options;
+        NodeOptions options = context.Options;
 
         // Receivers take this node for the caller. With a cluster key, the caller could be any member anyway; with
         // certificates, only the application knows whether it may.
         bool hasCertificates = options.Security?.Source is CertificateSource;
         Func<CallContext, bool>? authorize = options.Authorize ?? (hasCertificates ? static _ => false : null);
         Permission stops = new(context.Id, options.Processes.Authorize, "NodeOptions.Processes.Authorize");
-        HandlerTable handlers = context.Runtime.Dispatcher.Handlers;
+        HandlerTable handlers = context.Dispatcher.Handlers;
         LibraryHandlers.Add(handlers, Call, (request, call, cancellationToken) =>
         {
             if (request.Method == RemoteControl.Stop.Name)
@@ -57,7 +57,7 @@ internal static class ForwardMethods
     private static ValueTask<RumorId> SendAsync(
         NodeContext context, ForwardedMessage request, bool mayForward, CancellationToken cancellationToken)
     {
-        GroupState? group = context.Runtime.Groups.Find(request.Group);
+        GroupState? group = context.Groups.Find(request.Group);
         return mayForward && group is { IsHeld: false, View.Members: [Member member, ..] }
             ? context.Node.CallAsync(member, Send, request, null, cancellationToken)
             : Find(context, request.Group)
@@ -73,7 +73,7 @@ internal static class ForwardMethods
         RpcMethod<ReadOnlyMemory<byte>, ReadOnlyMemory<byte>> method =
             new(request.Method, BytesFormat.Instance, BytesFormat.Instance);
         CallOptions options = new() { Timeout = request.Timeout };
-        TimeProvider time = context.Runtime.Options.TimeProvider;
+        TimeProvider time = context.Options.TimeProvider;
         long start = time.GetTimestamp();
         try
         {

@@ -17,7 +17,7 @@ internal sealed class MemberStatuses(NodeContext context)
 
     private static readonly CallOptions s_options = new() { Timeout = TimeSpan.FromSeconds(3) };
 
-    private readonly TimeProvider _time = context.Runtime.Options.TimeProvider;
+    private readonly TimeProvider _time = context.Options.TimeProvider;
     private readonly Lock _lock = new();
     private IReadOnlyDictionary<NodeId, MemberSample> _latest = new Dictionary<NodeId, MemberSample>();
     private Task? _reading;

@@ -15,10 +15,10 @@ internal sealed class TestMessages(NodeContext context)
     private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(5);
     private static readonly CallOptions s_options = new() { Timeout = s_patience };
 
-    private readonly TimeProvider _time = context.Runtime.Options.TimeProvider;
+    private readonly TimeProvider _time = context.Options.TimeProvider;
     private readonly ConcurrentDictionary<long, Collection> _running = new();
-    private readonly RateLimit _sent = new(context.Runtime.Options.TimeProvider, limit: 1, s_second);
-    private readonly RateLimit _confirmed = new(context.Runtime.Options.TimeProvider, limit: 10, s_second);
+    private readonly RateLimit _sent = new(context.Options.TimeProvider, limit: 1, s_second);
+    private readonly RateLimit _confirmed = new(context.Options.TimeProvider, limit: 10, s_second);
     private long _latest;
 
     /// <summary>Sends a message and waits until all members have confirmed it, or for five seconds.</summary>

@@ -4,7 +4,7 @@ namespace NodeGroups.Runtime;
 
 /// <summary>Remembers the other nodes that called handlers of the application in the last second, and counts calls of
 /// the library. Thread-safe.</summary>
-internal sealed class CallArrivals(NodeRuntime runtime)
+internal sealed class CallArrivals(INodeLoop loop, NodeId self)
 {
     private const int Limit = 4096;
     private static readonly TimeSpan s_window = TimeSpan.FromSeconds(1);
@@ -25,7 +25,7 @@ internal sealed class CallArrivals(NodeRuntime runtime)
         {
             lock (_lock)
             {
-                MonotonicTime now = runtime.Now;
+                MonotonicTime now = loop.Now;
                 return [.. _callers.Values.Where(one => now - one.Last < s_window).Select(static one => one.Caller)];
             }
         }
@@ -40,8 +40,8 @@ internal sealed class CallArrivals(NodeRuntime runtime)
             return;
         }
 
-        MonotonicTime now = runtime.BatchStarted;
-        if (_latest == (caller.Id, now) || caller.Id == runtime.Machine.Settings.Id)
+        MonotonicTime now = loop.BatchStarted;
+        if (_latest == (caller.Id, now) || caller.Id == self)
         {
             return;
         }

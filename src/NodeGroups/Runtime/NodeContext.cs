@@ -4,15 +4,16 @@ using NodeGroups.Protocol;
 namespace NodeGroups.Runtime;
 
 /// <summary>The common objects of the parts of a node.</summary>
-/// <param name="node">The node as applications see it. Its properties are complete only after its constructor.</param>
 /// <param name="runtime">The node's loop.</param>
-/// <param name="logger">The log of the node itself.</param>
-internal sealed class NodeContext(INode node, NodeRuntime runtime, ILogger logger)
+/// <param name="options">The node's options.</param>
+/// <param name="calls">The node's calls that have not ended.</param>
+internal sealed class NodeContext(NodeRuntime runtime, NodeOptions options, PendingCalls calls)
 {
     private volatile bool _isStopping;
     private volatile bool _refusesCalls;
 
-    public INode Node => node;
+    /// <summary>Gets the node as applications see it. Its properties are complete only after its constructor.</summary>
+    public required INode Node { get; init; }
 
     public NodeId Id { get; } = runtime.Machine.Settings.Id;
 
@@ -22,12 +23,29 @@ internal sealed class NodeContext(INode node, NodeRuntime runtime, ILogger logge
 
     public NodeRuntime Runtime => runtime;
 
-    public Caller Caller { get; } = new(runtime, runtime.Calls);
+    public NodeOptions Options => options;
+
+    public required ITransport Transport { get; init; }
+
+    public required GroupStates Groups { get; init; }
+
+    public required SubscriptionTable Subscriptions { get; init; }
+
+    public required HandlerDispatcher Dispatcher { get; init; }
+
+    public required CallArrivals Arrivals { get; init; }
+
+    public required MemberHistory History { get; init; }
+
+    public PendingCalls Calls => calls;
+
+    public Caller Caller { get; } = new(runtime, calls);
 
     /// <summary>Gets whether other nodes may change this one.</summary>
-    public Permission Permission { get; } = new(runtime.Machine.Settings.Id, runtime.Options.Authorize);
+    public Permission Permission { get; } = new(runtime.Machine.Settings.Id, options.Authorize);
 
-    public ILogger Logger => logger;
+    /// <summary>Gets the log of the node itself.</summary>
+    public required ILogger Logger { get; init; }
 
     public bool IsStopping => _isStopping;
 
@@ -49,12 +67,12 @@ internal sealed class NodeContext(INode node, NodeRuntime runtime, ILogger logge
         Peer target,
         RpcMethod<TRequest, TReply> method,
         TRequest request,
-        CallOptions? options,
+        CallOptions? callOptions,
         CancellationToken cancellationToken)
     {
         ArgumentNullException.ThrowIfNull(method);
         ThrowIfStopped();
-        CallOptions chosen = options ?? CallOptions.Default;
+        CallOptions chosen = callOptions ?? CallOptions.Default;
         chosen.Validate();
         return Caller.CallAsync(target, default, method, request, chosen.Timeout, cancellationToken);
     }

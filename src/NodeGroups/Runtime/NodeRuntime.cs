@@ -9,11 +9,7 @@ namespace NodeGroups.Runtime;
 /// <remarks>It never waits for the network and never runs user code, so an input takes microseconds.</remarks>
 internal sealed class NodeRuntime : INodeLoop, IDisposable
 {
-    private static readonly RawReply s_stopped = new(CallResult.Cancelled, "The node stopped.", default);
-
     private readonly Mailbox<Input> _mailbox;
-    private readonly RuntimeEffects _effects;
-    private readonly ILogger _logger;
     private readonly TimeProvider _timeProvider;
     private readonly LoopTimer _timer;
     private readonly GossipFlush _gossip;
@@ -21,63 +17,33 @@ internal sealed class NodeRuntime : INodeLoop, IDisposable
     private readonly CancellationTokenSource _stopped = new();
     private volatile bool _closed;
 
-    public NodeRuntime(NodeOptions options, ITransport transport, MachineSettings settings)
+    /// <summary>Creates a loop, which can be used after <see cref="Attach"/>.</summary>
+    public NodeRuntime(NodeOptions options, ITransport transport, MachineSettings settings, ILogger logger)
     {
-        Options = options;
-        Transport = transport;
         _timeProvider = options.TimeProvider;
         _origin = _timeProvider.GetTimestamp();
-        _logger = options.LoggerFactory.CreateLogger(LogCategories.Node);
-        Failures = new InputFailures(_logger, _timeProvider);
+        Failures = new InputFailures(logger, _timeProvider);
         Machine = new NodeMachine(settings with { SharedClockOffset = NodeTime.Of(_timeProvider).ToShared(_origin) });
         MetricTag = new(NodeGroupsTelemetry.NodeTag, settings.Name);
         PayloadLimit = options.Transport.FrameBytes - 1024;
         Sender = new FrameSender(transport, _timeProvider, _stopped.Token);
         Random = new SharedRandom(settings.RandomSeed);
-        Groups = new GroupStates(options.GroupDefaults);
-        Subscriptions = new SubscriptionTable(
-            options.Gossip,
-            _timeProvider,
-            new UnreadableLog(_logger, _timeProvider, Groups.GetOrAdd(GroupName.All)));
-        Dispatcher = new HandlerDispatcher(
-            this,
-            options,
-            options.LoggerFactory.CreateLogger(LogCategories.Calls),
-            caller => (transport as IInspectableTransport)?.ProvenNameOf(caller));
-        Arrivals = new CallArrivals(this);
-        History = new MemberHistory(_timeProvider, 5 * settings.Membership.ProbeInterval);
-        Check = new LoopCheck(
-            marker => _mailbox!.Post(new Input(default, null, marker), ReadTime.Soon), _timeProvider);
-        Calls = new PendingCalls(Flush);
-        _effects = new RuntimeEffects(this, _logger);
         _gossip = new GossipFlush(this);
         _mailbox = new Mailbox<Input>(options.InboxLimit, ReadBatch);
         _timer = new LoopTimer(_timeProvider, () => Now, () => _mailbox.Post(default));
+        Check = new LoopCheck(
+            marker => _mailbox.Post(new Input(default, null, marker), ReadTime.Soon), _timeProvider);
     }
 
-    public NodeOptions Options { get; }
-
-    public ITransport Transport { get; }
-
     public NodeMachine Machine { get; }
+
+    public RuntimeEffects Effects { get; private set; } = null!;
 
     public FrameSender Sender { get; }
 
     public SharedRandom Random { get; }
 
-    public GroupStates Groups { get; }
-
-    public HandlerDispatcher Dispatcher { get; }
-
-    public CallArrivals Arrivals { get; }
-
-    public MemberHistory History { get; }
-
     public LoopCheck Check { get; }
-
-    public SubscriptionTable Subscriptions { get; }
-
-    public PendingCalls Calls { get; }
 
     public WaiterTable<TaskCompletionSource<RumorId>> Publications { get; } = new();
 
@@ -102,12 +68,15 @@ internal sealed class NodeRuntime : INodeLoop, IDisposable
 
     public TimeSpan Uptime => _timeProvider.GetElapsedTime(_origin);
 
+    /// <summary>Sets what carries out the machine's effects. Its parts need the loop, so they are built after
+    /// it.</summary>
+    public void Attach(RuntimeEffects effects) => Effects = effects;
+
     /// <summary>Starts the machine, before anything can be posted.</summary>
     public void Start()
     {
-        Machine.Start(Now, _effects);
-        Groups.Sync(GroupName.All, Machine);
-        Groups.Sync(GroupName.Local, Machine);
+        Machine.Start(Now, Effects);
+        Effects.OnStarted();
         Sender.EndBatch();
         Arm();
     }
@@ -156,7 +125,7 @@ internal sealed class NodeRuntime : INodeLoop, IDisposable
             BatchStarted = Now;
             if (!_closed)
             {
-                id = Machine.TryPublish(group, kind, topic, payload, BatchStarted, _effects);
+                id = Machine.TryPublish(group, kind, topic, payload, BatchStarted, Effects);
                 AdvanceIfDue();
             }
         }
@@ -191,16 +160,12 @@ internal sealed class NodeRuntime : INodeLoop, IDisposable
         _closed = true;
         _timer.Dispose();
         _stopped.Cancel();
-        Calls.EndAll(s_stopped);
         foreach (TaskCompletionSource<RumorId> publication in Publications.RemoveAll())
         {
             publication.TrySetException(new ObjectDisposedException(typeof(INode).FullName));
         }
 
-        _effects.FlushLog();
-        Dispatcher.CancelAll();
-        Subscriptions.End();
-        Groups.End();
+        Effects.Close();
     }
 
     public void Dispose() => _stopped.Dispose();
@@ -231,10 +196,9 @@ internal sealed class NodeRuntime : INodeLoop, IDisposable
         try
         {
             Arm();
-            _gossip.EndBatch(Machine, _effects, isPublication);
+            _gossip.EndBatch(Machine, Effects, isPublication);
             Sender.EndBatch();
-            Calls.EndHeld();
-            Dispatcher.StartHeld();
+            Effects.EndBatch();
         }
         catch (Exception exception)
         {
@@ -253,14 +217,14 @@ internal sealed class NodeRuntime : INodeLoop, IDisposable
         switch (input.Item)
         {
             case ProtocolMessage message:
-                Machine.Receive(input.From, message, now, _effects);
+                Machine.Receive(input.From, message, now, Effects);
                 break;
             case ILoopInput entering:
-                entering.Enter(Machine, now, _effects);
+                entering.Enter(Machine, now, Effects);
                 break;
             case NodeCommand command:
-                Machine.Execute(command, now, _effects);
-                Groups.Sync(command, Machine);
+                Machine.Execute(command, now, Effects);
+                Effects.OnExecuted(command);
                 break;
             default:
                 _timer.OnBatch();
@@ -274,7 +238,7 @@ internal sealed class NodeRuntime : INodeLoop, IDisposable
     {
         if (Machine.NextDeadline <= BatchStarted)
         {
-            Machine.Advance(BatchStarted, _effects);
+            Machine.Advance(BatchStarted, Effects);
         }
     }
 
@@ -284,7 +248,7 @@ internal sealed class NodeRuntime : INodeLoop, IDisposable
         switch (input.Item)
         {
             case CallWaiter call:
-                Calls.End(call.Token, s_stopped);
+                Effects.Refuse(call);
                 break;
             case AwaitReceipts awaiting:
                 Publications.Remove(awaiting.Token)?.TrySetResult(default);

@@ -7,7 +7,7 @@ namespace NodeGroups.Runtime;
 
 /// <summary>Reads frames from the transport and posts their messages to the loop. While its queue is full, the
 /// transport has to wait.</summary>
-internal sealed class ReceivePump(NodeRuntime runtime, ILogger logger, TimeProvider timeProvider)
+internal sealed class ReceivePump(NodeRuntime runtime, ITransport transport, ILogger logger, TimeProvider timeProvider)
 {
     private const int BatchLimit = 256;
 
@@ -16,7 +16,7 @@ internal sealed class ReceivePump(NodeRuntime runtime, ILogger logger, TimeProvi
 
     private readonly NodeId _self = runtime.Machine.Settings.Id;
     private readonly MessageDecoder _decoder = new();
-    private readonly BadFrames _badFrames = new(runtime.Transport, logger, timeProvider);
+    private readonly BadFrames _badFrames = new(transport, logger, timeProvider);
     private readonly List<Input> _held = [];
     private bool _hasRun;
     private long _unreadable;
@@ -56,7 +56,7 @@ internal sealed class ReceivePump(NodeRuntime runtime, ILogger logger, TimeProvi
 
     private async Task ReadAsync(CancellationToken cancellationToken)
     {
-        if (runtime.Transport is IInspectableTransport { Inbox: { } inbox })
+        if (transport is IInspectableTransport { Inbox: { } inbox })
         {
             await foreach (InboundBatch batch in inbox.ReadBatchesAsync(cancellationToken).ConfigureAwait(false))
             {
@@ -67,7 +67,7 @@ internal sealed class ReceivePump(NodeRuntime runtime, ILogger logger, TimeProvi
         }
 
         IAsyncEnumerator<ReceivedFrame> frames =
-            runtime.Transport.ReceiveAllAsync(cancellationToken).GetAsyncEnumerator(cancellationToken);
+            transport.ReceiveAllAsync(cancellationToken).GetAsyncEnumerator(cancellationToken);
         await using ConfiguredAsyncDisposable disposal = frames.ConfigureAwait(false);
         while (true)
         {

@@ -1,23 +1,52 @@
-using Microsoft.Extensions.Logging;
 using NodeGroups.Protocol;
 using NodeGroups.Transport;
 
 namespace NodeGroups.Runtime;
 
 /// <summary>Carries out the effects of the machine. Nothing here waits or runs user code.</summary>
-internal sealed class RuntimeEffects(NodeRuntime runtime, ILogger logger) : IEffects
+internal sealed class RuntimeEffects(
+    NodeRuntime runtime,
+    ITransport transport,
+    GroupStates groups,
+    SubscriptionTable subscriptions,
+    HandlerDispatcher dispatcher,
+    CallArrivals arrivals,
+    PendingCalls calls,
+    NoticeLog notices) : IEffects
 {
-    private readonly NoticeLog _notices = new(
-        logger,
-        runtime.Transport,
-        runtime.Options.TimeProvider,
-        () => runtime.Groups.GetOrAdd(GroupName.All).View.Members.Count,
-        runtime.History);
+    private static readonly RawReply s_stopped = new(CallResult.Cancelled, "The node stopped.", default);
 
     private readonly DeadMembers _dead = new();
 
-    /// <inheritdoc cref="NoticeLog.Flush"/>
-    public void FlushLog() => _notices.Flush();
+    /// <summary>Publishes the first views of the machine, which has started.</summary>
+    public void OnStarted()
+    {
+        groups.Sync(GroupName.All, runtime.Machine);
+        groups.Sync(GroupName.Local, runtime.Machine);
+    }
+
+    /// <summary>Publishes the view that a command may have changed.</summary>
+    public void OnExecuted(NodeCommand command) => groups.Sync(command, runtime.Machine);
+
+    /// <summary>Starts the user code that the effects of a batch have left waiting.</summary>
+    public void EndBatch()
+    {
+        calls.EndHeld();
+        dispatcher.StartHeld();
+    }
+
+    /// <summary>Ends a call that was posted while the node closed.</summary>
+    public void Refuse(CallWaiter call) => calls.End(call.Token, s_stopped);
+
+    /// <summary>Ends all that waits for the machine, as the loop has stopped.</summary>
+    public void Close()
+    {
+        calls.EndAll(s_stopped);
+        notices.Flush();
+        dispatcher.CancelAll();
+        subscriptions.End();
+        groups.End();
+    }
 
     public void Send(in Peer to, ProtocolMessage message) => runtime.Sender.Send(to, message);
 
@@ -28,20 +57,20 @@ internal sealed class RuntimeEffects(NodeRuntime runtime, ILogger logger) : IEff
 
     public void ViewChanged(GroupViewChange change)
     {
-        if (change.Group == GroupName.All && runtime.Transport is IInspectableTransport transport)
+        if (change.Group == GroupName.All && transport is IInspectableTransport inspected)
         {
             foreach (Member member in change.Failed)
             {
-                transport.Abandon(member);
+                inspected.Abandon(member);
             }
         }
 
-        runtime.Groups.Publish(change, runtime.Machine);
+        groups.Publish(change, runtime.Machine);
 
         // Nobody knows the last numbers of a dead member, nor all that one has published while it was cut off.
         if (_dead.Record(change, runtime.Machine.Settings.Id))
         {
-            runtime.Subscriptions.WarnOfLoss(change.Group);
+            subscriptions.WarnOfLoss(change.Group);
         }
     }
 
@@ -53,39 +82,39 @@ internal sealed class RuntimeEffects(NodeRuntime runtime, ILogger logger) : IEff
     {
         if (rumor.Kind == RumorKind.Message)
         {
-            runtime.Subscriptions.Deliver(rumor);
+            subscriptions.Deliver(rumor);
             return;
         }
 
-        NodeAddress origin = runtime.Groups.GetOrAdd(GroupName.All).View.Find(rumor.Origin)?.Address ?? default;
-        runtime.Dispatcher.Invoke(rumor, origin);
+        NodeAddress origin = groups.GetOrAdd(GroupName.All).View.Find(rumor.Origin)?.Address ?? default;
+        dispatcher.Invoke(rumor, origin);
     }
 
     public void DeliverRun(RumorRun run)
     {
-        if (run.First.Kind != RumorKind.Message || !runtime.Subscriptions.TryDeliver(run))
+        if (run.First.Kind != RumorKind.Message || !subscriptions.TryDeliver(run))
         {
             Array.ForEach(run.ToMessages(), DeliverRumor);
         }
     }
 
-    public void ReportLoss(RumorId first, long count) => runtime.Subscriptions.ReportLoss(first, count);
+    public void ReportLoss(RumorId first, long count) => subscriptions.ReportLoss(first, count);
 
     public void Published(long token, RumorId rumor) => runtime.OnPublished(token, rumor);
 
     public void TransferChanged(TransferProgress progress) =>
-        runtime.Groups.GetOrAdd(progress.Rumor.Group).Transfers.Publish(progress);
+        groups.GetOrAdd(progress.Rumor.Group).Transfers.Publish(progress);
 
     public void Invoke(in Peer caller, CallRequest request)
     {
-        runtime.Arrivals.Record(caller, request.Method);
-        runtime.Dispatcher.Invoke(caller, request);
+        arrivals.Record(caller, request.Method);
+        dispatcher.Invoke(caller, request);
     }
 
-    public void CancelInvocation(in Peer caller, ulong callId) => runtime.Dispatcher.Cancel((caller.Id, callId));
+    public void CancelInvocation(in Peer caller, ulong callId) => dispatcher.Cancel((caller.Id, callId));
 
     public void CallCompleted(long token, CallResult result, string errorText, ReadOnlyMemory<byte> payload) =>
-        runtime.Calls.EndLater(token, new RawReply(result, errorText, payload));
+        calls.EndLater(token, new RawReply(result, errorText, payload));
 
     public void ProbeAnswered(NodeId member, TimeSpan roundTrip) =>
         RuntimeDiagnostics.ProbeAnswered(runtime.MetricTag, roundTrip);
@@ -95,9 +124,9 @@ internal sealed class RuntimeEffects(NodeRuntime runtime, ILogger logger) : IEff
         // Members that took this node for failed may have sent it nothing meanwhile, in any group.
         if (notice.Kind == ProtocolNoticeKind.SelfRefuted)
         {
-            runtime.Subscriptions.WarnOfLoss(group: default);
+            subscriptions.WarnOfLoss(group: default);
         }
 
-        _notices.Write(notice);
+        notices.Write(notice);
     }
 }

@@ -38,7 +38,7 @@ internal sealed class LedgerComparer(NodeContext context, ILogger logger)
 
     /// <summary>Returns whether a group has other members to compare with.</summary>
     public bool HasOthers(GroupName group) =>
-        group != GroupName.Local && context.Runtime.Groups.Find(group) is { View.Members.Count: > 1 };
+        group != GroupName.Local && context.Groups.Find(group) is { View.Members.Count: > 1 };
 
     /// <summary>Compares with up to eight members, until one has all entries.</summary>
     /// <returns>False if this node may still lack entries.</returns>
@@ -74,14 +74,14 @@ internal sealed class LedgerComparer(NodeContext context, ILogger logger)
     /// a new connection may take long.</summary>
     private Member[] Others(GroupName group)
     {
-        if (group == GroupName.Local || context.Runtime.Groups.Find(group) is not { } state)
+        if (group == GroupName.Local || context.Groups.Find(group) is not { } state)
         {
             return [];
         }
 
         Member[] others = [.. state.View.Members.Where(member => member.Id != context.Id)];
         context.Runtime.Random.Shuffle(others);
-        return context.Runtime.Transport is IInspectableTransport transport
+        return context.Transport is IInspectableTransport transport
             ? [.. others.OrderByDescending(member => transport.IsConnected(member.Address))]
             : others;
     }
@@ -136,7 +136,7 @@ internal sealed class LedgerComparer(NodeContext context, ILogger logger)
 
     private void AdoptOptions(GroupName group, GroupOptionsData? data)
     {
-        if (data is null || context.Runtime.Groups.Find(group) is not { } state)
+        if (data is null || context.Groups.Find(group) is not { } state)
         {
             return;
         }
@@ -144,7 +144,7 @@ internal sealed class LedgerComparer(NodeContext context, ILogger logger)
         try
         {
             // How this node receives is its own choice, so only the way of sending is adopted.
-            GroupOptions theirs = data.ToOptions(context.Runtime.Options);
+            GroupOptions theirs = data.ToOptions(context.Options);
             GroupOptions options = state.Options with { Strategy = theirs.Strategy, Fanout = theirs.Fanout };
             state.Options = options;
             context.Runtime.Execute(new ConfigureGroup(group, options.ToGossip()));

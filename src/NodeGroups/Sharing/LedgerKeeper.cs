@@ -31,7 +31,7 @@ internal sealed class LedgerKeeper
 
     public LedgerKeeper(NodeContext context)
     {
-        NodeOptions options = context.Runtime.Options;
+        NodeOptions options = context.Options;
         _context = context;
         _logger = options.LoggerFactory.CreateLogger(LogCategories.Groups);
         _slots = new ScheduleSlots(options.ScheduleLimit);
@@ -45,7 +45,7 @@ internal sealed class LedgerKeeper
 
     public IReadOnlyList<ScheduleStatus> Schedules => [.. All().SelectMany(group => group.Schedules)];
 
-    private TimeProvider Time => _context.Runtime.Options.TimeProvider;
+    private TimeProvider Time => _context.Options.TimeProvider;
 
     public ScheduleId NextScheduleId() => new(_context.Id, Interlocked.Increment(ref _lastSchedule));
 
@@ -78,7 +78,7 @@ internal sealed class LedgerKeeper
     {
         lock (_lock)
         {
-            if (_stopped || _context.Runtime.Groups.Find(name) is not { IsHeld: true })
+            if (_stopped || _context.Groups.Find(name) is not { IsHeld: true })
             {
                 return null;
             }

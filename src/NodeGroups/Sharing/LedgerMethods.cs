@@ -32,7 +32,7 @@ internal static class LedgerMethods
 
     public static void Register(NodeContext context, LedgerKeeper ledgers)
     {
-        HandlerTable handlers = context.Runtime.Dispatcher.Handlers;
+        HandlerTable handlers = context.Dispatcher.Handlers;
         LibraryHandlers.Add(handlers, Compare, question => AnswerComparison(context, ledgers, question));
         LibraryHandlers.Add(handlers, IsSame, theirs =>
             ledgers.Get(theirs.Group).Summarize() == theirs && !ledgers.IsCatchingUp(theirs.Group));
@@ -61,7 +61,7 @@ internal static class LedgerMethods
     /// <summary>Keeps a caller that may not make a change from sending its entry instead.</summary>
     private static void DemandRightToMerge(NodeContext context, GroupName group, in CallContext call)
     {
-        if (call.Caller == context.Id || context.Runtime.Groups.Find(group)?.View.Contains(call.Caller) == true)
+        if (call.Caller == context.Id || context.Groups.Find(group)?.View.Contains(call.Caller) == true)
         {
             return;
         }
@@ -86,7 +86,7 @@ internal static class LedgerMethods
             context.Runtime.PayloadLimit,
             out bool hasMore);
         GroupOptions options =
-            context.Runtime.Groups.Find(question.Group)?.Options ?? context.Runtime.Options.GroupDefaults;
+            context.Groups.Find(question.Group)?.Options ?? context.Options.GroupDefaults;
         return new LedgerDifference(newer, hasMore, wanted, GroupOptionsData.From(options))
         {
             IsCatchingUp = ledgers.IsCatchingUp(question.Group),

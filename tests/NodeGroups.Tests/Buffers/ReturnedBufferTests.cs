@@ -32,7 +32,7 @@ internal sealed class ReturnedBufferTests
         Memory<byte> pooled = BufferPool.Shared.Rent(8192).AsMemory(0, frame.WrittenCount);
         frame.WrittenMemory.CopyTo(pooled);
 
-        ((InMemoryTransport)nodes[0].Runtime.Transport).Inbox.Post(
+        ((InMemoryTransport)nodes[0].Context.Transport).Inbox.Post(
             new InboundBatch(new Peer(nodes[1].Id, nodes[1].Address), pooled, 1, PeerSignal.None, IsPooled: true));
 
         Assert.That(

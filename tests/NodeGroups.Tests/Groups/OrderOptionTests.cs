@@ -30,7 +30,7 @@ internal sealed class OrderOptionTests
         Assert.That(
             async () => await node.JoinAsync("g", invalid, cluster.Token),
             Throws.TypeOf<ArgumentOutOfRangeException>());
-        Assert.That(node.Runtime.Groups.HeldCount, Is.Zero);
+        Assert.That(node.Context.Groups.HeldCount, Is.Zero);
         Assert.That(
             () => cluster.StartAsync("beta", options => options.GroupDefaults = invalid),
             Throws.TypeOf<NodeOptionsException>().With.Message.Contains("GroupDefaults.Order"));
@@ -60,7 +60,7 @@ internal sealed class OrderOptionTests
 
         await second.JoinAsync("g", null, cluster.Token);
 
-        GroupOptions adopted = second.Runtime.Groups.GetOrAdd("g").Options;
+        GroupOptions adopted = second.Context.Groups.GetOrAdd("g").Options;
         Assert.That(
             (adopted.Fanout.ToString(), adopted.Order, adopted.SlowReceivers),
             Is.EqualTo(("7", s_own.Order, s_own.SlowReceivers)));

@@ -18,15 +18,15 @@ internal sealed class ExpiredCallTests
     {
         FakeTimeProvider time = new();
         await using TestNode node = await TestNode.OpenAsync(new InMemoryNetwork(), 1);
-        using NodeRuntime runtime = new(
-            new NodeOptions { TimeProvider = time },
+        NodeContext context = new Node(
+            new NodeOptions { TimeProvider = NodeTime.Of(time) },
             node.Transport,
-            new MachineSettings { Id = node.Id, Name = "n0", Address = node.Address, RandomSeed = 1 });
+            new MachineSettings { Id = node.Id, Name = "n0", Address = node.Address, RandomSeed = 1 }).Context;
         int handled = 0;
-        runtime.Dispatcher.Handlers.Add(new Handler<int, int>(
+        context.Dispatcher.Handlers.Add(new Handler<int, int>(
             Methods.Echo, (value, _, _) => ValueTask.FromResult(Interlocked.Increment(ref handled))));
 
-        runtime.Dispatcher.Invoke(
+        context.Dispatcher.Invoke(
             s_caller, new CallRequest(1, default, Methods.Echo.Name, s_timeout, string.Empty, "7"u8.ToArray()));
         if (isTimeOver)
         {
@@ -35,12 +35,12 @@ internal sealed class ExpiredCallTests
 
         if (isGivenUp)
         {
-            runtime.Dispatcher.Cancel((s_caller.Id, 1));
+            context.Dispatcher.Cancel((s_caller.Id, 1));
         }
 
-        runtime.Dispatcher.StartHeld();
-        await runtime.Dispatcher.StopAsync().WaitAsync(node.Cancel);
-        runtime.Close();
+        context.Dispatcher.StartHeld();
+        await context.Dispatcher.StopAsync().WaitAsync(node.Cancel);
+        context.Runtime.Close();
         return handled;
     }
 }

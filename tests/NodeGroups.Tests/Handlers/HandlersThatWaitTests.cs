@@ -128,7 +128,7 @@ internal sealed class HandlersThatWaitTests
         });
         Task<int> running = node.CallAsync(node.Address, s_outer, 7, s_patient, cluster.Token).AsTask();
         await started.Task.WaitAsync(cluster.Token);
-        Task idle = node.Runtime.Dispatcher.StopAsync();
+        Task idle = node.Context.Dispatcher.StopAsync();
         CallFailedException? late = Assert.ThrowsAsync<CallFailedException>(
             async () => await node.CallAsync(node.Address, Methods.Echo, 1, s_patient, cluster.Token));
 

@@ -69,7 +69,7 @@ internal sealed class AddressCheckTests
 
         // With a running clock, this node could declare the first one dead before it has dialled back.
         NodeOptions options = new() { TimeProvider = new FakeTimeProvider() };
-        options.Seeds.Add(first.Runtime.Transport.LocalAddress);
+        options.Seeds.Add(first.Context.Transport.LocalAddress);
         await using Node second = await Node.StartAsync(options, _safety.Token);
         await checking;
         await first.FlushLogAsync();

@@ -47,7 +47,8 @@ internal sealed class CallerNameTests
         Assert.That((context.Caller, context.CallerName), Is.EqualTo((caller.Id, (string?)null)));
     }
 
-    private static Task<Node> StartAsync(MemoryCluster cluster, TestAuthority authority, string name, string certified) =>
+    private static Task<Node> StartAsync(
+        MemoryCluster cluster, TestAuthority authority, string name, string certified) =>
         cluster.StartAsync(name, options =>
         {
             options.TransportFactory = null;

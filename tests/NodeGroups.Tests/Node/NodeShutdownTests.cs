@@ -33,7 +33,7 @@ internal sealed class NodeShutdownTests
     private static async Task HangAsync(Node node, Task mayEnd, CancellationToken cancellationToken)
     {
         RumorId rumor = new(GroupName.All, node.Id, 1);
-        node.Runtime.Groups.GetOrAdd(GroupName.All).Transfers.Publish(
+        node.Context.Groups.GetOrAdd(GroupName.All).Transfers.Publish(
             new TransferProgress(rumor, "blobs", 2, 1, TransferState.Running, IsOutgoing: true));
         node.Catalogue.Offer("test", (context, _) =>
         {

@@ -56,7 +56,7 @@ internal sealed class LaunchOptionTests
         NodeHostOptions host = new();
         host.StartActions["report"] = (node, _, _) =>
         {
-            started.SetResult(((Node)node).Runtime.Options);
+            started.SetResult(((Node)node).Context.Options);
             return default;
         };
         Node parent = await cluster.StartAsync("parent", static options =>

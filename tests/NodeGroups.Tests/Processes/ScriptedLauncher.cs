@@ -47,7 +47,7 @@ internal sealed class ScriptedLauncher(Node child, bool proves) : INodeLauncher
     {
         string? line = await new LineReader(input, 1024 * 1024).ReadAsync(CancellationToken.None);
         ChildStart start = ChildStartFormat.Instance.FromLine(line!)!;
-        child.Runtime.Dispatcher.Handlers.Add(new Handler<string, string>(
+        child.Context.Dispatcher.Handlers.Add(new Handler<string, string>(
             ProcessMethods.Prove, async (_, _, cancellationToken) =>
             {
                 _asked.TrySetResult();

@@ -194,7 +194,7 @@ internal sealed class SpawnFailureTests
         IGroup group = parent.Groups.Put("shards", members);
         willing.Groups.Put("shards", members);
         RpcMethod<GroupRequest, bool> add = BuiltInMethods.AddToGroup;
-        refusing.Runtime.Dispatcher.Handlers.Add(
+        refusing.Context.Dispatcher.Handlers.Add(
             new Handler<GroupRequest, bool>(add, (_, _, _) => throw new InvalidOperationException()), "shards");
         SpawnFailedException? failure = Assert.ThrowsAsync<SpawnFailedException>(
             async () => await group.SpawnAsync(cancellationToken: fixture.Token));

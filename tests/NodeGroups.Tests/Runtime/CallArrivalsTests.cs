@@ -15,21 +15,21 @@ internal sealed class CallArrivalsTests
     {
         FakeTimeProvider time = new();
         await using TestNode node = await TestNode.OpenAsync(new InMemoryNetwork(), 1);
-        using NodeRuntime runtime = new(
-            new NodeOptions { TimeProvider = time },
+        NodeContext context = new Node(
+            new NodeOptions { TimeProvider = NodeTime.Of(time) },
             node.Transport,
-            new MachineSettings { Id = node.Id, Name = "n0", Address = node.Address, RandomSeed = 1 });
+            new MachineSettings { Id = node.Id, Name = "n0", Address = node.Address, RandomSeed = 1 }).Context;
         for (int i = 0; i < Limit; i++)
         {
-            runtime.Arrivals.Record(Caller(i), Methods.Echo.Name);
+            context.Arrivals.Record(Caller(i), Methods.Echo.Name);
         }
 
         time.Advance(TimeSpan.FromSeconds(2));
-        runtime.CatchUp();
-        runtime.Arrivals.Record(Caller(Limit), Methods.Echo.Name);
+        context.Runtime.CatchUp();
+        context.Arrivals.Record(Caller(Limit), Methods.Echo.Name);
 
-        Assert.That(runtime.Arrivals.Recent, Is.EqualTo(new[] { Caller(Limit) }));
-        runtime.Close();
+        Assert.That(context.Arrivals.Recent, Is.EqualTo(new[] { Caller(Limit) }));
+        context.Runtime.Close();
     }
 
     private static Peer Caller(int number) => new(new NodeId(2, (ulong)number), NodeAddress.Loopback(7));

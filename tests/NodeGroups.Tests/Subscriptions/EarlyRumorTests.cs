@@ -103,9 +103,9 @@ internal sealed class EarlyRumorTests
             await node.All.GossipAsync(s_news, i, cluster.Token);
         }
 
-        Assert.That(node.Runtime.Subscriptions.Kept, Is.EqualTo((10, 0)));
-        Advance(time, 1.5 * node.Runtime.Options.Gossip.Retention);
-        Assert.That(node.Runtime.Subscriptions.Kept, Is.EqualTo((0, 0)));
+        Assert.That(node.Context.Subscriptions.Kept, Is.EqualTo((10, 0)));
+        Advance(time, 1.5 * node.Context.Options.Gossip.Retention);
+        Assert.That(node.Context.Subscriptions.Kept, Is.EqualTo((0, 0)));
     }
 
     [Test]
@@ -114,20 +114,20 @@ internal sealed class EarlyRumorTests
         FakeTimeProvider time = new();
         await using MemoryCluster cluster = new();
         Node node = await cluster.StartAsync("alpha", options => options.TimeProvider = time);
-        TimeSpan retention = node.Runtime.Options.Gossip.Retention;
+        TimeSpan retention = node.Context.Options.Gossip.Retention;
         for (int i = 0; i < 100; i++)
         {
             await node.All.Subscribe(Topic.Create<int>($"request.{i}")).DisposeAsync();
         }
 
         await node.All.Subscribe(s_news).DisposeAsync();
-        Assert.That(node.Runtime.Subscriptions.Kept, Is.EqualTo((0, 101)));
+        Assert.That(node.Context.Subscriptions.Kept, Is.EqualTo((0, 101)));
         Advance(time, 0.9 * retention);
         await node.All.GossipAsync(s_news, 1, cluster.Token);
         Advance(time, 0.9 * retention);
-        Assert.That(node.Runtime.Subscriptions.Kept, Is.EqualTo((0, 1)), "news still come");
+        Assert.That(node.Context.Subscriptions.Kept, Is.EqualTo((0, 1)), "news still come");
         Advance(time, 0.9 * retention);
-        Assert.That(node.Runtime.Subscriptions.Kept, Is.EqualTo((0, 0)));
+        Assert.That(node.Context.Subscriptions.Kept, Is.EqualTo((0, 0)));
     }
 
     [Test]
@@ -160,7 +160,7 @@ internal sealed class EarlyRumorTests
     {
         await using MemoryCluster cluster = new();
         Node node = await cluster.StartAsync("alpha");
-        int limit = node.Runtime.Options.Gossip.RetainedRumorsLimit;
+        int limit = node.Context.Options.Gossip.RetainedRumorsLimit;
         for (int i = 0; i < 10 + limit; i++)
         {
             await node.All.GossipAsync(i < 10 ? s_news : s_mark, i, cluster.Token);

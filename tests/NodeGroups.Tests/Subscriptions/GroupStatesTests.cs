@@ -48,7 +48,7 @@ internal sealed class GroupStatesTests
             Assert.That(() => node.Groups.Put($"again{i}", []), Throws.InvalidOperationException);
         }
 
-        GroupStates groups = node.Runtime.Groups;
+        GroupStates groups = node.Context.Groups;
         Assert.That(groups.KeptCount, Is.LessThan(ProtocolLimits.GroupsPerMember + 1000));
         Assert.That(node.Groups.Names, Has.None.Matches<GroupName>(name => name.ToString().StartsWith('m')));
     }

@@ -1,4 +1,3 @@
-using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Time.Testing;
 using NodeGroups.Delivery;
 using NodeGroups.Protocol;
@@ -17,14 +16,14 @@ internal sealed class LossReportTests
     private FakeTimeProvider _time = null!;
     private MemoryCluster _cluster = null!;
     private Node _node = null!;
-    private IEffects _effects = null!;
+    private RuntimeEffects _effects = null!;
 
     [SetUp]
     public async Task StartAsync()
     {
         (_time, _cluster) = (new FakeTimeProvider(), new MemoryCluster());
         _node = await _cluster.StartAsync("alpha", options => options.TimeProvider = _time);
-        _effects = new RuntimeEffects(_node.Runtime, NullLogger.Instance);
+        _effects = _node.Runtime.Effects;
     }
 
     [TearDown]
@@ -111,7 +110,7 @@ internal sealed class LossReportTests
     [Test]
     public async Task Only_a_first_subscription_should_get_the_losses_within_the_retention_before_it()
     {
-        TimeSpan retention = _node.Runtime.Options.Gossip.Retention;
+        TimeSpan retention = _node.Context.Options.Gossip.Retention;
         Lose(s_one, 1, 10);
         _time.Advance(0.6 * retention);
         Lose(s_one, 11, 2);

@@ -101,11 +101,11 @@ public sealed class SlowReceiverTests
             group.Name, node.Id, Sequence: 1, Hops: 1, RumorKind.Message, Numbers.Name, Numbers.Format.Write(1));
         for (int i = 0; i < 100 + Subscription.UnderwayLimit; i++)
         {
-            node.Runtime.Subscriptions.Deliver(rumor);
+            node.Context.Subscriptions.Deliver(rumor);
         }
 
         Assert.That(subscription.Dropped, Is.Zero);
-        node.Runtime.Subscriptions.Deliver(rumor);
+        node.Context.Subscriptions.Deliver(rumor);
         Assert.That((subscription.Dropped, node.GetStatus().Totals.RumorsDropped), Is.EqualTo((1, 1)));
     }
 

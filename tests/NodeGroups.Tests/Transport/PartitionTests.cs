@@ -68,8 +68,8 @@ internal sealed class PartitionTests
     }
 
     private static bool AreConnected(Node one, Node other) =>
-        ((IInspectableTransport)one.Runtime.Transport).IsConnected(other.Address)
-        || ((IInspectableTransport)other.Runtime.Transport).IsConnected(one.Address);
+        ((IInspectableTransport)one.Context.Transport).IsConnected(other.Address)
+        || ((IInspectableTransport)other.Context.Transport).IsConnected(one.Address);
 
     private static Task WaitAsync(IEnumerable<IGroup> groups, int count, CancellationToken cancellationToken) =>
         Task.WhenAll(groups.Select(group => group.WaitForViewAsync(

@@ -41,7 +41,7 @@ internal sealed class RunningSchedule : IDisposable
         }
     }
 
-    private TimeProvider Time => _context.Runtime.Options.TimeProvider;
+    private TimeProvider Time => _context.Options.TimeProvider;
 
     public void Dispose() => _periodic.Dispose();
 
@@ -101,7 +101,7 @@ internal sealed class RunningSchedule : IDisposable
         using CancellationTokenSource ending =
             CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, overdue.Token);
         CallContext call = new(_context.Id, _context.Address, _group.Name, _data.Name, Rumor: null);
-        Task<RawReply> run = _context.Runtime.Dispatcher.RunAsync(call, _payload, ending.Token);
+        Task<RawReply> run = _context.Dispatcher.RunAsync(call, _payload, ending.Token);
         try
         {
             RawReply reply = await run.WaitAsync(ending.Token).ConfigureAwait(false);

@@ -29,7 +29,7 @@ internal sealed class RunningService(ServiceHost host, string name)
     /// <summary>Gets whether a change is running that was not abandoned.</summary>
     public bool IsBusy => !_last.IsCompleted && _settingUp is not { Code.IsAbandoned: true };
 
-    private TimeProvider Time => host.Context.Runtime.Options.TimeProvider;
+    private TimeProvider Time => host.Context.Options.TimeProvider;
 
     /// <summary>Abandons a running factory, which may hang, if the ledger states something else by now.</summary>
     public void AbandonOutdated()
@@ -113,7 +113,7 @@ internal sealed class RunningService(ServiceHost host, string name)
             throw new CallRefusedException(CallResult.UnknownService, unknown);
         }
 
-        ServiceRegistrations registrations = new(host.Context.Runtime.Dispatcher.Handlers, _group, name);
+        ServiceRegistrations registrations = new(host.Context.Dispatcher.Handlers, _group, name);
         ServiceContext context =
             new(host.Context.Node, host.Group, name, requested.Service.Configuration, registrations);
         ServiceCode code = new(token => factory(context, token), services, CallbackFailed);

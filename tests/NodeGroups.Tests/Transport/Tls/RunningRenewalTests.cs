@@ -46,7 +46,7 @@ internal sealed class RunningRenewalTests
             foreach ((string name, Node node) in nodes)
             {
                 write(name);
-                TcpTransport transport = (TcpTransport)node.Runtime.Transport;
+                TcpTransport transport = (TcpTransport)node.Context.Transport;
                 CredentialStore store = transport.Credentials!;
                 TcpConnection[] before = [.. transport.Connections.Open];
                 store.ReadAgain(before.Select(static connection => connection.Proof));
@@ -124,7 +124,7 @@ internal sealed class RunningRenewalTests
         await forgotten.All.WaitForMembersAsync(2, safety.Token);
         Assert.That(forgotten.GetHealth().IsReady, Is.True);
 
-        static void ReadFilesAgain(Node node) => ((TcpTransport)node.Runtime.Transport).Credentials!.ReadAgain([]);
+        static void ReadFilesAgain(Node node) => ((TcpTransport)node.Context.Transport).Credentials!.ReadAgain([]);
     }
 
     [Test]
@@ -136,7 +136,7 @@ internal sealed class RunningRenewalTests
         options.Security = authority.Issue("a", "nodes.example");
         options.TimeProvider = clock;
         await using Node node = await Node.StartAsync(options);
-        CredentialStore store = ((TcpTransport)node.Runtime.Transport).Credentials!;
+        CredentialStore store = ((TcpTransport)node.Context.Transport).Credentials!;
         string end = store.Current.Own.TargetCertificate.NotAfter.ToUniversalTime()
             .ToString("yyyy-MM-dd HH:mm:ss", CultureInfo.InvariantCulture);
         Assert.That(node.GetHealth().IsReady, Is.True);
