@@ -13,6 +13,9 @@ internal sealed record HostPlan(
     /// <summary>How long a child awaits its introduction, as many children may start together.</summary>
     private static readonly TimeSpan s_quietLimit = TimeSpan.FromSeconds(30);
 
+    /// <summary>Gets how the node is started.</summary>
+    public StartPlan Start { get; private init; } = new() { IsHosted = true };
+
     /// <summary>Gets the parent's group defaults; null if they cannot be sent.</summary>
     public GroupOptionsData? GroupDefaults { get; private init; }
 
@@ -41,13 +44,13 @@ internal sealed record HostPlan(
             Gossip = start.Gossip,
             Transport = start.Transport,
             Security = start.Security,
-            QuietLimit = s_quietLimit,
             VariableWarnings = [], // the parent has warned of them
         };
         options.Processes.AllowRemoteStop = start.AllowRemoteStop;
         return new HostPlan(options, start.Group is null ? [] : [start.Group], start.StartAction, start.StartArgument)
         {
             GroupDefaults = start.GroupDefaults,
+            Start = new StartPlan { IsHosted = true, QuietLimit = s_quietLimit },
         };
     }
 

@@ -23,10 +23,10 @@ internal static class HostStart
         // Before the node listens, so that an unknown strategy fails early.
         host.Configure?.Invoke(plan.Options);
         plan.Options.GroupDefaults = plan.GroupDefaults is { } data ? plan.Read(data) : plan.Options.GroupDefaults;
-        plan.Options.IsHosted = true;
         WarnWithoutLog(plan);
         GroupOptions[] options = [.. plan.Groups.Select(group => plan.Read(group))];
-        Node node = await ListenAsync(plan.Options, cancellationToken).ConfigureAwait(false);
+        StartPlan start = host.ChangeStart?.Invoke(plan.Start) ?? plan.Start;
+        Node node = await ListenAsync(plan.Options, start, cancellationToken).ConfigureAwait(false);
         try
         {
             prepare?.Invoke(node);
@@ -67,7 +67,8 @@ internal static class HostStart
         }
     }
 
-    private static async Task<Node> ListenAsync(NodeOptions options, CancellationToken cancellationToken)
+    private static async Task<Node> ListenAsync(
+        NodeOptions options, StartPlan start, CancellationToken cancellationToken)
     {
         if (options.Advertise is { } advertised && Wildcard.Is(advertised.Host))
         {
@@ -79,7 +80,7 @@ internal static class HostStart
 
         try
         {
-            return await Node.StartAsync(options, cancellationToken).ConfigureAwait(false);
+            return await NodeStart.RunAsync(options, start, cancellationToken).ConfigureAwait(false);
         }
         catch (NodeOptionsException exception)
         {

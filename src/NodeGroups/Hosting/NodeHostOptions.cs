@@ -25,4 +25,7 @@ public sealed class NodeHostOptions
     /// <summary>Gets or sets the writer of error messages.</summary>
     /// <value>Null by default: standard error.</value>
     public TextWriter? Error { get; set; }
+
+    /// <summary>Gets or sets a function that changes how the node is started, for tests.</summary>
+    internal Func<StartPlan, StartPlan>? ChangeStart { get; set; }
 }

@@ -8,6 +8,7 @@ namespace NodeGroups;
 public sealed class NodeStarter : IAsyncDisposable
 {
     private readonly NodeOptions _options;
+    private readonly StartPlan _plan;
     private readonly Lock _lock = new();
     private readonly CancellationTokenSource _ending = new();
     private Task<Node>? _starting;
@@ -17,7 +18,7 @@ public sealed class NodeStarter : IAsyncDisposable
     internal NodeStarter(NodeOptions options)
     {
         _options = options;
-        options.Created = node => Volatile.Write(ref _created, node);
+        _plan = new StartPlan { Created = node => Volatile.Write(ref _created, node) };
         Node = new ContainerNode(this);
     }
 
@@ -119,7 +120,7 @@ public sealed class NodeStarter : IAsyncDisposable
             CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, _ending.Token);
         try
         {
-            return await NodeGroups.Node.StartAsync(_options, either.Token).ConfigureAwait(false);
+            return await NodeStart.RunAsync(_options, _plan, either.Token).ConfigureAwait(false);
         }
         catch (OperationCanceledException exception) when (cancellationToken.IsCancellationRequested)
         {

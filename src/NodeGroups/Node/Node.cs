@@ -10,6 +10,7 @@ namespace NodeGroups;
 /// use.</summary>
 public sealed class Node : INode
 {
+    private readonly NodeLoggerFactory _loggers;
     private readonly ReceivePump _pump;
     private readonly GroupRegistry _groups;
     private readonly CallbackRegistry _callbacks;
@@ -20,12 +21,14 @@ public sealed class Node : INode
     private Task? _disposing;
     private ReadyFile? _readyFile;
 
-    internal Node(NodeOptions options, ITransport transport, MachineSettings settings)
+    internal Node(
+        NodeOptions options, NodeTime time, NodeLoggerFactory loggers, ITransport transport, MachineSettings settings)
     {
-        ILogger logger = options.LoggerFactory.CreateLogger(LogCategories.Node);
-        ((NodeTime)options.TimeProvider).Logger = logger;
-        Context = BuildCore(options, transport, settings, logger);
-        _pump = new ReceivePump(Runtime, transport, logger, options.TimeProvider);
+        _loggers = loggers;
+        ILogger logger = loggers.CreateLogger(LogCategories.Node);
+        time.Logger = logger;
+        Context = BuildCore(options, time, transport, settings, logger);
+        _pump = new ReceivePump(Runtime, transport, logger, time);
         Measured = new MeasuredNode(Context, _pump);
         Ledgers = new LedgerKeeper(Context);
         ChildTable = new ChildTable(Context);
@@ -106,7 +109,7 @@ public sealed class Node : INode
     /// <exception cref="OperationCanceledException"><paramref name="cancellationToken"/> was cancelled. If the node was
     /// joining, the inner exception is a <see cref="JoinFailedException"/>.</exception>
     public static ValueTask<Node> StartAsync(NodeOptions options, CancellationToken cancellationToken = default) =>
-        NodeStart.RunAsync(options, cancellationToken);
+        NodeStart.RunAsync(options, new StartPlan(), cancellationToken);
 
     /// <inheritdoc/>
     public ValueTask<IGroup> JoinAsync(
@@ -223,13 +226,13 @@ public sealed class Node : INode
         EndAsync(graceful: true, grace, hurry);
 
     /// <summary>Waits until the log lines so far are written, unless the application's logger is slow.</summary>
-    internal Task FlushLogAsync() => ((NodeLoggerFactory)Context.Options.LoggerFactory).FlushAsync();
+    internal Task FlushLogAsync() => _loggers.FlushAsync();
 
     /// <summary>Builds the loop and the parts that carry out its effects. All other parts build on these.</summary>
-    private NodeContext BuildCore(NodeOptions options, ITransport transport, MachineSettings settings, ILogger logger)
+    private NodeContext BuildCore(
+        NodeOptions options, NodeTime time, ITransport transport, MachineSettings settings, ILogger logger)
     {
-        TimeProvider time = options.TimeProvider;
-        NodeRuntime loop = new(options, transport, settings, logger);
+        NodeRuntime loop = new(options, time, transport, settings, logger);
         GroupStates groups = new(options.GroupDefaults);
         GroupState all = groups.GetOrAdd(GroupName.All);
         SubscriptionTable subscriptions = new(options.Gossip, time, new UnreadableLog(logger, time, all));

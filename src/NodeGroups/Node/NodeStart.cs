@@ -12,16 +12,17 @@ internal static class NodeStart
     private static readonly TimeSpan s_answerLimit = TimeSpan.FromSeconds(1);
 
     /// <inheritdoc cref="Node.StartAsync"/>
-    public static async ValueTask<Node> RunAsync(NodeOptions options, CancellationToken cancellationToken)
+    public static async ValueTask<Node> RunAsync(
+        NodeOptions options, StartPlan plan, CancellationToken cancellationToken)
     {
         ArgumentNullException.ThrowIfNull(options);
         (ClusterSecurity? security, NodeAddress? advertise) = StartCheck.Run(options);
         cancellationToken.ThrowIfCancellationRequested();
-        NodeId id = options.Id ?? NodeId.Create(new DeterministicRandom(DrawSeed()));
+        NodeId id = NodeId.Create(new DeterministicRandom(DrawSeed()));
         options = options.Copy();
-        options.TimeProvider = NodeTime.Of(options.TimeProvider);
-        options.LoggerFactory =
-            new NodeLoggerFactory(options.LoggerFactory, $"{options.Name}({id.ToShortString()})", options.TimeProvider);
+        NodeTime time = NodeTime.Of(options.TimeProvider);
+        NodeLoggerFactory loggers = new(options.LoggerFactory, $"{options.Name}({id.ToShortString()})", time);
+        (options.TimeProvider, options.LoggerFactory) = (time, loggers);
         WarnOfOptions(options, security);
         (options.Security, options.Advertise) = (security, advertise);
         Node? node = null;
@@ -38,18 +39,19 @@ internal static class NodeStart
                 Limits = options.Transport,
                 TimeProvider = options.TimeProvider,
                 LoggerFactory = options.LoggerFactory,
-                Resolver = options.Resolver,
+                Resolver = plan.Resolver,
                 IsTaken = (address, other) => FindOther(Volatile.Read(ref node), address, other) is not null,
                 NameAt = address => FindOther(Volatile.Read(ref node), address, NodeId.None)?.Name,
             },
             cancellationToken).ConfigureAwait(false);
         try
         {
-            node = new Node(options, transport, CreateSettings(options, id, transport.LocalAddress));
-            seeds = new SeedFinder(options, transport is TcpTransport ? options.Resolver : null, node.Context.Logger);
-            await JoinAsync(node, options, seeds, cancellationToken).ConfigureAwait(false);
+            MachineSettings settings = CreateSettings(options, plan, time, id, transport.LocalAddress);
+            node = new Node(options, time, loggers, transport, settings);
+            seeds = new SeedFinder(options, transport is TcpTransport ? plan.Resolver : null, node.Context.Logger);
+            await JoinAsync(node, options, plan, seeds, cancellationToken).ConfigureAwait(false);
             await node.FlushLogAsync().ConfigureAwait(false);
-            if (!options.IsHosted)
+            if (!plan.IsHosted)
             {
                 node.ShowReady();
             }
@@ -114,7 +116,8 @@ internal static class NodeStart
         }
     }
 
-    private static MachineSettings CreateSettings(NodeOptions options, NodeId id, NodeAddress listensAt) => new()
+    private static MachineSettings CreateSettings(
+        NodeOptions options, StartPlan plan, NodeTime time, NodeId id, NodeAddress listensAt) => new()
     {
         Id = id,
         Name = options.Name,
@@ -128,16 +131,16 @@ internal static class NodeStart
         Seeds = [.. options.Seeds],
         AwaitsSeeds = options.SeedSources.Count > 0,
         JoinTimeout = options.JoinTimeout,
-        QuietLimit = options.QuietLimit,
+        QuietLimit = plan.QuietLimit,
         Membership = options.Membership,
         Gossip = options.Gossip,
         RunBytes = Math.Min(options.Transport.FrameBytes, SendLane.LargestChunkBytes) - 1024,
-        AwaitsReceipts = NodeTime.Of(options.TimeProvider).IsSystem,
+        AwaitsReceipts = time.IsSystem,
         AllOptions = options.GroupDefaults.ToGossip(),
     };
 
     private static async Task JoinAsync(
-        Node node, NodeOptions options, SeedFinder seeds, CancellationToken cancellationToken)
+        Node node, NodeOptions options, StartPlan plan, SeedFinder seeds, CancellationToken cancellationToken)
     {
         NodeAddress listensAt = node.Context.Transport.LocalAddress;
         NodeLog.Started(node.Context.Logger, listensAt, options.ClusterId);
@@ -147,7 +150,7 @@ internal static class NodeStart
         }
 
         await CheckSeedAsync(node, options).ConfigureAwait(false);
-        node.Run(options.Created);
+        node.Run(plan.Created);
         if (seeds.IsNeeded)
         {
             _ = Background.Run(() => seeds.RunAsync(

@@ -10,7 +10,7 @@ namespace NodeGroups.Runtime;
 internal sealed class NodeRuntime : INodeLoop, IDisposable
 {
     private readonly Mailbox<Input> _mailbox;
-    private readonly TimeProvider _timeProvider;
+    private readonly NodeTime _timeProvider;
     private readonly LoopTimer _timer;
     private readonly GossipFlush _gossip;
     private readonly long _origin;
@@ -18,12 +18,13 @@ internal sealed class NodeRuntime : INodeLoop, IDisposable
     private volatile bool _closed;
 
     /// <summary>Creates a loop, which can be used after <see cref="Attach"/>.</summary>
-    public NodeRuntime(NodeOptions options, ITransport transport, MachineSettings settings, ILogger logger)
+    public NodeRuntime(
+        NodeOptions options, NodeTime time, ITransport transport, MachineSettings settings, ILogger logger)
     {
-        _timeProvider = options.TimeProvider;
+        _timeProvider = time;
         _origin = _timeProvider.GetTimestamp();
         Failures = new InputFailures(logger, _timeProvider);
-        Machine = new NodeMachine(settings with { SharedClockOffset = NodeTime.Of(_timeProvider).ToShared(_origin) });
+        Machine = new NodeMachine(settings with { SharedClockOffset = time.ToShared(_origin) });
         MetricTag = new(NodeGroupsTelemetry.NodeTag, settings.Name);
         PayloadLimit = options.Transport.FrameBytes - 1024;
         Sender = new FrameSender(transport, _timeProvider, _stopped.Token);

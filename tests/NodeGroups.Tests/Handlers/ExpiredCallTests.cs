@@ -1,7 +1,6 @@
 using Microsoft.Extensions.Time.Testing;
 using NodeGroups.Protocol;
 using NodeGroups.Runtime;
-using NodeGroups.Tests.Transport;
 
 namespace NodeGroups.Tests.Runtime;
 
@@ -17,11 +16,8 @@ internal sealed class ExpiredCallTests
     public async Task<int> Handler_should_run_only_while_its_caller_waits(bool isTimeOver, bool isGivenUp)
     {
         FakeTimeProvider time = new();
-        await using TestNode node = await TestNode.OpenAsync(new InMemoryNetwork(), 1);
-        NodeContext context = new Node(
-            new NodeOptions { TimeProvider = NodeTime.Of(time) },
-            node.Transport,
-            new MachineSettings { Id = node.Id, Name = "n0", Address = node.Address, RandomSeed = 1 }).Context;
+        await using MemoryCluster cluster = new();
+        NodeContext context = (await cluster.StartAsync("n0", options => options.TimeProvider = time)).Context;
         int handled = 0;
         context.Dispatcher.Handlers.Add(new Handler<int, int>(
             Methods.Echo, (value, _, _) => ValueTask.FromResult(Interlocked.Increment(ref handled))));
@@ -39,8 +35,7 @@ internal sealed class ExpiredCallTests
         }
 
         context.Dispatcher.StartHeld();
-        await context.Dispatcher.StopAsync().WaitAsync(node.Cancel);
-        context.Runtime.Close();
+        await context.Dispatcher.StopAsync().WaitAsync(cluster.Token);
         return handled;
     }
 }

@@ -8,15 +8,16 @@ internal sealed class EarlyUseTests
     {
         int members = 0;
         Task<IGroup>? joining = null;
-        await using Node node = await Node.StartAsync(new NodeOptions
+        StartPlan plan = new()
         {
-            TransportFactory = new InMemoryNetwork(),
             Created = early =>
             {
                 members = early.All.View.Members.Count;
                 joining = early.JoinAsync("orders").AsTask();
             },
-        });
+        };
+        await using Node node = await NodeStart.RunAsync(
+            new NodeOptions { TransportFactory = new InMemoryNetwork() }, plan, CancellationToken.None);
 
         Assert.That(members, Is.EqualTo(1), "The machine had started.");
         Assert.That((await joining!).View.Members.Select(member => member.Id), Is.EqualTo([node.Id]));

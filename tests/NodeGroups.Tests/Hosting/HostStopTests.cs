@@ -41,7 +41,8 @@ internal sealed class HostStopTests
         NodeHostOptions host = new()
         {
             Output = output,
-            Configure = options => (options.LoggerFactory, options.Created) = (loggers, created => node = created),
+            Configure = options => options.LoggerFactory = loggers,
+            ChangeStart = start => start with { Created = created => node = created },
         };
         Task<int> running = NodeHost.RunAsync([], host, stop.Token);
         await output.Flushed.WaitAsync(cluster.Token);

@@ -9,10 +9,9 @@ internal sealed class MinimumMembersTests
         await using MemoryCluster cluster = new();
         NodeOptions options = Options(cluster, 0, 3);
         TaskCompletionSource<INode> created = new();
-        options.Created = created.SetResult;
         Task<Node>[] starts =
         [
-            Node.StartAsync(options, cluster.Token).AsTask(),
+            NodeStart.RunAsync(options, new StartPlan { Created = created.SetResult }, cluster.Token).AsTask(),
             Node.StartAsync(Options(cluster, 1, 3), cluster.Token).AsTask(),
         ];
         INode first = await created.Task;

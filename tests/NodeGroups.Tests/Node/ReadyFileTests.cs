@@ -13,11 +13,10 @@ internal sealed class ReadyFileTests
         string path = folder.Write("ready", "left by a crash", executable: false);
         bool? existed = null;
         await using MemoryCluster cluster = new();
-        Node node = await cluster.StartAsync("node", options =>
-        {
-            options.ReadyFile = path;
-            options.Created = _ => existed = File.Exists(path);
-        });
+        NodeOptions options = cluster.Options("node");
+        options.ReadyFile = path;
+        await using Node node = await NodeStart.RunAsync(
+            options, new StartPlan { Created = _ => existed = File.Exists(path) }, cluster.Token);
 
         Assert.That(existed, Is.False, "before the node has joined");
         Assert.That(File.Exists(path), Is.True);
@@ -72,8 +71,11 @@ internal sealed class ReadyFileTests
         NodeHostOptions host = new()
         {
             Output = output,
-            Configure = options => options.Created = node => _ = node.Stopped.ContinueWith(
-                _ => existsLater = File.Exists(path), TaskScheduler.Default),
+            ChangeStart = start => start with
+            {
+                Created = node => _ = node.Stopped.ContinueWith(
+                    _ => existsLater = File.Exists(path), TaskScheduler.Default),
+            },
             OnStart = (_, _) =>
             {
                 existed = File.Exists(path);

@@ -51,7 +51,7 @@ internal sealed class ChildSessionTests
         INode? node = null;
         NodeHostOptions host = new()
         {
-            Configure = options => (options.QuietLimit, options.Created) = (TimeSpan.FromHours(1), one => node = one),
+            ChangeStart = start => start with { QuietLimit = TimeSpan.FromHours(1), Created = one => node = one },
         };
         using Child child = new(cluster, host);
         MembershipSettings quick = new()

@@ -1,7 +1,6 @@
 using Microsoft.Extensions.Time.Testing;
 using NodeGroups.Protocol;
 using NodeGroups.Runtime;
-using NodeGroups.Tests.Transport;
 
 namespace NodeGroups.Tests.Runtime;
 
@@ -14,11 +13,8 @@ internal sealed class CallArrivalsTests
     public async Task Caller_should_be_remembered_when_many_others_have_called_before()
     {
         FakeTimeProvider time = new();
-        await using TestNode node = await TestNode.OpenAsync(new InMemoryNetwork(), 1);
-        NodeContext context = new Node(
-            new NodeOptions { TimeProvider = NodeTime.Of(time) },
-            node.Transport,
-            new MachineSettings { Id = node.Id, Name = "n0", Address = node.Address, RandomSeed = 1 }).Context;
+        await using MemoryCluster cluster = new();
+        NodeContext context = (await cluster.StartAsync("n0", options => options.TimeProvider = time)).Context;
         for (int i = 0; i < Limit; i++)
         {
             context.Arrivals.Record(Caller(i), Methods.Echo.Name);
@@ -29,7 +25,6 @@ internal sealed class CallArrivalsTests
         context.Arrivals.Record(Caller(Limit), Methods.Echo.Name);
 
         Assert.That(context.Arrivals.Recent, Is.EqualTo(new[] { Caller(Limit) }));
-        context.Runtime.Close();
     }
 
     private static Peer Caller(int number) => new(new NodeId(2, (ulong)number), NodeAddress.Loopback(7));

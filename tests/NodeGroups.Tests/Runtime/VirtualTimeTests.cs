@@ -15,7 +15,7 @@ internal sealed class VirtualTimeTests
         Node beta = await StartAsync(cluster, "beta", 2);
         Node lost = await StartAsync(cluster, "lost", 3);
         await PassUntilAsync(() => beta.All.View.Members.Count == 3, cluster.Token, alpha, beta, lost);
-        Assert.That(beta.All.View.Find(new NodeId(1, 1))?.Name, Is.EqualTo("alpha"));
+        Assert.That(beta.All.View.Find(alpha.Id)?.Name, Is.EqualTo("alpha"));
 
         lost.Abort();
         DateTimeOffset crash = _time.GetUtcNow();
@@ -78,7 +78,6 @@ internal sealed class VirtualTimeTests
         {
             options.TimeProvider = _time;
             options.RandomSeed = number;
-            options.Id = new NodeId(number, number);
         });
         node.Handle(Methods.Echo, (value, _, _) => ValueTask.FromResult(value));
         return node;

@@ -24,7 +24,7 @@ internal sealed class SharedNameTests
         using CancellationTokenSource safety = new(TimeSpan.FromSeconds(60));
         HostResolver resolver = Resolve(() => ["127.0.0.9", "127.0.0.2", "127.0.0.3", "127.0.0.4", "127.0.0.8"]);
         Node[] nodes = await Task.WhenAll(Enumerable.Range(2, 3)
-            .Select(host => Node.StartAsync(Options($"127.0.0.{host}", resolver), safety.Token).AsTask()));
+            .Select(host => StartAsync($"127.0.0.{host}", resolver, null, safety.Token).AsTask()));
         try
         {
             foreach (Node node in nodes)
@@ -45,10 +45,10 @@ internal sealed class SharedNameTests
         using CancellationTokenSource safety = new(TimeSpan.FromSeconds(60));
         string[] left = ["127.0.0.2"];
         string[] right = ["127.0.0.3"];
-        await using Node one = await Node.StartAsync(
-            Options("127.0.0.2", Resolve(() => left), TimeSpan.FromSeconds(1)), safety.Token);
-        await using Node other = await Node.StartAsync(
-            Options("127.0.0.3", Resolve(() => right), TimeSpan.FromSeconds(1)), safety.Token);
+        await using Node one = await StartAsync(
+            "127.0.0.2", Resolve(() => left), TimeSpan.FromSeconds(1), safety.Token);
+        await using Node other = await StartAsync(
+            "127.0.0.3", Resolve(() => right), TimeSpan.FromSeconds(1), safety.Token);
         Assert.That(one.All.View.Members, Has.Count.EqualTo(1));
 
         left = ["127.0.0.2", "127.0.0.3"];
@@ -60,13 +60,13 @@ internal sealed class SharedNameTests
         name => name == Name ? [.. addresses().Select(IPAddress.Parse)] : throw new ArgumentException(name),
         TimeProvider.System);
 
-    private NodeOptions Options(string host, HostResolver resolver, TimeSpan? joinTimeout = null)
+    private ValueTask<Node> StartAsync(
+        string host, HostResolver resolver, TimeSpan? joinTimeout, CancellationToken cancellationToken)
     {
         NodeOptions options = NodeOptions.Local();
         options.Listen = new NodeAddress(host, _port);
-        options.Resolver = resolver;
         options.Seeds.Add(new NodeAddress(Name, _port));
         options.JoinTimeout = joinTimeout ?? options.JoinTimeout;
-        return options;
+        return NodeStart.RunAsync(options, new StartPlan { Resolver = resolver }, cancellationToken);
     }
 }

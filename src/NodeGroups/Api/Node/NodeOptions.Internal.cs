@@ -1,9 +1,8 @@
-using NodeGroups.Protocol;
 using NodeGroups.Transport;
 
 namespace NodeGroups;
 
-/// <content>What the library itself sets.</content>
+/// <content>What the readers of configurations and variables record about the options.</content>
 public sealed partial class NodeOptions
 {
     /// <summary>Gets whether <see cref="Name"/> was set.</summary>
@@ -36,29 +35,11 @@ public sealed partial class NodeOptions
     /// <summary>Gets what the configuration sets in place of <see cref="Security"/>; null for nothing.</summary>
     internal ConfiguredSecurity? ConfiguredSecurity { get; private set; }
 
-    /// <summary>Gets or sets the resolver of host names.</summary>
-    internal HostResolver Resolver { get; set; } = HostResolver.Default;
-
-    /// <summary>Gets or sets the node's id, for simulations that have to repeat.</summary>
-    /// <value>Null by default: a random one.</value>
-    internal NodeId? Id { get; set; }
-
     /// <summary>Gets actions that register the handlers on a new node, by method.</summary>
     internal Dictionary<string, Action<INode>> Handlers { get; private set; } = [];
 
-    /// <summary>Gets or sets an action that receives the node before it joins, when its handlers may already need
-    /// it.</summary>
-    internal Action<INode>? Created { get; set; }
-
     /// <summary>Gets or sets whether nodes without a key are accepted, wherever this node's key comes from.</summary>
     internal bool AllowsInsecurePeers { get; set; }
-
-    /// <summary>Gets or sets whether a host program decides when the node is ready.</summary>
-    internal bool IsHosted { get; set; }
-
-    /// <summary>Gets or sets how long a child node awaits its introduction by its parent; see
-    /// <see cref="MachineSettings.QuietLimit"/>.</summary>
-    internal TimeSpan QuietLimit { get; set; }
 
     /// <summary>Sets <see cref="Advertise"/> from a text, which is checked when the port listened at is
     /// known.</summary>

@@ -1,0 +1,21 @@
+using NodeGroups.Protocol;
+using NodeGroups.Transport;
+
+namespace NodeGroups;
+
+/// <summary>How the library itself starts a node, beside the application's options.</summary>
+internal sealed record StartPlan
+{
+    /// <summary>Gets the resolver of host names.</summary>
+    public HostResolver Resolver { get; init; } = HostResolver.Default;
+
+    /// <summary>Gets an action that receives the node before it joins, when its handlers may already need it.</summary>
+    public Action<INode>? Created { get; init; }
+
+    /// <summary>Gets whether a host program decides when the node is ready.</summary>
+    public bool IsHosted { get; init; }
+
+    /// <summary>Gets how long a child node awaits its introduction by its parent; see
+    /// <see cref="MachineSettings.QuietLimit"/>.</summary>
+    public TimeSpan QuietLimit { get; init; }
+}
