@@ -10,7 +10,7 @@ public sealed class VirtualTimeTests
     private static readonly HashSet<string> s_words =
     [
         "Shared", "System", "Stopwatch", "Now", "UtcNow", "Today", "TickCount", "TickCount64", "Sleep", "CancelAfter",
-        "Delay", "WaitAsync",
+        "Delay", "WaitAsync", "NewGuid", "RandomNumberGenerator",
     ];
 
     /// <summary>Files and folders that may use real time or chance, and why.</summary>
@@ -21,11 +21,10 @@ public sealed class VirtualTimeTests
         ["Api/Transport/TransportContext.cs"] = "the default of the option",
         ["Api/Processes/"] = "processes",
         ["Processes/"] = "processes",
-        ["Buffers/BufferPool.cs"] = "releases memory that belongs to no node",
-        ["Diagnostics/LogQueue.cs"] = "a logger of the application may be slow",
-        ["Scheduling/PoolWatch.cs"] = "watches threads; off with a switch",
-        ["Scheduling/WorkQueue.cs"] = "watches threads; off with the same switch",
-        ["Scheduling/NodeTime.cs"] = "replaces a clock that fails",
+        ["Api/Transport/ClusterKey.cs"] = "creates a key, which no node does",
+        ["Scheduling/PoolWatch.cs"] = "watches real threads; only the platform of the process has one",
+        ["Scheduling/ProcessPlatform.cs"] = "the platform of the process",
+        ["Transport/Tls/"] = "certificates",
         ["Transport/Tcp/"] = "sockets",
     };
 
@@ -54,11 +53,11 @@ public sealed class VirtualTimeTests
 
     private static bool IsReal(ISymbol symbol) => symbol switch
     {
-        INamedTypeSymbol type => type.Name == "Stopwatch",
+        INamedTypeSymbol type => type.Name is "Stopwatch" or "RandomNumberGenerator",
         IPropertySymbol property => $"{property.ContainingType.Name}.{property.Name}" is
             "Random.Shared" or "TimeProvider.System" or "DateTime.Now" or "DateTime.UtcNow" or "DateTime.Today"
             or "DateTimeOffset.Now" or "DateTimeOffset.UtcNow" or "Environment.TickCount" or "Environment.TickCount64",
-        IMethodSymbol method => method.Name is "Sleep" or "CancelAfter" || LacksProvider(method),
+        IMethodSymbol method => method.Name is "Sleep" or "CancelAfter" or "NewGuid" || LacksProvider(method),
         _ => false,
     };
 

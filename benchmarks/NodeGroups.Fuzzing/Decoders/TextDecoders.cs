@@ -23,7 +23,7 @@ internal static class TextDecoders
         Of(
             "callback-token",
             static text => !CallbackToken.Parse(text).Owner.IsNone,
-            [CallbackToken.Create(s_id, NodeAddress.Loopback(7400)).ToText()],
+            [new CallbackToken(s_id, NodeAddress.Loopback(7400), "0123456789abcdef0123456789abcdef").ToText()],
             typeof(ArgumentException)),
         Of("fan-out", static text => Fanout.TryParse(text, out _), ["3", "log", "log+2", "0.999999"]),
         new("strategy", [.. GossipStrategies.Names.Concat(Strategies()).Select(Encoding.UTF8.GetBytes)], OpenStrategy),

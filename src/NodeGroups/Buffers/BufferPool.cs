@@ -13,6 +13,7 @@ internal sealed class BufferPool(long bytesLimit, TimeProvider time)
     /// <summary>The byte with which returned arrays are filled if <see cref="OverwritesReturned"/> is set.</summary>
     public const byte Filler = 0xDD;
 
+    private const int SharedBytes = 64 << 20;
     private const int SmallestPower = 13;
     private const int LargestPower = 18;
 
@@ -29,7 +30,10 @@ internal sealed class BufferPool(long bytesLimit, TimeProvider time)
     private long _bytes;
 
     /// <summary>Gets the pool of all nodes in this process.</summary>
-    public static BufferPool Shared { get; } = new(64 << 20, TimeProvider.System);
+    public static BufferPool Shared { get; private set; } = new(SharedBytes, ProcessPlatform.Instance.Clock);
+
+    /// <summary>Starts an empty shared pool with another clock, for a process whose time is virtual.</summary>
+    public static void ReplaceShared(TimeProvider clock) => Shared = new BufferPool(SharedBytes, clock);
 
     public byte[] Rent(int minimumLength)
     {

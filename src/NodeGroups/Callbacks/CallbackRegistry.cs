@@ -39,7 +39,8 @@ internal sealed class CallbackRegistry : ICallbackRegistry, IDisposable
         RpcMethod<TRequest, TReply> method = RpcMethod.Create(MethodName, request, reply);
         _context.ThrowIfStopping();
         MonotonicTime now = Now;
-        CallbackToken token = CallbackToken.Create(_context.Id, _context.Address);
+        CallbackToken token =
+            new(_context.Id, _context.Address, _context.Runtime.Platform.DrawSecret(CallbackToken.SecretDigits));
         CallbackEntry entry = new(new Handler<TRequest, TReply>(method, handler)) { Expires = now + Lease(lease) };
         _table.Add(token.Secret, entry, now);
         return new RemoteCallback<TRequest, TReply>(token);

@@ -12,9 +12,10 @@ internal sealed class PendingCalls
     private long _libraryCalls;
 
     /// <summary>Creates an empty table.</summary>
+    /// <param name="platform">The node's platform.</param>
     /// <param name="flush">See <see cref="WorkQueue{T}"/>.</param>
-    public PendingCalls(Action flush) =>
-        _ended = new WorkQueue<CallWaiter>(static waiter => waiter.End(), flush, () => _waiters.Waiting);
+    public PendingCalls(Platform platform, Action flush) =>
+        _ended = new WorkQueue<CallWaiter>(platform, static waiter => waiter.End(), flush, () => _waiters.Waiting);
 
     /// <summary>Gets how many calls the library has made.</summary>
     public long LibraryCalls => Volatile.Read(ref _libraryCalls);

@@ -42,6 +42,11 @@ internal static partial class NodeLog
         + "last ones. Look for an overloaded member, or give the stop more time.")]
     public static partial void ReceiptsGivenUp(ILogger logger, GroupName group);
 
+    [LoggerMessage(1029, LogLevel.Warning,
+        "The application's TimeProvider has timestamps of its own, so publishers do not wait for confirmations, and "
+        + "members can lose messages under load. Outside tests, let GetTimestamp return the system's timestamp.")]
+    public static partial void NoFlowControl(ILogger logger);
+
     [LoggerMessage(1028, LogLevel.Error,
         "The application's TimeProvider failed. The node's clock stands still until it works again: correct it.")]
     public static partial void ClockFailed(ILogger logger, Exception exception);

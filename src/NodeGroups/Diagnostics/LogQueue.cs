@@ -31,11 +31,12 @@ internal sealed class LogQueue
     }
 
     /// <summary>Waits until all lines are written, or the time limit is over.</summary>
-    public async Task FlushAsync(TimeSpan limit)
+    public async Task FlushAsync(TimeSpan limit, TimeProvider time)
     {
         TaskCompletionSource written = new(TaskCreationOptions.RunContinuationsAsynchronously);
         Task added = _waiting.Writer.WriteAsync(new Item(null, written.SetResult, null)).AsTask();
-        await Task.WhenAll(added, written.Task).WaitAsync(limit).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await Task.WhenAll(added, written.Task).WaitAsync(limit, time)
+            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
 
     private async Task WriteAllAsync()

@@ -5,7 +5,7 @@ namespace NodeGroups.Runtime;
 
 /// <summary>Creates the loggers of one node. Each line starts with the node, which is also its field <c>Node</c>. Lines
 /// are written in the background. Thread-safe.</summary>
-internal sealed class NodeLoggerFactory(ILoggerFactory inner, string node, TimeProvider time) : ILoggerFactory
+internal sealed class NodeLoggerFactory(ILoggerFactory inner, string node, NodeTime time) : ILoggerFactory
 {
     private static readonly TimeSpan s_flushLimit = TimeSpan.FromMilliseconds(250);
 
@@ -35,8 +35,9 @@ internal sealed class NodeLoggerFactory(ILoggerFactory inner, string node, TimeP
 
     public void AddProvider(ILoggerProvider provider) => inner.AddProvider(provider);
 
-    /// <summary>Waits until all lines are written, unless the application's logger is slow.</summary>
-    public Task FlushAsync() => _queue.FlushAsync(s_flushLimit);
+    /// <summary>Waits until all lines are written, unless the application's logger is slow. The limit is on the
+    /// platform's clock, as the application's may stand still.</summary>
+    public Task FlushAsync() => _queue.FlushAsync(s_flushLimit, time.Platform.Clock);
 
     /// <summary>Does nothing: the inner factory belongs to the application.</summary>
     public void Dispose()

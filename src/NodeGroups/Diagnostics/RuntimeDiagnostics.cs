@@ -36,11 +36,11 @@ internal static class RuntimeDiagnostics
         }
     }
 
-    public static void Remove(IMeasuredNode node)
+    public static void Remove(NodeId node)
     {
         lock (s_lock)
         {
-            if (!s_nodes.TryRemove(node.Id, out NodeSeries? series))
+            if (!s_nodes.TryRemove(node, out NodeSeries? series))
             {
                 return;
             }

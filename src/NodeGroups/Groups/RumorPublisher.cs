@@ -7,6 +7,8 @@ namespace NodeGroups;
 /// <summary>Publishes rumors of one node. Thread-safe.</summary>
 internal sealed class RumorPublisher(NodeContext context)
 {
+    private int _publications;
+
     /// <summary>Publishes bytes, which must not change afterwards.</summary>
     /// <param name="group">The group.</param>
     /// <param name="kind">What the rumor carries.</param>
@@ -29,7 +31,7 @@ internal sealed class RumorPublisher(NodeContext context)
             return PublishOnceAsync(group, kind, topic, payload, cancellationToken);
         }
 
-        return ThreadTurn.IsDue() ? TakeTurnAsync(id) : new ValueTask<RumorId>(id);
+        return ThreadTurn.IsDue(ref _publications) ? TakeTurnAsync(id) : new ValueTask<RumorId>(id);
     }
 
     private static async ValueTask<RumorId> TakeTurnAsync(RumorId id)
@@ -91,7 +93,7 @@ internal sealed class RumorPublisher(NodeContext context)
         }
 
         RumorId id = await published.Task.WaitAsync(cancellationToken).ConfigureAwait(false);
-        if (ThreadTurn.IsDue())
+        if (ThreadTurn.IsDue(ref _publications))
         {
             await default(ThreadTurn);
         }

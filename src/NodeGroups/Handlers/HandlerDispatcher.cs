@@ -19,9 +19,11 @@ internal sealed class HandlerDispatcher(
     private static readonly RawReply s_busy = new(CallResult.Busy, "The node runs too many calls.", default);
 
     private readonly InvocationTable _invocations = new(options);
-    private readonly WorkQueue<Invocation> _work = new(static invocation => invocation.Start(), loop.Flush);
+    private readonly WorkQueue<Invocation> _work =
+        new(loop.Platform, static invocation => invocation.Start(), loop.Flush);
+
     private readonly BlockingLog _blocking = new(logger, options.TimeProvider);
-    private readonly PoolWatch? _poolWatch = PoolWatch.Shared;
+    private readonly PoolWatch? _poolWatch = loop.Platform.PoolWatch;
 
     /// <summary>The objects of ended calls, for the next ones. For the loop alone.</summary>
     private readonly Stack<Invocation> _ended = [];

@@ -39,7 +39,8 @@ public static class NodeGroupsServiceCollectionExtensions
         ArgumentNullException.ThrowIfNull(services);
         ArgumentNullException.ThrowIfNull(configure);
         services.AddSingleton(new NodeOptionsSetup(configure));
-        services.TryAddSingleton(static provider => new NodeStarter(Configure(provider)));
+        services.TryAddSingleton(static provider =>
+            new NodeStarter(Configure(provider), provider.GetService<StartPlan>() ?? new StartPlan()));
         services.TryAddSingleton(static provider => provider.GetRequiredService<NodeStarter>().Node);
         services.TryAddEnumerable(ServiceDescriptor.Singleton<IHostedService, HostedNodeService>());
         return services;

@@ -15,10 +15,10 @@ public sealed class NodeStarter : IAsyncDisposable
     private INode? _created;
     private volatile bool _disposed;
 
-    internal NodeStarter(NodeOptions options)
+    internal NodeStarter(NodeOptions options, StartPlan plan)
     {
         _options = options;
-        _plan = new StartPlan { Created = node => Volatile.Write(ref _created, node) };
+        _plan = plan with { Created = node => Volatile.Write(ref _created, node) };
         Node = new ContainerNode(this);
     }
 

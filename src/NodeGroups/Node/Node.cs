@@ -242,7 +242,7 @@ public sealed class Node : INode
             options.LoggerFactory.CreateLogger(LogCategories.Calls),
             caller => (transport as IInspectableTransport)?.ProvenNameOf(caller));
         CallArrivals arrivals = new(loop, settings.Id);
-        PendingCalls calls = new(loop.Flush);
+        PendingCalls calls = new(time.Platform, loop.Flush);
         MemberHistory history = new(time, 5 * settings.Membership.ProbeInterval);
         NoticeLog notices = new(logger, transport, time, () => all.View.Members.Count, history);
         loop.Attach(new RuntimeEffects(loop, transport, groups, subscriptions, dispatcher, arrivals, calls, notices));
@@ -288,7 +288,7 @@ public sealed class Node : INode
             _ = Ledgers.EndServicesAsync();
         }
 
-        RuntimeDiagnostics.Remove(Measured);
+        RuntimeDiagnostics.Remove(Id);
         Task closing = Context.Transport.DisposeAsync().AsTask();
         await shutdown.BoundAsync(closing, EndPart.Transport, "the transport").ConfigureAwait(false);
         Runtime.Close();

@@ -1,4 +1,3 @@
-using System.Buffers.Binary;
 using Microsoft.Extensions.Logging;
 using NodeGroups.Protocol;
 using NodeGroups.Runtime;
@@ -18,12 +17,17 @@ internal static class NodeStart
         ArgumentNullException.ThrowIfNull(options);
         (ClusterSecurity? security, NodeAddress? advertise) = StartCheck.Run(options);
         cancellationToken.ThrowIfCancellationRequested();
-        NodeId id = NodeId.Create(new DeterministicRandom(DrawSeed()));
+        NodeId id = NodeId.Create(new DeterministicRandom(plan.Platform.DrawSeed()));
         options = options.Copy();
-        NodeTime time = NodeTime.Of(options.TimeProvider);
+        NodeTime time = NodeTime.Of(options.TimeProvider, plan.Platform);
         NodeLoggerFactory loggers = new(options.LoggerFactory, $"{options.Name}({id.ToShortString()})", time);
         (options.TimeProvider, options.LoggerFactory) = (time, loggers);
         WarnOfOptions(options, security);
+        if (!time.FollowsPlatformClock)
+        {
+            NodeLog.NoFlowControl(loggers.CreateLogger(LogCategories.Node));
+        }
+
         (options.Security, options.Advertise) = (security, advertise);
         Node? node = null;
         SeedFinder? seeds = null;
@@ -96,7 +100,7 @@ internal static class NodeStart
         Func<string, string?> environment = Environment.GetEnvironmentVariable;
         if (!StartCheck.UsesTcp(options))
         {
-            if (options.TransportFactory is not InMemoryNetwork && SecurityChoice.HasKey(environment))
+            if (options.TransportFactory is not IInProcessNetwork && SecurityChoice.HasKey(environment))
             {
                 TransportLog.KeyNotForTransport(logger);
             }
@@ -127,7 +131,7 @@ internal static class NodeStart
             { Port: 0 } advertise => advertise.WithPort(listensAt.Port),
             { } advertise => advertise,
         },
-        RandomSeed = options.RandomSeed ?? DrawSeed(),
+        RandomSeed = options.RandomSeed ?? plan.Platform.DrawSeed(),
         Seeds = [.. options.Seeds],
         AwaitsSeeds = options.SeedSources.Count > 0,
         JoinTimeout = options.JoinTimeout,
@@ -135,7 +139,7 @@ internal static class NodeStart
         Membership = options.Membership,
         Gossip = options.Gossip,
         RunBytes = Math.Min(options.Transport.FrameBytes, SendLane.LargestChunkBytes) - 1024,
-        AwaitsReceipts = time.IsSystem,
+        AwaitsReceipts = time.FollowsPlatformClock,
         AllOptions = options.GroupDefaults.ToGossip(),
     };
 
@@ -251,15 +255,4 @@ internal static class NodeStart
     /// created.</summary>
     private static Member? FindOther(Node? node, NodeAddress address, NodeId id) =>
         node?.All.View.Members.FirstOrDefault(member => member.Address == address && member.Id != id);
-
-    /// <summary>Draws a random number from a GUID. This does not load the cryptography library, which would take longer
-    /// than to create a node.</summary>
-    private static ulong DrawSeed()
-    {
-        Span<byte> bits = stackalloc byte[2 * sizeof(ulong)];
-        Guid.NewGuid().TryWriteBytes(bits);
-
-        // Six bits of a GUID are fixed, at different places of the two halves.
-        return BinaryPrimitives.ReadUInt64LittleEndian(bits) ^ BinaryPrimitives.ReadUInt64LittleEndian(bits[8..]);
-    }
 }

@@ -56,7 +56,7 @@ internal sealed class StartCheck(NodeOptions options)
         }
 
         return (given ?? configured?.Security) is null or { Source: PlainTextSource }
-            || options.TransportFactory is InMemoryNetwork
+            || options.TransportFactory is IInProcessNetwork
             ? given
             : throw new NodeOptionsException(
                 ["Security is only for TCP: remove it, or the TransportFactory, which must encrypt by itself."]);

@@ -1,4 +1,5 @@
 using NodeGroups.Protocol;
+using NodeGroups.Runtime;
 using NodeGroups.Transport;
 
 namespace NodeGroups;
@@ -6,6 +7,9 @@ namespace NodeGroups;
 /// <summary>How the library itself starts a node, beside the application's options.</summary>
 internal sealed record StartPlan
 {
+    /// <summary>Gets what the node takes from its process.</summary>
+    public Platform Platform { get; init; } = ProcessPlatform.Instance;
+
     /// <summary>Gets the resolver of host names.</summary>
     public HostResolver Resolver { get; init; } = HostResolver.Default;
 

@@ -9,8 +9,7 @@ internal static class StatusReader
 {
     public static NodeStatus Read(Node node, int callbacks)
     {
-        long used = GC.GetTotalMemory(forceFullCollection: false);
-        long total = Math.Max(used, GC.GetGCMemoryInfo().TotalCommittedBytes); // 0 before the first collection
+        (int processId, long used, long total) = node.Runtime.Platform.ReadFigures();
         IReadOnlyList<GroupName> groups = node.Groups.Names;
         return new NodeStatus
         {
@@ -18,7 +17,7 @@ internal static class StatusReader
             Name = node.Name,
             Address = node.Address,
             Uptime = node.Runtime.Uptime,
-            ProcessId = Environment.ProcessId,
+            ProcessId = processId,
             RuntimeVersion = RuntimeInformation.FrameworkDescription,
             Version = AssemblyVersions.Library,
             ApplicationVersion = node.Context.Options.ApplicationVersion ?? AssemblyVersions.Application,

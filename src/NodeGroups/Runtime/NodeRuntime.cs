@@ -40,6 +40,8 @@ internal sealed class NodeRuntime : INodeLoop, IDisposable
 
     public RuntimeEffects Effects { get; private set; } = null!;
 
+    public Platform Platform => _timeProvider.Platform;
+
     public FrameSender Sender { get; }
 
     public SharedRandom Random { get; }

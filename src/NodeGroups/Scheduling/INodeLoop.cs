@@ -11,6 +11,8 @@ internal interface INodeLoop
     /// <summary>When the present batch of inputs started. For code that the loop runs.</summary>
     MonotonicTime BatchStarted { get; }
 
+    Platform Platform { get; }
+
     SharedRandom Random { get; }
 
     /// <summary>Is cancelled when the node has stopped.</summary>

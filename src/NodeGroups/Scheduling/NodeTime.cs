@@ -4,48 +4,61 @@ namespace NodeGroups.Runtime;
 
 /// <summary>The clock of a node: the application's, made safe.</summary>
 /// <remarks>
-/// If the application's clock throws or goes back, time stands still until it is ahead again, and the system's timers
-/// replace those that it refuses. Timers run outside the execution context in which they are created, so that a node
-/// started inside an activity does not trace them as part of it. They round up to whole milliseconds, as the system
-/// cuts off the rest.
+/// If the application's clock throws or goes back, time stands still until it is ahead again, and the platform's
+/// timers replace those that it refuses. Timers run outside the execution context in which they are created, so that a
+/// node started inside an activity does not trace them as part of it. They round up to whole milliseconds, as the
+/// system cuts off the rest.
 /// </remarks>
 internal sealed class NodeTime : TimeProvider
 {
-    private static readonly long s_sharedOrigin = System.GetTimestamp();
-
     private readonly TimeProvider _application;
     private long _latest;
     private int _hasFailed;
 
-    private NodeTime(TimeProvider application)
+    private NodeTime(TimeProvider application, Platform platform)
     {
         _application = application;
+        Platform = platform;
+        IsPlatformClock = application == platform.Clock;
+        long before = platform.Clock.GetTimestamp();
         _latest = application.GetTimestamp();
         TimestampFrequency = application.TimestampFrequency;
+        FollowsPlatformClock = TimestampFrequency == platform.Clock.TimestampFrequency
+            && before <= _latest && _latest <= platform.Clock.GetTimestamp();
     }
+
+    public Platform Platform { get; }
 
     /// <summary>Reports the first failure; null for no report.</summary>
     public ILogger? Logger { get; set; }
 
-    /// <summary>Whether this is the system's clock.</summary>
-    public bool IsSystem => _application == System;
+    /// <summary>Whether this is the platform's clock itself.</summary>
+    public bool IsPlatformClock { get; }
+
+    /// <summary>Whether the timestamps are those of the platform's clock, also behind a wrapper of the application. Any
+    /// other clock may stand still until a test advances it.</summary>
+    public bool FollowsPlatformClock { get; }
 
     public override TimeZoneInfo LocalTimeZone => _application.LocalTimeZone;
 
     public override long TimestampFrequency { get; }
 
     /// <summary>Wraps a clock once.</summary>
-    public static NodeTime Of(TimeProvider time) => time as NodeTime ?? new NodeTime(time);
+    /// <param name="time">The clock.</param>
+    /// <param name="platform">The platform; null for that of the process.</param>
+    public static NodeTime Of(TimeProvider time, Platform? platform = null) =>
+        time as NodeTime ?? new NodeTime(time, platform ?? ProcessPlatform.Instance);
 
-    /// <summary>Gets a timestamp as a time that is the same for all nodes of this process; null if the clock is the
-    /// application's.</summary>
-    public TimeSpan? ToShared(long timestamp) => IsSystem ? System.GetElapsedTime(s_sharedOrigin, timestamp) : null;
+    /// <summary>Gets a timestamp as a time that is the same for all nodes of the platform; null if the clock has
+    /// timestamps of its own.</summary>
+    public TimeSpan? ToShared(long timestamp) =>
+        FollowsPlatformClock ? GetElapsedTime(Platform.ClockOrigin, timestamp) : null;
 
     public override long GetTimestamp()
     {
-        if (_application == System)
+        if (IsPlatformClock)
         {
-            return System.GetTimestamp();
+            return _application.GetTimestamp();
         }
 
         long latest = Volatile.Read(ref _latest);
@@ -83,7 +96,7 @@ internal sealed class NodeTime : TimeProvider
         catch (Exception exception)
         {
             Report(exception);
-            return System.GetUtcNow();
+            return Platform.Clock.GetUtcNow();
         }
     }
 
@@ -95,12 +108,12 @@ internal sealed class NodeTime : TimeProvider
         try
         {
             ITimer timer = _application.CreateTimer(callback, state, dueTime, period);
-            return _application == System ? timer : new SafeTimer(this, timer, callback, state);
+            return IsPlatformClock ? timer : new SafeTimer(this, timer, callback, state);
         }
         catch (Exception exception)
         {
             Report(exception);
-            return System.CreateTimer(callback, state, dueTime, period);
+            return Platform.Clock.CreateTimer(callback, state, dueTime, period);
         }
         finally
         {
@@ -140,7 +153,7 @@ internal sealed class NodeTime : TimeProvider
             catch (Exception exception)
             {
                 time.Report(exception);
-                _inner = System.CreateTimer(callback, state, dueTime, period);
+                _inner = time.Platform.Clock.CreateTimer(callback, state, dueTime, period);
                 return true;
             }
         }

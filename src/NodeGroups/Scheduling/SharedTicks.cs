@@ -24,7 +24,7 @@ internal sealed class SharedTicks
     /// <returns>Ends the checks when disposed.</returns>
     public static IDisposable Start(TimeProvider time, TimeSpan period, Action check)
     {
-        if (time is not NodeTime { IsSystem: true })
+        if (time is not NodeTime { IsPlatformClock: true, Platform: ProcessPlatform })
         {
             return time.CreateTimer(static state => ((Action)state!)(), check, period, period);
         }

@@ -8,14 +8,13 @@ internal readonly struct ThreadTurn : ICriticalNotifyCompletion
 {
     private const int Operations = 1024;
 
-    [ThreadStatic]
-    private static int s_operations;
-
     public bool IsCompleted => false;
 
-    /// <summary>Counts an operation of this thread, and returns whether others should have their turn.</summary>
-    public static bool IsDue() =>
-        ++s_operations % Operations == 0
+    /// <summary>Counts an operation, and returns whether others should have their turn.</summary>
+    /// <param name="operations">The count of one node. Threads may overwrite each other's steps, which only moves a
+    /// turn.</param>
+    public static bool IsDue(ref int operations) =>
+        ++operations % Operations == 0
         && Thread.CurrentThread.IsThreadPoolThread && ThreadPool.PendingWorkItemCount > 0;
 
     public ThreadTurn GetAwaiter() => this;

@@ -31,6 +31,7 @@ internal sealed class WorkQueue<T> : IThreadPoolWorkItem
     private static readonly TimeSpan s_oldCommands = TimeSpan.FromMicroseconds(200);
 
     private readonly ConcurrentQueue<T> _items = new();
+    private readonly TimeProvider _clock;
     private readonly Action<T> _run;
     private readonly Action _flush;
     private readonly Func<int>? _countAway;
@@ -38,19 +39,21 @@ internal sealed class WorkQueue<T> : IThreadPoolWorkItem
     private int _requested;
 
     /// <summary>Creates an empty queue.</summary>
+    /// <param name="platform">The node's platform.</param>
     /// <param name="run">Runs an item.</param>
     /// <param name="flush">Processes the commands that items have left.</param>
     /// <param name="countAway">Returns how many calls other nodes work on. If there are hardly any, the commands of the
     /// first half of the items are flushed while the second half runs, so that both sides have work. Null to flush all
     /// together.</param>
-    public WorkQueue(Action<T> run, Action flush, Func<int>? countAway = null)
+    public WorkQueue(Platform platform, Action<T> run, Action flush, Func<int>? countAway = null)
     {
+        _clock = platform.Clock;
         _run = run;
         _flush = flush;
         _countAway = countAway;
-        if (PoolWatch.Shared is not null)
+        if (platform.WatchesWorkers)
         {
-            _watch = new WorkWatch(NodeTime.Of(TimeProvider.System), () => !_items.IsEmpty, RequestWorker);
+            _watch = new WorkWatch(NodeTime.Of(_clock, platform), () => !_items.IsEmpty, RequestWorker);
         }
     }
 
@@ -100,7 +103,7 @@ internal sealed class WorkQueue<T> : IThreadPoolWorkItem
         WorkWatch? watched = null;
         try
         {
-            long flushed = TimeProvider.System.GetTimestamp();
+            long flushed = _clock.GetTimestamp();
             int half = FindHalf();
             for (int i = 1; i <= Budget && _items.TryDequeue(out T? item); i++)
             {
@@ -143,10 +146,10 @@ internal sealed class WorkQueue<T> : IThreadPoolWorkItem
 
     private void FlushIfOld(ref long flushed)
     {
-        if (TimeProvider.System.GetElapsedTime(flushed) > s_oldCommands)
+        if (_clock.GetElapsedTime(flushed) > s_oldCommands)
         {
             _flush();
-            flushed = TimeProvider.System.GetTimestamp();
+            flushed = _clock.GetTimestamp();
         }
     }
 

@@ -132,15 +132,15 @@ internal sealed class GroupStates(GroupOptions defaults)
         }
     }
 
-    /// <summary>All groups that the node knows or holds.</summary>
-    public IEnumerable<GroupState> Present => _groups.Values;
+    /// <summary>All groups that the node knows or holds, in an order that is the same in each process.</summary>
+    public IEnumerable<GroupState> Present => _groups.Values.OrderBy(static state => state.Name);
 
     /// <summary>Ends all watchers, as the node has stopped.</summary>
     public void End()
     {
         using (_lock.EnterScope())
         {
-            foreach (GroupState state in _groups.Values)
+            foreach (GroupState state in Present)
             {
                 state.End();
             }

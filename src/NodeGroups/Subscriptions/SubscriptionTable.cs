@@ -156,16 +156,20 @@ internal sealed class SubscriptionTable(GossipSettings settings, TimeProvider ti
             _ended = true;
             _expiry?.Dispose();
             _early.Clear();
-            left = [.. _subscriptions.Values.SelectMany(static subscriptions => subscriptions)];
+            left = [.. FindAll(group: default)];
             _subscriptions.Clear();
         }
 
         Array.ForEach(left, static subscription => subscription.End());
     }
 
-    /// <summary>Returns the subscriptions of a group, or those of all groups if none is named.</summary>
-    private IEnumerable<Subscription> FindAll(GroupName group) =>
-        _subscriptions.Where(topic => group.IsNone || topic.Key.Group == group).SelectMany(static topic => topic.Value);
+    /// <summary>Returns the subscriptions of a group, or those of all groups if none is named. Their order is the
+    /// same in each process, so that a seed repeats a run.</summary>
+    private IEnumerable<Subscription> FindAll(GroupName group) => _subscriptions
+        .Where(topic => group.IsNone || topic.Key.Group == group)
+        .OrderBy(static topic => topic.Key.Group)
+        .ThenBy(static topic => topic.Key.Topic, StringComparer.Ordinal)
+        .SelectMany(static topic => topic.Value);
 
     /// <summary>Finds subscriptions that have just been added, or else keeps a rumor for the first one.</summary>
     private bool TryFind(RumorMessage rumor, [NotNullWhen(true)] out Subscription[]? subscriptions)

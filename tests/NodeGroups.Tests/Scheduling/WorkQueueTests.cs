@@ -16,6 +16,7 @@ internal sealed class WorkQueueTests
         int[] runs = new int[Count];
         using CountdownEvent left = new(Count);
         WorkQueue<int> queue = new(
+            ProcessPlatform.Instance,
             item =>
             {
                 Interlocked.Increment(ref runs[item]);
@@ -37,6 +38,7 @@ internal sealed class WorkQueueTests
         TaskCompletionSource blocked = new(TaskCreationOptions.RunContinuationsAsynchronously);
         TaskCompletionSource last = new(TaskCreationOptions.RunContinuationsAsynchronously);
         WorkQueue<int> queue = new(
+            ProcessPlatform.Instance,
             item =>
             {
                 if (item == 0)
@@ -65,7 +67,8 @@ internal sealed class WorkQueueTests
     [Test]
     public async Task WorkQueue_should_never_run_an_item_on_the_stack_of_its_producer()
     {
-        WorkQueue<TaskCompletionSource<int>> queue = new(item => item.SetResult(t_depth), Nothing);
+        WorkQueue<TaskCompletionSource<int>> queue =
+            new(ProcessPlatform.Instance, item => item.SetResult(t_depth), Nothing);
         TaskCompletionSource<int> ended = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
         t_depth = 1;
@@ -79,7 +82,8 @@ internal sealed class WorkQueueTests
     public async Task WorkQueue_should_run_held_items_when_started()
     {
         using CountdownEvent left = new(3);
-        WorkQueue<int> queue = new(_ => left.Signal(), Nothing);
+        WorkQueue<int> queue =
+            new(ProcessPlatform.Instance, _ => left.Signal(), Nothing);
 
         queue.Start();
         queue.Hold(1);
@@ -99,6 +103,7 @@ internal sealed class WorkQueueTests
         TaskCompletionSource<bool> seen = new(TaskCreationOptions.RunContinuationsAsynchronously);
         WorkQueue<int>? queue = null;
         queue = new WorkQueue<int>(
+            ProcessPlatform.Instance,
             item =>
             {
                 if (item == 0)
@@ -133,6 +138,7 @@ internal sealed class WorkQueueTests
         TaskCompletionSource<(bool Before, bool After)> seen = new(TaskCreationOptions.RunContinuationsAsynchronously);
         WorkQueue<int>? queue = null;
         queue = new WorkQueue<int>(
+            ProcessPlatform.Instance,
             item =>
             {
                 if (item == 1)
@@ -163,6 +169,7 @@ internal sealed class WorkQueueTests
         List<int> flushes = [];
         TaskCompletionSource all = new(TaskCreationOptions.RunContinuationsAsynchronously);
         WorkQueue<int> queue = new(
+            ProcessPlatform.Instance,
             _ => done++,
             () =>
             {
@@ -191,6 +198,7 @@ internal sealed class WorkQueueTests
         using CountdownEvent all = new(Count);
         using CountdownEvent met = new(Count);
         WorkQueue<int> queue = new(
+            ProcessPlatform.Instance,
             _ =>
             {
                 all.Signal();

@@ -1,5 +1,4 @@
 using System.Buffers;
-using System.Security.Cryptography;
 using NodeGroups.Protocol;
 
 namespace NodeGroups;
@@ -7,12 +6,9 @@ namespace NodeGroups;
 /// <summary>The content of a callback's token: its owner, and a secret that identifies it there.</summary>
 internal readonly record struct CallbackToken(NodeId Owner, NodeAddress Address, string Secret)
 {
-    private const int SecretDigits = 32;
+    public const int SecretDigits = 32;
     private static readonly SearchValues<char> s_digits = SearchValues.Create("0123456789abcdef");
     private const int OwnerDigits = 2 * NodeId.SizeInBytes;
-
-    public static CallbackToken Create(NodeId owner, NodeAddress address) =>
-        new(owner, address, RandomNumberGenerator.GetHexString(SecretDigits, lowercase: true));
 
     /// <exception cref="ArgumentException">The text is not a token.</exception>
     public static CallbackToken Parse(string text)

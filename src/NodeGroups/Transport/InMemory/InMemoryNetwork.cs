@@ -8,7 +8,7 @@ namespace NodeGroups;
 /// Thread-safe.</summary>
 /// <remarks>It behaves like a real transport, with queues, limits, back-pressure and signals. Host names are not
 /// resolved.</remarks>
-public sealed class InMemoryNetwork : ITransportFactory
+public sealed class InMemoryNetwork : ITransportFactory, IInProcessNetwork
 {
     private const int FirstPort = 49_152;
     private readonly Lock _gate = new();

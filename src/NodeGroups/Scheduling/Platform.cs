@@ -1,0 +1,28 @@
+namespace NodeGroups.Runtime;
+
+/// <summary>What a node takes from its process: the clock, chance and figures. Thread-safe.</summary>
+/// <remarks>In production all nodes share <see cref="ProcessPlatform"/>. Each host of a test cluster has its own, so
+/// that the same code runs in both and never asks whether it is simulated.</remarks>
+/// <param name="clock">A clock that runs by itself, never fails and never goes back.</param>
+internal abstract class Platform(TimeProvider clock)
+{
+    public TimeProvider Clock { get; } = clock;
+
+    /// <summary>Gets the timestamp from which all nodes of the platform count, so that they probe together.</summary>
+    public long ClockOrigin { get; } = clock.GetTimestamp();
+
+    /// <summary>Gets what adds threads to the pool while handlers block it; null for nothing.</summary>
+    public abstract PoolWatch? PoolWatch { get; }
+
+    /// <summary>Gets whether queues have a <see cref="WorkWatch"/>, without which their commands do not
+    /// gather.</summary>
+    public abstract bool WatchesWorkers { get; }
+
+    /// <summary>Draws a number for ids and generators. It need not be secret.</summary>
+    public abstract ulong DrawSeed();
+
+    /// <summary>Draws hexadecimal digits, in lower case, that no other node can guess.</summary>
+    public abstract string DrawSecret(int digits);
+
+    public abstract ProcessFigures ReadFigures();
+}

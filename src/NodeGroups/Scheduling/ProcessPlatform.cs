@@ -1,0 +1,39 @@
+using System.Buffers.Binary;
+using System.Security.Cryptography;
+
+namespace NodeGroups.Runtime;
+
+/// <summary>The platform of production: the system's clock, real chance and this process.</summary>
+internal sealed class ProcessPlatform : Platform
+{
+    private ProcessPlatform()
+        : base(TimeProvider.System)
+    {
+    }
+
+    public static ProcessPlatform Instance { get; } = new();
+
+    public override PoolWatch? PoolWatch => PoolWatch.Shared;
+
+    public override bool WatchesWorkers => PoolWatch is not null;
+
+    /// <summary>Draws a random number from a GUID. This does not load the cryptography library, which would take longer
+    /// than to create a node.</summary>
+    public override ulong DrawSeed()
+    {
+        Span<byte> bits = stackalloc byte[2 * sizeof(ulong)];
+        Guid.NewGuid().TryWriteBytes(bits);
+
+        // Six bits of a GUID are fixed, at different places of the two halves.
+        return BinaryPrimitives.ReadUInt64LittleEndian(bits) ^ BinaryPrimitives.ReadUInt64LittleEndian(bits[8..]);
+    }
+
+    public override string DrawSecret(int digits) => RandomNumberGenerator.GetHexString(digits, lowercase: true);
+
+    public override ProcessFigures ReadFigures()
+    {
+        long used = GC.GetTotalMemory(forceFullCollection: false);
+        long total = Math.Max(used, GC.GetGCMemoryInfo().TotalCommittedBytes); // 0 before the first collection
+        return new ProcessFigures(Environment.ProcessId, used, total);
+    }
+}
