@@ -17,6 +17,9 @@ internal sealed class ProcessPlatform : Platform
 
     public override bool WatchesWorkers => PoolWatch is not null;
 
+    public override void StartThread(string name, Action code) =>
+        new Thread(code.Invoke) { IsBackground = true, Name = name }.UnsafeStart();
+
     /// <summary>Draws a random number from a GUID. This does not load the cryptography library, which would take longer
     /// than to create a node.</summary>
     public override ulong DrawSeed()

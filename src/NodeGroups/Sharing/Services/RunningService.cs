@@ -31,6 +31,8 @@ internal sealed class RunningService(ServiceHost host, string name)
 
     private TimeProvider Time => host.Context.Options.TimeProvider;
 
+    private Platform Platform => host.Context.Runtime.Platform;
+
     /// <summary>Abandons a running factory, which may hang, if the ledger states something else by now.</summary>
     public void AbandonOutdated()
     {
@@ -144,7 +146,7 @@ internal sealed class RunningService(ServiceHost host, string name)
     {
         _settingUp = new SetUp(requested, code);
         AbandonOutdated();
-        Exception? failure = await code.RunAsync(ServiceHost.SetUpTimeout, Time).ConfigureAwait(false);
+        Exception? failure = await code.RunAsync(ServiceHost.SetUpTimeout, Time, Platform).ConfigureAwait(false);
         _settingUp = null;
         return failure is OperationCanceledException && code.IsAbandoned
             ? new OperationCanceledException(
@@ -202,7 +204,8 @@ internal sealed class RunningService(ServiceHost host, string name)
         if (registrations.HasActions)
         {
             ServiceCode code = new(_ => registrations.RunActionsAsync(Failed), services, Failed);
-            if (await code.RunAsync(ServiceHost.RemovalTimeout, Time).ConfigureAwait(false) is { } failure)
+            if (await code.RunAsync(ServiceHost.RemovalTimeout, Time, Platform).ConfigureAwait(false)
+                is { } failure)
             {
                 Failed(failure);
             }

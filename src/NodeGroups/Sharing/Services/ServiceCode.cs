@@ -1,3 +1,5 @@
+using NodeGroups.Runtime;
+
 namespace NodeGroups;
 
 /// <summary>One run of a service's own code: its factory or its removal actions. Thread-safe.</summary>
@@ -43,14 +45,14 @@ internal sealed class ServiceCode(
 
     /// <summary>Runs the code, once. Never throws.</summary>
     /// <returns>What the code threw or why it was abandoned; null if it succeeded.</returns>
-    public async Task<Exception?> RunAsync(TimeSpan timeout, TimeProvider time)
+    public async Task<Exception?> RunAsync(TimeSpan timeout, TimeProvider time, Platform platform)
     {
         // Not disposed: callbacks may run long afterwards, and it holds no resources.
         CancellationTokenSource cancellation = new();
 
         // The time-out starts first: the code may block at once.
         Task<Exception?> outcome = _outcome.Task.WaitAsync(timeout, time);
-        Start(cancellation.Token);
+        Start(platform, cancellation.Token);
         Exception? failure;
         try
         {
@@ -70,7 +72,7 @@ internal sealed class ServiceCode(
         return failure;
     }
 
-    private void Start(CancellationToken cancellationToken)
+    private void Start(Platform platform, CancellationToken cancellationToken)
     {
         if (_isAbandoned)
         {
@@ -80,12 +82,7 @@ internal sealed class ServiceCode(
 
         try
         {
-            Thread thread = new(() => _ = RunCodeAsync(cancellationToken))
-            {
-                IsBackground = true,
-                Name = "NodeGroups service",
-            };
-            thread.UnsafeStart();
+            platform.StartThread("NodeGroups service", () => _ = RunCodeAsync(cancellationToken));
         }
         catch (OutOfMemoryException exception)
         {
