@@ -1,0 +1,73 @@
+using System.Diagnostics;
+using System.Runtime.ExceptionServices;
+using ThreadState = System.Threading.ThreadState;
+
+namespace NodeGroups.Testing;
+
+/// <summary>Finds out, from another thread, why the virtual time of a run stands still.</summary>
+/// <remarks>It counts its own checks and the time of the processor, never the time on the wall, so that a busy or
+/// suspended machine fails no run.</remarks>
+/// <param name="thread">The thread of the run.</param>
+internal sealed class ProgressWatch(Thread thread)
+{
+    public static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(100);
+
+    private const int BlockedChecks = 20;
+    private const int StalledChecks = 600;
+    private static readonly TimeSpan s_busyLimit = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan s_interruptLimit = TimeSpan.FromSeconds(10);
+
+    private TimeSpan _elapsed;
+    private TimeSpan _processorAtProgress = Environment.CpuUsage.TotalTime;
+    private int _stalled;
+    private int _blocked;
+
+    /// <summary>Checks the run, once in each <see cref="Interval"/>.</summary>
+    /// <param name="elapsed">Its virtual time.</param>
+    /// <returns>Why it hangs; null if it does not.</returns>
+    public string? Check(TimeSpan elapsed)
+    {
+        TimeSpan processor = Environment.CpuUsage.TotalTime;
+        if (elapsed != _elapsed || Debugger.IsAttached)
+        {
+            (_elapsed, _processorAtProgress, _stalled, _blocked) = (elapsed, processor, 0, 0);
+            return null;
+        }
+
+        _blocked = thread.ThreadState.HasFlag(ThreadState.WaitSleepJoin) ? _blocked + 1 : 0;
+        if (_blocked >= BlockedChecks)
+        {
+            return "A blocking wait holds the only thread of the run, so nothing can end it. Use await instead of "
+                + $"Result, Wait or Sleep.{FindWait()}";
+        }
+
+        if (processor - _processorAtProgress >= s_busyLimit)
+        {
+            return $"The code has computed for {s_busyLimit.TotalSeconds} real seconds while no virtual time has passed. "
+                + "Time passes only when all code waits, so look for a loop that never awaits a timer or a message.";
+        }
+
+        return ++_stalled < StalledChecks ? null
+            : "The run has made no progress for a real minute. Look for a wait for a socket, a process or the console, "
+                + "which a virtual run cannot have. TestCluster.Start gives a cluster in real time.";
+    }
+
+    /// <summary>Interrupts the wait, which makes its thread show its stack. That thread then stays where it is, so that
+    /// the application's handlers never see the interruption.</summary>
+    private string FindWait()
+    {
+        TaskCompletionSource<string> site = new();
+        AppDomain.CurrentDomain.FirstChanceException += OnException;
+        thread.Interrupt();
+        return site.Task.Wait(s_interruptLimit) ? site.Task.Result : string.Empty;
+
+        void OnException(object? sender, FirstChanceExceptionEventArgs thrown)
+        {
+            if (thrown.Exception is ThreadInterruptedException && Thread.CurrentThread == thread)
+            {
+                site.TrySetResult(CallSite.Describe());
+                Thread.Sleep(Timeout.Infinite);
+            }
+        }
+    }
+}

@@ -1,0 +1,86 @@
+namespace NodeGroups.Testing;
+
+/// <summary>The conditions that a scenario waits for, and those that must always hold. Thread-safe.</summary>
+/// <param name="fail">Receives the failure of a condition that must always hold.</param>
+internal sealed class Conditions(Action<Exception> fail)
+{
+    private readonly Lock _lock = new();
+    private Condition[] _conditions = [];
+
+    /// <summary>Adds a condition to wait for.</summary>
+    /// <param name="isMet">The condition.</param>
+    /// <param name="met">Is completed when the condition is met or throws.</param>
+    /// <returns>Removes the condition when disposed.</returns>
+    public IDisposable Await(Func<bool> isMet, TaskCompletionSource met) => Add(() =>
+    {
+        try
+        {
+            return isMet() && met.TrySetResult();
+        }
+        catch (Exception exception)
+        {
+            return met.TrySetException(exception);
+        }
+    });
+
+    /// <summary>Adds a condition that must hold from now on.</summary>
+    /// <param name="holds">The condition.</param>
+    /// <param name="text">Its source text.</param>
+    /// <returns>Removes the condition when disposed.</returns>
+    public IDisposable Require(Func<bool> holds, string text) => Add(() =>
+    {
+        try
+        {
+            if (holds())
+            {
+                return false;
+            }
+
+            fail(new InvalidOperationException($"This must always hold, and does not: {text}"));
+        }
+        catch (Exception exception)
+        {
+            fail(new InvalidOperationException($"This must always hold, and threw: {text}", exception));
+        }
+
+        return true;
+    });
+
+    public void Check()
+    {
+        lock (_lock)
+        {
+            foreach (Condition condition in _conditions)
+            {
+                if (condition.IsSettled())
+                {
+                    condition.Dispose();
+                }
+            }
+        }
+    }
+
+    private Condition Add(Func<bool> isSettled)
+    {
+        Condition condition = new(this, isSettled);
+        lock (_lock)
+        {
+            _conditions = [.. _conditions, condition];
+        }
+
+        return condition;
+    }
+
+    private sealed class Condition(Conditions owner, Func<bool> isSettled) : IDisposable
+    {
+        public Func<bool> IsSettled => isSettled;
+
+        public void Dispose()
+        {
+            lock (owner._lock)
+            {
+                owner._conditions = Array.FindAll(owner._conditions, other => other != this);
+            }
+        }
+    }
+}

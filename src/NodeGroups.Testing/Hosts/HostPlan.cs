@@ -1,0 +1,19 @@
+using Microsoft.Extensions.Hosting;
+using NodeGroups.Protocol;
+
+namespace NodeGroups.Testing;
+
+/// <summary>What a process of a host starts with.</summary>
+/// <param name="Name">The host's name.</param>
+/// <param name="Endpoint">The host's place in the network.</param>
+/// <param name="Configure">Adds the application; null for a node alone.</param>
+/// <param name="Seeds">The seed nodes.</param>
+/// <param name="Random">The generator of this process.</param>
+/// <param name="ClockOffset">Returns how far the host's date and time are ahead.</param>
+internal sealed record HostPlan(
+    string Name,
+    Endpoint Endpoint,
+    Action<IHostApplicationBuilder>? Configure,
+    IReadOnlyList<NodeAddress> Seeds,
+    DeterministicRandom Random,
+    Func<TimeSpan> ClockOffset);

@@ -1,0 +1,45 @@
+using NodeGroups.Protocol;
+using NodeGroups.Runtime;
+
+namespace NodeGroups.Testing;
+
+/// <summary>What the hosts of one test cluster share, in virtual or in real time. Thread-safe.</summary>
+internal sealed class World
+{
+    private readonly TaskCompletionSource<Exception> _failure = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+    /// <summary>Creates a world.</summary>
+    /// <param name="seed">The seed of all chance.</param>
+    /// <param name="clock">The clock.</param>
+    /// <param name="transcript">The transcript.</param>
+    public World(int seed, TimeProvider clock, Transcript transcript)
+    {
+        Seed = seed;
+        Clock = clock;
+        Transcript = transcript;
+        Random = new DeterministicRandom((ulong)seed);
+        Network = new TestNetwork(clock, Random.Split("network"), transcript);
+    }
+
+    public int Seed { get; }
+
+    public TimeProvider Clock { get; }
+
+    public Transcript Transcript { get; }
+
+    /// <summary>Gets the root of all generators. It is only split, so that one part's draws move no other's.</summary>
+    public DeterministicRandom Random { get; }
+
+    public TestNetwork Network { get; }
+
+    /// <summary>Gets the platform that gives the hosts threads; null in virtual time, which has only one.</summary>
+    public Platform? Threads { get; init; }
+
+    /// <summary>Gets the first failure that happened outside the scenario's own code.</summary>
+    public Task<Exception> Failure => _failure.Task;
+
+    public void Fail(Exception failure) => _failure.TrySetResult(failure);
+
+    /// <summary>Writes what the scenario does.</summary>
+    public void Log(string text) => Transcript.Write(Transcript.Scenario, text);
+}

@@ -1,0 +1,201 @@
+using NodeGroups.Protocol;
+using NodeGroups.Transport;
+
+namespace NodeGroups.Testing;
+
+/// <summary>An address with which a transport exchanges frames: their queue, the dial and the connection. It signals
+/// what the TCP transport would. The network's lock guards it.</summary>
+internal sealed class TransportPeer(TestTransport owner, NodeAddress address)
+{
+    /// <summary>The time after which the system repeats a dial that has no answer.</summary>
+    private static readonly TimeSpan s_dialRepeat = TimeSpan.FromSeconds(1);
+
+    private ITimer? _dial;
+    private ITimer? _stall;
+    private NodeId _lastId;
+
+    public TestTransport Owner => owner;
+
+    public SendQueue Queue { get; } = new(owner.Limits, owner.Counters);
+
+    public ConnectionEnd? Connection { get; private set; }
+
+    /// <summary>Gets why the last dial failed; null if it succeeded.</summary>
+    public string? Problem { get; private set; }
+
+    /// <summary>Gets whether all frames have arrived or were dropped.</summary>
+    public bool IsIdle => Queue.IsEmpty && Connection is null or { Wire.IsEmpty: true };
+
+    /// <summary>Sends the frames that wait, or dials for them.</summary>
+    public void Flush()
+    {
+        if (Connection is not { Wire: { } wire })
+        {
+            if (!Queue.IsEmpty && _dial is null)
+            {
+                Dial(owner.Clock.GetTimestamp(), TimeSpan.Zero);
+            }
+
+            return;
+        }
+
+        while (wire.HasRoom && Queue.TryTake(out SendChunk chunk))
+        {
+            Stop(ref _stall);
+            owner.Counters.Sent(chunk.Frames, chunk.Length);
+            wire.Send(chunk);
+        }
+
+        if (!Queue.IsEmpty)
+        {
+            _stall ??= After(owner.Limits.WriteTimeout, () => Lose(PeerSignal.TimedOut));
+        }
+
+        owner.OnProgress();
+    }
+
+    /// <summary>Breaks the connection and signals it. Frames that wait get a new one.</summary>
+    public void Lose(PeerSignal signal)
+    {
+        if (Connection is not null)
+        {
+            Disconnect(PeerSignal.Reset, dropsFrames: true);
+            owner.Inbox.Signal(new Peer(_lastId, address), signal);
+            Flush();
+            owner.OnProgress();
+        }
+    }
+
+    /// <inheritdoc cref="IInspectableTransport.Abandon"/>
+    public void Abandon(NodeId dead)
+    {
+        if (_lastId == dead || _lastId.IsNone)
+        {
+            Queue.DropBulk(TransportDropReason.Unreachable);
+            Disconnect(PeerSignal.Reset, dropsFrames: true);
+            Flush();
+        }
+    }
+
+    /// <summary>Ends for good, as the transport closes.</summary>
+    /// <param name="signal">What the other node receives; <see cref="PeerSignal.None"/> if the machine is gone, and
+    /// with it the frames on their way.</param>
+    public void Close(PeerSignal signal)
+    {
+        Stop(ref _dial);
+        Queue.Drop(TransportDropReason.Closed);
+        Disconnect(signal, dropsFrames: signal == PeerSignal.None);
+    }
+
+    private static void Stop(ref ITimer? timer)
+    {
+        timer?.Dispose();
+        timer = null;
+    }
+
+    private void Disconnect(PeerSignal signal, bool dropsFrames)
+    {
+        Stop(ref _stall);
+        Connection?.Close(signal, dropsFrames);
+        Connection = null;
+    }
+
+    /// <summary>Looks for the answer to a dial, a round trip after a pause.</summary>
+    private void Dial(long started, TimeSpan pause) =>
+        _dial = After(pause + (2 * owner.Network.DrawLatency()), () => EndDial(started));
+
+    private void EndDial(long started)
+    {
+        Stop(ref _dial);
+        Endpoint? target = owner.Network.Find(address);
+        if (target is not null && !(owner.Endpoint.Reaches(target) && target.Reaches(owner.Endpoint)))
+        {
+            if (owner.Clock.GetElapsedTime(started) < owner.Limits.DialTimeout)
+            {
+                Dial(started, s_dialRepeat);
+                return;
+            }
+
+            FailDial(PeerSignal.TimedOut, "it did not answer in time.");
+        }
+        else if (target?.Listener is not { } listener)
+        {
+            FailDial(PeerSignal.Refused, "nothing listens there.");
+        }
+        else if (listener == owner)
+        {
+            FailDial(PeerSignal.Self, IInspectableTransport.IsThisNode);
+        }
+        else if (listener.ClusterId != owner.ClusterId)
+        {
+            FailDial(
+                PeerSignal.Rejected,
+                $"refused: {HandshakeException.WrongCluster(listener.ClusterId, owner.ClusterId).Answer}");
+        }
+        else
+        {
+            Connect(listener);
+        }
+    }
+
+    private void FailDial(PeerSignal signal, string problem)
+    {
+        Problem = problem;
+        owner.Counters.DialFailed();
+        Queue.Drop(TransportDropReason.Unreachable);
+        owner.Inbox.Signal(new Peer(_lastId, address), signal, problem);
+        owner.OnProgress();
+    }
+
+    private void Connect(TestTransport listener)
+    {
+        // Only a node's own dial proves that another node has taken the address.
+        if (!_lastId.IsNone && _lastId != listener.Self.Id)
+        {
+            owner.Inbox.Signal(new Peer(_lastId, address), PeerSignal.Replaced);
+        }
+
+        TransportPeer accepting = listener.GetPeer(owner.LocalAddress);
+        (ConnectionEnd mine, ConnectionEnd theirs) = ConnectionEnd.Connect(this, accepting);
+        owner.Counters.Dialled();
+        listener.Counters.Accepted();
+        Attach(mine);
+        accepting.Attach(theirs);
+    }
+
+    private void Attach(ConnectionEnd end)
+    {
+        if (Connection is not null)
+        {
+            Disconnect(PeerSignal.Reset, dropsFrames: true);
+            owner.Inbox.Signal(new Peer(_lastId, address), PeerSignal.Reset);
+        }
+
+        Stop(ref _dial);
+        (Connection, _lastId, Problem) = (end, end.Other.Owner.Self.Id, null);
+        owner.Inbox.Signal(end.Other.Owner.Self, PeerSignal.Connected);
+        Flush();
+    }
+
+    /// <summary>Sets the timer of the dial or of a stalled write. It runs on the node's clock, so that it waits while
+    /// the process is paused.</summary>
+    private ITimer After(TimeSpan time, Action action)
+    {
+        ITimer? timer = null;
+        return timer = owner.Clock.CreateTimer(
+            _ =>
+            {
+                lock (owner.Network.Lock)
+                {
+                    // A real timer can fire while it is stopped.
+                    if (timer == _dial || timer == _stall)
+                    {
+                        action();
+                    }
+                }
+            },
+            null,
+            time,
+            Timeout.InfiniteTimeSpan);
+    }
+}

@@ -1,0 +1,36 @@
+namespace NodeGroups.Testing;
+
+/// <summary>Explains where two runs of one seed part.</summary>
+internal static class RunDifference
+{
+    private const string Advice =
+        "Something takes time or chance from elsewhere. Look for DateTime.UtcNow, Stopwatch, Guid.NewGuid, "
+        + "Random.Shared, a socket, a thread, or a loop over a ConcurrentDictionary or over hash codes of strings.";
+
+    /// <returns>A failed result that ends where the runs part; null if they are alike.</returns>
+    public static RunResult? Find(RunResult one, RunResult other)
+    {
+        if (one.Hash == other.Hash && one.Elapsed == other.Elapsed && one.Failure is null == other.Failure is null)
+        {
+            return null;
+        }
+
+        // Both may have dropped their oldest lines.
+        long first = Math.Max(one.Lines.FirstOrDefault().Number, other.Lines.FirstOrDefault().Number);
+        TranscriptLine[] ones = [.. one.Lines.SkipWhile(line => line.Number < first)];
+        TranscriptLine[] others = [.. other.Lines.SkipWhile(line => line.Number < first)];
+        int alike = ones.Zip(others).TakeWhile(static pair => pair.First == pair.Second).Count();
+        (string mine, string theirs) = (TextAt(ones, alike), TextAt(others, alike));
+        string place = mine == theirs
+            ? $"The hosts sent different frames before this line:{FailureText.Indent(mine)}"
+            : $"The first line that differs:{FailureText.Indent(mine)}{FailureText.Indent(theirs)}";
+        return one with
+        {
+            Lines = ones[..alike],
+            Failure = $"Two runs of this seed differ. {place}{Environment.NewLine}{Advice}",
+        };
+    }
+
+    private static string TextAt(TranscriptLine[] lines, int index) =>
+        index < lines.Length ? lines[index].Text : "(the end of the run)";
+}

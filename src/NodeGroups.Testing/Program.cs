@@ -1,0 +1,115 @@
+using System.Collections;
+using System.Diagnostics;
+using System.Text;
+
+namespace NodeGroups.Testing;
+
+/// <summary>The process of virtual runs. A test starts it, or a person with the replay command.</summary>
+internal static class Program
+{
+    private const string DebuggerSwitch = "--wait-for-debugger";
+    private const int Passed = 0;
+    private const int Failed = 1;
+    private const int Usage = 2;
+
+    /// <summary>The time that handlers of the process's exit may take, such as those that write coverage.</summary>
+    private static readonly TimeSpan s_exitLimit = TimeSpan.FromSeconds(30);
+
+    private static void Main(string[] arguments)
+    {
+        int code;
+        try
+        {
+            Isolate();
+            code = (arguments is [RunSettings.ResultsSwitch, string file] ? Serve(file) : Replay(arguments))
+                ? Passed
+                : Failed;
+        }
+        catch (Exception exception) when (exception is FormatException or PlatformNotSupportedException)
+        {
+            Console.Error.WriteLine(exception.Message);
+            code = Usage;
+        }
+
+        // Neither a thread of the application nor one of its handlers may keep the process.
+        StartThread(static () =>
+        {
+            Thread.Sleep(s_exitLimit);
+            Process.GetCurrentProcess().Kill();
+        });
+        Environment.Exit(code);
+    }
+
+    /// <summary>Leaves the pool one thread, and removes the variables that would configure the nodes.</summary>
+    private static void Isolate()
+    {
+        ThreadPool.SetMinThreads(1, 1);
+        ThreadPool.SetMaxThreads(1, 1);
+        ThreadPool.GetMaxThreads(out int threads, out _);
+        if (threads != 1)
+        {
+            throw new PlatformNotSupportedException(
+                $"A virtual run needs a thread pool with one thread, but this one keeps {threads}. Set "
+                + "DOTNET_ThreadPool_ForceMinWorkerThreads and DOTNET_ThreadPool_ForceMaxWorkerThreads to 1.");
+        }
+
+        foreach (DictionaryEntry variable in Environment.GetEnvironmentVariables())
+        {
+            if (variable.Key is string name && name.StartsWith("NODEGROUPS_", StringComparison.OrdinalIgnoreCase))
+            {
+                Environment.SetEnvironmentVariable(name, null);
+            }
+        }
+    }
+
+    /// <summary>Runs the request of a test, and writes the results into a file.</summary>
+    private static bool Serve(string file)
+    {
+        BinaryReader input = new(Console.OpenStandardInput());
+        RunRequest request =
+            RunRequest.Parse([.. Enumerable.Range(0, input.ReadInt32()).Select(_ => input.ReadString())]);
+        Console.SetIn(TextReader.Null);
+        using BinaryWriter results = new(
+            new FileStream(file, FileMode.Create, FileAccess.Write, FileShare.Delete), Encoding.UTF8);
+        StartThread(() =>
+        {
+            // The input ends only when the test's process has died.
+            input.BaseStream.CopyTo(Stream.Null);
+            File.Delete(file);
+            Process.GetCurrentProcess().Kill();
+        });
+
+        // The first run is compared with another, so it keeps all its lines.
+        int reported = 0;
+        return Run(
+            request,
+            result => (reported++ == 0 || result.Failure is not null ? result : result.Shorten()).Write(results),
+            echo: null);
+    }
+
+    /// <summary>Runs the request of a person, and prints the transcripts and the results.</summary>
+    private static bool Replay(string[] arguments)
+    {
+        TextWriter output = Console.Out;
+        RunRequest request = RunRequest.Parse([.. arguments.Where(static argument => argument != DebuggerSwitch)]);
+        if (arguments.Contains(DebuggerSwitch))
+        {
+            output.WriteLine($"Attach your debugger to the process {Environment.ProcessId} (dotnet).");
+            while (!Debugger.IsAttached)
+            {
+                Thread.Sleep(ProgressWatch.Interval);
+            }
+        }
+
+        return Run(request, Print, output);
+
+        void Print(RunResult result) => output.WriteLine(result.Failure is null
+            ? $"Seed {result.Seed} passed at {Transcript.Format(result.Elapsed)}."
+            : $"{Environment.NewLine}{FailureText.Describe(result with { Lines = [] }, replayCommand: null)}");
+    }
+
+    private static bool Run(RunRequest request, Action<RunResult> report, TextWriter? echo) =>
+        new RunSeries(request.Seeds, request.Scenario.Load<TestCluster>(request.Argument), report, echo).Run();
+
+    private static void StartThread(ThreadStart work) => new Thread(work) { IsBackground = true }.Start();
+}

@@ -1,0 +1,93 @@
+using System.Buffers.Binary;
+using System.Globalization;
+using System.Runtime.InteropServices;
+using NodeGroups.Protocol;
+
+namespace NodeGroups.Testing;
+
+/// <summary>Records a run: its latest lines, and a hash of all lines and frames. Thread-safe.</summary>
+/// <param name="elapsed">Returns the time since the run started.</param>
+/// <param name="echo">Receives each line at once; null for nothing.</param>
+internal sealed class Transcript(Func<TimeSpan> elapsed, TextWriter? echo = null)
+{
+    /// <summary>The number of lines that are kept, so that a long run needs no more memory than a short one.</summary>
+    public const int LineLimit = 10_000;
+
+    /// <summary>The source of the scenario's own lines.</summary>
+    public const string Scenario = "test";
+
+    private const int LastOwnLines = 20;
+    private const int LastLibraryLines = 8;
+
+    private readonly Lock _lock = new();
+    private readonly Queue<TranscriptLine> _lines = new();
+    private long _count;
+    private ulong _hash;
+
+    public ulong Hash => Volatile.Read(ref _hash);
+
+    public TranscriptLine[] Lines
+    {
+        get
+        {
+            lock (_lock)
+            {
+                return [.. _lines];
+            }
+        }
+    }
+
+    /// <summary>Returns a time as hours, minutes, seconds and milliseconds.</summary>
+    public static string Format(TimeSpan time) =>
+        string.Create(CultureInfo.InvariantCulture, $@"{(long)time.TotalHours:00}:{time:mm\:ss\.fff}");
+
+    /// <summary>Returns the lines that explain a failure best. Nodes write many in a fault, which must not displace
+    /// those of the application.</summary>
+    public static IEnumerable<string> ChooseLast(IReadOnlyList<TranscriptLine> lines) =>
+        lines.Where(static line => !line.IsOfLibrary).TakeLast(LastOwnLines)
+            .Concat(lines.Where(static line => line.IsOfLibrary).TakeLast(LastLibraryLines))
+            .OrderBy(static line => line.Number)
+            .Select(static line => line.Text);
+
+    public void Write(string source, string text, bool isOfLibrary = false)
+    {
+        string line = PrintableText.From($"{Format(elapsed())} {source}: {text.ReplaceLineEndings(" | ")}");
+        lock (_lock)
+        {
+            Add(MemoryMarshal.AsBytes(line.AsSpan()));
+            if (_lines.Count == LineLimit)
+            {
+                _lines.Dequeue();
+            }
+
+            _lines.Enqueue(new TranscriptLine(_count++, line, _hash, isOfLibrary));
+            echo?.WriteLine(line);
+        }
+    }
+
+    /// <summary>Adds frames to the hash, with the time at which they are sent.</summary>
+    public void Record(ReadOnlySpan<byte> frames)
+    {
+        lock (_lock)
+        {
+            _hash = DeterministicRandom.Mix(_hash + (ulong)elapsed().Ticks);
+            Add(frames);
+        }
+    }
+
+    private void Add(ReadOnlySpan<byte> bytes)
+    {
+        ulong hash = _hash + (ulong)bytes.Length;
+        for (; bytes.Length >= sizeof(ulong); bytes = bytes[sizeof(ulong)..])
+        {
+            hash = DeterministicRandom.Mix(hash ^ BinaryPrimitives.ReadUInt64LittleEndian(bytes));
+        }
+
+        foreach (byte rest in bytes)
+        {
+            hash = DeterministicRandom.Mix(hash ^ rest);
+        }
+
+        _hash = hash;
+    }
+}

@@ -1,0 +1,54 @@
+using Microsoft.Extensions.Logging;
+
+namespace NodeGroups.Testing;
+
+/// <summary>Writes the log of a host's process into the transcript.</summary>
+internal sealed class TranscriptLoggers(Transcript transcript, string host) : ILoggerProvider
+{
+    private static readonly string[] s_levels = ["trace", "debug", "info", "warning", "error", "critical"];
+
+    private volatile bool _isMuted;
+
+    /// <summary>Drops all further lines, as the process has died.</summary>
+    public void Mute() => _isMuted = true;
+
+    public ILogger CreateLogger(string categoryName) => new Logger(this, IsOfLibrary(categoryName));
+
+    public void Dispose()
+    {
+    }
+
+    private static bool IsOfLibrary(string category) => category is LogCategories.Node or LogCategories.Transport
+        or LogCategories.Groups or LogCategories.Calls or LogCategories.Processes;
+
+    private void Write(LogLevel level, string message, Exception? exception, bool isOfLibrary)
+    {
+        // Without the stack: its frames depend on what the compiler has inlined so far, so two runs would differ.
+        string cause = exception is null ? string.Empty : $" {exception.GetType().Name}: {exception.Message}";
+        if (!_isMuted)
+        {
+            transcript.Write($"{host} {s_levels[(int)level]}", $"{message}{cause}", isOfLibrary);
+        }
+    }
+
+    private sealed class Logger(TranscriptLoggers loggers, bool isOfLibrary) : ILogger
+    {
+        public IDisposable? BeginScope<TState>(TState state)
+            where TState : notnull => null;
+
+        public bool IsEnabled(LogLevel logLevel) => logLevel is >= LogLevel.Trace and < LogLevel.None;
+
+        public void Log<TState>(
+            LogLevel logLevel,
+            EventId eventId,
+            TState state,
+            Exception? exception,
+            Func<TState, Exception?, string> formatter)
+        {
+            if (IsEnabled(logLevel))
+            {
+                loggers.Write(logLevel, formatter(state, exception), exception, isOfLibrary);
+            }
+        }
+    }
+}

@@ -1,0 +1,71 @@
+namespace NodeGroups.Testing;
+
+/// <summary>Turns the results of virtual runs into what a test sees.</summary>
+internal static class Runs
+{
+    public static async Task<TestRun> RunAsync(RunRequest request, CancellationToken cancellationToken)
+    {
+        RunResult result = await RunAloneAsync(request, request.Seeds[0], cancellationToken).ConfigureAwait(false);
+        return result.Failure is null ? new TestRun(result) : throw Fail(result, request);
+    }
+
+    public static async Task<IReadOnlyList<TestRun>> RunManyAsync(
+        RunRequest request, CancellationToken cancellationToken)
+    {
+        using CancellationTokenSource over = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        Task<List<RunResult>> all = RunProcess.RunAsync(request, over.Token);
+        RunResult again;
+        try
+        {
+            again = await RunAloneAsync(request, request.Seeds[0], cancellationToken).ConfigureAwait(false);
+            if (again.Failure is not null)
+            {
+                throw Fail(again, request);
+            }
+        }
+        catch
+        {
+            await over.CancelAsync().ConfigureAwait(false);
+            await ((Task)all).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            throw;
+        }
+
+        List<RunResult> results = await all.ConfigureAwait(false);
+        if (RunDifference.Find(results[0], again) is { } difference)
+        {
+            throw Fail(difference, request);
+        }
+
+        return results[^1].Failure is null
+            ? [.. results.Select(static result => new TestRun(result.Shorten()))]
+            : throw await ExplainAsync(request, results, cancellationToken).ConfigureAwait(false);
+    }
+
+    /// <summary>Repeats the last seed alone. If it then passes, only the same seeds before it can replay it.</summary>
+    private static async Task<TestClusterException> ExplainAsync(
+        RunRequest request, List<RunResult> results, CancellationToken cancellationToken)
+    {
+        RunResult failed = results[^1];
+        RunResult alone = await RunAloneAsync(request, failed.Seed, cancellationToken).ConfigureAwait(false);
+        if (alone.Failure is not null)
+        {
+            return Fail(alone, request);
+        }
+
+        const string hint = "This seed passes when it runs alone. Look for a static field or a file that keeps "
+            + "something from the earlier seeds, or for time or chance that the seed does not decide.";
+        return new TestClusterException(
+            failed with { Failure = $"{hint}{Environment.NewLine}{failed.Failure}" },
+            new RunCommand(request with { Seeds = [.. request.Seeds.Take(results.Count)] }).Replay);
+    }
+
+    private static async Task<RunResult> RunAloneAsync(RunRequest request, int seed, CancellationToken cancellationToken)
+    {
+        List<RunResult> results =
+            await RunProcess.RunAsync(request with { Seeds = [seed] }, cancellationToken).ConfigureAwait(false);
+        return results[0];
+    }
+
+    private static TestClusterException Fail(RunResult result, RunRequest request) =>
+        new(result, new RunCommand(request with { Seeds = [result.Seed] }).Replay);
+}

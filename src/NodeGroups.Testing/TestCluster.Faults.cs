@@ -1,0 +1,152 @@
+using System.Globalization;
+using NodeGroups.Protocol;
+
+namespace NodeGroups.Testing;
+
+/// <content>The faults of the network and of hosts.</content>
+public sealed partial class TestCluster
+{
+    /// <summary>Gets or sets the probability that a frame is lost, from 0 to 1.</summary>
+    /// <value>0 by default.</value>
+    /// <remarks>This is harsher than a real network, where TCP repeats a lost packet. A call whose request or reply is
+    /// lost times out.</remarks>
+    /// <exception cref="ArgumentOutOfRangeException">The value is not from 0 to 1.</exception>
+    public double Loss
+    {
+        get => _world.Network.Loss;
+        set
+        {
+            if (value is not (>= 0 and <= 1))
+            {
+                throw new ArgumentOutOfRangeException(nameof(value), value, "The loss must be from 0 to 1.");
+            }
+
+            _world.Network.Loss = value;
+            _world.Log(string.Create(CultureInfo.InvariantCulture, $"set the loss to {value * 100:0.##} %"));
+        }
+    }
+
+    /// <summary>Gets or sets the mean time that a frame needs from one host to another. The seed varies it by up to a
+    /// quarter for each frame.</summary>
+    /// <value>0.5 milliseconds by default; at most one hour.</value>
+    /// <exception cref="ArgumentOutOfRangeException">The value is negative or above one hour.</exception>
+    public TimeSpan Latency
+    {
+        get => _world.Network.Latency;
+        set
+        {
+            ArgumentOutOfRangeException.ThrowIfLessThan(value, TimeSpan.Zero);
+            ArgumentOutOfRangeException.ThrowIfGreaterThan(value, TimeSpan.FromHours(1));
+            _world.Network.Latency = value;
+            _world.Log(string.Create(CultureInfo.InvariantCulture, $"set the latency to {value.TotalMilliseconds} ms"));
+        }
+    }
+
+    /// <summary>Cuts the network between two hosts, in both directions. Each still reaches all other hosts.</summary>
+    /// <param name="one">A host.</param>
+    /// <param name="other">Another host.</param>
+    /// <remarks>As with TCP, frames wait until the cut heals, and are lost if a node gives the connection up
+    /// before.</remarks>
+    public void Cut(TestHost one, TestHost other) => Cut([Own(one)], [Own(other)]);
+
+    /// <summary>Cuts the network between each host of one side and each of the other, in both directions.</summary>
+    /// <param name="side">Some hosts.</param>
+    /// <param name="otherSide">Other hosts.</param>
+    /// <exception cref="ArgumentException">A side is empty, or a host is on both.</exception>
+    public void Cut(IEnumerable<TestHost> side, IEnumerable<TestHost> otherSide)
+    {
+        ArgumentNullException.ThrowIfNull(side);
+        ArgumentNullException.ThrowIfNull(otherSide);
+        TestHost[] ones = [.. side.Select(host => Own(host, nameof(side)))];
+        TestHost[] others = [.. otherSide.Select(host => Own(host, nameof(otherSide)))];
+        ThrowIfNoSides(ones, others);
+        _world.Log($"cut {string.Join<TestHost>(", ", ones)} | {string.Join<TestHost>(", ", others)}");
+        foreach (TestHost one in ones)
+        {
+            foreach (TestHost other in others)
+            {
+                _world.Network.Cut(one.Endpoint, other.Endpoint);
+                _world.Network.Cut(other.Endpoint, one.Endpoint);
+            }
+        }
+    }
+
+    /// <summary>Cuts one direction between two hosts. An open connection still works in the other direction, but no new
+    /// one can be made.</summary>
+    /// <param name="from">The host whose frames do not arrive.</param>
+    /// <param name="to">The host that does not receive them.</param>
+    public void CutOneWay(TestHost from, TestHost to)
+    {
+        ThrowIfNoSides([Own(from)], [Own(to)]);
+        _world.Log($"cut {from} -> {to}");
+        _world.Network.Cut(from.Endpoint, to.Endpoint);
+    }
+
+    /// <summary>Removes all cuts. <see cref="Loss"/> and <see cref="Latency"/> stay as they are.</summary>
+    public void Heal()
+    {
+        _world.Log("heal all cuts");
+        _world.Network.HealAll();
+    }
+
+    /// <summary>Removes the cuts between two hosts.</summary>
+    /// <param name="one">A host.</param>
+    /// <param name="other">Another host.</param>
+    public void Heal(TestHost one, TestHost other)
+    {
+        _world.Log($"heal {Own(one)} | {Own(other)}");
+        _world.Network.Heal(one.Endpoint, other.Endpoint);
+    }
+
+    /// <summary>Ends a host as a power failure would. Its timers and its network stop, and no <c>finally</c> block
+    /// runs. Other nodes hear nothing, and notice it by their probes.</summary>
+    /// <param name="host">The host.</param>
+    public void Crash(TestHost host)
+    {
+        _world.Log($"crash {Own(host)}");
+        host.Process?.Die(PeerSignal.None);
+        _world.Network.SetSilent(host.Endpoint, true);
+    }
+
+    /// <summary>Ends a host's process as <c>kill -9</c> would. It differs from <see cref="Crash"/> in that the machine
+    /// resets and refuses connections, so other nodes notice it much sooner.</summary>
+    /// <param name="host">The host. If it does not run, nothing happens.</param>
+    public void Kill(TestHost host)
+    {
+        if (Own(host).Process is { HasEnded: false } process)
+        {
+            _world.Log($"kill {host}");
+            process.Die(PeerSignal.Reset);
+            _world.Network.SetSilent(host.Endpoint, false);
+        }
+    }
+
+    /// <summary>Pauses a host's process, as a long garbage collection or a suspended machine would. Its timers and the
+    /// frames for it wait, while its clock runs on. The scenario continues at once.</summary>
+    /// <param name="host">The host. If it does not run, nothing happens.</param>
+    /// <param name="duration">The time after which the process continues; at most 30 days.</param>
+    /// <exception cref="ArgumentOutOfRangeException">The duration is negative or too long.</exception>
+    public void Pause(TestHost host, TimeSpan duration)
+    {
+        ArgumentOutOfRangeException.ThrowIfLessThan(duration, TimeSpan.Zero);
+        ArgumentOutOfRangeException.ThrowIfGreaterThan(duration, TimeSpan.FromDays(30));
+        if (Own(host).Process is { HasEnded: false } process)
+        {
+            _world.Log($"pause {host} for {Testing.Transcript.Format(duration)}");
+            _ = host.PauseAsync(process, duration);
+        }
+    }
+
+    private static void ThrowIfNoSides(TestHost[] ones, TestHost[] others)
+    {
+        if (ones.Length == 0 || others.Length == 0)
+        {
+            throw new ArgumentException("A cut needs a host on each side.");
+        }
+
+        if (ones.Intersect(others).FirstOrDefault() is { } both)
+        {
+            throw new ArgumentException($"The host {both} cannot be on both sides of a cut.");
+        }
+    }
+}

@@ -1,0 +1,279 @@
+using System.Runtime.CompilerServices;
+using Microsoft.Extensions.Hosting;
+using NodeGroups.Protocol;
+
+namespace NodeGroups.Testing;
+
+/// <summary>Hosts that run your application with real nodes, on a network that a test can cut. Thread-safe.</summary>
+/// <remarks><see cref="RunAsync(int, Func{TestCluster, Task}, CancellationToken)"/> runs a scenario in virtual time,
+/// where a seed repeats it exactly. <see cref="Start"/> gives the same cluster in real time.</remarks>
+public sealed partial class TestCluster : IAsyncDisposable
+{
+    /// <summary>The number of other hosts that a node has as seed nodes.</summary>
+    private const int SeedLimit = 8;
+
+    private readonly World _world;
+    private readonly long _started;
+    private readonly Lock _lock = new();
+    private readonly ITimer? _checks;
+    private readonly List<HostProcess>? _processes;
+    private TestHost[] _hosts = [];
+    private bool _hasEnded;
+    private bool _hasReportedFailure;
+
+    /// <summary>Creates a cluster.</summary>
+    /// <param name="world">Its world.</param>
+    /// <param name="checkInterval">In real time, how often conditions are checked. Null in virtual time, whose run
+    /// checks them.</param>
+    internal TestCluster(World world, TimeSpan? checkInterval)
+    {
+        _world = world;
+        _started = world.Clock.GetTimestamp();
+        Random = new Random((int)world.Random.Split("scenario").NextUInt64() & int.MaxValue);
+        Conditions = new Conditions(world.Fail);
+        if (checkInterval is { } interval)
+        {
+            _processes = [];
+            _checks = world.Clock.CreateTimer(_ => Conditions.Check(), null, interval, interval);
+        }
+    }
+
+    /// <summary>Gets the seed of the run.</summary>
+    public int Seed => _world.Seed;
+
+    /// <summary>Gets random numbers that the seed decides, for the scenario and for your application.</summary>
+    /// <remarks>Like any <see cref="System.Random"/>, it is not thread-safe, which matters only in real time.</remarks>
+    public Random Random { get; }
+
+    /// <summary>Gets the cluster's clock, for the scenario and for fakes that belong to no host.</summary>
+    public TimeProvider Clock => _world.Clock;
+
+    /// <summary>Gets the time since the cluster was created.</summary>
+    public TimeSpan Elapsed => Clock.GetElapsedTime(_started);
+
+    /// <summary>Gets all hosts in the order of their first start, also those that no longer run.</summary>
+    public IReadOnlyList<TestHost> Hosts => Volatile.Read(ref _hosts);
+
+    /// <summary>Gets the latest 10,000 lines of the run so far: the scenario's steps and the hosts' logs.</summary>
+    public IReadOnlyList<string> Transcript => [.. _world.Transcript.Lines.Select(static line => line.Text)];
+
+    /// <summary>Gets or sets the virtual time after which the run fails, so that it cannot wait for ever.</summary>
+    /// <value>One hour by default. It has no effect in real time.</value>
+    /// <exception cref="ArgumentOutOfRangeException">The value is not above zero.</exception>
+    public TimeSpan TimeLimit
+    {
+        get;
+        set
+        {
+            ArgumentOutOfRangeException.ThrowIfLessThanOrEqual(value, TimeSpan.Zero);
+            field = value;
+        }
+    } = TimeSpan.FromHours(1);
+
+    /// <summary>Gets or sets whether code may start timers of the system's clock. If one fires, the seed no longer
+    /// repeats the run.</summary>
+    /// <value>False by default: such a timer fails a virtual run at once. It has no effect in real time.</value>
+    public bool AllowsRealTimers { get; set; }
+
+    internal Conditions Conditions { get; }
+
+    /// <summary>Starts a host, whose node joins those of the other hosts.</summary>
+    /// <param name="name">The name of the host and of its node.</param>
+    /// <param name="configure">Adds your application to the host. It runs again for each restart. Null for a node
+    /// alone.</param>
+    /// <returns>The host, once its node has joined and its hosted services have started.</returns>
+    /// <remarks>The host starts empty, without configuration files or variables. After <paramref name="configure"/>,
+    /// the cluster sets the <see cref="TimeProvider"/> and the node's name, address, seed nodes and
+    /// transport.</remarks>
+    /// <exception cref="ArgumentException">The name is not valid, or another host has it.</exception>
+    public async Task<TestHost> StartAsync(string name, Action<IHostApplicationBuilder>? configure = null)
+    {
+        ArgumentNullException.ThrowIfNull(name);
+        if (!NameRules.IsValid(name))
+        {
+            throw new ArgumentException($"A host's name must have {NodeOptionsValidator.NameRule}.", nameof(name));
+        }
+
+        TestHost host;
+        lock (_lock)
+        {
+            ObjectDisposedException.ThrowIf(_hasEnded, this);
+            if (Array.Exists(_hosts, other => other.Name == name))
+            {
+                throw new ArgumentException(
+                    $"There is a host {name} already. Choose another name, or call RestartAsync.", nameof(name));
+            }
+
+            host = new TestHost(_world, name, configure);
+            _hosts = [.. _hosts, host];
+        }
+
+        _world.Log($"start {name}");
+        await StartProcessAsync(host).ConfigureAwait(false);
+        return host;
+    }
+
+    /// <summary>Stops a host in order: its services stop, and its node leaves the cluster.</summary>
+    /// <param name="host">The host. If it does not run, nothing happens.</param>
+    /// <returns>A task that completes when the host has stopped.</returns>
+    public Task StopAsync(TestHost host)
+    {
+        if (Own(host).Process is not { HasEnded: false } process)
+        {
+            return Task.CompletedTask;
+        }
+
+        _world.Log($"stop {host}");
+        return process.StopAsync();
+    }
+
+    /// <summary>Starts a new process on a host, with new services and a new node at the same address. If the host still
+    /// runs, it is stopped first.</summary>
+    /// <param name="host">The host.</param>
+    /// <returns>A task that completes when the node has joined and the hosted services have started.</returns>
+    public async Task RestartAsync(TestHost host)
+    {
+        await StopAsync(host).ConfigureAwait(false);
+        _world.Log($"restart {host}");
+        await StartProcessAsync(host).ConfigureAwait(false);
+    }
+
+    /// <summary>Lets time pass.</summary>
+    /// <param name="time">The time.</param>
+    /// <returns>A task that completes after the time.</returns>
+    /// <exception cref="ArgumentOutOfRangeException">The time is negative.</exception>
+    public async Task DelayAsync(TimeSpan time)
+    {
+        ArgumentOutOfRangeException.ThrowIfLessThan(time, TimeSpan.Zero);
+        await WaitAsync(new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously), time)
+            .ConfigureAwait(false);
+    }
+
+    /// <summary>Lets time pass until a condition is true.</summary>
+    /// <param name="condition">The condition. In virtual time it is checked whenever all work is done, and in real time
+    /// every 10 milliseconds.</param>
+    /// <param name="within">The longest time to wait; null for ten minutes of virtual time, or one of real
+    /// time.</param>
+    /// <param name="text">The condition's source text, which the compiler passes.</param>
+    /// <returns>A task that completes when the condition is true.</returns>
+    /// <exception cref="TimeoutException">The condition did not become true in time.</exception>
+    public async Task UntilAsync(
+        Func<bool> condition, TimeSpan? within = null, [CallerArgumentExpression(nameof(condition))] string text = "")
+    {
+        ArgumentNullException.ThrowIfNull(condition);
+        TimeSpan limit = within ?? TimeSpan.FromMinutes(_checks is null ? 10 : 1);
+        ArgumentOutOfRangeException.ThrowIfLessThan(limit, TimeSpan.Zero, nameof(within));
+        TaskCompletionSource met = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        using IDisposable waiting = Conditions.Await(condition, met);
+        if (!await WaitAsync(met, limit).ConfigureAwait(false))
+        {
+            string lines = _checks is null ? string.Empty : FailureText.DescribeLines(_world.Transcript.Lines);
+            throw new TimeoutException($"This did not become true within {limit}: {text}{lines}");
+        }
+    }
+
+    /// <summary>Requires a condition to be true from now on. The run fails when it is not.</summary>
+    /// <param name="condition">The condition, which is checked as for <see cref="UntilAsync"/>.</param>
+    /// <param name="text">The condition's source text, which the compiler passes.</param>
+    /// <returns>An object that ends the checks when you dispose it.</returns>
+    /// <remarks>In real time, the next wait or the cluster's disposal throws the failure.</remarks>
+    public IDisposable Always(Func<bool> condition, [CallerArgumentExpression(nameof(condition))] string text = "")
+    {
+        ArgumentNullException.ThrowIfNull(condition);
+        return Conditions.Require(condition, text);
+    }
+
+    /// <summary>Writes a line of the scenario into the transcript.</summary>
+    /// <param name="text">The line.</param>
+    public void Log(string text)
+    {
+        ArgumentNullException.ThrowIfNull(text);
+        _world.Log(text);
+    }
+
+    /// <summary>Stops all hosts of a cluster in real time, also crashed ones. A virtual run does not need it.</summary>
+    /// <returns>A task that completes when the hosts have stopped.</returns>
+    /// <exception cref="TestClusterException">The run has failed, and no wait has reported it.</exception>
+    public async ValueTask DisposeAsync()
+    {
+        HostProcess[] processes;
+        lock (_lock)
+        {
+            if (_hasEnded || _processes is null)
+            {
+                return;
+            }
+
+            (_hasEnded, processes) = (true, [.. _processes]);
+        }
+
+        await _checks!.DisposeAsync().ConfigureAwait(false);
+        Conditions.Check();
+        await Task.WhenAll(processes.Select(static process => process.ReleaseAsync())).ConfigureAwait(false);
+        if (!_hasReportedFailure)
+        {
+            ThrowIfFailed();
+        }
+    }
+
+    /// <summary>Ends a virtual run: all processes die, so that none reaches into the next run.</summary>
+    internal void End()
+    {
+        _hasEnded = true;
+        Array.ForEach(_hosts, static host => host.Process?.Die(PeerSignal.None));
+    }
+
+    private Task StartProcessAsync(TestHost host)
+    {
+        lock (_lock)
+        {
+            ObjectDisposedException.ThrowIf(_hasEnded, this);
+            if (host.Process is { HasEnded: false })
+            {
+                throw new InvalidOperationException($"The host {host} is being restarted already.");
+            }
+
+            // A node is its own seed, too, so that it starts alone if no other answers.
+            IEnumerable<TestHost> others = _hosts.Where(other => other != host)
+                .OrderBy(static other => !other.IsRunning).Take(SeedLimit);
+            HostProcess process = host.CreateProcess([host.Address, .. others.Select(static other => other.Address)]);
+            _processes?.Add(process);
+            return process.StartAsync();
+        }
+    }
+
+    /// <summary>Waits for an event, at most for a time.</summary>
+    /// <returns>False if the time is over.</returns>
+    private async Task<bool> WaitAsync(TaskCompletionSource happened, TimeSpan time)
+    {
+        // Not Task.Delay, which drops parts of a millisecond and refuses more than 49 days.
+        using ITimer timer = Clock.CreateTimer(
+            static late => ((TaskCompletionSource)late!).TrySetCanceled(), happened, time, Timeout.InfiniteTimeSpan);
+        await Task.WhenAny(happened.Task, _world.Failure).ConfigureAwait(false);
+        ThrowIfFailed();
+        if (happened.Task.IsCanceled)
+        {
+            return false;
+        }
+
+        await happened.Task.ConfigureAwait(false);
+        return true;
+    }
+
+    private void ThrowIfFailed()
+    {
+        if (_world.Failure.IsCompleted)
+        {
+            _hasReportedFailure = true;
+            Exception cause = _world.Failure.Result;
+            RunResult result = RunResult.Of(Seed, Elapsed, _world.Transcript, FailureText.DescribeCause(cause));
+            throw new TestClusterException(result, replayCommand: null, cause);
+        }
+    }
+
+    private TestHost Own(TestHost host, [CallerArgumentExpression(nameof(host))] string name = "")
+    {
+        ArgumentNullException.ThrowIfNull(host, name);
+        return host.World == _world ? host : throw new ArgumentException($"{host} is a host of another cluster.", name);
+    }
+}

@@ -1,0 +1,31 @@
+namespace NodeGroups.Testing;
+
+/// <summary>A run of a test cluster has failed. The message has the seed, the time, the cause with its stack, the last
+/// lines and the command that replays the run.</summary>
+public sealed class TestClusterException : Exception
+{
+    internal TestClusterException(RunResult result, string? replayCommand, Exception? inner = null)
+        : base(FailureText.Describe(result, replayCommand), inner)
+    {
+        Seed = result.Seed;
+        Elapsed = result.Elapsed;
+        Cause = result.Failure!;
+        ReplayCommand = replayCommand;
+        Transcript = [.. result.Lines.Select(static line => line.Text)];
+    }
+
+    /// <summary>Gets the seed of the run.</summary>
+    public int Seed { get; }
+
+    /// <summary>Gets the time of the failure, since the run started.</summary>
+    public TimeSpan Elapsed { get; }
+
+    /// <summary>Gets the cause with its stack. It is text, as a virtual run has a process of its own.</summary>
+    public string Cause { get; }
+
+    /// <summary>Gets the command that repeats the run; null in real time.</summary>
+    public string? ReplayCommand { get; }
+
+    /// <summary>Gets the last 10,000 lines of the run: the scenario's steps and the hosts' logs.</summary>
+    public IReadOnlyList<string> Transcript { get; }
+}

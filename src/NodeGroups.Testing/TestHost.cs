@@ -1,0 +1,107 @@
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
+using NodeGroups.Protocol;
+
+namespace NodeGroups.Testing;
+
+/// <summary>A machine of a test cluster, which runs your application with a node. It keeps its name, address and clock
+/// when its process is restarted.</summary>
+public sealed class TestHost
+{
+    private readonly Action<IHostApplicationBuilder>? _configure;
+    private ulong _starts;
+    private long _clockOffset;
+    private int _pauses;
+
+    internal TestHost(World world, string name, Action<IHostApplicationBuilder>? configure)
+    {
+        World = world;
+        Name = name;
+        _configure = configure;
+        Endpoint = world.Network.AddEndpoint();
+    }
+
+    /// <summary>Gets the name of the host and of its node.</summary>
+    public string Name { get; }
+
+    /// <summary>Gets the address of the host's node.</summary>
+    public NodeAddress Address => Endpoint.Address;
+
+    /// <summary>Gets whether the application has started, and has not been stopped, crashed or killed since. A paused
+    /// host counts as running.</summary>
+    public bool IsRunning => Process is { IsRunning: true };
+
+    /// <summary>Gets the services of the host's latest process. After a crash, they stay as they were then.</summary>
+    public IServiceProvider Services =>
+        Process?.Services ?? throw new InvalidOperationException($"The application of {Name} has not been built.");
+
+    /// <summary>Gets the node of the host's latest process.</summary>
+    public INode Node => Get<INode>();
+
+    /// <summary>Gets or sets how far the host's date and time are ahead of the cluster's; negative for behind.</summary>
+    /// <value>Zero by default.</value>
+    /// <remarks>It changes <see cref="TimeProvider.GetUtcNow"/>. As on a real machine, timers and timestamps do not
+    /// follow.</remarks>
+    public TimeSpan ClockOffset
+    {
+        get => new(Volatile.Read(ref _clockOffset));
+        set
+        {
+            Volatile.Write(ref _clockOffset, value.Ticks);
+            World.Log($"set the clock of {Name} off by {value}");
+        }
+    }
+
+    internal World World { get; }
+
+    internal Endpoint Endpoint { get; }
+
+    internal HostProcess? Process { get; private set; }
+
+    /// <summary>Returns a service of the host's latest process, or its hosted service of this type.</summary>
+    /// <typeparam name="T">The service's type.</typeparam>
+    /// <returns>The service.</returns>
+    /// <exception cref="InvalidOperationException">The host has no such service, or has stopped.</exception>
+    public T Get<T>()
+        where T : notnull
+    {
+        try
+        {
+            return Services.GetService(typeof(T)) is T service ? service
+                : Services.GetServices<IHostedService>().FirstOrDefault(static one => one is T) is T hosted ? hosted
+                : throw new InvalidOperationException($"The host {Name} has no service of the type {typeof(T)}.");
+        }
+        catch (ObjectDisposedException exception)
+        {
+            throw new InvalidOperationException(
+                $"The host {Name} has stopped, and its services are disposed. Check IsRunning first.", exception);
+        }
+    }
+
+    /// <summary>Returns the host's name.</summary>
+    /// <returns>The name.</returns>
+    public override string ToString() => Name;
+
+    /// <summary>Builds the next process, as the earlier one has ended.</summary>
+    internal HostProcess CreateProcess(IReadOnlyList<NodeAddress> seeds)
+    {
+        DeterministicRandom random = World.Random.Split("hosts").Split(Name).Split(_starts++);
+        Process = new HostProcess(World, new HostPlan(Name, Endpoint, _configure, seeds, random, () => ClockOffset));
+        Volatile.Write(ref _pauses, 0);
+        World.Network.SetSilent(Endpoint, false);
+        return Process;
+    }
+
+    /// <summary>Pauses the process. Pauses that overlap end with the last one.</summary>
+    internal async Task PauseAsync(HostProcess process, TimeSpan duration)
+    {
+        Interlocked.Increment(ref _pauses);
+        process.SetPaused(true);
+        await Task.Delay(duration, World.Clock).ConfigureAwait(false);
+        if (Process == process && Interlocked.Decrement(ref _pauses) == 0 && !process.HasEnded)
+        {
+            World.Log($"{Name} continues");
+            process.SetPaused(false);
+        }
+    }
+}

@@ -1,0 +1,27 @@
+namespace NodeGroups.Testing;
+
+/// <summary>A virtual run that has passed.</summary>
+public sealed class TestRun
+{
+    internal TestRun(RunResult result)
+    {
+        Seed = result.Seed;
+        Elapsed = result.Elapsed;
+        Hash = result.Hash;
+        Transcript = [.. result.Lines.Select(static line => line.Text)];
+    }
+
+    /// <summary>Gets the seed.</summary>
+    public int Seed { get; }
+
+    /// <summary>Gets the virtual time that the scenario took.</summary>
+    public TimeSpan Elapsed { get; }
+
+    /// <summary>Gets a hash of all lines and frames, with their times. Two runs with one hash took the same
+    /// course.</summary>
+    /// <remarks>It can change with the version of .NET or of NodeGroups, so do not assert a fixed value.</remarks>
+    public ulong Hash { get; }
+
+    /// <summary>Gets the last 10,000 lines of the run: the scenario's steps and the hosts' logs.</summary>
+    public IReadOnlyList<string> Transcript { get; }
+}

@@ -1,0 +1,109 @@
+using NodeGroups.Runtime;
+
+namespace NodeGroups.Testing;
+
+/// <summary>One run of a scenario in virtual time. It is created and runs on the only thread of the pool.</summary>
+/// <remarks>The pool is the scheduler, as <c>ConfigureAwait(false)</c> would leave any other. With one thread, its
+/// order is the same each time. Whenever it has no work, <see cref="Step"/> checks the conditions and then moves the
+/// time to the next timer.</remarks>
+internal sealed class VirtualRun
+{
+    private readonly Thread _thread = Thread.CurrentThread;
+    private readonly VirtualClock _clock;
+    private readonly World _world;
+    private readonly TestCluster _cluster;
+    private RunResult? _result;
+
+    /// <summary>Creates a run.</summary>
+    /// <param name="seed">The seed.</param>
+    /// <param name="echo">Receives each line of the transcript at once; null for nothing.</param>
+    public VirtualRun(int seed, TextWriter? echo)
+    {
+        _clock = new VirtualClock(OnOtherThread);
+        _world = new World(seed, _clock, new Transcript(() => _clock.Elapsed, echo));
+        _cluster = new TestCluster(_world, checkInterval: null);
+        Watch = new ProgressWatch(_thread);
+        BufferPool.ReplaceShared(_clock);
+        Console.SetOut(new ConsoleLines(_world.Transcript));
+    }
+
+    public TimeSpan Elapsed => _clock.Elapsed;
+
+    public ProgressWatch Watch { get; }
+
+    /// <summary>Gets the result; null while the run goes on.</summary>
+    public RunResult? Result => Volatile.Read(ref _result);
+
+    public async Task StartAsync(Func<TestCluster, Task> scenario)
+    {
+        try
+        {
+            await scenario(_cluster).ConfigureAwait(false);
+            _cluster.Conditions.Check();
+            End(failure: null);
+        }
+        catch (Exception exception)
+        {
+            End(FailureText.DescribeCause(exception));
+        }
+    }
+
+    /// <summary>Takes the next step, as the pool has no work.</summary>
+    public void Step()
+    {
+        _cluster.Conditions.Check();
+        if (_world.Failure.IsCompleted)
+        {
+            End(failure: null);
+        }
+        else if (ThreadPool.PendingWorkItemCount > 0)
+        {
+            // A condition was met, and the scenario continues at this time.
+        }
+        else if (Elapsed > _cluster.TimeLimit)
+        {
+            End($"The scenario has not ended within {_cluster.TimeLimit} of virtual time. If it needs longer, raise "
+                + "cluster.TimeLimit. Otherwise it awaits something that does not happen, such as a call on a crashed "
+                + "host or real input.");
+        }
+        else if (!_clock.FireNext())
+        {
+            End("The scenario awaits something that nothing in the run can complete: no work waits and no timer is "
+                + "set. A virtual run does not wait for sockets, processes or other threads.");
+        }
+    }
+
+    /// <summary>Sets the result, unless there is one. Any thread may call this.</summary>
+    /// <param name="failure">The cause; null if the scenario has passed. An earlier failure of the world wins.</param>
+    public void End(string? failure)
+    {
+        if (Result is null)
+        {
+            failure = _world.Failure.IsCompleted ? FailureText.DescribeCause(_world.Failure.Result) : failure;
+            Interlocked.CompareExchange(ref _result, RunResult.Of(_world.Seed, Elapsed, _world.Transcript, failure), null);
+        }
+    }
+
+    /// <inheritdoc cref="TestCluster.End"/>
+    public void Close() => _cluster.End();
+
+    /// <summary>Fails the run if its own code has started a timer of the system's clock.</summary>
+    public void OnRealTimer()
+    {
+        if (Thread.CurrentThread == _thread && !_cluster.AllowsRealTimers && Result is null)
+        {
+            End("A real timer was started, which does not follow virtual time. Pass it the TimeProvider of the host's "
+                + "services, or cluster.Clock in a scenario. If it never has to fire, set cluster.AllowsRealTimers."
+                + CallSite.Describe());
+        }
+    }
+
+    private void OnOtherThread()
+    {
+        if (Result is null)
+        {
+            End("Another thread used a node or the virtual clock, so no seed could repeat the run. Use Task.Run "
+                + $"instead of a thread of your own or TaskCreationOptions.LongRunning.{CallSite.Describe()}");
+        }
+    }
+}
