@@ -1,0 +1,104 @@
+using System.CommandLine;
+using System.Diagnostics;
+using NodeGroups.Experiments;
+using NodeGroups.Testing;
+
+namespace NodeGroups.Campaign;
+
+/// <summary>The campaign: many seeds of <see cref="FaultScenario"/>.</summary>
+internal static class FaultsCommand
+{
+    /// <summary>The seeds of one process. A failure ends its process, and the rest of its seeds get a new one.</summary>
+    private const int BatchSeeds = 100;
+
+    public static Command Create()
+    {
+        Option<int[]> seeds = Declare.Parsed("--seeds", "The seeds, as A..B. The default is 1..20.", ParseSeeds);
+        Option<double> minutes = Declare.Positive("--minutes", "The virtual minutes of each seed.", 10, 1440);
+        Option<bool> twice = Declare.Flag("--twice", "Runs each seed in a second process, too, and compares the hashes.");
+        Option<int> failures = Declare.Number("--failures", "The failures after which to stop.", 1, 1, 10_000);
+        Option<int> processes = Declare.Number("--processes", "The processes that run at a time.", 2, 1, 256);
+        Command command = new("faults", "Runs services, schedules, callbacks, calls and messages under random faults.")
+        {
+            seeds, minutes, twice, failures, processes,
+        };
+        command.SetAction(arguments => RunAsync(
+            arguments.GetValue(seeds) ?? [.. Enumerable.Range(1, 20)],
+            new Settings(
+                FaultPlan.Dense(arguments.GetValue(minutes)),
+                arguments.GetValue(twice),
+                arguments.GetValue(failures),
+                arguments.GetValue(processes))).GetAwaiter().GetResult());
+        return command;
+    }
+
+    private static int[] ParseSeeds(string text)
+    {
+        string[] ends = text.Split("..", 2);
+        int first = Declare.ParseNumber("--seeds", ends[0], 0, 1_000_000_000);
+        int last = Declare.ParseNumber("--seeds", ends[^1], first, first + 1_000_000);
+        return [.. Enumerable.Range(first, last - first + 1)];
+    }
+
+    private static async Task<int> RunAsync(int[] seeds, Settings settings)
+    {
+        long started = Stopwatch.GetTimestamp();
+        (int passed, int failed, long ticks) = (0, 0, 0);
+        using CancellationTokenSource enough = new();
+        ParallelOptions limits = new() { MaxDegreeOfParallelism = settings.Processes, CancellationToken = enough.Token };
+        int batchSeeds = Math.Clamp(seeds.Length / settings.Processes, 1, BatchSeeds);
+        await Parallel.ForEachAsync(seeds.Chunk(batchSeeds), limits, RunBatchAsync)
+            .ContinueWith(static all => all.Exception?.Handle(static _ => false), TaskScheduler.Default);
+        Console.WriteLine(
+            $"{passed} seeds passed{(settings.IsTwice ? " with the same hash in two processes" : string.Empty)}, "
+            + $"{failed} failed: {new TimeSpan(ticks).TotalHours:0.#} virtual hours "
+            + $"in {Stopwatch.GetElapsedTime(started).TotalSeconds:0} s");
+        return failed == 0 ? 0 : 1;
+
+        async ValueTask RunBatchAsync(int[] batch, CancellationToken cancellationToken)
+        {
+            try
+            {
+                IReadOnlyList<TestRun> runs = await RunSeedsAsync(batch, settings.Plan, cancellationToken);
+                IReadOnlyList<TestRun> again = !settings.IsTwice ? runs
+                    : [.. (await RunSeedsAsync([.. batch.Reverse()], settings.Plan, cancellationToken)).Reverse()];
+                foreach ((TestRun run, TestRun other) in runs.Zip(again))
+                {
+                    if (run.Hash != other.Hash)
+                    {
+                        await ReportAsync($"Seed {run.Seed} has another hash in a second process.");
+                        continue;
+                    }
+
+                    Interlocked.Increment(ref passed);
+                    Interlocked.Add(ref ticks, run.Elapsed.Ticks);
+                }
+            }
+            catch (TestClusterException failure)
+            {
+                await ReportAsync(failure.Message);
+                int index = Array.IndexOf(batch, failure.Seed);
+                Interlocked.Add(ref passed, settings.IsTwice ? 0 : index);
+                if (index + 1 < batch.Length)
+                {
+                    await RunBatchAsync(batch[(index + 1)..], cancellationToken);
+                }
+            }
+        }
+
+        async Task ReportAsync(string failure)
+        {
+            Console.WriteLine($"{failure}{Environment.NewLine}");
+            if (Interlocked.Increment(ref failed) >= settings.Failures)
+            {
+                await enough.CancelAsync();
+            }
+        }
+    }
+
+    private static Task<IReadOnlyList<TestRun>> RunSeedsAsync(
+        int[] seeds, FaultPlan plan, CancellationToken cancellationToken) =>
+        TestCluster.RunManyAsync(seeds, plan, FaultScenario.RunAsync, cancellationToken);
+
+    private sealed record Settings(FaultPlan Plan, bool IsTwice, int Failures, int Processes);
+}

@@ -1,0 +1,18 @@
+// Tests the library with NodeGroups.Testing: whole nodes under random faults, in virtual time.
+using System.CommandLine;
+using NodeGroups.Campaign;
+using NodeGroups.Experiments;
+
+RootCommand root = new("Runs whole nodes with an application in virtual time, and checks what the manual promises.")
+{
+    FaultsCommand.Create(), YearCommand.Create(), LossCommand.Create(), SpeedCommand.Create(),
+};
+try
+{
+    return CommandRunner.Run(CommandRunner.Parse(root, args), Console.Out, Console.Error);
+}
+catch (NodeGroups.Testing.TestClusterException failure)
+{
+    Console.WriteLine(failure.Message);
+    return 1;
+}
