@@ -1,4 +1,3 @@
-using System.Buffers;
 using System.Runtime.CompilerServices;
 
 namespace NodeGroups.Protocol;
@@ -13,15 +12,12 @@ public static class NameRules
     /// <summary>The longest name, in characters.</summary>
     public const int LengthLimit = 128;
 
-    private static readonly SearchValues<char> s_characters =
-        SearchValues.Create("ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789._-:");
-
     /// <summary>Returns whether a text is a name.</summary>
     /// <param name="name">The text.</param>
     /// <returns>True if it follows the rule.</returns>
     public static bool IsValid(ReadOnlySpan<char> name) =>
         name.Length is > 0 and <= LengthLimit && char.IsAsciiLetterOrDigit(name[0])
-        && !name.ContainsAnyExcept(s_characters);
+        && AsciiText.HasOnlyLettersDigitsAnd(name, "._-:");
 
     /// <summary>Throws if a text is not a name.</summary>
     /// <param name="name">The text.</param>

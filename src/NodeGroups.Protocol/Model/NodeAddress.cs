@@ -1,4 +1,3 @@
-using System.Buffers;
 using System.ComponentModel;
 using System.Diagnostics.CodeAnalysis;
 using System.Globalization;
@@ -18,11 +17,6 @@ public readonly struct NodeAddress : IEquatable<NodeAddress>, IComparable<NodeAd
 {
     /// <summary>The longest host, in characters: the limit of a DNS name.</summary>
     public const int HostLengthLimit = 253;
-
-    private static readonly SearchValues<char> s_characters =
-        SearchValues.Create("ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789.-_:%");
-
-    private static readonly SearchValues<char> s_ipv4Characters = SearchValues.Create("0123456789.");
 
     private readonly string? _host;
 
@@ -111,7 +105,7 @@ public readonly struct NodeAddress : IEquatable<NodeAddress>, IComparable<NodeAd
         }
 
         // Templates that serve both IP versions put an IPv4 address into brackets, too.
-        bool isIpv4 = host.Count('.') == 3 && !host.ContainsAnyExcept(s_ipv4Characters);
+        bool isIpv4 = host.Count('.') == 3 && AsciiText.HasOnlyDigitsAndDots(host);
         if ((host.Contains(':') != bracketed && !isIpv4) || !IsHost(host))
         {
             return false;
@@ -206,6 +200,6 @@ public readonly struct NodeAddress : IEquatable<NodeAddress>, IComparable<NodeAd
 
     /// <summary>Returns whether a text is a valid host.</summary>
     internal static bool IsHost(ReadOnlySpan<char> host) =>
-        host.Length is > 0 and <= HostLengthLimit && !host.ContainsAnyExcept(s_characters)
+        host.Length is > 0 and <= HostLengthLimit && AsciiText.HasOnlyLettersDigitsAnd(host, ".-_:%")
         && (!host.Contains(':') || Ipv6Text.IsAddress(host));
 }
