@@ -1,17 +1,18 @@
 using System.Diagnostics;
-using System.IO.Pipelines;
+using System.Diagnostics.CodeAnalysis;
 
 namespace NodeGroups.Processes;
 
 /// <summary>Reads standard input on a thread of its own, so that a busy thread pool does not delay it. The system
 /// closes the pipe when the parent's process ends. If this process is still running after a limit, it is killed.
 /// </summary>
+[SuppressMessage("Design", "CA1001", Justification = "The buffer holds only memory, and lives as long as the process.")]
 internal sealed class ParentWatch
 {
     /// <summary>How long this process may run after the end of its input.</summary>
     public static readonly TimeSpan EndLimit = TimeSpan.FromSeconds(4);
 
-    private readonly Pipe _pipe = new();
+    private readonly InputBuffer _received = new();
     private readonly bool _endsGroup;
     private volatile bool _hasEnded;
 
@@ -21,7 +22,7 @@ internal sealed class ParentWatch
     public bool HasEnded => _hasEnded;
 
     /// <summary>The messages of the parent.</summary>
-    public Stream Stream => _pipe.Reader.AsStream();
+    public Stream Stream => _received;
 
     /// <summary>Starts the thread.</summary>
     /// <param name="input">Standard input.</param>
@@ -39,7 +40,7 @@ internal sealed class ParentWatch
         byte[] buffer = new byte[4096];
         while (Read(input, buffer) is > 0 and int count)
         {
-            _pipe.Writer.WriteAsync(buffer.AsMemory(0, count)).AsTask().GetAwaiter().GetResult();
+            _received.Add(buffer.AsSpan(0, count));
         }
 
         _hasEnded = true;
@@ -48,7 +49,7 @@ internal sealed class ParentWatch
             AppDomain.CurrentDomain.ProcessExit += static (_, _) => ProcessGroup.KillIfShared();
         }
 
-        _pipe.Writer.Complete();
+        _received.End();
         using ManualResetEventSlim never = new();
         never.Wait(EndLimit);
         if (_endsGroup)
