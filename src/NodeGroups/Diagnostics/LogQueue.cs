@@ -12,6 +12,7 @@ internal sealed class LogQueue
     private readonly Channel<Item> _waiting =
         Channel.CreateBounded<Item>(new BoundedChannelOptions(Limit) { SingleReader = true });
 
+    private volatile bool _isUsed;
     private long _lost;
     private volatile string? _problem;
 
@@ -24,6 +25,7 @@ internal sealed class LogQueue
     /// <param name="write">Writes the line. May throw.</param>
     public void Add(NodeLogger logger, Action write)
     {
+        _isUsed = true;
         if (!_waiting.Writer.TryWrite(new Item(logger, write, ExecutionContext.Capture())))
         {
             Lose("the logger is slower than the node");
@@ -33,6 +35,11 @@ internal sealed class LogQueue
     /// <summary>Waits until all lines are written, or the time limit is over.</summary>
     public async Task FlushAsync(TimeSpan limit, TimeProvider time)
     {
+        if (!_isUsed)
+        {
+            return;
+        }
+
         TaskCompletionSource written = new(TaskCreationOptions.RunContinuationsAsynchronously);
         Task added = _waiting.Writer.WriteAsync(new Item(null, written.SetResult, null)).AsTask();
         await Task.WhenAll(added, written.Task).WaitAsync(limit, time)
@@ -79,5 +86,5 @@ internal sealed class LogQueue
     }
 
     /// <summary>A line that waits, or the end of a flush, which has no logger.</summary>
-    private readonly record struct Item(NodeLogger? Logger, Action Write, ExecutionContext? Context);
+    private sealed record Item(NodeLogger? Logger, Action Write, ExecutionContext? Context);
 }
