@@ -8,23 +8,25 @@ namespace NodeGroups.Protocol.Groups;
 /// live group.</remarks>
 internal sealed class GroupTable(NodeId self, GroupGossipOptions allOptions)
 {
-    private readonly SortedDictionary<GroupName, Entry> _entries = new()
+    // By text: the runtime has this collection compiled for classes, and would compile it at each start for a struct.
+    private readonly SortedDictionary<string, Entry> _entries = new(StringComparer.Ordinal)
     {
-        [GroupName.All] = new Entry { Options = allOptions },
-        [GroupName.Local] = new Entry { Options = allOptions },
+        [GroupName.All.Value] = new Entry(GroupName.All) { Options = allOptions },
+        [GroupName.Local.Value] = new Entry(GroupName.Local) { Options = allOptions },
     };
 
     private ulong _retiredVersion;
 
     /// <summary>Gets a view, or null.</summary>
-    public GroupView? Find(GroupName group) => _entries.TryGetValue(group, out Entry? entry) ? entry.View : null;
+    public GroupView? Find(GroupName group) => _entries.TryGetValue(group.Value, out Entry? entry) ? entry.View : null;
 
     /// <summary>The live groups that this node has joined, in the order of their names.</summary>
-    public GroupName[] Joined => [.. _entries.Where(pair => pair.Value.IsJoined).Select(pair => pair.Key)];
+    public GroupName[] Joined =>
+        Array.ConvertAll([.. _entries.Values.Where(static entry => entry.IsJoined)], static entry => entry.Name);
 
     /// <summary>Returns whether a group is new, and this node has joined and defined too many others.</summary>
     public bool IsFull(GroupName group) => !TakesPart(group)
-        && _entries.Count(static pair => pair.Value.IsJoined || pair.Value.Defined is not null)
+        && _entries.Values.Count(static entry => entry.IsJoined || entry.Defined is not null)
             >= ProtocolLimits.GroupsPerMember;
 
     /// <summary>Joins a live group, or changes its options.</summary>
@@ -43,7 +45,8 @@ internal sealed class GroupTable(NodeId self, GroupGossipOptions allOptions)
     /// <returns>Whether there was one.</returns>
     public bool Leave(GroupName group, bool defined)
     {
-        if (!_entries.TryGetValue(group, out Entry? entry) || !(defined ? entry.Defined is not null : entry.IsJoined))
+        if (!_entries.TryGetValue(group.Value, out Entry? entry)
+            || !(defined ? entry.Defined is not null : entry.IsJoined))
         {
             return false;
         }
@@ -70,7 +73,7 @@ internal sealed class GroupTable(NodeId self, GroupGossipOptions allOptions)
     /// <returns>Whether this node knows the group.</returns>
     public bool Configure(GroupName group, GroupGossipOptions options)
     {
-        if (!_entries.TryGetValue(group, out Entry? entry))
+        if (!_entries.TryGetValue(group.Value, out Entry? entry))
         {
             return false;
         }
@@ -80,11 +83,11 @@ internal sealed class GroupTable(NodeId self, GroupGossipOptions allOptions)
     }
 
     /// <summary>Returns whether this node takes part in a group's gossip.</summary>
-    public bool TakesPart(GroupName group) => _entries.TryGetValue(group, out Entry? entry)
+    public bool TakesPart(GroupName group) => _entries.TryGetValue(group.Value, out Entry? entry)
         && (group.IsReserved || entry.IsJoined || entry.Defined is not null);
 
     /// <summary>Gets the options of a known group.</summary>
-    public GroupGossipOptions OptionsOf(GroupName group) => _entries[group].Options;
+    public GroupGossipOptions OptionsOf(GroupName group) => _entries[group.Value].Options;
 
     /// <summary>Builds every view, and returns the changes in the order of names.</summary>
     public List<GroupViewChange> Rebuild(MemberTable table)
@@ -114,8 +117,9 @@ internal sealed class GroupTable(NodeId self, GroupGossipOptions allOptions)
         }
 
         List<GroupViewChange> changes = [];
-        foreach ((GroupName group, Entry entry) in _entries.ToArray())
+        foreach (Entry entry in _entries.Values.ToArray())
         {
+            GroupName group = entry.Name;
             Member[] members = group == GroupName.All ? table.Present
                 : group == GroupName.Local ? table.Find(self) is { IsPresent: true } own ? [own] : []
                 : entry.Defined is not null ? Resolve(entry.Defined, table)
@@ -129,7 +133,7 @@ internal sealed class GroupTable(NodeId self, GroupGossipOptions allOptions)
             if (members.Length == 0 && !TakesPart(group))
             {
                 _retiredVersion = Math.Max(_retiredVersion, entry.View?.Version ?? 0);
-                _entries.Remove(group);
+                _entries.Remove(group.Value);
             }
         }
 
@@ -194,16 +198,18 @@ internal sealed class GroupTable(NodeId self, GroupGossipOptions allOptions)
 
     private Entry Ensure(GroupName group)
     {
-        if (!_entries.TryGetValue(group, out Entry? entry))
+        if (!_entries.TryGetValue(group.Value, out Entry? entry))
         {
-            _entries.Add(group, entry = new Entry { Options = allOptions });
+            _entries.Add(group.Value, entry = new Entry(group) { Options = allOptions });
         }
 
         return entry;
     }
 
-    private sealed class Entry
+    private sealed class Entry(GroupName name)
     {
+        public GroupName Name => name;
+
         public required GroupGossipOptions Options { get; set; }
 
         public bool IsJoined { get; set; }

@@ -22,7 +22,7 @@ internal sealed class LedgerKeeper
     private readonly ScheduleSlots _slots;
     private readonly LedgerComparer _comparer;
     private readonly Lock _lock = new();
-    private readonly SortedDictionary<GroupName, SharedGroup> _groups = [];
+    private readonly SortedDictionary<string, SharedGroup> _groups = new(StringComparer.Ordinal);
     private readonly Dictionary<GroupName, Task> _closing = [];
     private readonly ConcurrentDictionary<GroupName, bool> _catchingUp = new() { [GroupName.All] = true };
     private long _lastSchedule;
@@ -83,11 +83,12 @@ internal sealed class LedgerKeeper
                 return null;
             }
 
-            if (!_groups.TryGetValue(name, out SharedGroup? shared) && _context.Node.Groups.Find(name) is { } group)
+            if (!_groups.TryGetValue(name.Value, out SharedGroup? shared)
+                && _context.Node.Groups.Find(name) is { } group)
             {
                 Task predecessor = _closing.GetValueOrDefault(name, Task.CompletedTask);
                 shared = new SharedGroup(_context, group, Catalogue, _slots, predecessor, _logger);
-                _groups.Add(name, shared);
+                _groups.Add(name.Value, shared);
             }
 
             return shared;
@@ -106,7 +107,7 @@ internal sealed class LedgerKeeper
         HasCaughtUp(name);
         lock (_lock)
         {
-            if (!_groups.Remove(name, out SharedGroup? shared))
+            if (!_groups.Remove(name.Value, out SharedGroup? shared))
             {
                 return;
             }
