@@ -9,7 +9,8 @@ namespace NodeGroups.Protocol.Calls;
 internal sealed class CallNumberWindow(int size)
 {
     private const int PageSize = 4096;
-    private static readonly ulong[] s_full = [.. Enumerable.Repeat(ulong.MaxValue, PageSize / 64)];
+    private static readonly ulong[] s_full =
+        Array.ConvertAll(new ulong[PageSize / 64], static _ => ulong.MaxValue);
 
     private readonly ulong[]?[] _pages = new ulong[((size + PageSize - 1) / PageSize) + 1][];
     private ulong _topPage;

@@ -39,8 +39,19 @@ internal sealed class MemberTable(int limit)
         _byAddress[address] is [.., var latest] ? Find(latest) : null;
 
     /// <summary>Gets the present members with an address, except one, in the order of their arrival.</summary>
-    public List<Member> Others(NodeAddress address, NodeId except) =>
-        [.. _byAddress[address].Where(id => id != except).Select(id => Find(id)!)];
+    public List<Member> Others(NodeAddress address, NodeId except)
+    {
+        List<Member> others = [];
+        foreach (NodeId id in _byAddress[address])
+        {
+            if (id != except)
+            {
+                others.Add(Find(id)!);
+            }
+        }
+
+        return others;
+    }
 
     /// <summary>Sets a record.</summary>
     /// <remarks>In a full table, a new member replaces the one that has been gone longest. If there is none, a member

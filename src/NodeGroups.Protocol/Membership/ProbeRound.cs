@@ -32,7 +32,7 @@ internal sealed class ProbeRound(NodeId self, MemberTable table, DeterministicRa
 
             IsComplete |= _members.Length > 0;
             _next = 0;
-            _members = [.. table.Present.Where(member => member.Id != self).Select(member => member.Id)];
+            _members = Array.ConvertAll(Array.FindAll(table.Present, member => member.Id != self), member => member.Id);
             random.Shuffle(_members.AsSpan());
         }
 

@@ -16,7 +16,7 @@ internal sealed class SeedNodes(MachineSettings settings)
     /// <summary>The number of found seed nodes to contact at a time.</summary>
     private const int ContactLimit = 3;
 
-    private readonly List<NodeAddress> _others = [.. OthersIn(settings.Seeds, settings.Address)];
+    private readonly List<NodeAddress> _others = OthersIn(settings.Seeds, settings.Address);
     private readonly HashSet<NodeAddress> _refusing = [];
     private readonly TimeSpan _wait = TimeSpan.Min(settings.JoinTimeout / 2, LongestWait);
     private bool _isSeed = settings.Seeds.Contains(settings.Address);
@@ -54,7 +54,7 @@ internal sealed class SeedNodes(MachineSettings settings)
     /// few.</summary>
     public List<NodeAddress> Take(MemberTable table)
     {
-        List<NodeAddress> missing = [.. _others.Where(seed => table.FindPresent(seed) is null)];
+        List<NodeAddress> missing = _others.FindAll(seed => table.FindPresent(seed) is null);
         if (!_areFound || missing.Count <= ContactLimit)
         {
             return missing;
@@ -97,8 +97,20 @@ internal sealed class SeedNodes(MachineSettings settings)
         }
     }
 
-    private static IEnumerable<NodeAddress> OthersIn(IEnumerable<NodeAddress> seeds, NodeAddress own) =>
-        seeds.Where(seed => seed != own && !seed.IsNone).Distinct();
+    private static List<NodeAddress> OthersIn(IReadOnlyList<NodeAddress> seeds, NodeAddress own)
+    {
+        List<NodeAddress> others = [];
+        HashSet<NodeAddress> seen = [own];
+        for (int i = 0; i < seeds.Count; i++)
+        {
+            if (!seeds[i].IsNone && seen.Add(seeds[i]))
+            {
+                others.Add(seeds[i]);
+            }
+        }
+
+        return others;
+    }
 
     /// <summary>Returns whether a host is an IP address or <c>localhost</c>. Other names can stand for several
     /// nodes.</summary>

@@ -111,7 +111,8 @@ internal sealed class SuspicionTracker(MembershipSettings settings)
             expired.Add(suspicion);
         }
 
-        return expired.OrderBy(static suspicion => suspicion.Order).Select(static suspicion => suspicion.Id);
+        expired.Sort(static (one, other) => one.Order.CompareTo(other.Order));
+        return Array.ConvertAll([.. expired], static suspicion => suspicion.Id);
     }
 
     private Suspicion? Find(NodeId id) => _suspicions.GetValueOrDefault(id);

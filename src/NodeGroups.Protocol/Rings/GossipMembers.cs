@@ -29,7 +29,7 @@ internal sealed class GossipMembers
     public GossipMembers(GroupView view, NodeId self, GossipMembers? former)
     {
         _view = view;
-        _members = [.. view.Members.Where(IsAddressable).Select(static member => member.ToPeer())];
+        _members = Array.ConvertAll([.. view.Members.Where(IsAddressable)], static member => member.ToPeer());
         _states = Array.ConvertAll(
             _members, peer => former?.IndexOf(peer.Id) is >= 0 and int before ? former._states[before] : 0);
         _streams = former?._streams is not { } streams ? null : Array.ConvertAll(

@@ -75,7 +75,7 @@ internal sealed class FloorQueries(GroupScope group, RepairPartners partners)
     /// <summary>Makes an attempt.</summary>
     public void Ask(MonotonicTime now)
     {
-        if (_attempts >= AttemptsBeforeTrust && _asked.Length > 0 && _asked.All(_answered.Contains))
+        if (_attempts >= AttemptsBeforeTrust && _asked.Length > 0 && Array.TrueForAll(_asked, _answered.Contains))
         {
             Settle();
             return;
@@ -83,7 +83,7 @@ internal sealed class FloorQueries(GroupScope group, RepairPartners partners)
 
         List<int> members = partners.DrawSeveral(_attempts == 0 ? 1 : Asked);
         members.ForEach(member => group.Effects.Send(member, new FloorsRequest(group.Peers.Group)));
-        _asked = [.. members.Select(member => group.Peers.Members[member].Id)];
+        _asked = Array.ConvertAll([.. members], member => group.Peers.Members[member].Id);
         Next = _attempts < AttemptsLimit && members.Count > 0
             ? now + (group.Delays.RepairInterval * (1 << _attempts++))
             : MonotonicTime.Never;

@@ -56,7 +56,10 @@ internal sealed class GroupPeers(GroupName group, NodeId self)
             _failed.Clear();
         }
 
-        _failed.UnionWith(members.Select(static member => member.Id));
+        foreach (Member member in members)
+        {
+            _failed.Add(member.Id);
+        }
     }
 
     /// <summary>Replaces the view. Members keep the strategy's state.</summary>

@@ -40,8 +40,18 @@ internal sealed class RepairPartners(GroupPeers peers, ConnectedPeers connected,
     public List<int> DrawSeveral(int count)
     {
         NodeId[] any = new NodeId[count];
-        IEnumerable<int> others = any.Take(peers.Members.Draw(any, random)).Select(peers.Find);
-        return [.. any.Select(_ => DrawConnected()).Concat(others).Where(index => index >= 0).Distinct().Take(count)];
+        int others = peers.Members.Draw(any, random);
+        List<int> drawn = [];
+        for (int i = 0; i < count + others && drawn.Count < count; i++)
+        {
+            int index = i < count ? DrawConnected() : peers.Find(any[i - count]);
+            if (index >= 0 && !drawn.Contains(index))
+            {
+                drawn.Add(index);
+            }
+        }
+
+        return drawn;
     }
 
     private int DrawConnected()

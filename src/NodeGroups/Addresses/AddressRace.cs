@@ -19,17 +19,21 @@ internal static class AddressRace
     /// <param name="cancellationToken">Cancels all attempts.</param>
     /// <returns>The connection.</returns>
     /// <exception cref="SocketException">No address answers. The error is a refusal if one of them refused.</exception>
-    public static async Task<Socket> RunAsync(
+    public static Task<Socket> RunAsync(
+        IReadOnlyList<IPAddress> addresses,
+        Func<IPAddress, CancellationToken, Task<Socket>> connect,
+        TimeProvider timeProvider,
+        CancellationToken cancellationToken) =>
+        addresses.Count == 1
+            ? connect(addresses[0], cancellationToken)
+            : RaceAsync(addresses, connect, timeProvider, cancellationToken);
+
+    private static async Task<Socket> RaceAsync(
         IReadOnlyList<IPAddress> addresses,
         Func<IPAddress, CancellationToken, Task<Socket>> connect,
         TimeProvider timeProvider,
         CancellationToken cancellationToken)
     {
-        if (addresses.Count == 1)
-        {
-            return await connect(addresses[0], cancellationToken).ConfigureAwait(false);
-        }
-
         using CancellationTokenSource over = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         List<Task<Socket>> running = [];
         Task<Socket>? problem = null;

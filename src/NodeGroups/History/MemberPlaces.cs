@@ -106,9 +106,7 @@ internal sealed class MemberPlaces(TimeProvider time, TimeSpan detectionTime)
     private void TakePlace(Member member)
     {
         Forget();
-        Place? place = _places.Values.FirstOrDefault(place => place.Member.Address == member.Address)
-            ?? _places.Values.Where(place => !place.IsTaken && place.Member.Name == member.Name)
-                .MinBy(static place => (place.Kind, place.At));
+        Place? place = _places.Count == 0 ? null : FindPlace(member);
         if (place is null)
         {
             if (_arrivals.Count == ArrivalLimit)
@@ -127,6 +125,11 @@ internal sealed class MemberPlaces(TimeProvider time, TimeSpan detectionTime)
             _places.Remove(place.Member.Id);
         }
     }
+
+    private Place? FindPlace(Member member) =>
+        _places.Values.FirstOrDefault(place => place.Member.Address == member.Address)
+        ?? _places.Values.Where(place => !place.IsTaken && place.Member.Name == member.Name)
+            .MinBy(static place => (place.Kind, place.At));
 
     private void Add(Place place)
     {

@@ -82,8 +82,20 @@ internal sealed class LedgerComparer(NodeContext context, ILogger logger)
         Member[] others = [.. state.View.Members.Where(member => member.Id != context.Id)];
         context.Runtime.Random.Shuffle(others);
         return context.Transport is IInspectableTransport transport
-            ? [.. others.OrderByDescending(member => transport.IsConnected(member.Address))]
+            ? ConnectedFirst(others, transport)
             : others;
+    }
+
+    private static Member[] ConnectedFirst(Member[] members, IInspectableTransport transport)
+    {
+        List<Member> connected = [];
+        List<Member> rest = [];
+        foreach (Member member in members)
+        {
+            (transport.IsConnected(member.Address) ? connected : rest).Add(member);
+        }
+
+        return [.. connected, .. rest];
     }
 
     private async Task<Comparison> CompareAsync(SharedGroup shared, Member other, bool takesOptions)

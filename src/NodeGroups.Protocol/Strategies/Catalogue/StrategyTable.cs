@@ -3,18 +3,18 @@ namespace NodeGroups.Gossip;
 /// <summary>The strategies of the library: their names, and how each is created from its parameters.</summary>
 internal static class StrategyTable
 {
-    private static readonly (string Name, Func<StrategyText, GossipStrategy> Create)[] s_rows =
+    private static readonly Row[] s_rows =
     [
-        ("antientropy", static text => GossipStrategies.AntiEntropy(new AntiEntropyOptions().Pass(text))),
-        ("auto", WithFanout(CreateAuto)),
-        ("broadcast", CreateBroadcast),
-        ("plumtree", static text => GossipStrategies.Plumtree(new PlumtreeOptions().Pass(text))),
-        ("push", WithFanout(GossipStrategies.Push)),
-        ("push-forever", static text => GossipStrategies.PushForever(new PushForeverOptions().Pass(text))),
-        ("pushpull", static text => GossipStrategies.PushPull(new PushPullOptions().Pass(text))),
-        ("ring", WithFanout(GossipStrategies.RingPush)),
-        ("rumor", static text => GossipStrategies.RumorMongering(new RumorMongeringOptions().Pass(text))),
-        ("tree", static text => GossipStrategies.Tree(new TreeOptions().Pass(text))),
+        new("antientropy", static text => GossipStrategies.AntiEntropy(new AntiEntropyOptions().Pass(text))),
+        new("auto", WithFanout(CreateAuto)),
+        new("broadcast", CreateBroadcast),
+        new("plumtree", static text => GossipStrategies.Plumtree(new PlumtreeOptions().Pass(text))),
+        new("push", WithFanout(GossipStrategies.Push)),
+        new("push-forever", static text => GossipStrategies.PushForever(new PushForeverOptions().Pass(text))),
+        new("pushpull", static text => GossipStrategies.PushPull(new PushPullOptions().Pass(text))),
+        new("ring", WithFanout(GossipStrategies.RingPush)),
+        new("rumor", static text => GossipStrategies.RumorMongering(new RumorMongeringOptions().Pass(text))),
+        new("tree", static text => GossipStrategies.Tree(new TreeOptions().Pass(text))),
     ];
 
     /// <summary>Gets the names.</summary>
@@ -22,12 +22,12 @@ internal static class StrategyTable
 
     /// <summary>Creates a strategy; returns null if the name is unknown.</summary>
     public static GossipStrategy? Create(string name, StrategyText parameters) =>
-        Array.Find(s_rows, row => row.Name == name).Create?.Invoke(parameters);
+        Array.Find(s_rows, row => row.Name == name)?.Create(parameters);
 
     /// <summary>Returns a sentence with the parameters of a strategy, or with all names if there is none of this
     /// name.</summary>
     public static string Describe(string name) =>
-        Array.Find(s_rows, row => row.Name == name).Create is not { } create
+        Array.Find(s_rows, row => row.Name == name)?.Create is not { } create
             ? $"There are: {string.Join(", ", Names)}."
             : StrategyText.Describe(create) is { Length: > 0 } parameters
                 ? $"All parameters, with defaults and times in milliseconds: {name}({parameters})."
@@ -45,4 +45,6 @@ internal static class StrategyTable
     private static GossipStrategy CreateAuto(Fanout? fanout) => fanout is null
         ? GossipStrategies.Auto
         : new GossipStrategy("auto", $"fanout={fanout}", () => new AutoStrategy(fanout)) { AutoFanout = fanout };
+
+    private sealed record Row(string Name, Func<StrategyText, GossipStrategy> Create);
 }

@@ -84,8 +84,20 @@ public sealed class ProcessSettings
             (SpawnConcurrencyLimit is >= 1 and <= 1_024, "SpawnConcurrencyLimit must be 1 to 1,024."),
             (Launcher is not null, "Launcher must not be null."),
             (LaunchProfiles is not null, "LaunchProfiles must not be null."));
-        return LaunchProfiles is null ? problems : problems.Concat(_unreadableProfiles).Concat(
-            LaunchProfiles.Where(profile => !NameRules.IsValid(profile.Key) || profile.Value is null)
-                .Select(profile => $"LaunchProfiles: '{profile.Key}' is not a name, or has no profile."));
+        if (LaunchProfiles is null)
+        {
+            return problems;
+        }
+
+        List<string> all = [.. problems, .. _unreadableProfiles];
+        foreach (KeyValuePair<string, NodeProcessOptions> profile in LaunchProfiles)
+        {
+            if (!NameRules.IsValid(profile.Key) || profile.Value is null)
+            {
+                all.Add($"LaunchProfiles: '{profile.Key}' is not a name, or has no profile.");
+            }
+        }
+
+        return all;
     }
 }

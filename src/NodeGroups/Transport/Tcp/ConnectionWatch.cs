@@ -51,10 +51,13 @@ internal sealed class ConnectionWatch(TcpTransport transport) : IDisposable
             }
         }
 
-        int limit = transport.Limits.ReceiveQueueBytes;
-        foreach (TcpConnection slow in PartialFrames.Choose(parts, limit, now - (long)_patience))
+        if (parts.Count > 0)
         {
-            Break(slow, isSlow: true);
+            int limit = transport.Limits.ReceiveQueueBytes;
+            foreach (TcpConnection slow in PartialFrames.Choose(parts, limit, now - (long)_patience))
+            {
+                Break(slow, isSlow: true);
+            }
         }
 
         if (transport.Connections.HasSurplus)

@@ -19,7 +19,9 @@ internal static class TcpSockets
         {
             IPAddress[] found = await context.Resolver
                 .FindAsync(address.Host, context.Limits.DialTimeout, cancellationToken).ConfigureAwait(false);
-            Socket socket = ListenAtFirst([.. found.OrderBy(IPAddress.IsLoopback)], address.Port);
+            Socket socket = ListenAtFirst(
+                [.. found.Where(static ip => !IPAddress.IsLoopback(ip)), .. found.Where(IPAddress.IsLoopback)],
+                address.Port);
             if (HostResolver.Read(address.Host) is null)
             {
                 LogAddress(context, ((IPEndPoint)socket.LocalEndPoint!).Address);
