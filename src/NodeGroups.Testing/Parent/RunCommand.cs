@@ -38,6 +38,9 @@ internal sealed class RunCommand(RunRequest request)
         // One thread gains nothing from a parallel collector.
         start.Environment["DOTNET_gcServer"] = "0";
         start.Environment["DOTNET_gcConcurrent"] = "0";
+
+        // Profiling the code costs a run more than it saves.
+        start.Environment["DOTNET_TieredPGO"] = "0";
         return start;
     }
 
