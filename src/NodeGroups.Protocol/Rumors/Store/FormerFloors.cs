@@ -7,6 +7,9 @@ internal sealed class FormerFloors
     private const int Limit = 1024;
     private readonly OrderedDictionary<NodeId, ulong> _floors = [];
 
+    /// <summary>The origins whose losses this node has counted itself. Of the others it has only been told.</summary>
+    private readonly HashSet<NodeId> _counted = [];
+
     /// <summary>Gets the origins and their floors, the oldest first.</summary>
     public IEnumerable<KeyValuePair<NodeId, ulong>> All => _floors;
 
@@ -14,19 +17,31 @@ internal sealed class FormerFloors
     public ulong Of(NodeId origin) => _floors.GetValueOrDefault(origin);
 
     /// <summary>Remembers a floor, and forgets the oldest one beyond the limit.</summary>
-    public void Add(NodeId origin, ulong floor)
+    /// <param name="origin">The origin.</param>
+    /// <param name="floor">Its floor.</param>
+    /// <param name="wasCounted">Whether this node has counted the origin's losses up to there.</param>
+    public void Add(NodeId origin, ulong floor, bool wasCounted = false)
     {
         if (floor > Of(origin))
         {
             _floors[origin] = floor;
+            if (wasCounted)
+            {
+                _counted.Add(origin);
+            }
         }
 
         if (_floors.Count > Limit)
         {
+            _counted.Remove(_floors.GetAt(0).Key);
             _floors.RemoveAt(0);
         }
     }
 
-    /// <summary>Removes and returns an origin's floor; 0 if it is unknown.</summary>
-    public ulong Take(NodeId origin) => _floors.Remove(origin, out ulong floor) ? floor : 0;
+    /// <summary>Removes and returns an origin's floor, which is 0 if it is unknown.</summary>
+    public (ulong Floor, bool WasCounted) Take(NodeId origin) =>
+        (_floors.Remove(origin, out ulong floor) ? floor : 0, _counted.Remove(origin));
+
+    /// <summary>Ends all counts, as this node leaves the group: what is published meanwhile is not its loss.</summary>
+    public void EndCounts() => _counted.Clear();
 }

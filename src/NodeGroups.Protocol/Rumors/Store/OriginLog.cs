@@ -20,6 +20,10 @@ internal sealed class OriginLog(NodeId origin, int windowSize)
     /// <see cref="RumorStore.FixStart"/>.</summary>
     public bool IsFresh { get; set; } = true;
 
+    /// <summary>Gets or sets a value indicating whether this node had counted the origin's losses before it forgot the
+    /// origin.</summary>
+    public bool WasCounted { get; set; }
+
     /// <summary>Gets or sets a value indicating whether one of its rumors has arrived since this node joined.</summary>
     public bool HasSentRumor { get; set; }
 

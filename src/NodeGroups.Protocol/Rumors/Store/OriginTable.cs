@@ -49,8 +49,9 @@ internal sealed class OriginTable(GossipSettings settings, NodeId self, Predicat
         }
 
         _unknownCount += isUnknown ? 1 : 0;
-        log = new OriginLog(origin, settings.TrackedRumors) { Mentioned = now };
-        log.Window.RaiseFloor(Former.Take(origin), lost: null);
+        (ulong floor, bool wasCounted) = Former.Take(origin);
+        log = new OriginLog(origin, settings.TrackedRumors) { Mentioned = now, WasCounted = wasCounted };
+        log.Window.RaiseFloor(floor, lost: null);
         _byOrigin.Add(origin, log);
         _origins.Add(log);
         return log;
@@ -139,7 +140,7 @@ internal sealed class OriginTable(GossipSettings settings, NodeId self, Predicat
     private void Forget(OriginLog log)
     {
         _byOrigin.Remove(log.Origin);
-        Former.Add(log.Origin, log.Window.Top);
+        Former.Add(log.Origin, log.Window.Top, wasCounted: !log.IsFresh || log.WasCounted);
     }
 
     private void RemoveForgotten()

@@ -111,9 +111,10 @@ internal sealed class RumorStore(GossipSettings settings, GroupPeers peers, Pred
             return;
         }
 
-        // An origin that was never a member here may come from another cluster, with a history of its own.
-        bool isKnown = AreStartsKnown
-            && (peers.View.Contains(log.Origin) || peers.HasFailed(log.Origin) || log.Window.Floor > 0);
+        // An origin that was never a member here may come from another cluster, with a history of its own. One that
+        // returns after a long cut has none, even if its return looks like a merge.
+        bool isKnown = log.WasCounted || (AreStartsKnown
+            && (peers.View.Contains(log.Origin) || peers.HasFailed(log.Origin) || log.Window.Floor > 0));
         log.IsFresh = false;
         if (isKnown)
         {
@@ -209,9 +210,10 @@ internal sealed class RumorStore(GossipSettings settings, GroupPeers peers, Pred
         }
 
         AreStartsKnown = false;
+        FormerFloors.EndCounts();
         foreach (OriginLog origin in _origins.All)
         {
-            (origin.IsFresh, origin.HasSentRumor) = (true, false);
+            (origin.IsFresh, origin.WasCounted, origin.HasSentRumor) = (true, false, false);
         }
     }
 
