@@ -13,6 +13,10 @@ try
 }
 catch (NodeGroups.Testing.TestClusterException failure)
 {
+    // The replay of a long run takes as long as the run.
+    string file = Path.GetTempFileName();
+    File.WriteAllLines(file, failure.Transcript);
     Console.WriteLine(failure.Message);
+    Console.WriteLine($"The last {failure.Transcript.Count} lines are in {file}.");
     return 1;
 }

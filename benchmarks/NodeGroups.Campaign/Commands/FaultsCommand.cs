@@ -9,7 +9,7 @@ namespace NodeGroups.Campaign;
 internal static class FaultsCommand
 {
     /// <summary>The seeds of one process. A failure ends its process, and the rest of its seeds get a new one.</summary>
-    private const int BatchSeeds = 100;
+    private const int BatchSeeds = 250;
 
     public static Command Create()
     {

@@ -28,8 +28,8 @@ internal static class YearCommand
             FaultPlan plan = new(
                 TimeSpan.FromDays(arguments.GetValue(days)),
                 Round: TimeSpan.FromMinutes(50),
-                FaultPace: TimeSpan.FromSeconds(55), // the checks after each round have no faults
-                WorkPace: TimeSpan.FromSeconds(60))
+                FaultPace: TimeSpan.FromSeconds(51), // the checks after each round have no faults
+                WorkPace: TimeSpan.FromMinutes(3))
             {
                 Hosts = 5,
                 Strategy = "auto",

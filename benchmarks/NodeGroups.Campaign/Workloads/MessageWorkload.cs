@@ -7,7 +7,9 @@ namespace NodeGroups.Campaign;
 /// its loss is told.</summary>
 internal sealed class MessageWorkload(IServiceProvider services) : Workload(services)
 {
-    private const int HeaderBytes = NodeId.SizeInBytes + sizeof(long);
+    private const int NumberAt = NodeId.SizeInBytes;
+    private const int TimeAt = NumberAt + sizeof(long);
+    private const int HeaderBytes = TimeAt + sizeof(long);
 
     /// <summary>Publishers that have ended are forgotten after this time, when no node keeps their messages.</summary>
     private static readonly TimeSpan s_memory = TimeSpan.FromHours(2);
@@ -66,7 +68,8 @@ internal sealed class MessageWorkload(IServiceProvider services) : Workload(serv
         byte[] note = new byte[bytes];
         BinaryPrimitives.WriteUInt64LittleEndian(note, Node.Id.High);
         BinaryPrimitives.WriteUInt64LittleEndian(note.AsSpan(8), Node.Id.Low);
-        BinaryPrimitives.WriteInt64LittleEndian(note.AsSpan(NodeId.SizeInBytes), number);
+        BinaryPrimitives.WriteInt64LittleEndian(note.AsSpan(NumberAt), number);
+        BinaryPrimitives.WriteInt64LittleEndian(note.AsSpan(TimeAt), Now.Ticks);
         for (int i = HeaderBytes; i < bytes; i++)
         {
             note[i] = FillerOf(number, i);
@@ -80,6 +83,7 @@ internal sealed class MessageWorkload(IServiceProvider services) : Workload(serv
         await foreach (Rumor<ReadOnlyMemory<byte>> rumor in notes.WithCancellation(stopping))
         {
             long number = ReadNumber(rumor);
+            TimeSpan published = new(BinaryPrimitives.ReadInt64LittleEndian(rumor.Value.Span[TimeAt..]));
             if (_lastNotes.TryGetValue(rumor.Origin, out LastNote earlier))
             {
                 CheckOrder(rumor, number, earlier);
@@ -87,9 +91,10 @@ internal sealed class MessageWorkload(IServiceProvider services) : Workload(serv
             else
             {
                 ForgetOld();
+                earlier = new LastNote { FirstArrival = Now };
             }
 
-            _lastNotes[rumor.Origin] = new LastNote(number, Now);
+            _lastNotes[rumor.Origin] = earlier with { Number = number, Published = published };
         }
     }
 
@@ -98,7 +103,7 @@ internal sealed class MessageWorkload(IServiceProvider services) : Workload(serv
         ReadOnlySpan<byte> note = rumor.Value.Span;
         NodeId origin = new(
             BinaryPrimitives.ReadUInt64LittleEndian(note), BinaryPrimitives.ReadUInt64LittleEndian(note[8..]));
-        long number = BinaryPrimitives.ReadInt64LittleEndian(note[NodeId.SizeInBytes..]);
+        long number = BinaryPrimitives.ReadInt64LittleEndian(note[NumberAt..]);
         bool isWhole = origin == rumor.Origin;
         for (int i = HeaderBytes; i < note.Length; i++)
         {
@@ -120,11 +125,15 @@ internal sealed class MessageWorkload(IServiceProvider services) : Workload(serv
         {
             Report($"The message {number} of {rumor.Origin} came after its message {earlier.Number}.");
         }
+        else if (earlier.Published < earlier.FirstArrival)
+        {
+            // What was published before a node heard of its publisher may have gaps that are not the node's loss.
+        }
         else if (missing > rumor.LostBefore + rumor.DroppedBefore)
         {
             Report($"{missing} messages are missing before {rumor.Id}, but only {rumor.LostBefore} are told as lost.");
         }
-        else if (missing > 0 && Referee.IsCalmSince(earlier.At - TimeSpan.FromSeconds(90)))
+        else if (missing > 0 && Referee.IsCalmSince(earlier.Published - TimeSpan.FromSeconds(90)))
         {
             Report($"{missing} messages before {rumor.Id} were lost without a fault.");
         }
@@ -161,13 +170,13 @@ internal sealed class MessageWorkload(IServiceProvider services) : Workload(serv
     {
         foreach ((NodeId origin, LastNote note) in _lastNotes)
         {
-            if (Now - note.At > s_memory)
+            if (Now - note.Published > s_memory)
             {
                 _lastNotes.Remove(origin);
             }
         }
     }
 
-    /// <summary>The latest message of a publisher.</summary>
-    private readonly record struct LastNote(long Number, TimeSpan At);
+    /// <summary>The latest message of a publisher, and when its first one arrived.</summary>
+    private readonly record struct LastNote(long Number, TimeSpan Published, TimeSpan FirstArrival);
 }
