@@ -133,7 +133,7 @@ public sealed partial class TestCluster
         if (Own(host).Process is { HasEnded: false } process)
         {
             _world.Log($"pause {host} for {Testing.Transcript.Format(duration)}");
-            _ = host.PauseAsync(process, duration);
+            process.Pause(duration);
         }
     }
 

@@ -12,11 +12,15 @@ public sealed partial class TestCluster : IAsyncDisposable
     /// <summary>The number of other hosts that a node has as seed nodes.</summary>
     private const int SeedLimit = 8;
 
+    /// <summary>The longest time that a timer of the system accepts.</summary>
+    private static readonly TimeSpan s_realWaitLimit = TimeSpan.FromMilliseconds(uint.MaxValue - 1);
+
     private readonly World _world;
     private readonly long _started;
     private readonly Lock _lock = new();
     private readonly ITimer? _checks;
     private readonly List<HostProcess>? _processes;
+    private readonly TaskCompletionSource _disposed = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private TestHost[] _hosts = [];
     private bool _hasEnded;
     private bool _hasReportedFailure;
@@ -86,6 +90,7 @@ public sealed partial class TestCluster : IAsyncDisposable
     /// the cluster sets the <see cref="TimeProvider"/> and the node's name, address, seed nodes and
     /// transport.</remarks>
     /// <exception cref="ArgumentException">The name is not valid, or another host has it.</exception>
+    /// <exception cref="OperationCanceledException">The host was crashed, killed or stopped meanwhile.</exception>
     public async Task<TestHost> StartAsync(string name, Action<IHostApplicationBuilder>? configure = null)
     {
         ArgumentNullException.ThrowIfNull(name);
@@ -113,7 +118,8 @@ public sealed partial class TestCluster : IAsyncDisposable
         return host;
     }
 
-    /// <summary>Stops a host in order: its services stop, and its node leaves the cluster.</summary>
+    /// <summary>Stops a host in order: its services stop, and its node leaves the cluster. A paused host stops when it
+    /// continues.</summary>
     /// <param name="host">The host. If it does not run, nothing happens.</param>
     /// <returns>A task that completes when the host has stopped.</returns>
     public Task StopAsync(TestHost host)
@@ -194,6 +200,8 @@ public sealed partial class TestCluster : IAsyncDisposable
     /// <summary>Stops all hosts of a cluster in real time, also crashed ones. A virtual run does not need it.</summary>
     /// <returns>A task that completes when the hosts have stopped.</returns>
     /// <exception cref="TestClusterException">The run has failed, and no wait has reported it.</exception>
+    /// <exception cref="TimeoutException">A host still ran five seconds after its <c>ShutdownTimeout</c>, of which at
+    /// most one minute counts.</exception>
     public async ValueTask DisposeAsync()
     {
         HostProcess[] processes;
@@ -209,11 +217,15 @@ public sealed partial class TestCluster : IAsyncDisposable
 
         await _checks!.DisposeAsync().ConfigureAwait(false);
         Conditions.Check();
-        await Task.WhenAll(processes.Select(static process => process.ReleaseAsync())).ConfigureAwait(false);
+        _disposed.SetResult();
+        Task released = Task.WhenAll(processes.Select(static process => process.ReleaseAsync()));
+        await released.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         if (!_hasReportedFailure)
         {
             ThrowIfFailed();
         }
+
+        await released.ConfigureAwait(false);
     }
 
     /// <summary>Ends a virtual run: all processes die, so that none reaches into the next run.</summary>
@@ -247,10 +259,11 @@ public sealed partial class TestCluster : IAsyncDisposable
     private async Task<bool> WaitAsync(TaskCompletionSource happened, TimeSpan time)
     {
         // Not Task.Delay, which drops parts of a millisecond and refuses more than 49 days.
-        using ITimer timer = Clock.CreateTimer(
-            static late => ((TaskCompletionSource)late!).TrySetCanceled(), happened, time, Timeout.InfiniteTimeSpan);
-        await Task.WhenAny(happened.Task, _world.Failure).ConfigureAwait(false);
+        TimeSpan due = _checks is not null && time > s_realWaitLimit ? Timeout.InfiniteTimeSpan : time;
+        using ITimer timer = Clock.CreateTimer(OnOver, null, due, Timeout.InfiniteTimeSpan);
+        await Task.WhenAny(happened.Task, _world.Failure, _disposed.Task).ConfigureAwait(false);
         ThrowIfFailed();
+        ObjectDisposedException.ThrowIf(!happened.Task.IsCompleted, this);
         if (happened.Task.IsCanceled)
         {
             return false;
@@ -258,6 +271,17 @@ public sealed partial class TestCluster : IAsyncDisposable
 
         await happened.Task.ConfigureAwait(false);
         return true;
+
+        void OnOver(object? state)
+        {
+            // In real time, a short wait or a busy machine may have left no room for a check.
+            if (_checks is not null && !_disposed.Task.IsCompleted)
+            {
+                Conditions.Check();
+            }
+
+            happened.TrySetCanceled();
+        }
     }
 
     private void ThrowIfFailed()

@@ -8,10 +8,11 @@ namespace NodeGroups.Testing;
 /// when its process is restarted.</summary>
 public sealed class TestHost
 {
+    private static readonly TimeSpan s_offsetLimit = TimeSpan.FromDays(10_000);
+
     private readonly Action<IHostApplicationBuilder>? _configure;
     private ulong _starts;
     private long _clockOffset;
-    private int _pauses;
 
     internal TestHost(World world, string name, Action<IHostApplicationBuilder>? configure)
     {
@@ -38,15 +39,18 @@ public sealed class TestHost
     /// <summary>Gets the node of the host's latest process.</summary>
     public INode Node => Get<INode>();
 
-    /// <summary>Gets or sets how far the host's date and time are ahead of the cluster's; negative for behind.</summary>
-    /// <value>Zero by default.</value>
+    /// <summary>Gets or sets how far the host's date and time are ahead of the cluster's.</summary>
+    /// <value>Zero by default; negative for behind; at most 10,000 days either way.</value>
     /// <remarks>It changes <see cref="TimeProvider.GetUtcNow"/>. As on a real machine, timers and timestamps do not
     /// follow.</remarks>
+    /// <exception cref="ArgumentOutOfRangeException">The value is more than 10,000 days from zero.</exception>
     public TimeSpan ClockOffset
     {
         get => new(Volatile.Read(ref _clockOffset));
         set
         {
+            ArgumentOutOfRangeException.ThrowIfLessThan(value, -s_offsetLimit);
+            ArgumentOutOfRangeException.ThrowIfGreaterThan(value, s_offsetLimit);
             Volatile.Write(ref _clockOffset, value.Ticks);
             World.Log($"set the clock of {Name} off by {value}");
         }
@@ -87,21 +91,7 @@ public sealed class TestHost
     {
         DeterministicRandom random = World.Random.Split("hosts").Split(Name).Split(_starts++);
         Process = new HostProcess(World, new HostPlan(Name, Endpoint, _configure, seeds, random, () => ClockOffset));
-        Volatile.Write(ref _pauses, 0);
         World.Network.SetSilent(Endpoint, false);
         return Process;
-    }
-
-    /// <summary>Pauses the process. Pauses that overlap end with the last one.</summary>
-    internal async Task PauseAsync(HostProcess process, TimeSpan duration)
-    {
-        Interlocked.Increment(ref _pauses);
-        process.SetPaused(true);
-        await Task.Delay(duration, World.Clock).ConfigureAwait(false);
-        if (Process == process && Interlocked.Decrement(ref _pauses) == 0 && !process.HasEnded)
-        {
-            World.Log($"{Name} continues");
-            process.SetPaused(false);
-        }
     }
 }

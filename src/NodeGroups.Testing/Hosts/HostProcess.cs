@@ -1,3 +1,4 @@
+using System.Runtime.ExceptionServices;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Hosting;
@@ -10,25 +11,38 @@ namespace NodeGroups.Testing;
 /// node.</summary>
 internal sealed class HostProcess
 {
+    /// <summary>The time that a released process has beyond its own limit.</summary>
+    private static readonly TimeSpan s_releaseGrace = TimeSpan.FromSeconds(5);
+
+    /// <summary>The longest limit that counts for a released process.</summary>
+    private static readonly TimeSpan s_releaseLimit = TimeSpan.FromMinutes(1);
+
     private readonly World _world;
     private readonly string _name;
-    private readonly Endpoint _endpoint;
     private readonly HostClock _clock;
+    private readonly ProcessSleep _sleep;
     private readonly ProcessNetwork _network;
     private readonly TranscriptLoggers _loggers;
     private readonly IHost _host;
     private readonly TaskCompletionSource _died = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly TaskCompletionSource _stopRequested = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly TaskCompletionSource _started = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+    /// <summary>Has the exception of a stop that has failed, or null.</summary>
+    private readonly TaskCompletionSource<ExceptionDispatchInfo?> _exited =
+        new(TaskCreationOptions.RunContinuationsAsynchronously);
+
     private TimeSpan _startLimit;
     private TimeSpan _stopLimit;
-    private Task _life = Task.CompletedTask;
-    private volatile bool _hasStarted;
+    private bool _stopsOnException;
+    private volatile bool _stopsItself;
 
     /// <summary>Builds the application, without starting it.</summary>
     public HostProcess(World world, HostPlan plan)
     {
-        (_world, _name, _endpoint) = (world, plan.Name, plan.Endpoint);
+        (_world, _name) = (world, plan.Name);
         _clock = new HostClock(world.Clock, plan.ClockOffset);
+        _sleep = new ProcessSleep(world, plan, _clock);
         _network = new ProcessNetwork(world.Network, plan.Endpoint);
         _loggers = new TranscriptLoggers(world.Transcript, plan.Name);
         HostApplicationBuilder builder = Host.CreateEmptyApplicationBuilder(
@@ -42,10 +56,10 @@ internal sealed class HostProcess
     public IServiceProvider Services => _host.Services;
 
     /// <summary>Gets whether the application has started, and has neither died nor been asked to stop.</summary>
-    public bool IsRunning => _hasStarted && !HasDied && !_stopRequested.Task.IsCompleted;
+    public bool IsRunning => _started.Task.IsCompletedSuccessfully && !HasDied && !_stopRequested.Task.IsCompleted;
 
     /// <summary>Gets whether the process has died or stopped.</summary>
-    public bool HasEnded => HasDied || _life.IsCompleted;
+    public bool HasEnded => HasDied || _exited.Task.IsCompleted;
 
     private bool HasDied => _died.Task.IsCompleted;
 
@@ -53,24 +67,22 @@ internal sealed class HostProcess
     /// <exception cref="OperationCanceledException">The process died or was stopped meanwhile.</exception>
     public async Task StartAsync()
     {
-        TaskCompletionSource started = new(TaskCreationOptions.RunContinuationsAsynchronously);
-        _life = LiveAsync(started);
-        await Task.WhenAny(started.Task, _life, _died.Task).ConfigureAwait(false);
-        if (HasDied && !started.Task.IsCompleted)
+        _ = LiveAsync();
+        if (await Task.WhenAny(_started.Task, _died.Task).ConfigureAwait(false) != _started.Task)
         {
             throw new OperationCanceledException($"The host {_name} was crashed or killed while it started.");
         }
 
-        await (started.Task.IsCompleted ? started.Task : _life).ConfigureAwait(false);
+        await _started.Task.ConfigureAwait(false);
     }
 
     /// <summary>Stops the application and the node in order. If the process dies meanwhile, this ends, too.</summary>
     public async Task StopAsync()
     {
-        if (!HasEnded)
+        _stopRequested.TrySetResult();
+        if (await Task.WhenAny(_exited.Task, _died.Task).ConfigureAwait(false) == _exited.Task)
         {
-            _stopRequested.TrySetResult();
-            await Task.WhenAny(_life, _died.Task).Unwrap().ConfigureAwait(false);
+            (await _exited.Task.ConfigureAwait(false))?.Throw();
         }
     }
 
@@ -78,43 +90,43 @@ internal sealed class HostProcess
     /// <param name="signal">What other nodes receive; <see cref="PeerSignal.None"/> for nothing.</param>
     public void Die(PeerSignal signal)
     {
-        _died.TrySetResult();
         _loggers.Mute();
-        _clock.Freeze();
+        _sleep.Die();
         _network.End(signal);
+        _died.TrySetResult();
     }
 
-    public void SetPaused(bool isPaused)
+    /// <inheritdoc cref="ProcessSleep.Pause"/>
+    public void Pause(TimeSpan duration) => _sleep.Pause(duration);
+
+    /// <summary>Lets a process stop even if it is paused or dead, so that it releases its real resources.</summary>
+    /// <exception cref="TimeoutException">A living process ignores its time limit.</exception>
+    public async Task ReleaseAsync()
     {
+        if (_exited.Task.IsCompleted)
+        {
+            return;
+        }
+
+        _stopRequested.TrySetResult();
+        _sleep.Release();
+        TimeSpan limit = s_releaseGrace
+            + (_stopLimit >= TimeSpan.Zero && _stopLimit < s_releaseLimit ? _stopLimit : s_releaseLimit);
+        await ((Task)_exited.Task).WaitAsync(limit, _world.Clock)
+            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         if (HasDied)
         {
             return;
         }
 
-        _world.Network.SetSilent(_endpoint, isPaused);
-        if (isPaused)
+        if (!_exited.Task.IsCompleted)
         {
-            _clock.Freeze();
+            Die(PeerSignal.Reset);
+            throw new TimeoutException($"The host {_name} has not stopped within {limit}, and was killed. Look for a "
+                + "hosted service that ignores the token of StartAsync or StopAsync, or a disposal that never ends.");
         }
-        else
-        {
-            _clock.Thaw();
-        }
-    }
 
-    /// <summary>Lets a process stop even if it is paused or dead, so that it releases its real resources.</summary>
-    public async Task ReleaseAsync()
-    {
-        _clock.Thaw();
-        _stopRequested.TrySetResult();
-        if (HasDied || !_hasStarted)
-        {
-            await _life.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        }
-        else if (!_life.IsCompleted)
-        {
-            await _life.ConfigureAwait(false);
-        }
+        (await _exited.Task.ConfigureAwait(false))?.Throw();
     }
 
     /// <summary>Sets clock, network and log, after the application's registrations so that they win.</summary>
@@ -130,6 +142,8 @@ internal sealed class HostProcess
             // The host would measure these with real timers.
             (_startLimit, options.StartupTimeout) = (options.StartupTimeout, Timeout.InfiniteTimeSpan);
             (_stopLimit, options.ShutdownTimeout) = (options.ShutdownTimeout, Timeout.InfiniteTimeSpan);
+            _stopsOnException =
+                options.BackgroundServiceExceptionBehavior is BackgroundServiceExceptionBehavior.StopHost;
         });
         builder.Services.AddNodeGroups(options =>
         {
@@ -139,39 +153,74 @@ internal sealed class HostProcess
             (options.Listen, options.Advertise) = (plan.Endpoint.Address, null);
             (options.SeedsFile, options.ReadyFile) = (null, null);
             options.SeedSources.Clear();
-            options.Seeds.Clear();
-            foreach (NodeAddress seed in plan.Seeds)
-            {
-                options.Seeds.Add(seed);
-            }
+
+            // One text replaces the application's seed nodes, also those of a configuration that cannot be read.
+            options.SeedsSection = new EnvironmentSection(
+                "Seeds", new Dictionary<string, string?> { ["Seeds"] = string.Join(',', plan.Seeds) });
         });
     }
 
-    /// <summary>Does what <c>RunAsync</c> of a host does: starts, waits for a request to stop, stops.</summary>
-    private async Task LiveAsync(TaskCompletionSource started)
+    /// <summary>Does what <c>RunAsync</c> of a host does: starts, waits for a request to stop, stops, disposes. A
+    /// process that is paused or dead takes none of these steps.</summary>
+    private async Task LiveAsync()
     {
         IHostApplicationLifetime lifetime = Services.GetRequiredService<IHostApplicationLifetime>();
         lifetime.ApplicationStopping.Register(OnStopping);
-        _ = _stopRequested.Task.ContinueWith(_ => lifetime.StopApplication(), TaskScheduler.Default);
+        Task stopping = SignalStopAsync(lifetime);
+        ExceptionDispatchInfo? startFailure = await TryAsync(_host.StartAsync, _startLimit).ConfigureAwait(false);
+        ExceptionDispatchInfo? failure = null;
+        if (startFailure is null)
+        {
+            _started.SetResult();
+            await stopping.ConfigureAwait(false);
+            failure = await TryAsync(_host.StopAsync, _stopLimit).ConfigureAwait(false);
+        }
+        else if (startFailure.SourceException is OperationCanceledException && _stopRequested.Task.IsCompleted)
+        {
+            startFailure = ExceptionDispatchInfo.Capture(new OperationCanceledException(
+                $"The host {_name} was stopped while it started.", startFailure.SourceException));
+        }
+
+        ExceptionDispatchInfo? disposalFailure = await TryAsync(
+            _ => ((IAsyncDisposable)_host).DisposeAsync().AsTask(), Timeout.InfiniteTimeSpan).ConfigureAwait(false);
+        failure ??= disposalFailure;
+        _loggers.Mute();
+        _sleep.Exit();
+        _network.End(PeerSignal.Reset);
+        if (failure is not null && _stopsItself && !HasDied)
+        {
+            // No call of the scenario waits for this stop.
+            _world.Fail(new InvalidOperationException($"The host {_name} failed to stop.", failure.SourceException));
+        }
+
+        _exited.SetResult(failure);
+        if (startFailure is not null)
+        {
+            _started.SetException(startFailure.SourceException);
+        }
+    }
+
+    private async Task SignalStopAsync(IHostApplicationLifetime lifetime)
+    {
+        await _stopRequested.Task.ConfigureAwait(false);
+        await _sleep.Awake.ConfigureAwait(false);
+        lifetime.StopApplication();
+    }
+
+    /// <summary>Takes a step of the host as soon as the process may run.</summary>
+    /// <returns>The step's exception; null if it has succeeded.</returns>
+    private async Task<ExceptionDispatchInfo?> TryAsync(Func<CancellationToken, Task> step, TimeSpan limit)
+    {
+        await _sleep.Awake.ConfigureAwait(false);
         try
         {
-            using (CancellationTokenSource limit = new(_startLimit, _clock))
-            {
-                await _host.StartAsync(limit.Token).ConfigureAwait(false);
-            }
-
-            _hasStarted = true;
-            started.SetResult();
-            await _stopRequested.Task.ConfigureAwait(false);
-            using (CancellationTokenSource limit = new(_stopLimit, _clock))
-            {
-                await _host.StopAsync(limit.Token).ConfigureAwait(false);
-            }
+            using CancellationTokenSource over = new(limit, _clock);
+            await step(over.Token).ConfigureAwait(false);
+            return null;
         }
-        finally
+        catch (Exception exception)
         {
-            await ((IAsyncDisposable)_host).DisposeAsync().ConfigureAwait(false);
-            _network.End(PeerSignal.Reset);
+            return ExceptionDispatchInfo.Capture(exception);
         }
     }
 
@@ -179,20 +228,26 @@ internal sealed class HostProcess
     /// shows the exception and not what is missing afterwards.</summary>
     private void OnStopping()
     {
-        if (!_stopRequested.TrySetResult() || HasDied)
+        if (_stopRequested.Task.IsCompleted || HasDied)
         {
             return;
         }
 
+        _stopsItself = true;
         _world.Log($"{_name} stops itself");
-        BackgroundService? failed = Services.GetServices<IHostedService>().OfType<BackgroundService>()
-            .FirstOrDefault(static service => service.ExecuteTask is { IsFaulted: true });
-        if (failed is not null)
+
+        // A service that is cancelled has failed only if the host says so, as the stop itself cancels services, too.
+        Exception? logged = _loggers.ServiceFailure;
+        BackgroundService? failed = Services.GetServices<IHostedService>().OfType<BackgroundService>().FirstOrDefault(
+            service => service.ExecuteTask is { } task && (task.IsFaulted || (task.IsCanceled && logged is not null)));
+        if (failed is not null && _stopsOnException)
         {
             _world.Fail(new InvalidOperationException(
                 $"{failed.GetType().Name} threw an exception on {_name}, which stops the application.",
-                failed.ExecuteTask!.Exception!.InnerException));
+                failed.ExecuteTask!.Exception?.InnerException ?? logged));
         }
+
+        _stopRequested.TrySetResult();
     }
 
     /// <summary>Replaces the console's lifetime, which would handle the signals of the process.</summary>

@@ -9,6 +9,10 @@ internal sealed class TranscriptLoggers(Transcript transcript, string host) : IL
 
     private volatile bool _isMuted;
 
+    /// <summary>Gets the exception of a background service for which the host stops; null if it has logged
+    /// none.</summary>
+    public Exception? ServiceFailure { get; private set; }
+
     /// <summary>Drops all further lines, as the process has died.</summary>
     public void Mute() => _isMuted = true;
 
@@ -45,6 +49,11 @@ internal sealed class TranscriptLoggers(Transcript transcript, string host) : IL
             Exception? exception,
             Func<TState, Exception?, string> formatter)
         {
+            if (eventId.Name == "BackgroundServiceStoppingHost")
+            {
+                loggers.ServiceFailure = exception;
+            }
+
             if (IsEnabled(logLevel))
             {
                 loggers.Write(logLevel, formatter(state, exception), exception, isOfLibrary);
