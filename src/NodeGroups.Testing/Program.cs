@@ -66,8 +66,18 @@ internal static class Program
     private static bool Serve(string file)
     {
         BinaryReader input = new(Console.OpenStandardInput());
-        RunRequest request =
-            RunRequest.Parse([.. Enumerable.Range(0, input.ReadInt32()).Select(_ => input.ReadString())]);
+        RunRequest request;
+        try
+        {
+            request = RunRequest.Parse([.. Enumerable.Range(0, input.ReadInt32()).Select(_ => input.ReadString())]);
+        }
+        catch (EndOfStreamException)
+        {
+            // The test's process has died before it has sent the request.
+            File.Delete(file);
+            return false;
+        }
+
         Console.SetIn(TextReader.Null);
         using BinaryWriter results = new(
             new FileStream(file, FileMode.Create, FileAccess.Write, FileShare.Delete), Encoding.UTF8);

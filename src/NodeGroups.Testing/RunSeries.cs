@@ -11,7 +11,8 @@ internal sealed class RunSeries(
     IReadOnlyList<int> seeds, Func<TestCluster, Task> scenario, Action<RunResult> report, TextWriter? echo)
     : IThreadPoolWorkItem
 {
-    private readonly TaskCompletionSource _ended = new();
+    private readonly Lock _reporting = new();
+    private readonly TaskCompletionSource<bool> _ended = new();
     private volatile VirtualRun? _run;
     private volatile bool _isBetweenRuns = true;
     private int _started;
@@ -22,34 +23,30 @@ internal sealed class RunSeries(
     {
         using RealTimerListener timers = new() { Started = () => _run?.OnRealTimer() };
         AppDomain.CurrentDomain.UnhandledException += (_, thrown) => OnUnhandled((Exception)thrown.ExceptionObject);
+        AppDomain.CurrentDomain.ProcessExit += (_, _) => OnExit();
         ThreadPool.UnsafeQueueUserWorkItem(this, preferLocal: false);
         while (!_ended.Task.Wait(ProgressWatch.Interval))
         {
             VirtualRun? run = _run;
             if (run?.Result is { Failure: not null })
             {
-                break; // the code may never return to the pool after it has failed
+                End(failure: null); // the code may never return to the pool after it has failed
             }
-
-            if (run?.Watch.Check(run.Elapsed) is { } hang)
+            else if (run?.Watch.Check(run.Elapsed) is { } hang)
             {
-                // Work can go on for ever after the scenario has passed, too.
-                run.End(hang);
-                report(run.Result! with { Failure = run.Result!.Failure ?? hang });
-                return false;
+                End(hang);
             }
         }
 
-        report(_run!.Result!);
-        return _run.Result!.Failure is null;
+        return _ended.Task.Result;
     }
 
     void IThreadPoolWorkItem.Execute()
     {
         RunResult? result = _run?.Result;
-        if (result is not null && (result.Failure is not null || _started == seeds.Count))
+        if (result is { Failure: not null } || _ended.Task.IsCompleted)
         {
-            _ended.TrySetResult();
+            End(failure: null);
             return;
         }
 
@@ -76,26 +73,65 @@ internal sealed class RunSeries(
 
     private void StartNext(RunResult? earlier)
     {
-        VirtualRun run = new(seeds[_started++], echo);
-        if (earlier is not null)
+        VirtualRun run;
+        lock (_reporting)
         {
-            report(earlier);
+            if (_started == seeds.Count || _ended.Task.IsCompleted)
+            {
+                End(failure: null);
+                return;
+            }
+
+            run = new VirtualRun(seeds[_started++], echo);
+            if (earlier is not null)
+            {
+                report(earlier);
+            }
+
+            (_run, _isBetweenRuns) = (run, false);
         }
 
-        (_run, _isBetweenRuns) = (run, false);
         _ = run.StartAsync(scenario);
     }
 
-    /// <summary>Fails the run. The thread then waits for the end of the process, which the runtime would bring before
-    /// the result is written.</summary>
+    /// <summary>Reports the latest run as the last one, once. Any thread may call this.</summary>
+    /// <param name="failure">Fails the run even if its scenario has passed, as the work that it has left behind still
+    /// belongs to it; null if the run has its result.</param>
+    /// <returns>False if there is no run, or the last one has been reported.</returns>
+    private bool End(string? failure)
+    {
+        lock (_reporting)
+        {
+            if (_ended.Task.IsCompleted || _run is not { } run)
+            {
+                return false;
+            }
+
+            run.End(failure);
+            RunResult result = run.Result! with { Failure = run.Result.Failure ?? failure };
+            report(result);
+            _ended.SetResult(result.Failure is null);
+            return true;
+        }
+    }
+
+    /// <summary>Fails the run. The thread then waits for the end of the process, which the runtime would bring with
+    /// another exit code and without the handlers that write coverage.</summary>
     private void OnUnhandled(Exception exception)
     {
-        if (_run is { Result: null } run)
+        End($"Nothing caught this exception, so it would end a real process. {FailureText.DescribeCause(exception)}");
+        if (_ended.Task.IsCompleted)
         {
-            run.End("Nothing caught this exception, so it would end a real process. "
-                + FailureText.DescribeCause(exception));
-            _ended.TrySetResult();
             Thread.Sleep(Timeout.Infinite);
+        }
+    }
+
+    private void OnExit()
+    {
+        if (End($"The code called Environment.Exit({Environment.ExitCode}), which ends all hosts and the scenario. "
+            + "Stop one application with IHostApplicationLifetime.StopApplication."))
+        {
+            Environment.ExitCode = 1;
         }
     }
 }

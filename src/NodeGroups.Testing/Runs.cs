@@ -59,7 +59,8 @@ internal static class Runs
             new RunCommand(request with { Seeds = [.. request.Seeds.Take(results.Count)] }).Replay);
     }
 
-    private static async Task<RunResult> RunAloneAsync(RunRequest request, int seed, CancellationToken cancellationToken)
+    private static async Task<RunResult> RunAloneAsync(
+        RunRequest request, int seed, CancellationToken cancellationToken)
     {
         List<RunResult> results =
             await RunProcess.RunAsync(request with { Seeds = [seed] }, cancellationToken).ConfigureAwait(false);

@@ -25,6 +25,7 @@ internal sealed class VirtualRun
         Watch = new ProgressWatch(_thread);
         BufferPool.ReplaceShared(_clock);
         Console.SetOut(new ConsoleLines(_world.Transcript));
+        Console.SetError(new ConsoleLines(_world.Transcript));
     }
 
     public TimeSpan Elapsed => _clock.Elapsed;
@@ -60,16 +61,16 @@ internal sealed class VirtualRun
         {
             // A condition was met, and the scenario continues at this time.
         }
+        else if (!_clock.FireNext())
+        {
+            End("The scenario awaits something that nothing in the run can complete: no work waits and no timer is "
+                + "set. A virtual run does not wait for sockets, processes or other threads.");
+        }
         else if (Elapsed > _cluster.TimeLimit)
         {
             End($"The scenario has not ended within {_cluster.TimeLimit} of virtual time. If it needs longer, raise "
                 + "cluster.TimeLimit. Otherwise it awaits something that does not happen, such as a call on a crashed "
                 + "host or real input.");
-        }
-        else if (!_clock.FireNext())
-        {
-            End("The scenario awaits something that nothing in the run can complete: no work waits and no timer is "
-                + "set. A virtual run does not wait for sockets, processes or other threads.");
         }
     }
 
@@ -80,7 +81,8 @@ internal sealed class VirtualRun
         if (Result is null)
         {
             failure = _world.Failure.IsCompleted ? FailureText.DescribeCause(_world.Failure.Result) : failure;
-            Interlocked.CompareExchange(ref _result, RunResult.Of(_world.Seed, Elapsed, _world.Transcript, failure), null);
+            RunResult result = RunResult.Of(_world.Seed, Elapsed, _world.Transcript, failure);
+            Interlocked.CompareExchange(ref _result, result, null);
         }
     }
 

@@ -43,8 +43,9 @@ internal sealed class ProgressWatch(Thread thread)
 
         if (processor - _processorAtProgress >= s_busyLimit)
         {
-            return $"The code has computed for {s_busyLimit.TotalSeconds} real seconds while no virtual time has passed. "
-                + "Time passes only when all code waits, so look for a loop that never awaits a timer or a message.";
+            return $"The code has computed for {s_busyLimit.TotalSeconds} real seconds while no virtual time has "
+                + "passed. Time passes only when all code waits, so look for a loop that never awaits a timer or a "
+                + "message.";
         }
 
         return ++_stalled < StalledChecks ? null

@@ -15,7 +15,9 @@ internal sealed class RunCommand(RunRequest request)
         {
             string variable = $"{RunSettings.ProcessorVariable}={RunSettings.Processors}";
             string arguments = string.Join(' ', _start.Concat(request.ToArguments()).Select(Quote));
-            return OperatingSystem.IsWindows() ? $"$env:{variable}; dotnet {arguments}" : $"{variable} dotnet {arguments}";
+            return OperatingSystem.IsWindows()
+                ? $"$env:{variable}; dotnet {arguments}"
+                : $"{variable} dotnet {arguments}";
         }
     }
 

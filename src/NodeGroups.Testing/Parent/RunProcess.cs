@@ -22,12 +22,13 @@ internal static class RunProcess
         try
         {
             using Process process = Process.Start(new RunCommand(request).CreateStart(file))!;
+            using Stream input = process.StandardInput.BaseStream;
             Queue<string> output = new();
             Task reading = Task.WhenAll(
                 ReadAsync(process.StandardOutput, output), ReadAsync(process.StandardError, output));
             try
             {
-                await SendAsync(request, process.StandardInput.BaseStream, cancellationToken).ConfigureAwait(false);
+                await SendAsync(request, input, cancellationToken).ConfigureAwait(false);
                 await process.WaitForExitAsync(cancellationToken).ConfigureAwait(false);
             }
             finally
