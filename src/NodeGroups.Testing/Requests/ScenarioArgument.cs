@@ -1,3 +1,4 @@
+using System.Reflection;
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using System.Text.Json.Serialization.Metadata;
@@ -11,7 +12,7 @@ internal static class ScenarioArgument
     {
         IncludeFields = true, // for tuples
         NumberHandling = JsonNumberHandling.AllowNamedFloatingPointLiterals,
-        TypeInfoResolver = new DefaultJsonTypeInfoResolver(),
+        TypeInfoResolver = new DefaultJsonTypeInfoResolver { Modifiers = { RefuseLosses } },
     };
 
     /// <exception cref="ArgumentException">The value would not arrive as it is.</exception>
@@ -22,17 +23,49 @@ internal static class ScenarioArgument
         {
             string json = JsonSerializer.Serialize(argument, s_json);
             T? copy = JsonSerializer.Deserialize<T>(json, s_json);
-            bool isSameKind = copy?.GetType() == argument?.GetType() || copy is System.Collections.IEnumerable;
-            return isSameKind && JsonSerializer.Serialize(copy, s_json) == json
+            return JsonSerializer.Serialize(copy, s_json) == json
                 ? json
-                : throw new ArgumentException($"The {typeof(T)} changes on its way as JSON. {advice}", nameof(argument));
+                : throw new JsonException("It changes on its way.");
         }
         catch (Exception exception) when (exception is JsonException or NotSupportedException
             or InvalidOperationException)
         {
-            throw new ArgumentException($"A {typeof(T)} cannot travel as JSON. {advice}", nameof(argument), exception);
+            throw new ArgumentException(
+                $"A {typeof(T)} cannot travel as JSON. {exception.Message} {advice}", nameof(argument), exception);
         }
     }
 
     public static object? Read(string json, Type type) => JsonSerializer.Deserialize(json, type, s_json);
+
+    /// <summary>Refuses, at any depth, what would arrive as something else although its JSON stays the same.</summary>
+    private static void RefuseLosses(JsonTypeInfo info)
+    {
+        if (info.Type == typeof(object))
+        {
+            throw new NotSupportedException("A value that is declared as object loses its type.");
+        }
+
+        if (info.Kind != JsonTypeInfoKind.Object || Nullable.GetUnderlyingType(info.Type) is not null)
+        {
+            return;
+        }
+
+        bool isHidden = info.Properties.Count == 0
+            && info.Type.GetFields(BindingFlags.Instance | BindingFlags.NonPublic).Length > 0;
+        Action<object>? own = info.OnSerializing;
+        info.OnSerializing = value =>
+        {
+            if (value.GetType() != info.Type)
+            {
+                throw new NotSupportedException($"A {value.GetType()} would arrive as a {info.Type}.");
+            }
+
+            if (isHidden)
+            {
+                throw new NotSupportedException($"A {info.Type} has no public property or field.");
+            }
+
+            own?.Invoke(value);
+        };
+    }
 }
