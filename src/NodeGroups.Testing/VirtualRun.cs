@@ -1,3 +1,4 @@
+using System.Diagnostics.CodeAnalysis;
 using NodeGroups.Runtime;
 
 namespace NodeGroups.Testing;
@@ -6,6 +7,7 @@ namespace NodeGroups.Testing;
 /// <remarks>The pool is the scheduler, as <c>ConfigureAwait(false)</c> would leave any other. With one thread, its
 /// order is the same each time. Whenever it has no work, <see cref="Step"/> checks the conditions and then moves the
 /// time to the next timer.</remarks>
+[SuppressMessage("Design", "CA1001", Justification = "A cluster in virtual time needs no disposal.")]
 internal sealed class VirtualRun
 {
     private readonly Thread _thread = Thread.CurrentThread;

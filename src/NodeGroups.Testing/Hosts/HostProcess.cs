@@ -1,14 +1,17 @@
+using System.Diagnostics.CodeAnalysis;
 using System.Runtime.ExceptionServices;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
+using NodeGroups.Processes;
 using NodeGroups.Protocol;
 
 namespace NodeGroups.Testing;
 
 /// <summary>One process of a host, from its start to its stop or death: a generic host with the application and a
 /// node.</summary>
+[SuppressMessage("Design", "CA1001", Justification = "The loggers hold nothing to release.")]
 internal sealed class HostProcess
 {
     /// <summary>The time that a released process has beyond its own limit.</summary>

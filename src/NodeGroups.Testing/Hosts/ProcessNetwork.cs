@@ -1,3 +1,4 @@
+using System.Diagnostics.CodeAnalysis;
 using NodeGroups.Protocol;
 using NodeGroups.Runtime;
 using NodeGroups.Transport;
@@ -5,6 +6,7 @@ using NodeGroups.Transport;
 namespace NodeGroups.Testing;
 
 /// <summary>The network as one process of a host has it. Thread-safe.</summary>
+[SuppressMessage("Design", "CA1001", Justification = "The node disposes its transport.")]
 internal sealed class ProcessNetwork(TestNetwork network, Endpoint endpoint) : IInProcessNetwork
 {
     private TestTransport? _transport;
