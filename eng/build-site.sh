@@ -12,7 +12,7 @@ rm -rf "$source" artifacts/site
 mkdir -p "$source/assemblies"
 cp -r eng/site/. docs src/icon.png CHANGELOG.md CONTRIBUTING.md SECURITY.md "$source"
 cp README.md "$source/index.md"
-for package in NodeGroups NodeGroups.Protocol NodeGroups.AspNetCore NodeGroups.Simulation; do
+for package in NodeGroups NodeGroups.Protocol NodeGroups.AspNetCore NodeGroups.Simulation NodeGroups.Testing; do
   cp "artifacts/bin/$package/release/$package".{dll,xml} "$source/assemblies"
 done
 
