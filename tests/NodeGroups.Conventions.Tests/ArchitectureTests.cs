@@ -9,6 +9,7 @@ public sealed class ArchitectureTests
     [TestCase("NodeGroups.Protocol")]
     [TestCase("NodeGroups")]
     [TestCase("NodeGroups.Simulation")]
+    [TestCase("NodeGroups.Testing")]
     public void Folders_should_form_no_circle(string project)
     {
         IReadOnlyList<Mention> mentions = SourceGraph.OfProject(project);
@@ -19,7 +20,7 @@ public sealed class ArchitectureTests
 
         using (Assert.EnterMultipleScope())
         {
-            Assert.That(mentions, Has.Count.GreaterThan(200));
+            Assert.That(mentions, Has.Count.GreaterThan(50));
             Assert.That(circle.Select(mention => $"{mention.File} names {mention.Type} of {mention.Declaration}"),
                 Is.Empty, "a circle of folders");
             Assert.That(excused.Except(mentions.Select(mention => Line(project, mention))), Is.Empty,

@@ -21,6 +21,7 @@ public sealed class DependencyArrowTests
     [TestCase("NodeGroups", "NodeGroups.Protocol")]
     [TestCase("NodeGroups.Simulation", "NodeGroups.Protocol")]
     [TestCase("NodeGroups.AspNetCore", "NodeGroups")]
+    [TestCase("NodeGroups.Testing", "NodeGroups")]
     [TestCase("NodeGroups.Tool", "NodeGroups")]
     public void Project_should_reference_only_what_the_arrow_allows(string project, params string[] allowed)
     {
@@ -65,13 +66,19 @@ public sealed class DependencyArrowTests
             "Microsoft.Extensions.Hosting.Abstractions", // So that a host starts the node before all services.
             "System.Text.Json", "Microsoft.CodeAnalysis.BannedApiAnalyzers",
         ];
-        IEnumerable<string> used = Repository.Files(["src"], ".csproj", ".props")
-            .SelectMany(path => XDocument.Load(Repository.Full(path)).Descendants("PackageReference"))
-            .Select(reference => reference.Attribute("Include")!.Value)
-            .Distinct();
+        const string Testing = "src/NodeGroups.Testing/NodeGroups.Testing.csproj";
+        IEnumerable<string> others = Repository.Files(["src"], ".csproj", ".props").Except([Testing]);
 
-        Assert.That(used, Is.SubsetOf(agreed));
+        using (Assert.EnterMultipleScope())
+        {
+            Assert.That(others.SelectMany(PackagesOf).Distinct(), Is.SubsetOf(agreed));
+            Assert.That(PackagesOf(Testing), Is.EqualTo(["Microsoft.Extensions.Hosting"]), "It builds generic hosts.");
+        }
     }
+
+    private static IEnumerable<string> PackagesOf(string path) =>
+        XDocument.Load(Repository.Full(path)).Descendants("PackageReference")
+            .Select(reference => reference.Attribute("Include")!.Value);
 
     private static IEnumerable<string> References(Assembly assembly) =>
         assembly.GetReferencedAssemblies().Select(name => name.Name!);

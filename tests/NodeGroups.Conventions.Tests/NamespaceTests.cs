@@ -11,6 +11,7 @@ public sealed class NamespaceTests
         new TestCaseData(Packages.Core, new[] { "NodeGroups", "NodeGroups.Delivery" }),
         new TestCaseData(Packages.Simulation, new[] { "NodeGroups.Delivery", "NodeGroups.Simulation" }),
         new TestCaseData(Packages.AspNetCore, new[] { "NodeGroups" }),
+        new TestCaseData(Packages.Testing, new[] { "NodeGroups.Testing" }),
     ];
 
     [TestCaseSource(nameof(Cases))]

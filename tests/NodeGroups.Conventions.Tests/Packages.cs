@@ -14,7 +14,9 @@ internal static class Packages
 
     public static Assembly AspNetCore { get; } = Assembly.Load("NodeGroups.AspNetCore");
 
+    public static Assembly Testing { get; } = Assembly.Load("NodeGroups.Testing");
+
     public static Assembly Tool { get; } = Assembly.Load("NodeGroups.Tool");
 
-    public static IEnumerable<Assembly> All => [Protocol, Core, Simulation, AspNetCore, Tool];
+    public static IEnumerable<Assembly> All => [Protocol, Core, Simulation, AspNetCore, Testing, Tool];
 }

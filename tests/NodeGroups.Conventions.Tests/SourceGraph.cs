@@ -73,5 +73,6 @@ internal static class SourceGraph
         let name = Path.GetFileNameWithoutExtension(path)
         where !name.StartsWith("NodeGroups", StringComparison.Ordinal)
             || (name == "NodeGroups.Protocol" && assembly != name)
+            || (name == "NodeGroups" && assembly == "NodeGroups.Testing")
         select MetadataReference.CreateFromFile(path);
 }

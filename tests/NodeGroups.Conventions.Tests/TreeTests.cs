@@ -35,11 +35,12 @@ public sealed class TreeTests
     [TestCase("TO" + "DO")]
     [TestCase("FIX" + "ME")]
     [TestCase("NotImplemented" + "Exception")]
-    [TestCase("Thread." + "Sleep")]
+    [TestCase("Thread." + "Sleep", "src/NodeGroups.Testing/")] // It parks threads, and waits for a debugger.
     [TestCase("#pragma warning disable " + "CS1591")]
-    public void Code_should_not_hold(string word)
+    public void Code_should_not_hold(string word, params string[] excusedFolders)
     {
         IEnumerable<string> places = Repository.Files(CodeFolders, ".cs", ".csproj", ".props", ".targets")
+            .Where(path => !excusedFolders.Any(folder => path.StartsWith(folder, StringComparison.Ordinal)))
             .Where(path => Repository.Read(path).Contains(word, StringComparison.Ordinal));
 
         Assert.That(places, Is.Empty);
@@ -49,10 +50,12 @@ public sealed class TreeTests
     public void Samples_should_state_what_they_show()
     {
         IEnumerable<string> silent = Repository.Files(["samples"], ".csproj")
-            .Select(project => $"{Path.GetDirectoryName(project)!.Replace('\\', '/')}/Program.cs")
-            .Where(program => !Repository.Read(program).StartsWith("// ", StringComparison.Ordinal));
+            .Select(project => Path.GetDirectoryName(project)!)
+            .Where(folder => File.Exists(Repository.Full($"{folder}/Program.cs"))
+                ? !Repository.Read($"{folder}/Program.cs").StartsWith("// ", StringComparison.Ordinal)
+                : !File.Exists(Repository.Full($"{folder}/README.md")));
 
-        Assert.That(silent, Is.Empty, "A sample's Program.cs begins with a comment that says what it shows.");
+        Assert.That(silent, Is.Empty, "A comment at the top of Program.cs says what a sample shows, else a README.md.");
     }
 
     [Test]

@@ -69,13 +69,19 @@ internal static partial class ManualExamples
             .Select(file => MetadataReference.CreateFromFile(file)),
         new CSharpCompilationOptions(OutputKind.DynamicallyLinkedLibrary));
 
+    /// <summary>Writes the assembly into a file, from which the process of a virtual run loads its scenario.</summary>
     private static Assembly Emit()
     {
-        using MemoryStream assembly = new();
-        using MemoryStream symbols = new();
-        EmitResult result = Compilation.Emit(assembly, symbols);
-        Assert.That(result.Success, "The examples do not compile.");
-        return Assembly.Load(assembly.ToArray(), symbols.ToArray());
+        string file = Path.Combine(AppContext.BaseDirectory, $"{Compilation.AssemblyName}.dll");
+        using (FileStream assembly = File.Create(file))
+        {
+            EmitResult result =
+                Compilation.Emit(assembly, options: new(debugInformationFormat: DebugInformationFormat.Embedded));
+            IEnumerable<Diagnostic> errors = result.Diagnostics.Where(one => one.Severity == DiagnosticSeverity.Error);
+            Assert.That(errors, Is.Empty, "The examples do not compile.");
+        }
+
+        return Assembly.LoadFrom(file);
     }
 
     private static SyntaxTree Parse(string code, string path) =>
