@@ -23,6 +23,10 @@ awk '
     s/-- peers\b.*/-- peers --nodes 4 --callers 2 --rounds 1 --warm-up 0.2/
     s/-- secured\b/& --nodes 20 --rounds 1 --seconds 1/
     s/--seconds 1000\b/--seconds 3/
+    s/(Campaign -- faults)\b.*/\1 --seeds 1..2 --minutes 1 --twice/
+    s/(Campaign -- year)\b.*/\1 --days 0.05/
+    s/(Campaign -- loss)\b.*/\1 --node-hours 1/
+    s/(Campaign -- speed)\b.*/\1 --hours 0.2 --seeds 5/
     s/--executions 10000000\b/--executions 1000/
     s/NODEGROUPS_SEEDS=200\b/NODEGROUPS_SEEDS=1/' |
   sort -u
