@@ -104,8 +104,8 @@ check() {
     dotnet run --project Tests --no-build -- "${arguments[@]}"
   fi >output 2>&1 || true # One test must fail.
 
-  for text in 'failed: +1\b' '(passed|succeeded): +2\b' 'Seed 7 failed at ' "$failure" 'GreeterTests\.cs:(line )?[0-9]' \
-    'test: start alone' 'dotnet exec '; do
+  for text in 'failed: +1\b' '(passed|succeeded): +2\b' 'Seed 7 failed at ' "$failure" \
+    'GreeterTests\.cs:(line )?[0-9]' 'test: start alone' 'dotnet exec '; do
     grep -qiE "$text" output || { cat output; echo "The output lacks: $text"; return 1; }
   done
   [ "$1" = none ] ||
