@@ -41,6 +41,7 @@ public sealed class HostLifeTests
         await cluster.DelayAsync(Seconds(5));
         await cluster.StopAsync(cluster.Hosts[1]);
         Assert.That((await Failure.OfAsync<OperationCanceledException>(start)).Message, Does.Contain("w2 was stopped"));
+        Assert.That(cluster.Transcript, Has.None.Contains("stops itself"));
         await cluster.UntilWholeAsync();
     });
 

@@ -168,7 +168,7 @@ internal sealed class HostProcess
     private async Task LiveAsync()
     {
         IHostApplicationLifetime lifetime = Services.GetRequiredService<IHostApplicationLifetime>();
-        lifetime.ApplicationStopping.Register(OnStopping);
+        CancellationTokenRegistration following = lifetime.ApplicationStopping.Register(OnStopping);
         Task stopping = SignalStopAsync(lifetime);
         ExceptionDispatchInfo? startFailure = await TryAsync(_host.StartAsync, _startLimit).ConfigureAwait(false);
         ExceptionDispatchInfo? failure = null;
@@ -184,6 +184,8 @@ internal sealed class HostProcess
                 $"The host {_name} was stopped while it started.", startFailure.SourceException));
         }
 
+        // After a start that has failed, the disposal cancels services, which the host takes for their failure.
+        following.Unregister();
         ExceptionDispatchInfo? disposalFailure = await TryAsync(
             _ => ((IAsyncDisposable)_host).DisposeAsync().AsTask(), Timeout.InfiniteTimeSpan).ConfigureAwait(false);
         failure ??= disposalFailure;
