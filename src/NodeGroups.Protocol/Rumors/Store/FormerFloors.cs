@@ -22,7 +22,8 @@ internal sealed class FormerFloors
     /// <param name="wasCounted">Whether this node has counted the origin's losses up to there.</param>
     public void Add(NodeId origin, ulong floor, bool wasCounted = false)
     {
-        if (floor > Of(origin))
+        // Another node's floor must not move this node's own: the rumors between them are its loss.
+        if (floor > Of(origin) && !_counted.Contains(origin))
         {
             _floors[origin] = floor;
             if (wasCounted)
