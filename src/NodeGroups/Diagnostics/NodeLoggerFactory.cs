@@ -5,7 +5,12 @@ namespace NodeGroups.Runtime;
 
 /// <summary>Creates the loggers of one node. Each line starts with the node, which is also its field <c>Node</c>. Lines
 /// are written in the background. Thread-safe.</summary>
-internal sealed class NodeLoggerFactory(ILoggerFactory inner, string node, NodeTime time) : ILoggerFactory
+/// <param name="inner">The application's factory.</param>
+/// <param name="node">The node's name and short id.</param>
+/// <param name="time">The node's clock.</param>
+/// <param name="platformTime">The platform's clock, which runs even if the node's stands still.</param>
+internal sealed class NodeLoggerFactory(ILoggerFactory inner, string node, TimeProvider time, TimeProvider platformTime)
+    : ILoggerFactory
 {
     private static readonly TimeSpan s_flushLimit = TimeSpan.FromMilliseconds(250);
 
@@ -35,9 +40,8 @@ internal sealed class NodeLoggerFactory(ILoggerFactory inner, string node, NodeT
 
     public void AddProvider(ILoggerProvider provider) => inner.AddProvider(provider);
 
-    /// <summary>Waits until all lines are written, unless the application's logger is slow. The limit is on the
-    /// platform's clock, as the application's may stand still.</summary>
-    public Task FlushAsync() => _queue.FlushAsync(s_flushLimit, time.Platform.Clock);
+    /// <summary>Waits until all lines are written, unless the application's logger is slow.</summary>
+    public Task FlushAsync() => _queue.FlushAsync(s_flushLimit, platformTime);
 
     /// <summary>Does nothing: the inner factory belongs to the application.</summary>
     public void Dispose()
