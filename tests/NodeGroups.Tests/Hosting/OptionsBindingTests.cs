@@ -242,6 +242,17 @@ internal sealed class OptionsBindingTests
         Assert.That(options.Seeds, Is.EqualTo(new[] { new NodeAddress("a.example", 1), new NodeAddress("::1", 2) }));
     }
 
+    [TestCase("Seeds")]
+    [TestCase("Seeds:0")]
+    public void Code_should_add_to_the_seeds_of_a_configuration(string path)
+    {
+        NodeOptions options = Bind((path, "a.example:1"));
+
+        options.Seeds.Add(new NodeAddress("b.example", 2));
+
+        Assert.That(options.Seeds.Select(static seed => seed.Host), Is.EqualTo(["a.example", "b.example"]));
+    }
+
     [TestCase("a.example:1,[::1]:2")]
     [TestCase(" a.example:1 ;\t[::1]:2\n")]
     public void Seeds_should_be_read_from_one_text_which_replaces_a_list(string text)

@@ -10,7 +10,7 @@ internal static class ConfiguredSeeds
 
     public static IList<NodeAddress> AddTo(IList<NodeAddress> seeds, IConfigurationSection section)
     {
-        NodeAddress[] read = [.. Read(section).Select(seed => seed.Address).OfType<NodeAddress>()];
+        List<NodeAddress> read = [.. Read(section).Select(seed => seed.Address).OfType<NodeAddress>()];
         return string.IsNullOrWhiteSpace(section.Value) ? [.. seeds.Union(read)] : read;
     }
 
