@@ -1,0 +1,65 @@
+using NodeGroups.Campaign;
+
+namespace NodeGroups.Testing.Tests;
+
+/// <summary>A few seeds of the campaign, and the defects that it has found.</summary>
+internal sealed class CampaignTests
+{
+    private const int Missed = 5;
+
+    private static readonly Topic<int> s_news = Topic.Create<int>("news");
+
+    [Test]
+    public async Task Nodes_should_keep_their_promises_under_random_faults()
+    {
+        FaultPlan plan = FaultPlan.Dense(minutes: 5);
+
+        IReadOnlyList<TestRun> runs = await TestCluster.RunManyAsync([1, 2, 3], plan, FaultScenario.RunAsync);
+
+        Assert.That(runs.Select(static run => run.Elapsed), Is.All.GreaterThan(plan.Duration));
+    }
+
+    /// <summary>The command <c>year</c> found both cases with the seed 1. Its course changes with the library, so this
+    /// scenario takes the same steps on purpose.</summary>
+    [TestCase(false, TestName = "Reader_should_count_losses_of_a_publisher_that_returns_with_new_members")]
+    [TestCase(true, TestName = "Reader_should_count_losses_of_a_publisher_that_returns_after_new_members")]
+    public Task Reader_should_count_losses_of_a_publisher_that_it_has_forgotten(bool returnsLater) =>
+        TestCluster.RunManyAsync([1, 2, 3], returnsLater, ReturnAfterLongCutAsync);
+
+    private static async Task ReturnAfterLongCutAsync(TestCluster cluster, bool returnsLater)
+    {
+        TestHost reader = await cluster.StartAsync("reader");
+        TestHost publisher = await cluster.StartAsync("publisher");
+        TestHost[] others = [await cluster.StartAsync("a"), await cluster.StartAsync("b")];
+        await using ISubscription<int> news = reader.Node.All.Subscribe(s_news);
+        await using IAsyncEnumerator<Rumor<int>> rumors = news.GetAsyncEnumerator();
+        await cluster.DelayAsync(TimeSpan.FromMinutes(1));
+        await publisher.Node.All.GossipAsync(s_news, 0);
+        await rumors.MoveNextAsync();
+
+        // The others come back as new members, so the end of the cut looks like a merge of two clusters.
+        cluster.Cut([reader], [publisher, .. others]);
+        await cluster.DelayAsync(TimeSpan.FromMinutes(1));
+        await Task.WhenAll(others.Select(cluster.RestartAsync));
+        for (int i = 0; i < Missed; i++)
+        {
+            await publisher.Node.All.GossipAsync(s_news, 1);
+        }
+
+        await cluster.DelayAsync(TimeSpan.FromMinutes(15));
+        if (returnsLater)
+        {
+            cluster.Cut([publisher], others);
+            await cluster.DelayAsync(TimeSpan.FromMinutes(1));
+            Array.ForEach(others, other => cluster.Heal(reader, other));
+            await cluster.DelayAsync(TimeSpan.FromMinutes(1));
+        }
+
+        cluster.Heal();
+        await cluster.DelayAsync(TimeSpan.FromMinutes(1));
+        await publisher.Node.All.GossipAsync(s_news, 2);
+        await rumors.MoveNextAsync();
+
+        Assert.That((rumors.Current.Value, rumors.Current.LostBefore), Is.EqualTo((2, (long)Missed)));
+    }
+}
