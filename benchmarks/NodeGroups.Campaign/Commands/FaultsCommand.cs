@@ -8,14 +8,14 @@ namespace NodeGroups.Campaign;
 /// <summary>The campaign: many seeds of <see cref="FaultScenario"/>.</summary>
 internal static class FaultsCommand
 {
-    /// <summary>The seeds of one process. A failure ends its process, and the rest of its seeds get a new one.</summary>
+    /// <summary>The seeds of one process. A failure ends its process, and its other seeds get a new one.</summary>
     private const int BatchSeeds = 250;
 
     public static Command Create()
     {
         Option<int[]> seeds = Declare.Parsed("--seeds", "The seeds, as A..B. The default is 1..20.", ParseSeeds);
         Option<double> minutes = Declare.Positive("--minutes", "The virtual minutes of each seed.", 10, 1440);
-        Option<bool> twice = Declare.Flag("--twice", "Runs each seed in a second process, too, and compares the hashes.");
+        Option<bool> twice = Declare.Flag("--twice", "Runs each seed in two processes, and compares the hashes.");
         Option<int> failures = Declare.Number("--failures", "The failures after which to stop.", 1, 1, 10_000);
         Option<int> processes = Declare.Number("--processes", "The processes that run at a time.", 2, 1, 256);
         Command command = new("faults", "Runs services, schedules, callbacks, calls and messages under random faults.")
@@ -45,7 +45,8 @@ internal static class FaultsCommand
         long started = Stopwatch.GetTimestamp();
         (int passed, int failed, long ticks) = (0, 0, 0);
         using CancellationTokenSource enough = new();
-        ParallelOptions limits = new() { MaxDegreeOfParallelism = settings.Processes, CancellationToken = enough.Token };
+        ParallelOptions limits =
+            new() { MaxDegreeOfParallelism = settings.Processes, CancellationToken = enough.Token };
         int batchSeeds = Math.Clamp(seeds.Length / settings.Processes, 1, BatchSeeds);
         await Parallel.ForEachAsync(seeds.Chunk(batchSeeds), limits, RunBatchAsync)
             .ContinueWith(static all => all.Exception?.Handle(static _ => false), TaskScheduler.Default);

@@ -10,7 +10,7 @@ internal static class LossCommand
     public static Command Create()
     {
         Option<int> hosts = Declare.Number("--hosts", "The number of hosts.", 5, 2, 100);
-        Option<double> hours = Declare.Positive("--node-hours", "The virtual hours of all hosts together.", 1000, 100_000);
+        Option<double> hours = Declare.Positive("--node-hours", "The sum of all hosts' virtual hours.", 1000, 100_000);
         Option<double> loss = Declare.Number("--loss", "The share of lost frames.", 0.05, 0, 0.99);
         Option<int> seed = Declare.Number("--seed", "The random seed.", 1);
         Command command = new("loss", "Runs a light application on a network that loses frames.")

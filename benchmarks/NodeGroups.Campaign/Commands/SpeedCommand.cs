@@ -26,7 +26,7 @@ internal static class SpeedCommand
 
         TimeSpan many = await MeasureAsync(
             () => TestCluster.RunManyAsync(Enumerable.Range(1, seeds), startOnly, LightScenario.RunAsync));
-        Console.WriteLine($"{seeds} such runs with RunManyAsync: {many.TotalMilliseconds / seeds:0.0} ms for each seed");
+        Console.WriteLine($"{seeds} such runs with RunManyAsync: {many.TotalMilliseconds / seeds:0.0} ms a seed");
 
         LightScenario working = startOnly with { Duration = TimeSpan.FromHours(hours) };
         TimeSpan took = await MeasureAsync(() => TestCluster.RunAsync(1, working, LightScenario.RunAsync));

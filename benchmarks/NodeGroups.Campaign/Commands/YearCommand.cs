@@ -64,7 +64,8 @@ internal static class YearCommand
         }
 
         // Written last, as the transcript keeps only its latest lines.
-        samples.ForEach(one => cluster.Log($"{Mark}{one.At.TotalDays:0.0}: {one.Faults} faults, {one.Bytes / 1e6:0.0} MB"));
+        samples.ForEach(
+            one => cluster.Log($"{Mark}{one.At.TotalDays:0.0}: {one.Faults} faults, {one.Bytes / 1e6:0.0} MB"));
         long growth = samples[(Samples * 2 / 3)..].Min(static one => one.Bytes)
             - samples[..(Samples / 3)].Max(static one => one.Bytes);
         if (growth > ToleranceBytes)

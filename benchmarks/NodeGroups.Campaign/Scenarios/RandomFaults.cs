@@ -75,7 +75,8 @@ internal sealed class RandomFaults(Referee referee)
     {
         HealNetwork();
         await Task.WhenAll(_transitions.Values);
-        await _cluster.UntilAsync(() => !_cluster.Hosts.Any(host => referee.WasPausedSince(host.Name, _cluster.Elapsed)));
+        await _cluster.UntilAsync(
+            () => !_cluster.Hosts.Any(host => referee.WasPausedSince(host.Name, _cluster.Elapsed)));
         foreach (TestHost host in _cluster.Hosts.Where(static host => !host.IsRunning))
         {
             if (_cluster.Hosts.Count(static one => one.IsRunning) < 2 || referee.Random.Next(4) > 0)

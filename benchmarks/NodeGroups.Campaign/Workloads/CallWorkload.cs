@@ -194,7 +194,8 @@ internal sealed class CallWorkload(IServiceProvider services) : Workload(service
         }
     }
 
-    private async ValueTask<Answer> HandleAsync(Request request, CallContext context, CancellationToken cancellationToken)
+    private async ValueTask<Answer> HandleAsync(
+        Request request, CallContext context, CancellationToken cancellationToken)
     {
         if (Referee.Calls.GetValueOrDefault(request.Number) is { } call)
         {

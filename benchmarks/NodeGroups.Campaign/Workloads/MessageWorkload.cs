@@ -40,7 +40,9 @@ internal sealed class MessageWorkload(IServiceProvider services) : Workload(serv
     {
         await using ISubscription<ReadOnlyMemory<byte>> notes = Group.Subscribe(s_notes);
         await RunAllAsync(
-            ReadAsync(notes, stoppingToken), WatchLossAsync(notes, stoppingToken), RepeatAsync(ActAsync, stoppingToken));
+            ReadAsync(notes, stoppingToken),
+            WatchLossAsync(notes, stoppingToken),
+            RepeatAsync(ActAsync, stoppingToken));
     }
 
     private static byte FillerOf(long number, int index) => (byte)(number + (index * 31) + (index >> 8));

@@ -91,7 +91,7 @@ internal sealed class ScheduleWorkload(IServiceProvider services) : Workload(ser
         // A strategy may bring a message a moment after the count has started or ended.
         if (!areAllThere || _counts.Any(count => Math.Abs(count.Value - (time / count.Key.Interval)) >= 2))
         {
-            Report($"In {time}, the schedules [{string.Join(", ", Group.Schedules)}] ran: {string.Join(", ", _counts)}");
+            Report($"In {time}, [{string.Join(", ", Group.Schedules)}] ran: {string.Join(", ", _counts)}");
         }
 
         _counts = null;
