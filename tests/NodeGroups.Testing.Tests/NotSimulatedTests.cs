@@ -51,6 +51,17 @@ public sealed class NotSimulatedTests
     });
 
     [Test]
+    public Task Waits_in_a_loop_should_be_named() => ExpectAsync(Blocking, Failure.Line(6), static async cluster =>
+    {
+        using ManualResetEventSlim never = new();
+        while (true)
+        {
+            await cluster.DelayAsync(Seconds(1));
+            never.Wait(Seconds(0.2));
+        }
+    });
+
+    [Test]
     public Task Own_thread_should_be_named() => ExpectAsync("Another thread", Failure.Line(2), static cluster =>
     {
         Thread thread = new(() => cluster.Log($"{cluster.Clock.GetUtcNow()}"));

@@ -13,6 +13,11 @@ internal sealed class ProgressWatch(Thread thread)
     public static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(100);
 
     private const int BlockedChecks = 20;
+
+    /// <summary>The share of a blocked check that each other check takes back, so that rare waits never add
+    /// up.</summary>
+    private const double UnblockedCredit = 0.1;
+
     private const int StalledChecks = 600;
     private static readonly TimeSpan s_busyLimit = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan s_interruptLimit = TimeSpan.FromSeconds(10);
@@ -20,25 +25,27 @@ internal sealed class ProgressWatch(Thread thread)
     private TimeSpan _elapsed;
     private TimeSpan _processorAtProgress = Environment.CpuUsage.TotalTime;
     private int _stalled;
-    private int _blocked;
+    private double _blocked;
 
     /// <summary>Checks the run, once in each <see cref="Interval"/>.</summary>
     /// <param name="elapsed">Its virtual time.</param>
     /// <returns>Why it hangs; null if it does not.</returns>
     public string? Check(TimeSpan elapsed)
     {
+        // Counted also while time passes: a loop that sleeps between its awaits would run in real time.
+        bool isBlocked = thread.ThreadState.HasFlag(ThreadState.WaitSleepJoin) && !Debugger.IsAttached;
+        _blocked = isBlocked ? _blocked + 1 : Math.Max(0, _blocked - UnblockedCredit);
+        if (_blocked >= BlockedChecks)
+        {
+            return "A blocking wait holds the only thread of the run, so nothing else can happen. Use await instead of "
+                + $"Result, Wait or Sleep.{FindWait()}";
+        }
+
         TimeSpan processor = Environment.CpuUsage.TotalTime;
         if (elapsed != _elapsed || Debugger.IsAttached)
         {
-            (_elapsed, _processorAtProgress, _stalled, _blocked) = (elapsed, processor, 0, 0);
+            (_elapsed, _processorAtProgress, _stalled) = (elapsed, processor, 0);
             return null;
-        }
-
-        _blocked = thread.ThreadState.HasFlag(ThreadState.WaitSleepJoin) ? _blocked + 1 : 0;
-        if (_blocked >= BlockedChecks)
-        {
-            return "A blocking wait holds the only thread of the run, so nothing can end it. Use await instead of "
-                + $"Result, Wait or Sleep.{FindWait()}";
         }
 
         if (processor - _processorAtProgress >= s_busyLimit)
