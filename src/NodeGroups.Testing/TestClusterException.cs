@@ -5,7 +5,7 @@ namespace NodeGroups.Testing;
 public sealed class TestClusterException : Exception
 {
     internal TestClusterException(RunResult result, string? replayCommand, Exception? inner = null)
-        : base(FailureText.Describe(result, replayCommand), inner)
+        : base(FailureText.Describe(result, replayCommand, isRealTime: replayCommand is null), inner)
     {
         Seed = result.Seed;
         Elapsed = result.Elapsed;

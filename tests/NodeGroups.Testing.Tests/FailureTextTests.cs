@@ -44,7 +44,12 @@ public sealed class FailureTextTests
             transcript.Write("w1", "suspects", isOfLibrary: true);
         }
 
-        Assert.That(Transcript.ChooseLast(transcript.Lines), Has.Exactly(9).Items.And.One.EndsWith("two | lines"));
+        Assert.That(
+            Transcript.ChooseLast(transcript.Lines).Select(static line => line.Text),
+            Has.Exactly(9).Items.And.One.EndsWith("two | lines"));
+        Assert.That(
+            FailureText.DescribeLines(transcript.Lines),
+            Does.Contain($"Lines left out in between: {transcript.Lines.Length - 9}."));
     }
 
     private static async Task<(int Code, string Output)> RunInShellAsync(string command)

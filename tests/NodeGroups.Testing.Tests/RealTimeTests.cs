@@ -39,7 +39,7 @@ public sealed class RealTimeTests
 
         using (Assert.EnterMultipleScope())
         {
-            Assert.That(failure.Message, Does.StartWith("Seed 5 failed").And.Contain("() => cluster.Seed == 6"));
+            Assert.That(failure.Message, Does.StartWith("The cluster failed").And.Contain("() => cluster.Seed == 6"));
             Assert.That(failure.ReplayCommand, Is.Null);
         }
     }

@@ -15,19 +15,29 @@ internal static class FailureText
         "   at System.Threading.ExecutionContext.", "--- End of stack trace",
     ];
 
-    public static string Describe(RunResult result, string? replayCommand)
+    public static string Describe(RunResult result, string? replayCommand, bool isRealTime = false)
     {
         string replay = replayCommand is null ? string.Empty
             : $"{s_paragraph}This command replays the run. To debug it, add --wait-for-debugger and attach:"
                 + $"{Environment.NewLine}{replayCommand}";
-        return $"Seed {result.Seed} failed at {Transcript.Format(result.Elapsed)}.{s_paragraph}{result.Failure}"
+        string subject = isRealTime ? "The cluster" : $"Seed {result.Seed}";
+        return $"{subject} failed at {Transcript.Format(result.Elapsed)}.{s_paragraph}{result.Failure}"
             + $"{DescribeLines(result.Lines)}{replay}";
     }
 
     /// <summary>Returns a paragraph with the last lines, to append to a text; empty if there are none.</summary>
-    public static string DescribeLines(IReadOnlyList<TranscriptLine> lines) => lines.Count == 0
-        ? string.Empty
-        : $"{s_paragraph}The last lines:{string.Concat(Transcript.ChooseLast(lines).Select(Indent))}";
+    public static string DescribeLines(IReadOnlyList<TranscriptLine> lines)
+    {
+        TranscriptLine[] last = [.. Transcript.ChooseLast(lines)];
+        if (last.Length == 0)
+        {
+            return string.Empty;
+        }
+
+        long leftOut = last[^1].Number - last[0].Number + 1 - last.Length;
+        return $"{s_paragraph}The last lines:{string.Concat(last.Select(static line => Indent(line.Text)))}"
+            + (leftOut == 0 ? string.Empty : Indent($"(Lines left out in between: {leftOut}. Transcript has them.)"));
+    }
 
     /// <summary>Returns type, message and stack of an exception, and then those of its causes.</summary>
     public static string DescribeCause(Exception exception)

@@ -43,11 +43,10 @@ internal sealed class Transcript(Func<TimeSpan> elapsed, TextWriter? echo = null
 
     /// <summary>Returns the lines that explain a failure best. Nodes write many in a fault, which must not displace
     /// those of the application.</summary>
-    public static IEnumerable<string> ChooseLast(IReadOnlyList<TranscriptLine> lines) =>
+    public static IEnumerable<TranscriptLine> ChooseLast(IReadOnlyList<TranscriptLine> lines) =>
         lines.Where(static line => !line.IsOfLibrary).TakeLast(LastOwnLines)
             .Concat(lines.Where(static line => line.IsOfLibrary).TakeLast(LastLibraryLines))
-            .OrderBy(static line => line.Number)
-            .Select(static line => line.Text);
+            .OrderBy(static line => line.Number);
 
     public void Write(string source, string text, bool isOfLibrary = false)
     {
