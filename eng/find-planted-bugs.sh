@@ -1,0 +1,69 @@
+#!/usr/bin/env bash
+# Shows that the fault campaign notices bugs: plants each patch of eng/planted-bugs in a copy of the committed tree, and
+# runs the campaign until a seed fails. It is no part of .ci/run. A NAME is a patch's name or its start, such as 07.
+# Usage: eng/find-planted-bugs.sh [NAME...]
+set -euo pipefail
+cd "$(dirname "$0")/.."
+clean_seeds=1..3 seeds=1..40
+
+work=$(mktemp -d)
+trap 'rm -rf "$work"' EXIT
+mkdir "$work/tree"
+git archive HEAD | tar -x -C "$work/tree"
+log=$work/log
+
+patches=()
+for name in "${@:-}"; do
+  matches=("$work/tree/eng/planted-bugs/$(basename "$name" .patch)"*.patch)
+  [ -f "${matches[0]}" ] || { echo "No committed patch in eng/planted-bugs starts with '$name'." >&2; exit 2; }
+  patches+=("${matches[@]}")
+done
+cd "$work/tree"
+# Within another repository, git apply would skip the patches without a word.
+git init -q
+
+build() {
+  dotnet build benchmarks/NodeGroups.Campaign -c Release -v q -nologo \
+    -p:RunAnalyzers=false -p:TreatWarningsAsErrors=false "$@" >"$log" 2>&1
+}
+
+# campaign SEEDS: one process runs them in order, so the seed that fails is the lowest.
+campaign() {
+  timeout --foreground --kill-after=10s 10m dotnet artifacts/bin/NodeGroups.Campaign/release/NodeGroups.Campaign.dll \
+    faults --seeds "$1" --processes 1 >"$log" 2>&1
+}
+
+# broken NAME PROBLEM: tells of a patch that says nothing about the campaign.
+broken() {
+  echo "BROKEN $1  $2"
+  tail -n 20 "$log" >&2
+}
+
+# search NAME: prints the outcome for the bug that is planted, and succeeds if a seed has failed.
+search() {
+  local status=0 seed cause
+  build --no-restore || { broken "$1" "does not build"; return 1; }
+  campaign "$seeds" || status=$?
+  [ "$status" -ne 0 ] || { echo "MISSED $1"; return 1; }
+  seed=$(sed -n '/^Seed [0-9]* failed/{s/^Seed \([0-9]*\).*/\1/p;q}' "$log")
+  [[ $status -eq 1 && -n $seed ]] || { broken "$1" "ended with $status, but no seed failed"; return 1; }
+  cause=$(sed -n '/^Seed [0-9]* failed/{n;n;s/^[A-Za-z.]*Exception: //;p;q}' "$log")
+  echo "found  $1  seed $seed: ${cause:0:200}"
+}
+
+if ! { build && campaign "$clean_seeds"; }; then
+  cat "$log" >&2
+  echo "Without a planted bug, the campaign does not build or fails within the seeds $clean_seeds." >&2
+  exit 1
+fi
+
+found=0
+for patch in "${patches[@]}"; do
+  name=$(basename "$patch" .patch)
+  git apply "$patch" >"$log" 2>&1 || { broken "$name" "does not apply"; continue; }
+  if search "$name"; then found=$((found + 1)); fi
+  git apply --reverse "$patch"
+done
+
+echo "$found of ${#patches[@]} found"
+[ "$found" -eq "${#patches[@]}" ]
