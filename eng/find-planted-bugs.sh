@@ -47,7 +47,9 @@ search() {
   [ "$status" -ne 0 ] || { echo "MISSED $1"; return 1; }
   seed=$(sed -n '/^Seed [0-9]* failed/{s/^Seed \([0-9]*\).*/\1/p;q}' "$log")
   [[ $status -eq 1 && -n $seed ]] || { broken "$1" "ended with $status, but no seed failed"; return 1; }
-  cause=$(sed -n '/^Seed [0-9]* failed/{n;n;s/^[A-Za-z.]*Exception: //;p;q}' "$log")
+  # The innermost exception names the broken rule.
+  cause=$(sed -En '/^The last lines:/q; s/^(Caused by )?[A-Za-z]*Exception: //p' "$log" | tail -n 1)
+  [ -n "$cause" ] || cause=$(sed -n '/^Seed [0-9]* failed/{n;n;p;q}' "$log")
   echo "found  $1  seed $seed: ${cause:0:200}"
 }
 
