@@ -22,6 +22,7 @@ public sealed class VirtualTimeTests
         ["Api/Processes/"] = "processes",
         ["Processes/"] = "processes",
         ["Api/Transport/ClusterKey.cs"] = "creates a key, which no node does",
+        ["Buffers/BufferPool.cs"] = "the default of the shared pool, which a virtual run replaces",
         ["Scheduling/PoolWatch.cs"] = "watches real threads; only the platform of the process has one",
         ["Scheduling/ProcessPlatform.cs"] = "the platform of the process",
         ["Transport/Tls/"] = "certificates",

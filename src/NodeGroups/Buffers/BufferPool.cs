@@ -30,7 +30,7 @@ internal sealed class BufferPool(long bytesLimit, TimeProvider time)
     private long _bytes;
 
     /// <summary>Gets the pool of all nodes in this process.</summary>
-    public static BufferPool Shared { get; private set; } = new(SharedBytes, ProcessPlatform.Instance.Clock);
+    public static BufferPool Shared { get; private set; } = new(SharedBytes, TimeProvider.System);
 
     /// <summary>Starts an empty shared pool with another clock, for a process whose time is virtual.</summary>
     public static void ReplaceShared(TimeProvider clock) => Shared = new BufferPool(SharedBytes, clock);
