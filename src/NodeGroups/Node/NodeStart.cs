@@ -123,26 +123,26 @@ internal static class NodeStart
 
     private static MachineSettings CreateSettings(
         NodeOptions options, StartPlan plan, NodeTime time, NodeId id, NodeAddress listensAt) => new()
-    {
-        Id = id,
-        Name = options.Name,
-        Address = options.Advertise switch
         {
-            null => listensAt,
-            { Port: 0 } advertise => advertise.WithPort(listensAt.Port),
-            { } advertise => advertise,
-        },
-        RandomSeed = options.RandomSeed ?? plan.Platform.DrawSeed(),
-        Seeds = [.. options.Seeds],
-        AwaitsSeeds = options.SeedSources.Count > 0,
-        JoinTimeout = options.JoinTimeout,
-        QuietLimit = plan.QuietLimit,
-        Membership = options.Membership,
-        Gossip = options.Gossip,
-        RunBytes = Math.Min(options.Transport.FrameBytes, SendLane.LargestChunkBytes) - 1024,
-        AwaitsReceipts = time.FollowsPlatformClock,
-        AllOptions = options.GroupDefaults.ToGossip(),
-    };
+            Id = id,
+            Name = options.Name,
+            Address = options.Advertise switch
+            {
+                null => listensAt,
+                { Port: 0 } advertise => advertise.WithPort(listensAt.Port),
+                { } advertise => advertise,
+            },
+            RandomSeed = options.RandomSeed ?? plan.Platform.DrawSeed(),
+            Seeds = [.. options.Seeds],
+            AwaitsSeeds = options.SeedSources.Count > 0,
+            JoinTimeout = options.JoinTimeout,
+            QuietLimit = plan.QuietLimit,
+            Membership = options.Membership,
+            Gossip = options.Gossip,
+            RunBytes = Math.Min(options.Transport.FrameBytes, SendLane.LargestChunkBytes) - 1024,
+            AwaitsReceipts = time.FollowsPlatformClock,
+            AllOptions = options.GroupDefaults.ToGossip(),
+        };
 
     private static async Task JoinAsync(
         Node node, NodeOptions options, StartPlan plan, SeedFinder seeds, CancellationToken cancellationToken)
