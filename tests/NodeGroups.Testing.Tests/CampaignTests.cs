@@ -26,6 +26,29 @@ internal sealed class CampaignTests
     public Task Reader_should_count_losses_of_a_publisher_that_it_has_forgotten(bool returnsLater) =>
         TestCluster.RunManyAsync([1, 2, 3], returnsLater, ReturnAfterLongCutAsync);
 
+    /// <summary>The command <c>faults</c> found this with the seed 359.</summary>
+    [Test]
+    public Task Service_of_a_long_cut_should_reach_all_members_with_the_first_comparison() =>
+        TestCluster.RunManyAsync([1, 2, 3, 4], static async cluster =>
+        {
+            List<TestHost> hosts = [];
+            for (int i = 0; i < 10; i++)
+            {
+                hosts.Add(await cluster.StartAsync($"h{i}"));
+                hosts[i].Node.Catalogue.Offer("prices", static (_, _) => ValueTask.CompletedTask);
+            }
+
+            cluster.Cut(hosts[..1], hosts[1..]);
+            await cluster.DelayAsync(TimeSpan.FromMinutes(1));
+            await hosts[0].Node.All.ActivateServiceAsync("prices");
+            await cluster.DelayAsync(TimeSpan.FromMinutes(15));
+            cluster.Heal();
+            await cluster.UntilAsync(() => hosts.All(static host => host.Node.All.View.Members.Count == 10));
+
+            await cluster.UntilAsync(
+                () => hosts.All(static host => host.Node.GetStatus().Services.Count == 1), TimeSpan.FromSeconds(35));
+        });
+
     private static async Task ReturnAfterLongCutAsync(TestCluster cluster, bool returnsLater)
     {
         TestHost reader = await cluster.StartAsync("reader");

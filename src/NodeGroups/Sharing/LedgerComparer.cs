@@ -62,11 +62,13 @@ internal sealed class LedgerComparer(NodeContext context, ILogger logger)
         return answers == others.Length;
     }
 
+    /// <summary>Compares with one member, and gossips the differences: after a cut, all members of one side lack the
+    /// same entries, and each would otherwise have to choose a member of the other side by chance.</summary>
     public async Task CompareWithOneAsync(SharedGroup shared)
     {
-        if (Others(shared.Name) is [var other, ..])
+        if (Others(shared.Name) is [var other, ..] && context.Node.Groups.Find(shared.Name) is { } group)
         {
-            await CompareAsync(shared, other, takesOptions: false).ConfigureAwait(false);
+            await CompareAsync(shared, other, takesOptions: false, audience: group).ConfigureAwait(false);
         }
     }
 
@@ -86,6 +88,15 @@ internal sealed class LedgerComparer(NodeContext context, ILogger logger)
             : others;
     }
 
+    private static async Task GossipAsync(IGroup? audience, IReadOnlyList<LedgerEntry> entries)
+    {
+        if (audience is not null && entries.Count > 0)
+        {
+            await audience.GossipCallAsync(LedgerMethods.Merge, new LedgerChange(audience.Name, entries))
+                .ConfigureAwait(false);
+        }
+    }
+
     private static Member[] ConnectedFirst(Member[] members, IInspectableTransport transport)
     {
         List<Member> connected = [];
@@ -98,7 +109,8 @@ internal sealed class LedgerComparer(NodeContext context, ILogger logger)
         return [.. connected, .. rest];
     }
 
-    private async Task<Comparison> CompareAsync(SharedGroup shared, Member other, bool takesOptions)
+    private async Task<Comparison> CompareAsync(
+        SharedGroup shared, Member other, bool takesOptions, IGroup? audience = null)
     {
         INode node = context.Node;
         try
@@ -123,6 +135,7 @@ internal sealed class LedgerComparer(NodeContext context, ILogger logger)
                 }
 
                 await shared.MergeAsync(difference.Entries).ConfigureAwait(false);
+                await GossipAsync(audience, difference.Entries).ConfigureAwait(false);
                 isCatchingUp = difference.IsCatchingUp;
                 hasMore = difference.HasMore;
                 if (difference.Wanted.Count > 0)
@@ -133,6 +146,7 @@ internal sealed class LedgerComparer(NodeContext context, ILogger logger)
                         out bool wantsMore);
                     await node.CallAsync(other, LedgerMethods.Merge, new LedgerChange(shared.Name, wanted), s_options)
                         .ConfigureAwait(false);
+                    await GossipAsync(audience, wanted).ConfigureAwait(false);
                     hasMore |= wantsMore;
                 }
             }
