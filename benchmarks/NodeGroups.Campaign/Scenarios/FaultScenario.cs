@@ -21,11 +21,15 @@ internal sealed class FaultScenario
     private readonly Referee _referee;
     private readonly RandomFaults _faults;
 
+    /// <summary>The source of seed nodes; null in a run whose nodes have fixed ones.</summary>
+    private readonly SeedRegistry? _registry;
+
     public FaultScenario(TestCluster cluster, FaultPlan plan)
     {
         (_cluster, _plan) = (cluster, plan);
         _referee = new Referee(cluster, plan.WorkPace);
         _faults = new RandomFaults(_referee);
+        _registry = _referee.Random.Next(4) == 0 ? new SeedRegistry() : null;
     }
 
     /// <summary>Gets the number of faults and of their ends so far.</summary>
@@ -52,7 +56,11 @@ internal sealed class FaultScenario
         _cluster.Log($"{hosts} hosts with the strategy {strategy}");
         for (int i = 1; i <= hosts; i++)
         {
-            await _cluster.StartAsync($"h{i}", host => WorkGroup.AddTo(host, _referee, options));
+            await _cluster.StartAsync($"h{i}", host =>
+            {
+                WorkGroup.AddTo(host, _referee, options);
+                _registry?.AddTo(host);
+            });
         }
     }
 
@@ -77,6 +85,10 @@ internal sealed class FaultScenario
 
         await _faults.HealAsync();
         await CheckCalmAsync();
+        if (_registry is not null)
+        {
+            await CheckHealingWithoutSeedsAsync(_registry);
+        }
     }
 
     private async Task CheckCalmAsync()
@@ -119,6 +131,21 @@ internal sealed class FaultScenario
         {
             _referee.Report($"{host} has joined without the group's services and schedules.");
         }
+    }
+
+    /// <summary>Checks that the sides of a cut find each other by the members that they have lost.</summary>
+    private async Task CheckHealingWithoutSeedsAsync(SeedRegistry registry)
+    {
+        TestHost[] hosts = [.. _cluster.Hosts.Where(static host => host.IsRunning)];
+        MembershipWorkload[] members = Running<MembershipWorkload>();
+        int side = _referee.Random.Next(1, hosts.Length);
+        await _cluster.UntilAsync(() => MembershipWorkload.Agree(members), s_viewLimit);
+        registry.IsEmpty = true;
+        _cluster.Cut(hosts[..side], hosts[side..]);
+        await _cluster.DelayAsync(_referee.Draw(30, 90));
+        _cluster.Heal();
+        await _cluster.UntilAsync(() => MembershipWorkload.Agree(members), s_viewLimit);
+        registry.IsEmpty = false;
     }
 
     private T[] Running<T>()

@@ -1,0 +1,26 @@
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
+
+namespace NodeGroups.Campaign;
+
+/// <summary>Gives the nodes their seed nodes as the registry of a cloud does, and can take them away.</summary>
+internal sealed class SeedRegistry
+{
+    /// <summary>Gets or sets whether each node finds only itself.</summary>
+    public bool IsEmpty { get; set; }
+
+    /// <summary>Lets the node of a host find the seed nodes here that the test cluster has chosen for it.</summary>
+    public void AddTo(IHostApplicationBuilder host) => host.Services.PostConfigure<NodeOptions>(options =>
+    {
+        NodeAddress own = options.Listen;
+        options.SeedSources.Add(new Source(this, own, [.. options.Seeds]));
+        options.Seeds.Clear();
+        options.Seeds.Add(own);
+    });
+
+    private sealed class Source(SeedRegistry registry, NodeAddress own, NodeAddress[] all) : ISeedSource
+    {
+        public ValueTask<IReadOnlyList<NodeAddress>> FindAsync(CancellationToken cancellationToken) =>
+            new(registry.IsEmpty ? [own] : all);
+    }
+}
