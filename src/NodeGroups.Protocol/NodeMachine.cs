@@ -371,7 +371,7 @@ public sealed class NodeMachine
             case EndQuiet when !_membership.HasLeft:
                 _membership.OnIntroduced();
                 break;
-            case JoinGroup or LeaveGroup or DefineGroup or UndefineGroup or ConfigureGroup
+            case JoinGroup or LeaveGroup or DefineGroup or UndefineGroup or ConfigureGroup or SetTags
                 when !_membership.HasLeft:
                 _groups.Execute(command, now);
                 break;

@@ -141,3 +141,9 @@ public sealed record SetSeeds(IReadOnlyList<NodeAddress> Seeds) : NodeCommand;
 /// now.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record EndQuiet : NodeCommand;
+
+/// <summary>Shows the tags of members in this node's views.</summary>
+internal sealed record SetTags(IReadOnlyList<MemberTags> Members) : NodeCommand;
+
+/// <summary>All tags of a member.</summary>
+internal sealed record MemberTags(NodeId Member, IReadOnlyDictionary<string, string> Tags);

@@ -157,7 +157,7 @@ internal sealed class GroupTable(NodeId self, GroupGossipOptions allOptions)
     private static bool IsSame(Member left, Member right) => ReferenceEquals(left, right)
         || (left.Id.IsNone && right.Id.IsNone && left.Address == right.Address)
         || (left.Id == right.Id && left.Incarnation == right.Incarnation && left.Status == right.Status
-            && left.Name == right.Name && left.Address == right.Address);
+            && left.Name == right.Name && left.Address == right.Address && left.Tags == right.Tags);
 
     private GroupViewChange? Compare(GroupName group, Entry entry, Member[] members, MemberTable table)
     {

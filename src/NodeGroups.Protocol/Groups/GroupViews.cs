@@ -55,6 +55,13 @@ internal sealed class GroupViews(
             case ConfigureGroup configure when _groups.Configure(configure.Group, configure.Options):
                 gossip.Configure(configure.Group, configure.Options);
                 break;
+            case SetTags set:
+                foreach (MemberTags tagged in set.Members)
+                {
+                    membership.Table.SetTags(tagged.Member, tagged.Tags);
+                }
+
+                break;
         }
 
         _hasChanged = true;

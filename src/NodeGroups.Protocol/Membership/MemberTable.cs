@@ -64,6 +64,8 @@ internal sealed class MemberTable(int limit)
     {
         if (_entries.TryGetValue(member.Id, out MemberEntry? entry))
         {
+            // Tags are no part of the records that members exchange.
+            member = member.With(entry.Member.Tags);
             Replace(entry.Member, member);
             entry.Member = member;
             entry.Since = now;
@@ -84,6 +86,19 @@ internal sealed class MemberTable(int limit)
         _present = null;
         Changes++;
         return true;
+    }
+
+    /// <summary>Gives a known member tags, which its later records keep.</summary>
+    public void SetTags(NodeId id, IReadOnlyDictionary<string, string> tags)
+    {
+        if (_entries.TryGetValue(id, out MemberEntry? entry) && entry.Member.Tags != tags)
+        {
+            Member tagged = entry.Member.With(tags);
+            Replace(entry.Member, tagged);
+            entry.Member = tagged;
+            _present = null;
+            Changes++;
+        }
     }
 
     /// <summary>Records that a connection to a node is open, so it is more than hearsay.</summary>

@@ -1,3 +1,4 @@
+using System.Collections.ObjectModel;
 using System.Text.Json.Serialization;
 using NodeGroups.Protocol;
 
@@ -43,6 +44,16 @@ public sealed class Member(
     public IReadOnlyList<GroupName> Groups { get; } =
         groups ?? throw new ArgumentNullException(nameof(groups));
 
+    /// <summary>Gets what the node states about itself, such as its role. Names and values are
+    /// case-sensitive.</summary>
+    /// <value>Empty at first: tags arrive shortly after their member, in a new view.</value>
+    [JsonIgnore]
+    public IReadOnlyDictionary<string, string> Tags
+    {
+        get;
+        init => field = value ?? throw new ArgumentNullException(nameof(value));
+    } = ReadOnlyDictionary<string, string>.Empty;
+
     /// <summary>Gets a value indicating whether the member is alive or suspect, and so in views.</summary>
     [JsonIgnore]
     public bool IsPresent => Status is MemberStatus.Alive or MemberStatus.Suspect;
@@ -60,7 +71,12 @@ public sealed class Member(
     /// <param name="status">The status.</param>
     /// <param name="incarnation">The incarnation.</param>
     /// <returns>The new record.</returns>
-    public Member With(MemberStatus status, uint incarnation) => new(Id, Name, Address, status, incarnation, Groups);
+    public Member With(MemberStatus status, uint incarnation) =>
+        new(Id, Name, Address, status, incarnation, Groups) { Tags = Tags };
+
+    /// <summary>Returns the record with other tags.</summary>
+    internal Member With(IReadOnlyDictionary<string, string> tags) =>
+        tags == Tags ? this : new(Id, Name, Address, Status, Incarnation, Groups) { Tags = tags };
 
     /// <summary>Returns the name, short id and address as text.</summary>
     /// <returns>For example <c>alpha(1f2e3d4c)@127.0.0.1:7400</c>.</returns>
