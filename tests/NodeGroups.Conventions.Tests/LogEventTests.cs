@@ -9,7 +9,7 @@ namespace NodeGroups.Conventions.Tests;
 public sealed partial class LogEventTests
 {
     private const int First = 1000;
-    private const int Last = 1699;
+    private const int Last = 1799;
 
     private const BindingFlags Declared = BindingFlags.Static | BindingFlags.Instance
         | BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.DeclaredOnly;

@@ -8,7 +8,8 @@ public sealed class NamespaceTests
     private static IEnumerable<TestCaseData> Cases =>
     [
         new TestCaseData(Packages.Protocol, new[] { "NodeGroups", "NodeGroups.Delivery", "NodeGroups.Protocol" }),
-        new TestCaseData(Packages.Core, new[] { "NodeGroups", "NodeGroups.Delivery" }),
+        new TestCaseData(
+            Packages.Core, new[] { "NodeGroups", "NodeGroups.Delivery", "NodeGroups.Owners", "NodeGroups.Values" }),
         new TestCaseData(Packages.Simulation, new[] { "NodeGroups.Delivery", "NodeGroups.Simulation" }),
         new TestCaseData(Packages.AspNetCore, new[] { "NodeGroups" }),
         new TestCaseData(Packages.Testing, new[] { "NodeGroups.Testing" }),

@@ -11,6 +11,7 @@
 - href: calls.md
 - href: gossip.md
 - href: strategies.md
+- href: values.md
 - href: services.md
 - href: processes.md
 - href: testing.md

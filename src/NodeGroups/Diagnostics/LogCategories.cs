@@ -9,6 +9,9 @@ internal static class LogCategories
     /// <summary>Groups, services and schedules.</summary>
     public const string Groups = "NodeGroups.Groups";
 
+    /// <summary>Shared values, tags and the data folder.</summary>
+    public const string Values = "NodeGroups.Values";
+
     /// <summary>Handlers of calls and invocations.</summary>
     public const string Calls = "NodeGroups.Calls";
 

@@ -3,6 +3,7 @@ using System.Text.Json;
 using NodeGroups.Processes;
 using NodeGroups.Protocol;
 using NodeGroups.Runtime;
+using NodeGroups.Values;
 
 namespace NodeGroups;
 
@@ -20,6 +21,8 @@ internal sealed class Group(GroupRegistry groups, GroupState state, bool leavesO
     public GroupOptions Options => state.Options;
 
     public IReadOnlyList<Schedule> Schedules => groups.Ledgers.SchedulesOf(Name);
+
+    public NodeContext Context => _context;
 
     public async IAsyncEnumerable<GroupViewChange> WatchAsync(
         [EnumeratorCancellation] CancellationToken cancellationToken = default)
@@ -202,6 +205,18 @@ internal sealed class Group(GroupRegistry groups, GroupState state, bool leavesO
     public ValueTask<GroupReply<bool>> CancelScheduleAsync(
         ScheduleId schedule, CancellationToken cancellationToken = default) =>
         groups.Ledgers.CancelScheduleAsync(this, schedule, cancellationToken);
+
+    public ValueTask<ISharedValues<T>> GetValuesAsync<T>(
+        ValueMap<T> map, CancellationToken cancellationToken = default) =>
+        groups.Values.GetAsync(Name, map, cancellationToken);
+
+    /// <summary>Checks that members can be called, and waits until this node has their tags.</summary>
+    public Task WaitForTagsAsync(CancellationToken cancellationToken)
+    {
+        _context.ThrowIfStopped();
+        state.ThrowIfUnknown();
+        return groups.Values.All.WaitForFirstCopyAsync(cancellationToken);
+    }
 
     public async ValueTask<IReadOnlyList<NodeProcess>> SpawnManyAsync(
         IReadOnlyList<NodeProcessOptions> options, CancellationToken cancellationToken = default)

@@ -6,6 +6,8 @@ namespace NodeGroups.Runtime;
 /// <summary>Calls the members of a group.</summary>
 internal sealed class GroupCall(Caller caller, GroupState group)
 {
+    public const string QuorumReached = "Enough other members had replied.";
+
     public async ValueTask<GroupReply<TReply>> AllAsync<TRequest, TReply>(
         RpcMethod<TRequest, TReply> method, TRequest request, CallOptions options, CancellationToken cancellationToken)
     {
@@ -95,7 +97,7 @@ internal sealed class GroupCall(Caller caller, GroupState group)
 
     /// <summary>Returns whether a failed call can be repeated on another member: the handler did not run, or its node
     /// is lost.</summary>
-    private static bool MayTryAnother(CallResult result) =>
+    public static bool MayTryAnother(CallResult result) =>
         result is CallResult.Unreachable or CallResult.UnknownMethod or CallResult.UnknownService or CallResult.Busy
             or CallResult.Stopping or CallResult.UnknownGroup or CallResult.Refused;
 
@@ -163,7 +165,7 @@ internal sealed class GroupCall(Caller caller, GroupState group)
             catch (OperationCanceledException)
             {
                 cancellationToken.ThrowIfCancellationRequested();
-                raw = new RawReply(CallResult.Cancelled, "Enough other members had replied.", default);
+                raw = new RawReply(CallResult.Cancelled, QuorumReached, default);
             }
 
             return Caller.ToReply(member, raw, method.ReplyFormat, caller.Loop.Now - started);

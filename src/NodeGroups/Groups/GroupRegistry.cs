@@ -2,11 +2,13 @@ using System.Diagnostics.CodeAnalysis;
 using NodeGroups.Processes;
 using NodeGroups.Protocol;
 using NodeGroups.Runtime;
+using NodeGroups.Values;
 
 namespace NodeGroups;
 
 /// <summary>The groups of one node. Changes run one after another.</summary>
-internal sealed class GroupRegistry(NodeContext context, LedgerKeeper ledgers, ChildTable children) : IGroupRegistry
+internal sealed class GroupRegistry(NodeContext context, LedgerKeeper ledgers, ValueKeeper values, ChildTable children)
+    : IGroupRegistry
 {
     private readonly GroupStates _groups = context.Groups;
     private readonly Lock _changes = new();
@@ -16,6 +18,8 @@ internal sealed class GroupRegistry(NodeContext context, LedgerKeeper ledgers, C
     public NodeContext Context => context;
 
     public ChildTable Children => children;
+
+    public ValueKeeper Values => values;
 
     public LedgerWriter Ledgers { get; } = new(context, ledgers);
 
@@ -71,6 +75,8 @@ internal sealed class GroupRegistry(NodeContext context, LedgerKeeper ledgers, C
                 ledgers.Expect(group);
             }
 
+            GroupValues? opened = isFirst ? values.Open(state) : null;
+
             // Counted before others see this node in the group: they may change its ledger at once.
             state.JoinHandles++;
             if (isFirst || options is not null)
@@ -80,6 +86,7 @@ internal sealed class GroupRegistry(NodeContext context, LedgerKeeper ledgers, C
                 state.Options = chosen;
             }
 
+            opened?.Start();
             return state;
         }
     }
@@ -91,7 +98,7 @@ internal sealed class GroupRegistry(NodeContext context, LedgerKeeper ledgers, C
         if (!context.IsStopping && state.JoinHandles == 1)
         {
             EndBudget usual = new(grace: null, hasChildren: false, context.Options.TimeProvider);
-            await Handover.WaitAsync(context, [state], usual).ConfigureAwait(false);
+            await Handover.WaitAsync(context, values, [state], usual).ConfigureAwait(false);
         }
 
         Leave(state);
@@ -194,11 +201,14 @@ internal sealed class GroupRegistry(NodeContext context, LedgerKeeper ledgers, C
         {
             if (context.IsStopping || --state.JoinHandles > 0)
             {
+                // The node may have joined again while it handed over.
+                values.Find(state.Name)?.Server.OnLeaving(false);
                 return;
             }
 
             context.Runtime.Execute(new LeaveGroup(state.Name));
             ledgers.Close(state.Name);
+            values.Close(state.Name);
         }
 
         GroupLog.Left(context.Logger, state.Name);

@@ -1,5 +1,6 @@
 using NodeGroups.Protocol;
 using NodeGroups.Runtime;
+using NodeGroups.Values;
 
 namespace NodeGroups;
 
@@ -9,11 +10,15 @@ internal static class Handover
 {
     /// <summary>Waits, and logs what was not received in time.</summary>
     /// <param name="context">The node.</param>
+    /// <param name="values">The node's shared values.</param>
     /// <param name="groups">The groups that it leaves.</param>
     /// <param name="budget">The time limits.</param>
-    public static async Task WaitAsync(NodeContext context, GroupState[] groups, EndBudget budget)
+    public static async Task WaitAsync(NodeContext context, ValueKeeper values, GroupState[] groups, EndBudget budget)
     {
         NodeRuntime runtime = context.Runtime;
+        TimeSpan valuesLimit = budget.Left(EndPart.Payloads) ?? TimeSpan.Zero;
+        Task valuesHanded = Task.WhenAll(
+            groups.Select(group => values.Find(group.Name)?.HandOverAsync(valuesLimit) ?? Task.CompletedTask));
         Task[] receipts = [.. groups.Select(group => AwaitReceipts(runtime, group.Name))];
 
         // A publication is among the transfers only after the loop has processed it.
@@ -21,6 +26,7 @@ internal static class Handover
         await WaitAsync(groups.Select(static group => group.Transfers.WaitForOutgoingAsync()), budget, EndPart.Payloads)
             .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         await WaitAsync(receipts, budget, EndPart.Receipts).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await valuesHanded.ConfigureAwait(false);
         foreach ((GroupState group, Task confirmed) in groups.Zip(receipts))
         {
             foreach (TransferProgress abandoned in group.Transfers.Outgoing)

@@ -1,10 +1,13 @@
 using NodeGroups.Protocol;
+using NodeGroups.Runtime;
 
 namespace NodeGroups;
 
 /// <summary>The container's <see cref="INode"/>. It exists before the node, to which it forwards each member.</summary>
-internal sealed class ContainerNode(NodeStarter starter) : INode
+internal sealed class ContainerNode(NodeStarter starter) : INode, INodeParts
 {
+    public NodeContext Context => ((INodeParts)starter.Running).Context;
+
     public NodeId Id => starter.Running.Id;
 
     public string Name => starter.Running.Name;
@@ -54,6 +57,8 @@ internal sealed class ContainerNode(NodeStarter starter) : INode
     public ValueTask<IReadOnlyList<NodeProcess>> SpawnManyAsync(
         IReadOnlyList<NodeProcessOptions> options, CancellationToken cancellationToken) =>
         starter.Running.SpawnManyAsync(options, cancellationToken);
+
+    public void SetTag(string name, string? value) => starter.Running.SetTag(name, value);
 
     public NodeStatus GetStatus() => starter.Running.GetStatus();
 

@@ -3,12 +3,13 @@ using NodeGroups.Processes;
 using NodeGroups.Protocol;
 using NodeGroups.Runtime;
 using NodeGroups.Transport;
+using NodeGroups.Values;
 
 namespace NodeGroups;
 
 /// <summary>A node that runs in this process. Start one with <see cref="StartAsync"/>; see <see cref="INode"/> for its
 /// use.</summary>
-public sealed class Node : INode
+public sealed class Node : INode, INodeParts
 {
     private readonly NodeLoggerFactory _loggers;
     private readonly ReceivePump _pump;
@@ -22,7 +23,12 @@ public sealed class Node : INode
     private ReadyFile? _readyFile;
 
     internal Node(
-        NodeOptions options, NodeTime time, NodeLoggerFactory loggers, ITransport transport, MachineSettings settings)
+        NodeOptions options,
+        NodeTime time,
+        NodeLoggerFactory loggers,
+        ITransport transport,
+        MachineSettings settings,
+        IValueStore? store)
     {
         _loggers = loggers;
         ILogger logger = loggers.CreateLogger(LogCategories.Node);
@@ -31,8 +37,9 @@ public sealed class Node : INode
         _pump = new ReceivePump(Runtime, transport, logger, time);
         Measured = new MeasuredNode(Context, _pump);
         Ledgers = new LedgerKeeper(Context);
+        Values = new ValueKeeper(Context, store);
         ChildTable = new ChildTable(Context);
-        _groups = new GroupRegistry(Context, Ledgers, ChildTable);
+        _groups = new GroupRegistry(Context, Ledgers, Values, ChildTable);
         All = new Group(_groups, Context.Groups.GetOrAdd(GroupName.All), leavesOnDispose: false);
         Local = new Group(_groups, Context.Groups.GetOrAdd(GroupName.Local), leavesOnDispose: false);
         _callbacks = new CallbackRegistry(Context);
@@ -82,9 +89,13 @@ public sealed class Node : INode
 
     internal NodeContext Context { get; }
 
+    NodeContext INodeParts.Context => Context;
+
     internal NodeRuntime Runtime => Context.Runtime;
 
     internal LedgerKeeper Ledgers { get; }
+
+    internal ValueKeeper Values { get; }
 
     internal ChildTable ChildTable { get; }
 
@@ -160,6 +171,9 @@ public sealed class Node : INode
     }
 
     /// <inheritdoc/>
+    public void SetTag(string name, string? value) => Values.Tags.Set(name, value);
+
+    /// <inheritdoc/>
     public NodeStatus GetStatus()
     {
         Context.ThrowIfStopped();
@@ -200,6 +214,7 @@ public sealed class Node : INode
     {
         Runtime.Start();
         Runtime.MetricTag = RuntimeDiagnostics.Add(Measured);
+        Values.OnRunning();
         publish?.Invoke(this);
         _receiving = _pump.RunAsync(Runtime.Stopped);
     }
@@ -289,12 +304,14 @@ public sealed class Node : INode
         }
 
         RuntimeDiagnostics.Remove(Id);
+        Task storing = Values.CloseAsync();
         Task closing = Context.Transport.DisposeAsync().AsTask();
         await shutdown.BoundAsync(closing, EndPart.Transport, "the transport").ConfigureAwait(false);
         Runtime.Close();
         _callbacks.Dispose();
         _reporter.Dispose();
         await shutdown.BoundAsync(_receiving, EndPart.Receiver, "the receiver").ConfigureAwait(false);
+        await shutdown.BoundAsync(storing, EndPart.Receiver, "the data folder").ConfigureAwait(false);
         NodeLog.Stopped(
             Context.Logger, Runtime.Joined.Task.IsCompleted ? string.Empty : " It had not joined a cluster.");
         await FlushLogAsync().ConfigureAwait(false);

@@ -19,7 +19,8 @@ internal sealed class NodeShutdown(Node node, EndBudget budget, CancellationToke
     /// <summary>Runs all parts except closing the transport. Never throws.</summary>
     public async Task LeaveAsync()
     {
-        await Handover.WaitAsync(node.Context, [.. node.Context.Groups.Present], budget).ConfigureAwait(false);
+        await Handover.WaitAsync(node.Context, node.Values, [.. node.Context.Groups.Present], budget)
+            .ConfigureAwait(false);
         _runtime.Post(new AnnounceLeave());
         await BoundAsync(FinishHandlersAsync(), EndPart.Handlers, "running handlers").ConfigureAwait(false);
         await BoundAsync(node.Ledgers.EndServicesAsync(), EndPart.Services, "services").ConfigureAwait(false);

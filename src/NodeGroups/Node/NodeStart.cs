@@ -52,7 +52,7 @@ internal static class NodeStart
         try
         {
             MachineSettings settings = CreateSettings(options, plan, time, id, transport.LocalAddress);
-            node = new Node(options, time, loggers, transport, settings);
+            node = new Node(options, time, loggers, transport, settings, store: null);
             seeds = new SeedFinder(options, transport is TcpTransport ? plan.Resolver : null, node.Context.Logger);
             await JoinAsync(node, options, plan, seeds, cancellationToken).ConfigureAwait(false);
             await node.FlushLogAsync().ConfigureAwait(false);
@@ -200,6 +200,9 @@ internal static class NodeStart
         }
 
         await members.RunAsync(cancellationToken).ConfigureAwait(false);
+
+        // Not earlier: a node that is alone takes its own values for complete.
+        node.Values.OnJoined();
     }
 
     /// <summary>Returns whether other nodes may know a node that did not start, so that it has to leave. The answer of

@@ -1,5 +1,4 @@
 using NodeGroups.Protocol;
-using NodeGroups.Transport;
 
 namespace NodeGroups.Runtime;
 
@@ -20,11 +19,6 @@ internal static class ForwardMethods
     public static void Register(NodeContext context)
     {
         NodeOptions options = context.Options;
-
-        // Receivers take this node for the caller. With a cluster key, the caller could be any member anyway; with
-        // certificates, only the application knows whether it may.
-        bool hasCertificates = options.Security?.Source is CertificateSource;
-        Func<CallContext, bool>? authorize = options.Authorize ?? (hasCertificates ? static _ => false : null);
         Permission stops = new(context.Id, options.Processes.Authorize, "NodeOptions.Processes.Authorize");
         HandlerTable handlers = context.Dispatcher.Handlers;
         LibraryHandlers.Add(handlers, Call, (request, call, cancellationToken) =>
@@ -41,13 +35,13 @@ internal static class ForwardMethods
             }
 
             return CallAsync(context, request, cancellationToken);
-        }, new Permission(context.Id, authorize));
+        }, new Permission(context.Id, context.AuthorizeTools));
         LibraryHandlers.Add(
             handlers,
             Send,
             (request, call, cancellationToken) =>
                 SendAsync(context, request, mayForward: !IsMember(call.Caller), cancellationToken),
-            new Permission(context.Id, authorize) { IsFree = IsMember });
+            context.MembersAndTools);
 
         bool IsMember(NodeId caller) => context.Node.All.View.Contains(caller);
     }

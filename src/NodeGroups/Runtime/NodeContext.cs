@@ -1,5 +1,6 @@
 using Microsoft.Extensions.Logging;
 using NodeGroups.Protocol;
+using NodeGroups.Transport;
 
 namespace NodeGroups.Runtime;
 
@@ -43,6 +44,18 @@ internal sealed class NodeContext(NodeRuntime runtime, NodeOptions options, Pend
 
     /// <summary>Gets whether other nodes may change this one.</summary>
     public Permission Permission { get; } = new(runtime.Machine.Settings.Id, options.Authorize);
+
+    /// <summary>Gets whether a tool may act through this node as a member does. Members need no permission.</summary>
+    /// <remarks>With a cluster key, the tool could be any member anyway. With certificates, only the application knows
+    /// whether it may.</remarks>
+    public Permission MembersAndTools => field ??= new Permission(Id, AuthorizeTools)
+    {
+        IsFree = caller => Node.All.View.Contains(caller),
+    };
+
+    /// <summary>Gets the application's answer to tools; null for yes.</summary>
+    public Func<CallContext, bool>? AuthorizeTools =>
+        options.Authorize ?? (options.Security?.Source is CertificateSource ? static _ => false : null);
 
     /// <summary>Gets the log of the node itself.</summary>
     public required ILogger Logger { get; init; }

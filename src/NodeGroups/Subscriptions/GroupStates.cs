@@ -65,6 +65,7 @@ internal sealed class GroupStates(GroupOptions defaults)
         GroupState state = GetOrAdd(change.Group);
         state.Counters = machine.FindCounters(change.Group) ?? state.Counters;
         state.Publish(change.Current, change.Failed, known: machine.FindView(change.Group) is not null);
+        state.Changed?.Invoke(change);
         Forget(state);
     }
 

@@ -56,7 +56,7 @@ internal sealed class HandoverTests
     {
         EndBudget noTime = new(TimeSpan.Zero, hasChildren: false, TimeProvider.System);
 
-        await Handover.WaitAsync(_publisher.Context, [.. _publisher.Context.Groups.Present], noTime);
+        await Handover.WaitAsync(_publisher.Context, _publisher.Values, [.. _publisher.Context.Groups.Present], noTime);
 
         Assert.That(await _warning.Task.WaitAsync(_cluster.Token), Does.Contain("'orders'"));
     }

@@ -1,12 +1,26 @@
 using System.Text.Json;
+using NodeGroups.Values;
 
 namespace NodeGroups;
 
-/// <content>Services and schedules that all members run.</content>
+/// <content>Values that all members have, and services and schedules that all run.</content>
 public partial interface IGroup
 {
     /// <summary>Gets the schedules of this group that run on this node.</summary>
     IReadOnlyList<Schedule> Schedules { get; }
+
+    /// <summary>Opens a map of the group's shared values.</summary>
+    /// <typeparam name="T">The values' type.</typeparam>
+    /// <param name="map">The map.</param>
+    /// <param name="cancellationToken">Cancels waiting.</param>
+    /// <returns>The map, once this node has a full copy. After 5 seconds without one, the call returns anyway, and
+    /// <see cref="ISharedValues{T}.IsComplete"/> is false until the copy has arrived.</returns>
+    /// <exception cref="InvalidOperationException">The group is neither <c>all</c> nor a live group that this node has
+    /// joined.</exception>
+    /// <exception cref="OperationCanceledException"><paramref name="cancellationToken"/> was cancelled.</exception>
+    /// <exception cref="ObjectDisposedException">The node has stopped.</exception>
+    ValueTask<ISharedValues<T>> GetValuesAsync<T>(ValueMap<T> map, CancellationToken cancellationToken = default) =>
+        throw new NotSupportedException($"{GetType().Name} does not implement {nameof(GetValuesAsync)}.");
 
     /// <summary>Activates a service on every member, or changes its configuration.</summary>
     /// <param name="service">The service's name. Members offer it in <see cref="INode.Catalogue"/>.</param>

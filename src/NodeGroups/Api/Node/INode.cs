@@ -138,6 +138,17 @@ public interface INode : IAsyncDisposable
     ValueTask<IReadOnlyList<NodeProcess>> SpawnManyAsync(
         IReadOnlyList<NodeProcessOptions> options, CancellationToken cancellationToken = default);
 
+    /// <summary>Sets or removes a tag of this node, which all nodes see in <see cref="Member.Tags"/>.</summary>
+    /// <param name="name">The tag's name. See <see cref="NameRules"/>.</param>
+    /// <param name="value">The value; null to remove the tag.</param>
+    /// <remarks>Views change shortly afterwards, this node's too. A node announces its tags at most once a second, so
+    /// members may see only the last of several changes.</remarks>
+    /// <exception cref="ArgumentException">The name is not valid or is reserved (<c>nodegroups.</c>...), or the node
+    /// would have more than 32 tags, or more than 1 KiB of names and values.</exception>
+    /// <exception cref="ObjectDisposedException">The node is stopping or has stopped.</exception>
+    void SetTag(string name, string? value) =>
+        throw new NotSupportedException($"{GetType().Name} does not implement {nameof(SetTag)}.");
+
     /// <summary>Returns the present status of this node. Sends no message.</summary>
     /// <returns>The status.</returns>
     /// <exception cref="ObjectDisposedException">The node has stopped.</exception>

@@ -57,6 +57,7 @@ public sealed partial class NodeOptions
         copy._seedSources =
             [.. SeedSources, .. string.IsNullOrWhiteSpace(SeedsFile) ? [] : new[] { SeedSource.File(SeedsFile) }];
         copy._services = new Dictionary<string, ServiceFactory>(Services, StringComparer.Ordinal);
+        copy._tags = new Dictionary<string, string>(Tags, StringComparer.Ordinal);
         copy._strategies = [.. Strategies];
         copy.Handlers = new(Handlers);
         copy.Processes = Processes.Copy();

@@ -15,6 +15,7 @@ public sealed partial class NodeOptions
     private IList<NodeAddress> _seeds = [];
     private IList<ISeedSource> _seedSources = [];
     private IDictionary<string, ServiceFactory> _services = new Dictionary<string, ServiceFactory>();
+    private IDictionary<string, string> _tags = new Dictionary<string, string>();
     private IList<GossipStrategy> _strategies = [];
 
     /// <summary>Gets or sets the node's name. Nodes can share a name.</summary>
@@ -90,6 +91,16 @@ public sealed partial class NodeOptions
     /// <summary>Gets or sets the application's version, which node statuses show.</summary>
     /// <value>Null by default: the version of the program's assembly.</value>
     public string? ApplicationVersion { get; set; }
+
+    /// <summary>Gets the tags with which the node starts, such as its role. All nodes see them in
+    /// <see cref="Member.Tags"/>.</summary>
+    /// <value>None by default. At most 32, with 1 KiB of names and values. For names, see
+    /// <see cref="NameRules"/>.</value>
+    public IDictionary<string, string> Tags
+    {
+        get => _tags;
+        init => _tags = value;
+    }
 
     /// <summary>Gets or sets the cluster's name. Nodes with different names refuse each other.</summary>
     /// <value><c>default</c> by default. See <see cref="NameRules"/>.</value>

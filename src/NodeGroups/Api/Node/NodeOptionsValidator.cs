@@ -1,5 +1,6 @@
 using NodeGroups.Protocol;
 using NodeGroups.Transport;
+using NodeGroups.Values;
 
 namespace NodeGroups;
 
@@ -44,6 +45,7 @@ internal static class NodeOptionsValidator
             .. CheckSeeds(options),
             .. CheckLimits(options),
             .. CheckOffers(options),
+            .. CheckTags(options),
             .. FindIn("Membership", options.Membership?.Validate()),
             .. FindIn("Transport", options.Transport?.Validate()),
             .. FindIn("Gossip", options.Gossip?.Validate(frameBytes)),
@@ -94,6 +96,11 @@ internal static class NodeOptionsValidator
             IsSeed(seed),
             $"Seeds[{i}] must name a host that nodes reach and a port above 0, for example 10.0.0.5:7400."))]),
     ];
+
+    private static string[] CheckTags(NodeOptions options) =>
+        options.Tags is null ? ["Tags must not be null."]
+        : options.Tags.Count > 0 && TagRules.FindProblem(options.Tags) is { } problem ? [problem]
+        : [];
 
     private static string[] CheckLimits(NodeOptions options) => Problems(
         (options.JoinTimeout > TimeSpan.Zero && options.JoinTimeout <= TimeSpan.FromDays(1),

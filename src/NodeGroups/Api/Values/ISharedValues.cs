@@ -1,0 +1,63 @@
+using System.Diagnostics.CodeAnalysis;
+
+namespace NodeGroups.Values;
+
+/// <summary>A map of which every member of a group has a copy. The last writer of a key wins. Thread-safe.</summary>
+/// <typeparam name="T">The values' type.</typeparam>
+/// <remarks>
+/// <para>Get one from <see cref="IGroup.GetValuesAsync"/>. Keys are case-sensitive.</para>
+/// <para>Reading sends no message. All readers of a value get the same object, so do not change it. A value that does
+/// not fit <typeparamref name="T"/> is logged, and counts as missing.</para>
+/// <para>After this node has left the group, the map keeps its last values and cannot be written.</para>
+/// </remarks>
+public interface ISharedValues<T>
+{
+    /// <summary>Gets whether this node has received a full copy. Until then, values may be missing or old.</summary>
+    /// <value>Also false while the group has more values than a member accepts, and after leaving the group.</value>
+    bool IsComplete { get; }
+
+    /// <summary>Gets the values at this moment, in the order of their keys.</summary>
+    /// <value>An immutable copy.</value>
+    IReadOnlyDictionary<string, T> Entries { get; }
+
+    /// <summary>Reads a value.</summary>
+    /// <param name="key">The key.</param>
+    /// <param name="value">The value, if there is one.</param>
+    /// <returns>Whether the key has a value.</returns>
+    bool TryGetValue(string key, [MaybeNullWhen(false)] out T value);
+
+    /// <summary>Reads a value, or returns a default.</summary>
+    /// <param name="key">The key.</param>
+    /// <param name="defaultValue">What to return if the key has no value.</param>
+    /// <returns>The value, or <paramref name="defaultValue"/>.</returns>
+    T GetValueOrDefault(string key, T defaultValue) => TryGetValue(key, out T? value) ? value : defaultValue;
+
+    /// <summary>Sets a value here at once, and sends it to the other members.</summary>
+    /// <param name="key">The key, 1 to 256 bytes in UTF-8.</param>
+    /// <param name="value">The value, at most 32 KiB of JSON.</param>
+    /// <param name="cancellationToken">Cancels waiting. The value may still be set.</param>
+    /// <returns>How safe the value is. The call waits at most 2 seconds for another member and for a disk, and not for
+    /// what no member can give.</returns>
+    /// <exception cref="ArgumentException">The key or the value is missing or too large.</exception>
+    /// <exception cref="ValuesFullException">The group has no room for the value.</exception>
+    /// <exception cref="InvalidOperationException">This node has left the group.</exception>
+    /// <exception cref="OperationCanceledException"><paramref name="cancellationToken"/> was cancelled.</exception>
+    /// <exception cref="ObjectDisposedException">The node has stopped.</exception>
+    ValueTask<WriteResult> SetAsync(string key, T value, CancellationToken cancellationToken = default);
+
+    /// <summary>Removes a value here at once, and on the other members. The key need not have one here.</summary>
+    /// <param name="key">The key, 1 to 256 bytes in UTF-8.</param>
+    /// <param name="cancellationToken">Cancels waiting. The value may still be removed.</param>
+    /// <returns>How safe the removal is, as for <see cref="SetAsync"/>.</returns>
+    /// <exception cref="ArgumentException">The key is missing or too large.</exception>
+    /// <exception cref="InvalidOperationException">This node has left the group.</exception>
+    /// <exception cref="OperationCanceledException"><paramref name="cancellationToken"/> was cancelled.</exception>
+    /// <exception cref="ObjectDisposedException">The node has stopped.</exception>
+    ValueTask<WriteResult> RemoveAsync(string key, CancellationToken cancellationToken = default);
+
+    /// <summary>Streams the present values, and then each change.</summary>
+    /// <param name="cancellationToken">Ends the stream.</param>
+    /// <returns>The changes. A slow reader gets only the latest of a key, and never misses that one. The stream ends
+    /// when this node leaves the group or stops.</returns>
+    IAsyncEnumerable<ValueChange<T>> WatchAsync(CancellationToken cancellationToken = default);
+}

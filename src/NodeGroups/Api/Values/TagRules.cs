@@ -1,0 +1,44 @@
+using System.Text;
+using NodeGroups.Protocol;
+
+namespace NodeGroups.Values;
+
+/// <summary>The rules for the tags that an application gives its node.</summary>
+internal static class TagRules
+{
+    public const int CountLimit = 32;
+    public const int BytesLimit = 1024;
+
+    /// <summary>The tag of a node with a data folder. It does not count for the limits.</summary>
+    public const string Stores = "nodegroups.stores";
+
+    /// <summary>Returns a sentence about the first rule that tags break; null if they keep all.</summary>
+    public static string? FindProblem(ICollection<KeyValuePair<string, string>> tags)
+    {
+        long bytes = 0;
+        foreach ((string name, string value) in tags)
+        {
+            if (FindProblem(name) is { } problem)
+            {
+                return problem;
+            }
+
+            if (value is null || EntryKey.CountBytes(value) < 0)
+            {
+                return $"Tags must have text as their values, which '{name}' has not.";
+            }
+
+            bytes += name.Length + Encoding.UTF8.GetByteCount(value);
+        }
+
+        return tags.Count > CountLimit ? $"Tags must be at most {CountLimit}, and would be {tags.Count}."
+            : bytes > BytesLimit ? $"Tags must have at most {BytesLimit} bytes together, and would have {bytes}."
+            : null;
+    }
+
+    /// <summary>Returns a sentence about the rule that a tag's name breaks; null if it keeps all.</summary>
+    public static string? FindProblem(string name) =>
+        !NameRules.IsValid(name) ? $"Tags must have names of {NodeOptionsValidator.NameRule}."
+        : ReservedNames.Contains(name) ? $"Tags must not begin with '{ReservedNames.Prefix}', as '{name}' does."
+        : null;
+}

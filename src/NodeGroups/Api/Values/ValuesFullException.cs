@@ -1,0 +1,26 @@
+namespace NodeGroups.Values;
+
+/// <summary>A group has no room for a shared value. Remove others first.</summary>
+public sealed class ValuesFullException : InvalidOperationException
+{
+    /// <summary>Creates the exception with a general message.</summary>
+    public ValuesFullException()
+        : base("The group has no room for the value.")
+    {
+    }
+
+    /// <summary>Creates the exception.</summary>
+    /// <param name="message">The limit that was reached.</param>
+    public ValuesFullException(string message)
+        : base(message)
+    {
+    }
+
+    /// <summary>Creates the exception with a cause.</summary>
+    /// <param name="message">The limit that was reached.</param>
+    /// <param name="innerException">The cause.</param>
+    public ValuesFullException(string message, Exception? innerException)
+        : base(message, innerException)
+    {
+    }
+}

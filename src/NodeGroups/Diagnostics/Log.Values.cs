@@ -1,0 +1,48 @@
+using Microsoft.Extensions.Logging;
+
+namespace NodeGroups.Runtime;
+
+/// <summary>Log lines about shared values and tags: 1700 to 1719.</summary>
+internal static partial class ValueLog
+{
+    [LoggerMessage(1700, LogLevel.Warning,
+        "This node has no full copy of the values of group {Group} yet, so some may be missing or old. It continues to "
+        + "fetch them. If this lasts, look for a member that does not answer.")]
+    public static partial void CopyIsSlow(ILogger logger, GroupName group);
+
+    [LoggerMessage(1701, LogLevel.Warning,
+        "The value of {Key} in map {Map} of group {Group} counts as missing, because it cannot be read as {Type}. Set "
+        + "it again: {Reason}")]
+    public static partial void Unreadable(
+        ILogger logger, string key, string map, GroupName group, string type, string reason);
+
+    [LoggerMessage(1702, LogLevel.Error,
+        "Group {Group} has more values than a member accepts, so this node lacks {Count} or more. Remove values until "
+        + "there are at most 16,384 with 16 MiB.")]
+    public static partial void Overfull(ILogger logger, GroupName group, int count);
+
+    [LoggerMessage(1703, LogLevel.Warning,
+        "Dropped {Count} entries of group {Group} from another member, because they break the rules of shared values. "
+        + "Check that all members are nodes of this library.")]
+    public static partial void Invalid(ILogger logger, int count, GroupName group);
+
+    [LoggerMessage(1704, LogLevel.Debug, "Could not exchange the values of group {Group} with {Member}: {Reason}")]
+    public static partial void ExchangeFailed(ILogger logger, GroupName group, Member member, string reason);
+
+    [LoggerMessage(1705, LogLevel.Debug, "Could not gossip values of group {Group}; members fetch them: {Reason}")]
+    public static partial void GossipFailed(ILogger logger, GroupName group, string reason);
+
+    [LoggerMessage(1706, LogLevel.Warning,
+        "The data folder has missed removals in group {Group} that no member remembers. Its {Count} entries of that "
+        + "group move to its subfolder aside, and the members' values replace them.")]
+    public static partial void FolderOutdated(ILogger logger, GroupName group, int count);
+
+    [LoggerMessage(1707, LogLevel.Warning,
+        "Left out {Count} log lines about shared values. Look at the lines before this one.")]
+    public static partial void Suppressed(ILogger logger, long count);
+
+    [LoggerMessage(1708, LogLevel.Warning,
+        "This node leaves group {Group}, and no other member has confirmed that it has all its values. Unless a data "
+        + "folder has them, the latest may be lost.")]
+    public static partial void NotHandedOver(ILogger logger, GroupName group);
+}

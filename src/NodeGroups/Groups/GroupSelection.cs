@@ -1,0 +1,135 @@
+using NodeGroups.Protocol;
+using NodeGroups.Runtime;
+
+namespace NodeGroups.Values;
+
+/// <summary>The members of a group that have certain tags. It follows the group's view. Thread-safe.</summary>
+/// <remarks>Get one from <see cref="GroupSelectionExtensions.Where"/>. On a node that has just started, calls first wait
+/// until it has the members' tags, at most 5 seconds.</remarks>
+public sealed class GroupSelection
+{
+    private readonly IGroup _group;
+    private readonly KeyValuePair<string, string>[] _tags;
+
+    internal GroupSelection(IGroup group, KeyValuePair<string, string>[] tags) => (_group, _tags) = (group, tags);
+
+    /// <summary>Gets the members in view that have the tags, in the order of their ids.</summary>
+    /// <value>An immutable copy.</value>
+    public IReadOnlyList<Member> Members => Select();
+
+    private NodeContext? Context => (_group as Group)?.Context;
+
+    private TimeProvider Time => Context?.Options.TimeProvider ?? ProcessPlatform.Instance.Clock;
+
+    /// <summary>Selects the members that also have another tag.</summary>
+    /// <param name="tag">The tag's name.</param>
+    /// <param name="value">Its value, which is case-sensitive.</param>
+    /// <returns>The narrower selection.</returns>
+    /// <exception cref="ArgumentException"><paramref name="tag"/> is not a valid name.</exception>
+    public GroupSelection Where(string tag, string value)
+    {
+        NameRules.ThrowIfInvalid(tag);
+        ArgumentNullException.ThrowIfNull(value);
+        return new GroupSelection(_group, [.. _tags, new(tag, value)]);
+    }
+
+    /// <inheritdoc cref="IGroup.CallAnyAsync"/>
+    public async ValueTask<TReply> CallAnyAsync<TRequest, TReply>(
+        RpcMethod<TRequest, TReply> method,
+        TRequest request,
+        CallOptions? options = null,
+        CancellationToken cancellationToken = default)
+    {
+        options ??= CallOptions.Default;
+        Member[] members = await SelectAsync(method, options, cancellationToken).ConfigureAwait(false);
+        (Context?.Runtime.Random ?? new SharedRandom(ProcessPlatform.Instance.DrawSeed())).Shuffle(members);
+        long started = Time.GetTimestamp();
+        CallFailedException? failure = null;
+        foreach (Member member in members)
+        {
+            TimeSpan left = options.Timeout - Time.GetElapsedTime(started);
+            if (failure is not null && left <= TimeSpan.Zero)
+            {
+                break;
+            }
+
+            try
+            {
+                CallOptions rest = failure is null ? options : options with { Timeout = left };
+                return await _group.CallAsync(member, method, request, rest, cancellationToken).ConfigureAwait(false);
+            }
+            catch (CallFailedException exception) when (GroupCall.MayTryAnother(exception.Error.Reason))
+            {
+                failure = exception;
+            }
+        }
+
+        throw failure ?? new CallFailedException(
+            new CallError(ReplyStatus.Unreachable, CallResult.Unreachable, $"No member is in {this}."),
+            NodeId.None,
+            NodeAddress.None);
+    }
+
+    /// <inheritdoc cref="IGroup.CallAllAsync"/>
+    public async ValueTask<GroupReply<TReply>> CallAllAsync<TRequest, TReply>(
+        RpcMethod<TRequest, TReply> method,
+        TRequest request,
+        CallOptions? options = null,
+        CancellationToken cancellationToken = default)
+    {
+        options ??= CallOptions.Default;
+        Member[] members = await SelectAsync(method, options, cancellationToken).ConfigureAwait(false);
+        using CancellationTokenSource rest = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        int replied = 0;
+        return new GroupReply<TReply>(await Task.WhenAll([.. members.Select(CallAsync)]).ConfigureAwait(false));
+
+        async Task<MemberReply<TReply>> CallAsync(Member member)
+        {
+            long started = Time.GetTimestamp();
+            TReply? value = default;
+            CallError? error = null;
+            try
+            {
+                value = await _group.CallAsync(member, method, request, options, rest.Token).ConfigureAwait(false);
+                if (Interlocked.Increment(ref replied) == options.Quorum)
+                {
+                    await rest.CancelAsync().ConfigureAwait(false);
+                }
+            }
+            catch (CallFailedException exception)
+            {
+                error = exception.Error;
+            }
+            catch (OperationCanceledException)
+            {
+                cancellationToken.ThrowIfCancellationRequested();
+                error = new CallError(ReplyStatus.Abandoned, CallResult.Cancelled, GroupCall.QuorumReached);
+            }
+
+            return new MemberReply<TReply>(member, value, error, Time.GetElapsedTime(started));
+        }
+    }
+
+    /// <summary>Returns text for people.</summary>
+    /// <returns>For example <c>orders where role=worker</c>.</returns>
+    public override string ToString() =>
+        $"{_group.Name} where {string.Join(" and ", _tags.Select(static tag => $"{tag.Key}={tag.Value}"))}";
+
+    private Member[] Select() =>
+    [
+        .. _group.View.Members.Where(member =>
+            Array.TrueForAll(_tags, tag => member.Tags.GetValueOrDefault(tag.Key) == tag.Value)),
+    ];
+
+    private async ValueTask<Member[]> SelectAsync(object method, CallOptions options, CancellationToken token)
+    {
+        ArgumentNullException.ThrowIfNull(method);
+        options.Validate();
+        if (_group is Group group)
+        {
+            await group.WaitForTagsAsync(token).ConfigureAwait(false);
+        }
+
+        return Select();
+    }
+}

@@ -1,0 +1,9 @@
+namespace NodeGroups.Runtime;
+
+/// <summary>A node of the library, as opposed to a fake of <see cref="INode"/>. Extension methods find its clock and
+/// its log here.</summary>
+internal interface INodeParts
+{
+    /// <exception cref="InvalidOperationException">The node has not started.</exception>
+    NodeContext Context { get; }
+}

@@ -1,0 +1,302 @@
+using NodeGroups.Runtime;
+
+namespace NodeGroups.Values;
+
+/// <summary>What became of some entries.</summary>
+/// <param name="Taken">The number that have changed the copy.</param>
+/// <param name="Refused">The number that the copy lacks, although they are newer.</param>
+internal readonly record struct MergeCounts(int Taken, int Refused)
+{
+    public MergeCounts Add(MergeCounts other) => new(Taken + other.Taken, Refused + other.Refused);
+}
+
+/// <summary>This node's copy of a group's entries. It tells watchers and the store of each change.
+/// Thread-safe.</summary>
+/// <param name="group">The group.</param>
+/// <param name="store">The node's store; null for none.</param>
+/// <param name="report">The node's counts and log.</param>
+internal sealed class ValueCopy(GroupName group, IValueStore? store, ValueReport report)
+{
+    private static readonly Task<bool> s_notStored = Task.FromResult(false);
+
+    private readonly Lock _lock = new();
+    private readonly ValueTable _table = new();
+    private readonly List<KeyWatcher> _watchers = [];
+    private readonly TaskCompletionSource _settled = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+    /// <summary>What the store had at the start; null without a store, and after <see cref="AdmitStored"/>.</summary>
+    private StoredValues? _loaded = store?.Read(group);
+    private long _version;
+    private volatile bool _hasFirstCopy;
+    private volatile bool _isOverfull;
+    private volatile bool _isClosed;
+
+    public GroupName Group => group;
+
+    public ValueReport Report => report;
+
+    /// <summary>Gets whether a complete member has given this node its entries, or this node was the first.</summary>
+    public bool HasFirstCopy => _hasFirstCopy;
+
+    /// <inheritdoc cref="ISharedValues{T}.IsComplete"/>
+    public bool IsComplete => _hasFirstCopy && !_isOverfull && !_isClosed;
+
+    public bool IsClosed => _isClosed;
+
+    /// <summary>Gets a task that completes with the first copy, or when this one is closed.</summary>
+    public Task Settled => _settled.Task;
+
+    /// <summary>Gets a number that grows with each change of a value.</summary>
+    public long Version => Volatile.Read(ref _version);
+
+    /// <summary>Gets whether there is no entry, not even a mark or a member's tags.</summary>
+    public bool IsEmpty => _table.Count == 0;
+
+    /// <summary>Gets the greatest stamp in the store as the node found it, which decides whose entries start a group
+    /// that has no complete member.</summary>
+    public ulong NewestStored { get; } = store?.Read(group).Newest ?? 0;
+
+    /// <summary>Gets the greatest stamp of a dropped mark that this node knows of.</summary>
+    public ulong Forgotten
+    {
+        get
+        {
+            lock (_lock)
+            {
+                return Math.Max(_table.Forgotten, _loaded?.Forgotten ?? 0);
+            }
+        }
+    }
+
+    public ValueEntry? Find(in EntryKey key) => _table.Find(key);
+
+    /// <summary>Reads the table while it does not change.</summary>
+    /// <param name="read">Returns nothing that changes with the table.</param>
+    public T Read<T>(Func<ValueTable, T> read)
+    {
+        lock (_lock)
+        {
+            return read(_table);
+        }
+    }
+
+    /// <summary>Returns the values of a map, in the order of their keys.</summary>
+    public ValueEntry[] ReadMap(string map)
+    {
+        ValueEntry[] values =
+            Read(table => table.Entries.Where(entry => !entry.IsMark && entry.Key.Map == map).ToArray());
+        Array.Sort(values, static (left, right) => string.CompareOrdinal(left.Key.Key, right.Key.Key));
+        return values;
+    }
+
+    /// <summary>Makes a write of this node.</summary>
+    /// <param name="key">The key.</param>
+    /// <param name="value">The value; null for a removal.</param>
+    /// <param name="writer">This node.</param>
+    /// <param name="now">The time of this node's wall clock.</param>
+    /// <exception cref="ValuesFullException">The group has no room.</exception>
+    /// <exception cref="InvalidOperationException">This copy is closed.</exception>
+    public ValueEntry Write(in EntryKey key, byte[]? value, NodeId writer, DateTimeOffset now)
+    {
+        lock (_lock)
+        {
+            if (_isClosed)
+            {
+                throw new InvalidOperationException(
+                    $"This node has left the group '{group}'. Join it, and get its values again.");
+            }
+
+            ValueEntry entry = new(key, _table.NextStamp(key, now), writer, value);
+            if (!_table.HasRoomFor(entry, factor: 1))
+            {
+                report.OnRefused(ValueRefusal.Full);
+                throw new ValuesFullException(FormattableString.Invariant(
+                    $"The group '{group}' has {_table.ValueCount:N0} values with {_table.ValueBytes:N0} bytes, and can ")
+                    + "have at most 16,384 with 16 MiB. Remove some first.");
+            }
+
+            Merge([entry]);
+            return entry;
+        }
+    }
+
+    /// <summary>Takes the newer ones of valid entries.</summary>
+    public MergeCounts Merge(IReadOnlyList<ValueEntry> entries)
+    {
+        lock (_lock)
+        {
+            if (_isClosed)
+            {
+                return new MergeCounts(Taken: 0, Refused: entries.Count);
+            }
+
+            List<ValueEntry> taken = [];
+            int refused = 0;
+            foreach (ValueEntry entry in entries)
+            {
+                switch (_table.Merge(entry))
+                {
+                    case MergeResult.Taken:
+                        taken.Add(entry);
+                        break;
+                    case MergeResult.Refused:
+                        refused++;
+                        break;
+                }
+            }
+
+            if (refused > 0)
+            {
+                report.OnOverfull(group, refused, isFirst: !_isOverfull);
+                _isOverfull = true;
+            }
+
+            Announce(taken.FindAll(static entry => !entry.Key.IsTags));
+            return new MergeCounts(taken.Count, refused);
+        }
+    }
+
+    /// <summary>Deletes the tags of a member that is gone.</summary>
+    public void RemoveTags(in EntryKey key)
+    {
+        lock (_lock)
+        {
+            _table.Remove(key);
+        }
+    }
+
+    /// <summary>Adopts another member's <see cref="ValueTable.Forgotten"/>.</summary>
+    public void Forget(ulong stamp)
+    {
+        lock (_lock)
+        {
+            if (stamp > _table.Forgotten)
+            {
+                _table.Forget(stamp);
+                _ = Store([]);
+            }
+        }
+    }
+
+    /// <summary>Waits for the store.</summary>
+    /// <returns>Whether all changes so far are stored.</returns>
+    public Task<bool> FlushAsync()
+    {
+        lock (_lock)
+        {
+            return Store([]);
+        }
+    }
+
+    /// <summary>Takes the entries that the store had at the start, unless they have missed a removal that is forgotten:
+    /// they would bring its value back.</summary>
+    /// <param name="forgotten">The greatest stamp of a mark that the other members have dropped.</param>
+    /// <returns>Whether there were entries to decide about.</returns>
+    public bool AdmitStored(ulong forgotten)
+    {
+        lock (_lock)
+        {
+            if (store is null || _loaded is not { } loaded || _isClosed)
+            {
+                return false;
+            }
+
+            // What came meanwhile was not stored: its stamps would have made an outdated store look new.
+            List<ValueEntry> unstored =
+                [.. _table.Read(ulong.MaxValue, after: null).Where(static entry => !entry.Key.IsTags)];
+            if (loaded.Entries.Count > 0 && loaded.Newest < forgotten)
+            {
+                ValueLog.FolderOutdated(report.Logger, group, loaded.Entries.Count);
+                store.Discard(group);
+            }
+            else
+            {
+                Merge(loaded.Entries);
+            }
+
+            _loaded = null;
+            _table.Forget(Math.Max(forgotten, loaded.Forgotten));
+            _ = Store(unstored);
+            return loaded.Entries.Count > 0;
+        }
+    }
+
+    public void OnFirstCopy()
+    {
+        _hasFirstCopy = true;
+        _settled.TrySetResult();
+    }
+
+    /// <summary>Records that this copy has all entries of another. Within the limits, that one has refused none.</summary>
+    public void OnCaughtUp()
+    {
+        lock (_lock)
+        {
+            _isOverfull &= _table.ValueCount > ValueLimits.Values || _table.ValueBytes > ValueLimits.Bytes;
+        }
+    }
+
+    /// <summary>Starts to collect the keys of a map that change, beginning with those that have a value.</summary>
+    public KeyWatcher Watch(string map)
+    {
+        KeyWatcher watcher = new(map, Unwatch);
+        lock (_lock)
+        {
+            foreach (ValueEntry entry in ReadMap(map))
+            {
+                watcher.Offer(entry.Key);
+            }
+
+            if (_isClosed)
+            {
+                watcher.End();
+            }
+            else
+            {
+                _watchers.Add(watcher);
+            }
+        }
+
+        return watcher;
+    }
+
+    /// <summary>Accepts no more changes and ends the watchers, because the node has left the group.</summary>
+    public void Close()
+    {
+        lock (_lock)
+        {
+            _isClosed = true;
+            _watchers.ForEach(static watcher => watcher.End());
+            _watchers.Clear();
+        }
+
+        _settled.TrySetResult();
+    }
+
+    private void Unwatch(KeyWatcher watcher)
+    {
+        lock (_lock)
+        {
+            _watchers.Remove(watcher);
+        }
+    }
+
+    private void Announce(List<ValueEntry> changes)
+    {
+        if (changes.Count == 0)
+        {
+            return;
+        }
+
+        Interlocked.Increment(ref _version);
+        foreach (KeyWatcher watcher in _watchers)
+        {
+            changes.ForEach(change => watcher.Offer(change.Key));
+        }
+
+        _ = Store(changes);
+    }
+
+    private Task<bool> Store(IReadOnlyList<ValueEntry> entries) =>
+        store is not null && _loaded is null ? store.AppendAsync(group, entries, _table.Forgotten) : s_notStored;
+}

@@ -1,0 +1,28 @@
+namespace NodeGroups.Values;
+
+/// <summary>Checks the entries that other members send, and hands them to the copy or the tags. Thread-safe.</summary>
+/// <param name="copy">The group's copy.</param>
+/// <param name="tags">The members' tags; null for any group but <c>all</c>.</param>
+internal sealed class ValueIntake(ValueCopy copy, TagBoard? tags)
+{
+    public MergeCounts Merge(IReadOnlyList<ValueEntry> entries)
+    {
+        List<ValueEntry> values = new(entries.Count);
+        List<ValueEntry> tagged = [];
+        foreach (ValueEntry entry in entries)
+        {
+            if (entry.IsValid && (tags is not null || !entry.Key.IsTags))
+            {
+                (entry.Key.IsTags ? tagged : values).Add(entry);
+            }
+        }
+
+        int invalid = entries.Count - values.Count - tagged.Count;
+        if (invalid > 0)
+        {
+            copy.Report.OnInvalid(copy.Group, invalid);
+        }
+
+        return copy.Merge(values).Add(new MergeCounts(tagged.Count > 0 ? tags!.Merge(tagged) : 0, invalid));
+    }
+}

@@ -1,0 +1,79 @@
+using Microsoft.Extensions.Logging;
+using NodeGroups.Runtime;
+using NodeGroups.Transport;
+
+namespace NodeGroups.Values;
+
+/// <summary>Why a node did not use an entry.</summary>
+internal enum ValueRefusal
+{
+    /// <summary>A write of this node would have exceeded the group's limits.</summary>
+    Full,
+
+    /// <summary>An entry of another member would have exceeded twice the limits.</summary>
+    Overfull,
+
+    /// <summary>An entry of another member breaks the rules.</summary>
+    Invalid,
+
+    /// <summary>A value does not fit its reader's type.</summary>
+    Unreadable,
+
+    /// <summary>The application's options do not accept a shared setting.</summary>
+    Setting,
+}
+
+/// <summary>Counts and logs what happens to the shared values of a node. Thread-safe.</summary>
+internal sealed class ValueReport(ILogger logger, TimeProvider time)
+{
+    private readonly long[] _refused = new long[(int)ValueRefusal.Setting + 1];
+    private readonly long[] _writes = new long[4];
+
+    public ILogger Logger => logger;
+
+    private RateLimitedLog Lines => LazyInitializer.EnsureInitialized(
+        ref field, () => new RateLimitedLog(time, count => ValueLog.Suppressed(logger, count)));
+
+    public long RefusedFor(ValueRefusal reason) => Volatile.Read(ref _refused[(int)reason]);
+
+    public long WritesWith(WriteResult result) => Volatile.Read(ref _writes[IndexOf(result)]);
+
+    public void OnWritten(WriteResult result) => Interlocked.Increment(ref _writes[IndexOf(result)]);
+
+    public void OnRefused(ValueRefusal reason, int count = 1) => Interlocked.Add(ref _refused[(int)reason], count);
+
+    public void OnOverfull(GroupName group, int count, bool isFirst)
+    {
+        OnRefused(ValueRefusal.Overfull, count);
+        if (isFirst && Lines.TryAcquire())
+        {
+            ValueLog.Overfull(logger, group, count);
+        }
+    }
+
+    public void OnInvalid(GroupName group, int count)
+    {
+        OnRefused(ValueRefusal.Invalid, count);
+        if (Lines.TryAcquire())
+        {
+            ValueLog.Invalid(logger, count, group);
+        }
+    }
+
+    public void OnUnreadable(GroupName group, EntryKey key, Type type, string reason)
+    {
+        OnRefused(ValueRefusal.Unreadable);
+        if (Lines.TryAcquire())
+        {
+            ValueLog.Unreadable(
+                logger,
+                PrintableText.From(key.Key),
+                key.Map,
+                group,
+                ExceptionText.NameOf(type),
+                PrintableText.From(reason));
+        }
+    }
+
+    private static int IndexOf(WriteResult result) => (result.IsCopied ? 1 : 0) + (result.IsStored ? 2 : 0);
+}

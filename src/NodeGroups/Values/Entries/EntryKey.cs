@@ -1,0 +1,74 @@
+using System.Buffers;
+using System.Text;
+using NodeGroups.Protocol;
+
+namespace NodeGroups.Values;
+
+/// <summary>Names an entry of a group: a key within a map.</summary>
+/// <remarks>Members compare their entries by <see cref="Bucket"/> and in this type's order, so neither can ever
+/// change.</remarks>
+internal readonly struct EntryKey(string map, string key) : IEquatable<EntryKey>, IComparable<EntryKey>
+{
+    public const int Buckets = 64;
+
+    /// <summary>The map of <c>all</c> that has each member's tags, by its id.</summary>
+    public const string TagsMap = "nodegroups.tags";
+
+    public string Map { get; } = map;
+
+    public string Key { get; } = key;
+
+    /// <summary>Gets a hash that is the same in every process.</summary>
+    public ulong Hash { get; } = HashOf(key, HashOf(map, 0xCBF29CE484222325));
+
+    public int Bucket => (int)(Hash >> 58);
+
+    public bool IsTags => Map == TagsMap;
+
+    /// <summary>Gets whether the map is a name, and the key is text within its limit.</summary>
+    public bool IsValid => NameRules.IsValid(Map) && CountBytes(Key) is > 0 and <= ValueLimits.KeyBytes;
+
+    /// <summary>Returns the size of a text in UTF-8; -1 if it has half of a surrogate pair, which UTF-8 cannot
+    /// hold.</summary>
+    public static int CountBytes(ReadOnlySpan<char> text)
+    {
+        int bytes = 0;
+        while (!text.IsEmpty)
+        {
+            if (Rune.DecodeFromUtf16(text, out Rune rune, out int read) != OperationStatus.Done)
+            {
+                return -1;
+            }
+
+            bytes += rune.Utf8SequenceLength;
+            text = text[read..];
+        }
+
+        return bytes;
+    }
+
+    public bool Equals(EntryKey other) => Hash == other.Hash && Key == other.Key && Map == other.Map;
+
+    public override bool Equals(object? obj) => obj is EntryKey other && Equals(other);
+
+    // Not the stable hash: keys may come from an application's users, who could choose some that collide.
+    public override int GetHashCode() => HashCode.Combine(Key, Hash);
+
+    public int CompareTo(EntryKey other) =>
+        Hash != other.Hash ? Hash.CompareTo(other.Hash)
+        : Map != other.Map ? string.CompareOrdinal(Map, other.Map)
+        : string.CompareOrdinal(Key, other.Key);
+
+    public override string ToString() => $"{Map}/{Key}";
+
+    /// <summary>Continues a hash with FNV-1a over UTF-16, and mixes the result.</summary>
+    private static ulong HashOf(string text, ulong hash)
+    {
+        foreach (char character in text)
+        {
+            hash = (hash ^ character) * 0x100000001B3;
+        }
+
+        return DeterministicRandom.Mix(hash);
+    }
+}

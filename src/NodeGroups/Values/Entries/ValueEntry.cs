@@ -1,0 +1,100 @@
+using System.Text;
+using System.Text.Json;
+using System.Text.Unicode;
+using NodeGroups.Protocol;
+
+namespace NodeGroups.Values;
+
+/// <summary>One write of a key: a value, or a mark that says that the value was removed. Immutable.</summary>
+internal sealed class ValueEntry
+{
+    /// <summary>The stamps of one millisecond of a wall clock.</summary>
+    public const ulong StampsPerMillisecond = 65_536;
+
+    /// <summary>The fields that an entry has in a data folder today.</summary>
+    private static readonly string[] s_knownFields = ["group", "map", "key", "stamp", "writer", "value"];
+
+    /// <param name="key">The map and key.</param>
+    /// <param name="stamp">The place of the write among those of its key.</param>
+    /// <param name="writer">The node that claims the write.</param>
+    /// <param name="value">The value's JSON; null for a mark.</param>
+    /// <param name="laterFields">See <see cref="LaterFields"/>; null for none.</param>
+    public ValueEntry(EntryKey key, ulong stamp, NodeId writer, byte[]? value, byte[]? laterFields = null)
+    {
+        (Key, Stamp, Writer, Value, LaterFields) = (key, stamp, writer, value, laterFields ?? []);
+        Size = Encoding.UTF8.GetByteCount(key.Key) + (value?.Length ?? 0);
+        ulong content = value is null ? 0 : (1UL << 32) | Checksum.Compute(value);
+        foreach (ulong part in (ReadOnlySpan<ulong>)
+            [key.Hash, stamp, writer.High, writer.Low, content, Checksum.Compute(LaterFields)])
+        {
+            Hash = DeterministicRandom.Mix(Hash ^ part);
+        }
+    }
+
+    public EntryKey Key { get; }
+
+    public ulong Stamp { get; }
+
+    public NodeId Writer { get; }
+
+    /// <summary>Gets the value's JSON as it was written; null for a mark.</summary>
+    public byte[]? Value { get; }
+
+    /// <summary>Gets the fields that later versions have added, as a JSON object; empty for none. Members pass them on
+    /// and store them.</summary>
+    public byte[] LaterFields { get; }
+
+    public bool IsMark => Value is null;
+
+    /// <summary>Gets the bytes of key and value, which count for <see cref="ValueLimits.Bytes"/>.</summary>
+    public int Size { get; }
+
+    /// <summary>Gets a hash of all parts that is the same in every process and version.</summary>
+    public ulong Hash { get; }
+
+    /// <summary>Gets the time of the writer's clock, unless that was behind the key's earlier stamp.</summary>
+    public DateTimeOffset Time => DateTimeOffset.FromUnixTimeMilliseconds(
+        Math.Min((long)(Stamp / StampsPerMillisecond), DateTimeOffset.MaxValue.ToUnixTimeMilliseconds()));
+
+    /// <summary>Gets or sets what a reader has made of <see cref="Value"/>, for the next reader.</summary>
+    public object? Parsed
+    {
+        get => Volatile.Read(ref field);
+        set => Volatile.Write(ref field, value);
+    }
+
+    /// <summary>Gets whether an entry from another member or from a file keeps the rules. Its value need not be JSON:
+    /// readers skip what they cannot read.</summary>
+    public bool IsValid => Key.IsValid && Stamp > 0
+        && (Value is null || (Value.Length <= ValueLimits.ValueBytes && Utf8.IsValid(Value)))
+        && (LaterFields.Length == 0 || AreLaterFields(LaterFields));
+
+    /// <summary>Returns whether this entry replaces another of its key. Every member decides alike, in whatever order
+    /// it receives them.</summary>
+    public bool Beats(ValueEntry other) =>
+        Stamp != other.Stamp ? Stamp > other.Stamp
+        : Writer != other.Writer ? Writer > other.Writer
+        : IsMark != other.IsMark ? other.IsMark
+        : Value.AsSpan().SequenceCompareTo(other.Value) is not 0 and int order ? order > 0
+        : LaterFields.AsSpan().SequenceCompareTo(other.LaterFields) > 0;
+
+    private static bool AreLaterFields(byte[] json)
+    {
+        if (json.Length > ValueLimits.LaterFieldsBytes || json is not [(byte)'{', .., (byte)'}']
+            || json.AsSpan().Contains((byte)'\n') || !Utf8.IsValid(json))
+        {
+            return false;
+        }
+
+        try
+        {
+            using JsonDocument document = JsonDocument.Parse(json);
+            JsonElement fields = document.RootElement;
+            return fields.GetPropertyCount() > 0 && !s_knownFields.Any(name => fields.TryGetProperty(name, out _));
+        }
+        catch (Exception exception) when (exception is JsonException or InvalidOperationException)
+        {
+            return false;
+        }
+    }
+}

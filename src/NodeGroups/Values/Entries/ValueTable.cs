@@ -1,0 +1,188 @@
+using System.Collections.Concurrent;
+
+namespace NodeGroups.Values;
+
+/// <summary>What became of an entry that a table was given.</summary>
+internal enum MergeResult
+{
+    /// <summary>The table has changed.</summary>
+    Taken,
+
+    /// <summary>The table has this entry or a newer one, or it is a mark too old to keep.</summary>
+    Outdated,
+
+    /// <summary>The table has no room for the value.</summary>
+    Refused,
+}
+
+/// <summary>The newest entry of each key of a group. Only <see cref="Find"/> is thread-safe.</summary>
+/// <remarks>Tags are entries, too, but count for none of the totals and limits.</remarks>
+internal sealed class ValueTable
+{
+    private readonly ulong[] _sums = new ulong[EntryKey.Buckets];
+
+    // Most nodes never have an entry, so the collections are created with the first.
+    private volatile ConcurrentDictionary<EntryKey, ValueEntry>[]? _buckets;
+    private SortedSet<ValueEntry>? _marks;
+
+    /// <summary>Gets the number of entries: values, marks and tags.</summary>
+    public int Count { get; private set; }
+
+    public int ValueCount { get; private set; }
+
+    /// <summary>Gets the size of the values, with their keys.</summary>
+    public long ValueBytes { get; private set; }
+
+    /// <summary>Gets a hash of values and marks that is equal on members that agree.</summary>
+    public ulong Digest { get; private set; }
+
+    /// <summary>Gets the greatest stamp that a value or mark has had.</summary>
+    public ulong Newest { get; private set; }
+
+    /// <summary>Gets the greatest stamp of any mark that a member has dropped.</summary>
+    public ulong Forgotten { get; private set; }
+
+    /// <summary>Gets the sum of the entries' hashes in each bucket.</summary>
+    public ReadOnlySpan<ulong> Sums => _sums;
+
+    /// <summary>Gets all entries, in an order that differs between processes.</summary>
+    public IEnumerable<ValueEntry> Entries => Enumerable.Range(0, EntryKey.Buckets).SelectMany(InBucket);
+
+    public ValueEntry? Find(in EntryKey key) =>
+        _buckets is { } buckets && buckets[key.Bucket].TryGetValue(key, out ValueEntry? entry) ? entry : null;
+
+    /// <summary>Returns the entries of some buckets in the order of their keys.</summary>
+    /// <param name="buckets">A bit for each bucket.</param>
+    /// <param name="after">The key after which to start; null for the first.</param>
+    public IEnumerable<ValueEntry> Read(ulong buckets, EntryKey? after) =>
+        Enumerable.Range(0, EntryKey.Buckets)
+            .Where(bucket => (buckets & (1UL << bucket)) != 0 && bucket >= (after?.Bucket ?? 0))
+            .SelectMany(bucket => InBucket(bucket).OrderBy(static entry => entry.Key))
+            .Where(entry => after is not { } last || entry.Key.CompareTo(last) > 0);
+
+    /// <summary>Returns the stamp for a write, which beats all that this table has seen of the key.</summary>
+    /// <exception cref="InvalidOperationException">A member has used up the key's stamps.</exception>
+    public ulong NextStamp(in EntryKey key, DateTimeOffset now)
+    {
+        // A key that is not here may have had a mark that is forgotten.
+        ulong seen = Math.Max(Find(key)?.Stamp ?? 0, Forgotten);
+        ulong clock = (ulong)Math.Max(0, now.ToUnixTimeMilliseconds()) * ValueEntry.StampsPerMillisecond;
+        return seen < ulong.MaxValue
+            ? Math.Max(seen + 1, clock)
+            : throw new InvalidOperationException("A member has given this key the greatest stamp that there is.");
+    }
+
+    /// <summary>Returns whether an entry keeps the table within a multiple of its limits, or does not enlarge
+    /// it.</summary>
+    public bool HasRoomFor(ValueEntry entry, int factor)
+    {
+        if (!Counts(entry))
+        {
+            return true;
+        }
+
+        ValueEntry? replaced = Find(entry.Key) is { IsMark: false } value ? value : null;
+        int growth = entry.Size - (replaced?.Size ?? 0);
+        return (replaced is not null || ValueCount < factor * ValueLimits.Values)
+            && (growth <= 0 || ValueBytes + growth <= factor * ValueLimits.Bytes);
+    }
+
+    public MergeResult Merge(ValueEntry entry)
+    {
+        ValueEntry? known = Find(entry.Key);
+        if (known is not null && !entry.Beats(known))
+        {
+            return MergeResult.Outdated;
+        }
+
+        if (!HasRoomFor(entry, ValueLimits.MergeFactor))
+        {
+            return MergeResult.Refused;
+        }
+
+        // The new entry replaces the old one in one step, so that no reader finds the key missing.
+        (_buckets ??= CreateBuckets())[entry.Key.Bucket][entry.Key] = entry;
+        if (known is not null)
+        {
+            Subtract(known);
+        }
+
+        Add(entry);
+        if (_marks is { Count: > ValueLimits.Marks, Min: { } oldest })
+        {
+            Remove(oldest.Key);
+            Forget(oldest.Stamp);
+            return oldest == entry && known is null ? MergeResult.Outdated : MergeResult.Taken;
+        }
+
+        return MergeResult.Taken;
+    }
+
+    /// <summary>Deletes an entry without leaving a mark.</summary>
+    public void Remove(in EntryKey key)
+    {
+        if (_buckets is { } buckets && buckets[key.Bucket].TryRemove(key, out ValueEntry? entry))
+        {
+            Subtract(entry);
+        }
+    }
+
+    /// <summary>Raises <see cref="Forgotten"/>.</summary>
+    public void Forget(ulong stamp) => Forgotten = Math.Max(Forgotten, stamp);
+
+    private static bool Counts(ValueEntry entry) => !entry.IsMark && !entry.Key.IsTags;
+
+    private static ConcurrentDictionary<EntryKey, ValueEntry>[] CreateBuckets() =>
+    [
+        .. Enumerable.Range(0, EntryKey.Buckets)
+            .Select(static _ => new ConcurrentDictionary<EntryKey, ValueEntry>(concurrencyLevel: 1, capacity: 1)),
+    ];
+
+    private static int ByAge(ValueEntry left, ValueEntry right) =>
+        left.Stamp != right.Stamp ? left.Stamp.CompareTo(right.Stamp) : left.Key.CompareTo(right.Key);
+
+    private IEnumerable<ValueEntry> InBucket(int bucket) => _buckets?[bucket].Values ?? [];
+
+    private void Add(ValueEntry entry)
+    {
+        Count++;
+        _sums[entry.Key.Bucket] += entry.Hash;
+        if (entry.Key.IsTags)
+        {
+            return;
+        }
+
+        Digest += entry.Hash;
+        Newest = Math.Max(Newest, entry.Stamp);
+        if (entry.IsMark)
+        {
+            (_marks ??= new SortedSet<ValueEntry>(Comparer<ValueEntry>.Create(ByAge))).Add(entry);
+        }
+        else
+        {
+            ValueCount++;
+            ValueBytes += entry.Size;
+        }
+    }
+
+    private void Subtract(ValueEntry entry)
+    {
+        Count--;
+        _sums[entry.Key.Bucket] -= entry.Hash;
+        if (entry.Key.IsTags)
+        {
+            return;
+        }
+
+        Digest -= entry.Hash;
+        if (entry.IsMark)
+        {
+            _marks!.Remove(entry);
+        }
+        else
+        {
+            ValueCount--;
+            ValueBytes -= entry.Size;
+        }
+    }
+}

@@ -1,0 +1,155 @@
+using NodeGroups.Runtime;
+
+namespace NodeGroups.Values;
+
+/// <summary>The shared values of one group on one node, from its join until it leaves. Thread-safe.</summary>
+internal sealed class GroupValues : IDisposable
+{
+    private static readonly TimeSpan s_firstCopyLimit = TimeSpan.FromSeconds(5);
+
+    private readonly NodeContext _context;
+    private readonly ValuePeers _peers;
+    private readonly ValueIntake _intake;
+    private readonly ValueRepair _repair;
+    private readonly CancellationTokenSource _closed = new();
+    private readonly bool _hasStore;
+
+    public GroupValues(NodeContext context, GroupState group, IValueStore? store, ValueReport report)
+    {
+        _context = context;
+        _hasStore = store is not null;
+        Copy = new ValueCopy(group.Name, store, report);
+        Tags = group.Name == GroupName.All ? new TagBoard(context, Copy) : null;
+        _peers = new ValuePeers(context, group, report);
+        _intake = new ValueIntake(Copy, Tags);
+        _repair = new ValueRepair(_peers, Copy, _intake);
+        Server = new ValueServer(_peers, Copy, _intake);
+    }
+
+    public ValueCopy Copy { get; }
+
+    public ValueServer Server { get; }
+
+    /// <summary>Gets the members' tags; null for any group but <c>all</c>.</summary>
+    public TagBoard? Tags { get; }
+
+    public ValueGossip Gossip => LazyInitializer.EnsureInitialized(ref field, () => new ValueGossip(_peers, Copy));
+
+    /// <summary>Gets the first copy in the background, and then keeps it in step with the other members.</summary>
+    public void Start()
+    {
+        CancellationToken closed = _closed.Token;
+        _peers.Group.Changed = _repair.OnViewChanged;
+        _ = Background.Run(async () =>
+        {
+            await new FirstCopy(_peers, Copy, _intake).RunAsync(closed).ConfigureAwait(false);
+            await _repair.RunAsync(closed).ConfigureAwait(false);
+        });
+    }
+
+    /// <summary>Waits for the first copy, and warns if it takes too long.</summary>
+    public async Task WaitForFirstCopyAsync(CancellationToken cancellationToken)
+    {
+        try
+        {
+            await Copy.Settled.WaitAsync(s_firstCopyLimit, _context.Options.TimeProvider, cancellationToken)
+                .ConfigureAwait(false);
+        }
+        catch (TimeoutException)
+        {
+            ValueLog.CopyIsSlow(Copy.Report.Logger, Copy.Group);
+        }
+    }
+
+    /// <summary>Writes a key here, sends the write to the members, and waits for its confirmation.</summary>
+    /// <param name="map">The map's name, which is valid.</param>
+    /// <param name="key">The key.</param>
+    /// <param name="value">The value's JSON; null for a removal.</param>
+    /// <param name="cancellationToken">Cancels waiting.</param>
+    /// <exception cref="ArgumentException">The key or the value is not within its limit.</exception>
+    /// <exception cref="ValuesFullException">The group has no room.</exception>
+    /// <exception cref="InvalidOperationException">This node has left the group.</exception>
+    public async Task<WriteOutcome> WriteAsync(
+        string map, string key, byte[]? value, CancellationToken cancellationToken)
+    {
+        ThrowIfInvalid(key, value);
+        _context.ThrowIfStopped();
+        cancellationToken.ThrowIfCancellationRequested();
+        ValueEntry entry =
+            Copy.Write(new EntryKey(map, key), value, _context.Id, _context.Options.TimeProvider.GetUtcNow());
+        Gossip.Send(entry);
+        WriteOutcome outcome = await new WriteConfirmation(_peers, Copy, entry).RunAsync(_hasStore, cancellationToken)
+            .ConfigureAwait(false);
+        Copy.Report.OnWritten(outcome.Result);
+        return outcome;
+    }
+
+    /// <summary>Makes sure that a member that stays has all entries: the last one that was complete may be replaced by
+    /// a node that has only just joined.</summary>
+    /// <param name="limit">How long to try.</param>
+    public async Task HandOverAsync(TimeSpan limit)
+    {
+        Server.OnLeaving(true);
+        if (Copy.Read(static table => table.Newest) == 0)
+        {
+            return;
+        }
+
+        Task<bool> handing = HandOverAsync();
+        await ((Task)handing).WaitAsync(limit, _context.Options.TimeProvider)
+            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        if (!_hasStore && !(handing.IsCompleted && await handing.ConfigureAwait(false)))
+        {
+            ValueLog.NotHandedOver(Copy.Report.Logger, Copy.Group);
+        }
+    }
+
+    public void Dispose()
+    {
+        _peers.Group.Changed = null;
+        Copy.Close();
+        Background.Cancel(_closed);
+    }
+
+    /// <returns>False if a member that may stay has not confirmed.</returns>
+    private async Task<bool> HandOverAsync()
+    {
+        bool isAnySilent = false;
+        foreach (Member member in _peers.Choose(prefersConnected: true))
+        {
+            ValueComparison comparison = new(_peers, Copy, _intake, member);
+            CompareReply? reply = await comparison.RunAsync(ComparisonPurpose.HandOver).ConfigureAwait(false);
+            if (reply is { Answer: ComparisonAnswer.Compared } && comparison.IsKept)
+            {
+                return true;
+            }
+
+            isAnySilent |= reply is null && _peers.KeepsValues(member) && _peers.Group.View.Contains(member.Id);
+        }
+
+        return !isAnySilent;
+    }
+
+    private void ThrowIfInvalid(string key, byte[]? value)
+    {
+        ArgumentException.ThrowIfNullOrEmpty(key);
+        int keyBytes = EntryKey.CountBytes(key);
+        if (keyBytes is < 0 or > ValueLimits.KeyBytes)
+        {
+            throw new ArgumentException(
+                keyBytes < 0
+                    ? "The key has half of a surrogate pair, so it is no valid text."
+                    : $"The key has {keyBytes} bytes in UTF-8; at most {ValueLimits.KeyBytes} are allowed.",
+                nameof(key));
+        }
+
+        int frameRoom = _context.Runtime.PayloadLimit - EntryWire.MessageBytes;
+        if (value?.Length > Math.Min(ValueLimits.ValueBytes, frameRoom))
+        {
+            string limit = frameRoom < ValueLimits.ValueBytes
+                ? $"{frameRoom} fit a frame (Transport.FrameBytes)"
+                : $"{ValueLimits.ValueBytes} (32 KiB) are allowed";
+            throw new ArgumentException($"The value has {value.Length} bytes of JSON; at most {limit}.", nameof(value));
+        }
+    }
+}

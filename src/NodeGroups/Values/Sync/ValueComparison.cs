@@ -1,0 +1,140 @@
+namespace NodeGroups.Values;
+
+/// <summary>One comparison of this node's entries with another member's, in which each gets what it lacks.</summary>
+/// <remarks>The member lists its entries in the buckets whose sums differ, a page at a time. This node fetches the
+/// newer ones of each page, and sends its own newer ones of the same range of keys.</remarks>
+internal sealed class ValueComparison(ValuePeers peers, ValueCopy copy, ValueIntake intake, Member member)
+{
+    /// <summary>Far more entries than any member has, so that a wrong one cannot keep a comparison going.</summary>
+    private const int SummaryLimit = 1 << 18;
+
+    private static readonly CallOptions s_pageOptions = new() { Timeout = TimeSpan.FromSeconds(2) };
+    private static readonly CallOptions s_entriesOptions = new() { Timeout = TimeSpan.FromSeconds(10) };
+
+    private bool _hasRefused;
+
+    /// <summary>Gets whether either side has taken an entry.</summary>
+    public bool HasChanged { get; private set; }
+
+    /// <summary>Gets whether the member has kept all that it was sent.</summary>
+    public bool IsKept { get; private set; } = true;
+
+    /// <summary>Compares.</summary>
+    /// <param name="purpose">Why.</param>
+    /// <param name="forgotten">The greatest stamp of a dropped mark that other members have reported.</param>
+    /// <returns>The member's last reply; null if it has failed to answer.</returns>
+    public async Task<CompareReply?> RunAsync(ComparisonPurpose purpose, ulong forgotten = 0)
+    {
+        EntryKey? after = null;
+        for (int summaries = 0; summaries < SummaryLimit && !copy.IsClosed;)
+        {
+            ulong[] sums = copy.IsEmpty ? [] : copy.Read(static table => table.Sums.ToArray());
+            CompareRequest request = new(copy.Group, purpose, Math.Max(forgotten, copy.Forgotten), sums, after);
+            CompareReply? page =
+                await peers.CallAsync(member, ValueMethods.Compare, request, s_pageOptions).ConfigureAwait(false);
+            if (page is not { Answer: ComparisonAnswer.Compared })
+            {
+                return page;
+            }
+
+            if (purpose == ComparisonPurpose.FirstCopy && copy.AdmitStored(page.Forgotten))
+            {
+                // The page answers sums without the stored entries.
+                continue;
+            }
+
+            copy.Forget(page.Forgotten);
+            EntryKey? last = page is { HasMore: true, Summaries: [.., var final] } ? final.Key : null;
+            if (page.Buckets != 0 && !await ExchangeAsync(page, after, last, purpose).ConfigureAwait(false))
+            {
+                return null;
+            }
+
+            if (last is null)
+            {
+                if (!_hasRefused)
+                {
+                    copy.OnCaughtUp();
+                }
+
+                return page;
+            }
+
+            after = last;
+            summaries += page.Summaries.Count;
+        }
+
+        return null;
+    }
+
+    /// <summary>Exchanges the differences among the keys of a page.</summary>
+    /// <param name="page">The page.</param>
+    /// <param name="after">The key after which it starts; null for the first page.</param>
+    /// <param name="last">The key with which it ends; null for the last page.</param>
+    /// <param name="purpose">Why this node compares.</param>
+    private async Task<bool> ExchangeAsync(
+        CompareReply page, EntryKey? after, EntryKey? last, ComparisonPurpose purpose)
+    {
+        Dictionary<EntryKey, EntrySummary> theirs = [];
+        List<EntryKey> wanted = [];
+        foreach (EntrySummary summary in page.Summaries)
+        {
+            theirs[summary.Key] = summary;
+            if (copy.Find(summary.Key) is not { } own || summary.MayBeat(EntrySummary.Of(own)))
+            {
+                wanted.Add(summary.Key);
+            }
+        }
+
+        List<ValueEntry> offered = copy.Read(table => table.Read(page.Buckets, after)
+            .TakeWhile(own => last is not { } end || own.Key.CompareTo(end) <= 0)
+            .Where(own => !theirs.TryGetValue(own.Key, out EntrySummary? other) || EntrySummary.Of(own).MayBeat(other))
+            .ToList());
+        return await SendAsync(offered).ConfigureAwait(false)
+            && (purpose == ComparisonPurpose.HandOver || await FetchAsync(wanted).ConfigureAwait(false));
+    }
+
+    private async Task<bool> SendAsync(List<ValueEntry> entries)
+    {
+        for (int sent = 0; sent < entries.Count;)
+        {
+            List<ValueEntry> batch =
+                EntryWire.TakeFitting(entries.Skip(sent), EntryWire.SizeOf, peers.BatchBytes, out _);
+            MergeReply? reply = await peers
+                .CallAsync(member, ValueMethods.Merge, new MergeRequest(copy.Group, batch), s_entriesOptions)
+                .ConfigureAwait(false);
+            if (reply is null)
+            {
+                return false;
+            }
+
+            HasChanged |= reply.HasChanged;
+            IsKept &= reply.IsKept;
+            sent += batch.Count;
+        }
+
+        return true;
+    }
+
+    private async Task<bool> FetchAsync(List<EntryKey> keys)
+    {
+        for (int answered = 0; answered < keys.Count;)
+        {
+            List<EntryKey> batch = EntryWire.TakeFitting(keys.Skip(answered), EntryWire.SizeOf, peers.BatchBytes, out _);
+            GetReply? reply = await peers
+                .CallAsync(member, ValueMethods.Get, new GetRequest(copy.Group, batch), s_entriesOptions)
+                .ConfigureAwait(false);
+            if (reply is null || reply.Answered == 0 || reply.Answered > batch.Count)
+            {
+                return false;
+            }
+
+            MergeCounts counts = intake.Merge(reply.Entries);
+            HasChanged |= counts.Taken > 0;
+            _hasRefused |= counts.Refused > 0;
+            answered += reply.Answered;
+        }
+
+        return true;
+    }
+}

@@ -1,0 +1,77 @@
+using NodeGroups.Runtime;
+
+namespace NodeGroups.Values;
+
+/// <summary>Gossips this node's writes in a group. While one message waits for slow members, later writes gather, and
+/// only the last of each key is sent. Thread-safe.</summary>
+internal sealed class ValueGossip(ValuePeers peers, ValueCopy copy)
+{
+    private readonly Lock _lock = new();
+    private readonly OrderedDictionary<EntryKey, ValueEntry> _waiting = [];
+    private bool _isSending;
+
+    public void Send(ValueEntry entry)
+    {
+        lock (_lock)
+        {
+            if (!_waiting.TryGetValue(entry.Key, out ValueEntry? earlier) || entry.Beats(earlier))
+            {
+                _waiting[entry.Key] = entry;
+            }
+
+            if (_isSending)
+            {
+                return;
+            }
+
+            _isSending = true;
+        }
+
+        _ = SendAllAsync();
+    }
+
+    private async Task SendAllAsync()
+    {
+        while (TakeAll() is { } entries)
+        {
+            for (int sent = 0; sent < entries.Length;)
+            {
+                List<ValueEntry> batch =
+                    EntryWire.TakeFitting(entries.Skip(sent), EntryWire.SizeOf, peers.BatchBytes, out _);
+                await SendAsync(batch).ConfigureAwait(false);
+                sent += batch.Count;
+            }
+        }
+    }
+
+    /// <returns>The waiting entries; null if there are none, which ends the sending.</returns>
+    private ValueEntry[]? TakeAll()
+    {
+        lock (_lock)
+        {
+            _isSending = _waiting.Count > 0;
+            ValueEntry[]? entries = _isSending ? [.. _waiting.Values] : null;
+            _waiting.Clear();
+            return entries;
+        }
+    }
+
+    private async Task SendAsync(List<ValueEntry> entries)
+    {
+        // A node that is alone compares with the first member that it sees.
+        if (peers.Group.View.Members.Count < 2 || peers.Context.Node.Groups.Find(copy.Group) is not { } group)
+        {
+            return;
+        }
+
+        try
+        {
+            await group.GossipCallAsync(ValueMethods.Merge, new MergeRequest(copy.Group, entries))
+                .ConfigureAwait(false);
+        }
+        catch (Exception exception)
+        {
+            ValueLog.GossipFailed(copy.Report.Logger, copy.Group, exception.Message);
+        }
+    }
+}

@@ -1,0 +1,86 @@
+using NodeGroups.Protocol;
+using NodeGroups.Runtime;
+using NodeGroups.Transport;
+
+namespace NodeGroups.Values;
+
+/// <summary>The other members of a group that keep values, and the calls to them. Thread-safe.</summary>
+internal sealed class ValuePeers(NodeContext context, GroupState group, ValueReport report)
+{
+    private const int BatchLimit = 64 * 1024;
+
+    private readonly Lock _lock = new();
+
+    /// <summary>The members whose version keeps no values.</summary>
+    private readonly HashSet<NodeId> _older = [];
+
+    public NodeContext Context => context;
+
+    public GroupState Group => group;
+
+    /// <summary>Gets the room for a list of entries or summaries in a message.</summary>
+    public int BatchBytes => Math.Min(BatchLimit, context.Runtime.PayloadLimit - EntryWire.MessageBytes);
+
+    public bool KeepsValues(Member member)
+    {
+        lock (_lock)
+        {
+            return member.Id != context.Id && !_older.Contains(member.Id);
+        }
+    }
+
+    /// <summary>Returns the members in random order, suspected ones last.</summary>
+    /// <param name="prefersConnected">Whether those with an open connection come first, because they answer
+    /// sooner.</param>
+    public List<Member> Choose(bool prefersConnected)
+    {
+        Member[] members = [.. group.View.Members.Where(KeepsValues)];
+        context.Runtime.Random.Shuffle(members);
+        IInspectableTransport? transport = prefersConnected ? context.Transport as IInspectableTransport : null;
+        List<Member> first = [];
+        List<Member> second = [];
+        List<Member> suspected = [];
+        foreach (Member member in members)
+        {
+            (member.Status == MemberStatus.Suspect ? suspected
+                : transport?.IsConnected(member.Address) == false ? second
+                : first).Add(member);
+        }
+
+        return [.. first, .. second, .. suspected];
+    }
+
+    /// <returns>The reply; null if the call has failed.</returns>
+    public async Task<TReply?> CallAsync<TRequest, TReply>(
+        Member member, RpcMethod<TRequest, TReply> method, TRequest request, CallOptions options)
+        where TReply : class
+    {
+        try
+        {
+            return await context.CallAsync(member.ToPeer(), method, request, options, CancellationToken.None)
+                .ConfigureAwait(false);
+        }
+        catch (CallFailedException exception)
+            when (exception.Error.Reason is CallResult.UnknownMethod or CallResult.UnknownService)
+        {
+            OnOlder(member);
+        }
+        catch (Exception exception)
+            when (exception is CallFailedException or ObjectDisposedException or ArgumentException)
+        {
+            ValueLog.ExchangeFailed(report.Logger, group.Name, member, exception.Message);
+        }
+
+        return null;
+    }
+
+    private void OnOlder(Member member)
+    {
+        GroupView view = group.View;
+        lock (_lock)
+        {
+            _older.RemoveWhere(id => !view.Contains(id));
+            _older.Add(member.Id);
+        }
+    }
+}

@@ -1,0 +1,99 @@
+using NodeGroups.Runtime;
+
+namespace NodeGroups.Values;
+
+/// <summary>How safe a write is, and how safe it could have been.</summary>
+/// <param name="Result">What was confirmed.</param>
+/// <param name="Possible">What the members in view could have confirmed.</param>
+internal readonly record struct WriteOutcome(WriteResult Result, WriteResult Possible);
+
+/// <summary>Waits until another member has a write of this node, and a disk.</summary>
+/// <remarks>One member is called at a time. Another follows if it fails or is slow, or if it cannot store the write and
+/// neither can this node.</remarks>
+internal sealed class WriteConfirmation(ValuePeers peers, ValueCopy copy, ValueEntry entry)
+{
+    private static readonly TimeSpan s_limit = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan s_patience = TimeSpan.FromMilliseconds(500);
+    private static readonly CallOptions s_options = new() { Timeout = s_limit };
+
+    private readonly NodeContext _context = peers.Context;
+    private readonly List<Attempt> _attempts = [];
+    private bool _isCopied;
+    private bool _isStored;
+
+    /// <param name="hasStore">Whether this node has a data folder.</param>
+    /// <param name="cancellationToken">Cancels waiting.</param>
+    public async Task<WriteOutcome> RunAsync(bool hasStore, CancellationToken cancellationToken)
+    {
+        TimeProvider time = _context.Options.TimeProvider;
+        long started = time.GetTimestamp();
+        List<Member> members = peers.Choose(prefersConnected: true);
+        List<Member> unasked = hasStore ? [.. members] : [.. members.OrderBy(static member => !IsLikelyToStore(member))];
+        if (hasStore)
+        {
+            _attempts.Add(new Attempt(StoreHereAsync(), CanCopy: false, CanStore: true));
+        }
+
+        bool isLate = false;
+        for (TimeSpan left = s_limit; left > TimeSpan.Zero; left = s_limit - time.GetElapsedTime(started))
+        {
+            CallNext(unasked, isLate);
+            if (_attempts.Count == 0)
+            {
+                break;
+            }
+
+            Task any = Task.WhenAny(_attempts.Select(static attempt => attempt.Reply));
+            await any.WaitAsync(left < s_patience ? left : s_patience, time, cancellationToken)
+                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            cancellationToken.ThrowIfCancellationRequested();
+            isLate = !any.IsCompleted;
+            await CollectAsync().ConfigureAwait(false);
+        }
+
+        return new WriteOutcome(
+            new WriteResult(_isCopied, _isStored),
+            new WriteResult(members.Exists(peers.KeepsValues), hasStore || members.Exists(Stores)));
+    }
+
+    private static bool Stores(Member member) => member.Tags.ContainsKey(TagRules.Stores);
+
+    private static bool IsLikelyToStore(Member member) => Stores(member) && member.Status == MemberStatus.Alive;
+
+    /// <summary>Calls a member that can give what no running attempt will, or what they are late with.</summary>
+    private void CallNext(List<Member> unasked, bool isLate)
+    {
+        bool lacksCopy = !_isCopied && (isLate || !_attempts.Exists(static attempt => attempt.CanCopy));
+        bool lacksStore = !_isStored && (isLate || !_attempts.Exists(static attempt => attempt.CanStore));
+        if (unasked.Find(member => lacksCopy || (lacksStore && Stores(member))) is { } next)
+        {
+            unasked.Remove(next);
+            Task<MergeReply?> reply =
+                peers.CallAsync(next, ValueMethods.Merge, new MergeRequest(copy.Group, [entry]), s_options);
+            _attempts.Add(new Attempt(reply, CanCopy: true, Stores(next)));
+        }
+    }
+
+    /// <summary>Takes the replies that have come, and abandons the attempts that can add nothing.</summary>
+    private async Task CollectAsync()
+    {
+        foreach (Attempt ended in _attempts.FindAll(static attempt => attempt.Reply.IsCompleted))
+        {
+            MergeReply? reply = await ended.Reply.ConfigureAwait(false);
+            _isCopied |= reply?.IsKept == true;
+            _isStored |= reply?.IsStored == true;
+            _attempts.Remove(ended);
+        }
+
+        _attempts.RemoveAll(attempt => (_isCopied || !attempt.CanCopy) && (_isStored || !attempt.CanStore));
+    }
+
+    private async Task<MergeReply?> StoreHereAsync()
+    {
+        // The store takes a group's entries only when the first copy has shown that its own are not outdated.
+        await copy.Settled.ConfigureAwait(false);
+        return new MergeReply(IsKept: false, await copy.FlushAsync().ConfigureAwait(false), HasChanged: false);
+    }
+
+    private sealed record Attempt(Task<MergeReply?> Reply, bool CanCopy, bool CanStore);
+}

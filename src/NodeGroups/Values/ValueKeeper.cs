@@ -1,0 +1,159 @@
+using NodeGroups.Protocol;
+using NodeGroups.Runtime;
+
+namespace NodeGroups.Values;
+
+/// <summary>Keeps the shared values of <c>all</c> and of the live groups that a node has joined, and its tags.
+/// Thread-safe.</summary>
+internal sealed class ValueKeeper
+{
+    private readonly NodeContext _context;
+    private readonly Lock _lock = new();
+    private readonly SortedDictionary<string, GroupValues> _groups = new(StringComparer.Ordinal);
+    private bool _isClosed;
+
+    /// <param name="context">The node.</param>
+    /// <param name="store">The node's store, which this disposes; null for none.</param>
+    public ValueKeeper(NodeContext context, IValueStore? store)
+    {
+        _context = context;
+        Store = store;
+        Report = new ValueReport(
+            context.Options.LoggerFactory.CreateLogger(LogCategories.Values), context.Options.TimeProvider);
+        All = new GroupValues(context, context.Groups.GetOrAdd(GroupName.All), store, Report);
+        _groups.Add(GroupName.All.Value, All);
+
+        // Entries travel through any member, so the application can only decide about callers outside the view.
+        HandlerTable handlers = context.Dispatcher.Handlers;
+        Permission members = context.MembersAndTools;
+        LibraryHandlers.Add(
+            handlers,
+            ValueMethods.Merge,
+            (request, call, _) => Serve(request.Group).MergeAsync(request, call.IsGossip),
+            members,
+            isGossiped: true);
+        LibraryHandlers.Add(
+            handlers,
+            ValueMethods.Compare,
+            (request, call, _) => ValueTask.FromResult(Serve(request.Group).Compare(request, call.Caller)),
+            members);
+        LibraryHandlers.Add(handlers, ValueMethods.Get, request => Serve(request.Group).Get(request), members);
+    }
+
+    public IValueStore? Store { get; }
+
+    public ValueReport Report { get; }
+
+    public GroupValues All { get; }
+
+    public OwnTags Tags =>
+        LazyInitializer.EnsureInitialized(ref field, () => new OwnTags(_context, All, hasStore: Store is not null));
+
+    /// <summary>Gets the groups, in the order of their names.</summary>
+    public GroupValues[] Groups
+    {
+        get
+        {
+            lock (_lock)
+            {
+                return [.. _groups.Values];
+            }
+        }
+    }
+
+    private bool StartsWithTags => _context.Options.Tags.Count > 0 || Store is not null;
+
+    /// <summary>Shows the node's tags in its views, as its loop has started.</summary>
+    public void OnRunning()
+    {
+        if (StartsWithTags)
+        {
+            Tags.Show();
+            _context.Runtime.CatchUp();
+        }
+    }
+
+    /// <summary>Announces the node's tags and gets the values of <c>all</c>, as the node has found its
+    /// members.</summary>
+    public void OnJoined()
+    {
+        if (StartsWithTags)
+        {
+            Tags.Announce();
+        }
+
+        All.Start();
+    }
+
+    /// <summary>Creates an empty copy of a group that the node is about to join. It has to be started.</summary>
+    public GroupValues Open(GroupState group)
+    {
+        GroupValues values = new(_context, group, Store, Report);
+        lock (_lock)
+        {
+            if (_isClosed)
+            {
+                values.Dispose();
+            }
+            else
+            {
+                _groups[group.Name.Value] = values;
+            }
+        }
+
+        return values;
+    }
+
+    /// <summary>Returns the values of a group; null if the node has not joined it.</summary>
+    public GroupValues? Find(GroupName group)
+    {
+        lock (_lock)
+        {
+            return _groups.GetValueOrDefault(group.Value);
+        }
+    }
+
+    /// <inheritdoc cref="IGroup.GetValuesAsync"/>
+    public async ValueTask<ISharedValues<T>> GetAsync<T>(
+        GroupName group, ValueMap<T> map, CancellationToken cancellationToken)
+    {
+        ArgumentNullException.ThrowIfNull(map);
+        _context.ThrowIfStopped();
+        cancellationToken.ThrowIfCancellationRequested();
+        GroupValues values = Find(group) ?? throw new InvalidOperationException(
+            $"This node has no values of the group '{group}'. Only 'all' has values, and live groups that the node has "
+            + "joined with JoinAsync.");
+        await values.WaitForFirstCopyAsync(cancellationToken).ConfigureAwait(false);
+        return new SharedValues<T>(values, map);
+    }
+
+    /// <summary>Drops the copy of a group that the node has left. A store keeps its entries.</summary>
+    public void Close(GroupName group)
+    {
+        lock (_lock)
+        {
+            if (_groups.Remove(group.Value, out GroupValues? values))
+            {
+                values.Dispose();
+            }
+        }
+    }
+
+    /// <summary>Closes all copies and the store, as the node stops.</summary>
+    public Task CloseAsync()
+    {
+        lock (_lock)
+        {
+            _isClosed = true;
+            foreach (GroupValues values in _groups.Values)
+            {
+                values.Dispose();
+            }
+        }
+
+        return Store?.DisposeAsync().AsTask() ?? Task.CompletedTask;
+    }
+
+    private ValueServer Serve(GroupName group) => Find(group)?.Server ?? throw new CallRefusedException(
+        CallResult.UnknownGroup, $"This node has not joined a group named '{group}'.");
+}

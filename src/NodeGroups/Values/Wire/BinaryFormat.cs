@@ -1,0 +1,34 @@
+using System.Diagnostics.CodeAnalysis;
+using NodeGroups.Protocol;
+
+namespace NodeGroups.Values;
+
+/// <summary>The format of a message about values. Readers ignore bytes after its end, where later versions can add
+/// fields.</summary>
+/// <remarks>It is not JSON, because every node sends one at its start, and would have to load the serializer.</remarks>
+internal abstract class BinaryFormat<T> : ValueFormat<T>
+    where T : class
+{
+    public sealed override byte[] Write(T value)
+    {
+        byte[] buffer = new byte[EntryWire.MessageBytes + SizeOfList(value)];
+        WireWriter writer = new(buffer);
+        Write(ref writer, value);
+        return buffer[..writer.Position];
+    }
+
+    public sealed override bool TryRead(ReadOnlyMemory<byte> payload, [MaybeNull] out T value)
+    {
+        WireReader reader = new(payload, position: 0, names: null, copiesPayload: false);
+        value = Read(ref reader);
+        return value is not null;
+    }
+
+    /// <summary>Returns at least the size of the message's list.</summary>
+    protected abstract int SizeOfList(T value);
+
+    protected abstract void Write(ref WireWriter writer, T value);
+
+    /// <returns>The message; null if the bytes are none.</returns>
+    protected abstract T? Read(ref WireReader reader);
+}

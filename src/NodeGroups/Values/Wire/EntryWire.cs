@@ -1,0 +1,93 @@
+using System.Text;
+using NodeGroups.Protocol;
+
+namespace NodeGroups.Values;
+
+/// <summary>Writes and reads the parts that the messages about values share.</summary>
+internal static class EntryWire
+{
+    /// <summary>The most bytes that a message needs besides its list.</summary>
+    public const int MessageBytes = 1152;
+
+    /// <summary>The most bytes of lengths and numbers in a key, summary or entry.</summary>
+    private const int NumberBytes = 40;
+
+    /// <summary>Returns at least the size of a key or of its summary.</summary>
+    public static int SizeOf(EntryKey key) => key.Map.Length + Encoding.UTF8.GetByteCount(key.Key) + NumberBytes;
+
+    /// <summary>Returns at least the size of an entry.</summary>
+    public static int SizeOf(ValueEntry entry) =>
+        entry.Key.Map.Length + entry.Size + entry.LaterFields.Length + NumberBytes;
+
+    /// <summary>Returns the first items, as many as fit and at least one.</summary>
+    public static List<T> TakeFitting<T>(IEnumerable<T> items, Func<T, int> sizeOf, int room, out bool hasMore)
+    {
+        List<T> taken = [];
+        foreach (T item in items)
+        {
+            room -= sizeOf(item);
+            if (room < 0 && taken.Count > 0)
+            {
+                hasMore = true;
+                return taken;
+            }
+
+            taken.Add(item);
+        }
+
+        hasMore = false;
+        return taken;
+    }
+
+    public static void Write(ref WireWriter writer, in EntryKey key)
+    {
+        writer.WriteAscii(key.Map);
+        writer.WriteText(key.Key, ValueLimits.KeyBytes);
+    }
+
+    public static void Write(ref WireWriter writer, IReadOnlyList<ValueEntry> entries)
+    {
+        writer.WriteVarint((ulong)entries.Count);
+        foreach (ValueEntry entry in entries)
+        {
+            Write(ref writer, entry.Key);
+            writer.WriteWord(entry.Stamp);
+            writer.WriteId(entry.Writer);
+            writer.WriteBoolean(entry.IsMark);
+            writer.WriteBytes(entry.Value);
+            writer.WriteBytes(entry.LaterFields);
+        }
+    }
+
+    public static bool TryRead(ref WireReader reader, out EntryKey key)
+    {
+        key = default;
+        if (!reader.TryReadName(optional: false, out GroupName map)
+            || !reader.TryReadText(ValueLimits.KeyBytes, out string text))
+        {
+            return false;
+        }
+
+        key = new EntryKey(map.Value, text);
+        return true;
+    }
+
+    /// <summary>Reads entries, which may still break the rules of <see cref="ValueEntry.IsValid"/>.</summary>
+    public static bool TryRead(ref WireReader reader, out ValueEntry[] entries) =>
+        reader.TryReadList(int.MaxValue, elementBytes: 30, TryReadEntry, out entries);
+
+    private static bool TryReadEntry(ref WireReader reader, out ValueEntry entry)
+    {
+        entry = null!;
+        if (!TryRead(ref reader, out EntryKey key) || !reader.TryReadWord(out ulong stamp)
+            || !reader.TryReadId(out NodeId writer) || !reader.TryReadBoolean(out bool isMark)
+            || !reader.TryReadSlice(out ReadOnlyMemory<byte> value)
+            || !reader.TryReadSlice(out ReadOnlyMemory<byte> laterFields))
+        {
+            return false;
+        }
+
+        entry = new ValueEntry(key, stamp, writer, isMark ? null : value.ToArray(), laterFields.ToArray());
+        return true;
+    }
+}
