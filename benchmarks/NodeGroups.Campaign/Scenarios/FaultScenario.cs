@@ -87,7 +87,7 @@ internal sealed class FaultScenario
         await CheckCalmAsync();
         if (_registry is not null)
         {
-            await CheckHealingWithoutSeedsAsync(_registry);
+            await CheckReturnWithoutSeedsAsync(_registry);
         }
     }
 
@@ -133,17 +133,17 @@ internal sealed class FaultScenario
         }
     }
 
-    /// <summary>Checks that the sides of a cut find each other by the members that they have lost.</summary>
-    private async Task CheckHealingWithoutSeedsAsync(SeedRegistry registry)
+    /// <summary>Checks that the members find a crashed host again by its address, if it returns without seed
+    /// nodes.</summary>
+    private async Task CheckReturnWithoutSeedsAsync(SeedRegistry registry)
     {
-        TestHost[] hosts = [.. _cluster.Hosts.Where(static host => host.IsRunning)];
-        MembershipWorkload[] members = Running<MembershipWorkload>();
-        int side = _referee.Random.Next(1, hosts.Length);
-        await _cluster.UntilAsync(() => MembershipWorkload.Agree(members), s_viewLimit);
+        TestHost host = _referee.Choose([.. _cluster.Hosts.Where(static host => host.IsRunning)]);
+        await _cluster.UntilAsync(() => MembershipWorkload.Agree(Running<MembershipWorkload>()), s_viewLimit);
         registry.IsEmpty = true;
-        _cluster.Cut(hosts[..side], hosts[side..]);
+        _cluster.Crash(host);
         await _cluster.DelayAsync(_referee.Draw(30, 90));
-        _cluster.Heal();
+        await _cluster.RestartAsync(host);
+        MembershipWorkload[] members = Running<MembershipWorkload>();
         await _cluster.UntilAsync(() => MembershipWorkload.Agree(members), s_viewLimit);
         registry.IsEmpty = false;
     }

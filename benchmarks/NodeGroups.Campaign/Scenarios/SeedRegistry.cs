@@ -10,13 +10,17 @@ internal sealed class SeedRegistry
     public bool IsEmpty { get; set; }
 
     /// <summary>Lets the node of a host find the seed nodes here that the test cluster has chosen for it.</summary>
-    public void AddTo(IHostApplicationBuilder host) => host.Services.PostConfigure<NodeOptions>(options =>
+    /// <remarks>The cluster sets them after the application's registrations, and before the container's.</remarks>
+    public void AddTo(IHostApplicationBuilder host) =>
+        host.ConfigureContainer(new DefaultServiceProviderFactory(), services => services.AddNodeGroups(ReplaceSeeds));
+
+    private void ReplaceSeeds(NodeOptions options)
     {
         NodeAddress own = options.Listen;
         options.SeedSources.Add(new Source(this, own, [.. options.Seeds]));
         options.Seeds.Clear();
         options.Seeds.Add(own);
-    });
+    }
 
     private sealed class Source(SeedRegistry registry, NodeAddress own, NodeAddress[] all) : ISeedSource
     {
