@@ -4,8 +4,8 @@ using NodeGroups.Runtime;
 namespace NodeGroups.Values;
 
 /// <summary>The members of a group that have certain tags. It follows the group's view. Thread-safe.</summary>
-/// <remarks>Get one from <see cref="GroupSelectionExtensions.Where"/>. On a node that has just started, calls first wait
-/// until it has the members' tags, at most 5 seconds.</remarks>
+/// <remarks>Get one from <see cref="GroupSelectionExtensions.Where"/>. On a node that has just started, calls first
+/// wait until it has the members' tags, at most 5 seconds.</remarks>
 public sealed class GroupSelection
 {
     private readonly IGroup _group;

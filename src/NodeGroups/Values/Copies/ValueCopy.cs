@@ -111,8 +111,8 @@ internal sealed class ValueCopy(GroupName group, IValueStore? store, ValueReport
             {
                 report.OnRefused(ValueRefusal.Full);
                 throw new ValuesFullException(FormattableString.Invariant(
-                    $"The group '{group}' has {_table.ValueCount:N0} values with {_table.ValueBytes:N0} bytes, and can ")
-                    + "have at most 16,384 with 16 MiB. Remove some first.");
+                    $"The group '{group}' has {_table.ValueCount:N0} values with {_table.ValueBytes:N0} bytes, ")
+                    + "and can have at most 16,384 with 16 MiB. Remove some first.");
             }
 
             Merge([entry]);
@@ -227,7 +227,8 @@ internal sealed class ValueCopy(GroupName group, IValueStore? store, ValueReport
         _settled.TrySetResult();
     }
 
-    /// <summary>Records that this copy has all entries of another. Within the limits, that one has refused none.</summary>
+    /// <summary>Records that this copy has all entries of another. Within the limits, that one has refused
+    /// none.</summary>
     public void OnCaughtUp()
     {
         lock (_lock)

@@ -120,7 +120,8 @@ internal sealed class ValueComparison(ValuePeers peers, ValueCopy copy, ValueInt
     {
         for (int answered = 0; answered < keys.Count;)
         {
-            List<EntryKey> batch = EntryWire.TakeFitting(keys.Skip(answered), EntryWire.SizeOf, peers.BatchBytes, out _);
+            List<EntryKey> batch =
+                EntryWire.TakeFitting(keys.Skip(answered), EntryWire.SizeOf, peers.BatchBytes, out _);
             GetReply? reply = await peers
                 .CallAsync(member, ValueMethods.Get, new GetRequest(copy.Group, batch), s_entriesOptions)
                 .ConfigureAwait(false);

@@ -28,7 +28,8 @@ internal sealed class WriteConfirmation(ValuePeers peers, ValueCopy copy, ValueE
         TimeProvider time = _context.Options.TimeProvider;
         long started = time.GetTimestamp();
         List<Member> members = peers.Choose(prefersConnected: true);
-        List<Member> unasked = hasStore ? [.. members] : [.. members.OrderBy(static member => !IsLikelyToStore(member))];
+        List<Member> unasked =
+            hasStore ? [.. members] : [.. members.OrderBy(static member => !IsLikelyToStore(member))];
         if (hasStore)
         {
             _attempts.Add(new Attempt(StoreHereAsync(), CanCopy: false, CanStore: true));
