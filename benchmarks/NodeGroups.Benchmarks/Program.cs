@@ -2,13 +2,13 @@ using BenchmarkDotNet.Columns;
 using BenchmarkDotNet.Configs;
 using BenchmarkDotNet.Diagnosers;
 using BenchmarkDotNet.Running;
+using NodeGroups.Benchmarks;
 using NodeGroups.Benchmarks.Clusters;
-using NodeGroups.Benchmarks.Peers;
 using NodeGroups.Experiments;
 
-if (args is ["peers", ..])
+if (args is ["peers" or "values", ..])
 {
-    return CommandRunner.Run(CommandRunner.Parse(PeerCommand.Root, args), Console.Out, Console.Error);
+    return CommandRunner.Run(CommandRunner.Parse(BenchmarkCommands.Root, args), Console.Out, Console.Error);
 }
 
 // Benchmarks run in child processes, which leave the cost of spreading in this folder for the columns.

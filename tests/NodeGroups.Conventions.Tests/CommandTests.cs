@@ -1,6 +1,6 @@
 using System.CommandLine;
 using System.Text.RegularExpressions;
-using NodeGroups.Benchmarks.Peers;
+using NodeGroups.Benchmarks;
 using NodeGroups.Experiments;
 using NodeGroups.Fuzzing;
 
@@ -47,7 +47,7 @@ public sealed partial class CommandTests
     {
         "benchmarks/NodeGroups.Experiments" => ExperimentList.Root,
         "benchmarks/NodeGroups.Fuzzing" => FuzzProgram.Root,
-        "benchmarks/NodeGroups.Benchmarks" when arguments is [not '-', ..] => PeerCommand.Root,
+        "benchmarks/NodeGroups.Benchmarks" when arguments is [not '-', ..] => BenchmarkCommands.Root,
         _ => null,
     };
 

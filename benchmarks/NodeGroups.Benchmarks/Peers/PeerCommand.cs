@@ -1,10 +1,9 @@
 using System.CommandLine;
-using System.CommandLine.Help;
 using NodeGroups.Experiments;
 
 namespace NodeGroups.Benchmarks.Peers;
 
-/// <summary>Declares the command <c>peers</c>. BenchmarkDotNet reads every other command line.</summary>
+/// <summary>Declares the command <c>peers</c>.</summary>
 internal static class PeerCommand
 {
     private const string Description = """
@@ -40,9 +39,7 @@ internal static class PeerCommand
     private static readonly Option<double> s_warmUp =
         Declare.Positive("--warm-up", "The most seconds that a system gets to have its code optimized.", 30, 600);
 
-    public static Command Root { get; } = new("NodeGroups.Benchmarks") { new HelpOption(), Create() };
-
-    private static Command Create()
+    public static Command Create()
     {
         Command peers = new("peers", Description)
         {

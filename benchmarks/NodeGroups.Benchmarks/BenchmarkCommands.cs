@@ -1,0 +1,13 @@
+using System.CommandLine;
+using System.CommandLine.Help;
+using NodeGroups.Benchmarks.Peers;
+using NodeGroups.Benchmarks.Values;
+
+namespace NodeGroups.Benchmarks;
+
+/// <summary>The commands of this program. BenchmarkDotNet reads every other command line.</summary>
+internal static class BenchmarkCommands
+{
+    public static Command Root { get; } =
+        new("NodeGroups.Benchmarks") { new HelpOption(), PeerCommand.Create(), ValuesCommand.Create() };
+}
