@@ -31,6 +31,9 @@ internal sealed class ValueReport(ILogger logger, TimeProvider time)
 
     public ILogger Logger => logger;
 
+    /// <summary>Gets or sets the number of shared settings that are left out at present.</summary>
+    public int RejectedSettings { get; set; }
+
     private RateLimitedLog Lines => LazyInitializer.EnsureInitialized(
         ref field, () => new RateLimitedLog(time, count => ValueLog.Suppressed(logger, count)));
 
