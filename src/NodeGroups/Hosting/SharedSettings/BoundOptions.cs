@@ -1,0 +1,72 @@
+using System.Diagnostics.CodeAnalysis;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Options;
+using NodeGroups.Runtime;
+
+namespace NodeGroups.Values;
+
+/// <summary>Options that cannot be built.</summary>
+/// <param name="Type">Their type.</param>
+/// <param name="Name">Their name; null if their services cannot be created.</param>
+/// <param name="Reason">The text for the log.</param>
+internal sealed record OptionsFailure(Type Type, string? Name, string Reason);
+
+/// <summary>The application's options that follow its configuration.</summary>
+/// <remarks>A reload tests only options whose monitor exists. An instance that starts has few monitors, so it would
+/// accept a wrong value, and fail at its first use. The registrations tell of all options.</remarks>
+internal sealed class BoundOptions(IServiceCollection registrations, IServiceProvider services)
+{
+    /// <summary>Gets the types <c>IOptionsChangeTokenSource&lt;T&gt;</c>: binding a section registers one.</summary>
+    private Type[] Sources => field ??=
+    [
+        .. registrations.Select(static registration => registration.ServiceType)
+            .Where(static type => type.IsConstructedGenericType
+                && type.GetGenericTypeDefinition() == typeof(IOptionsChangeTokenSource<>)
+                && !type.GenericTypeArguments[0].IsValueType)
+            .Distinct(),
+    ];
+
+    /// <summary>Binds and validates new instances of all options, on this thread.</summary>
+    public List<OptionsFailure> FindFailures()
+    {
+        List<OptionsFailure> failures = [];
+        foreach (Type source in Sources)
+        {
+            Type type = source.GenericTypeArguments[0];
+            Try(type, name: null, () =>
+            {
+                using IServiceScope scope = services.CreateScope();
+                IOptionsSnapshot<object> snapshot = GetSnapshot(scope.ServiceProvider, type);
+                foreach (string name in GetNames(scope.ServiceProvider, source))
+                {
+                    Try(type, name, () => snapshot.Get(name));
+                }
+            });
+        }
+
+        return failures;
+
+        void Try(Type type, string? name, Action build)
+        {
+            try
+            {
+                build();
+            }
+            catch (Exception exception)
+            {
+                failures.Add(new OptionsFailure(type, name, ExceptionText.Describe(exception)));
+            }
+        }
+    }
+
+    [UnconditionalSuppressMessage("AOT", "IL3050", Justification = "Reference types share their generic code.")]
+    [UnconditionalSuppressMessage("Trimming", "IL2071", Justification = "Readers of options keep their constructor.")]
+    private static IOptionsSnapshot<object> GetSnapshot(IServiceProvider scope, Type type) =>
+        (IOptionsSnapshot<object>)scope.GetRequiredService(typeof(IOptionsSnapshot<>).MakeGenericType(type));
+
+    [UnconditionalSuppressMessage("AOT", "IL3050", Justification = "Reference types share their generic code.")]
+    private static IEnumerable<string> GetNames(IServiceProvider scope, Type source) => scope.GetServices(source)
+        .Cast<IOptionsChangeTokenSource<object>>()
+        .Select(static one => one.Name ?? Options.DefaultName)
+        .Distinct();
+}

@@ -1,0 +1,46 @@
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
+using NodeGroups.Values;
+
+namespace NodeGroups;
+
+/// <summary>Adds the cluster's shared settings to an application's configuration.</summary>
+public static class SharedConfigurationExtensions
+{
+    /// <summary>Lets the values of <see cref="SharedConfiguration.Map"/> override some sections of the configuration,
+    /// while the application runs.</summary>
+    /// <param name="builder">The application. It also needs <c>AddNodeGroups</c>, before or after this call.</param>
+    /// <param name="sections">The sections that members may change, such as <c>FeatureManagement</c> or
+    /// <c>Shop:Limits</c>. Further calls add sections.</param>
+    /// <returns>The same builder.</returns>
+    /// <remarks>
+    /// <para>Shared settings override the sources that were added before the first call. They are there from the
+    /// <c>StartAsync</c> of hosted services on, but not in their constructors. So keep valid defaults in
+    /// <c>appsettings.json</c>, and read options through <c>IOptionsMonitor&lt;T&gt;</c>.</para>
+    /// <para>A setting with which the application's options cannot be bound or validated is logged and left out.</para>
+    /// </remarks>
+    /// <exception cref="ArgumentException">There is no section, or one is no path, or is within
+    /// <c>NodeGroups</c>.</exception>
+    public static IHostApplicationBuilder AddSharedConfiguration(
+        this IHostApplicationBuilder builder, params string[] sections)
+    {
+        ArgumentNullException.ThrowIfNull(builder);
+        SharedSections.ThrowIfInvalid(sections);
+        if (builder.Properties.TryGetValue(typeof(SharedSections), out object? earlier))
+        {
+            ((SharedSections)earlier).Add(sections);
+            return builder;
+        }
+
+        SharedSections shared = new();
+        shared.Add(sections);
+        builder.Properties[typeof(SharedSections)] = shared;
+
+        SharedSettingsProvider provider = new();
+        builder.Configuration.Add(provider);
+        IServiceCollection registrations = builder.Services;
+        registrations.AddHostedService(services =>
+            new SharedSettingsService(services, shared, provider, new BoundOptions(registrations, services)));
+        return builder;
+    }
+}

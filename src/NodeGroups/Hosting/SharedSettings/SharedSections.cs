@@ -1,0 +1,51 @@
+namespace NodeGroups.Values;
+
+/// <summary>The sections of the configuration that members may change. Without this limit, any member could replace
+/// connection strings.</summary>
+internal sealed class SharedSections
+{
+    private const string NodeSection = "NodeGroups";
+
+    private readonly List<string> _sections = [];
+
+    /// <exception cref="ArgumentException">There is no section, or one cannot be shared.</exception>
+    public static void ThrowIfInvalid(string[] sections)
+    {
+        ArgumentNullException.ThrowIfNull(sections);
+        if (sections.Length == 0)
+        {
+            throw new ArgumentException(
+                "Name at least one section that members may change, such as \"FeatureManagement\".", nameof(sections));
+        }
+
+        foreach (string? section in sections)
+        {
+            if (section is null || section.Split(':').Any(static part => part.Length == 0 || part != part.Trim()))
+            {
+                throw new ArgumentException(
+                    $"'{PrintableText.From(section ?? "")}' is no section. Write a path such as \"Limits\" or "
+                    + "\"Shop:Limits\".",
+                    nameof(sections));
+            }
+
+            if (IsWithin(section, NodeSection))
+            {
+                throw new ArgumentException(
+                    $"The section '{NodeSection}' cannot be shared: the node needs its options before it can get "
+                    + "shared values.",
+                    nameof(sections));
+            }
+        }
+    }
+
+    /// <summary>Returns whether a path is a section or lies below it.</summary>
+    public static bool IsWithin(string path, string section) =>
+        path.StartsWith(section, StringComparison.OrdinalIgnoreCase)
+        && (path.Length == section.Length || path[section.Length] == ':');
+
+    public void Add(string[] sections) => _sections.AddRange(sections);
+
+    public bool Contains(string path) => _sections.Exists(section => IsWithin(path, section));
+
+    public override string ToString() => string.Join(", ", _sections);
+}
