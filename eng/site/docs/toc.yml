@@ -4,6 +4,7 @@
 - name: Recipes
 - href: recipes/ask-all.md
 - href: recipes/tell-all.md
+- href: recipes/feature-flags.md
 - href: recipes/share-a-file.md
 - href: recipes/child-workers.md
 - name: Programming
@@ -12,6 +13,7 @@
 - href: gossip.md
 - href: strategies.md
 - href: values.md
+- href: shared-configuration.md
 - href: services.md
 - href: processes.md
 - href: testing.md
