@@ -79,8 +79,8 @@ public sealed class ReportTests
             Is.EqualTo(new[] { "web-1", "web-2" }));
         Assert.That(
             string.Join(' ', run.Json[0].EnumerateObject().Select(static property => property.Name)),
-            Is.EqualTo("id name address status since cause groups version applicationVersion uptime roundTrip "
-                + "callsPerSecond dropsPerSecond"));
+            Is.EqualTo("id name address status since cause groups tags version applicationVersion uptime roundTrip "
+                + "callsPerSecond dropsPerSecond dataFolderProblem rejectedSettings"));
     }
 
     [Test]

@@ -26,6 +26,10 @@ internal interface IMeasuredNode
     /// <summary>Gets the number of rumors dropped because the buffer of a subscription was full.</summary>
     long RumorsDropped { get; }
 
+    /// <summary>Gets the number of changes of shared values that are not in the data folder yet; 0 without
+    /// one.</summary>
+    int UnstoredValues { get; }
+
     /// <summary>Returns how many other members used which cluster key last: a key id, <c>plain</c>, or <c>unmet</c> for
     /// those without a connection so far. Empty if the application supplied the transport.</summary>
     IEnumerable<(string KeyId, long Count)> CountKeys();
@@ -35,4 +39,14 @@ internal interface IMeasuredNode
 
     /// <summary>Returns the frames and invocations dropped, by reason.</summary>
     IEnumerable<(string Reason, long Count)> Drops();
+
+    /// <summary>Returns the number and size of the shared values of <c>all</c>, and of each other group that has
+    /// some.</summary>
+    IEnumerable<(string Group, long Count, long Bytes)> CountValues();
+
+    /// <summary>Returns this node's writes of shared values, by what was confirmed.</summary>
+    IEnumerable<(string Result, long Count)> ValueWrites();
+
+    /// <summary>Returns the shared values that this node did not use, by reason.</summary>
+    IEnumerable<(string Reason, long Count)> ValueRefusals();
 }

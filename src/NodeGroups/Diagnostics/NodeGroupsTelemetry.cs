@@ -111,6 +111,22 @@ public static class NodeGroupsTelemetry
     /// <summary>Histogram, in seconds: starts of child nodes, by <see cref="StatusTag"/>.</summary>
     public const string SpawnDuration = "nodegroups.spawn.duration";
 
+    /// <summary>Gauge: the shared values that this node has, by <see cref="GroupTag"/>.</summary>
+    public const string ValuesEntries = "nodegroups.values.entries";
+
+    /// <summary>Gauge, in bytes: the size of the shared values with their keys, by <see cref="GroupTag"/>.</summary>
+    public const string ValuesBytes = "nodegroups.values.bytes";
+
+    /// <summary>Gauge: changes of shared values that are not in this node's data folder yet.</summary>
+    public const string ValuesUnstored = "nodegroups.values.unstored";
+
+    /// <summary>Counter: this node's writes of shared values, by <see cref="StatusTag"/>: <c>unconfirmed</c>,
+    /// <c>copied</c>, <c>stored</c> or <c>copied-and-stored</c>.</summary>
+    public const string ValuesWrites = "nodegroups.values.writes";
+
+    /// <summary>Counter: shared values that this node did not use, by <see cref="ReasonTag"/>.</summary>
+    public const string ValuesRefused = "nodegroups.values.refused";
+
     /// <summary>Tag of all metrics: the node's name. If several nodes of a process have one name, the second is
     /// <c>name#2</c>.</summary>
     public const string NodeTag = "nodegroups.node";
@@ -119,13 +135,13 @@ public static class NodeGroupsTelemetry
     /// connection so far.</summary>
     public const string KeyTag = "nodegroups.key";
 
-    /// <summary>Tag: the status of a member, or the outcome of a call or a start.</summary>
+    /// <summary>Tag: the status of a member, or the outcome of a call, a start or a write.</summary>
     public const string StatusTag = "nodegroups.status";
 
     /// <summary>Tag: the route of a rumor: <c>broadcast</c>, <c>ring</c>, <c>tree</c> or <c>striped</c>.</summary>
     public const string StrategyTag = "nodegroups.strategy";
 
-    /// <summary>Tag: the reason why a frame was dropped or a connection refused.</summary>
+    /// <summary>Tag: the reason why a frame was dropped, or a connection or a shared value refused.</summary>
     public const string ReasonTag = "nodegroups.reason";
 
     /// <summary>Tag: <c>transmit</c> or <c>receive</c>.</summary>
@@ -142,6 +158,6 @@ public static class NodeGroupsTelemetry
     /// <summary>Tag: the topic of a gossiped message.</summary>
     public const string TopicTag = "nodegroups.topic";
 
-    /// <summary>Tag: the group of a call.</summary>
+    /// <summary>Tag: the group of a call or of shared values.</summary>
     public const string GroupTag = "nodegroups.group";
 }

@@ -50,6 +50,7 @@ internal sealed class NodeInstruments : IDisposable
             node.Counters.MessageLoss);
         ObserveRumors();
         ObserveTransport();
+        ObserveValues();
     }
 
     public Histogram<double> CallDuration { get; }
@@ -151,6 +152,29 @@ internal sealed class NodeInstruments : IDisposable
             "{connection}",
             "Open connections to other nodes.");
         CountBy(Names.NetworkIO, "By", "Frames sent and received.", Names.DirectionTag, CountBytes);
+    }
+
+    private void ObserveValues()
+    {
+        _meter.CreateObservableGauge(
+            Names.ValuesEntries,
+            () => MeasureBy(Names.GroupTag, static node => node.CountValues().Select(one => (one.Group, one.Count))),
+            "{value}",
+            "Shared values, by group.");
+        _meter.CreateObservableGauge(
+            Names.ValuesBytes,
+            () => MeasureBy(Names.GroupTag, static node => node.CountValues().Select(one => (one.Group, one.Bytes))),
+            "By",
+            "Size of shared values with their keys, by group.");
+        _meter.CreateObservableGauge(
+            Names.ValuesUnstored,
+            () => Measure<long>(static node => node.UnstoredValues),
+            "{change}",
+            "Changes of shared values that are not in the data folder yet.");
+        CountBy(Names.ValuesWrites, "{write}", "Writes of shared values, by result.", Names.StatusTag, static node =>
+            node.ValueWrites());
+        CountBy(Names.ValuesRefused, "{value}", "Shared values not used, by reason.", Names.ReasonTag, static node =>
+            node.ValueRefusals());
     }
 
     private Histogram<double> Time(string name, string description, double[] buckets) => _meter.CreateHistogram(

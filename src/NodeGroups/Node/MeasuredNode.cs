@@ -1,11 +1,12 @@
 using NodeGroups.Protocol;
 using NodeGroups.Runtime;
 using NodeGroups.Transport;
+using NodeGroups.Values;
 
 namespace NodeGroups;
 
 /// <summary>The totals of one node, for its status and for metrics.</summary>
-internal sealed class MeasuredNode(NodeContext context, ReceivePump pump) : IMeasuredNode
+internal sealed class MeasuredNode(NodeContext context, ReceivePump pump, ValueKeeper values) : IMeasuredNode
 {
     private readonly NodeRuntime _runtime = context.Runtime;
 
@@ -24,6 +25,8 @@ internal sealed class MeasuredNode(NodeContext context, ReceivePump pump) : IMea
     public int? Connections => (context.Transport as IInspectableTransport)?.Connections;
 
     public long RumorsDropped => context.Subscriptions.Dropped;
+
+    public int UnstoredValues => values.Store?.Unstored ?? 0;
 
     public IEnumerable<(string KeyId, long Count)> CountKeys() =>
         context.Transport is not IInspectableTransport transport ? []
@@ -56,6 +59,29 @@ internal sealed class MeasuredNode(NodeContext context, ReceivePump pump) : IMea
             yield return ("loss", counters.DroppedFor(TransportDropReason.Loss));
         }
     }
+
+    public IEnumerable<(string Group, long Count, long Bytes)> CountValues() =>
+        from copy in values.Groups.Select(static one => one.Copy)
+        let size = copy.Read(static table => (table.ValueCount, table.ValueBytes))
+        where size.ValueCount > 0 || copy.Group == GroupName.All
+        select (copy.Group.Value, (long)size.ValueCount, size.ValueBytes);
+
+    public IEnumerable<(string Result, long Count)> ValueWrites() =>
+    [
+        ("unconfirmed", values.Report.WritesWith(new WriteResult(IsCopied: false, IsStored: false))),
+        ("copied", values.Report.WritesWith(new WriteResult(IsCopied: true, IsStored: false))),
+        ("stored", values.Report.WritesWith(new WriteResult(IsCopied: false, IsStored: true))),
+        ("copied-and-stored", values.Report.WritesWith(new WriteResult(IsCopied: true, IsStored: true))),
+    ];
+
+    public IEnumerable<(string Reason, long Count)> ValueRefusals() =>
+    [
+        ("full", values.Report.RefusedFor(ValueRefusal.Full)),
+        ("overfull", values.Report.RefusedFor(ValueRefusal.Overfull)),
+        ("invalid", values.Report.RefusedFor(ValueRefusal.Invalid)),
+        ("unreadable", values.Report.RefusedFor(ValueRefusal.Unreadable)),
+        ("setting", values.Report.RefusedFor(ValueRefusal.Setting)),
+    ];
 
     public NodeTotals ReadTotals(long heapUsed, long heapTotal) => new()
     {

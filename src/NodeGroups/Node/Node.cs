@@ -35,7 +35,6 @@ public sealed class Node : INode, INodeParts
         time.Logger = logger;
         Context = BuildCore(options, time, transport, settings, logger);
         _pump = new ReceivePump(Runtime, transport, logger, time);
-        Measured = new MeasuredNode(Context, _pump);
         Ledgers = new LedgerKeeper(Context);
         Values = new ValueKeeper(Context, store);
         ChildTable = new ChildTable(Context);
@@ -44,9 +43,11 @@ public sealed class Node : INode, INodeParts
         Local = new Group(_groups, Context.Groups.GetOrAdd(GroupName.Local), leavesOnDispose: false);
         _callbacks = new CallbackRegistry(Context);
         BuiltInMethods.Register(Context);
+        Measured = new MeasuredNode(Context, _pump, Values);
         _reporter = new ClusterReporter(Context, () => Measured.ReadTotals(heapUsed: 0, heapTotal: 0));
         ClusterMethods.Register(Context, _reporter);
         ForwardMethods.Register(Context);
+        ValueToolMethods.Register(Context, Values);
         ProcessMethods.Register(Context, ChildTable.Logger);
         foreach (Action<INode> register in options.Handlers.Values)
         {

@@ -1,6 +1,8 @@
+using System.Globalization;
 using System.Runtime.InteropServices;
 using NodeGroups.Runtime;
 using NodeGroups.Transport;
+using NodeGroups.Values;
 
 namespace NodeGroups;
 
@@ -26,7 +28,7 @@ internal static class StatusReader
             Groups = groups,
             Methods = node.Methods,
             HeldGroups = [.. groups.Select(node.Context.Groups.Find).Where(state => state is { IsHeld: true })
-                .Select(state => Describe(state!))],
+                .Select(state => Describe(state!, node.Values))],
             OfferedServices = node.Catalogue.Offered,
             Services = node.Catalogue.Active,
             Schedules = node.Ledgers.Schedules,
@@ -39,11 +41,13 @@ internal static class StatusReader
             MemberKeys = node.Measured.CountKeys().ToDictionary(static key => key.KeyId, static key => (int)key.Count),
             AcceptedKeys = (node.Context.Transport as IInspectableTransport)?.AcceptedKeys ?? [],
             Refusals = (node.Context.Transport as IInspectableTransport)?.Refusals ?? [],
+            DataFolderProblem = node.Values.Store?.Problem,
+            RejectedSettings = node.Values.Report.RejectedSettings,
             Totals = node.Measured.ReadTotals(used, total),
         };
     }
 
-    private static HeldGroup Describe(GroupState state)
+    private static HeldGroup Describe(GroupState state, ValueKeeper keeper)
     {
         GroupKind kind = state.Name.IsReserved ? GroupKind.BuiltIn
             : state.IsJoined ? GroupKind.Live
@@ -54,6 +58,15 @@ internal static class StatusReader
         {
             RumorsLost = state.Counters?.RumorsLost ?? 0,
             RumorsRepaired = state.Counters?.RumorsRepaired ?? 0,
+            Values = keeper.Find(state.Name) is { } values ? Describe(values.Copy, keeper.Store is not null) : null,
         };
     }
+
+    // The digest is text, because JavaScript would round a number of 64 bits.
+    private static HeldValues Describe(ValueCopy copy, bool hasStore) => copy.Read(table => new HeldValues(
+        table.ValueCount,
+        table.ValueBytes,
+        table.Digest.ToString("x16", CultureInfo.InvariantCulture),
+        copy.IsComplete,
+        hasStore));
 }

@@ -1,6 +1,7 @@
 using System.Text.Json;
 using NodeGroups.Protocol;
 using NodeGroups.Transport;
+using NodeGroups.Values;
 
 namespace NodeGroups.Runtime;
 
@@ -40,7 +41,7 @@ internal sealed class ClusterReporter(NodeContext context, Func<NodeTotals> read
             ],
             Changes = _history.Changes,
             Refusals = [.. MergeRefusals(samples)],
-            Groups = [.. DescribeGroups(present, losses, samples.Values)],
+            Groups = [.. DescribeGroups(present, losses, samples.Values, ValueAgreement.Describe(present, answers))],
             Traffic = traffic,
             Versions = VersionSummary.Describe(answers),
             Keys = KeySummary.Describe([.. answers.Select(static answer => answer?.AcceptedKeys)]),
@@ -81,7 +82,10 @@ internal sealed class ClusterReporter(NodeContext context, Func<NodeTotals> read
 
     /// <summary>Returns the groups of all members.</summary>
     private static IEnumerable<GroupSummary> DescribeGroups(
-        IReadOnlyList<Member> present, IReadOnlyList<MemberLoss> losses, IEnumerable<MemberSample> samples)
+        IReadOnlyList<Member> present,
+        IReadOnlyList<MemberLoss> losses,
+        IEnumerable<MemberSample> samples,
+        Dictionary<GroupName, ValuesSummary> values)
     {
         ILookup<GroupName, HeldGroup> held = samples.SelectMany(static sample => sample.Status.HeldGroups)
             .ToLookup(static group => group.Group);
@@ -100,6 +104,7 @@ internal sealed class ClusterReporter(NodeContext context, Func<NodeTotals> read
             {
                 RumorsLost = held[group].Sum(static one => one.RumorsLost),
                 RumorsRepaired = held[group].Sum(static one => one.RumorsRepaired),
+                Values = values.GetValueOrDefault(group),
             })
             .OrderByDescending(static group => group.FailedCount > 0)
             .ThenBy(static group => group.Name);
@@ -114,6 +119,7 @@ internal sealed class ClusterReporter(NodeContext context, Func<NodeTotals> read
         Since = context.Options.TimeProvider.GetElapsedTime(loss.At),
         Cause = loss.Cause,
         Groups = loss.Member.Groups,
+        Tags = loss.Member.Tags,
     };
 
     private MemberSummary Describe(Member member, MemberSample? sample) => new()
@@ -124,6 +130,7 @@ internal sealed class ClusterReporter(NodeContext context, Func<NodeTotals> read
         Status = member.Status,
         Since = _history.SinceOf(member.Id) ?? context.Runtime.Uptime,
         Groups = member.Groups,
+        Tags = member.Tags,
         Version = sample?.Status.Version ?? string.Empty,
         ApplicationVersion = sample?.Status.ApplicationVersion ?? string.Empty,
         Uptime = sample is null ? null
@@ -131,5 +138,7 @@ internal sealed class ClusterReporter(NodeContext context, Func<NodeTotals> read
         RoundTrip = sample?.RoundTrip,
         CallsPerSecond = sample?.RateOf(static totals => totals.CallsServed - totals.LibraryCallsServed),
         DropsPerSecond = sample?.RateOf(static totals => totals.MessagesDropped + totals.RumorsDropped),
+        DataFolderProblem = sample?.Status.DataFolderProblem,
+        RejectedSettings = sample?.Status.RejectedSettings ?? 0,
     };
 }

@@ -40,6 +40,11 @@ internal sealed class MetricSnapshotTests
         nodegroups.transfers.completed LongSum {transfer}:
         nodegroups.transfers.dropped LongSum {transfer}:
         nodegroups.transfers.held LongGauge By:
+        nodegroups.values.bytes LongGauge By: nodegroups.group
+        nodegroups.values.entries LongGauge {value}: nodegroups.group
+        nodegroups.values.refused LongSum {value}: nodegroups.reason
+        nodegroups.values.unstored LongGauge {change}:
+        nodegroups.values.writes LongSum {write}: nodegroups.status
         rpc.client.call.duration Histogram s 0.005..10: error.type rpc.method rpc.status_code rpc.system.name
         rpc.server.call.duration Histogram s 0.005..10: error.type rpc.method rpc.status_code rpc.system.name
         """;

@@ -1,3 +1,5 @@
+using NodeGroups.Values;
+
 namespace NodeGroups;
 
 /// <summary>A group in a <see cref="ClusterStatus"/>. Immutable.</summary>
@@ -13,4 +15,8 @@ public sealed record GroupSummary(GroupName Name, int MemberCount, int FailedCou
 
     /// <summary>Gets how many gossiped messages its members had to fetch since they joined it, added up.</summary>
     public long RumorsRepaired { get; init; }
+
+    /// <summary>Gets how many shared values it has, and how many members agree about them.</summary>
+    /// <value>Null if no member has reported a value.</value>
+    public ValuesSummary? Values { get; init; }
 }

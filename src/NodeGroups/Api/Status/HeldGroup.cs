@@ -1,3 +1,5 @@
+using NodeGroups.Values;
+
 namespace NodeGroups;
 
 /// <summary>A group that a node has joined or defined. Immutable.</summary>
@@ -13,4 +15,8 @@ public sealed record HeldGroup(GroupName Group, GroupKind Kind, int MemberCount,
 
     /// <summary>Gets the gossiped messages that the node had to fetch. 0 from older nodes.</summary>
     public long RumorsRepaired { get; init; }
+
+    /// <summary>Gets the node's copy of the group's shared values.</summary>
+    /// <value>Null from older nodes, and for groups other than <c>all</c> and live ones.</value>
+    public HeldValues? Values { get; init; }
 }

@@ -1,3 +1,4 @@
+using System.Collections.ObjectModel;
 using System.Text.Json.Serialization;
 
 namespace NodeGroups;
@@ -27,6 +28,14 @@ public sealed record MemberSummary
     /// <summary>Gets its groups, without the built-in ones.</summary>
     public IReadOnlyList<GroupName> Groups { get; init; } = [];
 
+    /// <summary>Gets its tags; see <see cref="Member.Tags"/>. Empty in reports of older nodes.</summary>
+    public IReadOnlyDictionary<string, string> Tags
+    {
+        // Generated JSON metadata sets a property to null if the JSON lacks it.
+        get => field ?? ReadOnlyDictionary<string, string>.Empty;
+        init;
+    }
+
     /// <summary>Gets the version of NodeGroups that it runs. Empty if it is old or has not answered.</summary>
     public string Version { get; init; } = string.Empty;
 
@@ -44,4 +53,10 @@ public sealed record MemberSummary
 
     /// <summary>Gets the messages that it drops a second; null if unknown.</summary>
     public double? DropsPerSecond { get; init; }
+
+    /// <summary>Gets why it cannot write to its data folder; null if it has reported no such problem.</summary>
+    public string? DataFolderProblem { get; init; }
+
+    /// <summary>Gets the number of shared settings that its application rejects.</summary>
+    public int RejectedSettings { get; init; }
 }

@@ -77,6 +77,13 @@ public sealed record NodeStatus
     /// <value>The latest first: at most 8, of the last hour.</value>
     public IReadOnlyList<ConnectionRefusal> Refusals { get; init; } = [];
 
+    /// <summary>Gets why it cannot write to its data folder; null if it can, or has none.</summary>
+    public string? DataFolderProblem { get; init; }
+
+    /// <summary>Gets the number of shared settings that it leaves out at present, because the application's options do
+    /// not accept them.</summary>
+    public int RejectedSettings { get; init; }
+
     /// <summary>Gets its totals.</summary>
     public required NodeTotals Totals { get; init; }
 

@@ -1,0 +1,10 @@
+namespace NodeGroups.Values;
+
+/// <summary>A node's copy of the shared values of a group, without their keys and contents. Immutable.</summary>
+/// <param name="Count">The number of values, in all maps.</param>
+/// <param name="Bytes">The size of their keys and contents.</param>
+/// <param name="Digest">A hash of the values and removals, which is equal on members that agree.</param>
+/// <param name="IsComplete">See <see cref="ISharedValues{T}.IsComplete"/>.</param>
+/// <param name="HasDataFolder">Whether the node has a data folder for them. See also
+/// <see cref="NodeStatus.DataFolderProblem"/>.</param>
+public sealed record HeldValues(int Count, long Bytes, string Digest, bool IsComplete, bool HasDataFolder);

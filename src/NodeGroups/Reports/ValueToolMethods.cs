@@ -1,0 +1,131 @@
+using System.Text.Json;
+using System.Text.Unicode;
+using NodeGroups.Protocol;
+using NodeGroups.Values;
+
+namespace NodeGroups.Runtime;
+
+/// <summary>The methods by which tools read and write shared values. A node outside the group forwards them to a
+/// member.</summary>
+internal static class ValueToolMethods
+{
+    /// <summary>Longer than a write waits for its confirmation, and shorter than a tool waits by default.</summary>
+    private static readonly CallOptions s_forwarding = new() { Timeout = TimeSpan.FromSeconds(4) };
+
+    public static RpcMethod<ValueQuery, ValuePage> Read { get; } = RpcMethod.Create(
+        "nodegroups.values.read",
+        static () => ValueToolJson.Default.ValueQuery,
+        static () => ValueToolJson.Default.ValuePage);
+
+    public static RpcMethod<ValueEdit, ValueEditReply> Write { get; } = RpcMethod.Create(
+        "nodegroups.values.write",
+        static () => ValueToolJson.Default.ValueEdit,
+        static () => ValueToolJson.Default.ValueEditReply);
+
+    public static void Register(NodeContext context, ValueKeeper keeper)
+    {
+        HandlerTable handlers = context.Dispatcher.Handlers;
+        LibraryHandlers.Add(
+            handlers,
+            Read,
+            (query, call, cancellationToken) => keeper.Find(query.Group) is { } values
+                ? ValueTask.FromResult(ValuePages.Read(context, values.Copy, query))
+                : ForwardAsync(context, call.Caller, query.Group, Read, query, cancellationToken),
+            context.MembersAndTools);
+        LibraryHandlers.Add(
+            handlers,
+            Write,
+            (edit, call, cancellationToken) => keeper.Find(edit.Group) is { } values
+                ? WriteAsync(context, values, edit, cancellationToken)
+                : ForwardAsync(context, call.Caller, edit.Group, Write, edit, cancellationToken),
+            context.MembersAndTools);
+    }
+
+    private static async ValueTask<ValueEditReply> WriteAsync(
+        NodeContext context, GroupValues values, ValueEdit edit, CancellationToken cancellationToken)
+    {
+        ValueMap.ThrowIfInvalidName(edit.Map);
+        if (edit.Value is { } json && !IsJson(json))
+        {
+            throw new CallRefusedException(CallResult.BadArgument, "The value is no JSON.");
+        }
+
+        bool isComplete = values.Copy.IsComplete;
+        bool hadValue = values.Copy.Find(new EntryKey(edit.Map, edit.Key)) is { IsMark: false };
+        try
+        {
+            (WriteResult result, WriteResult possible) =
+                await values.WriteAsync(edit.Map, edit.Key, edit.Value, cancellationToken).ConfigureAwait(false);
+            return new ValueEditReply(
+                context.Name,
+                isComplete,
+                hadValue,
+                result.IsCopied,
+                result.IsStored,
+                possible.IsCopied,
+                possible.IsStored);
+        }
+        catch (InvalidOperationException exception)
+        {
+            // The group is full, or this node is leaving it. Neither is a failure of the handler.
+            throw new CallRefusedException(CallResult.Refused, exception.Message);
+        }
+    }
+
+    private static bool IsJson(byte[] json)
+    {
+        try
+        {
+            using JsonDocument document = JsonDocument.Parse(json);
+            return Utf8.IsValid(json);
+        }
+        catch (JsonException)
+        {
+            return false;
+        }
+    }
+
+    /// <summary>Calls the first member of a group that keeps its values.</summary>
+    private static async ValueTask<TReply> ForwardAsync<TRequest, TReply>(
+        NodeContext context,
+        NodeId caller,
+        GroupName group,
+        RpcMethod<TRequest, TReply> method,
+        TRequest request,
+        CancellationToken cancellationToken)
+    {
+        // A member's request is forwarded already. Two nodes with outdated views would pass it back and forth.
+        GroupView view = context.Node.All.View;
+        IEnumerable<Member> members = view.Contains(caller) ? [] : view.Members
+            .Where(member => member.Id != context.Id && member.Groups.Contains(group))
+            .OrderBy(static member => member.Status == MemberStatus.Suspect);
+        bool isAnyOlder = false;
+        foreach (Member member in members)
+        {
+            try
+            {
+                return await context.Node.CallAsync(member, method, request, s_forwarding, cancellationToken)
+                    .ConfigureAwait(false);
+            }
+            catch (CallFailedException exception) when (exception.Error.Reason
+                is CallResult.UnknownMethod or CallResult.UnknownService or CallResult.UnknownGroup)
+            {
+                isAnyOlder |= exception.Error.Reason != CallResult.UnknownGroup;
+            }
+            catch (CallFailedException exception)
+            {
+                // No other member is tried: a write may have had its effect.
+                throw exception.Error.Reason is CallResult.BadArgument or CallResult.Refused
+                    ? new CallRefusedException(exception.Error.Reason, exception.Error.Message)
+                    : new CallRefusedException(
+                        CallResult.Busy, $"It forwarded the request to {member}, in vain: {exception.Error}");
+            }
+        }
+
+        throw isAnyOlder
+            ? new CallRefusedException(CallResult.Refused, $"The members of '{group}' are too old for shared values.")
+            : new CallRefusedException(
+                CallResult.UnknownGroup,
+                $"The group '{group}' has no shared values. Only 'all' has, and live groups that have a member.");
+    }
+}
