@@ -20,11 +20,17 @@ internal sealed class Arguments
           call NODE|GROUP METHOD [JSON]   calls a method; one line a reply
           send GROUP TOPIC JSON       sends a message to a group by gossip
           stop NODE                   lets a node leave and stop, if it allows that
+          values list [MAP]           the maps of shared values, or the values of one
+          values get MAP KEY          prints a value's JSON
+          values set MAP KEY JSON     sets a value on all members
+          values remove MAP KEY       removes it
           key new                     prints a new cluster key
           key show FILE               prints the ids of its keys; takes --cluster
 
         NODE is a name, an address, or an id or its start. If a group has the name of
         a node, write: call --group GROUP METHOD [JSON]
+        values takes --group GROUP (default: all). Write -- before a KEY that looks
+        like an option.
 
         Options:
           --node HOST:PORT   the node to connect to; also behind a port forward
@@ -43,9 +49,10 @@ internal sealed class Arguments
         The variables of an application count, too: NodeGroups__ClusterId,
         NodeGroups__Listen and NodeGroups__Security__*.
 
-        Exit codes: 0 done, 1 status found a failed node or a call failed, 2 wrong
-        usage, 3 no connection to the node, 4 it refuses or is too old, 5 the output
-        cannot be written. members only lists: it ends with 0 also if some have failed.
+        Exit codes: 0 done, 1 status found a failed node, a call failed, a value is
+        missing or a write is not confirmed, 2 wrong usage, 3 no connection to the node
+        or its values are incomplete, 4 it refuses or is too old, 5 the output cannot
+        be written. members only lists: it ends with 0 also if some have failed.
 
         """;
 
@@ -59,6 +66,7 @@ internal sealed class Arguments
         ["call"] = ["NODE|GROUP", "METHOD", "[JSON]"],
         ["send"] = ["GROUP", "TOPIC", "JSON"],
         ["stop"] = ["NODE"],
+        ["values"] = [], // They depend on the first; see ValueCommands.UsageOf.
         ["key"] = ["new|show", "[FILE]"],
     };
 
@@ -98,6 +106,12 @@ internal sealed class Arguments
 
         for (int i = 0; i < args.Count; i++)
         {
+            if (args[i] == "--")
+            {
+                _values.AddRange(args.Skip(i + 1));
+                break;
+            }
+
             string[] parts = args[i].Split('=', 2);
             string name = parts[0] == "-h" ? "--help" : parts[0];
             if (!name.StartsWith("--", StringComparison.Ordinal))
@@ -244,12 +258,17 @@ internal sealed class Arguments
                 : $"'{Command}' is no command. Try nodegroups --help.");
         }
 
+        if (Command == "values")
+        {
+            values = ValueCommands.UsageOf(this[0]);
+        }
+
         if (Group is not null)
         {
             values = Command switch
             {
                 "call" => values[1..],
-                "members" => values,
+                "members" or "values" => values,
                 _ => throw ToolException.Usage($"{Command} takes no --group."),
             };
         }

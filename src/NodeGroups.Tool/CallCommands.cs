@@ -127,11 +127,11 @@ internal static class CallCommands
             + "id.");
     }
 
-    private static string NameOf(string text, string what) => NameRules.IsValid(text)
+    internal static string NameOf(string text, string what) => NameRules.IsValid(text)
         ? text
         : throw ToolException.Usage($"{what} is a name of letters, digits, '.', '_', '-' and ':', not '{text}'.");
 
-    private static byte[] JsonOf(string text)
+    internal static byte[] JsonOf(string text)
     {
         byte[] json = Encoding.UTF8.GetBytes(text);
         try

@@ -70,6 +70,31 @@ internal sealed class MemberRow(JsonElement json)
         }
     }
 
+    /// <summary>Gets the tags as <c>name=value</c>. Views and the reports of old nodes have none.</summary>
+    public string Tags
+    {
+        get
+        {
+            List<string> pairs = [];
+            if (json.TryGetProperty("tags", out JsonElement tags))
+            {
+                foreach (JsonProperty tag in tags.EnumerateObject())
+                {
+                    pairs.Add($"{tag.Name}={tag.Value.GetString()}");
+                }
+            }
+
+            pairs.Sort(StringComparer.Ordinal);
+            return string.Join(' ', pairs);
+        }
+    }
+
+    /// <summary>Gets why it cannot write to its data folder; empty if it has reported no such problem.</summary>
+    public string DataFolderProblem => Text(json, "dataFolderProblem");
+
+    public int RejectedSettings =>
+        json.TryGetProperty("rejectedSettings", out JsonElement count) ? count.GetInt32() : 0;
+
     /// <summary>Reads the members of a report or a view, or the changes of a report.</summary>
     public static List<MemberRow> ReadAll(JsonDocument document, string property = "members")
     {

@@ -41,7 +41,42 @@ internal static class ReportCommands
             session.Output.Line($"Keys: {text}");
         }
 
+        WriteValues(report, session.Output);
+        WriteValueProblems(members, session.Output);
         return exitCode;
+    }
+
+    /// <summary>Prints a line for each group that has shared values. Old nodes report none.</summary>
+    private static void WriteValues(JsonElement report, Output output)
+    {
+        foreach (JsonElement group in report.GetProperty("groups").EnumerateArray())
+        {
+            if (group.TryGetProperty("values", out JsonElement values) && values.ValueKind == JsonValueKind.Object)
+            {
+                int failing = values.GetProperty("failingDiskCount").GetInt32();
+                output.Line(
+                    $"Values of {group.GetProperty("name")}: {values.GetProperty("count")}, the same on "
+                    + $"{values.GetProperty("agreeingCount")} of {group.GetProperty("memberCount")} nodes, "
+                    + $"stored on {values.GetProperty("storingCount")}"
+                    + (failing == 0 ? string.Empty : failing == 1 ? "; 1 disk fails" : $"; {failing} disks fail"));
+            }
+        }
+    }
+
+    private static void WriteValueProblems(List<MemberRow> members, Output output)
+    {
+        foreach (MemberRow member in members)
+        {
+            if (member.DataFolderProblem is { Length: > 0 } problem)
+            {
+                output.Line($"{member.Label} cannot write to its data folder: {problem}");
+            }
+
+            if (member.RejectedSettings is > 0 and int count)
+            {
+                output.Line($"{member.Label} rejects {count} shared setting{(count == 1 ? "" : "s")}; see its log.");
+            }
+        }
     }
 
     /// <summary>Prints who was refused lately: a node that is missing may have another key. Old nodes do not report
@@ -90,20 +125,28 @@ internal static class ReportCommands
         return ToolExitCode.Ok;
     }
 
-    /// <summary>Prints members as a table. It has the versions of the library if they differ.</summary>
+    /// <summary>Prints members as a table. It has the versions of the library if they differ, and tags if there are
+    /// any.</summary>
     internal static void WriteTable(List<MemberRow> members, Output output)
     {
         bool isMixed = members.Where(static member => member.Uptime != "-")
             .Select(static member => member.LibraryVersion).Distinct().Count() > 1;
+        bool hasTags = members.Exists(static member => member.Tags.Length > 0);
         output.Table(
-            ["STATE", "NAME", "ID", "ADDRESS", "UP FOR", "ANSWER", "VERSION", .. IfMixed("NODEGROUPS"), "GROUPS"],
+            [
+                "STATE", "NAME", "ID", "ADDRESS", "UP FOR", "ANSWER", "VERSION", .. IfMixed("NODEGROUPS"), "GROUPS",
+                .. IfTagged("TAGS"),
+            ],
             members.ConvertAll(member => (string[])
             [
                 member.State, member.Name, member.ShortId, member.Address, member.Uptime, member.RoundTrip,
                 OrDash(member.Version), .. IfMixed(OrDash(member.LibraryVersion)), member.Groups,
+                .. IfTagged(member.Tags),
             ]));
 
         string[] IfMixed(string text) => isMixed ? [text] : [];
+
+        string[] IfTagged(string text) => hasTags ? [text] : [];
 
         static string OrDash(string text) => text.Length > 0 ? text : "-";
     }

@@ -122,6 +122,33 @@ internal sealed class Session(MemberClient client, Arguments arguments, Output o
         }
     }
 
+    /// <summary>Calls a method for the shared values of the group that the arguments name.</summary>
+    /// <param name="method">The method's name.</param>
+    /// <param name="addProperties">Writes the request's other properties.</param>
+    /// <param name="timeout">How long to wait for the reply.</param>
+    /// <param name="cancellationToken">Cancels the call.</param>
+    public async Task<JsonElement> CallValuesAsync(
+        string method, Action<Utf8JsonWriter> addProperties, TimeSpan timeout, CancellationToken cancellationToken)
+    {
+        byte[] request = Encoding.UTF8.GetBytes(Output.ToLine(json =>
+        {
+            json.WriteStartObject();
+            json.WriteString("group", arguments.Group ?? "all");
+            addProperties(json);
+            json.WriteEndObject();
+        }));
+        try
+        {
+            using JsonDocument reply = await QueryAsync(method, request, timeout, cancellationToken);
+            return reply.RootElement.Clone();
+        }
+        catch (CallFailedException exception)
+            when (exception.Error.Reason is CallResult.UnknownGroup or CallResult.BadArgument)
+        {
+            throw ToolException.Usage(exception.Error.Message);
+        }
+    }
+
     public ValueTask DisposeAsync() => client.DisposeAsync();
 
     /// <summary>Returns the trace of a call. Those of the library have none.</summary>

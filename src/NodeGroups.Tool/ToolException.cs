@@ -13,12 +13,13 @@ internal static class ToolExitCode
 {
     public const int Ok = 0;
 
-    /// <summary><c>status</c> found a failed member, or a call failed.</summary>
+    /// <summary><c>status</c> found a failed member, a call failed, a value is missing, or a write is not
+    /// confirmed.</summary>
     public const int Failed = 1;
 
     public const int Usage = 2;
 
-    /// <summary>The node to query cannot be reached.</summary>
+    /// <summary>The node to query cannot be reached, or its copy of the values is incomplete.</summary>
     public const int Unreachable = 3;
 
     /// <summary>The node to query refuses, or its version is too old.</summary>

@@ -22,7 +22,7 @@ internal static class ToolProgram
         Func<bool>? hasReader = null)
     {
         NodeAddress address = default;
-        Output errors = new(error, args.Contains("--json"));
+        Output errors = new(error, args.TakeWhile(static arg => arg != "--").Contains("--json"));
         try
         {
             Arguments arguments = new(args, environment);
@@ -85,6 +85,7 @@ internal static class ToolProgram
         "ping" => CallCommands.PingAsync,
         "call" => CallCommands.CallAsync,
         "send" => CallCommands.SendAsync,
+        "values" => ValueCommands.RunAsync,
         _ => CallCommands.StopAsync,
     };
 }

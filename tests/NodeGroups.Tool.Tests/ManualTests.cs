@@ -1,6 +1,7 @@
 using System.Text.Json;
 using System.Text.RegularExpressions;
 using NodeGroups.Conventions.Tests;
+using NodeGroups.Values;
 
 namespace NodeGroups.Tool.Tests;
 
@@ -23,6 +24,7 @@ public sealed partial class ManualTests
         });
         await cluster[0].JoinAsync("orders");
         await (await cluster[1].JoinAsync("orders")).WaitForMembersAsync(2);
+        await (await cluster[0].All.GetValuesAsync(ValueMap.Create<int>("limits"))).SetAsync("eu", 50);
         string file = Path.GetTempFileName();
         await File.WriteAllTextAsync(file, ClusterSecurity.CreateKey());
 

@@ -32,6 +32,7 @@ internal sealed class ToolCluster : IAsyncDisposable
         foreach (Node node in cluster._nodes)
         {
             await node.All.WaitForMembersAsync(count);
+            await node.Values.All.Copy.Settled;
         }
 
         return cluster;

@@ -1,0 +1,192 @@
+using System.Text.Json;
+using NodeGroups.Values;
+
+namespace NodeGroups.Tool;
+
+/// <summary>The commands that read and write shared values.</summary>
+internal static class ValueCommands
+{
+    /// <summary>How long a member waits for the confirmation of a write, before it answers.</summary>
+    private static readonly TimeSpan s_confirmation = TimeSpan.FromSeconds(2);
+
+    /// <summary>Returns the values that follow <c>values</c> for an action, as <see cref="Arguments"/> checks
+    /// them.</summary>
+    /// <exception cref="ToolException">There is no such action.</exception>
+    public static string[] UsageOf(string? action) => action switch
+    {
+        "list" => [action, "[MAP]"],
+        "get" or "remove" => [action, "MAP", "KEY"],
+        "set" => [action, "MAP", "KEY", "JSON"],
+        _ => throw ToolException.Usage("Write: nodegroups values list|get|set|remove. Try nodegroups --help."),
+    };
+
+    public static Task<int> RunAsync(Session session, CancellationToken cancellationToken)
+    {
+        Arguments arguments = session.Arguments;
+        if (arguments[1] is not { } name)
+        {
+            return ListMapsAsync(session, cancellationToken);
+        }
+
+        string map = MapOf(name);
+        return arguments[0] switch
+        {
+            "list" => ListAsync(session, map, cancellationToken),
+            "get" => GetAsync(session, map, KeyOf(arguments[2]!), cancellationToken),
+            "set" => WriteAsync(session, map, KeyOf(arguments[2]!), ValueOf(arguments[3]!), cancellationToken),
+            _ => WriteAsync(session, map, KeyOf(arguments[2]!), value: null, cancellationToken),
+        };
+    }
+
+    private static async Task<int> ListMapsAsync(Session session, CancellationToken cancellationToken)
+    {
+        (List<JsonElement> maps, ToolException? gap) = await ReadAsync(session, null, null, cancellationToken);
+        if (session.Output.IsJson)
+        {
+            maps.ForEach(session.Output.Json);
+        }
+        else
+        {
+            session.Output.Table(["MAP", "VALUES", "BYTES"], maps.ConvertAll(static map => (string[])
+                [$"{map.GetProperty("map")}", $"{map.GetProperty("count")}", $"{map.GetProperty("bytes")}"]));
+        }
+
+        return gap is null ? ToolExitCode.Ok : throw gap;
+    }
+
+    private static async Task<int> ListAsync(Session session, string map, CancellationToken cancellationToken)
+    {
+        (List<JsonElement> entries, ToolException? gap) = await ReadAsync(session, map, null, cancellationToken);
+        List<ValueRow> rows = entries.ConvertAll(static entry => new ValueRow(entry));
+        if (session.Output.IsJson)
+        {
+            rows.ForEach(row => session.Output.Json(row.WriteTo));
+        }
+        else
+        {
+            session.Output.Table(ValueRow.Titles, rows.ConvertAll(static row => row.ToCells()));
+        }
+
+        return gap is null ? ToolExitCode.Ok : throw gap;
+    }
+
+    private static async Task<int> GetAsync(
+        Session session, string map, string key, CancellationToken cancellationToken)
+    {
+        (List<JsonElement> entries, ToolException? gap) = await ReadAsync(session, map, key, cancellationToken);
+        if (entries.Count == 0)
+        {
+            throw gap ?? new ToolException(ToolExitCode.Failed, $"There is no value {Describe(session, map, key)}.");
+        }
+
+        ValueRow row = new(entries[0]);
+        string value = row.ToJson()
+            ?? throw new ToolException(ToolExitCode.Failed, $"The value {Describe(session, map, key)} is no JSON.");
+        if (session.Output.IsJson)
+        {
+            session.Output.Json(row.WriteTo);
+        }
+        else
+        {
+            session.Output.Line(value);
+        }
+
+        return gap is null ? ToolExitCode.Ok : throw gap;
+    }
+
+    /// <summary>Reads all pages of the maps, of a map's values, or of one value.</summary>
+    /// <returns>The items, and the error with which to end if they are from an incomplete copy.</returns>
+    private static async Task<(List<JsonElement> Items, ToolException? Gap)> ReadAsync(
+        Session session, string? map, string? key, CancellationToken cancellationToken)
+    {
+        List<JsonElement> items = [];
+        ToolException? gap = null;
+        string? after = null;
+        do
+        {
+            JsonElement page = await session.CallValuesAsync(
+                "nodegroups.values.read", WriteQuery, session.Arguments.Timeout, cancellationToken);
+            items.AddRange(page.GetProperty(map is null ? "maps" : "entries").EnumerateArray());
+            after = page.GetProperty("next").GetString();
+
+            // Not the code of a missing value: a script would take it for one, and write its default.
+            gap ??= page.GetProperty("isComplete").GetBoolean() ? null : new ToolException(
+                ToolExitCode.Unreachable,
+                $"The copy of {page.GetProperty("member")} is incomplete, so values may be missing or old. Try again, "
+                + "or name another member with --node.");
+        }
+        while (after is not null);
+
+        return (items, gap);
+
+        void WriteQuery(Utf8JsonWriter json)
+        {
+            json.WriteString("map", map);
+            json.WriteString("key", key);
+            json.WriteString("after", after);
+        }
+    }
+
+    /// <summary>Sets a value, or removes it if it is null, and prints how safe that is.</summary>
+    private static async Task<int> WriteAsync(
+        Session session, string map, string key, byte[]? value, CancellationToken cancellationToken)
+    {
+        JsonElement reply = await session.CallValuesAsync(
+            "nodegroups.values.write", WriteEdit, session.Arguments.Timeout + s_confirmation, cancellationToken);
+        Output output = session.Output;
+        if (output.IsJson)
+        {
+            output.Json(reply);
+        }
+        else
+        {
+            string what = Describe(session, map, key);
+            output.Line(value is not null ? $"Set {what}."
+                : Is("hadValue") ? $"Removed {what}."
+                : $"Removed {what}, which had no value.");
+            output.Line($"Copied: {Tell("isCopied", "canBeCopied", "no other member keeps values")}");
+            output.Line($"Stored: {Tell("isStored", "canBeStored", "no member has a data folder")}");
+            if (!Is("isComplete"))
+            {
+                output.Line($"The copy of {reply.GetProperty("member")} is incomplete: a value that it lacks may win.");
+            }
+        }
+
+        return (Is("isCopied") || !Is("canBeCopied")) && (Is("isStored") || !Is("canBeStored"))
+            ? ToolExitCode.Ok
+            : throw new ToolException(
+                ToolExitCode.Failed,
+                $"The change has taken effect on {reply.GetProperty("member")} and still spreads, but it is not "
+                + "confirmed. See nodegroups status.");
+
+        bool Is(string property) => reply.GetProperty(property).GetBoolean();
+
+        string Tell(string confirmed, string possible, string obstacle) =>
+            Is(confirmed) ? "yes" : Is(possible) ? "not confirmed" : $"no ({obstacle})";
+
+        void WriteEdit(Utf8JsonWriter json)
+        {
+            json.WriteString("map", map);
+            json.WriteString("key", key);
+            json.WriteString("value", value is null ? null : Convert.ToBase64String(value));
+        }
+    }
+
+    private static string Describe(Session session, string map, string key) =>
+        $"'{key}' in the map {map} of {session.Arguments.Group ?? "all"}";
+
+    private static string MapOf(string text) => !ReservedNames.Contains(CallCommands.NameOf(text, "MAP"))
+        ? text
+        : throw ToolException.Usage($"Maps that begin with '{ReservedNames.Prefix}' are the library's.");
+
+    private static string KeyOf(string text) => EntryKey.CountBytes(text) is > 0 and <= ValueLimits.KeyBytes
+        ? text
+        : throw ToolException.Usage($"KEY is a text of 1 to {ValueLimits.KeyBytes} bytes in UTF-8.");
+
+    private static byte[] ValueOf(string text)
+    {
+        byte[] json = CallCommands.JsonOf(text);
+        return json.Length <= ValueLimits.ValueBytes ? json : throw ToolException.Usage(
+            $"The value has {json.Length} bytes of JSON; at most {ValueLimits.ValueBytes} (32 KiB) are allowed.");
+    }
+}
