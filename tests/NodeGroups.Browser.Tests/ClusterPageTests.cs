@@ -2,6 +2,7 @@ using System.Runtime.InteropServices;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Playwright;
+using NodeGroups.Values;
 using static Microsoft.Playwright.Assertions;
 
 namespace NodeGroups.Browser.Tests;
@@ -90,6 +91,41 @@ public sealed class ClusterPageTests : BrowserFixture
         Assert.That(
             await page.Locator("#refusals li").TextContentAsync(),
             Is.EqualTo($"10.0.0.9 3 times, last 2 min ago{name}"));
+    }
+
+    [Test]
+    public async Task Tags_agreement_and_problems_of_values_should_be_shown_as_text()
+    {
+        const string markup = "<img src=x>";
+        ClusterStatus report = ReportingNode.Report(3, "node");
+        await using WebNode web = await StartFakeAsync(report with
+        {
+            Members =
+            [
+                report.Members[0],
+                report.Members[1] with { Name = "disk", DataFolderProblem = markup },
+                report.Members[2] with
+                {
+                    Name = "web",
+                    Tags = new Dictionary<string, string> { ["zone"] = markup, ["role"] = "worker" },
+                    RejectedSettings = 2,
+                },
+            ],
+            Groups =
+            [
+                new GroupSummary("all", 2, 1, "auto") { Values = new ValuesSummary(1_200, 1, 0, 1) },
+                new GroupSummary("orders", 2, 1, "auto"),
+            ],
+        });
+        IPage page = await OpenAsync(web);
+
+        await Expect(page.Locator("#values td")).ToHaveTextAsync(["all", "1,200", "1 of 2", "0 (1 disk fails)"]);
+        await Expect(page.Locator("#value-problems li")).ToContainTextAsync(
+            [$"disk cannot write to its data folder{markup}", "web rejects 2 shared settings"]);
+        await Expect(page.Locator("#value-problems")).ToBeVisibleAsync();
+        await Expect(page.Locator("#members .tags").Last).ToBeVisibleAsync();
+        await Expect(page.Locator("#members .tags")).ToHaveTextAsync(["", "", $"role=worker zone={markup}"]);
+        Assert.That(await page.Locator("img").CountAsync(), Is.Zero);
     }
 
     [Test]

@@ -65,6 +65,11 @@ function label(node) {
   return shared.has(node.name) && node.address ? `${node.name} at ${node.address}` : node.name;
 }
 
+// During an upgrade, an older instance may answer, whose report has no tags and nothing about values.
+function listTags(member) {
+  return Object.entries(member.tags ?? {}).map(([name, value]) => `${name}=${value}`).sort(order.compare);
+}
+
 function findShared(report) {
   const addresses = new Map();
   for (const { name, address } of [...report.members, ...report.changes]) {
@@ -224,7 +229,8 @@ function showMembers(report) {
   filter.hidden = report.members.length <= few && filter.value === '';
   const words = filter.value.trim().toLowerCase();
   const found = report.members
-    .filter(member => `${member.name}\n${member.address}\n${member.groups.join('\n')}`.toLowerCase().includes(words))
+    .filter(member => [member.name, member.address, ...member.groups, ...listTags(member)]
+      .join('\n').toLowerCase().includes(words))
     .sort((one, other) => worst.indexOf(one.status) - worst.indexOf(other.status)
       || order.compare(one.name, other.name) || order.compare(one.address, other.address));
   const answered = report.members.filter(member => member.uptime);
@@ -232,6 +238,7 @@ function showMembers(report) {
   isMixed = !isSame('version');
   find('nodes').classList.toggle('same-version', !isMixed && isSame('applicationVersion'));
   find('nodes').classList.toggle('no-groups', report.members.every(member => member.groups.length === 0));
+  find('nodes').classList.toggle('no-tags', report.members.every(member => listTags(member).length === 0));
   const rows = found.slice(0, limits.members)
     .flatMap(member => opened.has(member.id) ? [{ member }, { member, isOpen: true }] : [{ member }]);
   update(find('members'), rows, row => row.member.id + (row.isOpen ? '+' : ''),
@@ -258,12 +265,13 @@ function createMember(member) {
   open.addEventListener('click', () => toggle(member.id));
   name.append(open, create('span', 'place'));
   row.append(state, name, create('td', 'wide'), create('td', 'wide version'), create('td', 'wide groups'),
-    create('td', 'wide number'), create('td', 'wide number'), create('td', 'wide number'), create('td', 'number'));
+    create('td', 'wide tags'), create('td', 'wide number'), create('td', 'wide number'), create('td', 'wide number'),
+    create('td', 'number'));
   return row;
 }
 
 function fillMember(row, member) {
-  const [state, name, address, version, groups, uptime, calls, drops, answer] = row.children;
+  const [state, name, address, version, groups, tags, uptime, calls, drops, answer] = row.children;
   const [shape, word] = states[member.status];
   state.firstElementChild.className = member.status;
   setText(state.firstElementChild, shape);
@@ -275,6 +283,7 @@ function fillMember(row, member) {
   setText(address, member.address);
   setText(version, describeVersion(member));
   setText(groups, member.groups.join(', '));
+  setText(tags, listTags(member).join('\n'));
   setText(uptime, describe(seconds(member.uptime)));
   setText(calls, rate(member.callsPerSecond));
   drops.classList.toggle('zero', !member.dropsPerSecond);
@@ -298,6 +307,44 @@ function showGroups(groups) {
       setText(cell, count(counts[index]));
     });
   });
+}
+
+// Only numbers: keys and values never reach the page.
+function showValues(report) {
+  const groups = report.groups.filter(group => group.values);
+  const problems = report.members.flatMap(findValueProblems);
+  find('shared').hidden = groups.length === 0 && problems.length === 0;
+  find('value-table').hidden = groups.length === 0;
+  update(find('values'), groups, group => group.name, () => {
+    const row = create('tr');
+    row.append(create('td'), ...Array.from({ length: 3 }, () => create('td', 'number')));
+    return row;
+  }, (row, { name, memberCount, values }) => {
+    const [group, entries, agreeing, storing] = row.children;
+    const failing = values.failingDiskCount;
+    setText(group, name);
+    setText(entries, count(values.count));
+    agreeing.classList.toggle('Suspect', values.agreeingCount < memberCount);
+    setText(agreeing, `${count(values.agreeingCount)} of ${count(memberCount)}`);
+    storing.classList.toggle('Dead', failing > 0);
+    setText(storing, count(values.storingCount)
+      + (failing === 0 ? '' : failing === 1 ? ' (1 disk fails)' : ` (${count(failing)} disks fail)`));
+  });
+  update(find('value-problems'), problems, problem => problem.key, () => {
+    const item = create('li');
+    item.append(create('strong'), ' ', create('span', 'Dead'), create('p', 'quiet'));
+    return item;
+  }, (item, problem) => problem.texts.forEach((text, index) => setText(item.children[index], text)));
+}
+
+function findValueProblems(member) {
+  const { id, dataFolderProblem, rejectedSettings = 0 } = member;
+  const rejects = `rejects ${count(rejectedSettings)} shared setting${rejectedSettings === 1 ? '' : 's'}`;
+  return [
+    dataFolderProblem
+      && { key: `${id} disk`, texts: [label(member), 'cannot write to its data folder', sentence(dataFolderProblem)] },
+    rejectedSettings > 0 && { key: `${id} settings`, texts: [label(member), rejects, 'Its log says which, and why.'] },
+  ].filter(Boolean);
 }
 
 function showTraffic(report) {
@@ -358,7 +405,7 @@ async function askMember(id) {
 function createDetails(member) {
   const row = create('tr', 'details');
   const cell = create('td');
-  cell.colSpan = 9;
+  cell.colSpan = 10;
   const all = create('a', '', 'All figures');
   all.href = `${base}member?id=${encodeURIComponent(member.id)}`;
   const last = create('p');
@@ -372,9 +419,10 @@ function fillDetails(row, member) {
   const status = opened.get(member.id);
   const [list, last] = row.firstElementChild.children;
   last.hidden = typeof status === 'string';
+  const tags = listTags(member).join(', ');
   const facts = Object.entries(typeof status === 'string'
-    ? { Status: status, Address: member.address, Groups: member.groups.join(', ') }
-    : describeStatus(status)).filter(fact => fact[1]);
+    ? { Status: status, Address: member.address, Groups: member.groups.join(', '), Tags: tags }
+    : describeStatus(status, tags)).filter(fact => fact[1]);
   update(list, facts, fact => fact[0], ([title]) => {
     const pair = create('div');
     pair.append(create('dt', '', title), create('dd'));
@@ -382,7 +430,7 @@ function fillDetails(row, member) {
   }, (pair, fact) => setText(pair.lastElementChild, fact[1]));
 }
 
-function describeStatus(status) {
+function describeStatus(status, tags) {
   const totals = status.totals;
   return {
     Address: status.address,
@@ -391,6 +439,10 @@ function describeStatus(status) {
     Process: `${status.processId}, up for ${describe(seconds(status.uptime))}`,
     Memory: `${bytes(status.heapUsedBytes)} in use`,
     Groups: status.heldGroups.map(group => `${group.group} (${count(group.memberCount)})`).join(', '),
+    Tags: tags,
+    Values: status.heldGroups.filter(({ values }) => values && (values.count > 0 || !values.isComplete))
+      .map(({ group, values }) => `${group} (${count(values.count)}${values.isComplete ? '' : ', incomplete'})`)
+      .join(', '),
     Methods: status.methods.filter(method => !method.startsWith('nodegroups.')).join(', '),
     Services: status.services.map(one => one.error ? `${one.service} (failed)` : one.service).join(', '),
     Schedules: status.schedules.map(one => one.schedule.name).join(', '),
@@ -520,6 +572,7 @@ function show(report) {
   showChanges(report.changes);
   showMembers(report);
   showGroups(report.groups);
+  showValues(report);
   showTraffic(report);
 }
 
