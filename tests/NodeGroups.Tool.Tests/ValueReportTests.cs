@@ -141,6 +141,22 @@ public sealed class ValueReportTests
     }
 
     [Test]
+    public async Task Status_of_the_first_release_should_have_empty_values_for_later_properties()
+    {
+        await using ToolCluster cluster = await ToolCluster.StartAsync(1);
+        JsonObject json =
+            JsonSerializer.SerializeToNode(cluster[0].GetStatus(), LibraryJson.Default.NodeStatus)!.AsObject();
+        Array.ForEach(
+            ["version", "applicationVersion", "memberKeys", "acceptedKeys", "refusals"], name => json.Remove(name));
+
+        NodeStatus read = json.Deserialize(LibraryJson.Default.NodeStatus)!;
+
+        Assert.That(
+            new object[] { read.Version, read.ApplicationVersion, read.MemberKeys, read.AcceptedKeys, read.Refusals },
+            Is.All.Not.Null.And.All.Empty);
+    }
+
+    [Test]
     public async Task Metrics_should_count_values_writes_and_refusals()
     {
         FakeStore store = new() { Unstored = 7 };

@@ -6,6 +6,9 @@ namespace NodeGroups;
 /// <summary>The status of a node at one moment. Immutable.</summary>
 public sealed record NodeStatus
 {
+    // Generated JSON metadata ignores initializers, and sets what an older node does not send to null. So the getter of
+    // a property that is added later has to supply its default.
+
     /// <summary>Gets the node's id.</summary>
     public required NodeId Id { get; init; }
 
@@ -26,11 +29,11 @@ public sealed record NodeStatus
 
     /// <summary>Gets the version of NodeGroups that it runs, for example <c>0.1.734</c>. Empty from older
     /// nodes.</summary>
-    public string Version { get; init; } = string.Empty;
+    public string Version { get => field ?? string.Empty; init; }
 
     /// <summary>Gets the version of its application; see <see cref="NodeOptions.ApplicationVersion"/>. Empty from older
     /// nodes.</summary>
-    public string ApplicationVersion { get; init; } = string.Empty;
+    public string ApplicationVersion { get => field ?? string.Empty; init; }
 
     /// <summary>Gets the bytes in use on the managed heap of its process.</summary>
     public required long HeapUsedBytes { get; init; }
@@ -65,17 +68,17 @@ public sealed record NodeStatus
 
     /// <summary>Gets the number of other members by the cluster key that they used last: a key id, <c>plain</c> without
     /// encryption, or <c>unmet</c> for members without a connection so far.</summary>
-    public IReadOnlyDictionary<string, int> MemberKeys { get; init; } = ReadOnlyDictionary<string, int>.Empty;
+    public IReadOnlyDictionary<string, int> MemberKeys { get => field ?? ReadOnlyDictionary<string, int>.Empty; init; }
 
     /// <summary>Gets the keys that it accepts: key ids, its own first, or the names of the authorities of your
     /// certificates. <c>plain</c> if it accepts connections without encryption.</summary>
     /// <value>Empty for nodes of older versions, and for transports other than TCP.</value>
-    public IReadOnlyList<string> AcceptedKeys { get; init; } = [];
+    public IReadOnlyList<string> AcceptedKeys { get => field ?? []; init; }
 
     /// <summary>Gets the connections that this node or a peer refused because their settings differ: another key, no
     /// key, an expired certificate, another cluster.</summary>
     /// <value>The latest first: at most 8, of the last hour.</value>
-    public IReadOnlyList<ConnectionRefusal> Refusals { get; init; } = [];
+    public IReadOnlyList<ConnectionRefusal> Refusals { get => field ?? []; init; }
 
     /// <summary>Gets why it cannot write to its data folder; null if it can, or has none.</summary>
     public string? DataFolderProblem { get; init; }
