@@ -65,6 +65,7 @@ public sealed class MetricsPageTests
 
     [TestCase(Names.FramesDropped, "Reason for a drop")]
     [TestCase(Names.ConnectionsFailed, "Reason for a failure")]
+    [TestCase(Names.ValuesRefused, "Reason for a refusal")]
     public void Page_should_list_every_reason(string metric, string column)
     {
         Assert.That(ReferencePage.Column(Page, column), Is.Not.Empty.And.EquivalentTo(ValuesOf(metric)));
@@ -74,6 +75,7 @@ public sealed class MetricsPageTests
     [TestCase(Names.QueueLength)]
     [TestCase(Names.RumorsPlanned)]
     [TestCase(Names.NetworkIO)]
+    [TestCase(Names.ValuesWrites)]
     public void Row_should_name_every_value_of_its_tag(string metric)
     {
         string row = Repository.ReadLines($"docs/reference/{Page}")
