@@ -284,7 +284,8 @@ public sealed class Node : INode, INodeParts
                 Context.Stop();
                 _readyFile?.Close();
                 EndBudget budget = new(grace, hasChildren: ChildTable.HasAny, Context.Options.TimeProvider);
-                _disposing = Background.Run(() => EndOnceAsync(graceful, new NodeShutdown(this, budget, hurry)));
+                NodeShutdown shutdown = new(this, budget, hurry) { Grace = grace };
+                _disposing = Background.Run(() => EndOnceAsync(graceful, shutdown));
             }
 
             return _disposing;

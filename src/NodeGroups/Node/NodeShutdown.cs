@@ -7,25 +7,34 @@ namespace NodeGroups;
 /// finishes its work.</summary>
 /// <param name="node">The node.</param>
 /// <param name="budget">The time for each part.</param>
-/// <param name="hurry">Cancels waiting for handlers. If it cannot be cancelled, they have their share of the
-/// budget.</param>
+/// <param name="hurry">Cancels waiting for work on keys and for handlers. If it cannot be cancelled, they have their
+/// share of the time.</param>
 internal sealed class NodeShutdown(Node node, EndBudget budget, CancellationToken hurry)
 {
     /// <summary>The time in which a caller has to confirm that it knows of the shutdown.</summary>
     private static readonly TimeSpan s_confirmationLimit = TimeSpan.FromSeconds(1);
 
     private readonly NodeRuntime _runtime = node.Runtime;
+    private EndBudget _budget = budget;
+
+    /// <summary>Gets the limit for the whole; null for the usual limit of each part.</summary>
+    public TimeSpan? Grace { get; init; }
 
     /// <summary>Runs all parts except closing the transport. Never throws.</summary>
     public async Task LeaveAsync()
     {
-        await Handover.WaitAsync(node.Context, node.Values, [.. node.Context.Groups.Present], budget)
+        if (node.Context.OwnedWork.Close() is { Length: > 0 } work)
+        {
+            await StopOwnedWorkAsync(work).ConfigureAwait(false);
+        }
+
+        await Handover.WaitAsync(node.Context, node.Values, [.. node.Context.Groups.Present], _budget)
             .ConfigureAwait(false);
         _runtime.Post(new AnnounceLeave());
         await BoundAsync(FinishHandlersAsync(), EndPart.Handlers, "running handlers").ConfigureAwait(false);
         await BoundAsync(node.Ledgers.EndServicesAsync(), EndPart.Services, "services").ConfigureAwait(false);
         node.Context.RefuseCalls();
-        await BoundAsync(node.ChildTable.EndAsync(budget.Left(EndPart.Children)), null, "the children")
+        await BoundAsync(node.ChildTable.EndAsync(_budget.Left(EndPart.Children)), null, "the children")
             .ConfigureAwait(false);
         _runtime.Post(new LeaveCluster());
         await BoundAsync(_runtime.LeaveCompleted.Task, EndPart.Leaving, "the leave message").ConfigureAwait(false);
@@ -37,13 +46,13 @@ internal sealed class NodeShutdown(Node node, EndBudget budget, CancellationToke
     /// <param name="what">The part's name in the log.</param>
     public async Task BoundAsync(Task task, EndPart? part, string what)
     {
-        TimeSpan limit = part is { } one ? budget.Left(one) ?? Timeout.InfiniteTimeSpan : Timeout.InfiniteTimeSpan;
+        TimeSpan limit = part is { } one ? _budget.Left(one) ?? Timeout.InfiniteTimeSpan : Timeout.InfiniteTimeSpan;
         bool isForHandlers = part == EndPart.Handlers && hurry.CanBeCanceled;
         try
         {
             await task.WaitAsync(
                 isForHandlers ? Timeout.InfiniteTimeSpan : limit,
-                budget.Time,
+                _budget.Time,
                 isForHandlers ? hurry : CancellationToken.None).ConfigureAwait(false);
         }
         catch (Exception) when (!task.IsCompleted)
@@ -54,6 +63,23 @@ internal sealed class NodeShutdown(Node node, EndBudget budget, CancellationToke
         {
             NodeLog.StopFailed(node.Context.Logger, what, exception);
         }
+    }
+
+    /// <summary>Stops the work on keys while the node is still their owner, so that no member starts it too early. It
+    /// may take half of the grace; the other parts divide what is left.</summary>
+    private async Task StopOwnedWorkAsync(IOwnedWork[] work)
+    {
+        TimeProvider time = _budget.Time;
+        long started = time.GetTimestamp();
+        Task stopping = Task.WhenAll(work.Select(static one => one.StopAsync()));
+        await stopping.WaitAsync(Grace / 2 ?? Timeout.InfiniteTimeSpan, time, hurry)
+            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        if (!stopping.IsCompleted)
+        {
+            NodeLog.StopForced(node.Context.Logger, "the work on its keys");
+        }
+
+        _budget = new EndBudget(Grace - time.GetElapsedTime(started), node.ChildTable.HasAny, time);
     }
 
     /// <summary>Accepts calls until all recent callers know that this node leaves, then waits for running

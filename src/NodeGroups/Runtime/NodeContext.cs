@@ -42,6 +42,8 @@ internal sealed class NodeContext(NodeRuntime runtime, NodeOptions options, Pend
 
     public Caller Caller { get; } = new(runtime, calls);
 
+    public OwnedWorkTable OwnedWork { get; } = new();
+
     /// <summary>Gets whether other nodes may change this one.</summary>
     public Permission Permission { get; } = new(runtime.Machine.Settings.Id, options.Authorize);
 

@@ -1,0 +1,47 @@
+using System.Diagnostics.CodeAnalysis;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
+using NodeGroups.Owners;
+
+namespace NodeGroups;
+
+/// <summary>Adds hosted services that run on one instance of an application.</summary>
+public static class OnOneServiceCollectionExtensions
+{
+    /// <summary>Adds a hosted service that runs on one of the nodes that add it, and moves when that node leaves or
+    /// fails.</summary>
+    /// <typeparam name="T">The service. Do not add it with <c>AddHostedService</c>, too.</typeparam>
+    /// <param name="services">The services, to which <c>AddNodeGroups</c> adds the node.</param>
+    /// <param name="name">The name of the live group that the nodes join. Keep it when you rename the type, or both
+    /// versions run during an upgrade.</param>
+    /// <param name="options">The options. If null, the defaults apply.</param>
+    /// <returns>The same services.</returns>
+    /// <remarks>
+    /// Each time this node becomes the owner, it creates a new <typeparamref name="T"/> in a new scope and starts it.
+    /// At the end, it stops and disposes it. If the service throws, a new one starts after a pause, and the host
+    /// continues. The rules of <see cref="OwnerExtensions.RunOwnedAsync"/> apply: during a network split, the service
+    /// can run twice.
+    /// </remarks>
+    /// <exception cref="ArgumentException">The name is reserved or missing, or an option is out of range.</exception>
+    /// <exception cref="InvalidOperationException">Another service has the name.</exception>
+    public static IServiceCollection AddHostedServiceOnOne<
+        [DynamicallyAccessedMembers(DynamicallyAccessedMemberTypes.PublicConstructors)] T>(
+        this IServiceCollection services, GroupName name, OwnerOptions? options = null)
+        where T : class, IHostedService
+    {
+        ArgumentNullException.ThrowIfNull(services);
+        GroupArguments.ThrowIfNotDefinable(name);
+        options?.Validate();
+        OnOneName taken = new(name);
+        if (services.Any(service => !service.IsKeyedService && taken.Equals(service.ImplementationInstance)))
+        {
+            throw new InvalidOperationException(
+                $"A hosted service with the name '{name}' was added before: give each its own name.");
+        }
+
+        return services.AddSingleton(taken).AddSingleton<IHostedService>(provider => new OnOneService(
+            provider, name, options, static scope => ActivatorUtilities.CreateInstance<T>(scope)));
+    }
+
+    private sealed record OnOneName(GroupName Name);
+}

@@ -1,0 +1,127 @@
+using System.Diagnostics.CodeAnalysis;
+using NodeGroups.Protocol;
+using NodeGroups.Runtime;
+
+namespace NodeGroups.Owners;
+
+/// <summary>The work on one key. A claim lasts while this node owns the key without a break.</summary>
+/// <remarks>One caller at a time claims and releases. Any thread may read whether the key is held.</remarks>
+internal sealed class OwnedKey(
+    string key, Func<string, CancellationToken, Task> work, TakeOver takeOver, TimeProvider time, OwnerReport report)
+{
+    private KeyClaim? _claim;
+    private int _runningClaims;
+
+    public ulong Hash { get; } = OwnerHash.Of(key);
+
+    /// <summary>Gets whether work runs, or may start without asking the other members again.</summary>
+    /// <remarks>A claim counts before it asks anyone. So of two members that claim a key and ask each other, at least
+    /// one waits.</remarks>
+    public bool IsHeld => Volatile.Read(ref _runningClaims) > 0;
+
+    /// <summary>Gets a task that completes when the work of all claims so far has ended. It never fails.</summary>
+    public Task Ended { get; private set; } = Task.CompletedTask;
+
+    /// <summary>Starts the work after the hand-over, unless the key is claimed already.</summary>
+    public void Claim()
+    {
+        if (_claim is null)
+        {
+            KeyClaim claim = _claim = new KeyClaim();
+            Task previous = Ended;
+            Interlocked.Increment(ref _runningClaims);
+            Ended = Background.Run(() => RunAsync(claim, previous));
+        }
+    }
+
+    /// <summary>Cancels the work, as this node no longer owns the key.</summary>
+    /// <returns>Whether the key was claimed.</returns>
+    public bool Release()
+    {
+        if (_claim is null)
+        {
+            return false;
+        }
+
+        Background.Cancel(_claim.Stop);
+        _claim = null;
+        return true;
+    }
+
+    /// <summary>Cancels the work although this node owns the key. Work that has returned stays over.</summary>
+    public void Suspend()
+    {
+        if (_claim is { HasReturned: false })
+        {
+            Release();
+        }
+    }
+
+    private async Task RunAsync(KeyClaim claim, Task previous)
+    {
+        CancellationToken stop = claim.Stop.Token;
+        await takeOver.WaitAsync(key, Hash, stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+
+        // There is no limit: within one node, work on a key never overlaps.
+        await previous.ConfigureAwait(false);
+        TimeSpan pause = OwnerTimes.FirstRetry;
+        while (!stop.IsCancellationRequested)
+        {
+            long started = time.GetTimestamp();
+            Exception? failure = await TryWorkAsync(stop).ConfigureAwait(false);
+            if (failure is null)
+            {
+                claim.HasReturned = true;
+                break;
+            }
+
+            if (stop.IsCancellationRequested)
+            {
+                report.OnStopped(key, failure);
+                break;
+            }
+
+            pause = time.GetElapsedTime(started) > OwnerTimes.LongestRetry ? OwnerTimes.FirstRetry : pause;
+            report.OnFailed(key, pause, failure);
+            await Task.Delay(pause, time, stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            pause = pause * 2 < OwnerTimes.LongestRetry ? pause * 2 : OwnerTimes.LongestRetry;
+        }
+
+        Interlocked.Decrement(ref _runningClaims);
+    }
+
+    /// <returns>What the work has thrown; null if it has returned.</returns>
+    private async Task<Exception?> TryWorkAsync(CancellationToken stop)
+    {
+        Task running = Background.Run(() => work(key, stop));
+        await running.WaitAsync(stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await running.WaitAsync(OwnerTimes.Stopping, time, CancellationToken.None)
+            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        if (!running.IsCompleted)
+        {
+            report.OnNotStopping(key);
+        }
+
+        try
+        {
+            await running.ConfigureAwait(false);
+            return null;
+        }
+        catch (Exception exception)
+        {
+            return exception;
+        }
+    }
+
+    [SuppressMessage("Design", "CA1001", Justification = "The source has no timer, and work may outlive its claim.")]
+    private sealed class KeyClaim
+    {
+        public CancellationTokenSource Stop { get; } = new();
+
+        public bool HasReturned
+        {
+            get => Volatile.Read(ref field);
+            set => Volatile.Write(ref field, value);
+        }
+    }
+}

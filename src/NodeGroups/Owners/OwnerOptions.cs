@@ -1,0 +1,21 @@
+namespace NodeGroups.Owners;
+
+/// <summary>Options for work that runs on the owner of a key. Immutable.</summary>
+public sealed record OwnerOptions
+{
+    /// <summary>Gets how many members of the group this node has to see in order to work. It counts itself, but no
+    /// suspected member.</summary>
+    /// <value>1 by default, so each side of a network split does all the work. At least 1.</value>
+    /// <remarks>Set it to more than half of the greatest number of members, and only one side of a split
+    /// continues.</remarks>
+    public int MinimumMembers { get; init; } = 1;
+
+    internal void Validate()
+    {
+        if (MinimumMembers < 1)
+        {
+            throw new ArgumentOutOfRangeException(
+                nameof(MinimumMembers), MinimumMembers, "MinimumMembers must be at least 1.");
+        }
+    }
+}

@@ -1,0 +1,97 @@
+using NodeGroups.Protocol;
+using NodeGroups.Runtime;
+
+namespace NodeGroups.Owners;
+
+/// <summary>Asks the other members of a group which keys they hold, and answers them. Thread-safe.</summary>
+internal sealed class OwnerPeers(NodeContext context, IGroup group, OwnerReport report, CancellationToken stop)
+{
+    /// <summary>Takes the hashes of keys, and returns those that the member holds.</summary>
+    private static readonly RpcMethod<ulong[], ulong[]> s_held =
+        new("nodegroups.owners.held", KeyHashFormat.Instance, KeyHashFormat.Instance);
+
+    private static readonly CallOptions s_call = new() { Timeout = TimeSpan.FromSeconds(1.5) };
+
+    /// <summary>The time that a member has from joining the group until it runs the work.</summary>
+    private static readonly TimeSpan s_startLimit = TimeSpan.FromSeconds(10);
+
+    private readonly Lock _lock = new();
+    private readonly HashSet<NodeId> _checked = [];
+
+    public int KeysPerCall => Math.Clamp(context.Runtime.PayloadLimit / (2 * sizeof(ulong)), 1, KeyHashFormat.Limit);
+
+    /// <summary>Answers the other members until the result is disposed.</summary>
+    public IDisposable Serve(Func<ulong, bool> isHeld) => context.Dispatcher.Handlers.Add(
+        new Handler<ulong[], ulong[]>(s_held, (keys, _, _) => ValueTask.FromResult(keys.Where(isHeld).ToArray())),
+        group.Name);
+
+    /// <returns>Those of the keys that the member holds; null if it has not answered.</returns>
+    public async Task<ulong[]?> FindHeldAsync(Member member, ulong[] keys)
+    {
+        (ulong[]? held, CallResult result) = await CallAsync(member, keys).ConfigureAwait(false);
+        if (LacksWork(result))
+        {
+            Check(member);
+            return [];
+        }
+
+        return result switch
+        {
+            // A node leaves the group, and refuses calls, only after its work.
+            CallResult.UnknownGroup or CallResult.Stopping => [],
+
+            // It runs, and may be working.
+            CallResult.Busy => keys,
+            _ => held,
+        };
+    }
+
+    /// <summary>Warns, once, if a member stays in the group without running the work: no one works on its
+    /// keys.</summary>
+    public void Check(Member member)
+    {
+        GroupView view = group.View;
+        lock (_lock)
+        {
+            if (_checked.Add(member.Id))
+            {
+                _checked.RemoveWhere(id => !view.Contains(id));
+                _ = Background.Run(() => CheckAsync(member));
+            }
+        }
+    }
+
+    /// <summary>Returns whether a member is of an earlier version, or has joined the group for another
+    /// purpose.</summary>
+    private static bool LacksWork(CallResult result) => result is CallResult.UnknownMethod or CallResult.UnknownService;
+
+    private async Task CheckAsync(Member member)
+    {
+        await Task.Delay(s_startLimit, context.Options.TimeProvider, stop)
+            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        if (!stop.IsCancellationRequested && group.View.Contains(member.Id)
+            && LacksWork((await CallAsync(member, []).ConfigureAwait(false)).Result))
+        {
+            report.OnIdleMember(member);
+        }
+    }
+
+    private async Task<(ulong[]? Held, CallResult Result)> CallAsync(Member member, ulong[] keys)
+    {
+        try
+        {
+            ulong[] held = await group.CallAsync(member, s_held, keys, s_call, CancellationToken.None)
+                .ConfigureAwait(false);
+            return (held, CallResult.Replied);
+        }
+        catch (CallFailedException exception)
+        {
+            return (null, exception.Error.Reason);
+        }
+        catch (Exception exception) when (exception is ObjectDisposedException or UnknownGroupException)
+        {
+            // This node has stopped or left meanwhile.
+            return (null, CallResult.Cancelled);
+        }
+    }
+}

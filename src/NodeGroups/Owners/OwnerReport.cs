@@ -1,0 +1,82 @@
+using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Logging.Abstractions;
+using NodeGroups.Runtime;
+using NodeGroups.Transport;
+
+namespace NodeGroups.Owners;
+
+/// <summary>Logs what happens to the work in one group. Lines about single keys are limited, as thousands can fail
+/// together. Thread-safe, except for <see cref="OnView"/>.</summary>
+internal sealed class OwnerReport
+{
+    private readonly ILogger _logger;
+    private readonly GroupName _group;
+    private readonly RateLimitedLog _lines;
+    private (bool HasEnough, int Owned)? _last;
+
+    public OwnerReport(ILoggerFactory? loggers, TimeProvider time, GroupName group)
+    {
+        _logger = loggers?.CreateLogger(LogCategories.Groups) ?? NullLogger.Instance;
+        _group = group;
+        _lines = new RateLimitedLog(time, count => OwnerLog.Suppressed(_logger, count, group));
+    }
+
+    public void OnView(int present, int minimum, int owned, int keys)
+    {
+        bool hasEnough = present >= minimum;
+        if (_last == (hasEnough, owned))
+        {
+            return;
+        }
+
+        if (hasEnough)
+        {
+            OwnerLog.Owns(_logger, owned, keys, _group);
+        }
+        else if (_last is null)
+        {
+            OwnerLog.WaitsForMembers(_logger, _group, present, minimum);
+        }
+        else
+        {
+            OwnerLog.TooFewMembers(_logger, _group, present, minimum);
+        }
+
+        _last = (hasEnough, owned);
+    }
+
+    public void OnFailed(string key, TimeSpan pause, Exception exception)
+    {
+        if (_lines.TryAcquire())
+        {
+            OwnerLog.Failed(_logger, PrintableText.From(key), _group, pause.TotalSeconds, exception);
+        }
+    }
+
+    /// <summary>Logs what cancelled work has thrown, unless it is the cancellation.</summary>
+    public void OnStopped(string key, Exception exception)
+    {
+        if (exception is not OperationCanceledException && _lines.TryAcquire())
+        {
+            OwnerLog.FailedToStop(_logger, PrintableText.From(key), _group, exception);
+        }
+    }
+
+    public void OnNotStopping(string key)
+    {
+        if (_lines.TryAcquire())
+        {
+            OwnerLog.NotStopping(_logger, PrintableText.From(key), _group);
+        }
+    }
+
+    public void OnUnconfirmed(string key, Member member)
+    {
+        if (_lines.TryAcquire())
+        {
+            OwnerLog.Unconfirmed(_logger, PrintableText.From(key), _group, member);
+        }
+    }
+
+    public void OnIdleMember(Member member) => OwnerLog.IdleMember(_logger, member, _group);
+}

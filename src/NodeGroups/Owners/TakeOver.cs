@@ -1,0 +1,144 @@
+using NodeGroups.Runtime;
+
+namespace NodeGroups.Owners;
+
+/// <summary>Lets the new owner of keys wait until no other member works on them. Thread-safe.</summary>
+/// <remarks>It asks every member in view, not only the previous owner: a joining node has not seen the earlier views,
+/// and after several changes in a row, an owner before the last one may still be stopping. One call asks about all keys
+/// that wait, and nothing is sent while none does.</remarks>
+/// <param name="self">This node.</param>
+/// <param name="group">The group.</param>
+/// <param name="peers">The other members; null on a fake node, which asks none.</param>
+/// <param name="time">The clock.</param>
+/// <param name="report">The log.</param>
+internal sealed class TakeOver(NodeId self, IGroup group, OwnerPeers? peers, TimeProvider time, OwnerReport report)
+{
+    private static readonly TimeSpan s_interval = TimeSpan.FromMilliseconds(100);
+
+    private readonly Lock _lock = new();
+    private readonly List<Waiter> _waiters = [];
+
+    /// <summary>The members with an open call.</summary>
+    private readonly HashSet<NodeId> _asked = [];
+    private bool _isPolling;
+
+    /// <summary>Waits until work on a key may start.</summary>
+    public Task WaitAsync(string key, ulong hash, CancellationToken cancellationToken)
+    {
+        Waiter waiter = new(key, hash, time.GetTimestamp(), cancellationToken);
+        lock (_lock)
+        {
+            _waiters.Add(waiter);
+            if (!_isPolling)
+            {
+                _isPolling = true;
+                _ = Background.Run(PollAsync);
+            }
+        }
+
+        return waiter.MayStart.Task.WaitAsync(cancellationToken);
+    }
+
+    private async Task PollAsync()
+    {
+        do
+        {
+            await Task.Delay(s_interval, time).ConfigureAwait(false);
+        }
+        while (Poll());
+    }
+
+    /// <returns>Whether keys still wait.</returns>
+    private bool Poll()
+    {
+        GroupView view = group.View;
+        Member[] others = peers is null ? [] : [.. view.Members.Where(member => member.Id != self)];
+        lock (_lock)
+        {
+            _waiters.RemoveAll(waiter => waiter.Stop.IsCancellationRequested || TryStart(waiter, view, others));
+            foreach (Member member in others.Where(member => !_asked.Contains(member.Id)))
+            {
+                Waiter[] open = [.. _waiters.Where(waiter => !waiter.Free.Contains(member.Id))];
+                if (open.Length > 0)
+                {
+                    _asked.Add(member.Id);
+                    _ = Background.Run(() => AskAsync(member, open));
+                }
+            }
+
+            return _isPolling = _waiters.Count > 0;
+        }
+    }
+
+    private bool TryStart(Waiter waiter, GroupView view, Member[] others)
+    {
+        // A member that was out of view may have claimed the key without asking this node.
+        waiter.Free.RemoveWhere(id => !view.Contains(id));
+        TimeSpan waited = time.GetElapsedTime(waiter.Since);
+        bool mayStart = waited >= OwnerTimes.Settling;
+        Member? unconfirmed = null;
+        foreach (Member member in others.Where(member => !waiter.Free.Contains(member.Id)))
+        {
+            unconfirmed = member;
+            waiter.LastHeard.TryAdd(member.Id, time.GetTimestamp());
+            mayStart &= waited >= OwnerTimes.Stopping
+                || time.GetElapsedTime(waiter.LastHeard[member.Id]) >= OwnerTimes.Silence;
+        }
+
+        if (mayStart && unconfirmed is not null)
+        {
+            report.OnUnconfirmed(waiter.Key, unconfirmed);
+        }
+
+        return mayStart && waiter.MayStart.TrySetResult();
+    }
+
+    private async Task AskAsync(Member member, Waiter[] waiters)
+    {
+        foreach (Waiter[] batch in waiters.Chunk(peers!.KeysPerCall))
+        {
+            ulong[] keys = [.. batch.Select(static waiter => waiter.Hash)];
+            if (await peers.FindHeldAsync(member, keys).ConfigureAwait(false) is not { } held)
+            {
+                break;
+            }
+
+            Record(member.Id, batch, [.. held]);
+        }
+
+        lock (_lock)
+        {
+            _asked.Remove(member.Id);
+        }
+    }
+
+    private void Record(NodeId member, Waiter[] waiters, HashSet<ulong> held)
+    {
+        lock (_lock)
+        {
+            foreach (Waiter waiter in waiters)
+            {
+                if (held.Contains(waiter.Hash))
+                {
+                    waiter.LastHeard[member] = time.GetTimestamp();
+                }
+                else
+                {
+                    waiter.LastHeard.Remove(member);
+                    waiter.Free.Add(member);
+                }
+            }
+        }
+    }
+
+    private sealed record Waiter(string Key, ulong Hash, long Since, CancellationToken Stop)
+    {
+        public TaskCompletionSource MayStart { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+        /// <summary>Gets the members that have reported that they do not hold the key.</summary>
+        public HashSet<NodeId> Free { get; } = [];
+
+        /// <summary>Gets when each of the other members last answered, or else was first asked.</summary>
+        public Dictionary<NodeId, long> LastHeard { get; } = [];
+    }
+}

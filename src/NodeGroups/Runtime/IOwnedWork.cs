@@ -1,0 +1,10 @@
+namespace NodeGroups.Runtime;
+
+/// <summary>The work on the keys of one group, as the node sees it.</summary>
+internal interface IOwnedWork
+{
+    GroupName Group { get; }
+
+    /// <summary>Cancels the work, and waits a limited time for its end. Never throws.</summary>
+    Task StopAsync();
+}

@@ -1,0 +1,49 @@
+namespace NodeGroups.Runtime;
+
+/// <summary>The work on keys that runs on a node, and has to stop before the node leaves. Thread-safe.</summary>
+internal sealed class OwnedWorkTable
+{
+    private readonly Lock _lock = new();
+    private IOwnedWork[] _running = [];
+    private bool _isClosed;
+
+    /// <summary>Adds work until the result is disposed.</summary>
+    /// <exception cref="InvalidOperationException">The group has work already.</exception>
+    /// <exception cref="ObjectDisposedException">The node is stopping.</exception>
+    public IDisposable Add(IOwnedWork work)
+    {
+        lock (_lock)
+        {
+            ObjectDisposedException.ThrowIf(_isClosed, typeof(INode));
+            if (Array.Exists(_running, other => other.Group == work.Group))
+            {
+                throw new InvalidOperationException(
+                    $"This node already runs work in the group '{work.Group}': give each kind of work its own name.");
+            }
+
+            _running = [.. _running, work];
+            return new Registration(this, work);
+        }
+    }
+
+    /// <summary>Refuses further work, and returns what runs.</summary>
+    public IOwnedWork[] Close()
+    {
+        lock (_lock)
+        {
+            _isClosed = true;
+            return _running;
+        }
+    }
+
+    private sealed class Registration(OwnedWorkTable table, IOwnedWork work) : IDisposable
+    {
+        public void Dispose()
+        {
+            lock (table._lock)
+            {
+                table._running = Array.FindAll(table._running, other => other != work);
+            }
+        }
+    }
+}
