@@ -15,6 +15,9 @@ internal interface IMeasuredNode
     /// <summary>Gets the number of failed members, as in <see cref="ClusterStatus.FailedCount"/>.</summary>
     int FailedCount { get; }
 
+    /// <summary>Gets the number of keys whose work runs on the node.</summary>
+    long WorkingKeys { get; }
+
     NodeCounters Counters { get; }
 
     /// <summary>Gets the counters of the transport, or null if the application supplied it.</summary>

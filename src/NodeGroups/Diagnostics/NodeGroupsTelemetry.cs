@@ -14,6 +14,9 @@ public static class NodeGroupsTelemetry
     /// <summary>Gauge: other members by the cluster key they used last, <see cref="KeyTag"/>.</summary>
     public const string MembersKeys = "nodegroups.members.keys";
 
+    /// <summary>Gauge: keys whose work runs on the node.</summary>
+    public const string OwnersKeys = "nodegroups.owners.keys";
+
     /// <summary>Counter: rumors delivered.</summary>
     public const string RumorsDelivered = "nodegroups.rumors.delivered";
 

@@ -44,6 +44,8 @@ internal sealed class NodeInstruments : IDisposable
             () => MeasureBy(Names.QueueTag, static node => node.Queues()),
             "{item}",
             "Items that wait in the node.");
+        _meter.CreateObservableGauge(
+            Names.OwnersKeys, () => Measure<long>(static node => node.WorkingKeys), "{key}", "Keys whose work runs.");
         Count(Names.ProbesSent, "{probe}", "Probes started.", static node => node.Counters.ProbesSent);
         Count(Names.ProbesFailed, "{probe}", "Probes without an answer.", static node => node.Counters.ProbesFailed);
         Gauge(Names.MessageLoss, "1", "Share of messages lost, as probes see it.", static node =>

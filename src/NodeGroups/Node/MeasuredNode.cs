@@ -18,6 +18,8 @@ internal sealed class MeasuredNode(NodeContext context, ReceivePump pump, ValueK
 
     public int FailedCount => context.History.Losses.Count;
 
+    public long WorkingKeys => context.OwnedWork.CountWorking();
+
     public NodeCounters Counters => _runtime.Machine.Counters;
 
     public TransportCounters? TransportCounters => (context.Transport as IInspectableTransport)?.Counters;

@@ -11,6 +11,7 @@ internal sealed class OwnedKey(
 {
     private KeyClaim? _claim;
     private int _runningClaims;
+    private volatile bool _isWorking;
 
     public ulong Hash { get; } = OwnerHash.Of(key);
 
@@ -18,6 +19,8 @@ internal sealed class OwnedKey(
     /// <remarks>A claim counts before it asks anyone. So of two members that claim a key and ask each other, at least
     /// one waits.</remarks>
     public bool IsHeld => Volatile.Read(ref _runningClaims) > 0;
+
+    public bool IsWorking => _isWorking;
 
     /// <summary>Gets a task that completes when the work of all claims so far has ended. It never fails.</summary>
     public Task Ended { get; private set; } = Task.CompletedTask;
@@ -68,7 +71,9 @@ internal sealed class OwnedKey(
         while (!stop.IsCancellationRequested)
         {
             long started = time.GetTimestamp();
+            _isWorking = true;
             Exception? failure = await TryWorkAsync(stop).ConfigureAwait(false);
+            _isWorking = false;
             if (failure is null)
             {
                 claim.HasReturned = true;

@@ -77,6 +77,8 @@ internal sealed class OwnedWork : IOwnedWork, IDisposable
         cancellationToken.ThrowIfCancellationRequested();
     }
 
+    public int CountWorking() => _keys.Count(static key => key.IsWorking);
+
     public Task StopAsync()
     {
         Background.Cancel(_stop);

@@ -5,6 +5,9 @@ internal interface IOwnedWork
 {
     GroupName Group { get; }
 
+    /// <summary>Returns the number of keys whose work runs.</summary>
+    int CountWorking();
+
     /// <summary>Cancels the work, and waits a limited time for its end. Never throws.</summary>
     Task StopAsync();
 }

@@ -26,6 +26,9 @@ internal sealed class OwnedWorkTable
         }
     }
 
+    /// <summary>Returns the number of keys whose work runs, in all groups.</summary>
+    public long CountWorking() => Volatile.Read(ref _running).Sum(static work => work.CountWorking());
+
     /// <summary>Refuses further work, and returns what runs.</summary>
     public IOwnedWork[] Close()
     {

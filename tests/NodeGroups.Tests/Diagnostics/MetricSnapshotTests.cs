@@ -20,6 +20,7 @@ internal sealed class MetricSnapshotTests
         nodegroups.members.keys LongGauge {member}: nodegroups.key
         nodegroups.messages.loss DoubleGauge 1:
         nodegroups.network.io LongSum By: network.io.direction
+        nodegroups.owners.keys LongGauge {key}:
         nodegroups.plan.bytes DoubleGauge By:
         nodegroups.plan.reliability DoubleGauge 1:
         nodegroups.plan.rounds DoubleGauge {hop}:
