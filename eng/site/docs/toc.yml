@@ -7,6 +7,7 @@
 - href: recipes/feature-flags.md
 - href: recipes/share-a-file.md
 - href: recipes/child-workers.md
+- href: recipes/workers-by-key.md
 - name: Programming
 - href: groups.md
 - href: calls.md
@@ -14,6 +15,7 @@
 - href: strategies.md
 - href: values.md
 - href: shared-configuration.md
+- href: owners.md
 - href: services.md
 - href: processes.md
 - href: testing.md
