@@ -11,6 +11,7 @@ namespace NodeGroups;
 /// messages can add 2.5 seconds. After that, methods throw
 /// <see cref="ObjectDisposedException"/>, streams end, and properties keep their last value.
 /// </para>
+/// <para>Work on keys that the node owns is cancelled first, and has up to 30 seconds more to end.</para>
 /// <para>Running handlers have two seconds to finish, and can call and gossip until then.</para>
 /// </remarks>
 public interface INode : IAsyncDisposable
