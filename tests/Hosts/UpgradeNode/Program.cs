@@ -1,5 +1,6 @@
 // One node of a cluster whose versions are mixed: it calls, publishes and listens until its input ends, then leaves and
-// prints what it saw. It is built against the released version, too, so it uses only what that has.
+// prints what it saw. It is built against the released version, too, so it uses only what that has. Later
+// versions also write shared values.
 //   nodegroups-upgradenode NAME [SEED...]
 using System.Collections.Concurrent;
 using System.Text.Json;
@@ -76,8 +77,32 @@ static int ReadNumber(string variable, int usual) => int.Parse(
 async Task WorkAsync()
 {
     await node.All.WaitForMembersAsync(members);
+#if SHARED_VALUES
+    await Task.WhenAll(CallAsync(), CallAsync(), PublishAsync(), WriteAsync());
+#else
     await Task.WhenAll(CallAsync(), CallAsync(), PublishAsync());
+#endif
 }
+
+#if SHARED_VALUES
+// Each node counts up under its name, and tags itself once it has begun. A joining node must find all those counts.
+async Task WriteAsync()
+{
+    var counts = await node.All.GetValuesAsync(NodeGroups.Values.ValueMap.Create<int>("upgrade.counts"));
+    if (!counts.IsComplete
+        || node.All.Where("counts", "true").Members.Any(member => !counts.TryGetValue(member.Name, out _)))
+    {
+        failures.TryAdd("The node has joined without all shared values.", 1);
+    }
+
+    for (int count = 1; !ending.IsCancellationRequested; count++)
+    {
+        await counts.SetAsync(node.Name, count);
+        node.SetTag("counts", "true");
+        await Task.Delay(10 * pause);
+    }
+}
+#endif
 
 // The pauses set the load: at most 200 calls and 50 messages a second from each node, unless UPGRADE_PAUSE is longer.
 async Task CallAsync()
