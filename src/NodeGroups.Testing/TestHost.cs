@@ -4,13 +4,14 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups.Testing;
 
-/// <summary>A machine of a test cluster, which runs your application with a node. It keeps its name, address and clock
-/// when its process is restarted.</summary>
+/// <summary>A machine of a test cluster, which runs your application with a node. It keeps its name, address, clock
+/// and data folder when its process is restarted.</summary>
 public sealed class TestHost
 {
     private static readonly TimeSpan s_offsetLimit = TimeSpan.FromDays(10_000);
 
     private readonly Action<IHostApplicationBuilder>? _configure;
+    private readonly HostDisk _disk = new();
     private ulong _starts;
     private long _clockOffset;
 
@@ -90,7 +91,8 @@ public sealed class TestHost
     internal HostProcess CreateProcess(IReadOnlyList<NodeAddress> seeds)
     {
         DeterministicRandom random = World.Random.Split("hosts").Split(Name).Split(_starts++);
-        Process = new HostProcess(World, new HostPlan(Name, Endpoint, _configure, seeds, random, () => ClockOffset));
+        Process = new HostProcess(
+            World, new HostPlan(Name, Endpoint, _configure, seeds, random, () => ClockOffset, _disk));
         World.Network.SetSilent(Endpoint, false);
         return Process;
     }

@@ -10,10 +10,12 @@ namespace NodeGroups.Testing;
 /// <param name="Seeds">The seed nodes.</param>
 /// <param name="Random">The generator of this process.</param>
 /// <param name="ClockOffset">Returns how far the host's date and time are ahead.</param>
+/// <param name="Disk">The host's files.</param>
 internal sealed record HostPlan(
     string Name,
     Endpoint Endpoint,
     Action<IHostApplicationBuilder>? Configure,
     IReadOnlyList<NodeAddress> Seeds,
     DeterministicRandom Random,
-    Func<TimeSpan> ClockOffset);
+    Func<TimeSpan> ClockOffset,
+    HostDisk Disk);

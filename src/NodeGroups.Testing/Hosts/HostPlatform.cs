@@ -6,8 +6,9 @@ namespace NodeGroups.Testing;
 /// <summary>The platform of a host's process, in which all chance comes from the run's seed.</summary>
 /// <param name="clock">The clock of the process.</param>
 /// <param name="random">The generator of the process.</param>
+/// <param name="disk">The host's files.</param>
 /// <param name="threads">See <see cref="World.Threads"/>.</param>
-internal sealed class HostPlatform(TimeProvider clock, DeterministicRandom random, Platform? threads)
+internal sealed class HostPlatform(TimeProvider clock, DeterministicRandom random, IDisk disk, Platform? threads)
     : Platform(clock)
 {
     private readonly Lock _lock = new();
@@ -16,6 +17,8 @@ internal sealed class HostPlatform(TimeProvider clock, DeterministicRandom rando
     public override PoolWatch? PoolWatch => threads?.PoolWatch;
 
     public override bool WatchesWorkers => true;
+
+    public override IDisk Disk => disk;
 
     public override void StartThread(string name, Action code)
     {

@@ -25,6 +25,7 @@ internal sealed class HostProcess
     private readonly HostClock _clock;
     private readonly ProcessSleep _sleep;
     private readonly ProcessNetwork _network;
+    private readonly DiskAccess _disk;
     private readonly TranscriptLoggers _loggers;
     private readonly IHost _host;
     private readonly TaskCompletionSource _died = new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -47,6 +48,7 @@ internal sealed class HostProcess
         _clock = new HostClock(world.Clock, plan.ClockOffset);
         _sleep = new ProcessSleep(world, plan, _clock);
         _network = new ProcessNetwork(world.Network, plan.Endpoint);
+        _disk = new DiskAccess(plan.Disk, _clock, plan.Random.Split("disk"));
         _loggers = new TranscriptLoggers(world.Transcript, plan.Name);
         HostApplicationBuilder builder = Host.CreateEmptyApplicationBuilder(
             new HostApplicationBuilderSettings { ApplicationName = plan.Name });
@@ -96,6 +98,7 @@ internal sealed class HostProcess
         _loggers.Mute();
         _sleep.Die();
         _network.End(signal);
+        _disk.End();
         _died.TrySetResult();
     }
 
@@ -132,10 +135,10 @@ internal sealed class HostProcess
         (await _exited.Task.ConfigureAwait(false))?.Throw();
     }
 
-    /// <summary>Sets clock, network and log, after the application's registrations so that they win.</summary>
+    /// <summary>Sets clock, network, disk and log, after the application's registrations so that they win.</summary>
     private void AddSurroundings(HostApplicationBuilder builder, HostPlan plan)
     {
-        HostPlatform platform = new(_clock, plan.Random, _world.Threads);
+        HostPlatform platform = new(_clock, plan.Random, _disk, _world.Threads);
         builder.Logging.AddProvider(_loggers);
         builder.Services.RemoveAll<TimeProvider>().AddSingleton<TimeProvider>(_clock);
         builder.Services.RemoveAll<IHostLifetime>().AddSingleton<IHostLifetime, NoLifetime>();
@@ -192,6 +195,7 @@ internal sealed class HostProcess
         _loggers.Mute();
         _sleep.Exit();
         _network.End(PeerSignal.Reset);
+        _disk.End();
         if (failure is not null && _stopsItself && !HasDied)
         {
             // No call of the scenario waits for this stop.

@@ -64,6 +64,7 @@ public sealed class NodeStarter : IAsyncDisposable
     /// <returns>The running node.</returns>
     /// <exception cref="NodeOptionsException">The options are not valid.</exception>
     /// <exception cref="TransportException">The address is in use or not available.</exception>
+    /// <exception cref="Values.DataFolderException">The data folder cannot be used.</exception>
     /// <exception cref="JoinFailedException">No seed node answered in time.</exception>
     /// <exception cref="OperationCanceledException"><paramref name="cancellationToken"/> was cancelled.</exception>
     /// <exception cref="ObjectDisposedException">The container was disposed.</exception>

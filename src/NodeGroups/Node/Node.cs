@@ -116,6 +116,7 @@ public sealed class Node : INode, INodeParts
     /// reported.</returns>
     /// <exception cref="NodeOptionsException">The options are not valid.</exception>
     /// <exception cref="TransportException">The address is in use or not available.</exception>
+    /// <exception cref="DataFolderException">The data folder cannot be used.</exception>
     /// <exception cref="JoinFailedException">No seed node answered within <see cref="NodeOptions.JoinTimeout"/>, or
     /// there were too few members.</exception>
     /// <exception cref="OperationCanceledException"><paramref name="cancellationToken"/> was cancelled. If the node was

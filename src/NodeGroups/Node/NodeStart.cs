@@ -1,11 +1,13 @@
 using Microsoft.Extensions.Logging;
 using NodeGroups.Protocol;
 using NodeGroups.Runtime;
+using NodeGroups.Storage;
 using NodeGroups.Transport;
 
 namespace NodeGroups;
 
-/// <summary>Starts a node: opens its transport, creates its parts, and waits until it has joined.</summary>
+/// <summary>Starts a node: opens its data folder and its transport, creates its parts, and waits until it has
+/// joined.</summary>
 internal static class NodeStart
 {
     private static readonly TimeSpan s_answerLimit = TimeSpan.FromSeconds(1);
@@ -30,6 +32,32 @@ internal static class NodeStart
         }
 
         (options.Security, options.Advertise) = (security, advertise);
+
+        // Before the transport: a second process on the folder must fail before any other node has seen it.
+        FolderStore? store = string.IsNullOrWhiteSpace(options.DataFolder) ? null : await FolderStore.OpenAsync(
+            plan.Platform.Disk, options.DataFolder, options.ClusterId, time, loggers.CreateLogger(LogCategories.Values))
+            .ConfigureAwait(false);
+        try
+        {
+            return await StartAsync(options, plan, id, time, loggers, store, cancellationToken).ConfigureAwait(false);
+        }
+        catch when (store is not null)
+        {
+            await store.DisposeAsync().ConfigureAwait(false);
+            await loggers.FlushAsync().ConfigureAwait(false);
+            throw;
+        }
+    }
+
+    private static async ValueTask<Node> StartAsync(
+        NodeOptions options,
+        StartPlan plan,
+        NodeId id,
+        NodeTime time,
+        NodeLoggerFactory loggers,
+        FolderStore? store,
+        CancellationToken cancellationToken)
+    {
         Node? node = null;
         SeedFinder? seeds = null;
         ITransport transport = await (options.TransportFactory ?? TcpTransportFactory.Instance).OpenAsync(
@@ -52,7 +80,7 @@ internal static class NodeStart
         try
         {
             MachineSettings settings = CreateSettings(options, plan, time, id, transport.LocalAddress);
-            node = new Node(options, time, loggers, transport, settings, store: null);
+            node = new Node(options, time, loggers, transport, settings, store);
             seeds = new SeedFinder(options, transport is TcpTransport ? plan.Resolver : null, node.Context.Logger);
             await JoinAsync(node, options, plan, seeds, cancellationToken).ConfigureAwait(false);
             await node.FlushLogAsync().ConfigureAwait(false);

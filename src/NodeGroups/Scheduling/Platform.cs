@@ -1,6 +1,6 @@
 namespace NodeGroups.Runtime;
 
-/// <summary>What a node takes from its process: the clock, chance, threads and figures. Thread-safe.</summary>
+/// <summary>What a node takes from its process: the clock, chance, threads, files and figures. Thread-safe.</summary>
 /// <remarks>In production all nodes share <see cref="ProcessPlatform"/>. Each host of a test cluster has its own, so
 /// that the same code runs in both and never asks whether it is simulated.</remarks>
 /// <param name="clock">A clock that runs by itself, never fails and never goes back.</param>
@@ -17,6 +17,9 @@ internal abstract class Platform(TimeProvider clock)
     /// <summary>Gets whether queues have a <see cref="WorkWatch"/>, without which their commands do not
     /// gather.</summary>
     public abstract bool WatchesWorkers { get; }
+
+    /// <summary>Gets the disk of the data folder.</summary>
+    public abstract IDisk Disk { get; }
 
     /// <summary>Starts code that may block for long, outside the caller's execution context.</summary>
     /// <exception cref="OutOfMemoryException">The system has no free thread.</exception>

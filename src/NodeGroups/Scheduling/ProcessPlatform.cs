@@ -17,6 +17,8 @@ internal sealed class ProcessPlatform : Platform
 
     public override bool WatchesWorkers => PoolWatch is not null;
 
+    public override IDisk Disk => ProcessDisk.Instance;
+
     public override void StartThread(string name, Action code) =>
         new Thread(code.Invoke) { IsBackground = true, Name = name }.UnsafeStart();
 

@@ -102,6 +102,12 @@ public sealed partial class NodeOptions
         init => _tags = value;
     }
 
+    /// <summary>Gets or sets the folder in which the node stores the shared values of its groups, so that they survive
+    /// a restart of all nodes.</summary>
+    /// <value>Null by default: values are only in memory. A missing folder is created.</value>
+    /// <remarks>Each node needs a folder of its own, on a local disk. Not every node needs one.</remarks>
+    public string? DataFolder { get; set; }
+
     /// <summary>Gets or sets the cluster's name. Nodes with different names refuse each other.</summary>
     /// <value><c>default</c> by default. See <see cref="NameRules"/>.</value>
     public string ClusterId { get; set; } = "default";

@@ -1,0 +1,27 @@
+namespace NodeGroups.Values;
+
+/// <summary>A node cannot start with its <see cref="NodeOptions.DataFolder"/>: the folder is in use, cannot be read or
+/// written, belongs to another cluster, or has a later format. The stored values are unchanged.</summary>
+public sealed class DataFolderException : IOException
+{
+    /// <summary>Creates the exception with a general message.</summary>
+    public DataFolderException()
+        : base("The data folder cannot be used.")
+    {
+    }
+
+    /// <summary>Creates the exception.</summary>
+    /// <param name="message">The folder, its problem and the remedy.</param>
+    public DataFolderException(string message)
+        : base(message)
+    {
+    }
+
+    /// <summary>Creates the exception with a cause.</summary>
+    /// <param name="message">The folder, its problem and the remedy.</param>
+    /// <param name="innerException">The cause.</param>
+    public DataFolderException(string message, Exception? innerException)
+        : base(message, innerException)
+    {
+    }
+}

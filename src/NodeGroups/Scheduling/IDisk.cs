@@ -1,0 +1,36 @@
+namespace NodeGroups.Runtime;
+
+/// <summary>The files of a machine, as far as a data folder needs them. Thread-safe.</summary>
+/// <remarks>Paths are absolute. Members may block, and throw what the system's file operations throw. Nothing renames a
+/// file: .NET cannot flush a folder, so a power failure could take the new name back.</remarks>
+internal interface IDisk
+{
+    /// <summary>Creates a folder for its owner only, unless it exists.</summary>
+    void CreateFolder(string path);
+
+    /// <summary>Returns the names of a folder's files, in any order.</summary>
+    IReadOnlyList<string> ListFiles(string folder);
+
+    /// <summary>Locks a file until the result is disposed or the process ends. A missing file is created.</summary>
+    /// <returns>The lock; null if the file is locked already, also by this process.</returns>
+    IDisposable? TryLock(string path);
+
+    /// <summary>Opens a file to read and write. A missing file is created for its owner only.</summary>
+    IDiskFile Open(string path);
+
+    void Delete(string path);
+}
+
+/// <summary>An open file. A change that has completed survives a power failure. Not thread-safe.</summary>
+internal interface IDiskFile : IDisposable
+{
+    long Length { get; }
+
+    /// <returns>The number of bytes read; 0 at the end.</returns>
+    int Read(Span<byte> buffer, long offset);
+
+    /// <summary>Writes bytes. If this fails or the process ends, the file may have some of them.</summary>
+    ValueTask WriteAsync(ReadOnlyMemory<byte> bytes, long offset);
+
+    ValueTask TruncateAsync(long length);
+}

@@ -1,0 +1,141 @@
+using System.Buffers;
+using NodeGroups.Runtime;
+
+namespace NodeGroups.Storage;
+
+/// <summary>Reads the lines of a file, and tells an interrupted write from damage.</summary>
+internal sealed class FileScan
+{
+    /// <summary>The size from which a line is damaged. An entry needs at most a fifth of it.</summary>
+    public const int LineBytes = 1024 * 1024;
+
+    private static readonly SearchValues<byte> s_digits = SearchValues.Create("0123456789abcdef"u8);
+
+    private readonly Action<StoredLine> _take;
+    private long _lines;
+    private bool _hasHeader;
+
+    private FileScan(Action<StoredLine> take) => _take = take;
+
+    /// <summary>Gets the size of the file without a line that is cut off.</summary>
+    public long Length { get; private set; }
+
+    /// <summary>Gets the size of a last line whose write was interrupted.</summary>
+    public long CutBytes { get; private set; }
+
+    /// <summary>Gets whether the first <see cref="Length"/> bytes end within a line.</summary>
+    public bool LacksLineFeed { get; private set; }
+
+    /// <summary>Gets whether the file has more than a header.</summary>
+    public bool HasContent { get; private set; }
+
+    public long DamagedLines { get; private set; }
+
+    /// <summary>Gets the number of the first damaged line, from 1.</summary>
+    public long FirstDamagedLine { get; private set; }
+
+    /// <param name="file">The file.</param>
+    /// <param name="take">Receives each line that is not damaged.</param>
+    public static FileScan Run(IDiskFile file, Action<StoredLine> take)
+    {
+        FileScan scan = new(take);
+        scan.Read(file);
+        if (!scan._hasHeader && !scan.HasContent)
+        {
+            // Only white space is left, in whose place a header is written.
+            (scan.Length, scan.LacksLineFeed) = (0, false);
+        }
+        else if (!scan._hasHeader && scan.DamagedLines == 0)
+        {
+            (scan.DamagedLines, scan.FirstDamagedLine) = (1, 1);
+        }
+
+        return scan;
+    }
+
+    /// <summary>Removes what editors and git add: a byte order mark, a carriage return, spaces.</summary>
+    private static ReadOnlySpan<byte> Trim(ReadOnlySpan<byte> line) =>
+        (line.StartsWith("\ufeff"u8) ? line["\ufeff"u8.Length..] : line).Trim(" \t\r"u8);
+
+    /// <summary>Returns whether bytes can be the start of one line. Zeros cannot, nor lines whose line feeds have
+    /// become carriage returns.</summary>
+    private static bool IsStartOfLine(ReadOnlySpan<byte> bytes) =>
+        !bytes[..Math.Min(bytes.Length, 8)].ContainsAnyExcept(s_digits)
+        && " {\""u8.StartsWith(bytes[Math.Min(bytes.Length, 8)..Math.Min(bytes.Length, 11)])
+        && !bytes.Contains((byte)0) && bytes.IndexOf("}\r"u8) < 0;
+
+    private void Read(IDiskFile file)
+    {
+        byte[] buffer = new byte[Math.Min(file.Length + 1, LineBytes)];
+        int filled = 0;
+        bool isTooLong = false;
+        for (int read; (read = file.Read(buffer.AsSpan(filled), Length)) > 0; Length += read)
+        {
+            Span<byte> rest = buffer.AsSpan(0, filled + read);
+            for (int end; (end = rest.IndexOf((byte)'\n')) >= 0; rest = rest[(end + 1)..])
+            {
+                ReadLine(rest[..end], isTooLong);
+                isTooLong = false;
+            }
+
+            isTooLong |= rest.Length == buffer.Length;
+            filled = isTooLong ? 0 : rest.Length;
+            rest[..filled].CopyTo(buffer);
+        }
+
+        if (filled > 0 || isTooLong)
+        {
+            ReadUnfinished(buffer.AsSpan(0, filled), isTooLong);
+        }
+    }
+
+    private void ReadLine(ReadOnlySpan<byte> bytes, bool isTooLong)
+    {
+        _lines++;
+        if (!isTooLong && LineParser.Parse(Trim(bytes)) is { } line)
+        {
+            Take(line);
+        }
+        else if (isTooLong || !Trim(bytes).IsEmpty)
+        {
+            OnDamaged();
+        }
+    }
+
+    /// <summary>Reads what follows the last line feed.</summary>
+    private void ReadUnfinished(ReadOnlySpan<byte> bytes, bool isTooLong)
+    {
+        LacksLineFeed = true;
+        if (isTooLong || !IsStartOfLine(bytes) || LineParser.Parse(Trim(bytes)) is not null)
+        {
+            ReadLine(bytes, isTooLong);
+        }
+        else if (LineParser.Parse(bytes[..^1]) is { } line)
+        {
+            // The line was complete and may be confirmed: its line feed is damaged.
+            _lines++;
+            Take(line);
+            OnDamaged();
+        }
+        else
+        {
+            (Length, CutBytes, LacksLineFeed) = (Length - bytes.Length, bytes.Length, false);
+        }
+    }
+
+    private void Take(StoredLine line)
+    {
+        _hasHeader |= line is HeaderLine;
+        HasContent |= line is not HeaderLine;
+        _take(line);
+    }
+
+    private void OnDamaged()
+    {
+        HasContent = true;
+        if (DamagedLines++ == 0)
+        {
+            FirstDamagedLine = _lines;
+        }
+    }
+}

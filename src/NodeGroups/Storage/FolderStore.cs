@@ -1,0 +1,275 @@
+using Microsoft.Extensions.Logging;
+using NodeGroups.Runtime;
+using NodeGroups.Values;
+
+namespace NodeGroups.Storage;
+
+/// <summary>Keeps entries in a data folder. It writes one batch at a time, on the thread pool; what comes meanwhile
+/// forms the next. Thread-safe.</summary>
+internal sealed class FolderStore : IValueStore
+{
+    private static readonly TimeSpan s_retryInterval = TimeSpan.FromSeconds(10);
+    private static readonly Task<bool> s_stored = Task.FromResult(true);
+    private static readonly Task<bool> s_notStored = Task.FromResult(false);
+
+    private readonly Lock _lock = new();
+    private readonly OpenFolder _folder;
+    private readonly StoredState _state;
+    private readonly StoreLimits _limits;
+    private readonly ILogger _logger;
+    private readonly ITimer _retry;
+
+    /// <summary>Those who wait for a batch that has not started.</summary>
+    private TaskCompletionSource<bool>? _waiting;
+
+    /// <summary>The loop that writes, which alone uses the files; null while there is nothing to write.</summary>
+    private Task? _writing;
+    private Task? _closing;
+    private bool _needsCopy;
+    private bool _needsSwitch;
+    private volatile string? _problem;
+
+    private FolderStore(OpenFolder folder, StoredState state, StoreLimits limits, TimeProvider time, ILogger logger)
+    {
+        (_folder, _state, _limits, _logger) = (folder, state, limits, logger);
+        (_needsCopy, _needsSwitch) = (folder.IsDamaged, folder.IsDamaged || folder.Files.IsSwitching);
+        _retry = time.CreateTimer(_ => Retry(), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
+    }
+
+    public string? Problem => _problem;
+
+    public int Unstored
+    {
+        get
+        {
+            lock (_lock)
+            {
+                return _state.UnwrittenCount;
+            }
+        }
+    }
+
+    private bool IsSwitchDue => _needsSwitch || _state.HasOutdatedLines
+        || (_folder.Files.Length > _limits.SwitchBytes && _folder.Files.Length > 2 * _state.Bytes);
+
+    /// <summary>Reads a folder, and repairs what an earlier process has left. A full disk is a
+    /// <see cref="Problem"/>, and no reason not to start.</summary>
+    /// <exception cref="DataFolderException">The node cannot use the folder.</exception>
+    public static Task<FolderStore> OpenAsync(
+        IDisk disk, string path, string cluster, TimeProvider time, ILogger logger, StoreLimits? limits = null) =>
+        Background.Run(async () =>
+        {
+            limits ??= new StoreLimits();
+            StoredState state = new(limits);
+            OpenFolder folder = new(disk, path, cluster, state.Load, logger);
+            FolderStore store = new(folder, state, limits, time, logger);
+            StorageLog.Opened(logger, folder.Name, state.Count);
+            await store.RequestBatch().ConfigureAwait(false);
+            return store;
+        });
+
+    public StoredValues Read(GroupName group)
+    {
+        lock (_lock)
+        {
+            return _state.Read(group);
+        }
+    }
+
+    public Task<bool> AppendAsync(GroupName group, IReadOnlyList<ValueEntry> entries, ulong forgotten)
+    {
+        lock (_lock)
+        {
+            if (_closing is not null)
+            {
+                return s_notStored;
+            }
+
+            _state.Add(group, entries, forgotten);
+            return _problem is not null ? s_notStored : _state.IsWritten ? s_stored : RequestBatch();
+        }
+    }
+
+    public void Discard(GroupName group)
+    {
+        lock (_lock)
+        {
+            _needsCopy |= _state.Discard(group);
+            if (_closing is null && _problem is null)
+            {
+                _ = RequestBatch();
+            }
+        }
+    }
+
+    /// <summary>Writes what is left, also to a disk that has failed before, and releases the folder.</summary>
+    public ValueTask DisposeAsync()
+    {
+        lock (_lock)
+        {
+            if (_closing is null)
+            {
+                _retry.Dispose();
+                if (_problem is not null || !_state.IsWritten)
+                {
+                    _ = RequestBatch();
+                }
+
+                Task writing = _writing ?? Task.CompletedTask;
+                _closing = Background.Run(() => CloseAsync(writing));
+            }
+
+            return new ValueTask(_closing);
+        }
+    }
+
+    private async Task CloseAsync(Task writing)
+    {
+        using (_folder)
+        {
+            await writing.ConfigureAwait(false);
+        }
+
+        if (Unstored is > 0 and int count)
+        {
+            StorageLog.ClosedBehind(_logger, _folder.Name, count);
+        }
+    }
+
+    private void Retry()
+    {
+        lock (_lock)
+        {
+            if (_closing is null)
+            {
+                _ = RequestBatch();
+            }
+        }
+    }
+
+    /// <returns>Whether all that the state has now is written.</returns>
+    private Task<bool> RequestBatch()
+    {
+        lock (_lock)
+        {
+            _waiting ??= new TaskCompletionSource<bool>(TaskCreationOptions.RunContinuationsAsynchronously);
+            _writing ??= Background.Run(WriteAllAsync);
+            return _waiting.Task;
+        }
+    }
+
+    private async Task WriteAllAsync()
+    {
+        while (TakeWork() is { } work)
+        {
+            try
+            {
+                await WriteAsync(work).ConfigureAwait(false);
+                OnWritten(work);
+            }
+            catch (Exception exception)
+            {
+                // Any kind: .NET reports a file that is too large for its file system as a wrong argument.
+                OnFailed(work, exception.Message);
+            }
+        }
+    }
+
+    private Work? TakeWork()
+    {
+        lock (_lock)
+        {
+            if (_waiting is null && (_problem is not null || _closing is not null || !IsSwitchDue))
+            {
+                _writing = null;
+                return null;
+            }
+
+            if (_needsCopy)
+            {
+                _state.OnCopying();
+            }
+
+            bool isSwitch = IsSwitchDue;
+            Batch? batch = _state.Bytes <= _limits.StateBytes ? _state.CreateBatch(isSwitch) : null;
+
+            // Those who wait need the omitted groups, too, which come with the next batch.
+            Work work = new(batch, isSwitch, _needsCopy, batch is { Omitted.Count: > 0 } ? null : _waiting);
+            _waiting = work.Waiting is null ? _waiting : null;
+            _needsCopy = false;
+            return work;
+        }
+    }
+
+    private async Task WriteAsync(Work work)
+    {
+        if (work.Batch is not { Lines: { } lines })
+        {
+            throw new IOException(
+                $"The values of all groups need more than {_limits.StateBytes >> 20} MiB. Remove some.");
+        }
+
+        if (work.NeedsCopy)
+        {
+            string copies = await _folder.Aside.CopyAsync().ConfigureAwait(false);
+            work.NeedsCopy = false;
+            StorageLog.CopiedAside(_logger, PrintableText.From(copies));
+        }
+
+        await (work.IsSwitch ? _folder.Files.SwitchAsync(lines) : _folder.Files.AppendAsync(lines))
+            .ConfigureAwait(false);
+    }
+
+    private void OnWritten(Work work)
+    {
+        lock (_lock)
+        {
+            _state.OnWritten(work.Batch!);
+            _needsSwitch = false;
+            if (_problem is not null)
+            {
+                _problem = null;
+                StorageLog.WritesAgain(_logger, _folder.Name);
+
+                // What came during this batch has not requested one.
+                _ = RequestBatch();
+            }
+
+            work.Waiting?.SetResult(true);
+        }
+    }
+
+    private void OnFailed(Work work, string reason)
+    {
+        lock (_lock)
+        {
+            reason = PrintableText.From(reason);
+            if (_problem is null)
+            {
+                StorageLog.CannotWrite(_logger, _folder.Name, reason);
+            }
+
+            // After a failed write, the system may have dropped more than it, so all is written anew.
+            (_problem, _needsSwitch) = (reason, true);
+            _needsCopy |= work.NeedsCopy;
+            if (_closing is null)
+            {
+                _retry.Change(s_retryInterval, Timeout.InfiniteTimeSpan);
+            }
+
+            work.Waiting?.SetResult(false);
+            _waiting?.SetResult(false);
+            _waiting = null;
+        }
+    }
+
+    /// <summary>One round of the loop that writes.</summary>
+    /// <param name="Batch">The lines; null if the state is too large.</param>
+    /// <param name="IsSwitch">Whether they replace those of the files.</param>
+    /// <param name="NeedsCopy">Whether the files are still to be copied aside first.</param>
+    /// <param name="Waiting">Those who wait for this round.</param>
+    private sealed record Work(Batch? Batch, bool IsSwitch, bool NeedsCopy, TaskCompletionSource<bool>? Waiting)
+    {
+        public bool NeedsCopy { get; set; } = NeedsCopy;
+    }
+}

@@ -1,0 +1,131 @@
+using System.Runtime.CompilerServices;
+using System.Text.Json;
+
+namespace NodeGroups.Storage;
+
+/// <summary>The fields that this version knows. Those of an entry come first.</summary>
+internal enum LineField
+{
+    Group,
+    Map,
+    Key,
+    Stamp,
+    Writer,
+    Value,
+    Forgotten,
+    Format,
+    Version,
+    Cluster,
+    Unknown,
+}
+
+/// <summary>Finds the fields in the JSON of a line, in whatever order they stand.</summary>
+internal ref struct LineFields
+{
+    private static readonly byte[][] s_names =
+    [
+        [.. "group"u8], [.. "map"u8], [.. "key"u8], [.. "stamp"u8], [.. "writer"u8], [.. "value"u8],
+        [.. "forgotten"u8], [.. "format"u8], [.. "version"u8], [.. "cluster"u8],
+    ];
+
+    private readonly ReadOnlySpan<byte> _json;
+    private readonly List<byte>? _beyondEntry;
+    private Places _values;
+
+    /// <param name="json">An object, from its first brace to its last.</param>
+    /// <exception cref="JsonException">It is not JSON.</exception>
+    public LineFields(ReadOnlySpan<byte> json)
+    {
+        _json = json;
+        Utf8JsonReader reader = new(json);
+        reader.Read();
+        for (int start = 1; reader.Read() && reader.TokenType == JsonTokenType.PropertyName; Count++)
+        {
+            LineField field = Identify(ref reader);
+            reader.Read();
+            int valueStart = (int)reader.TokenStartIndex;
+            reader.Skip();
+            int valueEnd = (int)reader.BytesConsumed;
+            int end = valueEnd + json[valueEnd..].IndexOfAny(",}"u8);
+            if (end < valueEnd)
+            {
+                throw new JsonException();
+            }
+
+            if (field > LineField.Value)
+            {
+                // With their white space: members compare entries by a hash of these bytes.
+                (_beyondEntry ??= []).Add(_beyondEntry.Count == 0 ? (byte)'{' : (byte)',');
+                _beyondEntry.AddRange(json[start..end]);
+            }
+            else
+            {
+                IsAmbiguous |= Has(field);
+            }
+
+            _values[(int)field] = valueStart..valueEnd;
+            start = end + 1;
+        }
+
+        // It throws if anything follows the object.
+        reader.Read();
+    }
+
+    public int Count { get; }
+
+    /// <summary>Gets whether a field of an entry is there twice.</summary>
+    public bool IsAmbiguous { get; }
+
+    /// <summary>Gets the fields that are not those of an entry, as an object; null for none.</summary>
+    public readonly byte[]? BeyondEntry => _beyondEntry is null ? null : [.. _beyondEntry, (byte)'}'];
+
+    public readonly bool Has(LineField field) => !Raw(field).IsEmpty;
+
+    /// <summary>Returns a field's JSON; empty if there is none.</summary>
+    public readonly ReadOnlySpan<byte> Raw(LineField field) => _json[_values[(int)field]];
+
+    /// <summary>Returns a field's text; null if it is missing or no text.</summary>
+    /// <exception cref="InvalidOperationException">It has half of a surrogate pair.</exception>
+    public readonly string? ReadText(LineField field)
+    {
+        Utf8JsonReader reader = new(Raw(field));
+        return Raw(field) is [(byte)'"', ..] && reader.Read() ? reader.GetString() : null;
+    }
+
+    /// <inheritdoc cref="ReadText"/>
+    public readonly byte[]? ReadUtf8(LineField field)
+    {
+        Utf8JsonReader reader = new(Raw(field));
+        if (Raw(field) is not [(byte)'"', ..] || !reader.Read())
+        {
+            return null;
+        }
+
+        byte[] text = new byte[reader.ValueSpan.Length];
+        Array.Resize(ref text, reader.CopyString(text));
+        return text;
+    }
+
+    private static LineField Identify(ref Utf8JsonReader reader)
+    {
+        // Only ASCII can be part of a known name, and to compare half of a surrogate pair would throw.
+        if (reader.ValueIsEscaped && reader.ValueSpan.Count("\\u"u8) > reader.ValueSpan.Count("\\u00"u8))
+        {
+            return LineField.Unknown;
+        }
+
+        LineField field = 0;
+        while (field < LineField.Unknown && !reader.ValueTextEquals(s_names[(int)field]))
+        {
+            field++;
+        }
+
+        return field;
+    }
+
+    [InlineArray((int)LineField.Unknown + 1)]
+    private struct Places
+    {
+        private Range _first;
+    }
+}

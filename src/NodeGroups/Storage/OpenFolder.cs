@@ -1,0 +1,159 @@
+using Microsoft.Extensions.Logging;
+using NodeGroups.Runtime;
+using NodeGroups.Values;
+
+namespace NodeGroups.Storage;
+
+/// <summary>A data folder that this node has locked, checked and read. Disposing releases it.</summary>
+internal sealed class OpenFolder : IDisposable
+{
+    private static readonly string[] s_names = ["values-a", "values-b"];
+
+    private readonly IDisk _disk;
+    private readonly string _path;
+    private readonly ILogger _logger;
+    private readonly Stack<IDisposable> _handles = [];
+    private HeaderLine? _header;
+
+    /// <summary>Opens a folder, and creates what is missing. It writes no line.</summary>
+    /// <param name="disk">The disk.</param>
+    /// <param name="path">The folder's path.</param>
+    /// <param name="cluster">The id of the node's cluster.</param>
+    /// <param name="take">Receives the lines of both files, but for headers and damaged ones.</param>
+    /// <param name="logger">The log.</param>
+    /// <exception cref="DataFolderException">The node cannot use the folder.</exception>
+    public OpenFolder(IDisk disk, string path, string cluster, Action<StoredLine> take, ILogger logger)
+    {
+        (_disk, _path, _logger) = (disk, path, logger);
+        try
+        {
+            _path = Path.GetFullPath(path);
+            Lock();
+            (string Name, IDiskFile File, FileScan Scan)[] files = ReadFiles(cluster, take);
+            HeaderLine header = _header ?? HeaderLine.Of(cluster);
+            Files = new FilePair(new(files[0].File, files[0].Scan, header), new(files[1].File, files[1].Scan, header));
+            Aside = new AsideFolder(
+                disk, Path.Combine(_path, "aside"), [.. files.Select(static one => (one.Name, one.File))]);
+            IsDamaged = files.Any(static one => one.Scan.DamagedLines > 0);
+        }
+        catch (Exception exception)
+        {
+            Dispose();
+            if (exception is (IOException and not DataFolderException) or UnauthorizedAccessException
+                or ArgumentException or NotSupportedException)
+            {
+                throw Refuse(
+                    "cannot be opened. Set DataFolder to a folder on a local disk in which this process's user can "
+                    + $"read and write: {exception.Message}",
+                    exception);
+            }
+
+            throw;
+        }
+    }
+
+    /// <summary>Gets the folder's path, for people.</summary>
+    public string Name => PrintableText.From(_path);
+
+    public FilePair Files { get; }
+
+    public AsideFolder Aside { get; }
+
+    /// <summary>Gets whether a file had a damaged line.</summary>
+    public bool IsDamaged { get; }
+
+    /// <summary>Closes the files, and last the lock.</summary>
+    public void Dispose()
+    {
+        while (_handles.TryPop(out IDisposable? handle))
+        {
+            handle.Dispose();
+        }
+    }
+
+    private void Lock()
+    {
+        _disk.CreateFolder(_path);
+        string path = Path.Combine(_path, "lock");
+        _handles.Push(_disk.TryLock(path) ?? throw Refuse(
+            "is in use by another node. Stop that node, or give each node a folder of its own."));
+
+        // .NET ignores a lock that the file system does not support.
+        using IDisposable? second = _disk.TryLock(path);
+        if (second is not null)
+        {
+            StorageLog.NotLocked(_logger, Name);
+        }
+    }
+
+    private (string Name, IDiskFile File, FileScan Scan)[] ReadFiles(string cluster, Action<StoredLine> take)
+    {
+        // A missing file is created only when the other has shown that the folder is this node's to change.
+        IReadOnlyList<string> present = _disk.ListFiles(_path);
+        List<(string Name, IDiskFile File, FileScan Scan)> files = [];
+        foreach (string name in s_names.OrderBy(name => !present.Contains(name)))
+        {
+            IDiskFile file = _disk.Open(Path.Combine(_path, name));
+            _handles.Push(file);
+            files.Add((name, file, FileScan.Run(file, Take)));
+        }
+
+        foreach ((string name, _, FileScan scan) in files)
+        {
+            Report(Path.Combine(Name, name), scan, isLost: !present.Contains(name) && files[0].Scan.Length > 0);
+        }
+
+        return [.. files];
+
+        void Take(StoredLine line)
+        {
+            if (line is HeaderLine header)
+            {
+                Check(header, cluster);
+            }
+            else
+            {
+                take(line);
+            }
+        }
+    }
+
+    private void Check(HeaderLine header, string cluster)
+    {
+        if (header.Cluster is null)
+        {
+            throw Refuse("has a later format than this version of NodeGroups can read. Start the version that wrote "
+                + "it, or use an empty folder, which the other members fill.");
+        }
+
+        if (header.Cluster != cluster)
+        {
+            throw Refuse($"belongs to the cluster '{header.Cluster}', and this node to '{cluster}'. Correct ClusterId, "
+                + "or use another folder.");
+        }
+
+        // If the headers differ, the longer one has the fields of a later version.
+        _header = header.Json.Length > (_header?.Json.Length ?? 0) ? header : _header;
+    }
+
+    private void Report(string file, FileScan scan, bool isLost)
+    {
+        if (isLost)
+        {
+            StorageLog.FileMissing(_logger, file);
+        }
+
+        if (scan.DamagedLines > 0)
+        {
+            StorageLog.Damaged(_logger, file, scan.DamagedLines, scan.FirstDamagedLine);
+        }
+
+        if (scan.CutBytes > 0)
+        {
+            StorageLog.CutOff(_logger, scan.CutBytes, file);
+        }
+    }
+
+    private DataFolderException Refuse(string problem, Exception? cause = null) =>
+        new(PrintableText.From($"The data folder {_path} {problem}"), cause);
+}

@@ -1,0 +1,131 @@
+using System.Text;
+using NodeGroups.Values;
+
+namespace NodeGroups.Storage;
+
+/// <summary>Lines that are written together.</summary>
+/// <param name="Lines">The lines.</param>
+/// <param name="Groups">The groups with their part of the lines.</param>
+/// <param name="Omitted">The groups that are left out, because the files have outdated lines of them.</param>
+internal sealed record Batch(
+    IReadOnlyList<StoredLine> Lines,
+    IReadOnlyList<(StoredGroup Group, List<StoredLine> Lines)> Groups,
+    IReadOnlyList<StoredGroup> Omitted);
+
+/// <summary>All that a data folder has, or is to get. Not thread-safe.</summary>
+internal sealed class StoredState(StoreLimits limits)
+{
+    /// <summary>How many times as many marks a group keeps in memory while they cannot be written.</summary>
+    private const int UnwrittenMarksFactor = 4;
+
+    private readonly SortedDictionary<GroupName, StoredGroup> _groups = [];
+    private readonly SortedSet<string> _laterLines = new(StringComparer.Ordinal);
+    private long _laterBytes;
+
+    public int Count => _groups.Values.Sum(static group => group.Count);
+
+    /// <summary>Gets the size of the lines, without headers and forgotten stamps.</summary>
+    public long Bytes => _laterBytes + _groups.Values.Sum(static group => group.Bytes);
+
+    public int UnwrittenCount => _groups.Values.Sum(static group => group.UnwrittenCount);
+
+    public bool IsWritten => _groups.Values.All(static group => group.IsWritten);
+
+    public bool HasOutdatedLines => _groups.Values.Any(static group => group.HasOutdatedLines);
+
+    /// <summary>Takes a line of the files.</summary>
+    public void Load(StoredLine line)
+    {
+        if (line is EntryLine entry)
+        {
+            GetOrAdd(entry.Group).Merge(entry.Entry, isWritten: true);
+        }
+        else if (line is ForgottenLine forgotten)
+        {
+            GetOrAdd(forgotten.Group).Forget(forgotten.Stamp);
+            GetOrAdd(forgotten.Group).OnWritten(line);
+        }
+
+        if ((line as LaterLine ?? (line as ForgottenLine)?.Later) is { } later && _laterLines.Add(later.Json))
+        {
+            _laterBytes += LineWriter.PrefixBytes + Encoding.UTF8.GetByteCount(later.Json) + 1;
+        }
+    }
+
+    public StoredValues Read(GroupName group) =>
+        _groups.GetValueOrDefault(group)?.Read() ?? new StoredValues([], Newest: 0, Forgotten: 0);
+
+    /// <summary>Takes entries that the files are to get.</summary>
+    public void Add(GroupName name, IReadOnlyList<ValueEntry> entries, ulong forgotten)
+    {
+        if (entries.Count == 0 && forgotten == 0)
+        {
+            return;
+        }
+
+        StoredGroup group = GetOrAdd(name);
+        foreach (ValueEntry entry in entries)
+        {
+            group.Merge(entry, isWritten: false);
+        }
+
+        group.Forget(forgotten);
+        group.DropMarks(UnwrittenMarksFactor * limits.Marks, keepsUnwritten: false);
+    }
+
+    /// <summary>Drops a group's entries.</summary>
+    /// <returns>Whether there were some that no copy of the files has.</returns>
+    public bool Discard(GroupName name)
+    {
+        bool needsCopy = _groups.GetValueOrDefault(name) is { IsAside: false };
+        _groups[name] = new StoredGroup(name) { HasOutdatedLines = true };
+        return needsCopy;
+    }
+
+    /// <summary>Records that the files will be copied before they change, so that one copy serves for many outdated
+    /// groups.</summary>
+    public void OnCopying()
+    {
+        foreach (StoredGroup group in _groups.Values)
+        {
+            group.IsAside = group.UnwrittenCount == 0;
+        }
+    }
+
+    /// <param name="isWhole">Whether the batch replaces the files' lines. It must if some are outdated.</param>
+    public Batch CreateBatch(bool isWhole)
+    {
+        (StoredGroup Group, List<StoredLine> Lines)[] groups =
+        [
+            .. _groups.Values.Where(group => !group.HasOutdatedLines && (isWhole || !group.IsWritten))
+                .Select(group => (group, group.ToLines(isWhole))),
+        ];
+        IEnumerable<StoredLine> later = isWhole ? _laterLines.Select(static json => new LaterLine(json)) : [];
+        return new Batch(
+            [.. groups.SelectMany(static part => part.Lines), .. later],
+            groups,
+            [.. _groups.Values.Where(static group => group.HasOutdatedLines)]);
+    }
+
+    public void OnWritten(Batch batch)
+    {
+        foreach ((StoredGroup group, List<StoredLine> lines) in batch.Groups)
+        {
+            lines.ForEach(group.OnWritten);
+        }
+
+        foreach (StoredGroup group in batch.Omitted)
+        {
+            group.HasOutdatedLines = false;
+        }
+
+        // Only now does one file have both the marks and their values, so that a switch drops them together.
+        foreach (StoredGroup group in _groups.Values)
+        {
+            group.DropMarks(limits.Marks, keepsUnwritten: true);
+        }
+    }
+
+    private StoredGroup GetOrAdd(GroupName name) =>
+        _groups.TryGetValue(name, out StoredGroup? group) ? group : _groups[name] = new StoredGroup(name);
+}
