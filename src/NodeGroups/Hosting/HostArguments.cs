@@ -23,6 +23,8 @@ internal static class HostArguments
           --create-key         prints a new cluster key, and nothing else; runs no node
           --seed HOST:PORT     a seed node to join through; may be repeated        (default none)
           --group NAME         a live group to join; may be repeated               (default none)
+          --tag NAME=VALUE     a tag that all members see; may be repeated         (default none)
+          --data-folder FOLDER  stores shared values, so that they survive a restart of all nodes (default none)
           --start ACTION[=TEXT]  a start action of this program, and its argument (default none)
           --join-timeout S     the time to join, in seconds                        (default 30)
           --minimum-members N  waits until N nodes see each other                  (default 1)
@@ -39,8 +41,8 @@ internal static class HostArguments
 
         When the node is ready, it prints one line: ready {"id":...,"name":...,"address":...,"processId":...}
         Exit codes: 0 stopped as requested, 1 failed, 2 invalid argument, 3 cannot listen, 4 cannot join, 5 start action
-        failed, 6 unknown start action, 137 killed. With --stdin watch, the node kills itself 4 s after the end of the
-        input if it is still running.
+        failed, 6 unknown start action, 7 cannot use the data folder, 137 killed. With --stdin watch, the node kills
+        itself 4 s after the end of the input if it is still running.
 
         """;
 
@@ -52,6 +54,7 @@ internal static class HostArguments
     private const string Config = "--config";
     private const string Seed = "--seed";
     private const string Group = "--group";
+    private const string Tag = "--tag";
     private const string Start = "--start";
 
     /// <summary>The arguments with their settings in the configuration.</summary>
@@ -65,6 +68,8 @@ internal static class HostArguments
         ["--key-file"] = HostSettings.KeyFile,
         [Seed] = HostSettings.Seeds,
         [Group] = HostSettings.Groups,
+        [Tag] = HostSettings.Tags,
+        ["--data-folder"] = HostSettings.DataFolder,
         [Start] = "startAction",
         ["--join-timeout"] = "joinTimeoutSeconds",
         ["--minimum-members"] = "minimumMembers",
@@ -154,7 +159,7 @@ internal static class HostArguments
             string name = parts[0];
             bool isFlag = name is "--allow-remote-stop" or "--allow-insecure-peers" or "--help" or "-h";
             string? problem =
-                name is not (Seed or Group) && given.Exists(one => one.Name == name) ? $"{name} is given twice."
+                name is not (Seed or Group or Tag) && given.Exists(one => one.Name == name) ? $"{name} is given twice."
                 : name == CreateKey ? $"{CreateKey} must be the only argument."
                 : isFlag && parts.Length == 2 ? $"{name} takes no value."
                 : s_settings.ContainsKey(name) ? null

@@ -103,9 +103,41 @@ internal sealed class HostConfig(byte[] text, string? folder)
                 continue;
             }
 
-            string given = ReadText(value, name);
-            bool isPath = name == HostSettings.KeyFile && !string.IsNullOrWhiteSpace(given);
-            settings.Add(name, isPath ? SettingText.ReadPath(given.Trim(), folder) : given, Locate(value, name));
+            if (name == HostSettings.Tags)
+            {
+                ReadTags(value, settings);
+                continue;
+            }
+
+            settings.Add(name, ResolvePath(name, ReadText(value, name)), Locate(value, name));
+        }
+    }
+
+    /// <summary>Lets a relative path start from the file's folder. Other settings stay as they are.</summary>
+    private string ResolvePath(string name, string given) =>
+        string.IsNullOrWhiteSpace(given) ? given
+        : name == HostSettings.KeyFile ? SettingText.ReadPath(given.Trim(), folder)
+        : name == HostSettings.DataFolder ? SettingText.ReadFolder(given.Trim(), folder)
+        : given;
+
+    private void ReadTags(JsonElement tags, HostSettings settings)
+    {
+        if (tags.ValueKind == JsonValueKind.String && string.IsNullOrWhiteSpace(tags.GetString()))
+        {
+            return;
+        }
+
+        if (tags.ValueKind != JsonValueKind.Object)
+        {
+            throw Bad(tags, HostSettings.Tags, """must be an object, for example {"role":"worker"}.""");
+        }
+
+        HashSet<string> seen = [];
+        foreach (JsonProperty tag in tags.EnumerateObject())
+        {
+            string path = $"{HostSettings.Tags}.{tag.Name}";
+            string name = seen.Add(tag.Name) ? tag.Name : throw Bad(tag.Value, path, "is given twice.");
+            settings.SetTag(name, ReadText(tag.Value, path));
         }
     }
 

@@ -21,6 +21,7 @@ internal static class HostEnvironment
         ["JoinTimeout"] = ["joinTimeoutSeconds"],
         ["MinimumMembers"] = ["minimumMembers"],
         ["ReadyFile"] = ["readyFile"],
+        ["DataFolder"] = [HostSettings.DataFolder],
         ["Processes:AllowRemoteStop"] = ["allowRemoteStop"],
         [AllowInsecurePeers] = ["allowInsecurePeers"],
     };
@@ -30,6 +31,7 @@ internal static class HostEnvironment
     [
         ("NODEGROUPS_CONFIG", "--config"), ("NODEGROUPS_CONFIG_FILE", "--config"),
         ("NODEGROUPS_GROUP", "--group"), ("NODEGROUPS_GROUPS", "--group"),
+        ("NODEGROUPS_TAG", "--tag"), ("NODEGROUPS_TAGS", "--tag"),
         ("NODEGROUPS_START", "--start"), ("NODEGROUPS_STDIN", "--stdin"),
     ];
 

@@ -10,6 +10,8 @@ internal sealed class HostSettings
     public const string Seeds = "seeds";
     public const string Groups = "groups";
     public const string KeyFile = "keyFile";
+    public const string DataFolder = "dataFolder";
+    public const string Tags = "tags";
 
     private const string NameRule = $"must have {NodeOptionsValidator.NameRule}";
     private const string HostRule = "is an IP address or a DNS name";
@@ -39,6 +41,8 @@ internal sealed class HostSettings
         ["minimumMembers"] = ($"is a whole number from 1 to {ProtocolLimits.Members}", static (host, text) =>
             host._options.MinimumMembers = ReadNumber(text, 1, ProtocolLimits.Members)),
         ["readyFile"] = ("is the name of a file", static (host, text) => host._options.ReadyFile = text),
+        [DataFolder] = ("is the name of a folder", static (host, text) => host._options.DataFolder = text),
+        [Tags] = ("is NAME=VALUE, for example role=worker", static (host, text) => host.ReadTag(text)),
         ["allowInsecurePeers"] = (FlagRule, static (host, text) =>
             host._options.AllowsInsecurePeers = SettingText.ReadFlag(text)),
         ["allowRemoteStop"] = (FlagRule, static (host, text) =>
@@ -58,8 +62,8 @@ internal sealed class HostSettings
     /// <summary>Gets the names of all settings.</summary>
     public static IReadOnlyCollection<string> Names => s_all.Keys;
 
-    /// <summary>Adds seed nodes or a group, or sets another setting in place of what was given before. As in an
-    /// application, white space around a text does not count, and an empty text sets nothing.</summary>
+    /// <summary>Adds seed nodes, a group or a tag, or sets another setting in place of what was given before. As in
+    /// an application, white space around a text does not count, and an empty text sets nothing.</summary>
     /// <param name="name">The setting's name in the configuration.</param>
     /// <param name="text">The text.</param>
     /// <param name="locate">Returns the argument, the variable or the place in the configuration, for an error.</param>
@@ -72,7 +76,7 @@ internal sealed class HostSettings
         }
         else if (given.Text.Length > 0 || name == "startArgument")
         {
-            _given.RemoveAll(one => one.Name == name && name != Groups);
+            _given.RemoveAll(one => one.Name == name && name is not (Groups or Tags));
             _given.Add(given);
         }
         else if (name == KeyFile)
@@ -84,6 +88,15 @@ internal sealed class HostSettings
     /// <summary>Adds a group with a strategy and a fan-out; null for the defaults.</summary>
     public void AddGroup(string name, string? strategy, string? fanout, Func<string> locate) =>
         _given.Add(new Given(Groups, name, locate, (host, text) => host.Join(text, strategy, fanout)));
+
+    /// <summary>Sets a tag at once, so that variables and arguments override it. An empty value sets nothing.</summary>
+    public void SetTag(string name, string value)
+    {
+        if (!string.IsNullOrWhiteSpace(value))
+        {
+            _options.Tags[name.Trim()] = value.Trim();
+        }
+    }
 
     public void Remove(string name) => _given.RemoveAll(one => one.Name == name);
 
@@ -134,6 +147,12 @@ internal sealed class HostSettings
         SettingText.Read<int>(text) is var number && number >= minimum && number <= maximum
             ? number
             : throw new FormatException();
+
+    private void ReadTag(string text)
+    {
+        string[] parts = text.Split('=', 2);
+        SetTag(parts[0], parts is [{ Length: > 0 }, string value] ? value : throw new FormatException());
+    }
 
     private void Join(string name, string? strategy, string? fanout)
     {

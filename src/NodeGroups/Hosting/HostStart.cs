@@ -1,6 +1,7 @@
 using Microsoft.Extensions.Logging.Abstractions;
 using NodeGroups.Runtime;
 using NodeGroups.Transport;
+using NodeGroups.Values;
 
 namespace NodeGroups.Processes;
 
@@ -93,6 +94,10 @@ internal static class HostStart
         catch (TransportException exception)
         {
             throw new HostStartException(NodeExitCode.AddressUnavailable, exception.Message, exception);
+        }
+        catch (DataFolderException exception)
+        {
+            throw new HostStartException(NodeExitCode.DataFolderUnavailable, exception.Message, exception);
         }
         catch (JoinFailedException exception)
         {

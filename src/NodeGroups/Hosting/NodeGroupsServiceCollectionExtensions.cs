@@ -112,6 +112,11 @@ public static class NodeGroupsServiceCollectionExtensions
             options.SeedsFile = SettingText.ReadPath(options.SeedsFile, options.ContentRoot);
         }
 
+        if (!string.IsNullOrWhiteSpace(options.DataFolder))
+        {
+            options.DataFolder = SettingText.ReadFolder(options.DataFolder, options.ContentRoot);
+        }
+
         if (!options.HasName)
         {
             options.Name = MachineName.For(Environment.MachineName, options.Listen);

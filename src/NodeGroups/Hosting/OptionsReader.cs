@@ -24,6 +24,7 @@ internal sealed class OptionsReader(NodeOptions options)
             ["JoinTimeout"] = static (options, text) => options.JoinTimeout = SettingText.ReadTime(text),
             ["SeedsFile"] = static (options, text) => options.SeedsFile = text,
             ["ReadyFile"] = static (options, text) => options.ReadyFile = text,
+            ["DataFolder"] = static (options, text) => options.DataFolder = text,
             ["MinimumMembers"] = static (options, text) => options.MinimumMembers = SettingText.Read<int>(text),
             ["RandomSeed"] = static (options, text) => options.RandomSeed = SettingText.Read<ulong>(text),
             ["HandlerConcurrencyLimit"] = static (options, text) =>
@@ -55,6 +56,8 @@ internal sealed class OptionsReader(NodeOptions options)
     private static readonly Dictionary<string, Part> s_parts = new(StringComparer.OrdinalIgnoreCase)
     {
         ["Seeds"] = new(static (options, section, _) => options.SeedsSection = section, static () => []),
+        ["Tags"] = new(
+            static (options, section, problems) => TagReader.Read(section, options.Tags, problems), static () => []),
         ["Security"] = new(
             static (options, section, _) => options.SecuritySection = section,
             static () => ConfiguredSecurity.Settings),
@@ -114,6 +117,7 @@ internal sealed class OptionsReader(NodeOptions options)
     public static bool IsSetting(string path) =>
         s_settings.ContainsKey(path) || s_parts.ContainsKey(path)
         || path.StartsWith("Security:", StringComparison.OrdinalIgnoreCase)
+        || path.StartsWith("Tags:", StringComparison.OrdinalIgnoreCase)
         || path.StartsWith("Processes:LaunchProfiles:", StringComparison.OrdinalIgnoreCase)
         || FindPaths().Contains(path, StringComparer.OrdinalIgnoreCase);
 

@@ -71,6 +71,11 @@ internal static class SettingText
             ? path
             : text;
 
+    /// <summary>Reads the path of a folder that the node writes to. A relative one starts from another folder, whatever
+    /// exists, so that each start finds the same.</summary>
+    /// <inheritdoc cref="ReadPath" path="/param"/>
+    public static string ReadFolder(string text, string? folder) => folder is null ? text : Path.Combine(folder, text);
+
     /// <summary>Reads true, false, 1 or 0.</summary>
     /// <exception cref="FormatException">The text is none of them.</exception>
     public static bool ReadFlag(string text) =>

@@ -27,6 +27,10 @@ public static class NodeExitCode
     /// another version of the library.</summary>
     public const int StartRefused = 6;
 
+    /// <summary>The data folder is in use, cannot be written, belongs to another cluster or has a later
+    /// format.</summary>
+    public const int DataFolderUnavailable = 7;
+
     /// <summary>The process was killed (Unix). A child also kills itself when it has not exited four seconds after its
     /// parent, and when processes that it started are still running then.</summary>
     public const int Killed = 137;
