@@ -32,7 +32,8 @@ internal static partial class StorageLog
     public static partial void NotLocked(ILogger logger, string folder);
 
     [LoggerMessage(1726, LogLevel.Warning,
-        "{File} is missing, and may have had values. Members supply them. If this is a backup, restore both files.")]
+        "{File} is missing or empty, and may have had values. Members supply them. If this is a backup, restore both "
+        + "files.")]
     public static partial void FileMissing(ILogger logger, string file);
 
     [LoggerMessage(1727, LogLevel.Warning,

@@ -98,9 +98,12 @@ internal sealed class OpenFolder : IDisposable
             files.Add((name, file, FileScan.Run(file, Take)));
         }
 
-        foreach ((string name, _, FileScan scan) in files)
+        foreach ((int i, (string name, IDiskFile file, FileScan scan)) in files.Index())
         {
-            Report(Path.Combine(Name, name), scan, isLost: !present.Contains(name) && files[0].Scan.Length > 0);
+            // A switch leaves a file without a header for a moment, but then the other has the entries.
+            FileScan other = files[1 - i].Scan;
+            bool isLost = file.Length == 0 && other.Length > 0 && (!present.Contains(name) || !other.HasContent);
+            Report(Path.Combine(Name, name), scan, isLost);
         }
 
         return [.. files];
