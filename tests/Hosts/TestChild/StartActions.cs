@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using NodeGroups;
+using NodeGroups.Values;
 
 namespace TestChild;
 
@@ -48,6 +49,7 @@ internal static class StartActions
                 using Process tool = Process.Start("cat");
                 await tool.WaitForExitAsync(cancellationToken);
             },
+            ["write-values"] = WriteValuesAsync,
             ["noise"] = MakeNoise,
             ["open-line"] = (_, _, _) =>
             {
@@ -81,6 +83,22 @@ internal static class StartActions
                     .Select(variable => $"{variable.Key}={variable.Value}"),
             ])));
         return ValueTask.CompletedTask;
+    }
+
+    /// <summary>Writes ever greater numbers to a few keys, and prints each that is stored. The values are so large that
+    /// the files switch often.</summary>
+    private static async ValueTask WriteValuesAsync(INode node, string? argument, CancellationToken cancellationToken)
+    {
+        ISharedValues<string> values =
+            await node.All.GetValuesAsync(ValueMap.Create<string>("numbers"), cancellationToken);
+        await Task.WhenAll(Enumerable.Range(0, 4).Select(async key =>
+        {
+            for (int number = 0; ; number++)
+            {
+                WriteResult result = await values.SetAsync($"{key}", $"{number,30_000}", cancellationToken);
+                Console.WriteLine(result.IsStored ? $"{key} {number}" : "not stored");
+            }
+        }));
     }
 
     /// <summary>Writes 100 MB to both streams without regard, then says so.</summary>
