@@ -5,6 +5,7 @@ using Deployment;
 using Microsoft.AspNetCore.Authentication;
 using Microsoft.AspNetCore.Diagnostics.HealthChecks;
 using NodeGroups;
+using NodeGroups.Values;
 
 // After an unhandled exception, .NET aborts by a signal that Linux drops for a container's process 1: it would crash or
 // hang. So the program always ends with an exit code.
@@ -45,13 +46,15 @@ catch (OperationCanceledException) when (stopping.IsCancellationRequested)
 {
     return NodeExitCode.Success; // stopped while the node joined
 }
-catch (Exception exception) when (exception is NodeOptionsException or TransportException or JoinFailedException)
+catch (Exception exception)
+    when (exception is NodeOptionsException or TransportException or DataFolderException or JoinFailedException)
 {
     Report($"error: {exception.Message}");
     return exception switch
     {
         NodeOptionsException => NodeExitCode.Usage,
         TransportException => NodeExitCode.AddressUnavailable,
+        DataFolderException => NodeExitCode.DataFolderUnavailable,
         _ => NodeExitCode.JoinFailed,
     };
 }

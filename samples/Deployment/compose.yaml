@@ -16,9 +16,12 @@ services:
       NodeGroups__Listen: 0.0.0.0:7400
       NodeGroups__Seeds: web:7400 # the name has the addresses of all three
       NodeGroups__MinimumMembers: 2
+      NodeGroups__DataFolder: /var/lib/orders # shared values survive a restart of all three
       NodeGroups__Security__Key: ${NODEGROUPS_KEY:?The first lines of compose.yaml make a key}
       OperatorPassword: ${OPERATOR_PASSWORD:-} # without one, the live page is closed
     ports:
       - 127.0.0.1:8080-8082:8080
+    volumes:
+      - /var/lib/orders # without a name, so that each replica has its own; after "down", they start empty
     restart: on-failure
     stop_grace_period: 40s # longer than the host's ShutdownTimeout

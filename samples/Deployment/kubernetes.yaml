@@ -49,7 +49,7 @@ spec:
       terminationGracePeriodSeconds: 45 # preStop, the host's ShutdownTimeout of 30 s, and 10 s more
       securityContext:
         runAsNonRoot: true
-        fsGroup: 1654 # the image's user, who has to read the key
+        fsGroup: 1654 # the image's user, who has to read the key and write the data
         seccompProfile:
           type: RuntimeDefault
       containers:
@@ -74,6 +74,8 @@ spec:
               value: "00:02:00"
             - name: NodeGroups__Security__KeyFile
               value: /run/secrets/nodegroups/key
+            - name: NodeGroups__DataFolder # shared values survive a restart of all pods
+              value: /var/lib/orders
           ports:
             - name: nodes
               containerPort: 7400
@@ -114,11 +116,21 @@ spec:
             - name: key
               mountPath: /run/secrets/nodegroups # the folder: a subPath would never see a new key
               readOnly: true
+            - name: data
+              mountPath: /var/lib/orders
       volumes:
         - name: key
           secret:
             secretName: orders-key
             defaultMode: 0440
+  volumeClaimTemplates: # each pod gets a volume of its own, and keeps it
+    - metadata:
+        name: data
+      spec:
+        accessModes: [ReadWriteOnce]
+        resources:
+          requests:
+            storage: 1Gi
 ---
 apiVersion: policy/v1
 kind: PodDisruptionBudget

@@ -71,6 +71,18 @@ public sealed class ComposeTests
     }
 
     [Test]
+    public void Every_node_should_have_a_volume_of_its_own_that_its_user_can_write()
+    {
+        string folder = (string)s_service["environment"]!["NodeGroups__DataFolder"]!;
+
+        using (Assert.EnterMultipleScope())
+        {
+            Assert.That((string)s_service["volumes"]!.AsArray().Single()!, Is.EqualTo(folder), "It has no name.");
+            Assert.That(Dockerfile.Image("RUN").Single(), Does.Contain(folder).And.Contain("$APP_UID"));
+        }
+    }
+
+    [Test]
     public void Program_should_not_be_process_1() => Assert.That((bool?)s_service["init"], Is.True);
 
     [Test]

@@ -94,6 +94,7 @@ public sealed class ImageTests
     [TestCase("--NodeGroups:JoinTimeout=00:00:00.2", NodeExitCode.JoinFailed)]
     [TestCase("--NodeGroups:Listen=SEED", NodeExitCode.AddressUnavailable)]
     [TestCase("--NodeGroups:Security:Key=", NodeExitCode.Usage)]
+    [TestCase("--NodeGroups:DataFolder=Deployment.dll", NodeExitCode.DataFolderUnavailable)]
     [TestCase("--contentRoot=missing", NodeExitCode.Failure)]
     public async Task Failed_start_should_end_with_an_exit_code(string argument, int exitCode)
     {

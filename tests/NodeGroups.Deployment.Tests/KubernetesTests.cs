@@ -16,6 +16,8 @@ public sealed class KubernetesTests
 
     private static V1Service Web => Sample.Manifest.OfType<V1Service>().Single(service => service != Headless);
 
+    private static V1VolumeMount KeyMount => Sample.Container.VolumeMounts.Single(mount => mount.Name == "key");
+
     [OneTimeSetUp]
     public void CreateKey() => File.WriteAllText(Path.Combine(s_keyFolder, "key"), ClusterSecurity.CreateKey());
 
@@ -113,7 +115,7 @@ public sealed class KubernetesTests
     [Test]
     public void Key_should_be_a_file_that_can_change_and_only_the_group_reads()
     {
-        V1VolumeMount mount = Sample.Container.VolumeMounts.Single();
+        V1VolumeMount mount = KeyMount;
         V1Volume volume = Pod.Volumes.Single();
         UnixFileMode mode = (UnixFileMode)volume.Secret.DefaultMode!.Value;
 
@@ -126,12 +128,22 @@ public sealed class KubernetesTests
         }
     }
 
+    [Test]
+    public async Task Every_pod_should_have_a_volume_of_its_own_for_its_data_folder()
+    {
+        string claim = Sample.Set.Spec.VolumeClaimTemplates.Single().Metadata.Name;
+
+        Assert.That(
+            (await ReadOptionsAsync()).DataFolder,
+            Is.EqualTo(Sample.Container.VolumeMounts.Single(mount => mount.Name == claim).MountPath));
+    }
+
     private static int PortNamed(string name) =>
         Sample.Container.Ports.Single(port => port.Name == name).ContainerPort;
 
     private static Task<NodeOptions> ReadOptionsAsync()
     {
-        string mounted = Sample.Container.VolumeMounts.Single().MountPath;
+        string mounted = KeyMount.MountPath;
         return Sample.ReadOptionsAsync(Sample.Container.Env.Select(variable => (
             variable.Name,
             variable.ValueFrom is null
