@@ -25,6 +25,9 @@ internal sealed class FolderStore : IValueStore
     /// <summary>The loop that writes, which alone uses the files; null while there is nothing to write.</summary>
     private Task? _writing;
     private Task? _closing;
+
+    /// <summary>The file's size after the last switch. Another one cannot help before the file has grown.</summary>
+    private long _switchedLength;
     private bool _needsCopy;
     private bool _needsSwitch;
     private volatile string? _problem;
@@ -50,7 +53,7 @@ internal sealed class FolderStore : IValueStore
     }
 
     private bool IsSwitchDue => _needsSwitch || _state.HasOutdatedLines
-        || (_folder.Files.Length > _limits.SwitchBytes && _folder.Files.Length > 2 * _state.Bytes);
+        || _folder.Files.Length > Math.Max(_switchedLength, Math.Max(_limits.SwitchBytes, 2 * _state.Bytes));
 
     /// <summary>Reads a folder, and repairs what an earlier process has left. A full disk is a
     /// <see cref="Problem"/>, and no reason not to start.</summary>
@@ -226,6 +229,7 @@ internal sealed class FolderStore : IValueStore
         {
             _state.OnWritten(work.Batch!);
             _needsSwitch = false;
+            _switchedLength = work.IsSwitch ? _folder.Files.Length : _switchedLength;
             if (_problem is not null)
             {
                 _problem = null;
