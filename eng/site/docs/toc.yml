@@ -16,6 +16,7 @@
 - href: values.md
 - href: shared-configuration.md
 - href: owners.md
+- href: data-folder.md
 - href: services.md
 - href: processes.md
 - href: testing.md
