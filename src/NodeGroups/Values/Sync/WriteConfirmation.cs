@@ -35,8 +35,9 @@ internal sealed class WriteConfirmation(ValuePeers peers, ValueCopy copy, ValueE
             _attempts.Add(new Attempt(StoreHereAsync(), CanCopy: false, CanStore: true));
         }
 
+        // A wait of less than a millisecond would return at once.
         bool isLate = false;
-        for (TimeSpan left = s_limit; left > TimeSpan.Zero; left = s_limit - time.GetElapsedTime(started))
+        for (TimeSpan left = s_limit; left.TotalMilliseconds >= 1; left = s_limit - time.GetElapsedTime(started))
         {
             CallNext(unasked, isLate);
             if (_attempts.Count == 0)
