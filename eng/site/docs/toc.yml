@@ -14,9 +14,9 @@
 - href: gossip.md
 - href: strategies.md
 - href: values.md
+- href: data-folder.md
 - href: shared-configuration.md
 - href: owners.md
-- href: data-folder.md
 - href: services.md
 - href: processes.md
 - href: testing.md
