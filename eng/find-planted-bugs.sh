@@ -27,10 +27,10 @@ build() {
     -p:RunAnalyzers=false -p:TreatWarningsAsErrors=false "$@" >"$log" 2>&1
 }
 
-# campaign SEEDS: one process runs them in order, so the seed that fails is the lowest.
+# campaign COMMAND SEEDS: one process runs them in order, so the seed that fails is the lowest.
 campaign() {
   timeout --foreground --kill-after=10s 10m dotnet artifacts/bin/NodeGroups.Campaign/release/NodeGroups.Campaign.dll \
-    faults --seeds "$1" --processes 1 >"$log" 2>&1
+    "$1" --seeds "$2" --processes 1 >"$log" 2>&1
 }
 
 # broken NAME PROBLEM: tells of a patch that says nothing about the campaign.
@@ -41,9 +41,10 @@ broken() {
 
 # search NAME: prints the outcome for the bug that is planted, and succeeds if a seed has failed.
 search() {
-  local status=0 seed cause
+  local status=0 command=faults seed cause
+  [[ ! $1 =~ ^[0-9]+-(values|owners)- ]] || command=${BASH_REMATCH[1]}
   build --no-restore || { broken "$1" "does not build"; return 1; }
-  campaign "$seeds" || status=$?
+  campaign "$command" "$seeds" || status=$?
   [ "$status" -ne 0 ] || { echo "MISSED $1"; return 1; }
   seed=$(sed -n '/^Seed [0-9]* failed/{s/^Seed \([0-9]*\).*/\1/p;q}' "$log")
   [[ $status -eq 1 && -n $seed ]] || { broken "$1" "ended with $status, but no seed failed"; return 1; }
@@ -53,7 +54,7 @@ search() {
   echo "found  $1  seed $seed: ${cause:0:200}"
 }
 
-if ! { build && campaign "$clean_seeds"; }; then
+if ! { build && campaign faults "$clean_seeds" && campaign values "$clean_seeds" && campaign owners "$clean_seeds"; }; then
   cat "$log" >&2
   echo "Without a planted bug, the campaign does not build or fails within the seeds $clean_seeds." >&2
   exit 1

@@ -5,7 +5,15 @@ using NodeGroups.Experiments;
 
 RootCommand root = new("Runs whole nodes with an application in virtual time, and checks what the manual promises.")
 {
-    FaultsCommand.Create(), YearCommand.Create(), LossCommand.Create(), SpeedCommand.Create(),
+    FaultsCommand.Create(
+        "faults",
+        "Runs services, schedules, callbacks, calls and messages under random faults.",
+        FaultScenario.RunAsync),
+    FaultsCommand.Create("values", "Writes shared values under random faults.", ValueScenario.RunAsync),
+    FaultsCommand.Create("owners", "Shares the work on keys under random faults.", OwnerScenario.RunAsync),
+    YearCommand.Create(),
+    LossCommand.Create(),
+    SpeedCommand.Create(),
 };
 try
 {

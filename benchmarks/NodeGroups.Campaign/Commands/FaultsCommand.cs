@@ -5,26 +5,24 @@ using NodeGroups.Testing;
 
 namespace NodeGroups.Campaign;
 
-/// <summary>The campaign: many seeds of <see cref="FaultScenario"/>.</summary>
+/// <summary>A campaign: many seeds of a scenario with faults.</summary>
 internal static class FaultsCommand
 {
     /// <summary>The seeds of one process. A failure ends its process, and its other seeds get a new one.</summary>
     private const int BatchSeeds = 250;
 
-    public static Command Create()
+    public static Command Create(string name, string description, Func<TestCluster, FaultPlan, Task> scenario)
     {
         Option<int[]> seeds = Declare.Parsed("--seeds", "The seeds, as A..B. The default is 1..20.", ParseSeeds);
         Option<double> minutes = Declare.Positive("--minutes", "The virtual minutes of each seed.", 10, 1440);
         Option<bool> twice = Declare.Flag("--twice", "Runs each seed in two processes, and compares the hashes.");
         Option<int> failures = Declare.Number("--failures", "The failures after which to stop.", 1, 1, 10_000);
         Option<int> processes = Declare.Number("--processes", "The processes that run at a time.", 2, 1, 256);
-        Command command = new("faults", "Runs services, schedules, callbacks, calls and messages under random faults.")
-        {
-            seeds, minutes, twice, failures, processes,
-        };
+        Command command = new(name, description) { seeds, minutes, twice, failures, processes };
         command.SetAction(arguments => RunAsync(
             arguments.GetValue(seeds) ?? [.. Enumerable.Range(1, 20)],
             new Settings(
+                scenario,
                 FaultPlan.Dense(arguments.GetValue(minutes)),
                 arguments.GetValue(twice),
                 arguments.GetValue(failures),
@@ -60,9 +58,9 @@ internal static class FaultsCommand
         {
             try
             {
-                IReadOnlyList<TestRun> runs = await RunSeedsAsync(batch, settings.Plan, cancellationToken);
+                IReadOnlyList<TestRun> runs = await RunSeedsAsync(batch, settings, cancellationToken);
                 IReadOnlyList<TestRun> again = !settings.IsTwice ? runs
-                    : [.. (await RunSeedsAsync([.. batch.Reverse()], settings.Plan, cancellationToken)).Reverse()];
+                    : [.. (await RunSeedsAsync([.. batch.Reverse()], settings, cancellationToken)).Reverse()];
                 foreach ((TestRun run, TestRun other) in runs.Zip(again))
                 {
                     if (run.Hash != other.Hash)
@@ -98,8 +96,9 @@ internal static class FaultsCommand
     }
 
     private static Task<IReadOnlyList<TestRun>> RunSeedsAsync(
-        int[] seeds, FaultPlan plan, CancellationToken cancellationToken) =>
-        TestCluster.RunManyAsync(seeds, plan, FaultScenario.RunAsync, cancellationToken);
+        int[] seeds, Settings settings, CancellationToken cancellationToken) =>
+        TestCluster.RunManyAsync(seeds, settings.Plan, settings.Scenario, cancellationToken);
 
-    private sealed record Settings(FaultPlan Plan, bool IsTwice, int Failures, int Processes);
+    private sealed record Settings(
+        Func<TestCluster, FaultPlan, Task> Scenario, FaultPlan Plan, bool IsTwice, int Failures, int Processes);
 }

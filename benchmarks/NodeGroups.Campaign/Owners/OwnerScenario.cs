@@ -1,0 +1,152 @@
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Logging;
+using NodeGroups.Testing;
+
+namespace NodeGroups.Campaign;
+
+/// <summary>Five hosts share the work on some keys, and need three to work. Without faults, no key ever has two
+/// workers. With faults, none has two, or none while a majority is connected, for longer than 20 seconds.</summary>
+internal sealed class OwnerScenario(TestCluster cluster)
+{
+    public const int Majority = 3;
+    private const int Hosts = 5;
+
+    private static readonly TimeSpan s_settlingLimit = TimeSpan.FromSeconds(20);
+
+    private readonly Referee _referee = new(cluster, pace: default);
+
+    /// <summary>The last process of each host, unless it has died. One that stops in order still works.</summary>
+    private readonly SortedDictionary<string, OwnerWorkload> _processes = new(StringComparer.Ordinal);
+    private double _longestStop;
+
+    /// <summary>The hosts that are cut off from the rest.</summary>
+    private TestHost[] _side = [];
+
+    public static IReadOnlyList<string> Keys { get; } = [.. Enumerable.Range(0, 20).Select(static i => $"key-{i}")];
+
+    private bool HasMajority => cluster.Hosts.Where(static host => host.IsRunning)
+        .CountBy(_side.Contains).Any(static side => side.Value >= Majority);
+
+    public static Task RunAsync(TestCluster cluster, FaultPlan plan) => new OwnerScenario(cluster).RunAsync(plan);
+
+    public void OnStarted(string host, OwnerWorkload process) => _processes[host] = process;
+
+    public TimeSpan DrawStopTime() => _referee.Draw(0, _longestStop);
+
+    private async Task RunAsync(FaultPlan plan)
+    {
+        cluster.TimeLimit = plan.Duration + TimeSpan.FromHours(1);
+        cluster.Always(_referee.AllRulesHold);
+        for (int i = 1; i <= Hosts; i++)
+        {
+            await cluster.StartAsync($"h{i}", host =>
+            {
+                host.Logging.AddProvider(new ErrorWatch(_referee));
+                host.Services.AddSingleton(this).AddHostedService<OwnerWorkload>();
+            });
+        }
+
+        while (cluster.Elapsed < plan.Duration)
+        {
+            await HealAsync();
+            await ReplaceInOrderAsync();
+            for (TimeSpan end = cluster.Elapsed + plan.Round; cluster.Elapsed < end;)
+            {
+                await CauseFaultAsync();
+                await CheckSettlingAsync(_referee.Choose([_referee.Draw(0, 5), _referee.Draw(20, 40)]));
+            }
+        }
+    }
+
+    private async Task HealAsync()
+    {
+        cluster.Heal();
+        (cluster.Loss, _side) = (0, []);
+        await Task.WhenAll(cluster.Hosts.Where(static host => !host.IsRunning).Select(cluster.RestartAsync));
+        await cluster.UntilAsync(() => cluster.Hosts.All(static host => host.Node.All.View.Members.Count == Hosts));
+        await CheckSettlingAsync(2 * s_settlingLimit);
+    }
+
+    /// <summary>Stops one or two hosts and starts them again, while work takes up to 10 seconds to stop.</summary>
+    private async Task ReplaceInOrderAsync()
+    {
+        _longestStop = _referee.Choose([0.1, 10]);
+        TestHost[] hosts = [.. cluster.Hosts];
+        _referee.Random.Shuffle(hosts);
+        TestHost[] replaced = hosts[.._referee.Random.Next(1, 3)];
+        using (cluster.Always(() => Keys.All(key => CountWorkers(key) < 2), "no key has two workers without a fault"))
+        {
+            await Task.WhenAll(replaced.Select(host => AfterPauseAsync(() => cluster.StopAsync(host))));
+            await cluster.UntilAsync(() => Keys.All(key => CountWorkers(key) == 1), s_settlingLimit);
+            Dictionary<string, string> before = ReadOwners();
+            await Task.WhenAll(replaced.Select(host => AfterPauseAsync(() => cluster.RestartAsync(host))));
+            await cluster.DelayAsync(s_settlingLimit);
+            await cluster.UntilAsync(() => Keys.All(key => CountWorkers(key) == 1), TimeSpan.FromSeconds(1));
+            if (ReadOwners().Any(now => now.Value != before[now.Key] && !replaced.Any(host => host.Name == now.Value)))
+            {
+                _referee.Report("A join has moved a key between two other members.");
+            }
+        }
+
+        _longestStop = 0.1;
+
+        async Task AfterPauseAsync(Func<Task> step)
+        {
+            await cluster.DelayAsync(_referee.Draw(0, 3));
+            await step();
+        }
+    }
+
+    private async Task CauseFaultAsync()
+    {
+        TestHost[] hosts = [.. cluster.Hosts];
+        _referee.Random.Shuffle(hosts);
+        switch (_referee.Random.Next(8))
+        {
+            case 0 or 1 or 2:
+                cluster.Heal();
+                _side = hosts[.._referee.Random.Next(1, 3)];
+                cluster.Cut(_side, hosts[_side.Length..]);
+                break;
+            case 3:
+                cluster.Heal();
+                (cluster.Loss, _side) = (_referee.Choose([0, 0.05]), []);
+                break;
+            case 4 or 5:
+                (_referee.Random.Next(2) == 0 ? cluster.Crash : (Action<TestHost>)cluster.Kill)(hosts[0]);
+                _processes.Remove(hosts[0].Name);
+                break;
+            default:
+                await cluster.RestartAsync(Array.Find(hosts, static host => !host.IsRunning) ?? hosts[0]);
+                break;
+        }
+    }
+
+    /// <summary>Lets time pass after a fault, in which no key may have a wrong number of workers for long.</summary>
+    private async Task CheckSettlingAsync(TimeSpan time)
+    {
+        int least = HasMajority ? 1 : 0;
+        Dictionary<string, TimeSpan> lastRight = Keys.ToDictionary(static key => key, _ => cluster.Elapsed);
+        for (TimeSpan end = cluster.Elapsed + time; cluster.Elapsed < end;)
+        {
+            await cluster.DelayAsync(TimeSpan.FromMilliseconds(500));
+            foreach (string key in Keys)
+            {
+                int count = CountWorkers(key);
+                if (count >= least && count <= 1)
+                {
+                    lastRight[key] = cluster.Elapsed;
+                }
+                else if (cluster.Elapsed - lastRight[key] > s_settlingLimit)
+                {
+                    _referee.Report($"{key} has had {count} workers for more than {s_settlingLimit}.");
+                }
+            }
+        }
+    }
+
+    private int CountWorkers(string key) => _processes.Values.Sum(process => process.Working.Count(key.Equals));
+
+    private Dictionary<string, string> ReadOwners() =>
+        Keys.ToDictionary(key => key, key => _processes.First(process => process.Value.Working.Contains(key)).Key);
+}
