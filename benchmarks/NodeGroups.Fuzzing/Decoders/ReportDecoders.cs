@@ -30,6 +30,17 @@ internal static class ReportDecoders
         PayloadDecoders.Of(
             "forwarded-message", ForwardMethods.Send.RequestFormat, [new ForwardedMessage("orders", "news", [1, 2])]),
         PayloadDecoders.Of("rumor-id", ForwardMethods.Send.ReplyFormat, [new RumorId("orders", s_id, 7)]),
+        PayloadDecoders.Of("value-query", ValueToolMethods.Read.RequestFormat, [new ValueQuery("all", "limits", "eu")]),
+        PayloadDecoders.Of(
+            "value-page",
+            ValueToolMethods.Read.ReplyFormat,
+            [new ValuePage("n1", true, [new("limits", 1, 3)], [new("eu", [49], default, s_id, "n1")], "eu")]),
+        PayloadDecoders.Of(
+            "value-edit", ValueToolMethods.Write.RequestFormat, [new ValueEdit("all", "limits", "eu", [49])]),
+        PayloadDecoders.Of(
+            "value-edited",
+            ValueToolMethods.Write.ReplyFormat,
+            [new ValueEditReply("n1", true, false, true, false, true, false)]),
     ];
 
     private static ClusterStatus CreateStatus() => new()
