@@ -1,6 +1,7 @@
 using System.Reflection;
 using System.Text.Json.Serialization.Metadata;
 using Microsoft.Extensions.DependencyInjection;
+using NodeGroups.Values;
 
 namespace NodeGroups.Tests;
 
@@ -161,6 +162,7 @@ internal sealed class UnavailableNodeTests
             : plain == typeof(string) ? "name"
             : plain == typeof(TimeSpan) ? TimeSpan.FromSeconds(1)
             : plain == typeof(ScheduleOptions) ? new ScheduleOptions()
+            : plain == typeof(ValueMap<int>) ? ValueMap.Create("numbers", TestJson.Default.Int32)
             : plain == typeof(GroupOptions) ? new GroupOptions()
             : plain == typeof(JsonTypeInfo<int>) ? TestJson.Default.Int32
             : plain == typeof(ServiceFactory) ? (ServiceFactory)((_, _) => default)
