@@ -5,7 +5,8 @@ using NodeGroups.Testing;
 namespace NodeGroups.Campaign;
 
 /// <summary>Five hosts share the work on some keys, and need three to work. Without faults, no key ever has two
-/// workers. With faults, none has two, or none while a majority is connected, for longer than 20 seconds.</summary>
+/// workers. After a cut, crash or restart, none has two, or none while a majority is connected, for longer than 20
+/// seconds without a further fault.</summary>
 internal sealed class OwnerScenario(TestCluster cluster)
 {
     public const int Majority = 3;

@@ -8,7 +8,12 @@ internal sealed class LightApplication(INode node, TimeProvider clock) : Backgro
     private static readonly Topic<int> s_news = Topic.Create<int>("news");
     private static readonly RpcMethod<int, int> s_echo = RpcMethod.Create<int, int>("echo");
 
+    public long Published { get; private set; }
+
     public long Received { get; private set; }
+
+    /// <summary>Gets or sets whether it publishes and calls no more.</summary>
+    public bool IsQuiet { get; set; }
 
     /// <summary>Gets how often a member was declared dead in this node's view.</summary>
     public long Failed { get; private set; }
@@ -22,8 +27,9 @@ internal sealed class LightApplication(INode node, TimeProvider clock) : Backgro
     private async Task WorkAsync(CancellationToken stopping)
     {
         using PeriodicTimer timer = new(TimeSpan.FromSeconds(10), clock);
-        for (int round = 0; await timer.WaitForNextTickAsync(stopping); round++)
+        for (int round = 0; await timer.WaitForNextTickAsync(stopping) && !IsQuiet; round++)
         {
+            Published++;
             await node.All.GossipAsync(s_news, round, stopping);
             try
             {

@@ -22,8 +22,9 @@ internal sealed record LightScenario(int Hosts, TimeSpan Duration, double Loss =
 
         cluster.Loss = scenario.Loss;
         await cluster.DelayAsync(scenario.Duration);
-        long published = scenario.Hosts * (long)(scenario.Duration.TotalSeconds / 10);
-        await cluster.UntilAsync(() => applications.All(one => one.Received >= published), TimeSpan.FromMinutes(1));
+        Array.ForEach(applications, static one => one.IsQuiet = true);
+        long published = applications.Sum(static one => one.Published);
+        await cluster.UntilAsync(() => applications.All(one => one.Received == published), TimeSpan.FromMinutes(1));
         if (applications.Sum(static one => one.Failed) is > 0 and long failed)
         {
             throw new InvalidOperationException($"A running member was seen to fail {failed} times.");
