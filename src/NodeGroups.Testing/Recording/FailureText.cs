@@ -35,7 +35,9 @@ internal static class FailureText
         }
 
         long leftOut = last[^1].Number - last[0].Number + 1 - last.Length;
-        return $"{s_paragraph}The last lines:{string.Concat(last.Select(static line => Indent(line.Text)))}"
+        IEnumerable<string> shown = last.Select((line, i) =>
+            i > 0 && line.Number > last[i - 1].Number + 1 ? Indent("...") + Indent(line.Text) : Indent(line.Text));
+        return $"{s_paragraph}The last lines:{string.Concat(shown)}"
             + (leftOut == 0 ? string.Empty : Indent($"(Lines left out in between: {leftOut}. Transcript has them.)"));
     }
 
