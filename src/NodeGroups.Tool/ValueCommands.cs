@@ -144,7 +144,7 @@ internal static class ValueCommands
             output.Line(value is not null ? $"Set {what}."
                 : Is("hadValue") ? $"Removed {what}."
                 : $"Removed {what}, which had no value.");
-            output.Line($"Copied: {Tell("isCopied", "canBeCopied", "no other member keeps values")}");
+            output.Line($"Copied: {Tell("isCopied", "canBeCopied", "no other member in view keeps values")}");
             output.Line($"Stored: {Tell("isStored", "canBeStored", "no member has a data folder")}");
             if (!Is("isComplete"))
             {

@@ -94,7 +94,8 @@ public sealed class ValueTests
         {
             Assert.That(stored.ExitCode, Is.Zero);
             Assert.That(
-                stored.Lines[1..], Is.EqualTo(new[] { "Copied: no (no other member keeps values)", "Stored: yes" }));
+                stored.Lines[1..],
+                Is.EqualTo(new[] { "Copied: no (no other member in view keeps values)", "Stored: yes" }));
             Assert.That(failed.ExitCode, Is.EqualTo(1));
             Assert.That(failed.Json.Single().GetProperty("isStored").GetBoolean(), Is.False);
             Assert.That(failed.JsonError.GetProperty("error").GetString(), Does.Contain("has taken effect on bare"));

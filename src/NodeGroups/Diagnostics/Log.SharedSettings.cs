@@ -7,7 +7,7 @@ internal static partial class SharedSettingsLog
 {
     [LoggerMessage(1740, LogLevel.Error,
         "The {Change} of the shared setting {Key} is left out, because the application does not accept it. This "
-        + "instance keeps what it had. Set a valid value: {Reason}")]
+        + "instance uses its last accepted value, or else its own setting. Set a valid value: {Reason}")]
     public static partial void Rejected(ILogger logger, string change, string key, string reason);
 
     [LoggerMessage(1741, LogLevel.Information,
