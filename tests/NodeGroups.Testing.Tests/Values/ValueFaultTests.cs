@@ -42,6 +42,24 @@ internal sealed class ValueFaultTests
             Assert.That(copies.Select(static copy => copy.Entries.Count), Is.All.EqualTo(1));
         });
 
+    /// <summary>The campaign <c>values</c> found this with the seed 19.</summary>
+    [Test]
+    public Task Nodes_that_first_see_only_each_other_should_wait_for_the_member_with_the_values() =>
+        TestCluster.RunManyAsync(Enumerable.Range(1, 20), static async cluster =>
+        {
+            TestHost[] hosts = await StartAsync(cluster, 3);
+            await Task.WhenAll(hosts[1..].Select(cluster.StopAsync));
+            await (await hosts[0].Node.All.GetValuesAsync(s_numbers)).SetAsync("a", 1);
+
+            int[] counts = await Task.WhenAll(hosts[1..].Select(async host =>
+            {
+                await cluster.RestartAsync(host);
+                return (await host.Node.All.GetValuesAsync(s_numbers)).Entries.Count;
+            }));
+
+            Assert.That(counts, Is.All.EqualTo(1));
+        });
+
     [Test]
     public Task Both_sides_of_a_long_cut_should_agree_and_keep_removals() =>
         TestCluster.RunManyAsync(s_seeds, static async cluster =>

@@ -15,10 +15,14 @@ internal sealed class FirstCopy(ValuePeers peers, ValueCopy copy, ValueIntake in
     private static readonly TimeSpan s_firstPause = TimeSpan.FromMilliseconds(10);
     private static readonly TimeSpan s_longestPause = TimeSpan.FromSeconds(1);
 
+    /// <summary>The pause that the rounds must have reached before one founds the group. Nodes that start together can
+    /// be each other's seed nodes, and see the members that were there only a moment later.</summary>
+    private static readonly TimeSpan s_foundingPause = TimeSpan.FromMilliseconds(300);
+
     public async Task RunAsync(CancellationToken cancellationToken)
     {
         TimeSpan pause = s_firstPause;
-        while (!await TryAsync(prefersConnected: pause == s_firstPause).ConfigureAwait(false))
+        while (!await TryAsync(pause).ConfigureAwait(false))
         {
             await Task.Delay(pause, peers.Context.Options.TimeProvider, cancellationToken).ConfigureAwait(false);
             pause = 2 * pause < s_longestPause ? 2 * pause : s_longestPause;
@@ -33,13 +37,13 @@ internal sealed class FirstCopy(ValuePeers peers, ValueCopy copy, ValueIntake in
         copy.OnFirstCopy();
     }
 
-    private async Task<bool> TryAsync(bool prefersConnected)
+    private async Task<bool> TryAsync(TimeSpan pause)
     {
         List<Member> incomplete = [];
         ulong forgotten = copy.Forgotten;
         bool mayFound = true;
         int queries = 0;
-        foreach (Member member in peers.Choose(prefersConnected))
+        foreach (Member member in peers.Choose(prefersConnected: pause == s_firstPause))
         {
             if (!mayFound && queries >= QueryLimit)
             {
@@ -56,7 +60,7 @@ internal sealed class FirstCopy(ValuePeers peers, ValueCopy copy, ValueIntake in
                 case ComparisonAnswer.Incomplete:
                     incomplete.Add(member);
                     forgotten = Math.Max(forgotten, reply.Forgotten);
-                    mayFound &= Outranks(member, reply.NewestStored);
+                    mayFound &= pause >= s_foundingPause && Outranks(member, reply.NewestStored);
                     break;
                 default:
                     // A silent member may have everything. It has to answer, or to leave the view.
