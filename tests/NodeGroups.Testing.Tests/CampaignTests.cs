@@ -49,6 +49,31 @@ internal sealed class CampaignTests
                 () => hosts.All(static host => host.Node.GetStatus().Services.Count == 1), TimeSpan.FromSeconds(35));
         });
 
+    /// <summary>The command <c>faults</c> found this with the seed 1296.</summary>
+    [Test]
+    public Task Call_that_waits_for_a_full_queue_should_end_at_its_deadline() =>
+        TestCluster.RunAsync(1, static async cluster =>
+        {
+            TestHost caller = await cluster.StartAsync("caller");
+            TestHost target = await cluster.StartAsync("target");
+            var method = RpcMethod.CreateBytes("bytes");
+            CallOptions options = new() { Timeout = TimeSpan.FromMilliseconds(300) };
+            byte[] large = new byte[64 * 1024];
+            cluster.Cut(caller, target);
+            Task[] filling = [.. Enumerable.Range(0, 400).Select(_ => CallAsync())];
+            await cluster.DelayAsync(TimeSpan.FromMilliseconds(10));
+            TimeSpan start = cluster.Elapsed;
+
+            await CallAsync();
+
+            Assert.That(cluster.Elapsed - start, Is.EqualTo(options.Timeout).Within(2).Milliseconds);
+            await Task.WhenAll(filling);
+
+            async Task CallAsync() =>
+                await ((Task)caller.Node.CallAsync(target.Address, method, large, options).AsTask())
+                    .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        });
+
     private static async Task ReturnAfterLongCutAsync(TestCluster cluster, bool returnsLater)
     {
         TestHost reader = await cluster.StartAsync("reader");

@@ -160,7 +160,14 @@ internal sealed class Caller(INodeLoop loop, PendingCalls calls)
         CallResult result = CallResult.Cancelled;
         try
         {
-            await loop.PaceAsync(call.Target.Address, cancellationToken).ConfigureAwait(false);
+            if (loop.IsCongested(call.Target.Address))
+            {
+                // The wait for the target's queue is part of the call's time.
+                MonotonicTime deadline = loop.Now + call.Timeout;
+                await loop.PaceAsync(call.Target.Address, cancellationToken).ConfigureAwait(false);
+                call = call with { Timeout = new TimeSpan(Math.Max(1, (deadline - loop.Now).Ticks)) };
+            }
+
             ReplyWaiter waiter = new();
             ValueTask posting = PostAsync(waiter, call, cancellationToken);
             RawReply reply = await WaitForRoomAsync(posting, waiter).ConfigureAwait(false);
