@@ -71,7 +71,11 @@ internal sealed class ScheduleWorkload(IServiceProvider services) : Workload(ser
         await using ISubscription<Tick> beats = Group.Subscribe(s_beats);
         await foreach (Rumor<Tick> beat in beats.WithCancellation(stoppingToken))
         {
-            Count(beat.Value);
+            // Repair can bring the last messages of an ended process long after their schedule was cancelled.
+            if (Group.View.Contains(beat.Origin))
+            {
+                Count(beat.Value);
+            }
         }
     }
 
