@@ -5,14 +5,11 @@ using NodeGroups.Testing;
 namespace NodeGroups.Campaign;
 
 /// <summary>Five hosts share the work on some keys, and need three to work. Without faults, no key ever has two
-/// workers. After a cut, crash or restart, none has two, or none while a majority is connected, for longer than 20
-/// seconds without a further fault.</summary>
+/// workers. Under cuts, pauses, crashes and restarts, <see cref="WorkerWatch"/> has the rule.</summary>
 internal sealed class OwnerScenario(TestCluster cluster)
 {
     public const int Majority = 3;
     private const int Hosts = 5;
-
-    private static readonly TimeSpan s_settlingLimit = TimeSpan.FromSeconds(20);
 
     private readonly Referee _referee = new(cluster, pace: default);
 
@@ -25,7 +22,7 @@ internal sealed class OwnerScenario(TestCluster cluster)
 
     public static IReadOnlyList<string> Keys { get; } = [.. Enumerable.Range(0, 20).Select(static i => $"key-{i}")];
 
-    private bool HasMajority => cluster.Hosts.Where(static host => host.IsRunning)
+    private bool HasMajority => cluster.Hosts.Where(host => host.IsRunning && !IsPaused(host.Name))
         .CountBy(_side.Contains).Any(static side => side.Value >= Majority);
 
     public static Task RunAsync(TestCluster cluster, FaultPlan plan) => new OwnerScenario(cluster).RunAsync(plan);
@@ -38,6 +35,8 @@ internal sealed class OwnerScenario(TestCluster cluster)
     {
         cluster.TimeLimit = plan.Duration + TimeSpan.FromHours(1);
         cluster.Always(_referee.AllRulesHold);
+        WorkerWatch watch = new(_referee, CountWorkers, () => HasMajority);
+        _ = watch.RunAsync();
         for (int i = 1; i <= Hosts; i++)
         {
             await cluster.StartAsync($"h{i}", host =>
@@ -49,12 +48,14 @@ internal sealed class OwnerScenario(TestCluster cluster)
 
         while (cluster.Elapsed < plan.Duration)
         {
+            watch.OnFault();
             await HealAsync();
             await ReplaceInOrderAsync();
             for (TimeSpan end = cluster.Elapsed + plan.Round; cluster.Elapsed < end;)
             {
+                watch.OnFault();
                 await CauseFaultAsync();
-                await CheckSettlingAsync(_referee.Choose([_referee.Draw(0, 5), _referee.Draw(20, 40)]));
+                await cluster.DelayAsync(_referee.Choose([_referee.Draw(0, 5), _referee.Draw(20, 40)]));
             }
         }
     }
@@ -63,9 +64,10 @@ internal sealed class OwnerScenario(TestCluster cluster)
     {
         cluster.Heal();
         (cluster.Loss, _side) = (0, []);
+        await cluster.UntilAsync(() => !cluster.Hosts.Any(host => IsPaused(host.Name)));
         await Task.WhenAll(cluster.Hosts.Where(static host => !host.IsRunning).Select(cluster.RestartAsync));
         await cluster.UntilAsync(() => cluster.Hosts.All(static host => host.Node.All.View.Members.Count == Hosts));
-        await CheckSettlingAsync(2 * s_settlingLimit);
+        await cluster.DelayAsync(2 * WorkerWatch.Limit);
     }
 
     /// <summary>Stops one or two hosts and starts them again, while work takes up to 10 seconds to stop.</summary>
@@ -78,10 +80,10 @@ internal sealed class OwnerScenario(TestCluster cluster)
         using (cluster.Always(() => Keys.All(key => CountWorkers(key) < 2), "no key has two workers without a fault"))
         {
             await Task.WhenAll(replaced.Select(host => AfterPauseAsync(() => cluster.StopAsync(host))));
-            await cluster.UntilAsync(() => Keys.All(key => CountWorkers(key) == 1), s_settlingLimit);
+            await cluster.UntilAsync(() => Keys.All(key => CountWorkers(key) == 1), WorkerWatch.Limit);
             Dictionary<string, string> before = ReadOwners();
             await Task.WhenAll(replaced.Select(host => AfterPauseAsync(() => cluster.RestartAsync(host))));
-            await cluster.DelayAsync(s_settlingLimit);
+            await cluster.DelayAsync(WorkerWatch.Limit);
             await cluster.UntilAsync(() => Keys.All(key => CountWorkers(key) == 1), TimeSpan.FromSeconds(1));
             if (ReadOwners().Any(now => now.Value != before[now.Key] && !replaced.Any(host => host.Name == now.Value)))
             {
@@ -102,7 +104,12 @@ internal sealed class OwnerScenario(TestCluster cluster)
     {
         TestHost[] hosts = [.. cluster.Hosts];
         _referee.Random.Shuffle(hosts);
-        switch (_referee.Random.Next(8))
+        if (IsPaused(hosts[0].Name))
+        {
+            return;
+        }
+
+        switch (_referee.Random.Next(10))
         {
             case 0 or 1 or 2:
                 cluster.Heal();
@@ -117,36 +124,28 @@ internal sealed class OwnerScenario(TestCluster cluster)
                 (_referee.Random.Next(2) == 0 ? cluster.Crash : (Action<TestHost>)cluster.Kill)(hosts[0]);
                 _processes.Remove(hosts[0].Name);
                 break;
+            case 6:
+                cluster.Heal();
+                _side = [];
+                (_referee.Random.Next(2) == 0 ? cluster.Cut : (Action<TestHost, TestHost>)cluster.CutOneWay)(
+                    hosts[0], hosts[1]);
+                break;
+            case 7 when hosts[0].IsRunning:
+                TimeSpan pause = _referee.Draw(0.1, _referee.Choose([3, 15, 60]));
+                _referee.OnPaused(hosts[0].Name, pause);
+                cluster.Pause(hosts[0], pause);
+                break;
             default:
                 await cluster.RestartAsync(Array.Find(hosts, static host => !host.IsRunning) ?? hosts[0]);
                 break;
         }
     }
 
-    /// <summary>Lets time pass after a fault, in which no key may have a wrong number of workers for long.</summary>
-    private async Task CheckSettlingAsync(TimeSpan time)
-    {
-        int least = HasMajority ? 1 : 0;
-        Dictionary<string, TimeSpan> lastRight = Keys.ToDictionary(static key => key, _ => cluster.Elapsed);
-        for (TimeSpan end = cluster.Elapsed + time; cluster.Elapsed < end;)
-        {
-            await cluster.DelayAsync(TimeSpan.FromMilliseconds(500));
-            foreach (string key in Keys)
-            {
-                int count = CountWorkers(key);
-                if (count >= least && count <= 1)
-                {
-                    lastRight[key] = cluster.Elapsed;
-                }
-                else if (cluster.Elapsed - lastRight[key] > s_settlingLimit)
-                {
-                    _referee.Report($"{key} has had {count} workers for more than {s_settlingLimit}.");
-                }
-            }
-        }
-    }
+    private bool IsPaused(string host) => _referee.WasPausedSince(host, cluster.Elapsed);
 
-    private int CountWorkers(string key) => _processes.Values.Sum(process => process.Working.Count(key.Equals));
+    /// <summary>Counts the workers of a key. A paused process does not work.</summary>
+    private int CountWorkers(string key) =>
+        _processes.Where(process => !IsPaused(process.Key)).Sum(process => process.Value.Working.Count(key.Equals));
 
     private Dictionary<string, string> ReadOwners() =>
         Keys.ToDictionary(key => key, key => _processes.First(process => process.Value.Working.Contains(key)).Key);
