@@ -16,8 +16,8 @@ internal static class FirstCopyTime
     {
         Console.WriteLine("entries of 200 bytes    first join, ms    median join, ms    bytes kept for an entry");
 
-        // The largest comes first, so that its first join runs code that is not yet optimized.
-        foreach (int entries in (int[])[mostEntries, mostEntries / 4, mostEntries / 16])
+        // The first row runs code that .NET has not optimized yet, so only the others can be compared.
+        foreach (int entries in (int[])[mostEntries, mostEntries / 16, mostEntries / 4, mostEntries])
         {
             await using BenchmarkCluster cluster = await BenchmarkCluster.StartAsync(1, TransportChoice.Tcp);
             ISharedValues<string> values = await cluster.Nodes[0].All.GetValuesAsync(s_map);
