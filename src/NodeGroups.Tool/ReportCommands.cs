@@ -54,9 +54,10 @@ internal static class ReportCommands
             if (group.TryGetProperty("values", out JsonElement values) && values.ValueKind == JsonValueKind.Object)
             {
                 int failing = values.GetProperty("failingDiskCount").GetInt32();
+                int members = group.GetProperty("memberCount").GetInt32();
                 output.Line(
                     $"Values of {group.GetProperty("name")}: {values.GetProperty("count")}, the same on "
-                    + $"{values.GetProperty("agreeingCount")} of {group.GetProperty("memberCount")} nodes, "
+                    + $"{values.GetProperty("agreeingCount")} of {members} node{(members == 1 ? "" : "s")}, "
                     + $"stored on {values.GetProperty("storingCount")}"
                     + (failing == 0 ? string.Empty : failing == 1 ? "; 1 disk fails" : $"; {failing} disks fail"));
             }

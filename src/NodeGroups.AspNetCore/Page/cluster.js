@@ -247,7 +247,8 @@ function showMembers(report) {
   offerAll(find('all-members'), limits.members, found.length, `Show all ${count(found.length)} nodes`);
   const rest = report.presentCount + report.failedCount - report.members.length;
   find('more').hidden = rest <= 0;
-  setText(find('more'), `The report names ${count(report.members.length)} nodes. ${count(rest)} more are not in it.`);
+  setText(find('more'), `The report names ${count(report.members.length)} nodes. `
+    + `${count(rest)} more ${rest === 1 ? 'is' : 'are'} not in it.`);
 }
 
 function describeVersion({ applicationVersion, version }) {
@@ -519,6 +520,7 @@ function describeOutcome(result) {
   const slowest = describe(Math.max(0, ...result.receipts.map(receipt => seconds(receipt.delay))));
   return result.memberCount === 0 ? 'There is no other node.'
     : result.isSample ? `${got} of ${result.memberCount} nodes, a random sample, confirmed it within ${slowest}.`
+    : result.missing.length && result.memberCount === 1 ? 'The other node did not confirm it.'
     : result.missing.length ? `${result.missing.length} of ${result.memberCount} nodes did not confirm it.`
     : `${result.memberCount === 1 ? 'The other node' : `All ${result.memberCount} other nodes`} got it within ${slowest}.`;
 }

@@ -13,8 +13,8 @@ internal static partial class OwnerLog
     public static partial void WaitsForMembers(ILogger logger, GroupName group, int present, int minimum);
 
     [LoggerMessage(1752, LogLevel.Warning,
-        "This node stops its work in group {Group}, because it sees {Present} members and needs {Minimum}. Check the "
-        + "network and the other members.")]
+        "This node stops its work in group {Group}, because it sees {Present} of the {Minimum} members that it "
+        + "needs. Check the network and the other members.")]
     public static partial void TooFewMembers(ILogger logger, GroupName group, int present, int minimum);
 
     [LoggerMessage(1753, LogLevel.Error,

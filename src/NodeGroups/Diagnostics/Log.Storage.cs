@@ -5,7 +5,7 @@ namespace NodeGroups.Runtime;
 /// <summary>Log lines about the data folder: 1720 to 1739.</summary>
 internal static partial class StorageLog
 {
-    [LoggerMessage(1720, LogLevel.Information, "Opened the data folder {Folder}, which has {Count} entries.")]
+    [LoggerMessage(1720, LogLevel.Information, "Opened the data folder {Folder}. Entries in it: {Count}.")]
     public static partial void Opened(ILogger logger, string folder, int count);
 
     [LoggerMessage(1721, LogLevel.Information,
@@ -14,8 +14,8 @@ internal static partial class StorageLog
     public static partial void CutOff(ILogger logger, long count, string file);
 
     [LoggerMessage(1722, LogLevel.Error,
-        "{File} has {Count} damaged lines; the first is line {Line}. The other lines count, members supply the rest, "
-        + "and the subfolder aside gets a copy. Check the disk, and the values if no other member has them.")]
+        "{File} is damaged in {Count} of its lines, first in line {Line}. The other lines count, members supply the "
+        + "rest, and the subfolder aside gets a copy. Check the disk, and the values if no other member has them.")]
     public static partial void Damaged(ILogger logger, string file, long count, long line);
 
     [LoggerMessage(1723, LogLevel.Error,
@@ -37,8 +37,8 @@ internal static partial class StorageLog
     public static partial void FileMissing(ILogger logger, string file);
 
     [LoggerMessage(1727, LogLevel.Warning,
-        "This node stops, and its data folder {Folder} lacks {Count} entries. Keep another member running until this "
-        + "one has started again with a disk that works.")]
+        "This node stops, and its data folder {Folder} lacks {Count} of its entries. Keep another member running "
+        + "until this one has started again with a disk that works.")]
     public static partial void ClosedBehind(ILogger logger, string folder, int count);
 
     [LoggerMessage(1728, LogLevel.Information, "Copied the files of the data folder to {Files}.")]

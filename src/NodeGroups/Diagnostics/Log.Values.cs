@@ -22,8 +22,8 @@ internal static partial class ValueLog
     public static partial void Overfull(ILogger logger, GroupName group, int count);
 
     [LoggerMessage(1703, LogLevel.Warning,
-        "Dropped {Count} entries of group {Group} from another member, because they break the rules of shared values. "
-        + "Check that all members are nodes of this library.")]
+        "Dropped {Count} of the entries of group {Group} that another member sent, for breaking the rules of shared "
+        + "values. Check that all members are nodes of this library.")]
     public static partial void Invalid(ILogger logger, int count, GroupName group);
 
     [LoggerMessage(1704, LogLevel.Debug, "Could not exchange the values of group {Group} with {Member}: {Reason}")]
@@ -33,12 +33,12 @@ internal static partial class ValueLog
     public static partial void GossipFailed(ILogger logger, GroupName group, string reason);
 
     [LoggerMessage(1706, LogLevel.Warning,
-        "The data folder has missed removals in group {Group} that no member remembers. Its {Count} entries of that "
-        + "group move to its subfolder aside, and the members' values replace them.")]
+        "The data folder has missed removals in group {Group} that no member remembers. Its entries of that group, "
+        + "{Count} in all, move to its subfolder aside, and the members' values replace them.")]
     public static partial void FolderOutdated(ILogger logger, GroupName group, int count);
 
     [LoggerMessage(1707, LogLevel.Warning,
-        "Left out {Count} log lines about shared values. Look at the lines before this one.")]
+        "Left out {Count} of the log lines about shared values. Look at the lines before this one.")]
     public static partial void Suppressed(ILogger logger, long count);
 
     [LoggerMessage(1708, LogLevel.Warning,
