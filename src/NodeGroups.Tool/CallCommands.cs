@@ -141,7 +141,12 @@ internal static class CallCommands
         }
         catch (JsonException)
         {
-            throw ToolException.Usage($"This is no JSON: {text} (a text needs quotes of its own: '\"text\"')");
+            string hint = Array.Find(["true", "false", "null"], IsMeant) is { } word
+                ? $"JSON writes {word}"
+                : "a text needs quotes of its own: '\"text\"'";
+            throw ToolException.Usage($"This is no JSON: {text} ({hint})");
         }
+
+        bool IsMeant(string word) => word.Equals(text.Trim(), StringComparison.OrdinalIgnoreCase);
     }
 }

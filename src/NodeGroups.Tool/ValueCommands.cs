@@ -62,6 +62,10 @@ internal static class ValueCommands
         {
             rows.ForEach(row => session.Output.Json(row.WriteTo));
         }
+        else if (rows.Count == 0 && gap is null)
+        {
+            session.Output.Line($"The map {map} of {GroupOf(session)} has no values. See nodegroups values list.");
+        }
         else
         {
             session.Output.Table(ValueRow.Titles, rows.ConvertAll(static row => row.ToCells()));
@@ -150,6 +154,8 @@ internal static class ValueCommands
             {
                 output.Line($"The copy of {reply.GetProperty("member")} is incomplete: a value that it lacks may win.");
             }
+
+            WriteHints(reply, map, output);
         }
 
         return (Is("isCopied") || !Is("canBeCopied")) && (Is("isStored") || !Is("canBeStored"))
@@ -172,8 +178,27 @@ internal static class ValueCommands
         }
     }
 
+    /// <summary>Prints what points to a mistyped map, key or value. Older nodes report none of it.</summary>
+    private static void WriteHints(JsonElement reply, string map, Output output)
+    {
+        if (reply.TryGetProperty("otherMaps", out JsonElement others) && others.ValueKind == JsonValueKind.Array)
+        {
+            string more = reply.GetProperty("hasMoreMaps").GetBoolean() ? " and more" : string.Empty;
+            output.Line($"The map {map} is new. " + (others.GetArrayLength() == 0
+                ? "There is no other map."
+                : $"Other maps: {string.Join(", ", others.EnumerateArray())}{more}."));
+        }
+
+        if (reply.TryGetProperty("settingProblem", out JsonElement problem) && problem.GetString() is { } text)
+        {
+            output.Line($"Warning from {reply.GetProperty("member")}: {text}");
+        }
+    }
+
     private static string Describe(Session session, string map, string key) =>
-        $"'{key}' in the map {map} of {session.Arguments.Group ?? "all"}";
+        $"'{key}' in the map {map} of {GroupOf(session)}";
+
+    private static string GroupOf(Session session) => session.Arguments.Group ?? "all";
 
     private static string MapOf(string text) => !ReservedNames.Contains(CallCommands.NameOf(text, "MAP"))
         ? text

@@ -35,6 +35,7 @@ public sealed class ValueTests
             Assert.That(set.Lines, Is.EqualTo(new[]
             {
                 "Set 'eu' in the map limits of all.", "Copied: yes", "Stored: no (no member has a data folder)",
+                "The map limits is new. There is no other map.",
             }));
             Assert.That(seen, Is.EqualTo(-100));
             Assert.That(get.Lines, Is.EqualTo(new[] { "-100" }));
@@ -47,6 +48,28 @@ public sealed class ValueTests
             Assert.That((gone.ExitCode, gone.Output), Is.EqualTo((1, "")));
             Assert.That(gone.Error, Does.StartWith("There is no value 'eu' in the map limits of all."));
             Assert.That(none.Output, Is.Empty);
+        }
+    }
+
+    [Test]
+    public async Task Mistyped_map_or_setting_should_be_pointed_out()
+    {
+        await using ToolCluster cluster = await ToolCluster.StartAsync(1);
+        Merge(cluster[0], [("limits", "eu", "1"), ("texts", "top", "1")]);
+        ToolRun none = await ToolRun.OfAsync(cluster[0], "values", "list", "limts");
+        ToolRun first = await ToolRun.OfAsync(cluster[0], "values", "set", "limts", "eu", "2");
+        cluster[0].Values.Report.ExplainSetting = (key, _) => Task.FromResult<string?>($"Not {key.Key}.");
+        ToolRun second = await ToolRun.OfAsync(cluster[0], "values", "set", "limts", "us", "2");
+        Merge(cluster[0], Enumerable.Range(0, 10).Select(number => ($"a{number}", "key", "1")));
+        ToolRun many = await ToolRun.OfAsync(cluster[0], "values", "set", "new", "eu", "2");
+
+        using (Assert.EnterMultipleScope())
+        {
+            Assert.That(new[] { none, first, second, many }.Select(run => run.ExitCode), Is.All.Zero);
+            Assert.That(none.Lines.Single(), Does.StartWith("The map limts of all has no values."));
+            Assert.That(first.Lines[3..], Is.EqualTo(new[] { "The map limts is new. Other maps: limits, texts." }));
+            Assert.That(second.Lines[3..], Is.EqualTo(new[] { "Warning from web-1: Not us." }));
+            Assert.That(many.Lines[3], Does.EndWith("a8, a9 and more."));
         }
     }
 
@@ -81,6 +104,19 @@ public sealed class ValueTests
     }
 
     [Test]
+    public async Task Node_outside_the_group_should_forward_a_removal()
+    {
+        await using ToolCluster cluster = await ToolCluster.StartAsync(2);
+        ISharedValues<int> limits = await (await cluster[1].JoinAsync("orders")).GetValuesAsync(s_limits);
+        await cluster[0].All.WaitForViewAsync(view => view.Members.Any(member => member.Groups.Count > 0));
+        await limits.SetAsync("eu", 5);
+
+        ToolRun remove = await ToolRun.OfAsync(cluster[0], "values", "remove", "limits", "eu", "--group", "orders");
+
+        Assert.That((remove.ExitCode, remove.Error, limits.Entries.Count), Is.EqualTo((0, "", 0)));
+    }
+
+    [Test]
     public async Task Write_should_fail_if_a_disk_could_have_confirmed_it_and_did_not()
     {
         FakeStore store = new();
@@ -94,7 +130,7 @@ public sealed class ValueTests
         {
             Assert.That(stored.ExitCode, Is.Zero);
             Assert.That(
-                stored.Lines[1..],
+                stored.Lines[1..3],
                 Is.EqualTo(new[] { "Copied: no (no other member in view keeps values)", "Stored: yes" }));
             Assert.That(failed.ExitCode, Is.EqualTo(1));
             Assert.That(failed.Json.Single().GetProperty("isStored").GetBoolean(), Is.False);
@@ -201,6 +237,7 @@ public sealed class ValueTests
             (["get", "limits"], "Write: nodegroups values get MAP KEY"),
             (["list", "limits", "eu"], "Write: nodegroups values list [MAP]"),
             (["set", "limits", "eu", "high"], "a text needs quotes of its own"),
+            (["set", "limits", "eu", "True"], "This is no JSON: True (JSON writes true)"),
             (["set", "two words", "eu", "1"], "MAP is a name"),
             (["set", "nodegroups.tags", "eu", "1"], "are the library's"),
             (["set", "limits", "", "1"], "1 to 256 bytes"),

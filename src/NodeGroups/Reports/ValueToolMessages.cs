@@ -45,5 +45,18 @@ internal sealed record ValueEdit(GroupName Group, string Map, string Key, byte[]
 /// <param name="IsStored">Whether a member has confirmed that it is in its data folder.</param>
 /// <param name="CanBeCopied">Whether another member keeps values.</param>
 /// <param name="CanBeStored">Whether a member has a data folder.</param>
+/// <param name="OtherMaps">If this is the map's first value, the group's first other maps; otherwise null.</param>
+/// <param name="HasMoreMaps">Whether there are more than <paramref name="OtherMaps"/>.</param>
+/// <param name="SettingProblem">Why the member's application does not apply a shared setting; null if it does, or if
+/// it shares no sections.</param>
 internal sealed record ValueEditReply(
-    string Member, bool IsComplete, bool HadValue, bool IsCopied, bool IsStored, bool CanBeCopied, bool CanBeStored);
+    string Member,
+    bool IsComplete,
+    bool HadValue,
+    bool IsCopied,
+    bool IsStored,
+    bool CanBeCopied,
+    bool CanBeStored,
+    string[]? OtherMaps = null,
+    bool HasMoreMaps = false,
+    string? SettingProblem = null);

@@ -9,6 +9,9 @@ namespace NodeGroups.Runtime;
 /// member.</summary>
 internal static class ValueToolMethods
 {
+    /// <summary>The most maps that the reply to a write names.</summary>
+    private const int NamedMaps = 10;
+
     /// <summary>Longer than a write waits for its confirmation, and shorter than a tool waits by default.</summary>
     private static readonly CallOptions s_forwarding = new() { Timeout = TimeSpan.FromSeconds(4) };
 
@@ -52,10 +55,15 @@ internal static class ValueToolMethods
 
         bool isComplete = values.Copy.IsComplete;
         bool hadValue = values.Copy.Find(new EntryKey(edit.Map, edit.Key)) is { IsMark: false };
+        bool isNewMap = isComplete && !hadValue && edit.Value is not null && values.Copy.ReadMap(edit.Map).Length == 0;
+        ValuePage? others = isNewMap ? ValuePages.Read(context, values.Copy, new ValueQuery(edit.Group)) : null;
         try
         {
             (WriteResult result, WriteResult possible) =
                 await values.WriteAsync(edit.Map, edit.Key, edit.Value, cancellationToken).ConfigureAwait(false);
+            string? settingProblem = edit.Group == GroupName.All && values.Copy.Report.ExplainSetting is { } explain
+                ? await explain(new EntryKey(edit.Map, edit.Key), cancellationToken).ConfigureAwait(false)
+                : null;
             return new ValueEditReply(
                 context.Name,
                 isComplete,
@@ -63,7 +71,10 @@ internal static class ValueToolMethods
                 result.IsCopied,
                 result.IsStored,
                 possible.IsCopied,
-                possible.IsStored);
+                possible.IsStored,
+                others?.Maps.Take(NamedMaps).Select(static map => map.Map).ToArray(),
+                others is { Maps.Length: > NamedMaps } or { Next: not null },
+                settingProblem);
         }
         catch (InvalidOperationException exception)
         {

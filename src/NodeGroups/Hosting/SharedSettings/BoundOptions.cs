@@ -5,7 +5,7 @@ using NodeGroups.Runtime;
 
 namespace NodeGroups.Values;
 
-/// <summary>Options that cannot be built.</summary>
+/// <summary>Options that cannot be built, or a feature flag that is not valid.</summary>
 /// <param name="Type">Their type.</param>
 /// <param name="Name">Their name; null if their services cannot be created.</param>
 /// <param name="Reason">The text for the log.</param>

@@ -8,7 +8,7 @@ namespace NodeGroups.Values;
 internal sealed class SettingIntake(
     SharedSections sections,
     SharedSettingsProvider provider,
-    BoundOptions options,
+    Func<List<OptionsFailure>> trial,
     ValueReport report,
     TimeProvider time)
 {
@@ -18,7 +18,7 @@ internal sealed class SettingIntake(
     private SettingSet _applied = new([]);
 
     /// <param name="entries">All values of the map.</param>
-    public void Apply(ValueEntry[] entries)
+    public SettingOutcome Apply(ValueEntry[] entries)
     {
         _read = entries.ToDictionary(static entry => entry, entry => _read.GetValueOrDefault(entry) ?? Read(entry));
         List<SettingChange> changes =
@@ -47,6 +47,7 @@ internal sealed class SettingIntake(
         }
 
         Report(rejected);
+        return new SettingOutcome(sections, _read, rejected);
 
         SettingSet Sift(Func<SettingSet, SettingSet, SettingObjection?> judge)
         {
@@ -72,7 +73,7 @@ internal sealed class SettingIntake(
         return setting;
     }
 
-    /// <summary>Objects if options fail that did not fail in the same way before.</summary>
+    /// <summary>Objects if options or flags fail that did not fail in the same way before.</summary>
     private SettingObjection? TestOptions(SettingSet accepted, SettingSet next)
     {
         List<OptionsFailure> failures = FindFailures(next);
@@ -95,8 +96,7 @@ internal sealed class SettingIntake(
         return failures is [OptionsFailure first, ..] ? new SettingObjection(first.Reason, IsFinal: false) : null;
     }
 
-    private List<OptionsFailure> FindFailures(SettingSet settings) =>
-        provider.Pretend(settings.Data, options.FindFailures);
+    private List<OptionsFailure> FindFailures(SettingSet settings) => provider.Pretend(settings.Data, trial);
 
     /// <summary>Publishes settings, and takes them back if a listener throws because of them.</summary>
     private SettingObjection? Reload(SettingSet accepted, SettingSet next)

@@ -17,7 +17,8 @@ public static class SharedConfigurationExtensions
     /// <para>Shared settings override the sources that were added before the first call. They are there from the
     /// <c>StartAsync</c> of hosted services on, but not in their constructors. So keep valid defaults in
     /// <c>appsettings.json</c>, and read options through <c>IOptionsMonitor&lt;T&gt;</c>.</para>
-    /// <para>A setting with which the application's options cannot be bound or validated is logged and left out.</para>
+    /// <para>A setting with which the application's options cannot be bound or validated is logged and left out. So
+    /// is a mistyped flag of Microsoft.FeatureManagement.</para>
     /// </remarks>
     /// <exception cref="ArgumentException">There is no section, or one is no path, or is within
     /// <c>NodeGroups</c>.</exception>
@@ -40,7 +41,12 @@ public static class SharedConfigurationExtensions
         builder.Configuration.Add(provider);
         IServiceCollection registrations = builder.Services;
         registrations.AddHostedService(services =>
-            new SharedSettingsService(services, shared, provider, new BoundOptions(registrations, services)));
+        {
+            BoundOptions options = new(registrations, services);
+            FlagCheck flags = new(registrations, services);
+            return new SharedSettingsService(
+                services, shared, provider, () => [.. options.FindFailures(), .. flags.FindFailures()]);
+        });
         return builder;
     }
 }

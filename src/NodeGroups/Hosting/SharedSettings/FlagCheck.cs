@@ -1,0 +1,113 @@
+using System.Collections;
+using Microsoft.Extensions.Configuration;
+using Microsoft.Extensions.DependencyInjection;
+using NodeGroups.Runtime;
+
+namespace NodeGroups.Values;
+
+/// <summary>Finds the flags of Microsoft.FeatureManagement that are mistyped, if the application uses it.</summary>
+/// <remarks>It evaluates no flag: filters can have side effects and need a request, and an evaluation stops at the
+/// first filter that decides.</remarks>
+internal sealed class FlagCheck(IServiceCollection registrations, IServiceProvider services)
+{
+    private readonly Lazy<Type?> _definitions = new(() => registrations
+        .Select(static registration => registration.ServiceType)
+        .FirstOrDefault(static type => type.FullName == FlagLibrary.DefinitionProvider));
+
+    /// <summary>Reads all flags anew, on this thread.</summary>
+    public List<OptionsFailure> FindFailures()
+    {
+        List<OptionsFailure> failures = [];
+        if (_definitions.Value is not { } type)
+        {
+            return failures;
+        }
+
+        try
+        {
+            using IServiceScope scope = services.CreateScope();
+            using FlagLibrary? library = FlagLibrary.Open(scope.ServiceProvider, type);
+            foreach ((string name, IConfigurationSection? plain) in library?.ListFlags() ?? [])
+            {
+                failures.AddRange(FindMistakes(library!, name, plain)
+                    .Select(mistake => new OptionsFailure(type, name, $"The flag '{name}' is not valid. {mistake}")));
+            }
+        }
+        catch (Exception)
+        {
+            // What cannot be checked, as with another version or after trimming, must not keep settings out.
+        }
+
+        return failures;
+    }
+
+    private static List<string> FindMistakes(FlagLibrary library, string name, IConfigurationSection? plain)
+    {
+        List<string> mistakes = [];
+        if ((plain?.Value is { Length: > 0 } value ? value : plain?["EnabledFor"]) is { Length: > 0 } text
+            && !bool.TryParse(text, out _))
+        {
+            mistakes.Add($"'{text}' is neither true nor false.");
+        }
+
+        Try(() =>
+        {
+            object? definition = library.Parse(name);
+            foreach (object filter in Items(definition, "EnabledFor"))
+            {
+                Try(() => CheckFilter(library, filter, mistakes));
+            }
+
+            foreach (object range in Items(FlagLibrary.Read(definition, "Allocation"), "Percentile"))
+            {
+                if (FlagLibrary.Read(range, "From") is double from && FlagLibrary.Read(range, "To") is double to
+                    && (from < 0 || from > to || to > 100))
+                {
+                    mistakes.Add("A percentile needs 0 <= from <= to <= 100.");
+                }
+            }
+        });
+        return mistakes;
+
+        void Try(Action check)
+        {
+            try
+            {
+                check();
+            }
+            catch (Exception exception)
+            {
+                mistakes.Add(ExceptionText.Describe(exception));
+            }
+        }
+    }
+
+    private static void CheckFilter(FlagLibrary library, object use, List<string> mistakes)
+    {
+        if (FlagLibrary.Read(use, "Name") is not string name
+            || name.ToUpperInvariant() is "ALWAYSON" or "ON"
+            || library.FindFilters(name) is not { } filters)
+        {
+            return;
+        }
+
+        if (filters.Length == 0 && library.NeedsAllFilters)
+        {
+            mistakes.Add($"The application has no filter '{name}'.");
+        }
+
+        foreach (object filter in filters)
+        {
+            // The targeting filters check their percentages as they bind, but meet a group's name only in a request.
+            object? settings = library.Bind(filter, FlagLibrary.Read(use, "Parameters"));
+            if (library.IsOwn(settings) && Items(FlagLibrary.Read(settings, "Audience"), "Groups")
+                .Any(static group => FlagLibrary.Read(group, "Name", missing: "") is null))
+            {
+                mistakes.Add("A group of its audience has no name.");
+            }
+        }
+    }
+
+    private static IEnumerable<object> Items(object? owner, string property) =>
+        (FlagLibrary.Read(owner, property) as IEnumerable)?.OfType<object>() ?? [];
+}
