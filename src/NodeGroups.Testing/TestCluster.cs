@@ -171,7 +171,9 @@ public sealed partial class TestCluster : IAsyncDisposable
         ArgumentOutOfRangeException.ThrowIfLessThan(limit, TimeSpan.Zero, nameof(within));
         TaskCompletionSource met = new(TaskCreationOptions.RunContinuationsAsynchronously);
         using IDisposable waiting = Conditions.Await(condition, met);
-        if (!await WaitAsync(met, limit).ConfigureAwait(false))
+
+        // If no host runs, time passes without a check, and a condition on the clock may have become true.
+        if (!await WaitAsync(met, limit).ConfigureAwait(false) && !condition())
         {
             string lines = _checks is null ? string.Empty : FailureText.DescribeLines(_world.Transcript.Lines);
             throw new TimeoutException($"This did not become true within {limit}: {text}{lines}");

@@ -27,6 +27,10 @@ public sealed class TimeTests
         Assert.That(late.Message, Does.EndWith("00:10:00: () => later.IsFaulted"));
         Assert.That(cluster.Elapsed - before, Is.EqualTo(TimeSpan.FromMinutes(10)));
         await Failure.OfAsync<InvalidDataException>(cluster.UntilAsync(() => throw new InvalidDataException()));
+
+        TimeSpan end = cluster.Elapsed + Seconds(5);
+        waited = await cluster.MeasureAsync(() => cluster.UntilAsync(() => cluster.Elapsed > end, Seconds(8)));
+        Assert.That(waited, Is.EqualTo(Seconds(8)), "No host runs, so the first check after the end is at the limit.");
     });
 
     [Test]
