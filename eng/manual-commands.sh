@@ -1,7 +1,8 @@
 #!/usr/bin/env bash
 # Prints the commands of the manual and of CONTRIBUTING.md that start or publish a program, one a line, for .ci/run. Long
 # ones get smaller numbers, and what they write goes to artifacts. Native programs are built apart: they would replace the
-# others. The tutorial's commands are for a project of its own: eng/check-tutorial.sh runs them.
+# others. The tutorial's commands are for a project of its own: eng/check-tutorial.sh runs them. The experiment
+# recipes has stages of its own in .ci/run.
 set -euo pipefail
 cd "$(dirname "$0")/.."
 awk '
@@ -10,6 +11,7 @@ awk '
   /^```/ { on = 0 }
   on && /^(dotnet (run|publish)|NODEGROUPS_.* dotnet test) /' docs/*.md CONTRIBUTING.md |
   sed -E '
+    /-- recipes\b/d
     s/ +#.*//
     s/^dotnet run/& --no-build/
     s/dotnet test/& --no-build --results-directory artifacts\/manual/

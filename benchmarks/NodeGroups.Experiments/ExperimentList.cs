@@ -34,6 +34,7 @@ internal static class ExperimentList
         StreamsCommand.Command,
         UpgradeCommand.Command,
         RotateCommand.Command,
+        RecipesCommand.Command,
         LongRunCommand.Command,
         StressCommand.Command,
     };

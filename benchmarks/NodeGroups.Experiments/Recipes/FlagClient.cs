@@ -1,0 +1,77 @@
+using System.Diagnostics;
+using System.Net.Sockets;
+
+namespace NodeGroups.Experiments;
+
+/// <summary>Uses the recipe "Feature flags" as its page does: it sets flags with the command <c>nodegroups</c>, and
+/// visits the shop.</summary>
+/// <param name="tool">The command <c>nodegroups</c>.</param>
+/// <param name="network">The hosts of the instances, if they have any. Each is used from its own host, so that a cut
+/// does not come between.</param>
+internal sealed class FlagClient(BuiltProgram tool, HostNetwork? network)
+{
+    /// <summary>The tool's exit code for a write that is not confirmed, and for a value that is missing.</summary>
+    private const int Failed = 1;
+
+    /// <summary>Sets a flag through an instance.</summary>
+    /// <returns>Whether the write is confirmed.</returns>
+    public Task<bool> SetAsync(RecipeInstance instance, string flag, bool isOn, CancellationToken cancellationToken) =>
+        RunAsync(instance, ["set", "configuration", KeyOf(flag), isOn ? "true" : "false"], cancellationToken);
+
+    /// <summary>Returns whether an instance has a value for a flag.</summary>
+    public Task<bool> HasAsync(RecipeInstance instance, string flag, CancellationToken cancellationToken) =>
+        RunAsync(instance, ["get", "configuration", KeyOf(flag)], cancellationToken);
+
+    /// <summary>Returns whether an instance shows the new checkout.</summary>
+    public async Task<bool> ShowsNewAsync(RecipeInstance instance, CancellationToken cancellationToken)
+    {
+        Uri url = instance.Url;
+        using Socket socket = network?.OpenSocket(instance.Number, SocketType.Stream)
+            ?? new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
+        using HttpClient browser = new(new SocketsHttpHandler
+        {
+            UseProxy = false,
+            ConnectCallback = async (context, token) =>
+            {
+                await socket.ConnectAsync(context.DnsEndPoint, token);
+                return new NetworkStream(socket);
+            },
+        });
+        try
+        {
+            string page = await browser.GetStringAsync(url, cancellationToken);
+            bool isNew = page == $"{instance.Name} shows the new checkout.";
+            return isNew || page == $"{instance.Name} shows the old checkout."
+                ? isNew
+                : throw new RecipeFailedException($"{instance.Name} shows neither checkout.");
+        }
+        catch (HttpRequestException problem)
+        {
+            throw new RecipeFailedException($"A request to {instance.Name} failed: {problem.Message}");
+        }
+    }
+
+    private static string KeyOf(string flag) => $"FeatureManagement:{flag}";
+
+    private async Task<bool> RunAsync(RecipeInstance instance, string[] arguments, CancellationToken cancellationToken)
+    {
+        ProcessStartInfo start = tool.Prepare(["values", .. arguments, "--node", instance.Address]);
+        start.RedirectStandardError = true;
+        network?.Place(start, instance.Number);
+        using Process command = Process.Start(start)!;
+        try
+        {
+            // Its standard output is a few lines, which fit into the pipe.
+            string problem = await command.StandardError.ReadToEndAsync(cancellationToken);
+            await command.WaitForExitAsync(cancellationToken);
+            return command.ExitCode is 0 or Failed
+                ? command.ExitCode == 0
+                : throw new RecipeFailedException(
+                    $"'nodegroups values {arguments[0]}' failed at {instance.Name}: {problem.Trim()}");
+        }
+        finally
+        {
+            command.Kill();
+        }
+    }
+}

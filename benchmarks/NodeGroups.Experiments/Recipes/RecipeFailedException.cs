@@ -1,0 +1,4 @@
+namespace NodeGroups.Experiments;
+
+/// <summary>A recipe has not done its job; the message says how.</summary>
+internal sealed class RecipeFailedException(string message) : Exception(message);

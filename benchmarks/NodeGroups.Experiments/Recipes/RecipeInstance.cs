@@ -1,0 +1,116 @@
+using System.Collections.Concurrent;
+using System.Diagnostics;
+using System.Globalization;
+
+namespace NodeGroups.Experiments;
+
+/// <summary>One process of a recipe, and what it has logged.</summary>
+internal sealed class RecipeInstance : IAsyncDisposable
+{
+    private readonly Process _process;
+    private readonly ConcurrentQueue<string> _log = [];
+    private readonly Task _reading;
+
+    /// <param name="number">Its place in the cluster, which an instance that returns takes again.</param>
+    /// <param name="name">The name of its node.</param>
+    /// <param name="start">The program, with the <see cref="LogArguments"/>.</param>
+    public RecipeInstance(int number, string name, ProcessStartInfo start)
+    {
+        Number = number;
+        Name = name;
+        _process = Process.Start(start)!;
+        _reading = ReadAsync();
+    }
+
+    /// <summary>Gets the arguments that make a host log each event as one line, which begins with its time.</summary>
+    public static string[] LogArguments { get; } =
+    [
+        "--Logging:LogLevel:Default=Information",
+        "--Logging:LogLevel:Microsoft.AspNetCore=Warning",
+        "--Logging:Console:FormatterName=simple",
+        "--Logging:Console:FormatterOptions:SingleLine=true",
+        "--Logging:Console:FormatterOptions:ColorBehavior=Disabled",
+        "--Logging:Console:FormatterOptions:TimestampFormat=yyyy-MM-ddTHH:mm:ss.ffffffzzz' '",
+    ];
+
+    public int Number { get; }
+
+    public string Name { get; }
+
+    public IEnumerable<string> Log => _log;
+
+    /// <summary>Gets whether its host has started.</summary>
+    public bool HasStarted => FindWordAfter("] Application ") == "started.";
+
+    /// <summary>Gets the address of its node, once it has started.</summary>
+    public string Address => FindWordAfter("Listening at ") ?? throw new IOException($"{Name} logged no address.");
+
+    /// <summary>Gets the address of its web server, once it has started.</summary>
+    public Uri Url => new(FindWordAfter("Now listening on: ") ?? throw new IOException($"{Name} logged no URL."));
+
+    /// <summary>Gets when it was frozen; null if it never was.</summary>
+    public DateTimeOffset? FrozenAt { get; private set; }
+
+    /// <summary>Gets when it continued after that; null if it has not.</summary>
+    public DateTimeOffset? ContinuedAt { get; private set; }
+
+    /// <summary>Gets when it was killed or had stopped; null before.</summary>
+    public DateTimeOffset? EndedAt { get; private set; }
+
+    /// <summary>Gets whether it is neither frozen nor ended.</summary>
+    public bool IsRunning => EndedAt is null && (FrozenAt is null || ContinuedAt is not null);
+
+    /// <summary>Gets whether its process has ended by itself.</summary>
+    public bool HasCrashed => EndedAt is null && _process.HasExited;
+
+    public void Freeze()
+    {
+        ProcessSignals.Stop(_process.Id);
+        FrozenAt = DateTimeOffset.UtcNow;
+    }
+
+    public void Continue()
+    {
+        ContinuedAt = DateTimeOffset.UtcNow;
+        ProcessSignals.Continue(_process.Id);
+    }
+
+    /// <summary>Sends SIGTERM, and waits for its end.</summary>
+    /// <exception cref="RecipeFailedException">Its exit code is not 0.</exception>
+    public async Task StopAsync(CancellationToken cancellationToken)
+    {
+        using Process signal = Process.Start("kill", $"-TERM {_process.Id.ToString(CultureInfo.InvariantCulture)}");
+        await Task.WhenAll(_process.WaitForExitAsync(cancellationToken), _reading.WaitAsync(cancellationToken));
+        EndedAt = DateTimeOffset.UtcNow;
+        if (_process.ExitCode != 0)
+        {
+            throw new RecipeFailedException($"{Name} stopped with exit code {_process.ExitCode}.");
+        }
+    }
+
+    /// <summary>Sends SIGKILL at once, and waits for its end.</summary>
+    public Task KillAsync()
+    {
+        _process.Kill();
+        EndedAt ??= DateTimeOffset.UtcNow;
+        return Task.WhenAll(_process.WaitForExitAsync(), _reading);
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        await KillAsync();
+        _process.Dispose();
+    }
+
+    private string? FindWordAfter(string text) => _log
+        .Select(line => line.Split(text, 2))
+        .FirstOrDefault(parts => parts.Length == 2)?[1].Split(' ')[0];
+
+    private async Task ReadAsync()
+    {
+        while (await _process.StandardOutput.ReadLineAsync() is { } line)
+        {
+            _log.Enqueue(line);
+        }
+    }
+}
