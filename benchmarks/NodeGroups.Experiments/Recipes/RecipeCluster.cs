@@ -18,6 +18,11 @@ internal sealed class RecipeCluster(
     private static readonly TimeSpan s_patience = TimeSpan.FromMinutes(1);
 
     private static readonly TimeSpan s_pollInterval = TimeSpan.FromMilliseconds(20);
+
+    /// <summary>The variables of released nodes, which should leave the processors to the recipes.</summary>
+    private static readonly (string, string)[] s_lightLoad =
+        [("UPGRADE_PAUSE", "250"), ("DOTNET_ThreadPool_UnfairSemaphoreSpinLimit", "0"), ("DOTNET_TieredPGO", "0")];
+
     private readonly DirectoryInfo _folders = Directory.CreateTempSubdirectory("nodegroups-");
     private readonly List<RecipeInstance> _instances = [];
     private readonly List<UpgradeNode> _released = [];
@@ -37,7 +42,7 @@ internal sealed class RecipeCluster(
         while (released is not null && _released.Count < Size)
         {
             string name = $"released-{_released.Count + 1}";
-            _released.Add(await UpgradeNode.StartAsync(released, name, _released, ("UPGRADE_PAUSE", "100")));
+            _released.Add(await UpgradeNode.StartAsync(released, name, _released, s_lightLoad));
         }
 
         for (int number = first; number < first + Size; number++)
