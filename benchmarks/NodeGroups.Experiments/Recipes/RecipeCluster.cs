@@ -160,12 +160,10 @@ internal sealed class RecipeCluster(
     {
         await WithinLimitAsync($"{node.Name} to stop", node.StopAsync);
 
-        // Its failed calls do not count: a recipe has no handler for them.
-        if (node.Report is not { Failed: [] })
+        // Its counts are no rule here: a recipe has no handler for its calls. The experiment "upgrade" checks them.
+        if (node.Report is null)
         {
-            throw new RecipeFailedException(node.Report is null
-                ? $"{node.Name} ended without a report."
-                : $"{node.Name} saw {string.Join(", ", node.Report.Failed)} declared dead.");
+            throw new RecipeFailedException($"{node.Name} has crashed.");
         }
 
         _released.Remove(node);
