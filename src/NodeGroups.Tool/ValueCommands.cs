@@ -158,6 +158,15 @@ internal static class ValueCommands
             WriteHints(reply, map, output);
         }
 
+        // Older nodes report no such problem.
+        if (reply.TryGetProperty("settingProblem", out JsonElement problem) && problem.GetString() is { } text)
+        {
+            throw new ToolException(
+                ToolExitCode.Failed,
+                $"{reply.GetProperty("member")} does not apply the change: {text} It is in the map all the same. If it "
+                + "is a mistake, correct it now: an instance that starts lacks the key's earlier value.");
+        }
+
         return (Is("isCopied") || !Is("canBeCopied")) && (Is("isStored") || !Is("canBeStored"))
             ? ToolExitCode.Ok
             : throw new ToolException(
@@ -178,7 +187,7 @@ internal static class ValueCommands
         }
     }
 
-    /// <summary>Prints what points to a mistyped map, key or value. Older nodes report none of it.</summary>
+    /// <summary>Prints what points to a mistyped map. Older nodes do not report it.</summary>
     private static void WriteHints(JsonElement reply, string map, Output output)
     {
         if (reply.TryGetProperty("otherMaps", out JsonElement others) && others.ValueKind == JsonValueKind.Array)
@@ -187,11 +196,6 @@ internal static class ValueCommands
             output.Line($"The map {map} is new. " + (others.GetArrayLength() == 0
                 ? "There is no other map."
                 : $"Other maps: {string.Join(", ", others.EnumerateArray())}{more}."));
-        }
-
-        if (reply.TryGetProperty("settingProblem", out JsonElement problem) && problem.GetString() is { } text)
-        {
-            output.Line($"Warning from {reply.GetProperty("member")}: {text}");
         }
     }
 

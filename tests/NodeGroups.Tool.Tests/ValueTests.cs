@@ -65,10 +65,10 @@ public sealed class ValueTests
 
         using (Assert.EnterMultipleScope())
         {
-            Assert.That(new[] { none, first, second, many }.Select(run => run.ExitCode), Is.All.Zero);
+            Assert.That(new[] { none, first, second }.Select(run => run.ExitCode), Is.EqualTo([0, 0, 1]));
             Assert.That(none.Lines.Single(), Does.StartWith("The map limts of all has no values."));
             Assert.That(first.Lines[3..], Is.EqualTo(new[] { "The map limts is new. Other maps: limits, texts." }));
-            Assert.That(second.Lines[3..], Is.EqualTo(new[] { "Warning from web-1: Not us." }));
+            Assert.That(second.Error, Does.Contain("web-1 does not apply the change: Not us."));
             Assert.That(many.Lines[3], Does.EndWith("a8, a9 and more."));
         }
     }
