@@ -50,6 +50,11 @@ internal sealed class FlagCheck(IServiceCollection registrations, IServiceProvid
             mistakes.Add($"'{text}' is neither true nor false.");
         }
 
+        if (plain?.GetSection("EnabledFor").GetChildren().Any(static use => string.IsNullOrEmpty(use["Name"])) == true)
+        {
+            mistakes.Add("""A filter has no name. Write "EnabledFor": [{ "Name": "..." }].""");
+        }
+
         Try(() =>
         {
             object? definition = library.Parse(name);
@@ -104,6 +109,11 @@ internal sealed class FlagCheck(IServiceCollection registrations, IServiceProvid
                 .Any(static group => FlagLibrary.Read(group, "Name", missing: "") is null))
             {
                 mistakes.Add("A group of its audience has no name.");
+            }
+
+            if (library.IsOwn(settings) && FlagLibrary.Read(settings, "Value") is < 0 or > 100 or < 0d or > 100d)
+            {
+                mistakes.Add("Its percentage is missing, or outside 0 to 100.");
             }
         }
     }

@@ -18,6 +18,9 @@ internal sealed class WrongFlagTests
         new(With("PercentageFilter"), "no filter 'PercentageFilter'"),
         new(With("Other.Percentage"), "no filter 'Other.Percentage'"),
         new(With("Percentage", """{ "Value": "abc" }"""), "Value"),
+        new(With("Percentage", """{ "Value": 500 }"""), "outside 0 to 100"),
+        new("""{ "EnabledFor": ["AlwaysOn"] }""", "has no name"),
+        new("""{ "EnabledFor": { "Name": "AlwaysOn" } }""", "has no name"),
         new(With("TimeWindow", """{ "Start": "2026-13-01" }"""), "Start"),
         new(With("TimeWindow", """{ "Start": "2020-01-01", "Recurrence": { "Range": { "Type": 0 } } }"""), "End"),
         new(With("Targeting"), "Audience"),
@@ -45,7 +48,8 @@ internal sealed class WrongFlagTests
         await using SharedApplication application = Create();
         application.Builder.Services.AddFeatureManagement().AddFeatureFilter<CountingFilter>();
         string[] names = ["AlwaysOn", "on", "percentage", "Microsoft.Percentage", "TimeWindow", "counting"];
-        await application.StartAsync([.. names.Select(name => ($"FeatureManagement:{name}", With(name)))]);
+        await application.StartAsync(
+            [.. names.Select(name => ($"FeatureManagement:{name}", With(name, """{ "Value": 5 }""")))]);
 
         CountingFilter filter = application.Services.GetServices<IFeatureFilterMetadata>()
             .OfType<CountingFilter>().Single();
