@@ -10,6 +10,21 @@ using Microsoft.FeatureManagement;
 using NodeGroups;
 using NodeGroups.Values;
 
+// This is the whole application.
+static WebApplication CreateShop(string[] args)
+{
+    WebApplicationBuilder builder = WebApplication.CreateBuilder(args);
+    builder.Services.AddNodeGroups(builder.Configuration.GetSection("NodeGroups"));
+    builder.AddSharedConfiguration("FeatureManagement");
+    builder.Services.AddFeatureManagement();
+
+    WebApplication shop = builder.Build();
+    shop.MapGet("/", async (IFeatureManager features, INode node) => await features.IsEnabledAsync("Beta")
+        ? $"{node.Name} shows the new checkout."
+        : $"{node.Name} shows the old checkout.");
+    return shop;
+}
+
 // With arguments, this process is one instance of the shop.
 if (args.Length > 0)
 {
@@ -34,21 +49,6 @@ Console.WriteLine($"From its first request on, {await VisitAsync(web2)}");
 await settings.RemoveAsync("FeatureManagement:Beta");
 Console.WriteLine($"Without the flag, {await VisitUntilAsync(web1, "old")}");
 Console.WriteLine($"Without the flag, {await VisitUntilAsync(web2, "old")}");
-
-// This is the whole application.
-static WebApplication CreateShop(string[] args)
-{
-    WebApplicationBuilder builder = WebApplication.CreateBuilder(args);
-    builder.Services.AddNodeGroups(builder.Configuration.GetSection("NodeGroups"));
-    builder.AddSharedConfiguration("FeatureManagement");
-    builder.Services.AddFeatureManagement();
-
-    WebApplication shop = builder.Build();
-    shop.MapGet("/", async (IFeatureManager features, INode node) => await features.IsEnabledAsync("Beta")
-        ? $"{node.Name} shows the new checkout."
-        : $"{node.Name} shows the old checkout.");
-    return shop;
-}
 
 async Task<WebApplication> StartShopAsync(string name)
 {
