@@ -9,9 +9,9 @@ internal static partial class StorageLog
     public static partial void Opened(ILogger logger, string folder, int count);
 
     [LoggerMessage(1721, LogLevel.Information,
-        "The last {Count} bytes of {File} are part of a line whose write was interrupted. It was never confirmed, and "
-        + "is removed.")]
-    public static partial void CutOff(ILogger logger, long count, string file);
+        "{File} ends with an unfinished line, which is removed. Bytes in it: {Count}. After a crash, that write was "
+        + "never confirmed. If the file is a copy, check that it is whole.")]
+    public static partial void CutOff(ILogger logger, string file, long count);
 
     [LoggerMessage(1722, LogLevel.Error,
         "{File} is damaged in {Count} of its lines, first in line {Line}. The other lines count, members supply the "

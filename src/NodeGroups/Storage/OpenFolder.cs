@@ -153,7 +153,7 @@ internal sealed class OpenFolder : IDisposable
 
         if (scan.CutBytes > 0)
         {
-            StorageLog.CutOff(_logger, scan.CutBytes, file);
+            StorageLog.CutOff(_logger, file, scan.CutBytes);
         }
     }
 
