@@ -20,10 +20,21 @@ internal sealed class OwnerScenario(TestCluster cluster)
     /// <summary>The hosts that are cut off from the rest.</summary>
     private TestHost[] _side = [];
 
+    /// <summary>The two hosts whose link is cut.</summary>
+    private TestHost[] _pair = [];
+
     public static IReadOnlyList<string> Keys { get; } = [.. Enumerable.Range(0, 20).Select(static i => $"key-{i}")];
 
-    private bool HasMajority => cluster.Hosts.Where(host => host.IsRunning && !IsPaused(host.Name))
-        .CountBy(_side.Contains).Any(static side => side.Value >= Majority);
+    /// <summary>Gets whether enough hosts run that all reach each other.</summary>
+    private bool HasMajority
+    {
+        get
+        {
+            TestHost[] awake = [.. cluster.Hosts.Where(host => host.IsRunning && !IsPaused(host.Name))];
+            int needed = _pair.Length > 0 && _pair.All(awake.Contains) ? Majority + 1 : Majority;
+            return awake.CountBy(_side.Contains).Any(side => side.Value >= needed);
+        }
+    }
 
     public static Task RunAsync(TestCluster cluster, FaultPlan plan) => new OwnerScenario(cluster).RunAsync(plan);
 
@@ -62,8 +73,8 @@ internal sealed class OwnerScenario(TestCluster cluster)
 
     private async Task HealAsync()
     {
-        cluster.Heal();
-        (cluster.Loss, _side) = (0, []);
+        HealCuts();
+        cluster.Loss = 0;
         await cluster.UntilAsync(() => !cluster.Hosts.Any(host => IsPaused(host.Name)));
         await Task.WhenAll(cluster.Hosts.Where(static host => !host.IsRunning).Select(cluster.RestartAsync));
         await cluster.UntilAsync(() => cluster.Hosts.All(static host => host.Node.All.View.Members.Count == Hosts));
@@ -112,21 +123,21 @@ internal sealed class OwnerScenario(TestCluster cluster)
         switch (_referee.Random.Next(10))
         {
             case 0 or 1 or 2:
-                cluster.Heal();
+                HealCuts();
                 _side = hosts[.._referee.Random.Next(1, 3)];
                 cluster.Cut(_side, hosts[_side.Length..]);
                 break;
             case 3:
-                cluster.Heal();
-                (cluster.Loss, _side) = (_referee.Choose([0, 0.05]), []);
+                HealCuts();
+                cluster.Loss = _referee.Choose([0, 0.05]);
                 break;
             case 4 or 5:
                 (_referee.Random.Next(2) == 0 ? cluster.Crash : (Action<TestHost>)cluster.Kill)(hosts[0]);
                 _processes.Remove(hosts[0].Name);
                 break;
             case 6:
-                cluster.Heal();
-                _side = [];
+                HealCuts();
+                _pair = hosts[..2];
                 (_referee.Random.Next(2) == 0 ? cluster.Cut : (Action<TestHost, TestHost>)cluster.CutOneWay)(
                     hosts[0], hosts[1]);
                 break;
@@ -139,6 +150,12 @@ internal sealed class OwnerScenario(TestCluster cluster)
                 await cluster.RestartAsync(Array.Find(hosts, static host => !host.IsRunning) ?? hosts[0]);
                 break;
         }
+    }
+
+    private void HealCuts()
+    {
+        cluster.Heal();
+        (_side, _pair) = ([], []);
     }
 
     private bool IsPaused(string host) => _referee.WasPausedSince(host, cluster.Elapsed);

@@ -7,6 +7,7 @@ namespace NodeGroups.Owners;
 /// keys.</summary>
 internal sealed class OwnedWork : IOwnedWork, IDisposable
 {
+    private readonly Lock _lock = new();
     private readonly NodeId _self;
     private readonly IGroup _group;
     private readonly int _minimum;
@@ -17,6 +18,12 @@ internal sealed class OwnedWork : IOwnedWork, IDisposable
     private readonly ILookup<ulong, OwnedKey> _keysByHash;
     private readonly CancellationTokenSource _stop = new();
     private readonly TaskCompletionSource _ended = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+    /// <summary>The last view that was applied; null before the first, and when the work ends.</summary>
+    private GroupView? _view;
+
+    /// <summary>The members that answer this node, while they are too few.</summary>
+    private int? _inContact;
 
     private OwnedWork(
         NodeId self,
@@ -99,11 +106,21 @@ internal sealed class OwnedWork : IOwnedWork, IDisposable
     {
         using CancellationTokenSource either =
             CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, _stop.Token);
+        if (_minimum > 1 && _peers is not null)
+        {
+            CancellationToken stop = _stop.Token;
+            ContactCheck check = new(_self, _group, _peers, _minimum);
+            _ = Background.Run(() => check.RunAsync(OnContact, _time, stop));
+        }
+
         try
         {
             await foreach (GroupViewChange change in _group.WatchAsync(either.Token).ConfigureAwait(false))
             {
-                Apply(change.Current);
+                lock (_lock)
+                {
+                    Apply(_view = change.Current);
+                }
             }
         }
         catch (OperationCanceledException) when (either.IsCancellationRequested)
@@ -112,9 +129,21 @@ internal sealed class OwnedWork : IOwnedWork, IDisposable
         }
     }
 
+    private void OnContact(int? inContact)
+    {
+        lock (_lock)
+        {
+            _inContact = inContact;
+            if (_view is not null)
+            {
+                Apply(_view);
+            }
+        }
+    }
+
     private void Apply(GroupView view)
     {
-        int present = view.Members.Count(static member => member.Status != MemberStatus.Suspect);
+        int present = _inContact ?? view.Members.Count(static member => member.Status != MemberStatus.Suspect);
         int owned = 0;
         foreach (OwnedKey key in _keys)
         {
@@ -142,9 +171,13 @@ internal sealed class OwnedWork : IOwnedWork, IDisposable
 
     private async Task ReleaseAllAsync()
     {
-        foreach (OwnedKey key in _keys)
+        lock (_lock)
         {
-            key.Release();
+            _view = null;
+            foreach (OwnedKey key in _keys)
+            {
+                key.Release();
+            }
         }
 
         await Task.WhenAll(_keys.Select(static key => key.Ended)).WaitAsync(OwnerTimes.Stopping, _time)

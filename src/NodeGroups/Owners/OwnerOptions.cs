@@ -4,7 +4,7 @@ namespace NodeGroups.Owners;
 public sealed record OwnerOptions
 {
     /// <summary>Gets how many members of the group this node has to see in order to work. It counts itself, but no
-    /// suspected member.</summary>
+    /// suspected member, and checks every second that enough of them answer.</summary>
     /// <value>1 by default, so each side of a network split does all the work. At least 1.</value>
     /// <remarks>Set it to more than half of the greatest number of members, and only one side of a split
     /// continues.</remarks>

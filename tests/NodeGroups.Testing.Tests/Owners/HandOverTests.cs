@@ -116,4 +116,21 @@ public sealed class HandOverTests
         cluster.Heal();
         await cluster.UntilAsync(() => hosts.All(host => crew.KeysOf(host).Length > 0) && crew.IsSettled);
     });
+
+    /// <summary>The command <c>owners</c> found this with the seed 314.</summary>
+    [Test]
+    public Task Node_that_was_paused_in_a_cut_should_stop_although_it_suspects_no_one() =>
+        TestCluster.RunManyAsync([1, 2, 3], static async cluster =>
+        {
+            Crew crew = new(cluster) { Options = new OwnerOptions { MinimumMembers = 3 } };
+            TestHost[] hosts = await crew.StartManyAsync(5);
+
+            cluster.Cut(hosts[..1], hosts[1..]);
+            cluster.Pause(hosts[0], Seconds(4));
+            await cluster.DelayAsync(Seconds(4));
+
+            await cluster.UntilAsync(() => crew.KeysOf(hosts[0]).Length == 0, within: Seconds(8));
+            cluster.Heal();
+            await cluster.UntilAsync(() => crew.KeysOf(hosts[0]).Length > 0 && crew.IsSettled, within: Seconds(20));
+        });
 }
