@@ -65,5 +65,7 @@ internal sealed class ContainerNode(NodeStarter starter) : INode, INodeParts
     public NodeHealth GetHealth() => starter.Current?.GetHealth()
         ?? new NodeHealth(IsReady: false, IsLive: true, IsAlone: false, "The node has not started.");
 
+    public Task WhenStartedAsync(CancellationToken cancellationToken) => starter.WhenStartedAsync(cancellationToken);
+
     public ValueTask DisposeAsync() => starter.DisposeAsync();
 }

@@ -11,6 +11,7 @@ public sealed class NodeStarter : IAsyncDisposable
     private readonly StartPlan _plan;
     private readonly Lock _lock = new();
     private readonly CancellationTokenSource _ending = new();
+    private readonly TaskCompletionSource<bool> _hasStarted = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private Task<Node>? _starting;
     private INode? _created;
     private volatile bool _disposed;
@@ -91,6 +92,14 @@ public sealed class NodeStarter : IAsyncDisposable
     /// <returns>A task that completes when the node has stopped.</returns>
     public async ValueTask DisposeAsync() => await StopAsync(CancellationToken.None).ConfigureAwait(false);
 
+    /// <summary>Waits until a start has succeeded.</summary>
+    /// <exception cref="ObjectDisposedException">The container was disposed before that.</exception>
+    internal async Task WhenStartedAsync(CancellationToken cancellationToken)
+    {
+        bool hasStarted = await _hasStarted.Task.WaitAsync(cancellationToken).ConfigureAwait(false);
+        ObjectDisposedException.ThrowIf(!hasStarted, typeof(INode));
+    }
+
     /// <inheritdoc cref="DisposeAsync"/>
     /// <param name="hurry">Cancels waiting for running handlers. Without it, they have two seconds.</param>
     internal async Task StopAsync(CancellationToken hurry)
@@ -102,6 +111,7 @@ public sealed class NodeStarter : IAsyncDisposable
             starting = _starting;
         }
 
+        _hasStarted.TrySetResult(false);
         if (starting is null)
         {
             return;
@@ -121,7 +131,9 @@ public sealed class NodeStarter : IAsyncDisposable
             CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, _ending.Token);
         try
         {
-            return await NodeStart.RunAsync(_options, _plan, either.Token).ConfigureAwait(false);
+            Node node = await NodeStart.RunAsync(_options, _plan, either.Token).ConfigureAwait(false);
+            _hasStarted.TrySetResult(true);
+            return node;
         }
         catch (OperationCanceledException exception) when (cancellationToken.IsCancellationRequested)
         {

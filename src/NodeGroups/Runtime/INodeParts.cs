@@ -6,4 +6,7 @@ internal interface INodeParts
 {
     /// <exception cref="InvalidOperationException">The node has not started.</exception>
     NodeContext Context { get; }
+
+    /// <summary>Waits for the start. Only a container's node exists before that.</summary>
+    Task WhenStartedAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 }

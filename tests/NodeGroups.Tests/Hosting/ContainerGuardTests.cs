@@ -41,6 +41,31 @@ internal sealed class ContainerGuardTests
     }
 
     [Test]
+    public async Task Waiting_for_the_start_should_end_with_it_and_not_cause_it()
+    {
+        await using ServiceProvider services = Build(static _ => { });
+        INode node = services.GetRequiredService<INode>();
+
+        Task started = node.WhenStartedAsync();
+        Assert.That(started.IsCompleted || node.GetHealth().IsReady, Is.False);
+
+        await services.StartNodeAsync();
+        await started;
+        Assert.That(node.All.View.Members, Has.Count.EqualTo(1));
+    }
+
+    [Test]
+    public async Task Waiting_for_the_start_should_fail_when_the_container_is_disposed()
+    {
+        ServiceProvider services = Build(static _ => { });
+        Task started = services.GetRequiredService<INode>().WhenStartedAsync();
+
+        await services.DisposeAsync();
+
+        await Assert.ThatAsync(() => started, Throws.TypeOf<ObjectDisposedException>());
+    }
+
+    [Test]
     public async Task Handler_should_find_the_node_while_it_waits_for_members()
     {
         InMemoryNetwork network = new();
