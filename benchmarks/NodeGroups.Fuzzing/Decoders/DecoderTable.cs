@@ -5,5 +5,5 @@ internal static class DecoderTable
 {
     public static IReadOnlyList<Decoder> All { get; } =
         [.. FrameDecoders.All, .. HandshakeDecoders.All, .. TextDecoders.All, .. ProcessDecoders.All,
-            .. PayloadDecoders.All, .. ReportDecoders.All, .. ValueDecoders.All];
+            .. PayloadDecoders.All, .. ReportDecoders.All, .. ValueDecoders.All, .. ChannelDecoders.All];
 }

@@ -43,6 +43,9 @@ internal interface IMeasuredNode
     /// <summary>Returns the frames and invocations dropped, by reason.</summary>
     IEnumerable<(string Reason, long Count)> Drops();
 
+    /// <summary>Returns the messages that channels have dropped, by reason.</summary>
+    IEnumerable<(string Reason, long Count)> ChannelDrops();
+
     /// <summary>Returns the number and size of the shared values of <c>all</c>, and of each other group that has
     /// some.</summary>
     IEnumerable<(string Group, long Count, long Bytes)> CountValues();

@@ -15,6 +15,9 @@ internal static class LogCategories
     /// <summary>Handlers of calls and invocations.</summary>
     public const string Calls = "NodeGroups.Calls";
 
+    /// <summary>Channels.</summary>
+    public const string Channels = "NodeGroups.Channels";
+
     /// <summary>Connections.</summary>
     public const string Transport = "NodeGroups.Transport";
 

@@ -130,6 +130,10 @@ public static class NodeGroupsTelemetry
     /// <summary>Counter: shared values that this node did not use, by <see cref="ReasonTag"/>.</summary>
     public const string ValuesRefused = "nodegroups.values.refused";
 
+    /// <summary>Counter: messages that channels have dropped, by <see cref="ReasonTag"/>: <c>unconfirmed</c> or
+    /// <c>closed</c>.</summary>
+    public const string ChannelsDropped = "nodegroups.channels.dropped";
+
     /// <summary>Tag of all metrics: the node's name. If several nodes of a process have one name, the second is
     /// <c>name#2</c>.</summary>
     public const string NodeTag = "nodegroups.node";
@@ -144,14 +148,14 @@ public static class NodeGroupsTelemetry
     /// <summary>Tag: the route of a rumor: <c>broadcast</c>, <c>ring</c>, <c>tree</c> or <c>striped</c>.</summary>
     public const string StrategyTag = "nodegroups.strategy";
 
-    /// <summary>Tag: the reason why a frame was dropped, or a connection or a shared value refused.</summary>
+    /// <summary>Tag: the reason why a frame or message was dropped, or a connection or a shared value refused.</summary>
     public const string ReasonTag = "nodegroups.reason";
 
     /// <summary>Tag: <c>transmit</c> or <c>receive</c>.</summary>
     public const string DirectionTag = "network.io.direction";
 
     /// <summary>Tag: <c>inputs</c> of the node's loop, calls without a free handler (<c>handlers</c>), <c>frames</c>
-    /// for slow peers, or unread messages of <c>subscriptions</c>.</summary>
+    /// for slow peers, unread messages of <c>subscriptions</c>, or unconfirmed ones of <c>channels</c>.</summary>
     public const string QueueTag = "nodegroups.queue";
 
     /// <summary>Tag: the method of a call or handler. <c>_OTHER</c> for calls of methods that the node does not

@@ -177,6 +177,8 @@ internal sealed class NodeInstruments : IDisposable
             node.ValueWrites());
         CountBy(Names.ValuesRefused, "{value}", "Shared values not used, by reason.", Names.ReasonTag, static node =>
             node.ValueRefusals());
+        CountBy(Names.ChannelsDropped, "{message}", "Messages of channels dropped.", Names.ReasonTag, static node =>
+            node.ChannelDrops());
     }
 
     private Histogram<double> Time(string name, string description, double[] buckets) => _meter.CreateHistogram(

@@ -1,3 +1,4 @@
+using NodeGroups.Channels;
 using NodeGroups.Protocol;
 using NodeGroups.Runtime;
 using NodeGroups.Transport;
@@ -6,7 +7,8 @@ using NodeGroups.Values;
 namespace NodeGroups;
 
 /// <summary>The totals of one node, for its status and for metrics.</summary>
-internal sealed class MeasuredNode(NodeContext context, ReceivePump pump, ValueKeeper values) : IMeasuredNode
+internal sealed class MeasuredNode(NodeContext context, ReceivePump pump, ValueKeeper values, ChannelTable channels)
+    : IMeasuredNode
 {
     private readonly NodeRuntime _runtime = context.Runtime;
 
@@ -42,6 +44,7 @@ internal sealed class MeasuredNode(NodeContext context, ReceivePump pump, ValueK
         ("handlers", context.Dispatcher.Waiting),
         ("frames", _runtime.Sender.Backlogs.Total),
         ("subscriptions", context.Subscriptions.Unread),
+        ("channels", channels.CountUnconfirmed()),
     ];
 
     public IEnumerable<(string Reason, long Count)> Drops()
@@ -61,6 +64,9 @@ internal sealed class MeasuredNode(NodeContext context, ReceivePump pump, ValueK
             yield return ("loss", counters.DroppedFor(TransportDropReason.Loss));
         }
     }
+
+    public IEnumerable<(string Reason, long Count)> ChannelDrops() =>
+        [("unconfirmed", channels.Drops.Unconfirmed), ("closed", channels.Drops.Closed)];
 
     public IEnumerable<(string Group, long Count, long Bytes)> CountValues() =>
         from copy in values.Groups.Select(static one => one.Copy)

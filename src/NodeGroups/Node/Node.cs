@@ -1,4 +1,5 @@
 using Microsoft.Extensions.Logging;
+using NodeGroups.Channels;
 using NodeGroups.Processes;
 using NodeGroups.Protocol;
 using NodeGroups.Runtime;
@@ -37,13 +38,14 @@ public sealed class Node : INode, INodeParts
         _pump = new ReceivePump(Runtime, transport, logger, time);
         Ledgers = new LedgerKeeper(Context);
         Values = new ValueKeeper(Context, store);
+        Channels = new ChannelTable(Context);
         ChildTable = new ChildTable(Context);
         _groups = new GroupRegistry(Context, Ledgers, Values, ChildTable);
         All = new Group(_groups, Context.Groups.GetOrAdd(GroupName.All), leavesOnDispose: false);
         Local = new Group(_groups, Context.Groups.GetOrAdd(GroupName.Local), leavesOnDispose: false);
         _callbacks = new CallbackRegistry(Context);
         BuiltInMethods.Register(Context);
-        Measured = new MeasuredNode(Context, _pump, Values);
+        Measured = new MeasuredNode(Context, _pump, Values, Channels);
         _reporter = new ClusterReporter(Context, () => Measured.ReadTotals(heapUsed: 0, heapTotal: 0));
         ClusterMethods.Register(Context, _reporter);
         ForwardMethods.Register(Context);
@@ -97,6 +99,8 @@ public sealed class Node : INode, INodeParts
     internal LedgerKeeper Ledgers { get; }
 
     internal ValueKeeper Values { get; }
+
+    internal ChannelTable Channels { get; }
 
     internal ChildTable ChildTable { get; }
 
@@ -302,6 +306,7 @@ public sealed class Node : INode, INodeParts
         }
         else
         {
+            _ = Channels.CloseAsync(TimeSpan.Zero);
             _ = Context.Dispatcher.StopAsync();
             _ = Ledgers.EndServicesAsync();
         }

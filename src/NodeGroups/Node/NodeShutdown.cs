@@ -28,8 +28,10 @@ internal sealed class NodeShutdown(Node node, EndBudget budget, CancellationToke
             await StopOwnedWorkAsync(work).ConfigureAwait(false);
         }
 
+        Task channelsClosed = node.Channels.CloseAsync(_budget.Left(EndPart.Receipts) ?? TimeSpan.Zero);
         await Handover.WaitAsync(node.Context, node.Values, [.. node.Context.Groups.Present], _budget)
             .ConfigureAwait(false);
+        await channelsClosed.ConfigureAwait(false);
         _runtime.Post(new AnnounceLeave());
         await BoundAsync(FinishHandlersAsync(), EndPart.Handlers, "running handlers").ConfigureAwait(false);
         await BoundAsync(node.Ledgers.EndServicesAsync(), EndPart.Services, "services").ConfigureAwait(false);

@@ -1,0 +1,18 @@
+namespace NodeGroups.Channels;
+
+/// <summary>The messages that a node's channels have dropped. Thread-safe.</summary>
+internal sealed class ChannelDrops
+{
+    private long _unconfirmed;
+    private long _closed;
+
+    /// <summary>Gets the number of those whose member did not confirm them in time.</summary>
+    public long Unconfirmed => Volatile.Read(ref _unconfirmed);
+
+    /// <summary>Gets the number of those whose member had closed the channel.</summary>
+    public long Closed => Volatile.Read(ref _closed);
+
+    public void OnUnconfirmed(int messages) => Interlocked.Add(ref _unconfirmed, messages);
+
+    public void OnClosed(int messages) => Interlocked.Add(ref _closed, messages);
+}

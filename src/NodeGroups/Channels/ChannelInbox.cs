@@ -1,0 +1,157 @@
+using System.Buffers;
+using NodeGroups.Runtime;
+
+namespace NodeGroups.Channels;
+
+/// <summary>Hands one member's messages to the receiver, once and in order, and tells it of gaps and of the member's
+/// loss. Thread-safe.</summary>
+/// <remarks>One thread at a time <em>reads</em>: it runs the receiver, outside the lock. A request that comes meanwhile
+/// is answered at once, so that a slow receiver holds only one thread, and its sender sees the progress.</remarks>
+/// <param name="token">The token of this end of the link.</param>
+/// <param name="member">The member.</param>
+/// <param name="receiver">The receiver, which throws no exception.</param>
+internal sealed class ChannelInbox(ulong token, Member member, IChannelReceiver receiver)
+{
+    private readonly Lock _lock = new();
+    private ulong _senderToken;
+    private ulong _expected;
+    private ulong _progress;
+    private bool _isReading;
+    private bool _owesLoss;
+    private bool _owesGap;
+
+    /// <summary>The start of a message that spans batches. For the reading thread.</summary>
+    private ArrayBufferWriter<byte>? _started;
+
+    /// <summary>Gets or sets the latest record of the member.</summary>
+    public Member Member { get; set; } = member;
+
+    /// <summary>Takes a greeting or a batch.</summary>
+    public ChannelReply Receive(ChannelRequest request)
+    {
+        lock (_lock)
+        {
+            if (_isReading)
+            {
+                return Reply(ChannelAnswer.Reading, request);
+            }
+
+            if (request.SenderToken > _senderToken)
+            {
+                (_senderToken, _expected, _started) = (request.SenderToken, 0, null);
+            }
+
+            if (request.Kind != ChannelRequestKind.Batch || request.SenderToken != _senderToken
+                || request.ReceiverToken != token || request.Sequence < _expected)
+            {
+                return Reply(ChannelAnswer.Open, request);
+            }
+
+            if (request.Sequence > _expected)
+            {
+                (_owesGap, _started) = (true, null);
+            }
+
+            (_expected, _isReading) = (request.Sequence + 1, true);
+        }
+
+        ReportOwed(endsReading: false);
+        for (ReadOnlyMemory<byte> rest = request.Body; BatchPart.TryTake(ref rest, out BatchPart part);)
+        {
+            Read(part);
+            Volatile.Write(ref _progress, _progress + 1);
+        }
+
+        ReportOwed(endsReading: true);
+        lock (_lock)
+        {
+            return Reply(ChannelAnswer.Open, request);
+        }
+    }
+
+    /// <summary>Reports the member's loss, a gap, or both, before its next message.</summary>
+    public void Report(bool isLost, bool hasGap)
+    {
+        lock (_lock)
+        {
+            _owesLoss |= isLost;
+            _owesGap |= hasGap;
+            if (_isReading)
+            {
+                return;
+            }
+
+            _isReading = true;
+        }
+
+        _ = Background.Run(() =>
+        {
+            ReportOwed(endsReading: true);
+            return Task.CompletedTask;
+        });
+    }
+
+    private ChannelReply Reply(ChannelAnswer answer, ChannelRequest request) =>
+        new(answer, token, request.SenderToken == _senderToken ? _expected : 0, Volatile.Read(ref _progress));
+
+    private void Read(in BatchPart part)
+    {
+        if (part.IsFirst)
+        {
+            _started = part.IsLast ? null : new ArrayBufferWriter<byte>();
+            if (part.IsLast)
+            {
+                receiver.OnMessage(Member, part.Bytes);
+                return;
+            }
+        }
+
+        if (_started is not { } message)
+        {
+            // The message's start was in a gap.
+            return;
+        }
+
+        if (message.WrittenCount + part.Bytes.Length > ChannelLimits.MessageBytes)
+        {
+            _started = null;
+            receiver.OnGap(Member);
+            return;
+        }
+
+        message.Write(part.Bytes.Span);
+        if (part.IsLast)
+        {
+            _started = null;
+            receiver.OnMessage(Member, message.WrittenMemory);
+        }
+    }
+
+    private void ReportOwed(bool endsReading)
+    {
+        while (true)
+        {
+            bool isLost;
+            bool hasGap;
+            lock (_lock)
+            {
+                (isLost, hasGap, _owesLoss, _owesGap) = (_owesLoss, _owesGap, false, false);
+                if (!isLost && !hasGap)
+                {
+                    _isReading = !endsReading;
+                    return;
+                }
+            }
+
+            if (isLost)
+            {
+                receiver.OnMemberLost(Member);
+            }
+
+            if (hasGap)
+            {
+                receiver.OnGap(Member);
+            }
+        }
+    }
+}

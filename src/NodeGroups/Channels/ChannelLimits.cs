@@ -1,0 +1,35 @@
+namespace NodeGroups.Channels;
+
+/// <summary>The sizes and times that govern channels.</summary>
+internal static class ChannelLimits
+{
+    public const int MessageBytes = 8 << 20;
+
+    /// <summary>The most that waits for a member that confirms nothing: the largest message with its framing.</summary>
+    public const int QueueBytes = MessageBytes + BatchBytes;
+
+    /// <summary>The backlog of a confirming member from which senders wait.</summary>
+    public const int PacingBytes = 1 << 20;
+
+    public const int BatchBytes = 64 << 10;
+
+    /// <summary>The most links to nodes outside the view that greetings can cause.</summary>
+    public const int UnknownNodes = 1024;
+
+    public static TimeSpan Call => TimeSpan.FromSeconds(1);
+
+    /// <summary>Gets the time without progress after which senders no longer wait for a member.</summary>
+    public static TimeSpan Stall => TimeSpan.FromSeconds(2);
+
+    /// <summary>Gets how long opening waits for the answers to its greetings.</summary>
+    public static TimeSpan Greeting => TimeSpan.FromSeconds(3);
+
+    /// <summary>Gets how long closing sends what is queued.</summary>
+    public static TimeSpan HandOver => TimeSpan.FromSeconds(4);
+
+    /// <summary>Gets how long a node that has greeted counts as a member although the view lacks it.</summary>
+    public static TimeSpan Arrival => TimeSpan.FromSeconds(5);
+
+    /// <summary>Gets how long a queue outlives its member's failure.</summary>
+    public static TimeSpan Absence => TimeSpan.FromSeconds(60);
+}

@@ -1,0 +1,84 @@
+using System.Diagnostics.CodeAnalysis;
+using System.Text;
+using NodeGroups.Protocol;
+
+namespace NodeGroups.Channels;
+
+/// <summary>The method that carries all channels, with its formats.</summary>
+internal static class ChannelMethods
+{
+    /// <summary>The most bytes of a request besides its body.</summary>
+    public const int HeaderBytes = NameRules.LengthLimit + 40;
+
+    public static RpcMethod<ChannelRequest, ChannelReply> Send { get; } =
+        new("nodegroups.channels.send", new RequestFormat(), new ReplyFormat());
+
+    /// <returns>The number of bytes written.</returns>
+    public static int Write(ChannelRequest request, Span<byte> destination)
+    {
+        WireWriter writer = new(destination);
+        writer.WriteAscii(request.Channel);
+        writer.WriteByte((byte)request.Kind);
+        writer.WriteVarint(request.SenderToken);
+        writer.WriteVarint(request.ReceiverToken);
+        writer.WriteVarint(request.Sequence);
+        writer.WriteBytes(request.Body.Span);
+        return writer.Position;
+    }
+
+    /// <summary>Readers ignore bytes after the end, where later versions can add fields.</summary>
+    private sealed class RequestFormat : ValueFormat<ChannelRequest>
+    {
+        public override byte[] Write(ChannelRequest value)
+        {
+            byte[] buffer = new byte[HeaderBytes + value.Body.Length];
+            return buffer[..ChannelMethods.Write(value, buffer)];
+        }
+
+        public override bool TryRead(ReadOnlyMemory<byte> payload, [MaybeNull] out ChannelRequest value)
+        {
+            WireReader reader = new(payload, position: 0, names: null, copiesPayload: false);
+            value = reader.TryReadName(optional: false, out GroupName channel)
+                && reader.TryReadByte(out byte kind)
+                && reader.TryReadVarint(out ulong senderToken) && senderToken > 0
+                && reader.TryReadVarint(out ulong receiverToken)
+                && reader.TryReadVarint(long.MaxValue, out ulong sequence)
+                && reader.TryReadSlice(out ReadOnlyMemory<byte> body) && IsValid((ChannelRequestKind)kind, body)
+                    ? new(channel.Value, (ChannelRequestKind)kind, senderToken, receiverToken, sequence, body)
+                    : null;
+            return value is not null;
+        }
+
+        private static bool IsValid(ChannelRequestKind kind, ReadOnlyMemory<byte> body) => kind switch
+        {
+            ChannelRequestKind.Greeting => NameRules.IsValid(Encoding.ASCII.GetString(body.Span)),
+            ChannelRequestKind.Batch => BatchPart.AreValid(body),
+            _ => kind == ChannelRequestKind.Goodbye,
+        };
+    }
+
+    private sealed class ReplyFormat : ValueFormat<ChannelReply>
+    {
+        public override byte[] Write(ChannelReply value)
+        {
+            Span<byte> buffer = stackalloc byte[32];
+            WireWriter writer = new(buffer);
+            writer.WriteByte((byte)value.Answer);
+            writer.WriteVarint(value.Token);
+            writer.WriteVarint(value.Expected);
+            writer.WriteVarint(value.Progress);
+            return buffer[..writer.Position].ToArray();
+        }
+
+        public override bool TryRead(ReadOnlyMemory<byte> payload, [MaybeNull] out ChannelReply value)
+        {
+            WireReader reader = new(payload, position: 0, names: null, copiesPayload: false);
+            value = reader.TryReadByte(out byte answer) && answer <= (byte)ChannelAnswer.Closed
+                && reader.TryReadVarint(out ulong token) && reader.TryReadVarint(out ulong expected)
+                && reader.TryReadVarint(out ulong progress)
+                    ? new ChannelReply((ChannelAnswer)answer, token, expected, progress)
+                    : null;
+            return value is not null;
+        }
+    }
+}

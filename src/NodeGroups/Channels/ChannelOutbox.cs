@@ -1,0 +1,218 @@
+namespace NodeGroups.Channels;
+
+/// <summary>What a channel has yet to send to one member. It lets senders wait for a slow member, and drops the oldest
+/// messages for one that has stalled. Thread-safe.</summary>
+/// <param name="batchBytes">The size of a batch.</param>
+/// <param name="onOverflow">Gets the number of messages that were dropped for lack of room.</param>
+internal sealed class ChannelOutbox(int batchBytes, Action<int> onOverflow)
+{
+    private readonly Lock _lock = new();
+    private readonly BatchQueue _queue = new(batchBytes);
+
+    /// <summary>The sends that wait for room, in their order. Their messages are still the senders' memory.</summary>
+    private readonly LinkedList<WaitingSend> _waiting = [];
+    private TaskCompletionSource? _wakeUp;
+    private ulong _receiverToken;
+    private bool _isStalled;
+    private bool _isComplete;
+
+    /// <summary>Gets the token of the member's end, for which the batches are numbered; 0 if it is not known.</summary>
+    public ulong ReceiverToken => Volatile.Read(ref _receiverToken);
+
+    public int Messages => _queue.Messages;
+
+    /// <summary>Gets whether all messages are confirmed, and none will come.</summary>
+    public bool IsDone
+    {
+        get
+        {
+            lock (_lock)
+            {
+                return _isComplete && _queue.IsEmpty;
+            }
+        }
+    }
+
+    /// <inheritdoc cref="INodeChannel.SendAsync"/>
+    public ValueTask<bool> SendAsync(ReadOnlyMemory<byte> message, CancellationToken cancellationToken)
+    {
+        TaskCompletionSource? wakeUp;
+        lock (_lock)
+        {
+            if (_isComplete)
+            {
+                return new ValueTask<bool>(false);
+            }
+
+            if (_waiting.Count > 0 || !HasRoomFor(message))
+            {
+                return WaitAsync(_waiting.AddLast(new WaitingSend(message)), cancellationToken);
+            }
+
+            Add(message);
+            (wakeUp, _wakeUp) = (_wakeUp, null);
+        }
+
+        // An idle link sends on this thread, which saves the message a hand-over.
+        wakeUp?.SetResult();
+        return new ValueTask<bool>(true);
+    }
+
+    /// <summary>Waits until there is a batch, or none will come.</summary>
+    public Task WhenReadyAsync()
+    {
+        lock (_lock)
+        {
+            return _isComplete || !_queue.IsEmpty ? Task.CompletedTask : (_wakeUp = new TaskCompletionSource()).Task;
+        }
+    }
+
+    /// <summary>Writes the request for the oldest batch, or a goodbye if the last has been confirmed.</summary>
+    /// <param name="greeting">The link's greeting, which has the other fields.</param>
+    /// <param name="destination">Room for the request.</param>
+    /// <returns>The request, without its body, and its size; null if there is nothing to send.</returns>
+    public (ChannelRequest Request, int Bytes)? WriteNext(ChannelRequest greeting, Span<byte> destination)
+    {
+        lock (_lock)
+        {
+            if (_queue.IsEmpty && !_isComplete)
+            {
+                return null;
+            }
+
+            ChannelRequest request = greeting with
+            {
+                Kind = _queue.IsEmpty ? ChannelRequestKind.Goodbye : ChannelRequestKind.Batch,
+                ReceiverToken = _receiverToken,
+                Sequence = _queue.FirstSequence,
+                Body = default,
+            };
+            ReadOnlyMemory<byte> body = _queue.IsEmpty ? default : _queue.SealFirst();
+            return (request, ChannelMethods.Write(request with { Body = body }, destination));
+        }
+    }
+
+    /// <summary>Addresses the queue to an end of the member. What was meant for an earlier end is dropped.</summary>
+    /// <returns>The number of messages dropped.</returns>
+    public int Address(ulong receiverToken)
+    {
+        lock (_lock)
+        {
+            int dropped = _receiverToken == 0 ? 0 : _queue.Reset();
+            Volatile.Write(ref _receiverToken, receiverToken);
+            AdmitWaiting();
+            return dropped;
+        }
+    }
+
+    /// <summary>Removes the batches that the member has confirmed.</summary>
+    public void Confirm(ChannelReply reply)
+    {
+        lock (_lock)
+        {
+            while (reply.Token == _receiverToken && !_queue.IsEmpty && _queue.FirstSequence < reply.Expected)
+            {
+                _queue.RemoveFirst();
+            }
+
+            AdmitWaiting();
+        }
+    }
+
+    public void SetStalled(bool isStalled)
+    {
+        lock (_lock)
+        {
+            _isStalled = isStalled;
+            AdmitWaiting();
+        }
+    }
+
+    /// <summary>Accepts no further sends. Those that are queued or wait still go out.</summary>
+    public void Complete()
+    {
+        TaskCompletionSource? wakeUp;
+        lock (_lock)
+        {
+            _isComplete = true;
+            (wakeUp, _wakeUp) = (_wakeUp, null);
+        }
+
+        // Not on this thread, which may hold the channel's lock.
+        if (wakeUp is not null)
+        {
+            ThreadPool.UnsafeQueueUserWorkItem(static waiting => waiting.SetResult(), wakeUp, preferLocal: false);
+        }
+    }
+
+    /// <summary>Accepts no further sends, and drops all others.</summary>
+    /// <returns>The number of queued messages that were dropped.</returns>
+    public int Discard()
+    {
+        Complete();
+        lock (_lock)
+        {
+            foreach (WaitingSend send in _waiting)
+            {
+                send.SetResult(false);
+            }
+
+            _waiting.Clear();
+            return _queue.Reset();
+        }
+    }
+
+    private bool HasRoomFor(ReadOnlyMemory<byte> message) =>
+        _isStalled || _queue.IsEmpty || _queue.Bytes + message.Length <= ChannelLimits.PacingBytes;
+
+    private void Add(ReadOnlyMemory<byte> message)
+    {
+        _queue.Add(message);
+        int dropped = 0;
+        while (_queue.Bytes > ChannelLimits.QueueBytes)
+        {
+            dropped += _queue.RemoveFirst();
+        }
+
+        if (dropped > 0)
+        {
+            onOverflow(dropped);
+        }
+    }
+
+    private void AdmitWaiting()
+    {
+        while (_waiting.First is { Value: var send } && HasRoomFor(send.Message))
+        {
+            _waiting.RemoveFirst();
+            Add(send.Message);
+            send.SetResult(true);
+        }
+    }
+
+    private async ValueTask<bool> WaitAsync(LinkedListNode<WaitingSend> place, CancellationToken cancellationToken)
+    {
+        using CancellationTokenRegistration registration = cancellationToken.UnsafeRegister(Cancel, place);
+        return await place.Value.Task.ConfigureAwait(false);
+    }
+
+    private void Cancel(object? state, CancellationToken cancellationToken)
+    {
+        LinkedListNode<WaitingSend> place = (LinkedListNode<WaitingSend>)state!;
+        lock (_lock)
+        {
+            if (place.List is not null)
+            {
+                _waiting.Remove(place);
+                place.Value.SetCanceled(cancellationToken);
+                AdmitWaiting();
+            }
+        }
+    }
+
+    private sealed class WaitingSend(ReadOnlyMemory<byte> message)
+        : TaskCompletionSource<bool>(TaskCreationOptions.RunContinuationsAsynchronously)
+    {
+        public ReadOnlyMemory<byte> Message => message;
+    }
+}

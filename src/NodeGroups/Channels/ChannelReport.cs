@@ -1,0 +1,79 @@
+using Microsoft.Extensions.Logging;
+using NodeGroups.Runtime;
+using NodeGroups.Transport;
+
+namespace NodeGroups.Channels;
+
+/// <summary>Tells the application what happens in one channel: through its receiver, the log and the metrics.
+/// Thread-safe.</summary>
+internal sealed class ChannelReport : IChannelReceiver
+{
+    private readonly IChannelReceiver _receiver;
+    private readonly ChannelDrops _drops;
+    private readonly ILogger _logger;
+    private readonly RateLimitedLog _lines;
+    private volatile bool _isClosed;
+
+    public ChannelReport(NodeContext context, string channel, IChannelReceiver receiver, ChannelDrops drops)
+    {
+        (Channel, _receiver, _drops) = (channel, receiver, drops);
+        _logger = context.Options.LoggerFactory.CreateLogger(LogCategories.Channels);
+        _lines = new RateLimitedLog(
+            context.Options.TimeProvider,
+            count => ChannelLog.Suppressed(_logger, count, channel),
+            window: TimeSpan.FromSeconds(10));
+    }
+
+    public string Channel { get; }
+
+    /// <summary>Calls the receiver no more.</summary>
+    public void Close() => _isClosed = true;
+
+    public void OnMessage(Member sender, ReadOnlyMemory<byte> message) =>
+        Run(sender, message, static (receiver, sender, message) => receiver.OnMessage(sender, message));
+
+    public void OnGap(Member sender)
+    {
+        if (_lines.TryAcquire())
+        {
+            ChannelLog.Gap(_logger, sender, Channel);
+        }
+
+        Run(sender, default, static (receiver, sender, _) => receiver.OnGap(sender));
+    }
+
+    public void OnMemberLost(Member member) =>
+        Run(member, default, static (receiver, member, _) => receiver.OnMemberLost(member));
+
+    /// <summary>Reports messages that a member has not confirmed in time.</summary>
+    public void OnDropped(Member member, int messages)
+    {
+        _drops.OnUnconfirmed(messages);
+        if (messages > 0 && _lines.TryAcquire())
+        {
+            ChannelLog.Dropped(_logger, messages, member, Channel);
+        }
+    }
+
+    /// <summary>Counts messages for a member that wants no more.</summary>
+    public void OnUnwanted(int messages) => _drops.OnClosed(messages);
+
+    private void Run(
+        Member member, ReadOnlyMemory<byte> message, Action<IChannelReceiver, Member, ReadOnlyMemory<byte>> method)
+    {
+        try
+        {
+            if (!_isClosed)
+            {
+                method(_receiver, member, message);
+            }
+        }
+        catch (Exception exception)
+        {
+            if (_lines.TryAcquire())
+            {
+                ChannelLog.ReceiverFailed(_logger, Channel, member, exception);
+            }
+        }
+    }
+}

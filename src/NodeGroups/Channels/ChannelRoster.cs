@@ -1,0 +1,259 @@
+using System.Text;
+using NodeGroups.Protocol;
+using NodeGroups.Runtime;
+
+namespace NodeGroups.Channels;
+
+/// <summary>The links of a channel at one moment. Immutable.</summary>
+internal sealed record LinkSnapshot(
+    IReadOnlyDictionary<NodeId, ChannelLink> Links, Member[] Members, Member[] Recipients);
+
+/// <summary>Decides to which nodes a channel has links, and which of them are its members. Thread-safe.</summary>
+/// <remarks>A link starts when a node comes into view or greets this one. It ends when the node has no channel, has
+/// left, or has been out of view for a minute.</remarks>
+/// <param name="context">The node.</param>
+/// <param name="report">The channel's receiver and log.</param>
+/// <param name="nextToken">Returns the token for a new link.</param>
+internal sealed class ChannelRoster(NodeContext context, ChannelReport report, Func<ulong> nextToken) : ILinkOwner
+{
+    private const int GivenUpLimit = 16_384;
+
+    private static readonly TimeSpan s_absenceInterval = TimeSpan.FromSeconds(1);
+
+    private readonly Lock _lock = new();
+    private readonly SortedDictionary<NodeId, Entry> _entries = [];
+
+    /// <summary>The members whose links ended in their absence. If one returns, its messages have a gap.</summary>
+    private readonly HashSet<NodeId> _givenUp = [];
+    private volatile LinkSnapshot _snapshot = new(new Dictionary<NodeId, ChannelLink>(), [], []);
+    private GroupView? _view;
+    private ITimer? _absenceTimer;
+    private bool _isClosing;
+
+    public LinkSnapshot Snapshot => _snapshot;
+
+    /// <summary>Follows a change of the view of all nodes.</summary>
+    public void Apply(GroupViewChange change)
+    {
+        lock (_lock)
+        {
+            _view = change.Current;
+            foreach (Member member in change.Left)
+            {
+                _entries.GetValueOrDefault(member.Id)?.HasClosed = true;
+            }
+
+            foreach (Member member in change.Joined.Where(member => member.Id != context.Id && !_isClosing))
+            {
+                GetOrAdd(member);
+            }
+
+            Review();
+        }
+    }
+
+    /// <summary>Returns the link of a node that greets this one; null if the channel closes.</summary>
+    /// <exception cref="CallRefusedException">Too many nodes out of view have links.</exception>
+    public ChannelLink? OnGreeting(ChannelRequest greeting, in CallContext call)
+    {
+        lock (_lock)
+        {
+            if (!_entries.TryGetValue(call.Caller, out Entry? entry))
+            {
+                if (_isClosing || call.Caller == context.Id)
+                {
+                    return null;
+                }
+
+                if (_view?.Contains(call.Caller) != true
+                    && _entries.Values.Count(static one => one.AbsentSince is not null) >= ChannelLimits.UnknownNodes)
+                {
+                    throw new CallRefusedException(CallResult.Busy, "Too many nodes out of view use the channel.");
+                }
+
+                string name = Encoding.ASCII.GetString(greeting.Body.Span);
+                entry = GetOrAdd(new Member(call.Caller, name, call.CallerAddress, MemberStatus.Alive, 0, []));
+            }
+
+            OnMet(entry.Link, greeting.SenderToken);
+            return entry.Link;
+        }
+    }
+
+    public void OnMet(ChannelLink link, ulong token)
+    {
+        if (token <= link.Outbox.ReceiverToken)
+        {
+            return;
+        }
+
+        lock (_lock)
+        {
+            ulong earlier = link.Outbox.ReceiverToken;
+            if (token <= earlier || Find(link) is not { } entry)
+            {
+                return;
+            }
+
+            report.OnDropped(link.Member, link.Outbox.Address(token));
+            if (_givenUp.Remove(link.Member.Id) || earlier != 0)
+            {
+                // One end has started again, and has dropped what it had queued.
+                link.Inbox.Report(isLost: entry.IsMember, hasGap: true);
+            }
+
+            Review();
+        }
+    }
+
+    public void OnClosed(ChannelLink link, ulong token)
+    {
+        lock (_lock)
+        {
+            if (Find(link) is { } entry && link.Outbox.ReceiverToken == token)
+            {
+                entry.HasClosed = true;
+                Review();
+            }
+        }
+    }
+
+    /// <summary>Starts no further link, and lets each send what it has, and then its goodbye.</summary>
+    /// <returns>A task that completes when all links have ended.</returns>
+    public Task HandOverAsync()
+    {
+        lock (_lock)
+        {
+            _isClosing = true;
+            foreach (Entry entry in _entries.Values)
+            {
+                entry.Link.Outbox.Complete();
+            }
+
+            Review();
+            return Task.WhenAll(_entries.Values.Select(static entry => entry.Link.Ended));
+        }
+    }
+
+    /// <summary>Ends all links.</summary>
+    public void Close()
+    {
+        lock (_lock)
+        {
+            _isClosing = true;
+            Array.ForEach([.. _entries.Values], End);
+            Review();
+        }
+    }
+
+    private Entry? Find(ChannelLink link) =>
+        _entries.TryGetValue(link.Member.Id, out Entry? entry) && entry.Link == link ? entry : null;
+
+    private Entry GetOrAdd(Member member)
+    {
+        if (!_entries.TryGetValue(member.Id, out Entry? entry))
+        {
+            _entries[member.Id] = entry = new Entry(new ChannelLink(context, this, report, member, nextToken()));
+            entry.Link.Start();
+        }
+
+        return entry;
+    }
+
+    private void End(Entry entry)
+    {
+        ChannelLink link = entry.Link;
+        _entries.Remove(link.Member.Id);
+        SetMember(entry, false);
+        int messages = link.End();
+        if (entry.HasClosed)
+        {
+            // What was queued for a node that never had the channel was meant for no one.
+            report.OnUnwanted(link.Outbox.ReceiverToken == 0 ? 0 : messages);
+            return;
+        }
+
+        if (_givenUp.Count >= GivenUpLimit)
+        {
+            _givenUp.Clear();
+        }
+
+        _givenUp.Add(link.Member.Id);
+        report.OnDropped(link.Member, messages);
+    }
+
+    private static void SetMember(Entry entry, bool isMember)
+    {
+        if (entry.IsMember && !isMember)
+        {
+            entry.Link.Inbox.Report(isLost: true, hasGap: false);
+        }
+
+        entry.IsMember = isMember;
+    }
+
+    /// <summary>Decides who is a member now, and publishes the result.</summary>
+    private void Review()
+    {
+        TimeProvider time = context.Options.TimeProvider;
+        List<Entry> ended = [];
+        List<(Entry Entry, bool IsMember)> kept = [];
+        foreach (Entry entry in _entries.Values)
+        {
+            Member? seen = _view?.Find(entry.Link.Member.Id);
+            entry.Link.Inbox.Member = seen ?? entry.Link.Member;
+            entry.WasInView |= seen is not null;
+            entry.AbsentSince = seen is null ? entry.AbsentSince ?? time.GetTimestamp() : null;
+            TimeSpan absence = entry.AbsentSince is { } since ? time.GetElapsedTime(since) : TimeSpan.Zero;
+            bool isPresent = seen is not null || (!entry.WasInView && absence < ChannelLimits.Arrival);
+            entry.Link.HasFailed = !isPresent;
+            if (entry.HasClosed || absence >= ChannelLimits.Absence || (_isClosing && !isPresent))
+            {
+                ended.Add(entry);
+            }
+            else
+            {
+                kept.Add((entry, isPresent && entry.Link.Outbox.ReceiverToken != 0));
+            }
+        }
+
+        // First the lists, then the reports: whoever has read a member from the lists must still hear of its loss.
+        _snapshot = new LinkSnapshot(
+            kept.ToDictionary(static one => one.Entry.Link.Member.Id, static one => one.Entry.Link),
+            [.. kept.Where(static one => one.IsMember).Select(static one => one.Entry.Link.Member)],
+            [.. kept.Select(static one => one.Entry.Link.Member)]);
+        ended.ForEach(End);
+        kept.ForEach(static one => SetMember(one.Entry, one.IsMember));
+        if (kept.Exists(static one => one.Entry.AbsentSince is not null))
+        {
+            _absenceTimer ??= time.CreateTimer(ReviewAbsent, null, s_absenceInterval, s_absenceInterval);
+        }
+        else
+        {
+            _absenceTimer?.Dispose();
+            _absenceTimer = null;
+        }
+    }
+
+    private void ReviewAbsent(object? state)
+    {
+        lock (_lock)
+        {
+            Review();
+        }
+    }
+
+    private sealed class Entry(ChannelLink link)
+    {
+        public ChannelLink Link => link;
+
+        public bool IsMember { get; set; }
+
+        /// <summary>Gets or sets whether the node has left, or has said that it has no channel.</summary>
+        public bool HasClosed { get; set; }
+
+        public bool WasInView { get; set; }
+
+        public long? AbsentSince { get; set; }
+    }
+}

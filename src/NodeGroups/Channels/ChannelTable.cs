@@ -1,0 +1,88 @@
+using NodeGroups.Runtime;
+
+namespace NodeGroups.Channels;
+
+/// <summary>The open channels of a node. Thread-safe.</summary>
+internal sealed class ChannelTable(NodeContext context)
+{
+    private readonly Lock _lock = new();
+    private volatile NodeChannel[] _channels = [];
+    private ulong _lastToken;
+    private bool _hasHandler;
+    private bool _isClosed;
+
+    public ChannelDrops Drops { get; } = new();
+
+    public long CountUnconfirmed() => _channels.Sum(static channel => channel.Unconfirmed);
+
+    /// <summary>Opens a channel, and waits until the members know it.</summary>
+    public async Task<INodeChannel> OpenAsync(
+        string name, IChannelReceiver receiver, CancellationToken cancellationToken)
+    {
+        NodeChannel channel = Add(name, receiver);
+        try
+        {
+            await channel.OpenAsync(cancellationToken).ConfigureAwait(false);
+            return channel;
+        }
+        catch (OperationCanceledException)
+        {
+            await channel.CloseAsync(ChannelLimits.Call).ConfigureAwait(false);
+            throw;
+        }
+    }
+
+    /// <summary>Closes all channels and opens no more, as the node stops. Never throws.</summary>
+    /// <param name="limit">How long they may send what is queued.</param>
+    public Task CloseAsync(TimeSpan limit)
+    {
+        lock (_lock)
+        {
+            _isClosed = true;
+            return _channels.Length == 0
+                ? Task.CompletedTask
+                : Task.WhenAll(_channels.Select(channel => channel.CloseAsync(limit)));
+        }
+    }
+
+    private NodeChannel Add(string name, IChannelReceiver receiver)
+    {
+        lock (_lock)
+        {
+            ObjectDisposedException.ThrowIf(_isClosed || context.IsStopping, typeof(INode));
+            if (Find(name) is not null)
+            {
+                throw new InvalidOperationException($"This node has the channel '{name}' open already.");
+            }
+
+            ChannelReport report = new(context, name, receiver, Drops);
+            ChannelRoster roster = new(context, report, () => Interlocked.Increment(ref _lastToken));
+            NodeChannel channel = new(context, report, roster, () => Remove(name));
+            _channels = [.. _channels, channel];
+
+            // Only now, so that a node without channels loads none of their code.
+            if (!_hasHandler)
+            {
+                _hasHandler = true;
+                LibraryHandlers.Add(
+                    context.Dispatcher.Handlers,
+                    ChannelMethods.Send,
+                    (request, call, _) => ValueTask.FromResult(
+                        Find(request.Channel)?.Receive(request, call) ?? new ChannelReply(ChannelAnswer.Closed)),
+                    context.MembersAndTools);
+            }
+
+            return channel;
+        }
+    }
+
+    private NodeChannel? Find(string name) => Array.Find(_channels, channel => channel.Name == name);
+
+    private void Remove(string name)
+    {
+        lock (_lock)
+        {
+            _channels = Array.FindAll(_channels, channel => channel.Name != name);
+        }
+    }
+}

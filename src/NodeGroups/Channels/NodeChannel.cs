@@ -1,0 +1,125 @@
+using NodeGroups.Runtime;
+
+namespace NodeGroups.Channels;
+
+/// <summary>An open channel of a node.</summary>
+/// <param name="context">The node.</param>
+/// <param name="report">The channel's receiver and log.</param>
+/// <param name="roster">The channel's links.</param>
+/// <param name="onClosed">Frees the channel's name.</param>
+internal sealed class NodeChannel(NodeContext context, ChannelReport report, ChannelRoster roster, Action onClosed)
+    : INodeChannel
+{
+    private static readonly ChannelReply s_unknown = new(ChannelAnswer.Unknown);
+    private static readonly ChannelReply s_closed = new(ChannelAnswer.Closed);
+
+    private readonly Lock _lock = new();
+    private readonly CancellationTokenSource _closed = new();
+    private volatile Task? _closing;
+
+    public string Name => report.Channel;
+
+    public IReadOnlyList<Member> Members => roster.Snapshot.Members;
+
+    public IReadOnlyList<Member> Recipients => roster.Snapshot.Recipients;
+
+    public long Unconfirmed => roster.Snapshot.Links.Values.Sum(static link => (long)link.Outbox.Messages);
+
+    /// <summary>Greets all nodes in view, and from now on each that appears.</summary>
+    public async Task OpenAsync(CancellationToken cancellationToken)
+    {
+        TaskCompletionSource hasLinks = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        _ = Background.Run(() => FollowViewAsync(hasLinks));
+        await hasLinks.Task.ConfigureAwait(false);
+        await Task.WhenAll(roster.Snapshot.Links.Values.Select(static link => link.Greeted))
+            .WaitAsync(ChannelLimits.Greeting, context.Options.TimeProvider, cancellationToken)
+            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        cancellationToken.ThrowIfCancellationRequested();
+    }
+
+    public ValueTask<bool> SendAsync(Member member, ReadOnlyMemory<byte> message, CancellationToken cancellationToken)
+    {
+        ArgumentNullException.ThrowIfNull(member);
+        ObjectDisposedException.ThrowIf(_closing is not null, typeof(INodeChannel));
+        if (message.Length > ChannelLimits.MessageBytes)
+        {
+            throw new ArgumentException(
+                $"The message has {message.Length} bytes; at most {ChannelLimits.MessageBytes} (8 MiB) are allowed.",
+                nameof(message));
+        }
+
+        if (member.Id == context.Id)
+        {
+            throw new ArgumentException("A channel sends to other nodes only.", nameof(member));
+        }
+
+        return cancellationToken.IsCancellationRequested ? ValueTask.FromCanceled<bool>(cancellationToken)
+            : roster.Snapshot.Links.TryGetValue(member.Id, out ChannelLink? link)
+                ? link.Outbox.SendAsync(message, cancellationToken)
+                : new ValueTask<bool>(false);
+    }
+
+    /// <summary>Answers a request of another node.</summary>
+    public ChannelReply Receive(ChannelRequest request, in CallContext call)
+    {
+        if (request.Kind == ChannelRequestKind.Greeting)
+        {
+            return roster.OnGreeting(request, call)?.Inbox.Receive(request) ?? s_closed;
+        }
+
+        if (!roster.Snapshot.Links.TryGetValue(call.Caller, out ChannelLink? link))
+        {
+            return s_unknown;
+        }
+
+        if (request.Kind == ChannelRequestKind.Goodbye)
+        {
+            roster.OnClosed(link, request.SenderToken);
+            return s_closed;
+        }
+
+        return link.Inbox.Receive(request);
+    }
+
+    public ValueTask DisposeAsync() => new(CloseAsync(ChannelLimits.HandOver));
+
+    /// <summary>Sends what is queued, and closes. Never throws.</summary>
+    /// <param name="limit">How long to send, unless the channel is closing already.</param>
+    public Task CloseAsync(TimeSpan limit)
+    {
+        lock (_lock)
+        {
+            return _closing ??= Background.Run(() => CloseOnceAsync(limit));
+        }
+    }
+
+    private async Task CloseOnceAsync(TimeSpan limit)
+    {
+        await roster.HandOverAsync().WaitAsync(limit, context.Options.TimeProvider)
+            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        report.Close();
+        roster.Close();
+        onClosed();
+        await _closed.CancelAsync().ConfigureAwait(false);
+    }
+
+    private async Task FollowViewAsync(TaskCompletionSource hasLinks)
+    {
+        try
+        {
+            await foreach (GroupViewChange change in context.Node.All.WatchAsync(_closed.Token).ConfigureAwait(false))
+            {
+                roster.Apply(change);
+                hasLinks.TrySetResult();
+            }
+        }
+        catch (Exception exception) when (exception is OperationCanceledException or ObjectDisposedException)
+        {
+            // The channel has closed, or the node has stopped.
+        }
+        finally
+        {
+            hasLinks.TrySetResult();
+        }
+    }
+}

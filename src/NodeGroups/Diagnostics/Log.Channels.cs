@@ -1,0 +1,25 @@
+using Microsoft.Extensions.Logging;
+
+namespace NodeGroups.Runtime;
+
+/// <summary>Log lines about channels: 1800 to 1819.</summary>
+internal static partial class ChannelLog
+{
+    [LoggerMessage(1800, LogLevel.Warning,
+        "Dropped {Count} messages for {Member} in channel {Channel}, which it has not confirmed. Check that member and "
+        + "the connection to it.")]
+    public static partial void Dropped(ILogger logger, int count, Member member, string channel);
+
+    [LoggerMessage(1801, LogLevel.Warning,
+        "Messages from {Member} in channel {Channel} may be missing, because it could not reach this node for a time. "
+        + "Check the connection to it.")]
+    public static partial void Gap(ILogger logger, Member member, string channel);
+
+    [LoggerMessage(1802, LogLevel.Error,
+        "The receiver of channel {Channel} threw for {Member}. Correct the cause in the exception.")]
+    public static partial void ReceiverFailed(ILogger logger, string channel, Member member, Exception exception);
+
+    [LoggerMessage(1803, LogLevel.Warning,
+        "Left out {Count} log lines about channel {Channel}. Look at the lines before this one.")]
+    public static partial void Suppressed(ILogger logger, long count, string channel);
+}

@@ -1,0 +1,111 @@
+using NodeGroups.Channels;
+
+namespace NodeGroups.Testing.Tests;
+
+/// <summary>Channels through cuts, with slow and stalled members.</summary>
+internal sealed class ChannelFaultTests
+{
+    private const int Megabyte = 1 << 20;
+
+    [Test]
+    public Task Cut_should_lose_messages_only_beyond_the_limits_and_then_report_a_gap() =>
+        TestCluster.RunManyAsync([1, 2, 3], static async cluster =>
+        {
+            Pair pair = await Pair.OpenAsync(cluster);
+
+            // The member fails and returns within a minute.
+            cluster.Cut(pair.Sender, pair.Receiver);
+            await pair.SendAsync(1, 30, bytes: 100, pause: Seconds(0.5));
+            Assert.That((pair.Channel.Members.Count, pair.Channel.Recipients.Count), Is.EqualTo((0, 1)));
+            cluster.Heal();
+            await cluster.UntilAsync(() => pair.Seen.Contains("30"), Seconds(2));
+            Assert.That(pair.TakeSeen(), Is.EqualTo(["lost", .. Numbers(1, 30)]));
+            await cluster.UntilWholeAsync();
+
+            // The queue overflows. The sender waits until the member counts as stalled, and not again.
+            cluster.Cut(pair.Sender, pair.Receiver);
+            TimeSpan waited = await cluster.MeasureAsync(() => pair.SendAsync(31, 50, Megabyte));
+            cluster.Heal();
+            await cluster.UntilAsync(() => pair.Seen.Contains("50"));
+            Assert.That(waited, Is.InRange(Seconds(2), Seconds(3.1)));
+            Assert.That(pair.TakeSeen().Where(one => one != "lost"), Is.EqualTo(["gap", .. Numbers(43, 50)]));
+            await cluster.UntilWholeAsync();
+
+            // The queue ends.
+            cluster.Cut(pair.Sender, pair.Receiver);
+            await pair.SendAsync(51, 51, bytes: 100, pause: Seconds(90));
+            Assert.That(pair.Channel.Recipients, Is.Empty);
+            cluster.Heal();
+            await cluster.UntilAsync(() => pair.Channel.Members.Count == 1 && pair.Seen.Contains("gap"));
+            await pair.SendAsync(52, 52, bytes: 100, pause: Seconds(1));
+            Assert.That(pair.TakeSeen(), Is.EqualTo(["lost", "gap", "52"]));
+        });
+
+    [Test]
+    public Task Sender_should_wait_for_a_slow_member_and_lose_nothing() =>
+        TestCluster.RunAsync(1, static async cluster =>
+        {
+            Pair pair = await Pair.OpenAsync(cluster);
+            cluster.Latency = TimeSpan.FromMilliseconds(50);
+            Member member = pair.Channel.Members[0];
+            using CancellationTokenSource impatient = new();
+
+            Task[] sends = [.. Enumerable.Range(1, 12).Select(number => pair.Channel
+                .SendAsync(member, Pair.Message(number, Megabyte), number == 6 ? impatient.Token : default).AsTask())];
+            await cluster.DelayAsync(Seconds(4));
+            await impatient.CancelAsync();
+
+            Assert.That(sends[^1].IsCompleted, Is.False);
+            await cluster.UntilAsync(() => pair.Seen.Contains("12"));
+            Assert.That(pair.TakeSeen(), Is.EqualTo([.. Numbers(1, 5), .. Numbers(7, 12)]));
+            Assert.That(sends[5].IsCanceled);
+        });
+
+    private static IEnumerable<string> Numbers(int first, int last) =>
+        Enumerable.Range(first, last - first + 1).Select(static number => $"{number}");
+
+    /// <summary>Two hosts with a channel, and what the second has received.</summary>
+    private sealed class Pair(TestCluster cluster, TestHost sender, TestHost receiver) : IChannelReceiver
+    {
+        public TestHost Sender => sender;
+
+        public TestHost Receiver => receiver;
+
+        public INodeChannel Channel { get; private set; } = null!;
+
+        public List<string> Seen { get; } = [];
+
+        public static async Task<Pair> OpenAsync(TestCluster cluster)
+        {
+            TestHost[] hosts = await cluster.StartManyAsync(2);
+            Pair pair = new(cluster, hosts[0], hosts[1]);
+            await hosts[1].Node.OpenChannelAsync("numbers", pair);
+            pair.Channel = await hosts[0].Node.OpenChannelAsync("numbers", new Pair(cluster, hosts[1], hosts[0]));
+            return pair;
+        }
+
+        public static byte[] Message(int number, int bytes) => [(byte)number, .. new byte[bytes - 1]];
+
+        public async Task SendAsync(int first, int last, int bytes, TimeSpan pause = default)
+        {
+            for (int number = first; number <= last; number++)
+            {
+                Assert.That(await Channel.SendAsync(Channel.Recipients[0], Message(number, bytes)));
+                await cluster.DelayAsync(pause);
+            }
+        }
+
+        public string[] TakeSeen()
+        {
+            string[] seen = [.. Seen];
+            Seen.Clear();
+            return seen;
+        }
+
+        public void OnMessage(Member sender, ReadOnlyMemory<byte> message) => Seen.Add($"{message.Span[0]}");
+
+        public void OnGap(Member sender) => Seen.Add("gap");
+
+        public void OnMemberLost(Member member) => Seen.Add("lost");
+    }
+}
