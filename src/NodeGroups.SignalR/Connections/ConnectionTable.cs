@@ -1,0 +1,111 @@
+namespace NodeGroups.SignalR;
+
+/// <summary>The clients of this server, by their keys. Only this server knows their groups. Thread-safe.</summary>
+internal sealed class ConnectionTable
+{
+    private readonly Lock _lock = new();
+    private readonly Dictionary<RouteKey, Audience> _audiences = [];
+    private readonly Dictionary<LocalConnection, HashSet<RouteKey>> _keys = [];
+
+    /// <summary>Returns the connections of a key. Later changes do not affect the array.</summary>
+    public LocalConnection[] Find(RouteKey key)
+    {
+        lock (_lock)
+        {
+            return _audiences.TryGetValue(key, out Audience? audience) ? audience.ToArray() : [];
+        }
+    }
+
+    public LocalConnection? FindById(string connectionId) => Find(RouteKey.Connection(connectionId)).FirstOrDefault();
+
+    public void Add(LocalConnection connection, params ReadOnlySpan<RouteKey> keys)
+    {
+        lock (_lock)
+        {
+            _keys[connection] = [];
+            foreach (RouteKey key in keys)
+            {
+                Join(connection, key);
+            }
+        }
+    }
+
+    /// <summary>Adds a key to a connection, unless that has ended.</summary>
+    public void Join(LocalConnection connection, RouteKey key)
+    {
+        lock (_lock)
+        {
+            if (_keys.GetValueOrDefault(connection)?.Add(key) != true)
+            {
+                return;
+            }
+
+            if (!_audiences.TryGetValue(key, out Audience? audience))
+            {
+                _audiences[key] = audience = new Audience();
+            }
+
+            audience.Add(connection);
+        }
+    }
+
+    public void Leave(LocalConnection connection, RouteKey key)
+    {
+        lock (_lock)
+        {
+            if (_keys.TryGetValue(connection, out HashSet<RouteKey>? keys) && keys.Remove(key))
+            {
+                keys.Shrink();
+                RemoveFromAudience(connection, key);
+            }
+        }
+    }
+
+    public void Remove(LocalConnection connection)
+    {
+        lock (_lock)
+        {
+            if (_keys.Remove(connection, out HashSet<RouteKey>? keys))
+            {
+                _keys.Shrink();
+                foreach (RouteKey key in keys)
+                {
+                    RemoveFromAudience(connection, key);
+                }
+            }
+        }
+    }
+
+    private void RemoveFromAudience(LocalConnection connection, RouteKey key)
+    {
+        if (_audiences[key].Remove(connection) == 0)
+        {
+            _audiences.Remove(key);
+            _audiences.Shrink();
+        }
+    }
+
+    /// <summary>The connections of one key. Sends share an array, which is made again only after a change.</summary>
+    private sealed class Audience
+    {
+        private readonly HashSet<LocalConnection> _connections = [];
+        private LocalConnection[]? _array;
+
+        public LocalConnection[] ToArray() => _array ??= [.. _connections];
+
+        public void Add(LocalConnection connection)
+        {
+            _connections.Add(connection);
+            _array = null;
+        }
+
+        /// <returns>The number of those left.</returns>
+        public int Remove(LocalConnection connection)
+        {
+            _connections.Remove(connection);
+            _connections.Shrink();
+            _array = null;
+            return _connections.Count;
+        }
+    }
+}

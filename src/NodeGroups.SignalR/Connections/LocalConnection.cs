@@ -1,0 +1,126 @@
+using Microsoft.AspNetCore.SignalR;
+
+namespace NodeGroups.SignalR;
+
+/// <summary>A client of this server. Writing to it never waits, so one that does not read holds up no other.
+/// Thread-safe.</summary>
+internal sealed class LocalConnection(HubConnectionContext context, HubReport report)
+{
+    private const int BacklogBytes = 8 << 20;
+
+    /// <summary>The most writes that wait in SignalR's own line, where the result of a hub method cannot overtake
+    /// them. Further ones wait in the backlog, which takes far less memory for each.</summary>
+    private const int PendingWrites = 8;
+
+    private readonly Lock _lock = new();
+    private readonly TaskCompletionSource _ended = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private Queue<(ClientMessage Message, int Bytes)>? _backlog;
+    private int _pendingWrites;
+    private long _unwrittenBytes;
+
+    public HubConnectionContext Context => context;
+
+    public string Id { get; } = context.ConnectionId;
+
+    /// <summary>Gets the user; empty for none.</summary>
+    public string UserId { get; } = context.UserIdentifier ?? "";
+
+    /// <summary>Gets a task that completes when the connection takes no more messages.</summary>
+    public Task Ended => _ended.Task;
+
+    /// <returns>False if the message lacks the client's protocol.</returns>
+    public bool Write(ClientMessage message)
+    {
+        int bytes = message.SizeIn(context.Protocol.Name);
+        if (bytes < 0)
+        {
+            report.OnProtocolMissing(context.Protocol.Name);
+            return false;
+        }
+
+        lock (_lock)
+        {
+            if (Ended.IsCompleted)
+            {
+                return true;
+            }
+
+            if (_unwrittenBytes > BacklogBytes)
+            {
+                report.OnSlowClient(Id, dropped: _pendingWrites + (_backlog?.Count ?? 0) + 1);
+                End();
+                context.Abort();
+                return true;
+            }
+
+            _unwrittenBytes += bytes;
+            if (_backlog is null && _pendingWrites < PendingWrites)
+            {
+                StartWrite(message, bytes);
+            }
+            else
+            {
+                (_backlog ??= []).Enqueue((message, bytes));
+            }
+
+            return true;
+        }
+    }
+
+    public void End()
+    {
+        lock (_lock)
+        {
+            _backlog = null;
+            _ended.TrySetResult();
+        }
+    }
+
+    private void StartWrite(ClientMessage message, int bytes)
+    {
+        try
+        {
+            // Only this way does stateful reconnect count the message.
+            ValueTask writing = context.WriteAsync(message.Serialized);
+            if (!writing.IsCompleted)
+            {
+                _pendingWrites++;
+                _ = FinishWriteAsync(writing.AsTask(), bytes);
+                return;
+            }
+
+            writing.GetAwaiter().GetResult();
+        }
+        catch (Exception exception)
+        {
+            report.OnWriteFailed(Id, exception);
+        }
+
+        _unwrittenBytes -= bytes;
+    }
+
+    private async Task FinishWriteAsync(Task writing, int bytes)
+    {
+        try
+        {
+            // Never on the stack of StartWrite, which this calls in turn.
+            await writing.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
+        }
+        catch (Exception exception)
+        {
+            report.OnWriteFailed(Id, exception);
+        }
+
+        lock (_lock)
+        {
+            _pendingWrites--;
+            _unwrittenBytes -= bytes;
+            while (_pendingWrites == 0 && _backlog is { } backlog)
+            {
+                (ClientMessage next, int nextBytes) = backlog.Dequeue();
+                _backlog = backlog.Count > 0 ? backlog : null;
+                StartWrite(next, nextBytes);
+            }
+        }
+    }
+}

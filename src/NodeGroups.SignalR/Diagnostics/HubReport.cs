@@ -1,0 +1,97 @@
+using System.Diagnostics.Metrics;
+using Microsoft.Extensions.Logging;
+
+namespace NodeGroups.SignalR;
+
+/// <summary>The metrics and log lines of one hub. Thread-safe.</summary>
+/// <param name="hub">The hub's name.</param>
+/// <param name="node">The node, which has started before anything is reported.</param>
+/// <param name="logger">The log.</param>
+/// <param name="meter">The meter; null for none.</param>
+internal sealed partial class HubReport(string hub, INode node, ILogger logger, Meter? meter)
+{
+    private readonly Counter<long>? _sent = meter?.CreateCounter<long>(
+        "nodegroups.signalr.sent", "{message}", "Copies of messages sent to other servers.");
+
+    private readonly Counter<long>? _skipped = meter?.CreateCounter<long>(
+        "nodegroups.signalr.skipped", "{message}", "Copies not sent, because the server has no client for them.");
+
+    private readonly Counter<long>? _received = meter?.CreateCounter<long>(
+        "nodegroups.signalr.received", "{message}", "Messages received from other servers.");
+
+    private readonly Counter<long>? _dropped = meter?.CreateCounter<long>(
+        "nodegroups.signalr.dropped", "{message}", "Messages dropped, by reason.");
+
+    private int _hasLoggedUnreadable;
+    private int _hasLoggedProtocol;
+
+    public void OnSent(int copies, int skipped)
+    {
+        Count(_sent, copies);
+        Count(_skipped, skipped);
+    }
+
+    public void OnReceived() => Count(_received, 1);
+
+    public void OnUnreadable(Member sender)
+    {
+        CountDropped("unreadable", 1);
+        if (Interlocked.Exchange(ref _hasLoggedUnreadable, 1) == 0)
+        {
+            LogUnreadable(logger, hub, sender);
+        }
+    }
+
+    public void OnProtocolMissing(string protocol)
+    {
+        CountDropped("protocol", 1);
+        if (Interlocked.Exchange(ref _hasLoggedProtocol, 1) == 0)
+        {
+            LogProtocolMissing(logger, hub, protocol);
+        }
+    }
+
+    public void OnSlowClient(string connectionId, int dropped)
+    {
+        CountDropped("slow-client", dropped);
+        LogSlowClient(logger, connectionId, hub, dropped);
+    }
+
+    public void OnWriteFailed(string connectionId, Exception exception)
+    {
+        CountDropped("write-failed", 1);
+        LogWriteFailed(logger, connectionId, hub, exception);
+    }
+
+    [LoggerMessage(1820, LogLevel.Warning,
+        "Hub {Hub} dropped a message from {Member} that it cannot read. Further ones are only counted. Check that "
+        + "server's version.")]
+    private static partial void LogUnreadable(ILogger logger, string hub, Member member);
+
+    [LoggerMessage(1821, LogLevel.Warning,
+        "Hub {Hub} dropped a message for a client of the protocol {Protocol}, which the sending server lacks. Further "
+        + "ones are only counted. Add the same protocols on all servers.")]
+    private static partial void LogProtocolMissing(ILogger logger, string hub, string protocol);
+
+    [LoggerMessage(1822, LogLevel.Warning,
+        "Closed the connection {ConnectionId} of hub {Hub} and dropped {Count} messages, because its client is 8 MiB "
+        + "behind. Check the client's network, or send less.")]
+    private static partial void LogSlowClient(ILogger logger, string connectionId, string hub, int count);
+
+    [LoggerMessage(1823, LogLevel.Debug, "Writing to the connection {ConnectionId} of hub {Hub} failed.")]
+    private static partial void LogWriteFailed(ILogger logger, string connectionId, string hub, Exception exception);
+
+    private void Count(Counter<long>? counter, int count)
+    {
+        if (count > 0 && counter is { Enabled: true })
+        {
+            counter.Add(count, new(NodeGroupsTelemetry.NodeTag, node.Name), new("nodegroups.hub", hub));
+        }
+    }
+
+    private void CountDropped(string reason, int count) => _dropped?.Add(
+        count,
+        new(NodeGroupsTelemetry.NodeTag, node.Name),
+        new("nodegroups.hub", hub),
+        new(NodeGroupsTelemetry.ReasonTag, reason));
+}

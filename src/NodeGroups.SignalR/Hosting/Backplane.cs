@@ -1,0 +1,108 @@
+using Microsoft.AspNetCore.SignalR;
+using Microsoft.Extensions.Options;
+using NodeGroups.Channels;
+
+namespace NodeGroups.SignalR;
+
+/// <summary>The parts that connect one hub with the other servers. It hands each note of theirs to its part.</summary>
+internal sealed class Backplane<THub> : IChannelReceiver, IAsyncDisposable, IDisposable
+    where THub : Hub
+{
+    private readonly HubReport _report;
+    private readonly HubChannel _channel;
+    private readonly ServerRequests _requests;
+    private readonly ReceivedMutes _mutes;
+
+    public Backplane(
+        BackplaneSetup setup,
+        IHubProtocolResolver resolver,
+        IOptions<HubOptions> allOptions,
+        IOptions<HubOptions<THub>> hubOptions)
+    {
+        // Unlike FullName, this has no versions of assemblies in the name of a generic hub.
+        string hub = typeof(THub).ToString();
+        HubProtocols protocols = new(
+            resolver, hubOptions.Value.SupportedProtocols ?? allOptions.Value.SupportedProtocols);
+        ConnectionTable connections = new();
+        _report = new HubReport(hub, setup.Node, setup.Logger, setup.Meter);
+        _channel = new HubChannel(setup.Node, hub);
+        _requests = new ServerRequests(_channel, setup.Time);
+        _mutes = new ReceivedMutes(setup.Time);
+        GrantedMutes grants = new(connections, _channel, _requests, setup.Time);
+        Router = new MessageRouter(connections, protocols, _channel, _mutes, grants, _report);
+        Groups = new GroupChanges(connections, grants, _channel, _requests, _report);
+        Invoker = new ClientInvoker(connections, protocols, Results, _channel, _requests);
+        Presence = new PresenceSearch(connections, _channel, _requests);
+        _channel.Open(this);
+    }
+
+    public MessageRouter Router { get; }
+
+    public GroupChanges Groups { get; }
+
+    public ClientResults Results { get; } = new();
+
+    public ClientInvoker Invoker { get; }
+
+    public PresenceSearch Presence { get; }
+
+    public void OnMessage(Member sender, ReadOnlyMemory<byte> message)
+    {
+        switch (NoteReader.Read(message.Span))
+        {
+            case Delivery delivery:
+                Router.Receive(sender, delivery);
+                break;
+            case Mute mute:
+                _mutes.Add(sender, mute);
+                break;
+            case Request { Question: Unmute unmute } request:
+                _mutes.Remove(sender, unmute.Key);
+                _channel.Post(sender, new Answer(request.Id, IsFound: true));
+                break;
+            case Request { Question: GroupChange change } request:
+                _ = Groups.ServeAsync(sender, request.Id, change);
+                break;
+            case Request { Question: ClientCall call } request:
+                _ = Invoker.ServeAsync(sender, request.Id, call);
+                break;
+            case Request { Question: PresenceQuery query } request:
+                Presence.Serve(sender, request.Id, query);
+                break;
+            case Answer answer:
+                _requests.Complete(sender, answer);
+                break;
+            case Cancellation cancellation:
+                Results.Cancel(sender, cancellation.InvocationId);
+                break;
+            case GapNotice:
+                _requests.Abandon(sender);
+                break;
+            default:
+                _report.OnUnreadable(sender);
+                break;
+        }
+    }
+
+    public void OnGap(Member sender)
+    {
+        // Requests and answers may be missing, so neither side can wait for the other.
+        OnMemberLost(sender);
+        _channel.Post(sender, new GapNotice());
+    }
+
+    public void OnMemberLost(Member member)
+    {
+        _requests.Abandon(member);
+        Results.CancelAll(member);
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        await _channel.DisposeAsync().ConfigureAwait(false);
+        _requests.AbandonAll();
+    }
+
+    /// <summary>Closes in the background, for a container that is not disposed asynchronously.</summary>
+    public void Dispose() => _ = DisposeAsync().AsTask();
+}

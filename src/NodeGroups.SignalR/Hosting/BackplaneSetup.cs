@@ -1,0 +1,50 @@
+using System.Diagnostics.Metrics;
+using Microsoft.AspNetCore.SignalR;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
+using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Logging.Abstractions;
+
+namespace NodeGroups.SignalR;
+
+/// <summary>What all hubs take from the container. As a hosted service, it makes the host check the registrations even
+/// if no hub is used at the start.</summary>
+internal sealed class BackplaneSetup : IHostedService
+{
+    /// <exception cref="InvalidOperationException">There is no node, or a second backplane.</exception>
+    public BackplaneSetup(IServiceCollection registrations, IServiceProvider services)
+    {
+        if (registrations.FirstOrDefault(IsOtherBackplane) is { } other)
+        {
+            throw new InvalidOperationException(
+                $"SignalR has two backplanes: NodeGroups and {other.ImplementationType!.Assembly.GetName().Name}. "
+                + "Remove the line that adds the other, such as AddStackExchangeRedis(...), or "
+                + "AddSignalR().AddNodeGroups().");
+        }
+
+        Node = services.GetService<INode>() ?? throw new InvalidOperationException(
+            "AddSignalR().AddNodeGroups() needs a node. Add this line before or after it: "
+            + "builder.Services.AddNodeGroups(builder.Configuration.GetSection(\"NodeGroups\"));");
+        Time = services.GetService<TimeProvider>() ?? TimeProvider.System;
+        Logger = services.GetService<ILoggerFactory>()?.CreateLogger("NodeGroups.SignalR") ?? NullLogger.Instance;
+        Meter = services.GetService<IMeterFactory>()?.Create(NodeGroupsTelemetry.SourceName);
+    }
+
+    public INode Node { get; }
+
+    public TimeProvider Time { get; }
+
+    public ILogger Logger { get; }
+
+    /// <summary>Gets the meter; null in a container without metrics.</summary>
+    public Meter? Meter { get; }
+
+    public Task StartAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+
+    public Task StopAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+
+    private static bool IsOtherBackplane(ServiceDescriptor service) =>
+        service.ServiceType == typeof(HubLifetimeManager<>) && !service.IsKeyedService
+        && service.ImplementationType is { } type
+        && type != typeof(DefaultHubLifetimeManager<>) && type != typeof(NodeGroupsHubLifetimeManager<>);
+}

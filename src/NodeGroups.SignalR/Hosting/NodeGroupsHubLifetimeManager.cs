@@ -1,0 +1,131 @@
+using System.Diagnostics.CodeAnalysis;
+using System.Runtime.CompilerServices;
+using Microsoft.AspNetCore.SignalR;
+using Microsoft.AspNetCore.SignalR.Protocol;
+
+namespace NodeGroups.SignalR;
+
+/// <summary>The backplane as SignalR sees it. It checks the arguments, and hands each call to the part for
+/// it.</summary>
+internal sealed class NodeGroupsHubLifetimeManager<THub>(Backplane<THub> backplane) : HubLifetimeManager<THub>
+    where THub : Hub
+{
+    public override Task OnConnectedAsync(HubConnectionContext connection)
+    {
+        ArgumentNullException.ThrowIfNull(connection);
+        return backplane.Groups.ConnectAsync(connection);
+    }
+
+    public override Task OnDisconnectedAsync(HubConnectionContext connection)
+    {
+        ArgumentNullException.ThrowIfNull(connection);
+        backplane.Groups.Disconnect(connection);
+        return Task.CompletedTask;
+    }
+
+    public override Task SendAllAsync(
+        string methodName, object?[] args, CancellationToken cancellationToken = default) =>
+        SendAsync([RouteKey.All], [], methodName, args, cancellationToken);
+
+    public override Task SendAllExceptAsync(
+        string methodName,
+        object?[] args,
+        IReadOnlyList<string> excludedConnectionIds,
+        CancellationToken cancellationToken = default) =>
+        SendAsync([RouteKey.All], Copy(excludedConnectionIds), methodName, args, cancellationToken);
+
+    public override Task SendConnectionAsync(
+        string connectionId, string methodName, object?[] args, CancellationToken cancellationToken = default) =>
+        SendAsync([RouteKey.Connection(connectionId)], [], methodName, args, cancellationToken);
+
+    public override Task SendConnectionsAsync(
+        IReadOnlyList<string> connectionIds,
+        string methodName,
+        object?[] args,
+        CancellationToken cancellationToken = default) => SendAsync(
+            [.. Copy(connectionIds).Distinct().Select(RouteKey.Connection)], [], methodName, args, cancellationToken);
+
+    public override Task SendGroupAsync(
+        string groupName, string methodName, object?[] args, CancellationToken cancellationToken = default) =>
+        SendAsync([RouteKey.Group(groupName)], [], methodName, args, cancellationToken);
+
+    public override Task SendGroupsAsync(
+        IReadOnlyList<string> groupNames,
+        string methodName,
+        object?[] args,
+        CancellationToken cancellationToken = default) =>
+        SendAsync([.. Copy(groupNames).Select(RouteKey.Group)], [], methodName, args, cancellationToken);
+
+    public override Task SendGroupExceptAsync(
+        string groupName,
+        string methodName,
+        object?[] args,
+        IReadOnlyList<string> excludedConnectionIds,
+        CancellationToken cancellationToken = default) =>
+        SendAsync([RouteKey.Group(groupName)], Copy(excludedConnectionIds), methodName, args, cancellationToken);
+
+    public override Task SendUserAsync(
+        string userId, string methodName, object?[] args, CancellationToken cancellationToken = default) =>
+        SendAsync([RouteKey.User(userId)], [], methodName, args, cancellationToken);
+
+    public override Task SendUsersAsync(
+        IReadOnlyList<string> userIds,
+        string methodName,
+        object?[] args,
+        CancellationToken cancellationToken = default) =>
+        SendAsync([.. Copy(userIds).Distinct().Select(RouteKey.User)], [], methodName, args, cancellationToken);
+
+    public override Task AddToGroupAsync(
+        string connectionId, string groupName, CancellationToken cancellationToken = default) =>
+        ChangeGroupAsync(connectionId, groupName, isJoin: true, cancellationToken);
+
+    public override Task RemoveFromGroupAsync(
+        string connectionId, string groupName, CancellationToken cancellationToken = default) =>
+        ChangeGroupAsync(connectionId, groupName, isJoin: false, cancellationToken);
+
+    public override Task<T> InvokeConnectionAsync<T>(
+        string connectionId, string methodName, object?[] args, CancellationToken cancellationToken)
+    {
+        ArgumentNullException.ThrowIfNull(connectionId);
+        ArgumentNullException.ThrowIfNull(methodName);
+        ArgumentNullException.ThrowIfNull(args);
+        return backplane.Invoker.InvokeAsync<T>(connectionId, methodName, args, cancellationToken);
+    }
+
+    public override Task SetConnectionResultAsync(string connectionId, CompletionMessage result)
+    {
+        ArgumentNullException.ThrowIfNull(connectionId);
+        ArgumentNullException.ThrowIfNull(result);
+        backplane.Results.Complete(connectionId, result);
+        return Task.CompletedTask;
+    }
+
+    public override bool TryGetReturnType(string invocationId, [NotNullWhen(true)] out Type? type) =>
+        (type = backplane.Results.FindReturnType(invocationId)) is not null;
+
+    private static string[] Copy(
+        IReadOnlyList<string> names, [CallerArgumentExpression(nameof(names))] string? parameterName = null)
+    {
+        ArgumentNullException.ThrowIfNull(names, parameterName);
+        string[] copy = [.. names];
+        return Array.IndexOf(copy, null) < 0
+            ? copy
+            : throw new ArgumentNullException(parameterName, "An item is null.");
+    }
+
+    private Task SendAsync(
+        RouteKey[] keys, string[] excluded, string methodName, object?[] args, CancellationToken cancellationToken)
+    {
+        ArgumentNullException.ThrowIfNull(methodName);
+        ArgumentNullException.ThrowIfNull(args);
+        return backplane.Router.SendAsync(keys, excluded, new InvocationMessage(methodName, args), cancellationToken);
+    }
+
+    private Task ChangeGroupAsync(
+        string connectionId, string groupName, bool isJoin, CancellationToken cancellationToken)
+    {
+        ArgumentNullException.ThrowIfNull(connectionId);
+        ArgumentNullException.ThrowIfNull(groupName);
+        return backplane.Groups.ChangeAsync(new GroupChange(connectionId, groupName, isJoin), cancellationToken);
+    }
+}

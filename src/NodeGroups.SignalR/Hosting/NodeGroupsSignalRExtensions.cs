@@ -1,0 +1,32 @@
+using Microsoft.AspNetCore.SignalR;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.DependencyInjection.Extensions;
+using NodeGroups.SignalR;
+
+namespace NodeGroups;
+
+/// <summary>Connects the SignalR hubs of all instances of an application.</summary>
+public static class NodeGroupsSignalRExtensions
+{
+    /// <summary>Lets every hub reach the clients of all instances, and adds <see cref="IHubPresence{THub}"/>.</summary>
+    /// <param name="signalR">The result of <c>AddSignalR</c>.</param>
+    /// <returns>The same builder.</returns>
+    /// <remarks>The application also needs <c>services.AddNodeGroups(...)</c>, before or after this call. Without it,
+    /// or with a second backplane, the host does not start.</remarks>
+    public static ISignalRServerBuilder AddNodeGroups(this ISignalRServerBuilder signalR)
+    {
+        ArgumentNullException.ThrowIfNull(signalR);
+        IServiceCollection services = signalR.Services;
+        if (services.Any(static service => service.ServiceType == typeof(BackplaneSetup)))
+        {
+            return signalR;
+        }
+
+        services.AddSingleton(provider => new BackplaneSetup(services, provider));
+        services.AddHostedService(static provider => provider.GetRequiredService<BackplaneSetup>());
+        services.AddSingleton(typeof(Backplane<>));
+        services.AddSingleton(typeof(HubLifetimeManager<>), typeof(NodeGroupsHubLifetimeManager<>));
+        services.TryAddSingleton(typeof(IHubPresence<>), typeof(HubPresenceService<>));
+        return signalR;
+    }
+}

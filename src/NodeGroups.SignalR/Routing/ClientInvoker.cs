@@ -1,0 +1,96 @@
+using Microsoft.AspNetCore.SignalR;
+using Microsoft.AspNetCore.SignalR.Protocol;
+
+namespace NodeGroups.SignalR;
+
+/// <summary>Invokes a method of a client on any server, and returns its result. Thread-safe.</summary>
+/// <remarks>The types and texts of the exceptions are those that SignalR specifies for a backplane.</remarks>
+internal sealed class ClientInvoker(
+    ConnectionTable connections,
+    HubProtocols protocols,
+    ClientResults results,
+    HubChannel channel,
+    ServerRequests requests)
+{
+    private long _lastNumber;
+
+    public async Task<T> InvokeAsync<T>(
+        string connectionId, string methodName, object?[] args, CancellationToken cancellationToken)
+    {
+        CompletionMessage completion;
+        try
+        {
+            cancellationToken.ThrowIfCancellationRequested();
+            await channel.GetAsync(cancellationToken).ConfigureAwait(false);
+            string id = $"{channel.Node.Id}-{Interlocked.Increment(ref _lastNumber)}";
+            ClientCall call = new(connectionId, id, protocols.Serialize(new InvocationMessage(id, methodName, args)));
+            completion = connections.FindById(connectionId) is { } connection
+                ? await results.InvokeAsync(connection, call, typeof(T), null, cancellationToken).ConfigureAwait(false)
+                    ?? throw new IOException($"Connection '{connectionId}' disconnected.")
+                : await InvokeElsewhereAsync(call, typeof(T), cancellationToken).ConfigureAwait(false);
+        }
+        catch (OperationCanceledException) when (cancellationToken.IsCancellationRequested)
+        {
+            throw new HubException("Invocation canceled by the server.");
+        }
+
+        return completion switch
+        {
+            { HasResult: false } => throw new HubException(completion.Error ?? "The client has returned no result."),
+            { Result: T result } => result,
+            { Result: null } when default(T) is null => default!,
+            _ => throw new HubException($"Error trying to deserialize result to {typeof(T).Name}."),
+        };
+    }
+
+    /// <summary>Invokes a client for another server, which reads the result: only it knows the type.</summary>
+    public async Task ServeAsync(Member caller, long requestId, ClientCall call)
+    {
+        Answer answer = new(requestId, IsFound: true);
+        if (connections.FindById(call.ConnectionId) is not { } connection)
+        {
+            channel.Post(caller, answer with { IsFound = false });
+            return;
+        }
+
+        try
+        {
+            CompletionMessage? completion = await results
+                .InvokeAsync(connection, call, typeof(RawResult), caller, CancellationToken.None).ConfigureAwait(false);
+            channel.Post(caller, completion is null
+                ? answer with { Error = "Connection disconnected." }
+                : answer with { Payloads = [HubProtocols.Serialize(completion, connection.Context.Protocol)] });
+        }
+        catch (Exception exception)
+        {
+            channel.Post(caller, answer with { Error = exception.Message });
+        }
+    }
+
+    private async Task<CompletionMessage> InvokeElsewhereAsync(
+        ClientCall call, Type resultType, CancellationToken cancellationToken)
+    {
+        try
+        {
+            (Answer? found, List<Member> silent) =
+                await requests.SearchAsync(call, Timeout.InfiniteTimeSpan, cancellationToken).ConfigureAwait(false);
+            return (found, silent) switch
+            {
+                ({ Payloads: [var payload] }, _) => protocols.ReadCompletion(payload, resultType),
+                ({ } answer, _) => throw new HubException(answer.Error),
+                (null, [var server, ..]) => throw new HubException(
+                    $"The server {server} was lost before connection '{call.ConnectionId}' had answered."),
+                _ => throw new IOException($"Connection '{call.ConnectionId}' does not exist."),
+            };
+        }
+        catch (OperationCanceledException)
+        {
+            foreach (Member server in channel.Current!.Members)
+            {
+                channel.Post(server, new Cancellation(call.InvocationId));
+            }
+
+            throw;
+        }
+    }
+}

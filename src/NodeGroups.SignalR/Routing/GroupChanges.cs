@@ -1,0 +1,79 @@
+using Microsoft.AspNetCore.SignalR;
+
+namespace NodeGroups.SignalR;
+
+/// <summary>Gives connections their keys and takes them away. When a change has returned, it holds for every later send
+/// of any server. Thread-safe.</summary>
+internal sealed class GroupChanges(
+    ConnectionTable connections, GrantedMutes grants, HubChannel channel, ServerRequests requests, HubReport report)
+{
+    private static readonly TimeSpan s_searchLimit = TimeSpan.FromSeconds(30);
+
+    public async Task ConnectAsync(HubConnectionContext context)
+    {
+        // Before that, other servers would not send here.
+        await channel.GetAsync(CancellationToken.None).ConfigureAwait(false);
+        LocalConnection connection = new(context, report);
+        RouteKey[] keys = connection.UserId.Length > 0
+            ? [RouteKey.All, RouteKey.Connection(connection.Id), RouteKey.User(connection.UserId)]
+            : [RouteKey.All, RouteKey.Connection(connection.Id)];
+        connections.Add(connection, keys);
+        await Task.WhenAll(keys.Select(grants.LiftAsync)).ConfigureAwait(false);
+    }
+
+    public void Disconnect(HubConnectionContext context)
+    {
+        if (connections.FindById(context.ConnectionId) is { } connection)
+        {
+            connections.Remove(connection);
+            connection.End();
+        }
+    }
+
+    /// <summary>Changes the groups of a connection on whichever server has it. If none has, nothing happens.</summary>
+    /// <exception cref="TimeoutException">A server that is still a member has not answered.</exception>
+    public async Task ChangeAsync(GroupChange change, CancellationToken cancellationToken)
+    {
+        cancellationToken.ThrowIfCancellationRequested();
+        if (connections.FindById(change.ConnectionId) is { } connection)
+        {
+            await ApplyAsync(connection, change).WaitAsync(cancellationToken).ConfigureAwait(false);
+            return;
+        }
+
+        (Answer? found, List<Member> silent) =
+            await requests.SearchAsync(change, s_searchLimit, cancellationToken).ConfigureAwait(false);
+        if (found is null && silent.Find(IsMember) is { } server)
+        {
+            throw new TimeoutException(
+                $"The server {server} has not confirmed the change of a group. It may still make it.");
+        }
+    }
+
+    /// <summary>Makes a change for another server.</summary>
+    public async Task ServeAsync(Member asker, long requestId, GroupChange change)
+    {
+        LocalConnection? connection = connections.FindById(change.ConnectionId);
+        if (connection is not null)
+        {
+            await ApplyAsync(connection, change).ConfigureAwait(false);
+        }
+
+        channel.Post(asker, new Answer(requestId, IsFound: connection is not null));
+    }
+
+    private bool IsMember(Member server) => channel.Current!.Members.Any(member => member.Id == server.Id);
+
+    private Task ApplyAsync(LocalConnection connection, GroupChange change)
+    {
+        RouteKey key = RouteKey.Group(change.GroupName);
+        if (!change.IsJoin)
+        {
+            connections.Leave(connection, key);
+            return Task.CompletedTask;
+        }
+
+        connections.Join(connection, key);
+        return grants.LiftAsync(key);
+    }
+}

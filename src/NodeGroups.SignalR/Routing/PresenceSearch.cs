@@ -1,0 +1,59 @@
+using NodeGroups.Channels;
+
+namespace NodeGroups.SignalR;
+
+/// <summary>Asks all servers for the connections of a key, and answers them. Thread-safe.</summary>
+internal sealed class PresenceSearch(ConnectionTable connections, HubChannel channel, ServerRequests requests)
+{
+    private static readonly TimeSpan s_limit = TimeSpan.FromSeconds(5);
+
+    public async Task<HubPresence> FindAsync(RouteKey key, CancellationToken cancellationToken)
+    {
+        INodeChannel open = await channel.GetAsync(cancellationToken).ConfigureAwait(false);
+        IReadOnlyList<Member> servers = open.Recipients;
+        HashSet<NodeId> members = [.. open.Members.Select(static member => member.Id)];
+        Answer?[] answers = await Task.WhenAll(servers.Select(server => members.Contains(server.Id)
+            ? requests.AskAsync(server, new PresenceQuery(key), s_limit, cancellationToken)
+            : Task.FromResult<Answer?>(null))).ConfigureAwait(false);
+
+        INode node = channel.Node;
+        Member self = node.All.View.Find(node.Id) ?? throw new ObjectDisposedException(nameof(INode));
+        List<PresentConnection> found = [.. Describe(List(key), self)];
+        List<Member> unanswered = [];
+        HashSet<NodeId> remaining = [.. open.Recipients.Select(static server => server.Id)];
+        foreach ((Member server, Answer? answer) in servers.Zip(answers))
+        {
+            if (answer is { Error: null })
+            {
+                found.AddRange(Describe(answer.Connections, server));
+            }
+            else if (remaining.Contains(server.Id))
+            {
+                // Not one that has left meanwhile: its connections have ended.
+                unanswered.Add(server);
+            }
+        }
+
+        return new HubPresence(found, unanswered);
+    }
+
+    public void Serve(Member asker, long requestId, PresenceQuery query)
+    {
+        Answer answer = new(requestId, IsFound: true);
+        try
+        {
+            channel.Post(asker, answer with { Connections = List(query.Key) });
+        }
+        catch (ArgumentException)
+        {
+            channel.Post(asker, answer with { Error = "The list of connections is too long for a message." });
+        }
+    }
+
+    private static IEnumerable<PresentConnection> Describe(
+        (string ConnectionId, string UserId)[] listed, Member server) => listed.Select(one =>
+            new PresentConnection(one.ConnectionId, one.UserId.Length > 0 ? one.UserId : null, server));
+
+    private (string ConnectionId, string UserId)[] List(RouteKey key) =>
+        Array.ConvertAll(connections.Find(key), static connection => (connection.Id, connection.UserId));
+}

@@ -1,0 +1,100 @@
+using NodeGroups.Channels;
+
+namespace NodeGroups.SignalR;
+
+/// <summary>The channel of a hub. SignalR creates a hub's backplane before the node starts, so this keeps early sends
+/// in their order until the channel is open. Thread-safe.</summary>
+/// <param name="node">The node.</param>
+/// <param name="hub">The hub's name.</param>
+internal sealed class HubChannel(INode node, string hub) : IAsyncDisposable
+{
+    private readonly Lock _lock = new();
+    private readonly CancellationTokenSource _closing = new();
+    private readonly TaskCompletionSource<INodeChannel?> _opened =
+        new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly List<Action> _early = [];
+
+    /// <summary>The channel, or why it could not be opened; null before that.</summary>
+    private Task<INodeChannel>? _opening;
+    private volatile INodeChannel? _open;
+
+    public INode Node => node;
+
+    /// <summary>Gets the channel; null until it is open and the early sends are queued.</summary>
+    public INodeChannel? Current => _open;
+
+    /// <summary>Returns the name of a hub's channel. It is a contract between versions.</summary>
+    public static string NameFor(string hub)
+    {
+        string readable = string.Concat(hub.TakeLast(64).Select(static c => char.IsAsciiLetterOrDigit(c) ? c : '.'));
+        return $"signalr:{readable}:{StableHash.Of(hub):x16}";
+    }
+
+    /// <summary>Opens the channel in the background, when the node has started.</summary>
+    public void Open(IChannelReceiver receiver) => _ = OpenAsync(receiver);
+
+    /// <summary>Runs an action when the channel is open, after those that were given earlier.</summary>
+    /// <exception cref="ObjectDisposedException">The node has stopped before that.</exception>
+    public Task UseAsync(Func<INodeChannel, Task> action, CancellationToken cancellationToken)
+    {
+        TaskCompletionSource<Task> started = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        lock (_lock)
+        {
+            if (_opening is null)
+            {
+                _early.Add(() => started.SetResult(RunAsync()));
+                return started.Task.Unwrap().WaitAsync(cancellationToken);
+            }
+        }
+
+        return RunAsync();
+
+        async Task RunAsync()
+        {
+            cancellationToken.ThrowIfCancellationRequested();
+            await action(await _opening!.ConfigureAwait(false)).ConfigureAwait(false);
+        }
+    }
+
+    /// <summary>Waits until the channel is open.</summary>
+    /// <exception cref="ObjectDisposedException">The node has stopped before that.</exception>
+    public async ValueTask<INodeChannel> GetAsync(CancellationToken cancellationToken) =>
+        _open ?? await _opened.Task.WaitAsync(cancellationToken).ConfigureAwait(false)
+        ?? await _opening!.ConfigureAwait(false);
+
+    /// <summary>Queues a note in its order, without waiting for room.</summary>
+    /// <exception cref="ArgumentException">The note is too large.</exception>
+    public void Post(Member server, Note note) => _ = PostAsync(server, NoteWriter.Write(note));
+
+    public async ValueTask DisposeAsync()
+    {
+        await _closing.CancelAsync().ConfigureAwait(false);
+        if (await _opened.Task.ConfigureAwait(false) is { } channel)
+        {
+            await channel.DisposeAsync().ConfigureAwait(false);
+        }
+    }
+
+    private async Task PostAsync(Member server, byte[] note)
+    {
+        // If the channel has closed, the server learns that from the channel, and expects no more notes.
+        await UseAsync(channel => channel.SendAsync(server, note).AsTask(), CancellationToken.None)
+            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+    }
+
+    private async Task OpenAsync(IChannelReceiver receiver)
+    {
+        Task<INodeChannel> opening = node.OpenChannelAsync(NameFor(hub), receiver, _closing.Token).AsTask();
+        await ((Task)opening).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        INodeChannel? channel = opening.IsCompletedSuccessfully ? await opening.ConfigureAwait(false) : null;
+        lock (_lock)
+        {
+            _opening = opening;
+            _early.ForEach(static run => run());
+            _early.Clear();
+            _open = channel;
+        }
+
+        _opened.SetResult(channel);
+    }
+}

@@ -1,0 +1,125 @@
+using NodeGroups.Channels;
+
+namespace NodeGroups.SignalR;
+
+/// <summary>The questions to other servers that await their answers. Thread-safe.</summary>
+internal sealed class ServerRequests(HubChannel channel, TimeProvider time)
+{
+    private const int Limit = 1_000_000;
+
+    private readonly Lock _lock = new();
+    private readonly Dictionary<long, OpenRequest> _open = [];
+    private long _lastId;
+
+    /// <summary>Asks a server. The question is queued when this returns.</summary>
+    /// <returns>The answer; null if the server was lost, or has not answered in time.</returns>
+    public async Task<Answer?> AskAsync(
+        Member server, Question question, TimeSpan limit, CancellationToken cancellationToken)
+    {
+        OpenRequest request = new(server.Id);
+        long id;
+        lock (_lock)
+        {
+            if (_open.Count >= Limit)
+            {
+                throw new InvalidOperationException($"This hub already waits for {Limit} answers of other servers.");
+            }
+
+            _open.Add(id = ++_lastId, request);
+        }
+
+        try
+        {
+            channel.Post(server, new Request(id, question));
+
+            // Only now, so that a loss is either seen here or reported later.
+            if (channel.Current is { } open && !open.Members.Any(member => member.Id == server.Id))
+            {
+                return null;
+            }
+
+            await ((Task)request.Task).WaitAsync(limit, time, cancellationToken)
+                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            cancellationToken.ThrowIfCancellationRequested();
+            return request.Task.IsCompleted ? await request.Task.ConfigureAwait(false) : null;
+        }
+        finally
+        {
+            lock (_lock)
+            {
+                _open.Remove(id);
+                _open.Shrink();
+            }
+        }
+    }
+
+    /// <summary>Asks all servers about a connection, until one has it.</summary>
+    /// <returns>That server's answer; null if there is none. And the servers that did not answer before that.</returns>
+    public async Task<(Answer? Found, List<Member> Silent)> SearchAsync(
+        Question question, TimeSpan limit, CancellationToken cancellationToken)
+    {
+        INodeChannel open = await channel.GetAsync(cancellationToken).ConfigureAwait(false);
+        using CancellationTokenSource over = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        Task<(Member, Answer?)>[] asking = [.. open.Members.Select(AskOneAsync)];
+        List<Member> silent = [];
+        try
+        {
+            await foreach (Task<(Member, Answer?)> ended in Task.WhenEach(asking).ConfigureAwait(false))
+            {
+                (Member server, Answer? answer) = await ended.ConfigureAwait(false);
+                if (answer is { IsFound: true })
+                {
+                    return (answer, silent);
+                }
+
+                if (answer is null)
+                {
+                    silent.Add(server);
+                }
+            }
+
+            return (null, silent);
+        }
+        finally
+        {
+            await over.CancelAsync().ConfigureAwait(false);
+        }
+
+        async Task<(Member, Answer?)> AskOneAsync(Member server) =>
+            (server, await AskAsync(server, question, limit, over.Token).ConfigureAwait(false));
+    }
+
+    /// <summary>Takes an answer. One that comes late is ignored.</summary>
+    public void Complete(Member server, Answer answer)
+    {
+        lock (_lock)
+        {
+            if (_open.TryGetValue(answer.Id, out OpenRequest? request) && request.Server == server.Id)
+            {
+                request.TrySetResult(answer);
+            }
+        }
+    }
+
+    /// <summary>Ends the requests to a server whose answers may never come.</summary>
+    public void Abandon(Member server) => Abandon(request => request.Server == server.Id);
+
+    public void AbandonAll() => Abandon(static _ => true);
+
+    private void Abandon(Func<OpenRequest, bool> isMeant)
+    {
+        lock (_lock)
+        {
+            foreach (OpenRequest request in _open.Values.Where(isMeant))
+            {
+                request.TrySetResult(null);
+            }
+        }
+    }
+
+    private sealed class OpenRequest(NodeId server)
+        : TaskCompletionSource<Answer?>(TaskCreationOptions.RunContinuationsAsynchronously)
+    {
+        public NodeId Server => server;
+    }
+}

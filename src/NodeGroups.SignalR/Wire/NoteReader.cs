@@ -1,0 +1,113 @@
+using Microsoft.AspNetCore.SignalR;
+
+namespace NodeGroups.SignalR;
+
+/// <summary>Reads what <see cref="NoteWriter"/> has written. It ignores bytes after a note's end, where later versions
+/// can add fields.</summary>
+internal ref struct NoteReader(ReadOnlySpan<byte> bytes)
+{
+    private ReadOnlySpan<byte> _rest = bytes;
+
+    /// <summary>Whether a field could not be read. From then on, all fields are empty.</summary>
+    private bool _isDamaged;
+
+    private delegate T ReadItem<T>(ref NoteReader reader);
+
+    /// <returns>The note, which shares no memory with the bytes; null if it is damaged or of an unknown kind.</returns>
+    public static Note? Read(ReadOnlySpan<byte> bytes)
+    {
+        NoteReader reader = new(bytes);
+        Note? note = reader.ReadNote();
+        return reader._isDamaged ? null : note;
+    }
+
+    private Note? ReadNote() => (NoteKind)ReadNumber(byte.MaxValue) switch
+    {
+        NoteKind.Delivery => new Delivery(
+            ReadNumber(),
+            ReadList(static (ref reader) => reader.ReadKey()),
+            ReadList(static (ref reader) => reader.ReadText()),
+            ReadPayloads()),
+        NoteKind.Mute => new Mute(ReadKey(), ReadNumber()),
+        NoteKind.Answer => new Answer(ReadNumber(), ReadBoolean())
+        {
+            Error = ReadText() is { Length: > 0 } error ? error : null,
+            Payloads = ReadPayloads(),
+            Connections = ReadList(static (ref reader) => (reader.ReadText(), reader.ReadText())),
+        },
+        NoteKind.Cancellation => new Cancellation(ReadText()),
+        NoteKind.GapNotice => new GapNotice(),
+        NoteKind.Unmute => new Request(ReadNumber(), new Unmute(ReadKey())),
+        NoteKind.GroupChange => new Request(ReadNumber(), new GroupChange(ReadText(), ReadText(), ReadBoolean())),
+        NoteKind.ClientCall => new Request(ReadNumber(), new ClientCall(ReadText(), ReadText(), ReadPayloads())),
+        NoteKind.PresenceQuery => new Request(ReadNumber(), new PresenceQuery(ReadKey())),
+        _ => null,
+    };
+
+    private SerializedMessage[] ReadPayloads() =>
+        ReadList(static (ref reader) => new SerializedMessage(reader.ReadText(), reader.ReadBytes()));
+
+    private RouteKey ReadKey() => new((RouteKind)ReadNumber((long)RouteKind.User), ReadText());
+
+    private bool ReadBoolean() => ReadNumber(1) == 1;
+
+    private T[] ReadList<T>(ReadItem<T> read)
+    {
+        int count = ReadLength();
+        T[] items = count == 0 ? [] : new T[count];
+        for (int i = 0; i < count && !_isDamaged; i++)
+        {
+            items[i] = read(ref this);
+        }
+
+        return items;
+    }
+
+    private byte[] ReadBytes()
+    {
+        int length = ReadLength();
+        byte[] read = _rest[..length].ToArray();
+        _rest = _rest[length..];
+        return read;
+    }
+
+    private string ReadText()
+    {
+        int length = ReadLength();
+        Span<char> text = length <= 256 ? stackalloc char[length] : new char[length];
+        for (int i = 0; i < length; i++)
+        {
+            text[i] = (char)ReadNumber(char.MaxValue);
+        }
+
+        return new string(text);
+    }
+
+    /// <summary>Reads a number of items, of which each needs at least one of the remaining bytes.</summary>
+    private int ReadLength() => (int)Check(ReadNumber(), limit: _rest.Length);
+
+    private long ReadNumber(long limit = long.MaxValue)
+    {
+        long number = 0;
+        for (int shift = 0; shift < 63 && _rest is [byte next, .. var rest]; shift += 7)
+        {
+            _rest = rest;
+            number |= (long)(next & 0x7F) << shift;
+            if (next < 0x80)
+            {
+                return Check(number, limit);
+            }
+        }
+
+        return Fail();
+    }
+
+    private long Check(long number, long limit) => number <= limit ? number : Fail();
+
+    private long Fail()
+    {
+        _isDamaged = true;
+        _rest = default;
+        return 0;
+    }
+}

@@ -1,0 +1,173 @@
+using System.Diagnostics;
+using Microsoft.AspNetCore.SignalR;
+
+namespace NodeGroups.SignalR;
+
+/// <summary>Writes a note. Numbers and lengths have seven bits to a byte. So has each UTF-16 unit of a text, because
+/// names are any strings, also those that UTF-8 cannot hold.</summary>
+internal ref struct NoteWriter
+{
+    /// <summary>The size of the largest message of a channel.</summary>
+    public const int BytesLimit = 8 << 20;
+
+    /// <summary>The array; null while the writer only counts.</summary>
+    private byte[]? _bytes;
+    private long _position;
+
+    /// <exception cref="ArgumentException">The note is larger than a channel allows.</exception>
+    public static byte[] Write(Note note)
+    {
+        NoteWriter writer = default;
+        writer.WriteNote(note);
+        if (writer._position > BytesLimit)
+        {
+            throw new ArgumentException(
+                $"The message has {writer._position} bytes in all protocols of the hub together; at most {BytesLimit} "
+                + "(8 MiB) are allowed. Send a hint, and let the client fetch the rest.");
+        }
+
+        byte[] bytes = new byte[writer._position];
+        writer = new NoteWriter { _bytes = bytes };
+        writer.WriteNote(note);
+        return bytes;
+    }
+
+    private void WriteNote(Note note)
+    {
+        switch (note)
+        {
+            case Delivery delivery:
+                Write(NoteKind.Delivery);
+                Write(delivery.Stamp);
+                Write(delivery.Keys.Length);
+                foreach (RouteKey key in delivery.Keys)
+                {
+                    Write(key);
+                }
+
+                Write(delivery.Excluded.Length);
+                foreach (string connectionId in delivery.Excluded)
+                {
+                    Write(connectionId);
+                }
+
+                Write(delivery.Payloads);
+                break;
+            case Mute mute:
+                Write(NoteKind.Mute);
+                Write(mute.Key);
+                Write(mute.Stamp);
+                break;
+            case Answer answer:
+                WriteAnswer(answer);
+                break;
+            case Cancellation cancellation:
+                Write(NoteKind.Cancellation);
+                Write(cancellation.InvocationId);
+                break;
+            case GapNotice:
+                Write(NoteKind.GapNotice);
+                break;
+            default:
+                WriteRequest((Request)note);
+                break;
+        }
+    }
+
+    private void WriteAnswer(Answer answer)
+    {
+        Write(NoteKind.Answer);
+        Write(answer.Id);
+        Write(answer.IsFound ? 1 : 0);
+        Write(answer.Error ?? "");
+        Write(answer.Payloads);
+        Write(answer.Connections.Length);
+        foreach ((string connectionId, string userId) in answer.Connections)
+        {
+            Write(connectionId);
+            Write(userId);
+        }
+    }
+
+    private void WriteRequest(Request request)
+    {
+        switch (request.Question)
+        {
+            case Unmute unmute:
+                Write(NoteKind.Unmute);
+                Write(request.Id);
+                Write(unmute.Key);
+                break;
+            case GroupChange change:
+                Write(NoteKind.GroupChange);
+                Write(request.Id);
+                Write(change.ConnectionId);
+                Write(change.GroupName);
+                Write(change.IsJoin ? 1 : 0);
+                break;
+            case ClientCall call:
+                Write(NoteKind.ClientCall);
+                Write(request.Id);
+                Write(call.ConnectionId);
+                Write(call.InvocationId);
+                Write(call.Payloads);
+                break;
+            case PresenceQuery query:
+                Write(NoteKind.PresenceQuery);
+                Write(request.Id);
+                Write(query.Key);
+                break;
+            default:
+                throw new UnreachableException();
+        }
+    }
+
+    private void Write(SerializedMessage[] payloads)
+    {
+        Write(payloads.Length);
+        foreach (SerializedMessage payload in payloads)
+        {
+            Write(payload.ProtocolName);
+            Write(payload.Serialized.Length);
+            if (_bytes is not null)
+            {
+                payload.Serialized.Span.CopyTo(_bytes.AsSpan((int)_position));
+            }
+
+            _position += payload.Serialized.Length;
+        }
+    }
+
+    private void Write(RouteKey key)
+    {
+        Write((long)key.Kind);
+        Write(key.Name);
+    }
+
+    private void Write(string text)
+    {
+        Write(text.Length);
+        foreach (char unit in text)
+        {
+            Write((long)unit);
+        }
+    }
+
+    private void Write(NoteKind kind) => WriteByte((byte)kind);
+
+    private void Write(long number)
+    {
+        for (; number >= 0x80; number >>= 7)
+        {
+            WriteByte((byte)(number | 0x80));
+        }
+
+        WriteByte((byte)number);
+    }
+
+    private void WriteByte(byte value)
+    {
+        _bytes?[_position] = value;
+        _position++;
+    }
+}
