@@ -45,6 +45,7 @@ internal sealed class LocalConnection(HubConnectionContext context, HubReport re
                 return true;
             }
 
+            // This message does not count yet, so that one of the largest size closes no client that keeps up.
             if (_unwrittenBytes > BacklogBytes)
             {
                 report.OnSlowClient(Id, dropped: _pendingWrites + (_backlog?.Count ?? 0) + 1);

@@ -70,10 +70,11 @@ internal sealed class ClientInvoker(
     private async Task<CompletionMessage> InvokeElsewhereAsync(
         ClientCall call, Type resultType, CancellationToken cancellationToken)
     {
+        IReadOnlyList<Member> servers = channel.Current!.Members;
         try
         {
-            (Answer? found, List<Member> silent) =
-                await requests.SearchAsync(call, Timeout.InfiniteTimeSpan, cancellationToken).ConfigureAwait(false);
+            (Answer? found, List<Member> silent) = await requests
+                .SearchAsync(servers, call, Timeout.InfiniteTimeSpan, cancellationToken).ConfigureAwait(false);
             return (found, silent) switch
             {
                 ({ Payloads: [var payload] }, _) => protocols.ReadCompletion(payload, resultType),
@@ -85,7 +86,7 @@ internal sealed class ClientInvoker(
         }
         catch (OperationCanceledException)
         {
-            foreach (Member server in channel.Current!.Members)
+            foreach (Member server in servers)
             {
                 channel.Post(server, new Cancellation(call.InvocationId));
             }

@@ -1,4 +1,5 @@
 using Microsoft.AspNetCore.SignalR;
+using NodeGroups.Channels;
 
 namespace NodeGroups.SignalR;
 
@@ -41,9 +42,18 @@ internal sealed class GroupChanges(
             return;
         }
 
+        INodeChannel open = await channel.GetAsync(cancellationToken).ConfigureAwait(false);
+        IReadOnlyList<Member> members = open.Members;
+
+        // A failed server may only be cut off. It makes the change when it returns, before this one's later messages.
+        foreach (Member absent in open.Recipients.ExceptBy(members.Select(IdOf), IdOf))
+        {
+            channel.Post(absent, new Request(Id: 0, change));
+        }
+
         (Answer? found, List<Member> silent) =
-            await requests.SearchAsync(change, s_searchLimit, cancellationToken).ConfigureAwait(false);
-        if (found is null && silent.Find(IsMember) is { } server)
+            await requests.SearchAsync(members, change, s_searchLimit, cancellationToken).ConfigureAwait(false);
+        if (found is null && silent.IntersectBy(open.Members.Select(IdOf), IdOf).FirstOrDefault() is { } server)
         {
             throw new TimeoutException(
                 $"The server {server} has not confirmed the change of a group. It may still make it.");
@@ -62,7 +72,7 @@ internal sealed class GroupChanges(
         channel.Post(asker, new Answer(requestId, IsFound: connection is not null));
     }
 
-    private bool IsMember(Member server) => channel.Current!.Members.Any(member => member.Id == server.Id);
+    private static NodeId IdOf(Member server) => server.Id;
 
     private Task ApplyAsync(LocalConnection connection, GroupChange change)
     {

@@ -1,5 +1,3 @@
-using NodeGroups.Channels;
-
 namespace NodeGroups.SignalR;
 
 /// <summary>The questions to other servers that await their answers. Thread-safe.</summary>
@@ -53,14 +51,13 @@ internal sealed class ServerRequests(HubChannel channel, TimeProvider time)
         }
     }
 
-    /// <summary>Asks all servers about a connection, until one has it.</summary>
+    /// <summary>Asks servers about a connection, until one has it.</summary>
     /// <returns>That server's answer; null if there is none. And the servers that did not answer before that.</returns>
     public async Task<(Answer? Found, List<Member> Silent)> SearchAsync(
-        Question question, TimeSpan limit, CancellationToken cancellationToken)
+        IReadOnlyList<Member> servers, Question question, TimeSpan limit, CancellationToken cancellationToken)
     {
-        INodeChannel open = await channel.GetAsync(cancellationToken).ConfigureAwait(false);
         using CancellationTokenSource over = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        Task<(Member, Answer?)>[] asking = [.. open.Members.Select(AskOneAsync)];
+        Task<(Member, Answer?)>[] asking = [.. servers.Select(AskOneAsync)];
         List<Member> silent = [];
         try
         {

@@ -37,7 +37,7 @@ internal sealed record Cancellation(string InvocationId) : Note;
 /// <summary>Tells a server that some of its notes were lost, so that it may get no answer to its requests.</summary>
 internal sealed record GapNotice : Note;
 
-/// <summary>Asks for an <see cref="Answer"/> with the same id.</summary>
+/// <summary>Asks for an <see cref="Answer"/> with the same id. No one waits for that of id 0.</summary>
 internal sealed record Request(long Id, Question Question) : Note;
 
 /// <param name="Id">The request's id.</param>
