@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
-# Takes the picture of the live page in docs/pictures from samples/Dashboard, after one of its workers has failed.
+# Takes the pictures in docs/pictures: the live page of samples/Dashboard after one of its workers has failed, and
+# samples/Chat after one of its instances was killed.
 # It needs Chromium; NODEGROUPS_BROWSER names one that is not on the path.
 set -euo pipefail
 cd "$(dirname "$0")/.."
@@ -23,3 +24,6 @@ sleep 5
 # The sample ends with its input.
 exec {input}>&-
 wait "$pid"
+
+NODEGROUPS_CHAT_PICTURE=$PWD/docs/pictures/chat.png \
+  dotnet test tests/NodeGroups.Browser.Tests -c Release --filter ChatTests

@@ -44,12 +44,16 @@ public abstract class BrowserFixture
         _playwright?.Dispose();
     }
 
+    protected Task<IPage> OpenAsync(
+        WebNode web, string path = "/cluster", ColorScheme scheme = ColorScheme.Light, int width = 1200) =>
+        OpenAsync(web.Client.BaseAddress!, path, scheme, width);
+
     protected async Task<IPage> OpenAsync(
-        WebNode web, string path = "/cluster", ColorScheme scheme = ColorScheme.Light, int width = 1200)
+        Uri site, string path, ColorScheme scheme = ColorScheme.Light, int width = 1200)
     {
         IPage page = await _browser!.NewPageAsync(new()
         {
-            BaseURL = web.Client.BaseAddress!.ToString(),
+            BaseURL = site.ToString(),
             ColorScheme = scheme,
             ViewportSize = new() { Width = width, Height = 900 },
         });

@@ -1,0 +1,79 @@
+using System.Text.RegularExpressions;
+using Microsoft.Playwright;
+using static Microsoft.Playwright.Assertions;
+
+namespace NodeGroups.Browser.Tests;
+
+/// <summary>What the users of samples/Chat see, whose instances are real processes.</summary>
+public sealed class ChatTests : BrowserFixture
+{
+    /// <summary>Names a file for the manual's picture.</summary>
+    private const string PictureVariable = "NODEGROUPS_CHAT_PICTURE";
+
+    private const string Markup = "<img src=x onerror=document.title='x'>";
+
+    private static readonly LocatorAssertionsToHaveTextOptions s_patience = new() { Timeout = 30_000 };
+
+    [Test]
+    public async Task Talk_should_cross_instances_and_survive_the_death_of_one()
+    {
+        using ChatSample sample = new();
+        Uri site = await sample.ReadAddressAsync();
+        IPage ada = await OpenAsync(site, "/?name=Ada&instance=web-1");
+        IPage bob = await OpenAsync(site, "/?name=Bob&instance=web-2");
+        await ExpectOnlineAsync([ada, bob], "Ada on web-1", "Bob on web-2");
+
+        // Not the first room, so that a page which forgets its room is noticed.
+        await ClickAsync(ada, "support");
+        await ExpectOnlineAsync([bob], "Bob on web-2");
+        await SayAsync(bob, "Only for the first room.", bob);
+        await ClickAsync(bob, "support");
+        await ExpectOnlineAsync([ada, bob], "Ada on web-1", "Bob on web-2");
+        string[] talk = ["Hello from the first instance!", "Hello! Now kill yours.", "Done. Still there?", "Yes."];
+        await SayAsync(ada, talk[0], bob);
+        await SayAsync(bob, talk[1], ada);
+
+        await sample.KillAsync(1);
+        await Expect(ada.Locator("#status")).ToHaveTextAsync(new Regex("Connected to web-[23]"), s_patience);
+        await SayAsync(ada, talk[2], bob);
+        await ClickAsync(ada, "web-3");
+        await ExpectOnlineAsync([ada, bob], "Ada on web-3", "Bob on web-2");
+        await SayAsync(bob, talk[3], ada);
+        await Expect(ada.Locator("article p")).ToHaveTextAsync(talk, s_patience);
+        await Expect(bob.Locator("article p")).ToHaveTextAsync(talk, s_patience);
+        await TakePictureAsync(ada);
+
+        await sample.RestartAsync(1);
+        await ClickAsync(bob, "web-1");
+        await ExpectOnlineAsync([ada, bob], "Ada on web-3", "Bob on web-1");
+        await bob.GetByLabel("Your name").FillAsync("<img src=y>");
+        await bob.GetByLabel("Your name").BlurAsync();
+        await ExpectOnlineAsync([ada, bob], "<img src=y> on web-1", "Ada on web-3");
+        await SayAsync(bob, Markup, ada);
+        Assert.That(await ada.Locator("img").CountAsync(), Is.Zero);
+
+        Assert.That(await sample.KillLauncherAsync(), Does.Not.Contain("fail:").And.Not.Contain("Unhandled"));
+    }
+
+    private static Task ClickAsync(IPage page, string button) =>
+        page.GetByRole(AriaRole.Button, new() { Name = button }).ClickAsync();
+
+    private static async Task SayAsync(IPage speaker, string text, IPage listener)
+    {
+        await speaker.GetByLabel("Message").FillAsync(text);
+        await ClickAsync(speaker, "Send");
+        await Expect(listener.Locator("article p").Last).ToHaveTextAsync(text, s_patience);
+    }
+
+    private static Task ExpectOnlineAsync(IPage[] pages, params string[] people) =>
+        Task.WhenAll(pages.Select(page => Expect(page.Locator("#online li")).ToHaveTextAsync(people, s_patience)));
+
+    private static async Task TakePictureAsync(IPage page)
+    {
+        if (Environment.GetEnvironmentVariable(PictureVariable) is { Length: > 0 } path)
+        {
+            await page.SetViewportSizeAsync(820, 440);
+            await page.ScreenshotAsync(new() { Path = path });
+        }
+    }
+}
