@@ -1,7 +1,9 @@
 - name: Start
 - href: getting-started.md
 - { name: Comparison, href: comparison.md }
+- href: coming-from-redis.md
 - name: Recipes
+- href: recipes/signalr.md
 - href: recipes/ask-all.md
 - href: recipes/tell-all.md
 - href: recipes/feature-flags.md
@@ -9,6 +11,7 @@
 - href: recipes/child-workers.md
 - href: recipes/workers-by-key.md
 - name: Programming
+- href: signalr.md
 - href: groups.md
 - href: calls.md
 - href: gossip.md
