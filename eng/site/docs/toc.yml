@@ -15,6 +15,7 @@
 - href: groups.md
 - href: calls.md
 - href: gossip.md
+- href: channels.md
 - href: strategies.md
 - href: values.md
 - href: data-folder.md
