@@ -1,15 +1,11 @@
-using System.Diagnostics;
-using System.Net;
-using System.Net.Sockets;
 using NodeGroups.Benchmarks.Peers;
-using NodeGroups.Experiments;
 using StackExchange.Redis;
 
 namespace NodeGroups.Benchmarks.Values;
 
 /// <summary>A Redis server without persistence, and a connection for each instance. A change is a <c>SET</c> and a
 /// <c>PUBLISH</c> of the value, sent together.</summary>
-internal sealed class RedisChanges(Process server) : IAsyncDisposable
+internal sealed class RedisChanges(RedisServer server) : IAsyncDisposable
 {
     private static readonly RedisChannel s_channel = RedisChannel.Literal("changes");
 
@@ -20,20 +16,10 @@ internal sealed class RedisChanges(Process server) : IAsyncDisposable
 
     public static async Task<RedisChanges> StartAsync(string program, int instances)
     {
-        if (!File.Exists(program))
-        {
-            throw new UsageException($"--redis: there is no file '{program}'.");
-        }
-
-        int port = FindFreePort();
-        ProcessStartInfo start = new(program, ["--bind", "127.0.0.1", "--port", $"{port}", "--save", ""])
-        {
-            RedirectStandardOutput = true,
-        };
-        RedisChanges redis = new(Process.Start(start)!);
+        RedisChanges redis = new(await RedisServer.StartAsync(program));
         try
         {
-            await redis.ConnectAsync(port, instances);
+            await redis.ConnectAsync(instances);
             return redis;
         }
         catch
@@ -56,31 +42,14 @@ internal sealed class RedisChanges(Process server) : IAsyncDisposable
             await instance.DisposeAsync();
         }
 
-        server.Kill();
-        await server.WaitForExitAsync();
-        server.Dispose();
+        await server.DisposeAsync();
     }
 
-    private static int FindFreePort()
+    private async Task ConnectAsync(int instances)
     {
-        using TcpListener listener = new(IPAddress.Loopback, 0);
-        listener.Start();
-        return ((IPEndPoint)listener.LocalEndpoint).Port;
-    }
-
-    private async Task ConnectAsync(int port, int instances)
-    {
-        string? line;
-        do
-        {
-            line = await server.StandardOutput.ReadLineAsync()
-                ?? throw new UsageException("--redis: the program has ended before it accepted connections.");
-        }
-        while (!line.Contains("Ready to accept", StringComparison.OrdinalIgnoreCase));
-
         for (int i = 0; i < instances; i++)
         {
-            _instances.Add(await ConnectionMultiplexer.ConnectAsync($"127.0.0.1:{port}"));
+            _instances.Add(await ConnectionMultiplexer.ConnectAsync(server.Address));
             await _instances[i].GetSubscriber().SubscribeAsync(s_channel, (_, _) => Seen.Add());
         }
     }
