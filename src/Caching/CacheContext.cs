@@ -1,0 +1,55 @@
+using System.Diagnostics.Metrics;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Logging;
+
+namespace NodeGroups.Caching;
+
+/// <summary>What the parts that connect one cache to a node share.</summary>
+internal sealed class CacheContext
+{
+    private volatile bool _wasUsedBeforeStart;
+
+    public CacheContext(INode node, string name, TimeProvider? clock, ILoggerFactory? loggers, IMeterFactory? meters)
+    {
+        Node = node;
+        Started = node.WhenStartedAsync();
+        Clock = clock ?? TimeProvider.System;
+        Reports = new CacheReports(name, () => Started.IsCompletedSuccessfully ? node.Name : null, loggers, meters);
+    }
+
+    public INode Node { get; }
+
+    /// <summary>Gets a task that completes when the node has started, and fails if it never will.</summary>
+    public Task Started { get; }
+
+    public TimeProvider Clock { get; }
+
+    public CacheReports Reports { get; }
+
+    public bool WasUsedBeforeStart => _wasUsedBeforeStart;
+
+    /// <summary>Gets a value indicating whether the node has stopped, or will never start.</summary>
+    public bool HasEnded => Started.IsCompleted && (!Started.IsCompletedSuccessfully || Node.Stopped.IsCompleted);
+
+    /// <param name="services">The container.</param>
+    /// <param name="name">The cache's name.</param>
+    /// <param name="line">The call that has registered the cache, for the error.</param>
+    /// <exception cref="InvalidOperationException">The container has no node.</exception>
+    public static CacheContext Create(IServiceProvider services, string name, string line) => new(
+        services.GetService<INode>() ?? throw new InvalidOperationException(
+            $"{line} needs a node, but none is registered. Add the line "
+            + "builder.Services.AddNodeGroups(builder.Configuration.GetSection(\"NodeGroups\"));"),
+        name,
+        services.GetService<TimeProvider>(),
+        services.GetService<ILoggerFactory>(),
+        services.GetService<IMeterFactory>());
+
+    /// <summary>Records that the cache may store an entry now.</summary>
+    public void RecordUse()
+    {
+        if (!Started.IsCompleted)
+        {
+            _wasUsedBeforeStart = true;
+        }
+    }
+}

@@ -1,0 +1,131 @@
+using System.Diagnostics.Metrics;
+using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Logging.Abstractions;
+
+namespace NodeGroups.Caching;
+
+/// <summary>The metrics and log events of one cache. Each warning is logged once; the metrics count on.</summary>
+internal sealed partial class CacheReports
+{
+    private const string CacheTag = "nodegroups.cache";
+
+    private static readonly Meter s_meter = new(NodeGroupsTelemetry.SourceName);
+
+    private readonly Func<string?> _nodeName;
+    private readonly Counter<long> _published;
+    private readonly Counter<long> _received;
+    private readonly Counter<long> _dropped;
+    private readonly Counter<long> _cleared;
+    private readonly Counter<long> _failed;
+    private bool _hasLoggedDamage;
+    private bool _hasLoggedFailure;
+    private bool _hasLoggedUnsent;
+    private bool _hasLoggedStop;
+
+    public CacheReports(string name, Func<string?> nodeName, ILoggerFactory? loggers, IMeterFactory? meters)
+    {
+        Name = string.Concat(name.Select(static character => char.IsControl(character) ? '?' : character));
+        Logger = loggers?.CreateLogger("NodeGroups.Caching") ?? NullLogger.Instance;
+        _nodeName = nodeName;
+        Meter meter = meters?.Create(NodeGroupsTelemetry.SourceName) ?? s_meter;
+        _published = meter.CreateCounter<long>("nodegroups.cache.published", "{notice}", "Notices published.");
+        _received = meter.CreateCounter<long>("nodegroups.cache.received", "{notice}", "Notices of others applied.");
+        _dropped = meter.CreateCounter<long>("nodegroups.cache.dropped", "{notice}", "Notices dropped.");
+        _cleared = meter.CreateCounter<long>("nodegroups.cache.cleared", "{clear}", "Clears after a possible loss.");
+        _failed = meter.CreateCounter<long>("nodegroups.cache.failed", "{exception}", "Exceptions of the cache.");
+    }
+
+    /// <summary>Gets the cache's name, without characters that could forge a line of a log.</summary>
+    public string Name { get; }
+
+    public ILogger Logger { get; }
+
+    public void OnPublished(int notices) => Count(_published, notices, CacheTag, Name);
+
+    public void OnReceived() => Count(_received, 1, CacheTag, Name);
+
+    public void OnDropped(int notices, string reason) =>
+        Count(_dropped, notices, NodeGroupsTelemetry.ReasonTag, reason);
+
+    public void OnCleared(string reason)
+    {
+        LogCleared(Logger, Name, reason);
+        Count(_cleared, 1, NodeGroupsTelemetry.ReasonTag, reason);
+    }
+
+    public void OnDamaged()
+    {
+        if (IsFirst(ref _hasLoggedDamage))
+        {
+            LogDamaged(Logger, Name);
+        }
+
+        OnDropped(1, DropReasons.Damaged);
+    }
+
+    public void OnCacheFailed(Exception exception)
+    {
+        if (IsFirst(ref _hasLoggedFailure))
+        {
+            LogCacheFailed(Logger, Name, exception);
+        }
+
+        Count(_failed, 1, CacheTag, Name);
+    }
+
+    public void OnUnsent(int notices, string reason, Exception? exception)
+    {
+        if (IsFirst(ref _hasLoggedUnsent))
+        {
+            LogUnsent(Logger, Name, reason, exception);
+        }
+
+        OnDropped(notices, reason);
+    }
+
+    public void OnStopped(int notices)
+    {
+        if (notices > 0 && IsFirst(ref _hasLoggedStop))
+        {
+            LogStopped(Logger, Name);
+        }
+
+        OnDropped(notices, DropReasons.Stopped);
+    }
+
+    public void OnListeningFailed(Exception exception) => LogListeningFailed(Logger, Name, exception);
+
+    private static bool IsFirst(ref bool hasLogged) => !Interlocked.Exchange(ref hasLogged, true);
+
+    [LoggerMessage(1900, LogLevel.Information,
+        "The cache {Cache} clears itself, since it may have missed an invalidation ({Reason}).")]
+    private static partial void LogCleared(ILogger logger, string cache, string reason);
+
+    [LoggerMessage(1901, LogLevel.Warning,
+        "The cache {Cache} has dropped a damaged or unknown notice. Further ones are only counted.")]
+    private static partial void LogDamaged(ILogger logger, string cache);
+
+    [LoggerMessage(1902, LogLevel.Warning,
+        "The cache {Cache} threw during an invalidation, and will be cleared. Further exceptions are only counted.")]
+    private static partial void LogCacheFailed(ILogger logger, string cache, Exception exception);
+
+    [LoggerMessage(1903, LogLevel.Warning,
+        "The cache {Cache} could not publish notices ({Reason}), so all instances will clear it instead. "
+        + "Further cases are only counted.")]
+    private static partial void LogUnsent(ILogger logger, string cache, string reason, Exception? exception);
+
+    [LoggerMessage(1904, LogLevel.Warning,
+        "The cache {Cache} was changed while its node was not running. Other instances keep their old entries.")]
+    private static partial void LogStopped(ILogger logger, string cache);
+
+    [LoggerMessage(1905, LogLevel.Error, "The cache {Cache} no longer receives the invalidations of other instances.")]
+    private static partial void LogListeningFailed(ILogger logger, string cache, Exception exception);
+
+    private void Count(Counter<long> counter, int amount, string tag, string value)
+    {
+        if (counter.Enabled && amount > 0)
+        {
+            counter.Add(amount, new(NodeGroupsTelemetry.NodeTag, _nodeName()), new(tag, value));
+        }
+    }
+}

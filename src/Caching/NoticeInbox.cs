@@ -1,0 +1,114 @@
+namespace NodeGroups.Caching;
+
+/// <summary>Applies received notices to a cache that may be slow or throw. Thread-safe.</summary>
+internal sealed class NoticeInbox
+{
+    /// <summary>Each notice can take a round trip to the second level, for which the next ones must not wait.</summary>
+    private const int ConcurrencyLimit = 64;
+    private const int LongestPauseSeconds = 32;
+
+    private readonly CacheContext _context;
+    private readonly ILocalCache _cache;
+    private readonly CancellationToken _stopping;
+    private readonly NoticeQueue _queue;
+    private readonly List<Task> _running = [];
+    private volatile int _pauseSeconds = 1;
+    private bool _isClearPlanned;
+
+    public NoticeInbox(CacheContext context, ILocalCache cache, CancellationToken stopping)
+    {
+        (_context, _cache, _stopping) = (context, cache, stopping);
+        _queue = new NoticeQueue(DrainAsync);
+    }
+
+    /// <summary>Gets or sets a value indicating whether the cache is kept off the thread that adds a notice.</summary>
+    public bool LeavesThread { get; set; }
+
+    public void Add(Notice notice)
+    {
+        if (!_queue.TryAdd(notice))
+        {
+            _context.Reports.OnDropped(_queue.ReplaceWithClear() + 1, DropReasons.Slow);
+            _context.Reports.OnCleared(ClearReasons.Loss);
+        }
+    }
+
+    public void Clear(string reason)
+    {
+        if (_queue.RequestClear())
+        {
+            _context.Reports.OnCleared(reason);
+        }
+    }
+
+    private async Task DrainAsync()
+    {
+        await Task.CompletedTask.ConfigureAwait(
+            LeavesThread ? ConfigureAwaitOptions.ForceYielding : ConfigureAwaitOptions.None);
+        List<Notice> batch = [];
+        while (!_stopping.IsCancellationRequested && _queue.TryTake(batch))
+        {
+            foreach (Notice notice in batch)
+            {
+                _running.Add(ApplyAsync(notice));
+                _running.RemoveAll(static task => task.IsCompleted);
+                if (_running.Count >= ConcurrencyLimit)
+                {
+                    await Task.WhenAny(_running).ConfigureAwait(false);
+                }
+            }
+        }
+    }
+
+    private async Task ApplyAsync(Notice notice)
+    {
+        try
+        {
+            if (notice.Kind == NoticeKind.Clear)
+            {
+                await _cache.ClearAsync().ConfigureAwait(false);
+                _pauseSeconds = 1;
+            }
+            else if (!await _cache.ApplyAsync(notice).ConfigureAwait(false))
+            {
+                _context.Reports.OnDamaged();
+            }
+            else if (!notice.IsFromThisNode)
+            {
+                _context.Reports.OnReceived();
+            }
+        }
+        catch (Exception exception)
+        {
+            OnCacheFailed(exception);
+        }
+    }
+
+    /// <summary>Reports an exception of the cache, which may have kept an entry, and clears it after a pause.</summary>
+    public void OnCacheFailed(Exception exception)
+    {
+        if (!_stopping.IsCancellationRequested)
+        {
+            _context.Reports.OnCacheFailed(exception);
+            _ = ClearLaterAsync();
+        }
+    }
+
+    private async Task ClearLaterAsync()
+    {
+        if (Interlocked.Exchange(ref _isClearPlanned, true))
+        {
+            return;
+        }
+
+        // The pause grows, since a cache whose second level is down needs its memory most.
+        TimeSpan pause = TimeSpan.FromSeconds(_pauseSeconds);
+        _pauseSeconds = Math.Min(2 * _pauseSeconds, LongestPauseSeconds);
+        await Task.Delay(pause, _context.Clock, _stopping).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        Volatile.Write(ref _isClearPlanned, false);
+        if (!_stopping.IsCancellationRequested)
+        {
+            Clear(ClearReasons.Failure);
+        }
+    }
+}

@@ -1,0 +1,141 @@
+using System.Security.Cryptography;
+using System.Text;
+using NodeGroups.Delivery;
+
+namespace NodeGroups.Caching;
+
+/// <summary>Subscribes to the notices of one cache when the node has started, and clears the cache whenever one may
+/// have been missed.</summary>
+internal sealed class NoticeListener : IDisposable
+{
+    private readonly CancellationTokenSource _stop = new();
+    private readonly CacheContext _context;
+    private readonly NoticeSender _sender;
+    private readonly ILocalCache _cache;
+    private readonly NoticeInbox _inbox;
+
+    public NoticeListener(CacheContext context, NoticeSender sender, ILocalCache cache)
+    {
+        (_context, _sender, _cache) = (context, sender, cache);
+        _inbox = new NoticeInbox(context, cache, _stop.Token);
+    }
+
+    /// <summary>Opens the sender and starts to listen. If the node is running, it has subscribed on return.</summary>
+    /// <param name="framework">The word for the kind of cache in the topic's name.</param>
+    /// <param name="channel">The name that all instances of the cache share. It can be any text.</param>
+    public void Start(string framework, string channel)
+    {
+        string hash = Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(channel)), 0, 8);
+        Topic<ReadOnlyMemory<byte>> topic = Topic.CreateBytes($"nodegroups.cache.{framework}.{hash}");
+        _sender.Open(topic);
+        _ = RunAsync(topic, _stop.Token);
+    }
+
+    /// <inheritdoc cref="NoticeInbox.OnCacheFailed"/>
+    public void OnCacheFailed(Exception exception) => _inbox.OnCacheFailed(exception);
+
+    /// <summary>Stops listening. The source has no timer, and stays usable for the loops that are ending.</summary>
+    public void Dispose() => _stop.Cancel();
+
+    private async Task RunAsync(Topic<ReadOnlyMemory<byte>> topic, CancellationToken stopping)
+    {
+        try
+        {
+            await _context.Started.WaitAsync(stopping).ConfigureAwait(false);
+            IGroup group = _context.Node.All;
+            ISubscription<ReadOnlyMemory<byte>> subscription = group.Subscribe(topic);
+            await using (((IAsyncDisposable)subscription).ConfigureAwait(false))
+            {
+                // In such a group, a cache that blocks the reader would make all publishers wait.
+                _inbox.LeavesThread = group.Options.SlowReceivers == SlowReceiverPolicy.HoldPublishers;
+                MemberWatch members = new(_context.Node, _sender, _inbox);
+                await ConnectAsync().ConfigureAwait(false);
+                await Task.WhenAll(
+                    members.RunAsync(stopping),
+                    WatchLossAsync(subscription, members, stopping),
+                    ReadAsync(subscription, members, stopping)).ConfigureAwait(false);
+            }
+        }
+        catch (Exception exception) when (exception is OperationCanceledException or ObjectDisposedException)
+        {
+            // The cache or the node has ended.
+        }
+        catch (Exception exception)
+        {
+            _context.Reports.OnListeningFailed(exception);
+        }
+    }
+
+    private async Task ConnectAsync()
+    {
+        try
+        {
+            await _cache.OnConnectedAsync().ConfigureAwait(false);
+        }
+        catch (Exception exception)
+        {
+            OnCacheFailed(exception);
+        }
+
+        // A start can take longer than the others keep their notices.
+        if (_context.WasUsedBeforeStart)
+        {
+            _inbox.Clear(ClearReasons.Start);
+        }
+    }
+
+    private async Task WatchLossAsync(
+        ISubscription<ReadOnlyMemory<byte>> subscription, MemberWatch members, CancellationToken stopping)
+    {
+        await foreach (LossReport _ in subscription.WatchLossAsync(stopping).ConfigureAwait(false))
+        {
+            members.OnNotice();
+            _inbox.Clear(ClearReasons.Loss);
+        }
+    }
+
+    private async Task ReadAsync(
+        ISubscription<ReadOnlyMemory<byte>> subscription, MemberWatch members, CancellationToken stopping)
+    {
+        NodeId self = _context.Node.Id;
+        await foreach (Rumor<ReadOnlyMemory<byte>> rumor in
+            subscription.WithCancellation(stopping).ConfigureAwait(false))
+        {
+            ReadOnlyMemory<byte> rest = rumor.Value;
+            do
+            {
+                if (!Notice.TryRead(ref rest, out Notice notice))
+                {
+                    _context.Reports.OnDamaged();
+                    break;
+                }
+
+                Receive(notice with { IsFromThisNode = rumor.Origin == self }, rumor.Origin, members);
+            }
+            while (!rest.IsEmpty);
+        }
+    }
+
+    private void Receive(Notice notice, NodeId origin, MemberWatch members)
+    {
+        if (notice.Kind == NoticeKind.Greeting)
+        {
+            if (!members.OnGreeting(origin, notice.Content.Span))
+            {
+                _context.Reports.OnDamaged();
+            }
+
+            return;
+        }
+
+        members.OnNotice();
+        if (notice.Kind == NoticeKind.Clear)
+        {
+            _inbox.Clear(ClearReasons.Request);
+        }
+        else
+        {
+            _inbox.Add(notice);
+        }
+    }
+}

@@ -1,0 +1,111 @@
+namespace NodeGroups.Caching;
+
+/// <summary>Publishes the notices of one cache in order, from the node's start on. Thread-safe.</summary>
+internal sealed class NoticeSender
+{
+    private static readonly TimeSpan s_retryPause = TimeSpan.FromSeconds(1);
+
+    private readonly CacheContext _context;
+    private readonly NoticeQueue _queue;
+    private readonly TaskCompletionSource _opened = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private volatile Topic<ReadOnlyMemory<byte>>? _topic;
+
+    public NoticeSender(CacheContext context)
+    {
+        _context = context;
+        _queue = new NoticeQueue(DrainAsync);
+    }
+
+    private bool IsOpen => _topic is not null && _context.Started.IsCompleted;
+
+    /// <exception cref="ArgumentException">The notice could never be queued.</exception>
+    public static void ThrowIfTooLarge(Notice notice, string parameter)
+    {
+        if (notice.Size > NoticeQueue.BytesLimit)
+        {
+            throw new ArgumentException(
+                $"The key or tag takes {notice.Size} bytes, but at most {NoticeQueue.BytesLimit} can be sent to the "
+                + "other instances.",
+                parameter);
+        }
+    }
+
+    /// <summary>Sets the topic. Notices wait until there is one.</summary>
+    public void Open(Topic<ReadOnlyMemory<byte>> topic)
+    {
+        _topic = topic;
+        _opened.TrySetResult();
+    }
+
+    /// <summary>Queues a notice. If there is no room, all caches will clear themselves instead.</summary>
+    public void Send(Notice notice)
+    {
+        if (!_queue.TryAdd(notice))
+        {
+            _context.Reports.OnUnsent(_queue.ReplaceWithClear() + 1, DropReasons.Overflow, exception: null);
+        }
+    }
+
+    /// <summary>Queues a notice, and waits for room if that can help. A cancellation only ends the waiting: the cache
+    /// has changed already, so the others must still hear of it.</summary>
+    public async ValueTask SendAsync(Notice notice, CancellationToken cancellationToken)
+    {
+        while (IsOpen && !cancellationToken.IsCancellationRequested)
+        {
+            if (_queue.TryAdd(notice))
+            {
+                return;
+            }
+
+            await (_queue.WhenProgressed() ?? Task.CompletedTask).WaitAsync(cancellationToken)
+                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+
+        Send(notice);
+    }
+
+    /// <summary>Waits until the node has all notices, or the token is cancelled.</summary>
+    public async Task FlushAsync(CancellationToken cancellationToken)
+    {
+        while (IsOpen && !cancellationToken.IsCancellationRequested && _queue.WhenProgressed() is { } progress)
+        {
+            await progress.WaitAsync(cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+    }
+
+    private async Task DrainAsync()
+    {
+        await _opened.Task.ConfigureAwait(false);
+        await _context.Started.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        List<Notice> batch = [];
+        for (bool isFirst = true; _queue.TryTake(batch); isFirst = false)
+        {
+            if (!isFirst)
+            {
+                // The caller who has started this must not be kept for the notices of others.
+                await Task.CompletedTask.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
+            }
+
+            await PublishAsync(batch).ConfigureAwait(false);
+        }
+    }
+
+    private async Task PublishAsync(List<Notice> batch)
+    {
+        try
+        {
+            await _context.Node.All.GossipAsync(_topic!, Notice.Write(batch)).ConfigureAwait(false);
+            _context.Reports.OnPublished(batch.Count(static notice => notice.Kind != NoticeKind.Greeting));
+        }
+        catch (Exception exception) when (exception is ObjectDisposedException || _context.HasEnded)
+        {
+            _context.Reports.OnStopped(batch.Count(static notice => notice.Kind != NoticeKind.Greeting));
+        }
+        catch (Exception exception)
+        {
+            _context.Reports.OnUnsent(batch.Count, DropReasons.Refused, exception);
+            await Task.Delay(s_retryPause, _context.Clock).ConfigureAwait(false);
+            _queue.RequestClear();
+        }
+    }
+}

@@ -1,0 +1,21 @@
+using ZiggyCreatures.Caching.Fusion;
+
+namespace NodeGroups.Caching;
+
+/// <summary>The keys under which one FusionCache keeps entries, tags and the time of its last clearing.</summary>
+internal sealed class CacheKeys(FusionCacheOptions options)
+{
+    private readonly string _prefix = options.CacheKeyPrefix ?? string.Empty;
+    private readonly string _tagPrefix = options.InternalStrings.TagCacheKeyPrefix;
+
+    /// <summary>Gets the key of the tag that removes all entries, also as values for fail-safe.</summary>
+    public string Clear { get; } =
+        options.CacheKeyPrefix + options.InternalStrings.TagCacheKeyPrefix + options.InternalStrings.ClearRemoveTag;
+
+    /// <summary>Returns whether a key is that of a tag, also if the cache's prefix is unknown.</summary>
+    public bool IsTag(string key) => key.Contains(_tagPrefix, StringComparison.Ordinal);
+
+    /// <summary>Returns a message's key as the application has written it.</summary>
+    public string WithoutPrefix(string key) =>
+        key.StartsWith(_prefix, StringComparison.Ordinal) ? key[_prefix.Length..] : key;
+}

@@ -1,0 +1,214 @@
+using Microsoft.Extensions.Logging;
+using ZiggyCreatures.Caching.Fusion;
+using ZiggyCreatures.Caching.Fusion.Backplane;
+using ZiggyCreatures.Caching.Fusion.Events;
+
+namespace NodeGroups.Caching;
+
+/// <summary>A backplane for one FusionCache. It spreads notices by gossip, and clears the cache if it may have missed
+/// one. With a container, use <c>WithNodeGroupsBackplane</c>. Thread-safe.</summary>
+public sealed partial class NodeGroupsBackplane : IFusionCacheBackplane
+{
+    private readonly CacheContext _context;
+    private readonly CacheKeys _keys;
+    private readonly TimeProvider _cacheClock;
+    private readonly bool _invalidatesOnSet;
+    private readonly bool _canClear;
+    private Subscription? _subscription;
+    private volatile IFusionCache? _cache;
+
+    /// <summary>Initializes a new instance of the <see cref="NodeGroupsBackplane"/> class.</summary>
+    /// <param name="node">The node. It need not have started yet, and several backplanes can share it.</param>
+    /// <param name="options">The options; null for the defaults.</param>
+    /// <param name="cacheOptions">The options of the cache. If they set <c>CacheKeyPrefix</c> or
+    /// <c>InternalStrings</c>, the backplane cannot clear the cache without them.</param>
+    /// <param name="loggerFactory">Where to log; null for nowhere.</param>
+    public NodeGroupsBackplane(
+        INode node,
+        NodeGroupsBackplaneOptions? options = null,
+        FusionCacheOptions? cacheOptions = null,
+        ILoggerFactory? loggerFactory = null)
+        : this(
+            new CacheContext(
+                node ?? throw new ArgumentNullException(nameof(node)),
+                cacheOptions?.CacheName ?? FusionCacheOptions.DefaultCacheName,
+                clock: null,
+                loggerFactory,
+                meters: null),
+            options,
+            cacheOptions,
+            TimeProvider.System)
+    {
+    }
+
+    /// <summary>FusionCache reads the system's clock. Only a stand-in for it has another one.</summary>
+    internal NodeGroupsBackplane(
+        CacheContext context,
+        NodeGroupsBackplaneOptions? options,
+        FusionCacheOptions? cacheOptions,
+        TimeProvider cacheClock)
+    {
+        (_context, _cacheClock) = (context, cacheClock);
+        _keys = new CacheKeys(cacheOptions ?? new FusionCacheOptions());
+        _invalidatesOnSet = options?.InvalidateOnSet ?? true;
+        _canClear = cacheOptions is not { DisableTagging: true };
+        Sender = new NoticeSender(context);
+    }
+
+    internal NoticeSender Sender { get; }
+
+    /// <summary>Subscribes, at once if the node has started and otherwise when it has. It never blocks.</summary>
+    /// <param name="options">The cache's channel and handlers.</param>
+    /// <exception cref="ArgumentException">The options have no channel or no handler for messages.</exception>
+    /// <exception cref="InvalidOperationException">A cache has subscribed already.</exception>
+    public void Subscribe(BackplaneSubscriptionOptions options)
+    {
+        ArgumentNullException.ThrowIfNull(options);
+        if (options.ChannelName is null
+            || options is { IncomingMessageHandler: null, IncomingMessageHandlerAsync: null })
+        {
+            throw new ArgumentException("A subscription needs a channel and a handler for messages.", nameof(options));
+        }
+
+        SubscribedCache cache = new(options, _keys, _cacheClock);
+        Subscription subscription = new(cache, new NoticeListener(_context, Sender, cache));
+        if (Interlocked.CompareExchange(ref _subscription, subscription, null) is not null)
+        {
+            throw new InvalidOperationException("This backplane serves a cache already. Create one for each cache.");
+        }
+
+        if (!_canClear)
+        {
+            LogCannotClear(_context.Reports.Logger, _context.Reports.Name);
+        }
+
+        subscription.Listener.Start("fusion", options.ChannelName);
+    }
+
+    /// <inheritdoc cref="Subscribe"/>
+    /// <returns>A completed task.</returns>
+    public ValueTask SubscribeAsync(BackplaneSubscriptionOptions options)
+    {
+        Subscribe(options);
+        return ValueTask.CompletedTask;
+    }
+
+    /// <summary>Stops receiving. Notices that are still queued are published all the same.</summary>
+    public void Unsubscribe() => Interlocked.Exchange(ref _subscription, null)?.Listener.Dispose();
+
+    /// <inheritdoc cref="Unsubscribe"/>
+    /// <returns>A completed task.</returns>
+    public ValueTask UnsubscribeAsync()
+    {
+        Unsubscribe();
+        return ValueTask.CompletedTask;
+    }
+
+    /// <summary>Queues a message. It never blocks: if the queue is full, all caches clear themselves instead.</summary>
+    /// <param name="message">The message.</param>
+    /// <param name="options">Not used.</param>
+    /// <param name="token">Not used.</param>
+    /// <exception cref="ArgumentException">The message is not valid, or larger than the queue.</exception>
+    public void Publish(BackplaneMessage message, FusionCacheEntryOptions options, CancellationToken token = default)
+    {
+        if (CreateNotice(message) is { } notice)
+        {
+            Sender.Send(notice);
+        }
+
+        _ = OnPublishingAsync(message);
+    }
+
+    /// <summary>Queues a message, and waits for room if the node is running.</summary>
+    /// <param name="message">The message.</param>
+    /// <param name="options">Not used.</param>
+    /// <param name="token">Ends waiting for room. All caches then clear themselves instead.</param>
+    /// <returns>A task that completes when the message is queued.</returns>
+    /// <exception cref="ArgumentException">The message is not valid, or larger than the queue.</exception>
+    public async ValueTask PublishAsync(
+        BackplaneMessage message, FusionCacheEntryOptions options, CancellationToken token = default)
+    {
+        Notice? notice = CreateNotice(message);
+        Task checking = OnPublishingAsync(message);
+        if (notice is not null)
+        {
+            await Sender.SendAsync(notice.Value, token).ConfigureAwait(false);
+        }
+
+        await checking.ConfigureAwait(false);
+    }
+
+    /// <summary>Tells the backplane its cache, which a subscription does not.</summary>
+    internal void Attach(IFusionCache cache)
+    {
+        _cache = cache;
+        if (_invalidatesOnSet && !cache.HasDistributedCache && !cache.DefaultEntryOptions.SkipBackplaneNotifications)
+        {
+            LogFillsEvict(_context.Reports.Logger, _context.Reports.Name);
+        }
+
+        // Entries with SkipBackplaneNotifications are stored without a message.
+        if (!_context.Started.IsCompleted)
+        {
+            FusionCacheMemoryEventsHub events = cache.Events.Memory;
+            events.Set += OnSet;
+
+            void OnSet(object? sender, FusionCacheEntryEventArgs entry)
+            {
+                _context.RecordUse();
+                events.Set -= OnSet;
+            }
+        }
+    }
+
+    [LoggerMessage(1950, LogLevel.Warning,
+        "The cache {Cache} has no second level, so each instance that fills an entry evicts it on the others. Use "
+        + "WithNodeGroupsBackplane(options => options.InvalidateOnSet = false), and Remove instead of Set.")]
+    private static partial void LogFillsEvict(ILogger logger, string cache);
+
+    [LoggerMessage(1951, LogLevel.Warning,
+        "The cache {Cache} has DisableTagging, so it cannot be cleared when it may have missed an invalidation.")]
+    private static partial void LogCannotClear(ILogger logger, string cache);
+
+    /// <returns>The notice; null if the message is not to be published.</returns>
+    private Notice? CreateNotice(BackplaneMessage message)
+    {
+        ArgumentNullException.ThrowIfNull(message);
+        if (!message.IsValid())
+        {
+            throw new ArgumentException("A message needs a source, a time, an action and a key.", nameof(message));
+        }
+
+        if (message.Action == BackplaneMessageAction.EntrySet && !_keys.IsTag(message.CacheKey!))
+        {
+            _context.RecordUse();
+            if (!_invalidatesOnSet)
+            {
+                return null;
+            }
+        }
+
+        Notice notice = new(NoticeKind.Message, BackplaneMessage.ToByteArray(message));
+        NoticeSender.ThrowIfTooLarge(notice, nameof(message));
+        return notice;
+    }
+
+    private async Task OnPublishingAsync(BackplaneMessage message)
+    {
+        if (Volatile.Read(ref _subscription) is not { } subscription)
+        {
+            return;
+        }
+
+        try
+        {
+            await subscription.Cache.OnPublishingAsync(message, _cache).ConfigureAwait(false);
+        }
+        catch (Exception exception)
+        {
+            subscription.Listener.OnCacheFailed(exception);
+        }
+    }
+
+    private sealed record Subscription(SubscribedCache Cache, NoticeListener Listener);
+}

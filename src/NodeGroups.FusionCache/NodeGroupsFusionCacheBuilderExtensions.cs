@@ -1,0 +1,65 @@
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
+using NodeGroups.Caching;
+using ZiggyCreatures.Caching.Fusion;
+using ZiggyCreatures.Caching.Fusion.Backplane;
+
+namespace NodeGroups;
+
+/// <summary>Connects FusionCache to the container's node.</summary>
+public static class NodeGroupsFusionCacheBuilderExtensions
+{
+    private const string Line = "AddFusionCache().WithNodeGroupsBackplane()";
+
+    /// <summary>Gives the cache a backplane that reaches the other instances by gossip. An instance that may have
+    /// missed an invalidation clears its cache.</summary>
+    /// <param name="builder">The result of <c>AddFusionCache</c>.</param>
+    /// <param name="configure">Sets options.</param>
+    /// <returns>The same builder.</returns>
+    /// <remarks>The host does not start without a node, nor if the cache gets a second backplane.</remarks>
+    /// <exception cref="InvalidOperationException">The cache has a backplane already.</exception>
+    public static IFusionCacheBuilder WithNodeGroupsBackplane(
+        this IFusionCacheBuilder builder, Action<NodeGroupsBackplaneOptions>? configure = null)
+    {
+        ArgumentNullException.ThrowIfNull(builder);
+        if (builder.Backplane is not null || builder.BackplaneFactory is not null)
+        {
+            throw SecondBackplane(builder);
+        }
+
+        NodeGroupsBackplaneOptions options = new();
+        configure?.Invoke(options);
+        bool wantsRegistered = builder.UseRegisteredBackplane;
+
+        // A cache does not show its options. The builder completes this object before it asks for the backplane.
+        FusionCacheOptions? cacheOptions = null;
+        builder.Services.AddSingleton<IHostedService>(
+            provider => new CacheLifetime(() => Find(Resolve(provider, builder.CacheName), builder).Sender));
+        return builder
+            .WithOptions(built =>
+            {
+                // Subscribing never blocks here. In the background, it could miss the first notices.
+                built.WaitForInitialBackplaneSubscribe = true;
+                cacheOptions = built;
+            })
+            .WithBackplane(provider =>
+                wantsRegistered && provider.GetKeyedService<IFusionCacheBackplane>(builder.BackplaneServiceKey) != null
+                    ? throw SecondBackplane(builder)
+                    : new NodeGroupsBackplane(
+                        CacheContext.Create(provider, builder.CacheName, Line),
+                        options,
+                        cacheOptions,
+                        TimeProvider.System))
+            .WithPostSetup((_, cache) => Find(cache, builder).Attach(cache));
+    }
+
+    private static IFusionCache Resolve(IServiceProvider provider, string name) =>
+        provider.GetRequiredService<IFusionCacheProvider>().GetCache(name);
+
+    private static NodeGroupsBackplane Find(IFusionCache cache, IFusionCacheBuilder builder) =>
+        cache.Backplane as NodeGroupsBackplane ?? throw SecondBackplane(builder);
+
+    private static InvalidOperationException SecondBackplane(IFusionCacheBuilder builder) => new(
+        $"The cache '{builder.CacheName}' has another backplane beside that of {Line}, but can have only one. "
+        + "Remove one of the two.");
+}

@@ -1,0 +1,35 @@
+using System.Buffers.Binary;
+
+namespace NodeGroups.Caching;
+
+/// <summary>Writes keys and tags as UTF-16 code units. An encoding would change half a surrogate pair, which
+/// HybridCache accepts in a key.</summary>
+internal static class TextNotices
+{
+    /// <exception cref="ArgumentException">The text is null or too long.</exception>
+    public static Notice Create(NoticeKind kind, string text, string parameter)
+    {
+        ArgumentNullException.ThrowIfNull(text, parameter);
+        byte[] content = new byte[text.Length * sizeof(char)];
+        for (int i = 0; i < text.Length; i++)
+        {
+            BinaryPrimitives.WriteUInt16LittleEndian(content.AsSpan(i * sizeof(char)), text[i]);
+        }
+
+        Notice notice = new(kind, content);
+        NoticeSender.ThrowIfTooLarge(notice, parameter);
+        return notice;
+    }
+
+    /// <returns>The key or tag; null if the notice has neither.</returns>
+    public static string? Read(Notice notice) =>
+        notice.Kind is not (NoticeKind.Key or NoticeKind.Tag) || notice.Content.Length % sizeof(char) != 0
+            ? null
+            : string.Create(notice.Content.Length / sizeof(char), notice.Content, static (text, content) =>
+            {
+                for (int i = 0; i < text.Length; i++)
+                {
+                    text[i] = (char)BinaryPrimitives.ReadUInt16LittleEndian(content.Span[(i * sizeof(char))..]);
+                }
+            });
+}
