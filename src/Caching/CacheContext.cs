@@ -47,7 +47,8 @@ internal sealed class CacheContext
     /// <summary>Records that the cache may store an entry now.</summary>
     public void RecordUse()
     {
-        if (!Started.IsCompleted)
+        // Started can complete a moment after the host has begun to use the cache, so the node is asked again.
+        if (!Started.IsCompleted && !_wasUsedBeforeStart && !Node.WhenStartedAsync().IsCompleted)
         {
             _wasUsedBeforeStart = true;
         }

@@ -153,6 +153,7 @@ public sealed partial class NodeGroupsBackplane : IFusionCacheBackplane
             FusionCacheMemoryEventsHub events = cache.Events.Memory;
             events.Set += OnSet;
 
+            // FusionCache raises the event on another thread, a moment later.
             void OnSet(object? sender, FusionCacheEntryEventArgs entry)
             {
                 _context.RecordUse();
