@@ -1,0 +1,109 @@
+using Microsoft.Extensions.Diagnostics.Metrics.Testing;
+
+namespace NodeGroups.Caching.Tests;
+
+/// <summary>Full queues, caches that are slow or throw, and the time before the start and after the stop.</summary>
+[TestFixture(Framework.Hybrid)]
+[TestFixture(Framework.Fusion)]
+internal sealed class OverloadTests(Framework framework)
+{
+    private const int MoreThanAQueue = 17_000;
+
+    [TestCase(1, "old")]
+    [TestCase(MoreThanAQueue, "new")]
+    public async Task Removals_before_the_start_should_arrive_or_clear_all(int removals, string otherEntry)
+    {
+        await using Instances instances = new(framework);
+        Instance reader = await instances.StartAsync();
+        await reader.Cache.ReadAsync("0", "old");
+        await reader.Cache.ReadAsync("bread", "old");
+        Instance late = instances.Create();
+
+        await RemoveManyAsync(late, removals);
+        await late.Host.StartAsync();
+        await reader.CatchUpWithAsync(late);
+
+        Assert.That(await reader.Cache.ReadAsync("0", "new"), Is.EqualTo("new"));
+        Assert.That(await reader.Cache.ReadAsync("bread", "new"), Is.EqualTo(otherEntry));
+        Assert.That(late.Warnings, removals == 1 ? Is.Empty : Is.EqualTo([1903]));
+    }
+
+    [Test]
+    public async Task Entry_from_before_the_start_should_be_cleared()
+    {
+        await using Instances instances = new(framework);
+        Instance first = await instances.StartAsync();
+        Instance late = instances.Create();
+        await late.Cache.ReadAsync("tea", "old");
+
+        await late.Host.StartAsync();
+        await late.CatchUpWithAsync(first);
+
+        Assert.That(await late.Cache.ReadAsync("tea", "new"), Is.EqualTo("new"));
+    }
+
+    [Test]
+    public async Task Blocked_cache_should_not_hold_the_publisher_and_should_clear_itself()
+    {
+        await using Instances instances = new(framework)
+        {
+            GroupDefaults = new GroupOptions { SlowReceivers = SlowReceiverPolicy.HoldPublishers },
+        };
+        (Instance publisher, Instance slow) = await instances.StartTwoAsync();
+        using MetricCollector<long> dropped = slow.Collect("dropped");
+        await slow.Cache.ReadAsync("tea", "old");
+        TaskCompletionSource release = new();
+        slow.Memory.Removing = _ => release.Task.Wait();
+
+        await RemoveManyAsync(publisher, 2 * MoreThanAQueue);
+        await dropped.WaitForMeasurementsAsync(2);
+        release.SetResult();
+        await slow.CatchUpWithAsync(publisher);
+
+        Assert.That(await slow.Cache.ReadAsync("tea", "new"), Is.EqualTo("new"));
+        Assert.That(publisher.Warnings, Is.Empty);
+    }
+
+    [Test]
+    public async Task Cache_that_throws_should_be_cleared_and_receive_further_notices()
+    {
+        await using Instances instances = new(framework);
+        (Instance publisher, Instance failing) = await instances.StartTwoAsync();
+        using MetricCollector<long> cleared = failing.Collect("cleared");
+        await failing.Cache.ReadAsync("tea", "old");
+        failing.Memory.Removing = static _ => throw new InvalidOperationException("It fails on purpose.");
+
+        await publisher.Cache.RemoveAsync("tea");
+        await cleared.WaitForMeasurementsAsync(1);
+        failing.Memory.Removing = null;
+        await failing.CatchUpWithAsync(publisher);
+
+        Assert.That(await failing.Cache.ReadAsync("tea", "new"), Is.EqualTo("new"));
+        Assert.That(failing.Warnings, Is.EqualTo([1902]));
+    }
+
+    [Test]
+    public async Task Host_should_send_its_last_notices_when_it_stops_and_warn_of_later_ones()
+    {
+        await using Instances instances = new(framework);
+        (Instance reader, Instance leaving) = await instances.StartTwoAsync();
+        using MetricCollector<long> dropped = leaving.Collect("dropped");
+        Task last = reader.Memory.WhenRemoved("4999");
+
+        await RemoveManyAsync(leaving, 5000);
+        await leaving.Host.StopAsync();
+        await last;
+        await leaving.Cache.RemoveAsync("tea");
+
+        await dropped.WaitForMeasurementsAsync(1);
+        Assert.That(leaving.Warnings, Is.EqualTo([1904]));
+    }
+
+    private static async Task RemoveManyAsync(Instance instance, int count)
+    {
+        for (int i = 0; i < count; i++)
+        {
+            await instance.Cache.RemoveAsync($"{i}");
+        }
+    }
+}
