@@ -33,6 +33,19 @@ campaign() {
     "$1" --seeds "$2" --processes 1 >"$log" 2>&1
 }
 
+# command_of NAME: prints the campaign that searches for a bug.
+command_of() {
+  if [[ $1 =~ ^[0-9]+-(values|owners|caches|hubs)- ]]; then echo "${BASH_REMATCH[1]}"; else echo faults; fi
+}
+
+# passes_clean: succeeds if the campaigns of the chosen patches pass without a planted bug.
+passes_clean() {
+  local patch command
+  for command in $(for patch in "${patches[@]}"; do command_of "$(basename "$patch")"; done | sort -u); do
+    campaign "$command" "$clean_seeds" || return 1
+  done
+}
+
 # broken NAME PROBLEM: tells of a patch that says nothing about the campaign.
 broken() {
   echo "BROKEN $1  $2"
@@ -41,10 +54,9 @@ broken() {
 
 # search NAME: prints the outcome for the bug that is planted, and succeeds if a seed has failed.
 search() {
-  local status=0 command=faults seed cause
-  [[ ! $1 =~ ^[0-9]+-(values|owners)- ]] || command=${BASH_REMATCH[1]}
+  local status=0 seed cause
   build --no-restore || { broken "$1" "does not build"; return 1; }
-  campaign "$command" "$seeds" || status=$?
+  campaign "$(command_of "$1")" "$seeds" || status=$?
   [ "$status" -ne 0 ] || { echo "MISSED $1"; return 1; }
   seed=$(sed -n '/^Seed [0-9]* failed/{s/^Seed \([0-9]*\).*/\1/p;q}' "$log")
   [[ $status -eq 1 && -n $seed ]] || { broken "$1" "ended with $status, but no seed failed"; return 1; }
@@ -54,7 +66,7 @@ search() {
   echo "found  $1  seed $seed: ${cause:0:200}"
 }
 
-if ! { build && campaign faults "$clean_seeds" && campaign values "$clean_seeds" && campaign owners "$clean_seeds"; }; then
+if ! { build && passes_clean; }; then
   cat "$log" >&2
   echo "Without a planted bug, the campaign does not build or fails within the seeds $clean_seeds." >&2
   exit 1
