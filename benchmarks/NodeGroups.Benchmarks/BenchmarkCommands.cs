@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.CommandLine.Help;
+using NodeGroups.Benchmarks.Caches;
 using NodeGroups.Benchmarks.Peers;
 using NodeGroups.Benchmarks.Values;
 
@@ -8,6 +9,11 @@ namespace NodeGroups.Benchmarks;
 /// <summary>The commands of this program. BenchmarkDotNet reads every other command line.</summary>
 internal static class BenchmarkCommands
 {
-    public static Command Root { get; } =
-        new("NodeGroups.Benchmarks") { new HelpOption(), PeerCommand.Create(), ValuesCommand.Create() };
+    public static Command Root { get; } = new("NodeGroups.Benchmarks")
+    {
+        new HelpOption(),
+        PeerCommand.Create(),
+        ValuesCommand.Create(),
+        CachesCommand.Create(),
+    };
 }

@@ -1,0 +1,31 @@
+using System.CommandLine;
+using NodeGroups.Benchmarks.Peers;
+using NodeGroups.Experiments;
+
+namespace NodeGroups.Benchmarks.Caches;
+
+/// <summary>Declares the command <c>caches</c>.</summary>
+internal static class CachesCommand
+{
+    private const string Description = """
+        Measures how soon the removal of an entry has reached the caches of all other instances, in this process and
+        over TCP on loopback. It starts a Redis server on a free port, and measures FusionCache's backplane for Redis
+        in turns with the nodes.
+        """;
+
+    public static Command Create()
+    {
+        Option<int> nodes = Declare.Number("--nodes", "The number of instances.", 3, 2, 200);
+        Option<int> removals = Declare.Number("--removals", "The removals that are measured.", 4000, 10, 1_000_000);
+        Option<string> redis = Declare.Text("--redis", "The path of redis-server, if it is not on the PATH.");
+        Option<bool> alone = Declare.Flag("--without-redis", "Measures only the nodes.");
+        Command command = new("caches", Description) { nodes, removals, redis, alone };
+        command.SetAction(async arguments =>
+        {
+            await using RedisServer? server =
+                arguments.GetValue(alone) ? null : await RedisServer.StartAsync(arguments.GetValue(redis));
+            await RemovalTime.RunAsync(arguments.GetValue(nodes), arguments.GetValue(removals), server);
+        });
+        return command;
+    }
+}
