@@ -12,13 +12,21 @@ rm -rf "$source" artifacts/site
 mkdir -p "$source/assemblies"
 cp -r eng/site/. docs src/icon.png CHANGELOG.md CONTRIBUTING.md SECURITY.md "$source"
 cp README.md "$source/index.md"
-for package in NodeGroups NodeGroups.Protocol NodeGroups.AspNetCore NodeGroups.Simulation NodeGroups.Testing; do
+packages=(
+  NodeGroups NodeGroups.Protocol NodeGroups.AspNetCore NodeGroups.Simulation NodeGroups.Testing
+  NodeGroups.FusionCache
+  NodeGroups.HybridCache
+)
+for package in "${packages[@]}"; do
   cp "artifacts/bin/$package/release/$package".{dll,xml} "$source/assemblies"
 done
 
 # The packages use types of ASP.NET Core's framework, which has the abstractions of Microsoft.Extensions, too.
 framework=$(dotnet --list-runtimes | sed -n 's/^Microsoft.AspNetCore.App \(10\.[^ ]*\) \[\(.*\)\]$/\2\/\1/p' | tail -n 1)
 cp "$framework"/Microsoft.*.dll "$source/assemblies"
+# The cache packages also use types of their frameworks, which only a program's folder has.
+cp artifacts/bin/FusionCaching/release/ZiggyCreatures.FusionCache.dll \
+  artifacts/bin/HybridCaching/release/Microsoft.Extensions.Caching.Hybrid.dll "$source/assemblies"
 
 # A site has no folders to browse, so each sample becomes a page with its files.
 for sample in samples/*/; do

@@ -24,13 +24,14 @@ awk '
     s/--largest 100000\b/--largest 1000 --page no --out artifacts/
     s/-- peers\b.*/-- peers --nodes 4 --callers 2 --rounds 1 --warm-up 0.2/
     s/(Benchmarks -- values)\b.*/\1 --nodes 3 --changes 10 --entries 16/
+    s/(Benchmarks -- caches)\b.*/\1 --removals 20 --without-redis/
     s/-- secured\b/& --nodes 20 --rounds 1 --seconds 1/
     s/-- idle\b.*/-- idle --nodes 20 --settle 1 --seconds 1/
     s/-- pace\b.*/-- pace --count 10/
     s/(-- streams .*--seconds) [0-9]+/\1 3/
     s/(-- streams .*--rounds) [0-9]+/\1 1/
     s/--seconds 1000\b/--seconds 3/
-    s/(Campaign -- (faults|values|owners))\b.*/\1 --seeds 1..2 --minutes 1 --twice/
+    s/(Campaign -- (faults|values|owners|caches))\b.*/\1 --seeds 1..2 --minutes 1 --twice/
     s/(Campaign -- year)\b.*/\1 --days 0.01/
     s/(Campaign -- loss)\b.*/\1 --node-hours 1/
     s/(Campaign -- speed)\b.*/\1 --hours 0.2 --seeds 5/

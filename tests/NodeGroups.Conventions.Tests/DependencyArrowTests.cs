@@ -1,4 +1,5 @@
 using System.Reflection;
+using System.Runtime.CompilerServices;
 using System.Xml.Linq;
 
 namespace NodeGroups.Conventions.Tests;
@@ -31,6 +32,19 @@ public sealed class DependencyArrowTests
             .Select(path => Path.GetFileNameWithoutExtension(path)!);
 
         Assert.That(references, Is.EquivalentTo(allowed));
+    }
+
+    [Test]
+    public void Integrations_should_use_only_their_framework_and_the_public_library()
+    {
+        IEnumerable<string> friends = Packages.Core.GetCustomAttributes<InternalsVisibleToAttribute>()
+            .Select(friend => friend.AssemblyName);
+        foreach (Integration integration in Packages.Integrations)
+        {
+            Project_should_reference_only_what_the_arrow_allows(integration.Name, "NodeGroups");
+            Assert.That(PackagesOf(integration.Project), Is.EquivalentTo(integration.Dependencies));
+            Assert.That(friends, Does.Not.Contain(integration.Name));
+        }
     }
 
     [Test]
@@ -67,7 +81,8 @@ public sealed class DependencyArrowTests
             "System.Text.Json", "Microsoft.CodeAnalysis.BannedApiAnalyzers",
         ];
         const string Testing = "src/NodeGroups.Testing/NodeGroups.Testing.csproj";
-        IEnumerable<string> others = Repository.Files(["src"], ".csproj", ".props").Except([Testing]);
+        IEnumerable<string> others = Repository.Files(["src"], ".csproj", ".props")
+            .Except([Testing, .. Packages.Integrations.Select(one => one.Project)]);
 
         using (Assert.EnterMultipleScope())
         {

@@ -1,5 +1,4 @@
 using System.Globalization;
-using System.Reflection;
 using System.Text.RegularExpressions;
 using Microsoft.Extensions.Logging;
 
@@ -9,18 +8,12 @@ namespace NodeGroups.Conventions.Tests;
 public sealed partial class LogEventTests
 {
     private const int First = 1000;
-    private const int Last = 1799;
-
-    private const BindingFlags Declared = BindingFlags.Static | BindingFlags.Instance
-        | BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.DeclaredOnly;
+    private const int Last = 1999;
 
     [Test]
     public void Log_events_should_have_unique_ids_in_the_ranges()
     {
-        LoggerMessageAttribute[] events = [.. Packages.Core.GetTypes().Concat(Packages.AspNetCore.GetTypes())
-            .SelectMany(type => type.GetMethods(Declared))
-            .Select(method => method.GetCustomAttribute<LoggerMessageAttribute>())
-            .OfType<LoggerMessageAttribute>()];
+        LoggerMessageAttribute[] events = [.. Packages.LogEvents];
 
         using (Assert.EnterMultipleScope())
         {
@@ -32,7 +25,7 @@ public sealed partial class LogEventTests
     [Test]
     public void Log_events_of_one_file_should_stay_in_one_range()
     {
-        foreach (string path in Repository.Files(["src/NodeGroups", "src/NodeGroups.AspNetCore"], ".cs"))
+        foreach (string path in Repository.Files(["src"], ".cs"))
         {
             int[] hundreds = [.. LoggerMessage().Matches(Repository.Read(path))
                 .Select(match => int.Parse(match.Groups[1].ValueSpan, CultureInfo.InvariantCulture) / 100)
@@ -45,7 +38,7 @@ public sealed partial class LogEventTests
     [Test]
     public void Manual_should_name_events_that_exist()
     {
-        HashSet<string> events = [.. Repository.Files(["src/NodeGroups", "src/NodeGroups.AspNetCore"], ".cs")
+        HashSet<string> events = [.. Repository.Files(["src"], ".cs")
             .SelectMany(path => LoggerMessage().Matches(Repository.Read(path)))
             .Select(match => match.Groups[1].Value)];
         IEnumerable<string> named = Repository.Files(["docs"], ".md")

@@ -13,6 +13,7 @@ public sealed class NamespaceTests
         new TestCaseData(Packages.Simulation, new[] { "NodeGroups.Delivery", "NodeGroups.Simulation" }),
         new TestCaseData(Packages.AspNetCore, new[] { "NodeGroups" }),
         new TestCaseData(Packages.Testing, new[] { "NodeGroups.Testing" }),
+        .. Packages.Integrations.Select(one => new TestCaseData(one.Assembly, new[] { "NodeGroups", one.Namespace })),
     ];
 
     [TestCaseSource(nameof(Cases))]

@@ -6,6 +6,8 @@
 - href: recipes/signalr.md
 - href: recipes/ask-all.md
 - href: recipes/tell-all.md
+- href: recipes/hybrid-cache.md
+- href: recipes/fusion-cache.md
 - href: recipes/feature-flags.md
 - href: recipes/share-a-file.md
 - href: recipes/child-workers.md
@@ -20,6 +22,7 @@
 - href: values.md
 - href: data-folder.md
 - href: shared-configuration.md
+- href: caches.md
 - href: owners.md
 - href: services.md
 - href: processes.md

@@ -35,6 +35,7 @@ public sealed class MetricsPageTests
         await recorder.WaitForAsync(Names.HandlersFailed, Names.NodeTag);
         await recorder.WaitForAsync(Names.ServerCallDuration, "error.type");
         await recorder.WaitForAsync(Names.ClientCallDuration, "error.type");
+        await CacheMeasurements.MakeAsync(server, client, recorder);
 
         recorder.Observe();
         _instruments = [.. recorder.Instruments];

@@ -19,7 +19,7 @@ internal static class OptionModel
     /// <summary>Gets the types whose options are not part of <see cref="NodeOptions"/>.</summary>
     public static Type[] OtherTypes { get; } =
     [
-        .. Packages.Core.GetExportedTypes().Concat(Packages.AspNetCore.GetExportedTypes())
+        .. Packages.InApplications.SelectMany(assembly => assembly.GetExportedTypes())
             .Where(type => type.Name.EndsWith("Options", StringComparison.Ordinal))
             .Except([typeof(NodeOptions), .. s_sections]),
     ];

@@ -1,4 +1,3 @@
-using System.Reflection;
 using Microsoft.Extensions.Logging;
 
 namespace NodeGroups.Conventions.Tests;
@@ -6,9 +5,6 @@ namespace NodeGroups.Conventions.Tests;
 /// <summary>The reference has every log event that can be a warning or worse, with its level.</summary>
 public sealed class WarningsPageTests
 {
-    private const BindingFlags Declared = BindingFlags.Static | BindingFlags.Instance
-        | BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.DeclaredOnly;
-
     /// <summary>The highest level of each event whose caller chooses the level.</summary>
     private static readonly Dictionary<int, LogLevel> s_chosen = new()
     {
@@ -19,11 +15,7 @@ public sealed class WarningsPageTests
         [1600] = LogLevel.Warning,
     };
 
-    private static IEnumerable<LoggerMessageAttribute> Events =>
-        Packages.All.SelectMany(assembly => assembly.GetTypes())
-            .SelectMany(type => type.GetMethods(Declared))
-            .Select(method => method.GetCustomAttribute<LoggerMessageAttribute>())
-            .OfType<LoggerMessageAttribute>();
+    private static IEnumerable<LoggerMessageAttribute> Events => Packages.LogEvents;
 
     [Test]
     public void Page_should_list_every_warning_and_error_with_its_level()
