@@ -19,6 +19,12 @@ internal sealed class GuardedReads(HybridCache inner, InvalidationHistory histor
         IEnumerable<string>? tags,
         CancellationToken cancellationToken)
     {
+        // Calls with the same flags share a factory, and must agree on the type of its state.
+        if ((options?.Flags & Uncached) == Uncached)
+        {
+            return inner.GetOrCreateAsync(key, state, factory, options, tags, cancellationToken);
+        }
+
         // The tags are enumerated again later.
         tags = tags is null or IReadOnlyCollection<string> ? tags : [.. tags];
         Read<TState, T> read = new(history, history.Latest, key, tags, state, factory);
@@ -46,7 +52,7 @@ internal sealed class GuardedReads(HybridCache inner, InvalidationHistory histor
             }
 
             HybridCacheEntryOptions uncached = new() { Flags = (options?.Flags ?? default) | Uncached };
-            return await inner.GetOrCreateAsync(read.Key, read.State, read.Factory, uncached, read.Tags, token)
+            return await GetOrCreateAsync(read.Key, read.State, read.Factory, uncached, read.Tags, token)
                 .ConfigureAwait(false);
         }
         catch (OperationCanceledException) when (read.IsOvertaken)
