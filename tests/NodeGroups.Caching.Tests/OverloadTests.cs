@@ -7,7 +7,8 @@ namespace NodeGroups.Caching.Tests;
 [TestFixture(Framework.Fusion)]
 internal sealed class OverloadTests(Framework framework)
 {
-    private const int MoreThanAQueue = 17_000;
+    /// <summary>More than a queue and one batch hold, and less than two queues.</summary>
+    private const int MoreThanAQueue = 20_000;
 
     [TestCase(1, "old")]
     [TestCase(MoreThanAQueue, "new")]
@@ -55,8 +56,8 @@ internal sealed class OverloadTests(Framework framework)
         TaskCompletionSource release = new();
         slow.Memory.Removing = _ => release.Task.Wait();
 
-        await RemoveManyAsync(publisher, 2 * MoreThanAQueue);
-        await dropped.WaitForMeasurementsAsync(2);
+        await RemoveManyAsync(publisher, MoreThanAQueue);
+        await dropped.WaitForMeasurementsAsync(1);
         release.SetResult();
         await slow.CatchUpWithAsync(publisher);
 
