@@ -46,6 +46,11 @@ internal sealed class CacheScenario
         {
             await scenario.CauseFaultsAsync(plan);
             await scenario.CheckAsync();
+            if (cluster.Random.Next(3) == 0)
+            {
+                await scenario.CrashWriterAsync();
+                await scenario.CheckAsync();
+            }
         }
     }
 
@@ -90,6 +95,18 @@ internal sealed class CacheScenario
 
         IsChanging = false;
         await _faults.HealAsync();
+    }
+
+    /// <summary>Crashes a writer whose notice has not left it. No join follows that would clear the caches.</summary>
+    private async Task CrashWriterAsync()
+    {
+        TestHost host = _referee.Choose([.. _cluster.Hosts.Where(static host => host.IsRunning)]);
+        _cluster.Cut([host], _cluster.Hosts.Except([host]));
+        IsChanging = true;
+        await _cluster.UntilAsync(() => _changes.Any(change => change.Writer == host.Get<CacheWorkload>()));
+        IsChanging = false;
+        _cluster.Crash(host);
+        _cluster.Heal();
     }
 
     private async Task CheckAsync()
