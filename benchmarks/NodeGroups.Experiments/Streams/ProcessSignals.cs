@@ -3,7 +3,7 @@ using System.Runtime.InteropServices;
 
 namespace NodeGroups.Experiments;
 
-/// <summary>Stops and continues a child process on Linux or macOS.</summary>
+/// <summary>Stops, continues and ends a child process on Linux or macOS.</summary>
 internal static class ProcessSignals
 {
     /// <summary>Well below the silence after which a publisher leaves a member behind.</summary>
@@ -13,6 +13,8 @@ internal static class ProcessSignals
     public static void Stop(int process) => Send(process, OperatingSystem.IsLinux() ? 19 : 17);
 
     public static void Continue(int process) => Send(process, OperatingSystem.IsLinux() ? 18 : 19);
+
+    public static void Terminate(int process) => Send(process, 15);
 
     /// <summary>Lets a process run for a small part of the time, as a container's CPU limit does.</summary>
     public static async Task ThrottleAsync(int process, Task until)

@@ -1,0 +1,75 @@
+using System.Diagnostics;
+using System.Net.Sockets;
+using NodeGroups.Experiments;
+
+namespace NodeGroups.Backplanes;
+
+/// <summary>Three server processes, and a client of each in this process.</summary>
+internal sealed class Farm : IDisposable
+{
+    public const int Size = 3;
+
+    private readonly List<ServerProcess> _servers = [];
+    private readonly List<LoadClient> _clients = [];
+    private readonly string? _redis;
+    private readonly HostNetwork? _network;
+    private readonly CancellationToken _cancellation;
+
+    /// <param name="redis">The address of Redis; null to use NodeGroups.</param>
+    /// <param name="network">A host for each server, and one more for all clients; null to use loopback.</param>
+    /// <param name="cancellationToken">Cancels all waiting.</param>
+    public Farm(string? redis, HostNetwork? network, CancellationToken cancellationToken)
+    {
+        (_redis, _network, _cancellation) = (redis, network, cancellationToken);
+        try
+        {
+            for (int place = 0; place < Size; place++)
+            {
+                Start(place);
+            }
+        }
+        catch
+        {
+            Dispose();
+            throw;
+        }
+    }
+
+    public IReadOnlyList<ServerProcess> Servers => _servers;
+
+    public IReadOnlyList<LoadClient> Clients => _clients;
+
+    /// <summary>Starts a server and a client in the place of a server that has ended.</summary>
+    /// <returns>The old server, which the caller disposes.</returns>
+    public ServerProcess Replace(int place)
+    {
+        Start(place);
+        ServerProcess old = _servers[place + 1];
+        _servers.RemoveAt(place + 1);
+        _clients[place + 1].Dispose();
+        _clients.RemoveAt(place + 1);
+        return old;
+    }
+
+    public void Dispose()
+    {
+        // The servers go first, because a client would wait for the goodbye of a frozen one.
+        _servers.ForEach(static server => server.Dispose());
+        _clients.ForEach(static client => client.Dispose());
+    }
+
+    private void Start(int place)
+    {
+        string[] backplane = _redis is not null ? ["--redis", _redis]
+            : _servers.Count > 0 ? ["--seed", _servers[place == 0 ? 1 : 0].NodeAddress]
+            : [];
+        ProcessStartInfo start = SelfStart.Create(
+            ["server", "--host", _network is null ? "127.0.0.1" : HostNetwork.AddressOf(place), .. backplane]);
+        _network?.Place(start, place);
+        _servers.Insert(place, new ServerProcess(start, _cancellation));
+        Socket socket = _network?.OpenSocket(Size, SocketType.Stream)
+            ?? new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
+        _clients.Insert(place, new LoadClient(_servers[place].Url, socket));
+        _clients[place].StartAsync().Finish(_cancellation);
+    }
+}

@@ -1,0 +1,98 @@
+using System.Diagnostics;
+
+namespace NodeGroups.Backplanes;
+
+/// <summary>One measured value.</summary>
+/// <param name="Name">What it is, with its unit.</param>
+/// <param name="Value">The value.</param>
+/// <param name="Format">How to print it.</param>
+internal sealed record Figure(string Name, double Value, string Format);
+
+/// <summary>Measures one backplane once, in servers that have just started. The first server sends.</summary>
+/// <param name="farm">The servers. The last is left frozen.</param>
+/// <param name="duration">How long to send for each rate.</param>
+/// <param name="messages">The number of messages for each time in warm servers.</param>
+/// <param name="cancellationToken">Cancels the round.</param>
+internal sealed class HubRound(Farm farm, TimeSpan duration, int messages, CancellationToken cancellationToken)
+{
+    private const int ColdMessages = 200;
+    private const int ManySenders = 64;
+
+    /// <summary>The most messages that are sent and have not reached all clients: about 2 MiB. A server closes a client
+    /// that is 8 MiB behind.</summary>
+    private const int Window = 16_384;
+
+    private readonly List<Figure> _figures = [];
+    private IReadOnlyList<LoadClient> _clients = farm.Clients;
+
+    public IReadOnlyList<Figure> Run()
+    {
+        MeasureDelay($"first {ColdMessages}", ColdMessages);
+
+        // This lets .NET optimize the code.
+        Flood(new Load(farm.Servers[0], _clients, ManySenders), 2 * duration);
+        MeasureRate($"{ManySenders} senders", ManySenders, duration);
+        MeasureRate("one sender", 1, duration);
+        MeasureDelay("warm", messages);
+        MeasureOrder();
+        if (!OperatingSystem.IsWindows())
+        {
+            farm.Servers[^1].Freeze();
+            _clients = [.. _clients.SkipLast(1)];
+            MeasureDelay("one frozen", (messages + 1) / 2);
+            MeasureRate($"{ManySenders} senders, one frozen", ManySenders, 2 * duration);
+        }
+
+        return _figures;
+    }
+
+    private void MeasureDelay(string name, int count)
+    {
+        Load load = new(farm.Servers[0], _clients);
+        List<double> delays = [];
+        for (int sent = 1; sent <= count; sent++)
+        {
+            load.AllowUpTo(sent);
+            Waiting.Reach(load.CountReceived, sent, cancellationToken);
+            delays.AddRange(load.Receptions.Skip(1).Select(static one => one.LastDelay.TotalMilliseconds));
+        }
+
+        load.Stop();
+        _figures.Add(new Figure($"ms to a client, {name}, p50", delays.Median(), "N2"));
+        _figures.Add(new Figure($"ms to a client, {name}, p99", delays.Percentile(0.99), "N2"));
+    }
+
+    private void MeasureRate(string name, int senders, TimeSpan time)
+    {
+        long start = Stopwatch.GetTimestamp();
+        int sent = Flood(new Load(farm.Servers[0], _clients, senders), time);
+        double rate = sent / Stopwatch.GetElapsedTime(start).TotalSeconds;
+        _figures.Add(new Figure($"messages a second, {name}", rate, "N0"));
+    }
+
+    private void MeasureOrder()
+    {
+        Load load = new(farm.Servers[0], _clients, alternates: true);
+        int sent = Flood(load, duration / 4);
+        double overtaken = load.Receptions.Skip(1).Average(static reception => reception.Overtaken);
+        _figures.Add(new Figure("overtaken of 1,000", 1000 * overtaken / sent, "0.###"));
+    }
+
+    /// <summary>Sends as fast as the window allows, and waits until all clients have everything.</summary>
+    /// <returns>The number of messages, which is at least 1.</returns>
+    private int Flood(Load load, TimeSpan time)
+    {
+        long start = Stopwatch.GetTimestamp();
+        do
+        {
+            load.AllowUpTo(load.CountReceived() + Window);
+            Waiting.For(TimeSpan.FromMilliseconds(10), cancellationToken);
+        }
+        while (Stopwatch.GetElapsedTime(start) < time);
+
+        Waiting.Reach(load.CountReceived, 1, cancellationToken);
+        int sent = load.Stop();
+        Waiting.Reach(load.CountReceived, sent, cancellationToken);
+        return sent;
+    }
+}

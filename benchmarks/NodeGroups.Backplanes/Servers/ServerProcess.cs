@@ -1,0 +1,92 @@
+using System.Diagnostics;
+using System.Globalization;
+using NodeGroups.Experiments;
+
+namespace NodeGroups.Backplanes;
+
+/// <summary>A process that runs <see cref="ServerCommand"/>. Disposing kills it.</summary>
+internal sealed class ServerProcess : IDisposable
+{
+    private readonly Lock _lock = new();
+    private readonly Process _process;
+    private readonly CancellationToken _cancellation;
+    private volatile bool _isEnding;
+
+    /// <summary>Starts a server, and waits until it listens.</summary>
+    public ServerProcess(ProcessStartInfo start, CancellationToken cancellationToken)
+    {
+        start.RedirectStandardInput = start.RedirectStandardOutput = true;
+        (_process, _cancellation) = (Process.Start(start)!, cancellationToken);
+        try
+        {
+            string[] addresses = ReadLine().Split(' ');
+            (Url, NodeAddress) = (addresses[0], addresses[1]);
+        }
+        catch
+        {
+            Dispose();
+            throw;
+        }
+    }
+
+    public string Url { get; }
+
+    /// <summary>Gets the address of its node; empty with Redis.</summary>
+    public string NodeAddress { get; }
+
+    /// <param name="load">The id of the load.</param>
+    /// <param name="senders">The number of tasks that send.</param>
+    /// <param name="connections">None, to send to the group. Otherwise it sends in turn to all, to the group, and to
+    /// these.</param>
+    public void StartLoad(int load, int senders, IEnumerable<string> connections) =>
+        Order(string.Join(' ', [$"start {load} {senders}", .. connections]));
+
+    public void Allow(int load, long messages) => Order($"allow {load} {messages}");
+
+    /// <returns>The number of messages that the server has sent, also if it has ended meanwhile.</returns>
+    public int StopLoad(int load)
+    {
+        Order($"stop {load}");
+        return int.Parse(ReadLine(), CultureInfo.InvariantCulture);
+    }
+
+    public void Freeze() => ProcessSignals.Stop(_process.Id);
+
+    /// <summary>Sends SIGTERM, and waits for the end.</summary>
+    /// <exception cref="IOException">The server has not ended in order.</exception>
+    public void Terminate()
+    {
+        _isEnding = true;
+        ProcessSignals.Terminate(_process.Id);
+        _process.WaitForExitAsync(_cancellation).Finish(_cancellation);
+        if (_process.ExitCode != 0)
+        {
+            throw new IOException($"The server has ended with the exit code {_process.ExitCode}.");
+        }
+    }
+
+    public void Dispose()
+    {
+        _process.Kill();
+        _process.WaitForExit();
+        _process.Dispose();
+    }
+
+    private void Order(string line)
+    {
+        try
+        {
+            lock (_lock)
+            {
+                _process.StandardInput.WriteLine(line);
+            }
+        }
+        catch (IOException) when (_isEnding)
+        {
+            // The server has stopped its load itself, and reported the count.
+        }
+    }
+
+    private string ReadLine() =>
+        _process.StandardOutput.ReadLineAsync().Finish(_cancellation) ?? throw new IOException("A server has ended.");
+}
