@@ -7,16 +7,24 @@ internal static class GroupChurn
 {
     private const int GroupsAtOnce = 1000;
 
-    /// <summary>Longer than the record of a mute lasts, with the time until it is swept.</summary>
-    private static readonly TimeSpan s_expiry = TimeSpan.FromSeconds(3.5);
-
-    public static void Run(int groups, CancellationToken cancellationToken)
+    public static void Run(int groups, TimeSpan rest, CancellationToken cancellationToken)
     {
         using StandInServers servers = new(3, cancellationToken);
         servers.Drain();
         double before = MeasureMebibytes();
         long start = Stopwatch.GetTimestamp();
-        foreach (string[] names in Enumerable.Range(0, groups).Select(static i => $"group{i}").Chunk(GroupsAtOnce))
+        ComeAndGo(servers, Enumerable.Range(0, groups).Select(static i => $"group{i}"));
+        TimeSpan time = Stopwatch.GetElapsedTime(start);
+        double atEnd = MeasureMebibytes();
+        Waiting.For(rest, cancellationToken);
+        double after = MeasureMebibytes();
+        Console.WriteLine($"{groups:N0} groups came and went in {time.TotalSeconds:N1} s; the heap of three servers:");
+        Console.WriteLine($"  {before:N1} MiB before, {atEnd:N1} at the end, {after:N1} after {rest.TotalSeconds} s");
+    }
+
+    private static void ComeAndGo(StandInServers servers, IEnumerable<string> groups)
+    {
+        foreach (string[] names in groups.Chunk(GroupsAtOnce))
         {
             foreach (string group in names)
             {
@@ -29,14 +37,6 @@ internal static class GroupChurn
             servers.Drain();
             Array.ForEach(names, group => servers.Leave(1, group));
         }
-
-        TimeSpan time = Stopwatch.GetElapsedTime(start);
-        double atEnd = MeasureMebibytes();
-        Waiting.For(s_expiry, cancellationToken);
-        double after = MeasureMebibytes();
-        Console.WriteLine($"{groups:N0} groups came and went in {time.TotalSeconds:N1} s; the heap of three servers:");
-        Console.WriteLine(
-            $"  {before:N1} MiB before, {atEnd:N1} at the end, {after:N1} after {s_expiry.TotalSeconds} s");
     }
 
     private static double MeasureMebibytes() => GC.GetTotalMemory(forceFullCollection: true) / (double)(1 << 20);

@@ -16,16 +16,20 @@ internal static class RoutingCommand
         Option<double> seconds = Declare.Positive("--seconds", "How long to send to busy groups.", 6, 600);
         Option<int> churn = Declare.Number(
             "--churn", "The number of groups that come and go.", 1_000_000, 0, 100_000_000);
+
+        // Mutes end within 4 seconds, but pools keep their arrays for longer.
+        Option<double> rest = Declare.Positive("--rest", "The seconds until the memory is measured again.", 25, 600);
         Command command = new("routing", "Measures the traffic and memory of groups, with servers in one process.")
         {
-            sizes, groups, seconds, churn,
+            sizes, groups, seconds, churn, rest,
         };
         command.SetAction(arguments =>
         {
             // First, while the heap holds nothing of other servers.
             if (arguments.GetValue(churn) > 0)
             {
-                GroupChurn.Run(arguments.GetValue(churn), cancellationToken);
+                GroupChurn.Run(
+                    arguments.GetValue(churn), TimeSpan.FromSeconds(arguments.GetValue(rest)), cancellationToken);
             }
 
             foreach (int size in arguments.GetValue(sizes) is { Length: > 0 } given ? given : [10, 30])
