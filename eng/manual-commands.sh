@@ -25,6 +25,9 @@ awk '
     s/-- peers\b.*/-- peers --nodes 4 --callers 2 --rounds 1 --warm-up 0.2/
     s/(Benchmarks -- values)\b.*/\1 --nodes 3 --changes 10 --entries 16/
     s/(Benchmarks -- caches)\b.*/\1 --removals 20 --without-redis/
+    s/(Backplanes -- hubs)\b.*/\1 --rounds 1 --seconds 0.05 --messages 20/
+    s/(Backplanes -- faults)\b.*/\1 --restarts 1/
+    s/(Backplanes -- routing)\b.*/\1 --servers 4 --groups 100 --seconds 0.2 --churn 1000 --rest 0.1/
     s/-- secured\b/& --nodes 20 --rounds 1 --seconds 1/
     s/-- idle\b.*/-- idle --nodes 20 --settle 1 --seconds 1/
     s/-- pace\b.*/-- pace --count 10/
