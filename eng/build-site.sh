@@ -14,8 +14,7 @@ cp -r eng/site/. docs src/icon.png CHANGELOG.md CONTRIBUTING.md SECURITY.md "$so
 cp README.md "$source/index.md"
 packages=(
   NodeGroups NodeGroups.Protocol NodeGroups.AspNetCore NodeGroups.Simulation NodeGroups.Testing
-  NodeGroups.FusionCache
-  NodeGroups.HybridCache
+  NodeGroups.FusionCache NodeGroups.HybridCache NodeGroups.SignalR
 )
 for package in "${packages[@]}"; do
   cp "artifacts/bin/$package/release/$package".{dll,xml} "$source/assemblies"
@@ -37,7 +36,7 @@ for sample in samples/*/; do
       printf '\n## %s\n\n````%s\n' "${file#"$sample"}" "${file##*[./]}"
       cat "$file"
       printf '````\n'
-    done < <(find "$sample" -type f ! -name '*.md' ! -path '*/bin/*' ! -path '*/obj/*' | sort)
+    done < <(find "$sample" -type f ! -name '*.md' ! -path '*/bin/*' ! -path '*/obj/*' ! -path '*/lib/*' | sort)
   } >"$source/$sample/index.md"
 done
 find "$source" -name '*.md' -exec sed -i -E '

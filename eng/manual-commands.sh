@@ -34,7 +34,7 @@ awk '
     s/(-- streams .*--seconds) [0-9]+/\1 3/
     s/(-- streams .*--rounds) [0-9]+/\1 1/
     s/--seconds 1000\b/--seconds 3/
-    s/(Campaign -- (faults|values|owners|caches))\b.*/\1 --seeds 1..2 --minutes 1 --twice/
+    s/(Campaign -- (faults|values|owners|caches|hubs))\b.*/\1 --seeds 1..2 --minutes 1 --twice/
     s/(Campaign -- year)\b.*/\1 --days 0.01/
     s/(Campaign -- loss)\b.*/\1 --node-hours 1/
     s/(Campaign -- speed)\b.*/\1 --hours 0.2 --seeds 5/

@@ -27,6 +27,7 @@ internal static class Packages
     [
         new("NodeGroups.FusionCache", "NodeGroups.Caching", "ZiggyCreatures.FusionCache"),
         new("NodeGroups.HybridCache", "NodeGroups.Caching", "Microsoft.Extensions.Caching.Hybrid"),
+        new("NodeGroups.SignalR", "NodeGroups.SignalR"),
     ];
 
     /// <summary>Gets the packages that run in an application, and so have options and log events.</summary>
