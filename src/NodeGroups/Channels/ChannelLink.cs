@@ -22,9 +22,11 @@ internal sealed class ChannelLink
 {
     private static readonly TimeSpan s_shortestPause = TimeSpan.FromMilliseconds(5);
     private static readonly TimeSpan s_longestPause = TimeSpan.FromMilliseconds(200);
+    private static readonly TimeSpan s_overflowInterval = TimeSpan.FromSeconds(5);
 
     private readonly NodeContext _context;
     private readonly ILinkOwner _owner;
+    private readonly ChannelReport _report;
     private readonly ChannelRequest _greeting;
     private readonly int _requestBytes;
     private readonly TaskCompletionSource _greeted = new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -35,16 +37,16 @@ internal sealed class ChannelLink
 
     /// <summary>The timestamp of the first call since the member has made progress; null if there was none.</summary>
     private long? _waitingSince;
+    private long _overflowReportedAt;
 
     public ChannelLink(NodeContext context, ILinkOwner owner, ChannelReport report, Member member, ulong token)
     {
-        (_context, _owner) = (context, owner);
+        (_context, _owner, _report) = (context, owner, report);
         _greeting = new ChannelRequest(
             report.Channel, ChannelRequestKind.Greeting, token, 0, 0, Encoding.ASCII.GetBytes(context.Name));
         _requestBytes = Math.Min(ChannelLimits.BatchBytes, context.Runtime.PayloadLimit);
         Inbox = new ChannelInbox(token, member, report);
-        Outbox = new ChannelOutbox(
-            _requestBytes - ChannelMethods.HeaderBytes, dropped => report.OnDropped(Member, dropped));
+        Outbox = new ChannelOutbox(_requestBytes - ChannelMethods.HeaderBytes);
     }
 
     public ChannelInbox Inbox { get; }
@@ -124,6 +126,7 @@ internal sealed class ChannelLink
 
         _ended.TrySetResult();
         _greeted.TrySetResult();
+        _report.OnDropped(Member, Outbox.TakeOverflow());
     }
 
     /// <returns>The member's reply; null if there is none.</returns>
@@ -166,8 +169,18 @@ internal sealed class ChannelLink
             }
         }
 
-        Outbox.SetStalled(_waitingSince is { } since
-            && (HasFailed || _context.Options.TimeProvider.GetElapsedTime(since) >= ChannelLimits.Stall));
+        TimeProvider time = _context.Options.TimeProvider;
+        bool isStalled = _waitingSince is { } since && (HasFailed || time.GetElapsedTime(since) >= ChannelLimits.Stall);
+        Outbox.SetStalled(isStalled);
+
+        // A full queue drops a batch for each new one, which would be hundreds of log lines a second.
+        if ((!isStalled || time.GetElapsedTime(_overflowReportedAt) >= s_overflowInterval)
+            && Outbox.TakeOverflow() is > 0 and int dropped)
+        {
+            _overflowReportedAt = time.GetTimestamp();
+            _report.OnDropped(Member, dropped);
+        }
+
         return reply is { Answer: ChannelAnswer.Open, Token: > 0 };
     }
 }

@@ -3,8 +3,7 @@ namespace NodeGroups.Channels;
 /// <summary>What a channel has yet to send to one member. It lets senders wait for a slow member, and drops the oldest
 /// messages for one that has stalled. Thread-safe.</summary>
 /// <param name="batchBytes">The size of a batch.</param>
-/// <param name="onOverflow">Gets the number of messages that were dropped for lack of room.</param>
-internal sealed class ChannelOutbox(int batchBytes, Action<int> onOverflow)
+internal sealed class ChannelOutbox(int batchBytes)
 {
     private readonly Lock _lock = new();
     private readonly BatchQueue _queue = new(batchBytes);
@@ -13,6 +12,7 @@ internal sealed class ChannelOutbox(int batchBytes, Action<int> onOverflow)
     private readonly LinkedList<WaitingSend> _waiting = [];
     private TaskCompletionSource? _wakeUp;
     private ulong _receiverToken;
+    private int _overflow;
     private bool _isStalled;
     private bool _isComplete;
 
@@ -119,6 +119,9 @@ internal sealed class ChannelOutbox(int batchBytes, Action<int> onOverflow)
         }
     }
 
+    /// <summary>Returns the number of messages that were dropped for lack of room since the last call.</summary>
+    public int TakeOverflow() => Interlocked.Exchange(ref _overflow, 0);
+
     public void SetStalled(bool isStalled)
     {
         lock (_lock)
@@ -168,15 +171,9 @@ internal sealed class ChannelOutbox(int batchBytes, Action<int> onOverflow)
     private void Add(ReadOnlyMemory<byte> message)
     {
         _queue.Add(message);
-        int dropped = 0;
         while (_queue.Bytes > ChannelLimits.QueueBytes)
         {
-            dropped += _queue.RemoveFirst();
-        }
-
-        if (dropped > 0)
-        {
-            onOverflow(dropped);
+            Interlocked.Add(ref _overflow, _queue.RemoveFirst());
         }
     }
 
