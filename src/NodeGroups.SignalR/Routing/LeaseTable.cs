@@ -75,10 +75,14 @@ internal sealed class LeaseTable<T>(TimeProvider time, Func<T, long> endOf)
         {
             long now = Now;
             Predicate<(NodeId Server, T Entry)> lasts = one => endOf(one.Entry) > now;
-            foreach ((RouteKey key, (NodeId, T)[] entries) in
-                _byKey.Where(pair => !Array.TrueForAll(pair.Value, lasts)).ToArray())
+
+            // A dictionary allows removals and new values for its keys while it is enumerated.
+            foreach ((RouteKey key, (NodeId, T)[] entries) in _byKey)
             {
-                Replace(key, Array.FindAll(entries, lasts));
+                if (!Array.TrueForAll(entries, lasts))
+                {
+                    Replace(key, Array.FindAll(entries, lasts));
+                }
             }
 
             _byKey.Shrink();
