@@ -29,8 +29,7 @@ internal static class Waiting
         (long last, long since) = (count(), Stopwatch.GetTimestamp());
         while (last < goal && Stopwatch.GetElapsedTime(since) < s_patience)
         {
-            cancellationToken.ThrowIfCancellationRequested();
-            Thread.Sleep(1);
+            For(TimeSpan.FromMilliseconds(1), cancellationToken);
             if (count() is var now && now != last)
             {
                 (last, since) = (now, Stopwatch.GetTimestamp());
