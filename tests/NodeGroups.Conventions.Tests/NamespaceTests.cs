@@ -10,7 +10,10 @@ public sealed class NamespaceTests
         new TestCaseData(Packages.Protocol, new[] { "NodeGroups", "NodeGroups.Delivery", "NodeGroups.Protocol" }),
         new TestCaseData(
             Packages.Core,
-            new[] { "NodeGroups", "NodeGroups.Channels", "NodeGroups.Delivery", "NodeGroups.Owners", "NodeGroups.Values" }),
+            new[]
+            {
+                "NodeGroups", "NodeGroups.Channels", "NodeGroups.Delivery", "NodeGroups.Owners", "NodeGroups.Values",
+            }),
         new TestCaseData(Packages.Simulation, new[] { "NodeGroups.Delivery", "NodeGroups.Simulation" }),
         new TestCaseData(Packages.AspNetCore, new[] { "NodeGroups" }),
         new TestCaseData(Packages.Testing, new[] { "NodeGroups.Testing" }),

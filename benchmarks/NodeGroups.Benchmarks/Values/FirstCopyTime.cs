@@ -4,7 +4,7 @@ using NodeGroups.Values;
 
 namespace NodeGroups.Benchmarks.Values;
 
-/// <summary>Measures the time from the start of a node until it has all values, and the memory that they take.</summary>
+/// <summary>Measures the time from a node's start until it has all values, and the memory that they take.</summary>
 internal static class FirstCopyTime
 {
     private const int Rounds = 5;

@@ -38,7 +38,8 @@ internal sealed class HubScenario(TestCluster cluster, FaultPlan plan)
                 GapLog gaps = new();
                 host.Logging.AddProvider(new ErrorWatch(_referee)).AddProvider(gaps);
                 host.Services.AddSignalR().AddNodeGroups();
-                host.Services.AddSingleton(_referee).AddSingleton(_messages).AddSingleton(gaps).AddSingleton<HubServer>();
+                host.Services.AddSingleton(_referee).AddSingleton(_messages).AddSingleton(gaps);
+                host.Services.AddSingleton<HubServer>();
                 host.Services.AddHostedService(static services => services.GetRequiredService<HubServer>());
             });
         }

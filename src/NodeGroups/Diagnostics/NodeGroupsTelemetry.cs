@@ -148,7 +148,7 @@ public static class NodeGroupsTelemetry
     /// <summary>Tag: the route of a rumor: <c>broadcast</c>, <c>ring</c>, <c>tree</c> or <c>striped</c>.</summary>
     public const string StrategyTag = "nodegroups.strategy";
 
-    /// <summary>Tag: the reason why a frame or message was dropped, or a connection or a shared value refused.</summary>
+    /// <summary>Tag: why a frame or message was dropped, or a connection or a shared value refused.</summary>
     public const string ReasonTag = "nodegroups.reason";
 
     /// <summary>Tag: <c>transmit</c> or <c>receive</c>.</summary>

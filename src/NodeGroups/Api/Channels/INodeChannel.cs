@@ -1,6 +1,7 @@
 namespace NodeGroups.Channels;
 
-/// <summary>Sends one-way messages to single members that have opened a channel of the same name. Thread-safe.</summary>
+/// <summary>Sends one-way messages to single members that have opened a channel of the same name.
+/// Thread-safe.</summary>
 /// <remarks>
 /// <para>The messages from this node to one member arrive once, in the order of the calls, unless the member is told of
 /// a gap. Open a channel with <c>node.OpenChannelAsync</c>.</para>
