@@ -11,6 +11,7 @@ internal sealed class MetricSnapshotTests
     private const string Expected =
         """
         nodegroups.call.duration Histogram s 0.0001..30: nodegroups.status
+        nodegroups.channels.dropped LongSum {message}: nodegroups.reason
         nodegroups.connections LongGauge {connection}:
         nodegroups.connections.failed LongSum {connection}: nodegroups.reason
         nodegroups.dials.failed LongSum {dial}:
