@@ -11,6 +11,9 @@ internal static class ChannelLimits
     /// <summary>The backlog of a confirming member from which senders wait.</summary>
     public const int PacingBytes = 1 << 20;
 
+    /// <summary>The most that waits for room. Only senders that do not await their sends pile up so much.</summary>
+    public const int WaitingBytes = 64 << 20;
+
     public const int BatchBytes = 64 << 10;
 
     /// <summary>The most links to nodes outside the view that greetings can cause.</summary>

@@ -170,11 +170,11 @@ internal sealed class ChannelLink
         }
 
         TimeProvider time = _context.Options.TimeProvider;
-        bool isStalled = _waitingSince is { } since && (HasFailed || time.GetElapsedTime(since) >= ChannelLimits.Stall);
-        Outbox.SetStalled(isStalled);
+        Outbox.SetStalled(
+            _waitingSince is { } since && (HasFailed || time.GetElapsedTime(since) >= ChannelLimits.Stall));
 
         // A full queue drops a batch for each new one, which would be hundreds of log lines a second.
-        if ((!isStalled || time.GetElapsedTime(_overflowReportedAt) >= s_overflowInterval)
+        if ((Outbox.Messages == 0 || time.GetElapsedTime(_overflowReportedAt) >= s_overflowInterval)
             && Outbox.TakeOverflow() is > 0 and int dropped)
         {
             _overflowReportedAt = time.GetTimestamp();

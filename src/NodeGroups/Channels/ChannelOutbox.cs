@@ -11,6 +11,7 @@ internal sealed class ChannelOutbox(int batchBytes)
     /// <summary>The sends that wait for room, in their order. Their messages are still the senders' memory.</summary>
     private readonly LinkedList<WaitingSend> _waiting = [];
     private TaskCompletionSource? _wakeUp;
+    private long _waitingBytes;
     private ulong _receiverToken;
     private int _overflow;
     private bool _isStalled;
@@ -46,7 +47,10 @@ internal sealed class ChannelOutbox(int batchBytes)
 
             if (_waiting.Count > 0 || !HasRoomFor(message))
             {
-                return WaitAsync(_waiting.AddLast(new WaitingSend(message)), cancellationToken);
+                LinkedListNode<WaitingSend> place = _waiting.AddLast(new WaitingSend(message));
+                _waitingBytes += place.Value.Bytes;
+                AdmitWaiting();
+                return WaitAsync(place, cancellationToken);
             }
 
             Add(message);
@@ -179,9 +183,11 @@ internal sealed class ChannelOutbox(int batchBytes)
 
     private void AdmitWaiting()
     {
-        while (_waiting.First is { Value: var send } && HasRoomFor(send.Message))
+        while (_waiting.First is { Value: var send }
+            && (HasRoomFor(send.Message) || _waitingBytes > ChannelLimits.WaitingBytes))
         {
             _waiting.RemoveFirst();
+            _waitingBytes -= send.Bytes;
             Add(send.Message);
             send.SetResult(true);
         }
@@ -201,6 +207,7 @@ internal sealed class ChannelOutbox(int batchBytes)
             if (place.List is not null)
             {
                 _waiting.Remove(place);
+                _waitingBytes -= place.Value.Bytes;
                 place.Value.SetCanceled(cancellationToken);
                 AdmitWaiting();
             }
@@ -211,5 +218,8 @@ internal sealed class ChannelOutbox(int batchBytes)
         : TaskCompletionSource<bool>(TaskCreationOptions.RunContinuationsAsynchronously)
     {
         public ReadOnlyMemory<byte> Message => message;
+
+        /// <summary>Gets about the memory that it holds, with its tasks.</summary>
+        public int Bytes => message.Length + 256;
     }
 }

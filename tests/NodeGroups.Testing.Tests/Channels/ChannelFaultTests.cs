@@ -61,6 +61,21 @@ internal sealed class ChannelFaultTests
             Assert.That(sends[5].IsCanceled);
         });
 
+    [Test]
+    public Task Sends_that_are_not_awaited_should_not_pile_up_without_a_limit() =>
+        TestCluster.RunAsync(1, static async cluster =>
+        {
+            Pair pair = await Pair.OpenAsync(cluster);
+            byte[] message = Pair.Message(1, Megabyte);
+
+            await Task.WhenAll(
+                [.. new int[100].Select(_ => pair.Channel.SendAsync(pair.Channel.Members[0], message).AsTask())]);
+            await cluster.DelayAsync(Seconds(1));
+
+            // 63 can wait, and 8 fit the queue.
+            Assert.That(pair.Seen, Is.EqualTo(["gap", .. Enumerable.Repeat("1", 71)]));
+        });
+
     private static IEnumerable<string> Numbers(int first, int last) =>
         Enumerable.Range(first, last - first + 1).Select(static number => $"{number}");
 
