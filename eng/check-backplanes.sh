@@ -1,0 +1,36 @@
+#!/usr/bin/env bash
+# Adds the packages for SignalR and the caches to a new web project, with the lines at the head of the README, and uses
+# each once. Usage: eng/check-backplanes.sh FOLDER, which is empty
+set -euo pipefail
+readme=$(realpath "$(dirname "$0")/../README.md")
+cd "$1"
+
+lines=$(awk '/^```cs$/ { on = 1; next } on && /^```/ { exit } on' "$readme")
+dotnet new web --no-restore
+for package in $(sed -n 's|.*// package ||p' <<<"$lines"); do
+  dotnet add package "$package" --no-restore
+done
+
+cat >Program.cs <<END
+using Microsoft.AspNetCore.SignalR;
+using Microsoft.Extensions.Caching.Hybrid;
+using NodeGroups;
+using NodeGroups.SignalR;
+using ZiggyCreatures.Caching.Fusion;
+
+WebApplicationBuilder builder = WebApplication.CreateBuilder(args);
+$lines
+
+await using WebApplication app = builder.Build();
+app.MapHub<ChatHub>("/chat");
+await app.StartAsync();
+await app.Services.GetRequiredService<HybridCache>().RemoveAsync("tea");
+await app.Services.GetRequiredService<IFusionCache>().RemoveAsync("tea");
+HubPresence online = await app.Services.GetRequiredService<IHubPresence<ChatHub>>().GetAllAsync();
+await app.StopAsync();
+return online.IsComplete ? 0 : 1;
+
+sealed class ChatHub : Hub;
+END
+dotnet build -warnaserror -o out
+dotnet "out/${PWD##*/}.dll" --urls http://127.0.0.1:0
