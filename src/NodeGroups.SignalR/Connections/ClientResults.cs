@@ -3,7 +3,7 @@ using Microsoft.AspNetCore.SignalR.Protocol;
 
 namespace NodeGroups.SignalR;
 
-/// <summary>The invocations for whose results this server's clients are asked. Thread-safe.</summary>
+/// <summary>The invocations of clients whose results this server waits for. Thread-safe.</summary>
 internal sealed class ClientResults
 {
     private const int Limit = 100_000;
@@ -26,15 +26,7 @@ internal sealed class ClientResults
         Member? caller,
         CancellationToken cancellationToken)
     {
-        OpenInvocation invocation = new(connection.Id, resultType, caller?.Id);
-        lock (_lock)
-        {
-            if (_open.Count >= Limit || !_open.TryAdd(call.InvocationId, invocation))
-            {
-                throw new HubException($"The client's server already waits for {_open.Count} results of clients.");
-            }
-        }
-
+        OpenInvocation invocation = Add(call, resultType, caller?.Id);
         try
         {
             using CancellationTokenRegistration aborted =
@@ -49,11 +41,35 @@ internal sealed class ClientResults
         }
         finally
         {
-            lock (_lock)
-            {
-                _open.Remove(call.InvocationId);
-                _open.Shrink();
-            }
+            Remove(call);
+        }
+    }
+
+    /// <summary>Waits for the completion of an invocation on another server. SignalR's specification also lets the
+    /// caller's own server be given it.</summary>
+    /// <param name="call">The invocation.</param>
+    /// <param name="resultType">The type of its result.</param>
+    /// <param name="askAsync">Gets the completion from the client's server.</param>
+    /// <param name="cancellationToken">Cancels waiting.</param>
+    public async Task<CompletionMessage> AwaitElsewhereAsync(
+        ClientCall call,
+        Type resultType,
+        Func<CancellationToken, Task<CompletionMessage>> askAsync,
+        CancellationToken cancellationToken)
+    {
+        OpenInvocation invocation = Add(call, resultType, caller: null);
+        using CancellationTokenSource over = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        try
+        {
+            Task<CompletionMessage> asking = askAsync(over.Token);
+            await Task.WhenAny((Task)asking, invocation.Task).ConfigureAwait(false);
+            return (invocation.Task.IsCompleted ? await invocation.Task.ConfigureAwait(false) : null)
+                ?? await asking.ConfigureAwait(false);
+        }
+        finally
+        {
+            Remove(call);
+            await over.CancelAsync().ConfigureAwait(false);
         }
     }
 
@@ -89,6 +105,26 @@ internal sealed class ClientResults
             {
                 invocation.Cancel(id);
             }
+        }
+    }
+
+    private OpenInvocation Add(ClientCall call, Type resultType, NodeId? caller)
+    {
+        OpenInvocation invocation = new(call.ConnectionId, resultType, caller);
+        lock (_lock)
+        {
+            return _open.Count < Limit && _open.TryAdd(call.InvocationId, invocation)
+                ? invocation
+                : throw new HubException($"A server already waits for {_open.Count} results of clients.");
+        }
+    }
+
+    private void Remove(ClientCall call)
+    {
+        lock (_lock)
+        {
+            _open.Remove(call.InvocationId);
+            _open.Shrink();
         }
     }
 

@@ -27,7 +27,9 @@ internal sealed class ClientInvoker(
             completion = connections.FindById(connectionId) is { } connection
                 ? await results.InvokeAsync(connection, call, typeof(T), null, cancellationToken).ConfigureAwait(false)
                     ?? throw new IOException($"Connection '{connectionId}' disconnected.")
-                : await InvokeElsewhereAsync(call, typeof(T), cancellationToken).ConfigureAwait(false);
+                : await results.AwaitElsewhereAsync(
+                    call, typeof(T), token => InvokeElsewhereAsync(call, typeof(T), token), cancellationToken)
+                    .ConfigureAwait(false);
         }
         catch (OperationCanceledException) when (cancellationToken.IsCancellationRequested)
         {
