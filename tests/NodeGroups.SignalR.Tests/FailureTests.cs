@@ -17,9 +17,10 @@ internal sealed class FailureTests
         TaskCompletionSource aborted = new();
         StandIn stalled = new("stalled") { Writing = new TaskCompletionSource().Task };
         StandIn failing = new("failing") { Writing = Task.FromException(new IOException("It fails on purpose.")) };
+        StandIn broken = new("broken") { Protocol = null! };
         StandIn reading = new("reading");
         stalled.ConnectionAborted.Register(aborted.SetResult);
-        await Task.WhenAll(new[] { stalled, failing, reading }.Select(farm[1].Manager.OnConnectedAsync));
+        await Task.WhenAll(new[] { stalled, failing, broken, reading }.Select(farm[1].Manager.OnConnectedAsync));
 
         for (int i = 0; i < 100; i++)
         {
@@ -52,6 +53,29 @@ internal sealed class FailureTests
         }
     }
 
+    [Test]
+    public async Task Send_to_a_local_connection_should_wait_for_its_write_unless_the_client_has_stalled()
+    {
+        await using Farm farm = await new Farm().StartManyAsync(1);
+        TaskCompletionSource reads = new();
+        StandIn slow = new("slow") { Writing = reads.Task };
+        await farm[0].Manager.OnConnectedAsync(slow);
+        await farm[0].Manager.OnConnectedAsync(new StandIn("stalled") { Writing = new TaskCompletionSource().Task });
+        for (int i = 0; i < 20; i++)
+        {
+            await farm[0].Clients.All.SendAsync("Say");
+        }
+
+        await farm[0].Clients.Client("stalled").SendAsync("Say");
+        Assert.That(farm[0].Clients.Client("stalled").SendAsync("Say").IsCompleted);
+
+        Task sending = farm[0].Clients.Client("slow").SendAsync("Last");
+        Assert.That(sending.IsCompleted, Is.False);
+        reads.SetResult();
+        await sending;
+        Assert.That(slow.Written.Count, Is.EqualTo(21));
+    }
+
     [TestCase(0, typeof(IOException), "Connection 'asked' disconnected.")]
     [TestCase(1, typeof(HubException), "Connection disconnected.")]
     public async Task Invocation_should_fail_when_its_connection_closes(int caller, Type type, string text)
@@ -65,16 +89,18 @@ internal sealed class FailureTests
     }
 
     [Test]
-    public async Task Invocation_should_stay_open_when_another_connection_answers([Values(0, 1)] int caller)
+    public async Task Invocation_should_stay_open_when_another_connection_answers(
+        [Values(0, 1)] int caller, [Values] bool isGivenToCaller)
     {
         await using Farm farm = await new Farm().StartManyAsync(2);
         (_, Task<int> result, string id) = await InvokeAsync(farm, caller);
+        HubLifetimeManager<ChatHub> manager = farm[isGivenToCaller ? caller : 0].Manager;
 
         Assert.That(
-            () => farm[0].Manager.SetConnectionResultAsync("other", CompletionMessage.WithResult(id, 1)),
+            () => manager.SetConnectionResultAsync("other", CompletionMessage.WithResult(id, 1)),
             Throws.InvalidOperationException.With.Message.EqualTo(
                 $"Connection ID 'other' is not valid for invocation ID '{id}'."));
-        await farm[0].Manager.SetConnectionResultAsync("asked", CompletionMessage.WithResult(id, 2));
+        await manager.SetConnectionResultAsync("asked", CompletionMessage.WithResult(id, 2));
 
         Assert.That(await result, Is.EqualTo(2));
     }

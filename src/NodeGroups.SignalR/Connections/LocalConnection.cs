@@ -15,7 +15,9 @@ internal sealed class LocalConnection(HubConnectionContext context, HubReport re
     private readonly Lock _lock = new();
     private readonly TaskCompletionSource _ended = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private Queue<(ClientMessage Message, int Bytes)>? _backlog;
+    private WaitingSenders? _senders;
     private int _pendingWrites;
+    private long _accepted;
     private long _unwrittenBytes;
 
     public HubConnectionContext Context => context;
@@ -31,18 +33,53 @@ internal sealed class LocalConnection(HubConnectionContext context, HubReport re
     /// <returns>False if the message lacks the client's protocol.</returns>
     public bool Write(ClientMessage message)
     {
-        int bytes = message.SizeIn(context.Protocol.Name);
-        if (bytes < 0)
+        try
         {
-            report.OnProtocolMissing(context.Protocol.Name);
-            return false;
+            int bytes = message.SizeIn(context.Protocol.Name);
+            if (bytes < 0)
+            {
+                report.OnProtocolMissing(context.Protocol.Name);
+                return false;
+            }
+
+            Accept(message, bytes);
+        }
+        catch (Exception exception)
+        {
+            report.OnWriteFailed(Id, exception);
         }
 
+        return true;
+    }
+
+    /// <summary>Waits until the messages so far are written, or the client has read nothing for two seconds.</summary>
+    public Task WhenWrittenAsync(TimeProvider time)
+    {
+        lock (_lock)
+        {
+            return _pendingWrites == 0 || Ended.IsCompleted
+                ? Task.CompletedTask
+                : (_senders ??= new WaitingSenders(time)).WaitAsync(_accepted);
+        }
+    }
+
+    public void End()
+    {
+        lock (_lock)
+        {
+            _backlog = null;
+            _senders?.GiveUp();
+            _ended.TrySetResult();
+        }
+    }
+
+    private void Accept(ClientMessage message, int bytes)
+    {
         lock (_lock)
         {
             if (Ended.IsCompleted)
             {
-                return true;
+                return;
             }
 
             // This message does not count yet, so that one of the largest size closes no client that keeps up.
@@ -51,9 +88,10 @@ internal sealed class LocalConnection(HubConnectionContext context, HubReport re
                 report.OnSlowClient(Id, dropped: _pendingWrites + (_backlog?.Count ?? 0) + 1);
                 End();
                 context.Abort();
-                return true;
+                return;
             }
 
+            _accepted++;
             _unwrittenBytes += bytes;
             if (_backlog is null && _pendingWrites < PendingWrites)
             {
@@ -63,17 +101,6 @@ internal sealed class LocalConnection(HubConnectionContext context, HubReport re
             {
                 (_backlog ??= []).Enqueue((message, bytes));
             }
-
-            return true;
-        }
-    }
-
-    public void End()
-    {
-        lock (_lock)
-        {
-            _backlog = null;
-            _ended.TrySetResult();
         }
     }
 
@@ -122,6 +149,8 @@ internal sealed class LocalConnection(HubConnectionContext context, HubReport re
                 _backlog = backlog.Count > 0 ? backlog : null;
                 StartWrite(next, nextBytes);
             }
+
+            _senders?.OnWritten(_accepted - _pendingWrites - (_backlog?.Count ?? 0));
         }
     }
 }

@@ -29,7 +29,7 @@ internal sealed class Backplane<THub> : IChannelReceiver, IAsyncDisposable, IDis
         _requests = new ServerRequests(_channel, setup.Time);
         _mutes = new ReceivedMutes(setup.Time);
         GrantedMutes grants = new(connections, _channel, _requests, setup.Time);
-        Router = new MessageRouter(connections, protocols, _channel, _mutes, grants, _report);
+        Router = new MessageRouter(connections, protocols, _channel, _mutes, grants, _report, setup.Time);
         Groups = new GroupChanges(connections, grants, _channel, _requests, _report);
         Invoker = new ClientInvoker(connections, protocols, Results, _channel, _requests);
         Presence = new PresenceSearch(connections, _channel, _requests);

@@ -12,10 +12,12 @@ internal sealed class MessageRouter(
     HubChannel channel,
     ReceivedMutes mutes,
     GrantedMutes grants,
-    HubReport report)
+    HubReport report,
+    TimeProvider time)
 {
     /// <summary>Sends a message. Its place in the order is fixed when this returns.</summary>
-    /// <returns>A task that completes when it is queued for all servers.</returns>
+    /// <returns>A task that completes when it is queued for all servers, and written to the local connections
+    /// that it names.</returns>
     /// <exception cref="ArgumentException">The message is too large.</exception>
     public Task SendAsync(RouteKey[] keys, string[] excluded, HubMessage message, CancellationToken cancellationToken)
     {
@@ -66,6 +68,17 @@ internal sealed class MessageRouter(
 
         report.OnSent(servers.Count, all.Count - servers.Count);
         Deliver(local, sender: null);
+
+        // A hub may close the connection next, or return a result. Neither must overtake what it has awaited.
+        for (int i = 0; remoteKeys.Length < local.Keys.Length && i < local.Keys.Length; i++)
+        {
+            if (connections.Find(local.Keys[i]) is [var named]
+                && named.WhenWrittenAsync(time) is { IsCompleted: false } writing)
+            {
+                (waiting ??= []).Add(writing);
+            }
+        }
+
         return waiting is null ? Task.CompletedTask : Task.WhenAll(waiting).WaitAsync(cancellationToken);
     }
 

@@ -1,0 +1,67 @@
+namespace NodeGroups.SignalR;
+
+/// <summary>Lets senders wait until a connection has written their messages, unless its client has stopped reading.
+/// Thread-safe.</summary>
+internal sealed class WaitingSenders(TimeProvider time)
+{
+    private static readonly TimeSpan s_stallLimit = TimeSpan.FromSeconds(2);
+
+    private readonly Lock _lock = new();
+    private readonly Queue<(long Number, TaskCompletionSource Written)> _senders = [];
+    private ITimer? _stallTimer;
+    private bool _isStalled;
+
+    /// <summary>Waits until a number of messages have been written.</summary>
+    public Task WaitAsync(long number)
+    {
+        lock (_lock)
+        {
+            if (_isStalled)
+            {
+                return Task.CompletedTask;
+            }
+
+            TaskCompletionSource written = new(TaskCreationOptions.RunContinuationsAsynchronously);
+            _senders.Enqueue((number, written));
+            _stallTimer ??= time.CreateTimer(_ => GiveUp(), null, s_stallLimit, Timeout.InfiniteTimeSpan);
+            return written.Task;
+        }
+    }
+
+    public void OnWritten(long count)
+    {
+        lock (_lock)
+        {
+            _isStalled = false;
+            Release(count);
+        }
+    }
+
+    /// <summary>Lets no sender wait until the next message has been written.</summary>
+    public void GiveUp()
+    {
+        lock (_lock)
+        {
+            _isStalled = true;
+            Release(long.MaxValue);
+        }
+    }
+
+    private void Release(long count)
+    {
+        while (_senders.TryPeek(out (long Number, TaskCompletionSource Written) sender) && sender.Number <= count)
+        {
+            _senders.Dequeue().Written.SetResult();
+        }
+
+        if (_senders.Count > 0)
+        {
+            _stallTimer?.Change(s_stallLimit, Timeout.InfiniteTimeSpan);
+        }
+        else
+        {
+            _stallTimer?.Dispose();
+            _stallTimer = null;
+        }
+    }
+}
