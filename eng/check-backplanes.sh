@@ -14,12 +14,12 @@ done
 cat >Program.cs <<END
 using Microsoft.AspNetCore.SignalR;
 using Microsoft.Extensions.Caching.Hybrid;
-using NodeGroups;
+$(grep '^using' <<<"$lines")
 using NodeGroups.SignalR;
 using ZiggyCreatures.Caching.Fusion;
 
 WebApplicationBuilder builder = WebApplication.CreateBuilder(args);
-$lines
+$(grep -v '^using' <<<"$lines")
 
 await using WebApplication app = builder.Build();
 app.MapHub<ChatHub>("/chat");
