@@ -61,5 +61,5 @@ public static class NodeGroupsFusionCacheBuilderExtensions
 
     private static InvalidOperationException SecondBackplane(IFusionCacheBuilder builder) => new(
         $"The cache '{builder.CacheName}' has another backplane beside that of {Line}, but can have only one. "
-        + "Remove one of the two.");
+        + "Remove one of the two. If you call TryWithAutoSetup, call it first, because it replaces the backplane.");
 }
