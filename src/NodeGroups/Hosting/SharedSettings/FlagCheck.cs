@@ -50,7 +50,8 @@ internal sealed class FlagCheck(IServiceCollection registrations, IServiceProvid
             mistakes.Add($"'{text}' is neither true nor false.");
         }
 
-        if (plain?.GetSection("EnabledFor").GetChildren().Any(static use => string.IsNullOrEmpty(use["Name"])) == true)
+        // An empty name is no mistake: it switches off a filter that a file has at this index.
+        if (plain?.GetSection("EnabledFor").GetChildren().Any(static use => use["Name"] is null) == true)
         {
             mistakes.Add("""A filter has no name. Write "EnabledFor": [{ "Name": "..." }].""");
         }
