@@ -49,7 +49,7 @@ public sealed class DataFolderTests
             }
         });
 
-        Assert.That(runs.SelectMany(run => run.Transcript), Has.Some.Contains("write was interrupted"));
+        Assert.That(runs.SelectMany(run => run.Transcript), Has.Some.Contains("an unfinished line"));
         Assert.That(Folder, Does.Not.Exist);
     }
 
