@@ -81,6 +81,21 @@ internal sealed class BatchQueue(int batchBytes)
         return messages;
     }
 
+    /// <summary>Numbers the next batches for a new receiver. If that removes any, an empty batch with a number too high
+    /// takes their place, so that the receiver notices the gap even if no message follows.</summary>
+    /// <returns>The number of messages removed.</returns>
+    public int Restart()
+    {
+        int messages = Reset();
+        if (messages > 0)
+        {
+            FirstSequence = 1;
+            _batches.Enqueue(_open = new Batch(BufferPool.Shared.Rent(batchBytes)));
+        }
+
+        return messages;
+    }
+
     private sealed class Batch(byte[] buffer)
     {
         public byte[] Buffer => buffer;

@@ -97,12 +97,14 @@ internal sealed class ChannelOutbox(int batchBytes)
     }
 
     /// <summary>Addresses the queue to an end of the member. What was meant for an earlier end is dropped.</summary>
+    /// <remarks>The member may have reported its gap before the last of those messages were sent, so it must report
+    /// another.</remarks>
     /// <returns>The number of messages dropped.</returns>
     public int Address(ulong receiverToken)
     {
         lock (_lock)
         {
-            int dropped = _receiverToken == 0 ? 0 : _queue.Reset();
+            int dropped = _receiverToken == 0 ? 0 : _queue.Restart();
             Volatile.Write(ref _receiverToken, receiverToken);
             AdmitWaiting();
             return dropped;

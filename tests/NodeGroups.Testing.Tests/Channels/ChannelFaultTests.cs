@@ -42,6 +42,26 @@ internal sealed class ChannelFaultTests
         });
 
     [Test]
+    public Task Gap_should_follow_the_last_lost_message_when_only_the_receiver_has_given_up() =>
+        TestCluster.RunManyAsync([1, 2, 3, 4, 5, 6, 7, 8], static async cluster =>
+        {
+            Pair pair = await Pair.OpenAsync(cluster);
+            cluster.Latency = TimeSpan.FromMilliseconds(50);
+            cluster.Cut(pair.Sender, pair.Receiver);
+            await pair.SendAsync(1, 1, bytes: 100, pause: Seconds(1));
+
+            // The paused sender does not count the receiver's absence, and keeps its queue.
+            cluster.Pause(pair.Sender, Seconds(90));
+            await cluster.DelayAsync(Seconds(89));
+            cluster.Heal();
+            await cluster.UntilAsync(() => pair.Seen.Contains("gap"));
+            pair.TakeSeen();
+            await pair.SendAsync(2, 2, bytes: 100, pause: Seconds(5));
+
+            Assert.That(pair.TakeSeen(), Does.Contain("2").Or.Contain("gap"));
+        });
+
+    [Test]
     public Task Sender_should_wait_for_a_slow_member_and_lose_nothing() =>
         TestCluster.RunAsync(1, static async cluster =>
         {
