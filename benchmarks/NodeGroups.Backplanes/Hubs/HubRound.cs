@@ -17,6 +17,7 @@ internal sealed class HubRound(Farm farm, TimeSpan duration, int messages, Cance
 {
     private const int ColdMessages = 200;
     private const int ManySenders = 64;
+    private const int WarmUpTurns = 4;
 
     /// <summary>The most messages that are sent and have not reached all clients: about 2 MiB. A server closes a client
     /// that is 8 MiB behind.</summary>
@@ -29,8 +30,7 @@ internal sealed class HubRound(Farm farm, TimeSpan duration, int messages, Cance
     {
         MeasureDelay($"first {ColdMessages}", ColdMessages);
 
-        // This lets .NET optimize the code.
-        Flood(new Load(farm.Servers[0], _clients, ManySenders), 2 * duration);
+        WarmUp();
         MeasureRate($"{ManySenders} senders", ManySenders, duration);
         MeasureRate("one sender", 1, duration);
         MeasureDelay("warm", messages);
@@ -46,7 +46,27 @@ internal sealed class HubRound(Farm farm, TimeSpan duration, int messages, Cance
         return _figures;
     }
 
+    /// <summary>Lets .NET optimize the code of floods and of single messages. Its compiler runs in each process, and
+    /// competes with the load for the processors, so this takes several turns.</summary>
+    private void WarmUp()
+    {
+        for (int turn = 0; turn < WarmUpTurns; turn++)
+        {
+            Flood(new Load(farm.Servers[0], _clients, ManySenders), duration);
+            SendOneByOne(messages);
+            Waiting.For(duration / 2, cancellationToken);
+        }
+    }
+
     private void MeasureDelay(string name, int count)
+    {
+        List<double> delays = SendOneByOne(count);
+        _figures.Add(new Figure($"ms to a client, {name}, p50", delays.Median(), "N2"));
+        _figures.Add(new Figure($"ms to a client, {name}, p99", delays.Percentile(0.99), "N2"));
+    }
+
+    /// <returns>The milliseconds that each message took to each client of another server.</returns>
+    private List<double> SendOneByOne(int count)
     {
         Load load = new(farm.Servers[0], _clients);
         List<double> delays = [];
@@ -58,8 +78,7 @@ internal sealed class HubRound(Farm farm, TimeSpan duration, int messages, Cance
         }
 
         load.Stop();
-        _figures.Add(new Figure($"ms to a client, {name}, p50", delays.Median(), "N2"));
-        _figures.Add(new Figure($"ms to a client, {name}, p99", delays.Percentile(0.99), "N2"));
+        return delays;
     }
 
     private void MeasureRate(string name, int senders, TimeSpan time)
