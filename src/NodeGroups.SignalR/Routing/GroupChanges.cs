@@ -32,7 +32,7 @@ internal sealed class GroupChanges(
     }
 
     /// <summary>Changes the groups of a connection on whichever server has it. If none has, nothing happens.</summary>
-    /// <exception cref="TimeoutException">A server that is still a member has not answered.</exception>
+    /// <exception cref="TimeoutException">A server that may have the connection has not answered.</exception>
     public async Task ChangeAsync(GroupChange change, CancellationToken cancellationToken)
     {
         cancellationToken.ThrowIfCancellationRequested();
@@ -43,20 +43,15 @@ internal sealed class GroupChanges(
         }
 
         INodeChannel open = await channel.GetAsync(cancellationToken).ConfigureAwait(false);
-        IReadOnlyList<Member> members = open.Members;
 
-        // A failed server may only be cut off. It makes the change when it returns, before this one's later messages.
-        foreach (Member absent in open.Recipients.ExceptBy(members.Select(IdOf), IdOf))
-        {
-            channel.Post(absent, new Request(Id: 0, change));
-        }
-
+        // A failed server may only be cut off. It gets the change when it returns, unless its queue has overflowed.
         (Answer? found, List<Member> silent) =
-            await requests.SearchAsync(members, change, s_searchLimit, cancellationToken).ConfigureAwait(false);
-        if (found is null && silent.IntersectBy(open.Members.Select(IdOf), IdOf).FirstOrDefault() is { } server)
+            await requests.SearchAsync(open.Recipients, change, s_searchLimit, cancellationToken).ConfigureAwait(false);
+        if (found is null && silent.IntersectBy(open.Recipients.Select(IdOf), IdOf).FirstOrDefault() is { } server)
         {
             throw new TimeoutException(
-                $"The server {server} has not confirmed the change of a group. It may still make it.");
+                $"The server {server} may have the connection '{change.ConnectionId}', but has not confirmed the change "
+                + "of its groups. It may still make it.");
         }
     }
 

@@ -22,7 +22,7 @@ internal sealed class HubFaultTests
     }
 
     [Test]
-    public Task Removal_from_a_group_should_reach_a_server_that_was_cut_off() =>
+    public Task Removal_from_a_group_should_fail_during_a_cut_and_still_follow_it() =>
         TestCluster.RunAsync(1, static async cluster =>
         {
             TestHost home = await cluster.StartAsync("home", static host => host.Services.AddSignalR().AddNodeGroups());
@@ -39,7 +39,8 @@ internal sealed class HubFaultTests
             cluster.Cut(home, away);
             await cluster.DelayAsync(Seconds(20));
 
-            await manager.RemoveFromGroupAsync("client", "secret");
+            await Assert.ThatAsync(
+                () => manager.RemoveFromGroupAsync("client", "secret"), Throws.TypeOf<TimeoutException>());
             cluster.Heal();
             await cluster.DelayAsync(Seconds(10));
 
