@@ -1,5 +1,6 @@
 using Microsoft.AspNetCore.SignalR;
 using Microsoft.AspNetCore.SignalR.Protocol;
+using NodeGroups.Channels;
 
 namespace NodeGroups.SignalR;
 
@@ -72,7 +73,8 @@ internal sealed class ClientInvoker(
     private async Task<CompletionMessage> InvokeElsewhereAsync(
         ClientCall call, Type resultType, CancellationToken cancellationToken)
     {
-        IReadOnlyList<Member> servers = channel.Current!.Members;
+        INodeChannel open = channel.Current!;
+        IReadOnlyList<Member> servers = open.Members;
         try
         {
             (Answer? found, List<Member> silent) = await requests
@@ -83,6 +85,9 @@ internal sealed class ClientInvoker(
                 ({ } answer, _) => throw new HubException(answer.Error),
                 (null, [var server, ..]) => throw new HubException(
                     $"The server {server} was lost before connection '{call.ConnectionId}' had answered."),
+                _ when open.Recipients.FirstOrDefault(one => !servers.Any(asked => asked.Id == one.Id)) is { } absent =>
+                    throw new HubException(
+                        $"The server {absent} may have the connection '{call.ConnectionId}', but does not answer."),
                 _ => throw new IOException($"Connection '{call.ConnectionId}' does not exist."),
             };
         }

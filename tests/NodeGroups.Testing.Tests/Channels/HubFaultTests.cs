@@ -41,6 +41,9 @@ internal sealed class HubFaultTests
 
             await Assert.ThatAsync(
                 () => manager.RemoveFromGroupAsync("client", "secret"), Throws.TypeOf<TimeoutException>());
+            await Assert.ThatAsync(
+                () => manager.InvokeConnectionAsync<int>("client", "ask", [], CancellationToken.None),
+                Throws.TypeOf<HubException>().With.Message.Contains("home"));
             cluster.Heal();
             await cluster.DelayAsync(Seconds(10));
 
