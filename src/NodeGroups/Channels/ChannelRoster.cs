@@ -10,7 +10,7 @@ internal sealed record LinkSnapshot(
 
 /// <summary>Decides to which nodes a channel has links, and which of them are its members. Thread-safe.</summary>
 /// <remarks>A link starts when a node comes into view or greets this one. It ends when the node has no channel, has
-/// left, or has been out of view for a minute.</remarks>
+/// left, has been replaced at its address, or has been out of view for a minute.</remarks>
 /// <param name="context">The node.</param>
 /// <param name="report">The channel's receiver and log.</param>
 /// <param name="nextToken">Returns the token for a new link.</param>
@@ -207,7 +207,8 @@ internal sealed class ChannelRoster(NodeContext context, ChannelReport report, F
             TimeSpan absence = entry.AbsentSince is { } since ? time.GetElapsedTime(since) : TimeSpan.Zero;
             bool isPresent = seen is not null || (!entry.WasInView && absence < ChannelLimits.Arrival);
             entry.Link.HasFailed = !isPresent;
-            if (entry.HasClosed || absence >= ChannelLimits.Absence || (_isClosing && !isPresent))
+            if (entry.HasClosed || absence >= ChannelLimits.Absence
+                || (!isPresent && (_isClosing || IsReplaced(entry.Link.Member))))
             {
                 ended.Add(entry);
             }
@@ -234,6 +235,8 @@ internal sealed class ChannelRoster(NodeContext context, ChannelReport report, F
             _absenceTimer = null;
         }
     }
+
+    private bool IsReplaced(Member absent) => _view?.Members.Any(member => member.Address == absent.Address) == true;
 
     private void ReviewAbsent(object? state)
     {

@@ -62,6 +62,20 @@ internal sealed class ChannelFaultTests
         });
 
     [Test]
+    public Task Queue_of_a_crashed_member_should_end_when_another_node_has_its_address() =>
+        TestCluster.RunAsync(1, static async cluster =>
+        {
+            Pair pair = await Pair.OpenAsync(cluster);
+            cluster.Crash(pair.Receiver);
+            await cluster.DelayAsync(Seconds(20));
+            Assert.That(pair.Channel.Recipients, Has.Count.EqualTo(1));
+
+            await cluster.RestartAsync(pair.Receiver);
+
+            await cluster.UntilAsync(() => pair.Channel.Recipients.Count == 0, Seconds(5));
+        });
+
+    [Test]
     public Task Sender_should_wait_for_a_slow_member_and_lose_nothing() =>
         TestCluster.RunAsync(1, static async cluster =>
         {
