@@ -24,6 +24,7 @@ internal sealed partial class HubReport(string hub, INode node, ILogger logger, 
 
     private int _hasLoggedUnreadable;
     private int _hasLoggedProtocol;
+    private int _hasLoggedWaiting;
 
     public void OnSent(int copies, int skipped)
     {
@@ -48,6 +49,14 @@ internal sealed partial class HubReport(string hub, INode node, ILogger logger, 
         if (Interlocked.Exchange(ref _hasLoggedProtocol, 1) == 0)
         {
             LogProtocolMissing(logger, hub, protocol);
+        }
+    }
+
+    public void OnWaitingForStart()
+    {
+        if (Interlocked.Exchange(ref _hasLoggedWaiting, 1) == 0)
+        {
+            LogWaitingForStart(logger, hub);
         }
     }
 
@@ -80,6 +89,10 @@ internal sealed partial class HubReport(string hub, INode node, ILogger logger, 
 
     [LoggerMessage(1823, LogLevel.Debug, "Writing to the connection {ConnectionId} of hub {Hub} failed.")]
     private static partial void LogWriteFailed(ILogger logger, string connectionId, string hub, Exception exception);
+
+    [LoggerMessage(1824, LogLevel.Warning,
+        "A send of hub {Hub} waits for the node's start. If you await it before the host starts, it never returns.")]
+    private static partial void LogWaitingForStart(ILogger logger, string hub);
 
     private void Count(Counter<long>? counter, int count)
     {

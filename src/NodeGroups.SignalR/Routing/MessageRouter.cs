@@ -15,6 +15,8 @@ internal sealed class MessageRouter(
     HubReport report,
     TimeProvider time)
 {
+    private static readonly TimeSpan s_startPatience = TimeSpan.FromSeconds(5);
+
     /// <summary>Sends a message. Its place in the order is fixed when this returns.</summary>
     /// <returns>A task that completes when it is queued for all servers, and written to the local connections
     /// that it names.</returns>
@@ -46,9 +48,20 @@ internal sealed class MessageRouter(
     private Delivery WithoutLocalConnections(Delivery delivery) =>
         delivery with { Keys = Array.FindAll(delivery.Keys, key => connections.Find(key).Length == 0) };
 
-    private Task SendLaterAsync(
-        Delivery local, RouteKey[] remoteKeys, byte[] note, CancellationToken cancellationToken) =>
-        channel.UseAsync(open => SendAsync(open, local, remoteKeys, note, cancellationToken), cancellationToken);
+    private async Task SendLaterAsync(
+        Delivery local, RouteKey[] remoteKeys, byte[] note, CancellationToken cancellationToken)
+    {
+        Task sending =
+            channel.UseAsync(open => SendAsync(open, local, remoteKeys, note, cancellationToken), cancellationToken);
+        await sending.WaitAsync(s_startPatience, time, CancellationToken.None)
+            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        if (!sending.IsCompleted && channel.Current is null)
+        {
+            report.OnWaitingForStart();
+        }
+
+        await sending.ConfigureAwait(false);
+    }
 
     private Task SendAsync(
         INodeChannel open, Delivery local, RouteKey[] remoteKeys, byte[] note, CancellationToken cancellationToken)
