@@ -2,6 +2,8 @@ using Microsoft.AspNetCore.SignalR;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Diagnostics.Metrics.Testing;
 using Microsoft.Extensions.Hosting;
+using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Time.Testing;
 using NodeGroups.Channels;
 
 namespace NodeGroups.SignalR.Tests;
@@ -51,6 +53,24 @@ internal sealed class BadInputTests
 
         await sending;
         Assert.That(await client.ReadToEndAsync(), Is.EqualTo(texts));
+    }
+
+    [Test]
+    public async Task Send_that_waits_long_for_the_start_should_cause_a_warning()
+    {
+        FakeTimeProvider time = new();
+        TaskCompletionSource<string> warning = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        ServiceCollection services = [];
+        services.AddSingleton<TimeProvider>(time).AddNodeGroups(static _ => { }).AddSignalR().AddNodeGroups();
+        services.AddLogging(logging => logging.SetMinimumLevel(LogLevel.Warning)
+            .AddFakeLogging(options => options.OutputSink = line => warning.TrySetResult(line)));
+        await using ServiceProvider worker = services.BuildServiceProvider();
+
+        Task sending = worker.GetRequiredService<IHubContext<ChatHub>>().Clients.All.SendAsync("Say", "early");
+        time.Advance(TimeSpan.FromSeconds(5));
+
+        Assert.That(await warning.Task, Does.Contain("waits for the node's start"));
+        Assert.That(sending.IsCompleted, Is.False);
     }
 
     [Test]

@@ -131,7 +131,7 @@ internal sealed class FailureTests
         dying.Abort();
 
         await Assert.ThatAsync(() => result, Throws.TypeOf<HubException>().With.Message.Contains("s0"));
-        await farm[1].Groups.AddToGroupAsync("asked", "red");
+        await Assert.ThatAsync(() => farm[1].Groups.AddToGroupAsync("asked", "red"), Throws.TypeOf<TimeoutException>());
         HubPresence presence = await farm[1].Presence.GetAllAsync();
         Assert.That(presence.Unanswered.Select(static server => server.Name), Is.EqualTo(["s0"]));
     }
