@@ -6,6 +6,12 @@ public sealed class Coverage
     /// <summary>Gets the frames sent.</summary>
     public long Sent { get; internal set; }
 
+    /// <summary>Gets the bytes of the frames sent.</summary>
+    public long BytesSent { get; internal set; }
+
+    /// <summary>Gets the connections that were opened.</summary>
+    public long ConnectionsOpened { get; internal set; }
+
     /// <summary>Gets the frames that nodes received.</summary>
     public long Received { get; internal set; }
 
@@ -69,6 +75,8 @@ public sealed class Coverage
     {
         ArgumentNullException.ThrowIfNull(other);
         Sent += other.Sent;
+        BytesSent += other.BytesSent;
+        ConnectionsOpened += other.ConnectionsOpened;
         Received += other.Received;
         Lost += other.Lost;
         Cut += other.Cut;

@@ -26,6 +26,7 @@ internal sealed class FrameCodec(Simulation simulation)
         bool same = _again.WrittenSpan.SequenceEqual(frame);
         simulation.Observe(new MessageSent(
             simulation.Now, sender.Peer, to, message, frame.Length, new CodecOutcome(error, meant, decoded, same)));
+        simulation.Coverage.BytesSent += frame.Length;
         ulong hash = HashOf(frame);
         simulation.Record(TranscriptKind.Sent, sender.Node.Index, target?.Index ?? -1, hash, message);
         return new Flight(sender, to, target, decoded ?? message, hash);

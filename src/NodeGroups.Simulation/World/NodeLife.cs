@@ -23,8 +23,6 @@ internal sealed class NodeLife(Simulation simulation, SimulatedNode node, NodeMa
 
     private readonly Inbox _inbox = new();
     private readonly Dictionary<long, SimulatedCall> _calls = [];
-    private readonly HashSet<NodeId> _connected = [];
-    private readonly List<long> _contacts = [];
     private readonly ProgressGuard _progress = new();
     private readonly WatchedViews _views = new(simulation, machine);
     private GroupName? _leaving;
@@ -47,6 +45,8 @@ internal sealed class NodeLife(Simulation simulation, SimulatedNode node, NodeMa
     public bool HasJoined { get; private set; }
 
     public int WaitingFrames => _inbox.Count;
+
+    public ConnectionTable Connections => field ??= new ConnectionTable(this);
 
     public void Start() => Input(now => machine.Start(now, this));
 
@@ -153,32 +153,6 @@ internal sealed class NodeLife(Simulation simulation, SimulatedNode node, NodeMa
             machine.Receive(from, message, now, this);
         }
     });
-
-    /// <summary>Returns whether this is the first frame between the two processes.</summary>
-    public bool Connect(NodeId other) => _connected.Add(other);
-
-    /// <summary>Records that a frame was exchanged with a node.</summary>
-    public void Touch(int nodeIndex)
-    {
-        while (_contacts.Count <= nodeIndex)
-        {
-            _contacts.Add(-1);
-        }
-
-        _contacts[nodeIndex] = simulation.Now.Ticks;
-    }
-
-    /// <summary>Returns the nodes with which frames were exchanged since a time, by number.</summary>
-    public IEnumerable<int> ContactsSince(long ticks)
-    {
-        for (int i = 0; i < _contacts.Count; i++)
-        {
-            if (_contacts[i] >= 0 && _contacts[i] >= ticks)
-            {
-                yield return i;
-            }
-        }
-    }
 
     void IEffects.Send(in Peer to, ProtocolMessage message)
     {

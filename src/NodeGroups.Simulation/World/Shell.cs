@@ -6,8 +6,6 @@ namespace NodeGroups.Simulation;
 /// <summary>Carries frames, signals and notices between the simulated processes.</summary>
 internal static class Shell
 {
-    private static readonly TimeSpan ContactMemory = TimeSpan.FromSeconds(10);
-
     /// <summary>Delivers a frame, or tells its sender that the receiver has been replaced or does not run.</summary>
     public static void Deliver(this Simulation simulation, in SimulationEvent happening)
     {
@@ -32,12 +30,7 @@ internal static class Shell
         }
 
         simulation.Coverage.Received++;
-        receiver.Touch(sender);
-        if (flight.Sender.Connect(receiver.Id))
-        {
-            simulation.Signal(flight.Sender, receiver.Peer, flight.Target, PeerSignal.Connected);
-        }
-
+        simulation.Connect(flight.Sender, receiver);
         simulation.Record(TranscriptKind.Received, target, sender, flight.Hash, flight.Message);
         simulation.Observe(
             new MessageHandled(simulation.Now, receiver.Id, flight.To.Id, flight.Sender.Peer, flight.Message));
@@ -56,7 +49,7 @@ internal static class Shell
         life.Handle(happening);
     }
 
-    /// <summary>Ends a process, and signals this to all that exchanged frames with it in the last seconds.</summary>
+    /// <summary>Ends a process, and signals this on each of its connections.</summary>
     public static void EndLife(this Simulation simulation, NodeLife life, PeerSignal signal)
     {
         if (!life.IsRunning)
@@ -71,13 +64,21 @@ internal static class Shell
         TranscriptKind kind = crashed ? TranscriptKind.Crashed : TranscriptKind.Left;
         simulation.Record(kind, life.Node.Index, -1, life.Id.High, life.Id.ToShortString());
         simulation.Observe(new LifeEnded(simulation.Now, life.Id));
-        long since = simulation.Now.Ticks - ContactMemory.Ticks;
-        foreach (int contact in life.ContactsSince(since))
+        foreach (NodeLife other in life.Connections.Peers)
         {
-            if (simulation.Nodes[contact].Life is { IsRunning: true } other)
-            {
-                simulation.Signal(other, life.Peer, life.Node, signal);
-            }
+            life.Connections.Close(other);
+            simulation.Signal(other, life.Peer, life.Node, signal);
+        }
+    }
+
+    /// <summary>Closes the connections that a process has not used for long. That loses no frame.</summary>
+    public static void CloseUnused(this Simulation simulation, NodeLife life)
+    {
+        foreach (NodeLife other in life.Connections.FindUnused(simulation.Now))
+        {
+            life.Connections.Close(other);
+            simulation.SignalAtOnce(life, other, PeerSignal.Finished);
+            simulation.SignalAtOnce(other, life, PeerSignal.Finished);
         }
     }
 
@@ -110,6 +111,26 @@ internal static class Shell
         coverage.Deaths += notice.Kind == ProtocolNoticeKind.MemberDied ? 1 : 0;
         coverage.Refutations += notice.Kind == ProtocolNoticeKind.SelfRefuted ? 1 : 0;
         simulation.Record(TranscriptKind.Notice, life.Node.Index, -1, (ulong)notice.Kind, notice);
+    }
+
+    /// <summary>Opens or uses the connection on which a frame has arrived.</summary>
+    private static void Connect(this Simulation simulation, NodeLife sender, NodeLife receiver)
+    {
+        if (sender.IsRunning && sender != receiver && sender.Connections.Use(receiver, simulation.Now))
+        {
+            simulation.Coverage.ConnectionsOpened++;
+            simulation.SignalAtOnce(sender, receiver, PeerSignal.Connected);
+            simulation.SignalAtOnce(receiver, sender, PeerSignal.Connected);
+        }
+    }
+
+    private static void SignalAtOnce(this Simulation simulation, NodeLife life, NodeLife about, PeerSignal signal)
+    {
+        if (simulation.Options.EvidenceSignals)
+        {
+            simulation.Queue.Push(
+                simulation.Now.Ticks, EventKind.Signal, life, new ReportPeerSignal(about.Peer, signal));
+        }
     }
 
     private static void Signal(

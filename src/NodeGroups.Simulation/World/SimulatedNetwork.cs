@@ -151,11 +151,6 @@ public sealed class SimulatedNetwork
         Coverage coverage = _simulation.Coverage;
         coverage.Sent++;
         Link? link = flight.Target is null ? null : LinkOf(sender.Node, flight.Target);
-        if (flight.Target is not null)
-        {
-            sender.Touch(flight.Target.Index);
-        }
-
         if (link is { IsCut: true } || (flight.Target is { } target && IsIgnored?.Invoke(target, message) == true))
         {
             coverage.Cut++;

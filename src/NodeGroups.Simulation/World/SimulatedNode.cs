@@ -71,6 +71,10 @@ public sealed class SimulatedNode
     /// <summary>Gets the number of frames that wait because of <see cref="TimePerFrame"/>.</summary>
     public int WaitingFrames => _life is { IsRunning: true } life ? life.WaitingFrames : 0;
 
+    /// <summary>Gets the number of open connections. As with TCP, the first frame between two nodes opens one, and it
+    /// closes when it is idle.</summary>
+    public int Connections => _life?.Connections.Count ?? 0;
+
     /// <summary>Gets the counters of the current or last process.</summary>
     public NodeCounters Counters => Life!.Machine.Counters;
 

@@ -71,6 +71,8 @@ public sealed class Simulation : IDisposable
 
     internal EventQueue Queue { get; } = new();
 
+    private MonotonicTime NextEvent => MonotonicTime.Zero + new TimeSpan(Queue.NextTicks);
+
     /// <summary>Adds a node and starts it.</summary>
     /// <param name="name">Its name; see <see cref="NameRules"/>.</param>
     /// <param name="configure">Changes the node's settings before each start; null for no change. Id, name, address and
@@ -231,17 +233,16 @@ public sealed class Simulation : IDisposable
 
     private bool Step(MonotonicTime end)
     {
-        MonotonicTime next = MonotonicTime.Zero + new TimeSpan(Queue.NextTicks);
-        MonotonicTime until = MonotonicTime.Min(next, end);
-        while (_nextCheck <= until)
+        while (_nextCheck <= MonotonicTime.Min(NextEvent, end))
         {
             Now = _nextCheck;
             _nextCheck += CheckInterval;
+            CloseUnusedConnections();
             Check();
         }
 
-        Now = until;
-        if (next > end)
+        Now = MonotonicTime.Min(NextEvent, end);
+        if (NextEvent > end)
         {
             return false;
         }
@@ -262,6 +263,17 @@ public sealed class Simulation : IDisposable
         }
 
         return true;
+    }
+
+    private void CloseUnusedConnections()
+    {
+        foreach (SimulatedNode node in _nodes)
+        {
+            if (node.Life is { IsRunning: true, IsPaused: false } life)
+            {
+                this.CloseUnused(life);
+            }
+        }
     }
 
     private void Check()

@@ -1,0 +1,58 @@
+using NodeGroups.Protocol;
+
+namespace NodeGroups.Simulation;
+
+/// <summary>The open connections of one process. The first frame that arrives opens one, and it closes when it is idle,
+/// by the rules of the TCP transport. Both ends always agree.</summary>
+internal sealed class ConnectionTable(NodeLife owner)
+{
+    /// <summary>The default of the transport's <c>IdleTimeout</c>.</summary>
+    private static readonly TimeSpan s_idleTimeout = TimeSpan.FromMinutes(5);
+
+    private readonly Dictionary<NodeLife, Connection> _open = [];
+    private MonotonicTime _nextIdleCheck;
+
+    public int Count => _open.Count;
+
+    /// <summary>Gets the other ends, in the order of their nodes.</summary>
+    public NodeLife[] Peers => [.. _open.Keys.OrderBy(static peer => peer.Node.Index)];
+
+    /// <summary>Records a frame from or to another process.</summary>
+    /// <returns>Whether it has opened a connection.</returns>
+    public bool Use(NodeLife other, MonotonicTime now)
+    {
+        bool isNew = !_open.TryGetValue(other, out Connection? connection);
+        if (connection is null)
+        {
+            _open[other] = other.Connections._open[owner] = connection = new Connection();
+        }
+
+        connection.LastUse = now;
+        return isNew;
+    }
+
+    public void Close(NodeLife other)
+    {
+        _open.Remove(other);
+        other.Connections._open.Remove(owner);
+    }
+
+    /// <summary>Returns the other ends of the connections that this process closes now.</summary>
+    public NodeLife[] FindUnused(MonotonicTime now)
+    {
+        if (Count <= SpareConnections.Kept && now < _nextIdleCheck)
+        {
+            return [];
+        }
+
+        _nextIdleCheck = now + (s_idleTimeout / 10);
+        (NodeLife Peer, TimeSpan Idle)[] open = [.. Peers.Select(peer => (peer, now - _open[peer].LastUse))];
+        IEnumerable<NodeLife> idle = open.Where(static one => one.Idle > s_idleTimeout).Select(static one => one.Peer);
+        return [.. idle.Union(SpareConnections.Choose(open))];
+    }
+
+    private sealed class Connection
+    {
+        public MonotonicTime LastUse { get; set; }
+    }
+}
