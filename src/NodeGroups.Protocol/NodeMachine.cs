@@ -56,6 +56,9 @@ public sealed class NodeMachine
     /// <summary>Gets a value indicating whether messages wait for <see cref="Flush"/>.</summary>
     public bool HasUnsent => !_gossip.Outbox.IsEmpty;
 
+    /// <summary>Gets a value indicating whether many nodes join at once. Any thread may read it.</summary>
+    internal bool IsInCrowd => _membership.Connected.AvoidsDials;
+
     /// <summary>Gets the number of entries of each table that could grow with time.</summary>
     internal IReadOnlyDictionary<string, int> TableSizes
     {
@@ -307,6 +310,9 @@ public sealed class NodeMachine
                 break;
             case LostMembers lost:
                 _membership.Receive(lost);
+                break;
+            case TableHash hash:
+                _membership.Receive(from, hash);
                 break;
             case GossipEnvelope gossip:
                 _gossip.Receive(from, gossip, now);

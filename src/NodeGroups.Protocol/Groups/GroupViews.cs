@@ -4,7 +4,8 @@ using NodeGroups.Protocol.Membership;
 namespace NodeGroups.Protocol;
 
 /// <summary>Changes this node's groups on command, and their views as members come and go.</summary>
-/// <remarks>Views of many members are built at most once in 5 ms, so that a storm of joins costs few of them.</remarks>
+/// <remarks>Views of many members are built at most once in 5 ms, and in 50 µs for each member, so that a storm of
+/// joins or tags costs few of them.</remarks>
 internal sealed class GroupViews(
     MachineSettings settings,
     MembershipEngine membership,
@@ -14,6 +15,7 @@ internal sealed class GroupViews(
 {
     private const int PromptLimit = 32;
     private static readonly TimeSpan s_interval = TimeSpan.FromMilliseconds(5);
+    private static readonly TimeSpan s_intervalPerMember = TimeSpan.FromMicroseconds(50);
     private readonly GroupTable _groups = new(settings.Id, settings.AllOptions);
     private long _seenChanges = -1;
     private MonotonicTime _next;
@@ -82,7 +84,7 @@ internal sealed class GroupViews(
             return;
         }
 
-        _next = now + s_interval;
+        _next = now + TimeSpan.Max(s_interval, s_intervalPerMember * membership.Table.PresentCount);
         _seenChanges = membership.Table.Changes;
         _hasChanged = false;
         foreach (GroupViewChange change in _groups.Rebuild(membership.Table))

@@ -3,14 +3,15 @@ namespace NodeGroups.Protocol.Membership;
 /// <summary>The peers with an open connection, as the transport reports them. A message to them needs no
 /// dial.</summary>
 /// <remarks>Remembers present members whose connection has closed, too.</remarks>
-internal sealed class ConnectedPeers
+/// <param name="crowd">Knows whether many nodes join at once; null if they never do.</param>
+internal sealed class ConnectedPeers(Crowd? crowd = null)
 {
     /// <summary>The maximum number of peers stored.</summary>
     public const int Limit = ProtocolLimits.Members;
 
     private const int Unconnected = -1;
 
-    /// <summary>With fewer connections than this, peers are drawn from all members, too.</summary>
+    /// <summary>With fewer connections than this, peers are drawn from all neighbours, too.</summary>
     public const int Enough = 8;
 
     /// <summary>The number of draws for which a connection that neither opens nor fails prevents further
@@ -30,6 +31,12 @@ internal sealed class ConnectedPeers
 
     /// <summary>The connected peers, in no order.</summary>
     public IReadOnlyList<NodeId> Ids => _ids;
+
+    /// <summary>Whether to open no connection that can be avoided, because many nodes join at once.</summary>
+    public bool AvoidsDials => crowd is { IsActive: true };
+
+    /// <summary>The peers that draws prefer in a large cluster.</summary>
+    public NearPeers Near { get; } = new();
 
     /// <summary>Returns whether a connection is open.</summary>
     public bool IsConnected(NodeId id) => _places.GetValueOrDefault(id, Unconnected) != Unconnected;
@@ -62,9 +69,10 @@ internal sealed class ConnectedPeers
         EndOpening(id);
         Disconnect(id);
         _places.Remove(id);
+        Near.Remove(id);
     }
 
-    /// <summary>Draws distinct members: connected ones if there are enough of these, otherwise any.</summary>
+    /// <summary>Draws distinct members: near or connected ones if there are enough, otherwise neighbours.</summary>
     /// <param name="count">The number of members.</param>
     /// <param name="table">All members.</param>
     /// <param name="self">This node, which is not drawn.</param>
@@ -73,7 +81,11 @@ internal sealed class ConnectedPeers
     public List<Member> Draw(int count, MemberTable table, NodeId self, NodeId except, DeterministicRandom random)
     {
         List<Member> drawn = [];
-        if (_ids.Count >= Enough)
+        if (Near.AreEnough)
+        {
+            drawn = Near.Draw(count, table, except, random);
+        }
+        else if (_ids.Count >= Enough)
         {
             AddConnected(drawn, count, table, self, except, random);
         }
@@ -81,15 +93,15 @@ internal sealed class ConnectedPeers
         return drawn.Count > 0 ? drawn : table.Draw(count, self, except, random);
     }
 
-    /// <summary>Draws the receivers of a message with member changes: connected members, and one of all members while
-    /// few are connected.</summary>
+    /// <summary>Draws the receivers of a message with member changes: connected members, and any neighbour while few
+    /// are connected.</summary>
     /// <remarks>
     /// A few random connections for each node make a graph on which changes spread as fast as with free choice. They
     /// open one after the other: when many nodes start together, connections are slow, above all encrypted ones, and
     /// each further message would open more.
     /// </remarks>
     /// <param name="count">The largest number of members.</param>
-    /// <param name="isFree">Whether to draw one of all members in any case, which keeps the graph connected.</param>
+    /// <param name="isFree">Whether to draw any neighbour in any case, which keeps the graph connected.</param>
     /// <param name="table">All members.</param>
     /// <param name="self">This node, which is not drawn.</param>
     /// <param name="random">The generator.</param>
@@ -101,7 +113,7 @@ internal sealed class ConnectedPeers
         {
             _openingDraws--;
         }
-        else if (isFree || _ids.Count < Enough)
+        else if (!AvoidsDials && (isFree || _ids.Count < Enough))
         {
             drawn = table.Draw(1, self, self, random);
             _opening = drawn.Count > 0 ? drawn[0].Id : NodeId.None;
@@ -114,9 +126,10 @@ internal sealed class ConnectedPeers
         return drawn.Count > 0 ? drawn : table.Draw(count, self, self, random);
     }
 
-    /// <summary>Draws a connected peer; none if there is none.</summary>
-    public NodeId Draw(DeterministicRandom random) =>
-        _ids.Count == 0 ? NodeId.None : _ids[random.NextInt32(_ids.Count)];
+    /// <summary>Draws a near peer if there are enough, or else a connected one; none if there is none.</summary>
+    public NodeId Draw(DeterministicRandom random) => Near.AreEnough ? Near.Draw(random)
+        : _ids.Count == 0 ? NodeId.None
+        : _ids[random.NextInt32(_ids.Count)];
 
     /// <summary>Adds distinct connected members until there are enough, or the draws find no more.</summary>
     private void AddConnected(

@@ -46,6 +46,9 @@ internal sealed class Joiner
     /// <summary>When this node starts a cluster alone, unless it has joined by then.</summary>
     public MonotonicTime LoneStart => HasJoined ? MonotonicTime.Never : _seeds.LoneStart;
 
+    /// <summary>The seed nodes.</summary>
+    public SeedNodes Seeds => _seeds;
+
     /// <summary>The number of addresses of lost members.</summary>
     public int LostCount => _lost.Count;
 

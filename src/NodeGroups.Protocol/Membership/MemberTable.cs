@@ -1,4 +1,5 @@
 using System.Runtime.InteropServices;
+using NodeGroups.Gossip;
 
 namespace NodeGroups.Protocol.Membership;
 
@@ -9,6 +10,8 @@ internal sealed class MemberTable(int limit)
     /// were restarted, or are invented.</summary>
     public const int MembersPerAddress = 16;
 
+    private static readonly TimeSpan s_recent = TimeSpan.FromMinutes(1);
+
     private static readonly Comparer<Member> ById =
         Comparer<Member>.Create(static (left, right) => left.Id.CompareTo(right.Id));
 
@@ -18,12 +21,22 @@ internal sealed class MemberTable(int limit)
     private readonly LinkedList<MemberEntry> _gone = new();
     private readonly LinkedList<MemberEntry> _unmet = new();
     private Member[]? _present;
+    private NodeId[]? _neighbours;
 
     /// <summary>The number of records, tombstones included.</summary>
     public int Count => _entries.Count;
 
     /// <summary>The number of present members, this node included.</summary>
     public int PresentCount => _sorted.Count;
+
+    /// <summary>Whether there are so many present members that this node talks only to its neighbours.</summary>
+    public bool IsLarge => PresentCount > Neighbours.AllUpTo;
+
+    /// <summary>Whether <see cref="IsLarge"/> was ever true. A cut can leave two small parts.</summary>
+    public bool HasBeenLarge { get; private set; }
+
+    /// <summary>A hash of the id, incarnation and status of all present members.</summary>
+    public ulong Hash { get; private set; }
 
     /// <summary>The number of changes so far.</summary>
     public long Changes { get; private set; }
@@ -33,6 +46,12 @@ internal sealed class MemberTable(int limit)
 
     /// <summary>Finds a record.</summary>
     public Member? Find(NodeId id) => _entries.GetValueOrDefault(id)?.Member;
+
+    /// <summary>Gets the members that this node probes: its <see cref="Neighbours"/>, or all others in a small
+    /// cluster. Immutable.</summary>
+    public NodeId[] NeighboursOf(NodeId self) => _neighbours ??= IsLarge
+        ? Neighbours.Find(self, _sorted)
+        : Array.ConvertAll(Array.FindAll(Present, member => member.Id != self), static member => member.Id);
 
     /// <summary>Finds the present member with an address; the latest if there are several.</summary>
     public Member? FindPresent(NodeAddress address) =>
@@ -53,6 +72,21 @@ internal sealed class MemberTable(int limit)
         return others;
     }
 
+    /// <summary>Gets the members of a large cluster that have left within a minute; none in a small one.</summary>
+    /// <remarks>A node that learns of a successor at the same address first would report them as failed. In a small
+    /// cluster that cannot happen, because a member that leaves tells all others itself.</remarks>
+    public IEnumerable<MemberEntry> FindRecentlyLeft(MonotonicTime now)
+    {
+        LinkedListNode<MemberEntry>? place = IsLarge ? _gone.Last : null;
+        for (; place is not null && now - place.Value.Since < s_recent; place = place.Previous)
+        {
+            if (place.Value.Member.Status == MemberStatus.Left)
+            {
+                yield return place.Value;
+            }
+        }
+    }
+
     /// <summary>Sets a record.</summary>
     /// <remarks>In a full table, a new member replaces the one that has been gone longest. If there is none, a member
     /// that was met replaces one known by hearsay.</remarks>
@@ -66,6 +100,7 @@ internal sealed class MemberTable(int limit)
         {
             // Tags are no part of the records that members exchange.
             member = member.With(entry.Member.Tags);
+            entry.DeadAt = entry.Member.Status == MemberStatus.Dead ? now : entry.DeadAt;
             Replace(entry.Member, member);
             entry.Member = member;
             entry.Since = now;
@@ -82,6 +117,7 @@ internal sealed class MemberTable(int limit)
         }
 
         entry.IsMet |= isMet;
+        entry.WasPresent |= member.IsPresent;
         Rank(entry);
         _present = null;
         Changes++;
@@ -110,6 +146,14 @@ internal sealed class MemberTable(int limit)
             Rank(entry);
         }
     }
+
+    /// <summary>Records that another node has reported a member dead.</summary>
+    public void NoteDeath(NodeId id, MonotonicTime now) => _entries.GetValueOrDefault(id)?.DeadAt = now;
+
+    /// <summary>Returns whether a member is dead, or was listed or reported so a short time ago.</summary>
+    public bool WasDeadWithin(NodeId id, TimeSpan span, MonotonicTime now) =>
+        _entries.TryGetValue(id, out MemberEntry? entry)
+        && (entry.Member.Status == MemberStatus.Dead || (!entry.DeadAt.IsNever && now - entry.DeadAt <= span));
 
     /// <summary>Allows one correction in each time span.</summary>
     /// <returns>Whether a node may be corrected now.</returns>
@@ -146,9 +190,17 @@ internal sealed class MemberTable(int limit)
         }
     }
 
-    /// <summary>Draws distinct present members other than two: a uniform sample (Floyd) in random order.</summary>
+    /// <summary>Draws distinct members of <see cref="NeighboursOf"/>, except one, in random order.</summary>
     public List<Member> Draw(int count, NodeId self, NodeId except, DeterministicRandom random)
     {
+        if (IsLarge)
+        {
+            NodeId[] neighbours = Array.FindAll(NeighboursOf(self), id => id != except);
+            random.Shuffle(neighbours.AsSpan());
+            return [.. neighbours.Take(count).Select(id => Find(id)!)];
+        }
+
+        // A uniform sample, by Floyd's algorithm.
         int size = Math.Min(_sorted.Count, count + 2);
         List<int> places = new(size);
         for (int i = _sorted.Count - size; i < _sorted.Count; i++)
@@ -166,11 +218,17 @@ internal sealed class MemberTable(int limit)
         ];
     }
 
+    /// <summary>Gets a member's part of <see cref="Hash"/>. Nodes compare that, so it must never change.</summary>
+    private static ulong HashOf(Member member) => DeterministicRandom.Mix(member.Id.High
+        ^ DeterministicRandom.Mix(member.Id.Low ^ DeterministicRandom.Mix(
+            (2 * (ulong)member.Incarnation) + (member.Status == MemberStatus.Suspect ? 1UL : 0))));
+
     private void Replace(Member before, Member after)
     {
         if (before.IsPresent && after.IsPresent && before.Address == after.Address)
         {
             _sorted[_sorted.BinarySearch(after, ById)] = after;
+            Hash += HashOf(after) - HashOf(before);
             return;
         }
 
@@ -187,6 +245,9 @@ internal sealed class MemberTable(int limit)
 
         _sorted.Insert(~_sorted.BinarySearch(member, ById), member);
         _byAddress.Add(member.Address, member.Id);
+        Hash += HashOf(member);
+        HasBeenLarge |= IsLarge;
+        _neighbours = null;
     }
 
     private void Delist(Member member)
@@ -198,6 +259,8 @@ internal sealed class MemberTable(int limit)
 
         _sorted.RemoveAt(_sorted.BinarySearch(member, ById));
         _byAddress.Remove(member.Address, member.Id);
+        Hash -= HashOf(member);
+        _neighbours = null;
     }
 
     /// <summary>Keeps the replaceable entries in order: members that are gone, and members known by hearsay.</summary>

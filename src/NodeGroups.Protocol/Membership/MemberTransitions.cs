@@ -14,6 +14,9 @@ internal sealed class MemberTransitions(MembershipState state, UpdateSpread upda
     private readonly Queue<(Member Member, bool IsReplaced)> _lost = [];
     private bool _isRecovering;
 
+    /// <summary>Knows whose reports of deaths to doubt.</summary>
+    public StaleDeaths StaleDeaths { get; } = new(state);
+
     /// <inheritdoc/>
     public MonotonicTime Now => state.Now;
 
@@ -44,9 +47,21 @@ internal sealed class MemberTransitions(MembershipState state, UpdateSpread upda
             return;
         }
 
-        if (spread)
+        bool isArrival = member.Status == MemberStatus.Alive && before is null or { Status: MemberStatus.Alive };
+        if (isArrival)
+        {
+            state.Crowd.OnArrival(state.Table.PresentCount, Now);
+        }
+
+        if (spread && !(isArrival && state.Crowd.IsActive && !isMet))
         {
             updates.Add(member);
+
+            // The newest change is sent first, so the departure of a predecessor goes before the join.
+            if (before is null && member.IsPresent && FindPredecessor(member.Address) is { } former)
+            {
+                updates.Add(former);
+            }
         }
 
         if (member.Status != MemberStatus.Suspect || before?.Incarnation != member.Incarnation)
@@ -73,12 +88,11 @@ internal sealed class MemberTransitions(MembershipState state, UpdateSpread upda
     public void DeclareDead(Member member, DeathCause cause) =>
         Apply(member.With(MemberStatus.Dead), spread: true, cause);
 
-    /// <summary>Turns a received death into a suspicion when the member is connected to this node: it has time to
-    /// object. After a network cut, each side reports the other's members dead.</summary>
-    public Member Weigh(Member received, Member? current) =>
+    /// <summary>Turns a received death into a suspicion when the member is connected to this node, or the report may be
+    /// stale: the member has time to object. After a network cut, each side reports the other's members dead.</summary>
+    public Member Weigh(Member received, Member? current, NodeId sender) =>
         received.Status == MemberStatus.Dead && current is { IsPresent: true }
-        && received.Incarnation == current.Incarnation && state.Connected.IsConnected(received.Id)
-        && !_suspicions.HasLasted(received.Id, state.Settings.ProbeInterval, Now)
+        && received.Incarnation == current.Incarnation && IsDoubted(received.Id, sender)
             ? received.With(MemberStatus.Suspect)
             : received;
 
@@ -148,6 +162,13 @@ internal sealed class MemberTransitions(MembershipState state, UpdateSpread upda
         DeathCause.Replaced => "another process has its address now.",
         _ => "its process has ended.",
     };
+
+    private Member? FindPredecessor(NodeAddress address) =>
+        state.Table.FindRecentlyLeft(Now).FirstOrDefault(left => left.Member.Address == address)?.Member;
+
+    private bool IsDoubted(NodeId dead, NodeId sender) =>
+        (state.Connected.IsConnected(dead) && !_suspicions.HasLasted(dead, state.Settings.ProbeInterval, Now))
+        || StaleDeaths.AreLikelyFrom(sender, _suspicions.Timeout(state.Table.PresentCount, confirmations: 0));
 
     private void OnGone(Member member, bool wasPresent, DeathCause deathCause)
     {

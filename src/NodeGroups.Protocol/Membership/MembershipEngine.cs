@@ -6,8 +6,10 @@ internal sealed class MembershipEngine
     /// <summary>The most members to which this node sends its leave message because they are connected.</summary>
     private const int ConnectedLeaveLimit = 512;
 
-    /// <summary>The number of other members to which it sends it.</summary>
+    /// <summary>The most neighbours to which it sends it, too.</summary>
     private const int DrawnLeaveLimit = 64;
+
+    private const int SeedLeaveLimit = 8;
 
     private static readonly TimeSpan ForgetInterval = TimeSpan.FromMinutes(1);
     private readonly MembershipState _state;
@@ -60,7 +62,7 @@ internal sealed class MembershipEngine
             {
                 next = MonotonicTime.Min(next, MonotonicTime.Min(_sync.NextDeadline, _conflicts.NextDeadline));
                 next = MonotonicTime.Min(next, MonotonicTime.Min(_prober.NextDeadline, _transitions.NextDeadline));
-                next = MonotonicTime.Min(next, _startup.Deadline);
+                next = MonotonicTime.Min(next, MonotonicTime.Min(_startup.Deadline, _state.Crowd.End));
             }
 
             return next;
@@ -106,6 +108,12 @@ internal sealed class MembershipEngine
             return;
         }
 
+        if (_state.Crowd.TryEnd(_state.Now))
+        {
+            _prober.StartAmongMany(_state.Now);
+        }
+
+        Connected.Near.Expire(_state.Now);
         _prober.Advance(_transitions);
         _conflicts.Advance();
         _transitions.Advance();
@@ -139,6 +147,11 @@ internal sealed class MembershipEngine
         _records.Merge(from, message, spread: _startup.Sponsor is { } sponsor
             ? sponsor != from
             : _joiner.HasJoined || message is not Sync { IsRequest: false });
+        if (message is Ping or Ack && Table.IsLarge)
+        {
+            Connected.Near.Add(from.Id, _state.Now + (_state.Settings.ProbeInterval * NearPeers.Intervals));
+        }
+
         switch (message)
         {
             case Ping ping:
@@ -164,6 +177,15 @@ internal sealed class MembershipEngine
 
     /// <summary>Handles another node's list of lost members.</summary>
     public void Receive(LostMembers message) => _sync.Receive(message);
+
+    /// <summary>Handles the hash of another node's table.</summary>
+    public void Receive(in Peer from, TableHash message)
+    {
+        if (!HasLeft)
+        {
+            _sync.Receive(from, message);
+        }
+    }
 
     /// <summary>Corrects the sender of a message if it is mistaken about itself or this node.</summary>
     public void Correct(in Peer from, ProtocolMessage message)
@@ -244,12 +266,13 @@ internal sealed class MembershipEngine
 
     /// <summary>
     /// Announces that this node leaves: to connected members, which would otherwise probe it when the connection ends,
-    /// and to some others.
+    /// to its neighbours, and in a large cluster to the seed nodes, which its successor will ask for their tables.
     /// </summary>
     public void Leave()
     {
         Member[] receivers = [.. FindPresent(Connected.Ids.Take(ConnectedLeaveLimit))
-            .Concat(Table.Draw(DrawnLeaveLimit, Self.Id, Self.Id, _state.Random)).DistinctBy(member => member.Id)];
+            .Concat(Table.Draw(DrawnLeaveLimit, Self.Id, Self.Id, _state.Random))
+            .Concat(Table.IsLarge ? FindSeeds() : []).DistinctBy(member => member.Id)];
         _transitions.Announce(Self.With(MemberStatus.Left, Self.Incarnation + 1));
         MemberUpdates departure = new([Self]);
         foreach (Member receiver in receivers)
@@ -279,6 +302,9 @@ internal sealed class MembershipEngine
         sizes["displaced members"] = _conflicts.Count;
         sizes["lost addresses"] = _joiner.LostCount;
     }
+
+    private IEnumerable<Member> FindSeeds() => _joiner.Seeds.Others.Select(Table.FindPresent)
+        .Prepend(_state.Entrance).OfType<Member>().Take(SeedLeaveLimit);
 
     private IEnumerable<Member> FindPresent(IEnumerable<NodeId> ids) =>
         ids.Select(Table.Find).OfType<Member>().Where(member => member.IsPresent);

@@ -20,7 +20,10 @@ internal sealed class MembershipState(MachineSettings settings, NodeCounters cou
     public MemberTable Table { get; } = new(ProtocolLimits.Members);
 
     /// <summary>The peers with an open connection.</summary>
-    public ConnectedPeers Connected { get; } = new();
+    public ConnectedPeers Connected => field ??= new ConnectedPeers(Crowd);
+
+    /// <summary>Whether many members join at once.</summary>
+    public Crowd Crowd { get; } = new(settings.Membership);
 
     /// <summary>This node's own record.</summary>
     public Member Self { get; private set; } =
@@ -28,6 +31,12 @@ internal sealed class MembershipState(MachineSettings settings, NodeCounters cou
 
     /// <summary>Whether this node has announced that it leaves.</summary>
     public bool HasLeft => Self.Status == MemberStatus.Left;
+
+    /// <summary>The seed node through which this node has joined; none before that, or if it was the first.</summary>
+    public NodeId EntranceId { get; set; }
+
+    /// <summary>That node's record; null unless it is alive.</summary>
+    public Member? Entrance => Table.Find(EntranceId) is { Status: MemberStatus.Alive } seed ? seed : null;
 
     /// <summary>The time of the current input.</summary>
     public MonotonicTime Now { get; set; }

@@ -19,6 +19,12 @@ internal sealed class Probe(
     /// <summary>When it fails.</summary>
     public MonotonicTime EndDeadline { get; } = started + (settings.ProbeInterval * patience);
 
+    /// <summary>Whether it repeats a failed probe, with more time.</summary>
+    public bool IsSecondChance { get; init; }
+
+    /// <summary>The sequence of the pings that check whether other members answer; null if there were none.</summary>
+    public uint? Control { get; set; }
+
     /// <summary>The helpers that have not answered yet.</summary>
     public List<NodeId> Helpers { get; } = [];
 
@@ -41,5 +47,5 @@ internal sealed class Probe(
     public int Refusals { get; set; }
 
     /// <summary>When the next step is due.</summary>
-    public MonotonicTime Deadline => IsIndirect ? EndDeadline : DirectDeadline;
+    public MonotonicTime Deadline => IsIndirect || Control is not null ? EndDeadline : DirectDeadline;
 }

@@ -1,6 +1,6 @@
 namespace NodeGroups.Protocol.Membership;
 
-/// <summary>The order in which members are probed: each once in a round, shuffled anew for the next.</summary>
+/// <summary>The order in which neighbours are probed: each once in a round, shuffled anew for the next.</summary>
 internal sealed class ProbeRound(NodeId self, MemberTable table, DeterministicRandom random)
 {
     private NodeId[] _members = [];
@@ -17,22 +17,23 @@ internal sealed class ProbeRound(NodeId self, MemberTable table, DeterministicRa
         IsComplete = false;
     }
 
-    /// <summary>Takes the next present member; null when this node is alone.</summary>
+    /// <summary>Takes the next neighbour; null when this node is alone.</summary>
     public Member? Next()
     {
         for (int attempt = 0; attempt < 2; attempt++)
         {
             while (_next < _members.Length)
             {
-                if (table.Find(_members[_next++]) is { IsPresent: true } member)
+                NodeId id = _members[_next++];
+                if (table.NeighboursOf(self).Contains(id))
                 {
-                    return member;
+                    return table.Find(id);
                 }
             }
 
             IsComplete |= _members.Length > 0;
             _next = 0;
-            _members = Array.ConvertAll(Array.FindAll(table.Present, member => member.Id != self), member => member.Id);
+            _members = [.. table.NeighboursOf(self)];
             random.Shuffle(_members.AsSpan());
         }
 

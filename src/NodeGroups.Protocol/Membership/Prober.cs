@@ -24,6 +24,11 @@ internal sealed class Prober(
     private const int HelpersPerProbe = 9;
     private const int VerificationLimit = 8;
     private const int Verifiers = 16;
+
+    /// <summary>The further intervals for a probe in a large cluster that may be overloaded: for the first of a member,
+    /// as thousands of dials and handshakes may run at once, and for a second chance.</summary>
+    private const int OverloadIntervals = 8;
+
     private readonly List<Probe> _probes = [];
     private readonly ProbeRelays _relays = new();
     private readonly ProbeRound _round = new(self, table, random);
@@ -88,7 +93,7 @@ internal sealed class Prober(
         {
             if (probe.DirectDeadline <= now)
             {
-                RequestHelp(probe, context);
+                OnUnanswered(probe, context);
             }
 
             if (probe.EndDeadline <= now)
@@ -101,7 +106,7 @@ internal sealed class Prober(
         if (_nextProbe <= now && table.PresentCount > 1)
         {
             _nextProbe = beat.Nearest(now + (settings.ProbeInterval * Patience));
-            Member? next = _round.Next();
+            Member? next = connected.AvoidsDials ? null : _round.Next();
             IsRecovering &= !_round.IsComplete;
             if (next is not null)
             {
@@ -114,6 +119,12 @@ internal sealed class Prober(
     public void Receive(in Peer from, Ack message, IProbeContext context)
     {
         NodeId sender = from.Id;
+        if (_probes.Find(one => one.Control == message.Sequence) is { } controlled)
+        {
+            RequestHelp(controlled, context);
+            return;
+        }
+
         if (_probes.Find(one => one.Sequence == message.Sequence) is not { } probe
             || (probe.Target.Id != sender && !probe.Helpers.Contains(sender)))
         {
@@ -209,18 +220,22 @@ internal sealed class Prober(
     }
 
     /// <summary>Probes a member that others suspect: it learns of that, and this node can confirm it.</summary>
-    /// <remarks>In a large cluster only about sixteen nodes do so, and none that is busy, so as to flood neither the
+    /// <remarks>Only about sixteen nodes do so, or its neighbours, and none that is busy, so as to flood neither the
     /// member nor the cluster.</remarks>
     public void Verify(Member member, IProbeContext context)
     {
-        if (_probes.Count * Patience < VerificationLimit && random.NextInt32(table.PresentCount) < Verifiers
+        if (_probes.Count * Patience < VerificationLimit && IsVerifierOf(member)
             && table.MayProbe(member.Id, context.Now) && Start(member, context) is not null)
         {
             table.HoldProbes(member.Id, context.Now + (settings.ProbeTimeout / 2));
         }
     }
 
-    private Probe? Start(Member member, IProbeContext context)
+    private bool IsVerifierOf(Member member) => table.IsLarge
+        ? table.NeighboursOf(self).Contains(member.Id)
+        : random.NextInt32(table.PresentCount) < Verifiers;
+
+    private Probe? Start(Member member, IProbeContext context, bool isSecondChance = false)
     {
         if (_probes.Count >= ProbeLimit || _probes.Exists(one => one.Target.Id == member.Id))
         {
@@ -228,8 +243,12 @@ internal sealed class Prober(
         }
 
         // The first ping to a member waits for a connection, among the many that a new cluster opens.
-        int patience = Patience + (connected.HasMet(member.Id) ? 0 : 1);
-        Probe probe = new(++_sequence, member.ToPeer(), context.Now, settings, patience);
+        bool hasMet = connected.HasMet(member.Id) || connected.Near.Contains(member.Id);
+        int patience = Patience + (hasMet && !isSecondChance ? 0 : table.IsLarge ? OverloadIntervals : 1);
+        Probe probe = new(++_sequence, member.ToPeer(), context.Now, settings, patience)
+        {
+            IsSecondChance = isSecondChance,
+        };
         _probes.Add(probe);
         counters.ProbesSent++;
         context.Send(probe.Target, new Ping(probe.Sequence, context.Piggyback(member.Id)));
@@ -247,6 +266,27 @@ internal sealed class Prober(
             _nextProbe = MonotonicTime.Min(_nextProbe, probe.Started + (settings.ProbeInterval * Patience));
         }
     }
+
+    /// <summary>Requests help. Among many members it first pings some near peers as a control: each helper must dial
+    /// the member, and in an overload all nodes would do that at once.</summary>
+    private void OnUnanswered(Probe probe, IProbeContext context)
+    {
+        if (!MayBeOverload(probe))
+        {
+            RequestHelp(probe, context);
+        }
+        else if (probe is { IsIndirect: false, Control: null })
+        {
+            probe.Control = ++_sequence;
+            foreach (Member peer in connected.Draw(settings.IndirectProbes, table, self, probe.Target.Id, random))
+            {
+                context.Send(peer.ToPeer(), new Ping(_sequence, context.Piggyback(peer.Id)));
+            }
+        }
+    }
+
+    private bool MayBeOverload(Probe probe) =>
+        table.PresentCount > Crowd.SmallCluster && probe is { IsRefused: false, IsSecondChance: false };
 
     private void RequestHelp(Probe probe, IProbeContext context)
     {
@@ -283,8 +323,21 @@ internal sealed class Prober(
     {
         _probes.Remove(probe);
         counters.ProbesFailed++;
-        LocalHealth = Math.Min(LocalHealthLimit, LocalHealth + probe.Helpers.Count);
-        if (!IsRecovering)
+        int silentOthers = probe.IsIndirect ? probe.Helpers.Count : settings.IndirectProbes;
+        LocalHealth = Math.Min(LocalHealthLimit, LocalHealth + silentOthers);
+
+        // In a crowd, a late answer says little: only a refused connection counts.
+        if (IsRecovering || (connected.AvoidsDials && !probe.IsRefused))
+        {
+            return;
+        }
+
+        // Each suspicion is work for all members, so among hundreds, false ones would keep an overload going.
+        if (silentOthers > 0 && MayBeOverload(probe) && table.Find(probe.Target.Id) is { IsPresent: true } member)
+        {
+            Start(member, context, isSecondChance: true);
+        }
+        else
         {
             context.Suspect(probe.Target.Id, probe.Confirmations, probe.Refusals, probe.IsRefused);
         }

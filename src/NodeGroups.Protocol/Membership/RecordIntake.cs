@@ -1,3 +1,5 @@
+using NodeGroups.Gossip;
+
 namespace NodeGroups.Protocol.Membership;
 
 /// <summary>Merges the member records that other nodes send, and corrects nodes that are mistaken.</summary>
@@ -12,6 +14,7 @@ internal sealed class RecordIntake(
     /// <param name="spread">Whether to send changes on to other nodes.</param>
     public void Merge(in Peer from, MembershipMessage message, bool spread)
     {
+        transitions.StaleDeaths.Note(message);
         List<Member> corrections = [];
         foreach (Member sent in message.Updates)
         {
@@ -22,13 +25,19 @@ internal sealed class RecordIntake(
             }
 
             Member? current = state.Table.Find(sent.Id);
-            Member received = transitions.Weigh(sent, current);
+            Member received = transitions.Weigh(sent, current, from.Id);
             switch (RecordMerge.Decide(received, current, message, isFirstHand: from.Id == received.Id))
             {
                 case MergeDecision.Adopt:
                     Adopt(from, received, isNew: current is null, spread);
                     break;
-                case MergeDecision.Correct when message is Sync || state.MayCorrect(received.Id):
+                case MergeDecision.Ignore when current is null && received.Status == MemberStatus.Left
+                    && message.Updates.Count > Neighbours.AllUpTo:
+                    // A recent departure in the table of a large cluster, where others may still list the member.
+                    transitions.Apply(received, spread: false);
+                    break;
+                case MergeDecision.Correct when message is Sync || IsDepartureInLargeCluster(current)
+                    || state.MayCorrect(received.Id):
                     corrections.Add(current!);
                     break;
                 case MergeDecision.Query:
@@ -66,6 +75,11 @@ internal sealed class RecordIntake(
 
         _isAccusedInVain = false;
     }
+
+    /// <summary>Only a few members hear of such a departure first-hand, so they correct everybody who suspects
+    /// it.</summary>
+    private bool IsDepartureInLargeCluster(Member? member) =>
+        state.Table.IsLarge && member?.Status == MemberStatus.Left;
 
     private void Adopt(in Peer from, Member received, bool isNew, bool spread)
     {

@@ -16,6 +16,12 @@ internal sealed class SeedNodes(MachineSettings settings)
     /// <summary>The number of found seed nodes to contact at a time.</summary>
     private const int ContactLimit = 3;
 
+    /// <summary>The number of members of a large cluster that keep asking a seed's address at which a member has
+    /// answered. The name may lead to a node of another part later, and each part has so many.</summary>
+    private const int Watchers = 8;
+
+    /// <summary>Who answered at the addresses that are no member's own, such as names.</summary>
+    private readonly Dictionary<NodeAddress, NodeId> _answers = [];
     private readonly List<NodeAddress> _others = OthersIn(settings.Seeds, settings.Address);
     private readonly HashSet<NodeAddress> _refusing = [];
     private readonly TimeSpan _wait = TimeSpan.Min(settings.JoinTimeout / 2, LongestWait);
@@ -41,6 +47,11 @@ internal sealed class SeedNodes(MachineSettings settings)
         _others.Clear();
         _others.AddRange(others);
         _refusing.IntersectWith(others);
+        foreach (NodeAddress former in _answers.Keys.Except(others).ToArray())
+        {
+            _answers.Remove(former);
+        }
+
         if (!_areFound && seeds.Count > 0)
         {
             _areFound = true;
@@ -50,11 +61,23 @@ internal sealed class SeedNodes(MachineSettings settings)
         _isSeed |= seeds.Contains(settings.Address);
     }
 
+    /// <summary>Finds the place of an address in <see cref="Others"/>; negative if it has none.</summary>
+    public int IndexOf(NodeAddress address) => _others.IndexOf(address);
+
+    /// <summary>Records which node has answered at the address with a place.</summary>
+    public void OnAnswered(int index, NodeId node)
+    {
+        if (index < _others.Count)
+        {
+            _answers[_others[index]] = node;
+        }
+    }
+
     /// <summary>Returns the seed nodes to contact now: those that are no members, and of found ones the next
     /// few.</summary>
     public List<NodeAddress> Take(MemberTable table)
     {
-        List<NodeAddress> missing = _others.FindAll(seed => table.FindPresent(seed) is null);
+        List<NodeAddress> missing = _others.FindAll(seed => table.FindPresent(seed) is null && !IsLeftToOthers(seed));
         if (!_areFound || missing.Count <= ContactLimit)
         {
             return missing;
@@ -63,6 +86,9 @@ internal sealed class SeedNodes(MachineSettings settings)
         int start = _contacted % missing.Count;
         _contacted += ContactLimit;
         return [.. missing[start..].Concat(missing).Take(ContactLimit)];
+
+        bool IsLeftToOthers(NodeAddress seed) => table.IsLarge && table.Present[Watchers - 1].Id < settings.Id
+            && _answers.TryGetValue(seed, out NodeId node) && table.Find(node) is { IsPresent: true };
     }
 
     /// <summary>Handles what the transport noticed at an address.</summary>

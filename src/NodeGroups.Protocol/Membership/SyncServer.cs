@@ -22,7 +22,7 @@ internal sealed class SyncServer(MembershipSettings settings)
     /// <returns>Whether to answer it now; otherwise it waits, or was dropped.</returns>
     public bool TryServe(in Peer from, MonotonicTime now)
     {
-        if (_waiting.Count == 0 && TryCount(now))
+        if (TryServeAtOnce(now))
         {
             return true;
         }
@@ -34,6 +34,9 @@ internal sealed class SyncServer(MembershipSettings settings)
 
         return false;
     }
+
+    /// <summary>Counts a request if it may be answered now.</summary>
+    public bool TryServeAtOnce(MonotonicTime now) => _waiting.Count == 0 && TryCount(now);
 
     /// <summary>Takes the oldest waiting request if it may be answered now.</summary>
     public Peer? TakeNext(MonotonicTime now)

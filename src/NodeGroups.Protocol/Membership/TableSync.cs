@@ -1,10 +1,16 @@
 namespace NodeGroups.Protocol.Membership;
 
 /// <summary>Compares whole member tables with other nodes: to join, to find lost members, and regularly.</summary>
+/// <remarks>In a large cluster, a regular comparison starts with a hash, and ends there if the tables are
+/// equal.</remarks>
 internal sealed class TableSync(MembershipState state, Joiner joiner, StartupPhase startup)
 {
     /// <summary>The sequence of a ping that finds out who listens at an address; probes count up from 1.</summary>
     private const uint Discovery = uint.MaxValue;
+
+    /// <summary>The number of sequences below <see cref="Discovery"/> that stand for seed nodes, by their place in the
+    /// list. An answer does not tell which address it came from.</summary>
+    private const uint SeedSequences = 1 << 16;
 
     private readonly SyncServer _server = new(state.Settings);
     private MonotonicTime _next = MonotonicTime.Never;
@@ -46,10 +52,7 @@ internal sealed class TableSync(MembershipState state, Joiner joiner, StartupPha
         if (_next <= state.Now)
         {
             Schedule(isSoon: false);
-            if ((startup.Sponsor ?? DrawPartner()) is { } peer)
-            {
-                SendTable(peer, isRequest: true);
-            }
+            Compare();
         }
     }
 
@@ -59,8 +62,10 @@ internal sealed class TableSync(MembershipState state, Joiner joiner, StartupPha
     public void Schedule(bool isSoon)
     {
         MembershipSettings settings = state.Settings;
+        TimeSpan shortest = Crowd.SyncPauseAmong(state.Table.PresentCount);
         TimeSpan pause = startup.IsAwaitingIntroduction ? settings.ProbeInterval
-            : isSoon ? settings.JoinRetryInterval
+            : state.Crowd.IsActive && shortest > TimeSpan.Zero ? shortest
+            : isSoon ? TimeSpan.Max(settings.JoinRetryInterval, shortest)
             : _pause * 2;
         _pause = pause < settings.SyncInterval ? pause : settings.SyncInterval;
         _next = state.Now + state.Random.NextTimeSpan(_pause * 0.75, _pause * 1.25);
@@ -72,7 +77,7 @@ internal sealed class TableSync(MembershipState state, Joiner joiner, StartupPha
     {
         bool wasSilent = state.Now - _lastMessage > state.Settings.ProbeInterval * 2;
         _lastMessage = state.Now;
-        if (wasSilent && state.Table.PresentCount > 1 && !startup.IsAwaitingIntroduction)
+        if (wasSilent && state.Table.PresentCount > 1 && !startup.IsAwaitingIntroduction && !state.Crowd.IsActive)
         {
             Schedule(isSoon: true);
         }
@@ -93,33 +98,69 @@ internal sealed class TableSync(MembershipState state, Joiner joiner, StartupPha
         }
     }
 
+    /// <summary>Starts to compare whole tables if a hash differs. A busy node does not, and the sender repeats it
+    /// later.</summary>
+    public void Receive(in Peer from, TableHash message)
+    {
+        if (message.Hash == state.Table.Hash)
+        {
+            return;
+        }
+
+        // A table for one member of a growing crowd would be outdated at once, and delay those that still join.
+        bool isEarly = message.Members > Crowd.SmallCluster
+            && state.Crowd.IsGrowing(state.Table.PresentCount, state.Now);
+        if (!isEarly && _server.TryServeAtOnce(state.Now))
+        {
+            // In a crowd, most hashes come to the seed node, which needs no table from a node that knows fewer.
+            SendTable(from, isRequest: !state.Crowd.IsActive || message.Members > state.Table.PresentCount);
+        }
+        else if (state.Crowd.IsActive)
+        {
+            // The start of a table tells the sender that its own is not complete.
+            state.Send(from, new Sync(IsRequest: false, IsLast: false, [state.Self]));
+        }
+    }
+
     /// <summary>Completes joining with the first whole table received.</summary>
     /// <param name="from">The sender.</param>
     /// <param name="isLast">Whether it was the last part of its table.</param>
     /// <param name="hasChanges">Whether the table changed this node's.</param>
     public void OnReply(in Peer from, bool isLast, bool hasChanges)
     {
+        state.Crowd.Prolong(state.Now);
         if (isLast && joiner.Complete(state.Now))
         {
+            state.EntranceId = from.Id;
             startup.OnJoined(from);
             OnJoined(ProtocolNoticeKind.Joined);
         }
-        else if (hasChanges)
+        else if (hasChanges && !state.Crowd.IsActive)
         {
             Schedule(isSoon: true);
         }
     }
 
     /// <summary>Finds out who listens at an address: that node may know others that none here knows.</summary>
-    public void Discover(NodeAddress address) => state.Send(new Peer(NodeId.None, address), new Ping(Discovery, []));
+    public void Discover(NodeAddress address)
+    {
+        int seed = state.Table.IsLarge ? joiner.Seeds.IndexOf(address) : -1;
+        uint sequence = seed is >= 0 and < (int)SeedSequences ? Discovery - 1 - (uint)seed : Discovery;
+        state.Send(new Peer(NodeId.None, address), new Ping(sequence, []));
+    }
 
     /// <summary>Returns whether an answer is one to <see cref="Discover"/>; if so, compares tables with an unknown
     /// node.</summary>
     public bool OnDiscovered(in Peer node, Ack message)
     {
-        if (message.Sequence != Discovery)
+        if (message.Sequence < Discovery - SeedSequences)
         {
             return false;
+        }
+
+        if (message.Sequence != Discovery)
+        {
+            joiner.Seeds.OnAnswered((int)(Discovery - 1 - message.Sequence), node.Id);
         }
 
         if (state.Table.Find(node.Id) is not { IsPresent: true })
@@ -150,11 +191,34 @@ internal sealed class TableSync(MembershipState state, Joiner joiner, StartupPha
         return hasJoined;
     }
 
-    /// <summary>Draws a member: a connected one while there are few, as after joining. That opens no connection while
-    /// many nodes join.</summary>
+    private void Compare()
+    {
+        if ((startup.Sponsor ?? DrawPartner()) is not { } partner)
+        {
+            return;
+        }
+
+        if (state.Table.IsLarge && startup.Sponsor is null)
+        {
+            state.Send(partner, new TableHash(state.Table.Hash, state.Table.PresentCount));
+        }
+        else
+        {
+            SendTable(partner, isRequest: true);
+        }
+    }
+
+    /// <summary>Draws a near peer, or else a neighbour; but a connected member while there are few, as after joining.
+    /// That opens no connection while many nodes join. In a crowd, the seed node knows most.</summary>
     private Peer? DrawPartner()
     {
-        Member? connected = state.Connected.Count < ConnectedPeers.Enough
+        if (state.Crowd.IsActive && state.Entrance is { } seed)
+        {
+            return seed.ToPeer();
+        }
+
+        Member? connected = state.Connected is { Count: < ConnectedPeers.Enough } or { Near.AreEnough: true }
+            or { AvoidsDials: true }
             ? state.Table.Find(state.Connected.Draw(state.Random))
             : null;
         return connected is { IsPresent: true }
@@ -195,10 +259,17 @@ internal sealed class TableSync(MembershipState state, Joiner joiner, StartupPha
         }
     }
 
-    /// <summary>Sends the records of all present members, this node's first. A receiver that still lists a member that
-    /// is gone reveals it with its own table, and is corrected then.</summary>
+    /// <summary>Sends the records of all present members, this node's first, and of those that have just left. A
+    /// receiver that still lists another member that is gone reveals it with its own table, and is corrected
+    /// then.</summary>
     private void SendTable(in Peer to, bool isRequest) => state.Send(
         to,
-        [state.Self, .. state.Table.Present.Where(member => member.Id != state.Self.Id)],
+        [
+            state.Self,
+
+            // Departures that it only knows from a table are not handed on, or no node could ever forget them.
+            .. state.Table.FindRecentlyLeft(state.Now).Where(left => left.WasPresent).Select(left => left.Member),
+            .. state.Table.Present.Where(member => member.Id != state.Self.Id),
+        ],
         (records, isLast) => new Sync(isRequest, isLast, records));
 }

@@ -17,6 +17,9 @@ internal sealed class UpdateQueue
     /// <summary>The number of changes.</summary>
     public int Count => _items.Count;
 
+    /// <summary>Returns whether a change has been sent fewer than a number of times.</summary>
+    public bool HasSentFewerThan(int sends) => _items.Min?.Sent < sends;
+
     /// <summary>Adds a change, which replaces an older one of the same member.</summary>
     public void Add(Member member)
     {
@@ -35,9 +38,10 @@ internal sealed class UpdateQueue
     /// <param name="receivers">The number of receivers.</param>
     /// <param name="sendLimit">How often to send each change in total.</param>
     /// <param name="beside">A record that the message carries anyway, or null; the others must fit beside it.</param>
-    public Member[] Take(int receivers, int sendLimit, Member? beside = null)
+    /// <param name="fewerThan">Takes only changes that have been sent fewer times.</param>
+    public Member[] Take(int receivers, int sendLimit, Member? beside = null, int fewerThan = int.MaxValue)
     {
-        Item[] taken = [.. TakeThatFit(beside)];
+        Item[] taken = [.. TakeThatFit(beside).TakeWhile(item => item.Sent < fewerThan)];
         foreach (Item item in taken)
         {
             _items.Remove(item);

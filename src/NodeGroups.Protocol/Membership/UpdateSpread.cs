@@ -1,6 +1,10 @@
+using NodeGroups.Gossip;
+
 namespace NodeGroups.Protocol.Membership;
 
 /// <summary>Spreads member changes: in messages of their own, and with probes.</summary>
+/// <remarks>In a large cluster, a change goes to all near peers in one step. Its other sends travel with
+/// probes.</remarks>
 internal sealed class UpdateSpread(MembershipState state, StartupPhase startup)
 {
     /// <summary>Out of this many messages, one goes to a member whether it is connected or not.</summary>
@@ -13,7 +17,10 @@ internal sealed class UpdateSpread(MembershipState state, StartupPhase startup)
     public int Count => _queue.Count;
 
     /// <summary>When <see cref="Advance"/> sends next.</summary>
-    public MonotonicTime NextDeadline => _queue.Count == 0 ? MonotonicTime.Never : _pace.Next;
+    public MonotonicTime NextDeadline => _queue.HasSentFewerThan(OwnMessagesLimit) ? _pace.Next : MonotonicTime.Never;
+
+    /// <summary>The number of sends up to which a change gets messages of its own.</summary>
+    private int OwnMessagesLimit => state.Table.IsLarge ? Neighbours.Count : int.MaxValue;
 
     private int SendLimit =>
         state.Settings.RetransmitMultiplier * (int)Math.Ceiling(Math.Log2(state.Table.PresentCount + 1));
@@ -49,9 +56,10 @@ internal sealed class UpdateSpread(MembershipState state, StartupPhase startup)
             return;
         }
 
-        bool isFree = state.Random.NextInt32(FreeReceiverInterval) == 0;
-        List<Member> receivers = state.Connected.DrawReceivers(
-            state.Settings.GossipFanout, isFree, state.Table, state.Self.Id, state.Random);
+        bool isToNear = state.Table.IsLarge && state.Connected.Near.AreEnough;
+        List<Member> receivers = isToNear
+            ? state.Connected.Draw(Neighbours.Count, state.Table, state.Self.Id, state.Self.Id, state.Random)
+            : DrawFewReceivers();
         if (receivers.Count == 0)
         {
             _queue.Clear();
@@ -59,10 +67,28 @@ internal sealed class UpdateSpread(MembershipState state, StartupPhase startup)
         }
 
         _pace.OnSent(state.Now, localHealth);
-        MemberUpdates message = new(_queue.Take(receivers.Count, SendLimit));
+
+        // In a crowd, the seed node is often the only receiver, and needs no repetitions from everybody.
+        int sends = isToNear || state.Crowd.IsActive ? Neighbours.Count : receivers.Count;
+        MemberUpdates message = new(_queue.Take(sends, SendLimit, fewerThan: OwnMessagesLimit));
         foreach (Member receiver in receivers)
         {
             state.Send(receiver.ToPeer(), message);
         }
+    }
+
+    private List<Member> DrawFewReceivers()
+    {
+        bool isFree = state.Random.NextInt32(FreeReceiverInterval) == 0;
+        List<Member> receivers = state.Connected.DrawReceivers(
+            state.Settings.GossipFanout, isFree, state.Table, state.Self.Id, state.Random);
+
+        // The others of a crowd get their news from there.
+        if (state.Crowd.IsActive && state.Entrance is { } seed && !receivers.Contains(seed))
+        {
+            receivers.Add(seed);
+        }
+
+        return receivers;
     }
 }

@@ -51,6 +51,16 @@ public sealed record MemberUpdates(IReadOnlyList<Member> Updates) : MembershipMe
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record Sync(bool IsRequest, bool IsLast, IReadOnlyList<Member> Updates) : MembershipMessage(Updates);
 
+/// <summary>Opens a regular comparison in a large cluster. A receiver with another hash answers with a
+/// <see cref="Sync"/>.</summary>
+/// <param name="Hash">The hash of the sender's present members.</param>
+/// <param name="Members">Their number.</param>
+internal sealed record TableHash(ulong Hash, int Members) : ProtocolMessage
+{
+    /// <inheritdoc/>
+    public override bool IsMembership => true;
+}
+
 /// <summary>Lists dead members that may be running, so that a joining node looks for them, too. Follows the answer to a
 /// <see cref="Sync"/>.</summary>
 /// <param name="Members">Some of them, at most <see cref="ProtocolLimits.LostMembersPerMessage"/>.</param>

@@ -6,7 +6,7 @@ namespace NodeGroups.Gossip;
 /// <summary>The members of one view that can get gossip: those with a known id.</summary>
 internal sealed class GossipMembers
 {
-    /// <summary>The largest group that uses receipts, which need a connection to every member.</summary>
+    /// <summary>The largest group in which all members give receipts, which need a connection to each.</summary>
     public const int MostWithReceipts = 256;
 
     private const int FoundPlaces = 256;
@@ -20,6 +20,7 @@ internal sealed class GossipMembers
     /// <summary>Recent results of <see cref="IndexOf"/>, by the hash of the id.</summary>
     private readonly int[] _found;
     private StreamPeer[]? _streams;
+    private NodeId[]? _neighbours;
     private int _knowingStreams;
 
     /// <summary>Creates the table of a view.</summary>
@@ -62,6 +63,15 @@ internal sealed class GossipMembers
 
     /// <summary>Gets what is known of a member for fast streams.</summary>
     public ref StreamPeer StreamOf(int index) => ref (_streams ??= new StreamPeer[_members.Length])[index];
+
+    /// <summary>Gets the index of the member at the end of a way from this node, which must be a member.</summary>
+    public int Reach((int Ring, int Step) way) =>
+        Rings.MemberAt(way.Ring, (Rings.PositionOf(way.Ring, SelfIndex) + way.Step) % Count);
+
+    /// <summary>Returns whether this node, which must be a member, asks another one for receipts: all do, but in a very
+    /// large group only its neighbours.</summary>
+    public bool GivesReceipts(int index) => index != SelfIndex && (Count <= MostWithReceipts
+        || (_neighbours ??= Neighbours.Find(_members[SelfIndex].Id, _view.Members)).Contains(_members[index].Id));
 
     /// <summary>Returns whether a member is suspected to have failed.</summary>
     public bool IsSuspected(int index) => _view.Find(_members[index].Id)?.Status == MemberStatus.Suspect;

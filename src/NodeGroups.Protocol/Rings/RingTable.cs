@@ -26,16 +26,21 @@ internal sealed class RingTable(Peer[] members)
         return _positionOf[ring]![member];
     }
 
-    private int[] Compute(int ring)
+    /// <summary>Gets the number by which a ring orders a member.</summary>
+    public static ulong KeyOf(int ring, NodeId id)
     {
         ulong salt = DeterministicRandom.Mix((ulong)ring + 0x9E3779B97F4A7C15UL);
+        ulong mixed = DeterministicRandom.Mix(id.High ^ DeterministicRandom.Mix(id.Low + salt));
+        return DeterministicRandom.Mix(salt ^ mixed);
+    }
+
+    private int[] Compute(int ring)
+    {
         ulong[] keys = new ulong[members.Length];
         int[] order = new int[members.Length];
         for (int i = 0; i < order.Length; i++)
         {
-            NodeId id = members[i].Id;
-            ulong mixed = DeterministicRandom.Mix(id.High ^ DeterministicRandom.Mix(id.Low + salt));
-            keys[i] = DeterministicRandom.Mix(salt ^ mixed);
+            keys[i] = KeyOf(ring, members[i].Id);
             order[i] = i;
         }
 

@@ -51,7 +51,7 @@ internal sealed class GroupRepair
         _schedule = new RepairSchedule(_settings, group.Delays, Missing, random.Split("repair"));
         _exchange = new DigestExchange(group, Missing, delivery);
         _partners = new RepairPartners(_peers, group.Node.Connected, random.Split("partners"));
-        _requests = new MissingRequests(_peers, _store, Missing, _effects);
+        _requests = new MissingRequests(_peers, _store, Missing, _effects, group.Node.Connected);
         _floors = new FloorQueries(group, new RepairPartners(_peers, group.Node.Connected, random.Split("floors")));
     }
 

@@ -1,10 +1,11 @@
 using NodeGroups.Protocol;
+using NodeGroups.Protocol.Membership;
 
 namespace NodeGroups.Gossip;
 
 /// <summary>Requests the rumors that are overdue: one message for each holder and origin.</summary>
 internal sealed class MissingRequests(
-    GroupPeers peers, RumorStore store, MissingRumors missing, GroupEffects effects)
+    GroupPeers peers, RumorStore store, MissingRumors missing, GroupEffects effects, ConnectedPeers connected)
 {
     private const int Limit = 4096;
     private readonly List<(int Holder, NodeId Origin, ulong Sequence)> _due = [];
@@ -24,7 +25,7 @@ internal sealed class MissingRequests(
             {
                 missing.OnHolderGone(origin, sequence, holder, now);
             }
-            else if (index >= 0)
+            else if (index >= 0 && !IsNeedlessDial(holder, origin, sequence))
             {
                 _due.Add((index, origin, sequence));
             }
@@ -45,4 +46,10 @@ internal sealed class MissingRequests(
 
         _due.Clear();
     }
+
+    /// <summary>All new members of a large group would dial the origins for history that others are only slow to
+    /// send.</summary>
+    private bool IsNeedlessDial(NodeId holder, NodeId origin, ulong sequence) =>
+        peers.Members.Count > Crowd.SmallCluster && holder == origin
+        && !connected.IsConnected(holder) && sequence <= store.FindOrigin(origin)?.History;
 }

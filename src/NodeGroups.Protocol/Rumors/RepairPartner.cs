@@ -8,30 +8,43 @@ namespace NodeGroups.Gossip;
 /// exactly once. The first eight rounds go to the next member on each ring. These are the same for every rumor, so
 /// connections to them soon exist. By then nearly all gaps are closed. The next eight rounds go to random connected
 /// members, as a cycle would need new connections, and later ones, which are rare, anywhere on a ring.
+/// <para>
+/// Above 100 members, the first eight rounds go to the <see cref="Neighbours"/>, and later ones to near peers and
+/// neighbours in turn.
+/// </para>
 /// </remarks>
 /// <param name="self">The node.</param>
 /// <param name="latest">Its latest rumor; without an origin if it has none.</param>
 /// <param name="round">The number of rounds since then.</param>
 internal readonly struct RepairPartner(NodeId self, in RumorId latest, ulong round)
 {
+    /// <summary>Up to this number of members, the further connections are few, and worth their better repair.</summary>
+    private const int SmallGroup = 100;
+
     private const ulong FirstFreeRound = 2 * RingTable.RingCount;
 
     private readonly ulong _rumor =
         RumorHash.Salt(latest.Origin.IsNone ? self : latest.Origin, latest.Sequence);
 
-    /// <summary>Gets the ring.</summary>
-    public int Ring => (int)((_rumor + round) % RingTable.RingCount);
-
     private ulong Hash => DeterministicRandom.Mix(_rumor ^ DeterministicRandom.Mix(round + 1));
 
     /// <summary>Returns whether the round goes to any connected member, if there is one.</summary>
     /// <remarks>So do all rounds of a node that retains no rumor, and thus has no cycle.</remarks>
-    public static bool IsAnyConnected(ulong round, bool isRetaining) =>
-        !isRetaining || round is >= RingTable.RingCount and < FirstFreeRound;
+    public static bool IsAnyConnected(ulong round, bool isRetaining, int members) => !isRetaining
+        || (round >= RingTable.RingCount && (members > SmallGroup ? round % 2 == 0 : round < FirstFreeRound));
 
-    /// <summary>Gets the partner's distance from this node on the ring.</summary>
+    /// <summary>Gets the partner's ring, and its distance from this node on it.</summary>
     /// <param name="members">The number of members, this node included: at least 2.</param>
-    public int Offset(int members) => round < FirstFreeRound ? 1 : 1 + (int)(Hash % (ulong)(members - 1));
+    public (int Ring, int Offset) Place(int members)
+    {
+        if (members > SmallGroup)
+        {
+            return Neighbours.WayOf(_rumor + (round < Neighbours.Count ? round : round / 2), copy: 0, members);
+        }
+
+        int ring = (int)((_rumor + round) % RingTable.RingCount);
+        return (ring, round < FirstFreeRound ? 1 : 1 + (int)(Hash % (ulong)(members - 1)));
+    }
 
     /// <summary>Gets the partner's index for a node that is not a member.</summary>
     /// <param name="members">The number of members.</param>

@@ -15,7 +15,8 @@ internal sealed class RepairPartners(GroupPeers peers, ConnectedPeers connected,
     /// <returns>The member's index; negative if there is no other member.</returns>
     public int Choose(in RumorId latest, ulong round, bool isRetaining)
     {
-        if (RepairPartner.IsAnyConnected(round, isRetaining) && DrawConnected() is >= 0 and int drawn)
+        if ((connected.AvoidsDials || RepairPartner.IsAnyConnected(round, isRetaining, peers.View.Members.Count))
+            && DrawConnected() is >= 0 and int drawn)
         {
             return drawn;
         }
@@ -32,18 +33,22 @@ internal sealed class RepairPartners(GroupPeers peers, ConnectedPeers connected,
             return partner.IndexForOutsider(members.Count);
         }
 
-        int position = members.Rings.PositionOf(partner.Ring, members.SelfIndex) + partner.Offset(members.Count);
-        return members.Rings.MemberAt(partner.Ring, position % members.Count);
+        return members.Reach(partner.Place(members.Count));
     }
 
     /// <summary>Draws the indices of distinct members, connected ones if there are some.</summary>
     public List<int> DrawSeveral(int count)
     {
         NodeId[] any = new NodeId[count];
-        int others = peers.Members.Draw(any, random);
+        int others = DrawUnconnected(any);
         List<int> drawn = [];
         for (int i = 0; i < count + others && drawn.Count < count; i++)
         {
+            if (i == count && drawn.Count > 0 && connected.AvoidsDials)
+            {
+                break;
+            }
+
             int index = i < count ? DrawConnected() : peers.Find(any[i - count]);
             if (index >= 0 && !drawn.Contains(index))
             {
@@ -54,9 +59,27 @@ internal sealed class RepairPartners(GroupPeers peers, ConnectedPeers connected,
         return drawn;
     }
 
+    /// <summary>Draws any members, but only neighbours in a large group.</summary>
+    private int DrawUnconnected(Span<NodeId> destination)
+    {
+        GossipMembers members = peers.Members;
+        if (members.Count <= Neighbours.AllUpTo || members.SelfIndex < 0)
+        {
+            return members.Draw(destination, random);
+        }
+
+        ulong first = random.NextUInt64();
+        for (int i = 0; i < destination.Length; i++)
+        {
+            destination[i] = members[members.Reach(Neighbours.WayOf(first, i, members.Count))].Id;
+        }
+
+        return destination.Length;
+    }
+
     private int DrawConnected()
     {
-        for (int i = 0; i < Draws && connected.Count > 0; i++)
+        for (int i = 0; i < Draws && (connected.Count > 0 || connected.Near.AreEnough); i++)
         {
             if (peers.Find(connected.Draw(random)) is >= 0 and int index)
             {

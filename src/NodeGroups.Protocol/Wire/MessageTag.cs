@@ -10,6 +10,7 @@ internal enum MessageTag : byte
     MemberUpdates = 5,
     Sync = 6,
     LostMembers = 7,
+    TableHash = 8,
     Rumor = 16,
     GossipControl = 17,
     GossipDigest = 18,

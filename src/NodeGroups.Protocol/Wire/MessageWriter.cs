@@ -21,6 +21,7 @@ internal static class MessageWriter
         GossipChunk or GossipChunkPull or GossipChunkDigest => ChunkMessageFormat.Bound((GossipEnvelope)message),
         RumorRun or ReceiptRequest or Receipt => StreamMessageFormat.Bound((GossipEnvelope)message),
         MembershipMessage m => Bound(m.Updates),
+        TableHash => 16,
         LostMembers m => 8L + m.Members.Sum(lost => 16L + lost.Address.Host.Length),
         _ => throw new ArgumentException("The message has no number.", nameof(message)),
     };
@@ -61,6 +62,11 @@ internal static class MessageWriter
             case LostMembers m:
                 WriteLost(ref writer, m);
                 return MessageTag.LostMembers;
+            case TableHash m:
+                WireLimits.Require(m.Members >= 0);
+                writer.WriteWord(m.Hash);
+                writer.WriteVarint((ulong)m.Members);
+                return MessageTag.TableHash;
             default:
                 return WriteMembership(ref writer, (MembershipMessage)message);
         }

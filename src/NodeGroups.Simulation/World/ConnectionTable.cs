@@ -3,7 +3,7 @@ using NodeGroups.Protocol;
 namespace NodeGroups.Simulation;
 
 /// <summary>The open connections of one process. The first frame that arrives opens one, and it closes when it is idle,
-/// by the rules of the TCP transport. Both ends always agree.</summary>
+/// by the rules of the TCP transport.</summary>
 internal sealed class ConnectionTable(NodeLife owner)
 {
     /// <summary>The default of the transport's <c>IdleTimeout</c>.</summary>
@@ -17,18 +17,19 @@ internal sealed class ConnectionTable(NodeLife owner)
     /// <summary>Gets the other ends, in the order of their nodes.</summary>
     public NodeLife[] Peers => [.. _open.Keys.OrderBy(static peer => peer.Node.Index)];
 
-    /// <summary>Records a frame from or to another process.</summary>
-    /// <returns>Whether it has opened a connection.</returns>
+    public bool IsOpenTo(NodeLife other) => _open.ContainsKey(other);
+
+    /// <summary>Records that a frame of this process has arrived at another.</summary>
+    /// <returns>Whether it is this process's first on the connection.</returns>
     public bool Use(NodeLife other, MonotonicTime now)
     {
-        bool isNew = !_open.TryGetValue(other, out Connection? connection);
-        if (connection is null)
+        if (!_open.TryGetValue(other, out Connection? connection))
         {
             _open[other] = other.Connections._open[owner] = connection = new Connection();
         }
 
         connection.LastUse = now;
-        return isNew;
+        return connection.Senders.Add(owner);
     }
 
     public void Close(NodeLife other)
@@ -54,5 +55,7 @@ internal sealed class ConnectionTable(NodeLife owner)
     private sealed class Connection
     {
         public MonotonicTime LastUse { get; set; }
+
+        public HashSet<NodeLife> Senders { get; } = new(2);
     }
 }

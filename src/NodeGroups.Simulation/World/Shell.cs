@@ -113,14 +113,19 @@ internal static class Shell
         simulation.Record(TranscriptKind.Notice, life.Node.Index, -1, (ulong)notice.Kind, notice);
     }
 
-    /// <summary>Opens or uses the connection on which a frame has arrived.</summary>
+    /// <summary>Opens or uses the connection on which a frame has arrived. Each end is told of it when its own first
+    /// frame has arrived.</summary>
     private static void Connect(this Simulation simulation, NodeLife sender, NodeLife receiver)
     {
-        if (sender.IsRunning && sender != receiver && sender.Connections.Use(receiver, simulation.Now))
+        if (!sender.IsRunning)
         {
-            simulation.Coverage.ConnectionsOpened++;
-            simulation.SignalAtOnce(sender, receiver, PeerSignal.Connected);
-            simulation.SignalAtOnce(receiver, sender, PeerSignal.Connected);
+            return;
+        }
+
+        simulation.Coverage.ConnectionsOpened += sender.Connections.IsOpenTo(receiver) ? 0 : 1;
+        if (sender.Connections.Use(receiver, simulation.Now))
+        {
+            simulation.Signal(sender, receiver.Peer, receiver.Node, PeerSignal.Connected);
         }
     }
 

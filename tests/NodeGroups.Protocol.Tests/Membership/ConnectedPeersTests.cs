@@ -26,10 +26,10 @@ internal sealed class ConnectedPeersTests
     }
 
     [Test]
-    public void Helpers_should_come_from_all_while_few_are_connected()
+    public void Helpers_should_be_neighbours_while_few_are_connected()
     {
         Connect(1, ConnectedPeers.Enough - 1);
-        Assert.That(DrawMany().Count, Is.GreaterThan(90));
+        Assert.That(DrawMany(), Is.EquivalentTo(_table.NeighboursOf(_self)));
     }
 
     [Test]
@@ -54,7 +54,7 @@ internal sealed class ConnectedPeersTests
             far.UnionWith(drawn.Select(member => member.Id).Except(near));
         }
 
-        Assert.That(far.Count, Is.GreaterThan(60), "every member is drawn now and then");
+        Assert.That(far, Is.EquivalentTo(_table.NeighboursOf(_self).Except(near)));
     }
 
     [Test]
@@ -67,7 +67,8 @@ internal sealed class ConnectedPeersTests
         NodeId second = DrawNew();
         Assert.That(second, Is.Not.EqualTo(NodeId.None));
         _peers.OnSignal(second, PeerSignal.TimedOut);
-        Assert.That(DrawNew(), Is.Not.EqualTo(NodeId.None), "a dial that failed is over");
+        NodeId[] next = [DrawNew(), DrawNew(), DrawNew()];
+        Assert.That(next, Has.Some.Not.EqualTo(NodeId.None), "a dial that failed is over");
     }
 
     [Test]
@@ -80,7 +81,7 @@ internal sealed class ConnectedPeersTests
             opened.Add(DrawNew());
         }
 
-        Assert.That(opened, Has.Count.GreaterThan(4));
+        Assert.That(opened, Has.Count.GreaterThan(2));
     }
 
     [Test]

@@ -37,6 +37,17 @@ public sealed class RepairPartnerTests
     }
 
     [Test]
+    public void All_rounds_of_a_large_group_should_go_to_neighbours_or_connected_members()
+    {
+        GossipProbe probe = Create(members: 120);
+        probe.Connected.OnSignal(GossipProbe.IdOf(3), PeerSignal.Connected);
+        probe.Receive(9, new Floors("g", IsComplete: true, []));
+        probe.Receive(9, GossipProbe.Rumor(9, 1));
+        List<NodeId> partners = [.. PlayRounds(probe, 26)];
+        Assert.That(partners[8..].Distinct(), Is.EquivalentTo(partners[..8].Append(GossipProbe.IdOf(3)).Distinct()));
+    }
+
+    [Test]
     public void Joining_node_without_rumors_should_query_connected_members()
     {
         GossipProbe probe = new(0);
@@ -46,11 +57,11 @@ public sealed class RepairPartnerTests
         Assert.That(PlayRounds(probe, 4).Distinct(), Is.SubsetOf(new[] { GossipProbe.IdOf(3), GossipProbe.IdOf(4) }));
     }
 
-    private static GossipProbe Create()
+    private static GossipProbe Create(int members = Members)
     {
         GossipProbe probe = new(0);
         GroupGossipOptions options = new(GossipStrategies.Broadcast, Fanout.Constant(3));
-        probe.SetView(options, [.. Enumerable.Range(0, Members)]);
+        probe.SetView(options, [.. Enumerable.Range(0, members)]);
         return probe;
     }
 

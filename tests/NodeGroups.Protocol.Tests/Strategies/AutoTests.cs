@@ -7,13 +7,25 @@ public sealed class AutoTests
 {
     private static readonly GroupGossipOptions Auto = new(GossipStrategies.Auto, Fanout.Log(2));
 
-    [TestCase(50, false)]
-    [TestCase(120, true)]
-    public void Stream_should_cost_one_payload_for_each_member_whichever_publishes(int members, bool isOnTrees)
+    [TestCase(50, 1, 1)]
+    [TestCase(120, 2.5, 3.5)]
+    public void Slow_stream_of_many_publishers_should_take_rings_only_above_100_members(
+        int members, double fewest, double most)
     {
         GossipSwarm swarm = new(members, GossipStrategies.Auto, 0, 1);
         swarm.Measure(3, 0.1, i => i);
-        (double payloads, _) = swarm.Measure(60, 0.1, i => i * 7 % members);
+        (double payloads, _) = swarm.Measure(20, 0.1, i => i * 7 % members);
+        Assert.That(payloads, Is.InRange(fewest - 0.01, most + 0.01));
+        Assert.That(swarm.Nodes.Sum(n => n.Counters.RumorsOnTrees), Is.Zero);
+    }
+
+    [TestCase(50, false)]
+    [TestCase(120, true)]
+    public void Fast_stream_should_cost_one_payload_for_each_member(int members, bool isOnTrees)
+    {
+        GossipSwarm swarm = new(members, GossipStrategies.Auto, 0, 1);
+        swarm.Measure(40, 0.02, _ => 7);
+        (double payloads, _) = swarm.Measure(60, 0.02, _ => 7);
         Assert.That(payloads, Is.EqualTo(1).Within(0.01));
         Assert.That(
             swarm.Nodes.Sum(n => isOnTrees ? n.Counters.RumorsOnTrees : n.Counters.RumorsBroadcast),

@@ -7,8 +7,9 @@ namespace SimulationTests.Hours;
 /// <summary>Members leave in order and start again at their addresses, one soon after another.</summary>
 public sealed class RollingRestartTests
 {
-    [Test]
-    public void Members_that_left_should_never_be_reported_as_failed([Range(1, 2)] int seed)
+    [TestCase(1, 5, Description = "The nodes are still a crowd.")]
+    [TestCase(2, 45, Description = "The nodes have reached their neighbours.")]
+    public void Members_that_left_should_never_be_reported_as_failed(int seed, int age)
     {
         using Simulation simulation = new((ulong)seed, new SimulationOptions { CheckInvariants = false });
         Failures failures = new();
@@ -16,7 +17,7 @@ public sealed class RollingRestartTests
         simulation.AddNode("first");
         IReadOnlyList<SimulatedNode> nodes =
             simulation.AddJoinedNodes(Enumerable.Range(1, 250).Select(number => $"n{number}"));
-        simulation.Run(TimeSpan.FromSeconds(5));
+        simulation.Run(TimeSpan.FromSeconds(age));
         foreach (SimulatedNode node in nodes.Take(100))
         {
             node.LeaveCluster();

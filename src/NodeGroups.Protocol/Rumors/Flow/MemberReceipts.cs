@@ -57,19 +57,16 @@ internal sealed class MemberReceipts(GroupScope group)
 
     private OriginLog Own => _store.FindOrigin(group.Peers.Self)!;
 
-    /// <summary>Requests receipts from all members.</summary>
+    /// <summary>Requests receipts from all members that give them.</summary>
     /// <param name="before">The end of the step before. A new member owes nothing older.</param>
     /// <param name="now">The time.</param>
     public void Request(ulong before, MonotonicTime now)
     {
         for (int member = 0; member < Members.Count; member++)
         {
-            if (member != Members.SelfIndex)
-            {
-                ref StreamPeer peer = ref Members.StreamOf(member);
-                peer.AdvancedAt = peer.Confirmed < _requested ? peer.AdvancedAt : now;
-                peer.Confirmed ??= before;
-            }
+            ref StreamPeer peer = ref Members.StreamOf(member);
+            peer.AdvancedAt = peer.Confirmed < _requested ? peer.AdvancedAt : now;
+            peer.Confirmed = Members.GivesReceipts(member) ? peer.Confirmed ?? before : null;
         }
 
         _requested = _store.Published;
@@ -255,7 +252,7 @@ internal sealed class MemberReceipts(GroupScope group)
             ulong after = Math.Min(peer.Confirmed.Value, _requested);
             group.Effects.Send(member, new ReceiptRequest(group.Peers.Group, after, _requested, Own.Confirmed));
         }
-        else if (member != Members.SelfIndex)
+        else if (peer.Confirmed is not null)
         {
             group.Effects.QueryStreams(member, now);
         }

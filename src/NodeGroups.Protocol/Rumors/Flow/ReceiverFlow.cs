@@ -27,8 +27,8 @@ internal sealed class ReceiverFlow(GroupScope group, PublisherFlow publisher, Mi
     private readonly GroupPeers _peers = group.Peers;
     private readonly RumorStore _store = group.Store;
 
-    /// <summary>An origin that requests receipts keeps its rumors until they are confirmed, so they are never late. A
-    /// group can outgrow receipts.</summary>
+    /// <summary>An origin that requests receipts keeps its rumors until they are confirmed, so they are never late.
+    /// In a very large group it waits for only a few members.</summary>
     private readonly Predicate<NodeId> _isKeptByOrigin = origin =>
         group.Store.FindOrigin(origin)?.Receipts?.RequestedAt is not null
         && group.Peers.Members.Count <= GossipMembers.MostWithReceipts;

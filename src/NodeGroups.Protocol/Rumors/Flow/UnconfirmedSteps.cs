@@ -48,7 +48,7 @@ internal sealed class UnconfirmedSteps(GroupScope group)
     public MonotonicTime NextCheck { get; private set; } = MonotonicTime.Never;
 
     private bool IsEnabled => group.Node.Settings.AwaitsReceipts && group.Settings.MinimumRetention > TimeSpan.Zero
-        && group.Peers.IsMember && group.Peers.Members.Count is > 1 and <= GossipMembers.MostWithReceipts;
+        && group.Peers.IsMember && group.Peers.Members.Count > 1;
 
     /// <summary>Gets a value indicating whether the window applies. Simulated nodes without runs need no time for their
     /// work, and their callers expect the ids of a burst at once.</summary>

@@ -13,6 +13,7 @@ internal sealed class AutoStrategy(Fanout? fanout) : IRunAware
     private readonly StreamBlocks _blocks = new();
     private TreePart? _tree;
     private StreamSense _pace;
+    private FastStreamSense _ownPace;
     private UploadSense _upload;
     private GossipConditions _base = GossipConditions.Default;
     private GossipConditions _stream = GossipConditions.Default with { IsStream = true };
@@ -29,6 +30,11 @@ internal sealed class AutoStrategy(Fanout? fanout) : IRunAware
     {
         bool isStream = _pace.OnRumors(context.RunLength, context.Now);
         bool isOrigin = rumor.From == context.Self;
+        if (isOrigin && context.MemberCount > RouteChoice.StreamBroadcastMembers)
+        {
+            isStream = _ownPace.OnRumors(context.RunLength, context.Now);
+        }
+
         RumorRoute route = isOrigin
             ? Choose(
                 rumor.PayloadBytes,
@@ -54,7 +60,7 @@ internal sealed class AutoStrategy(Fanout? fanout) : IRunAware
         bool isOwn = message.Rumor.Origin == context.Self;
         if (isOwn && RingStart.RouteOf(message.Rumor, context) is { Strategy: PlannedStrategy.Ring } own)
         {
-            RingStart.OnMessage(message, FirstCopies(own), context);
+            RingStart.OnMessage(message, FirstCopies(own), RingReach.Neighbours, context);
         }
         else if (message.Kind == GossipMessageKind.Announce)
         {
@@ -88,7 +94,8 @@ internal sealed class AutoStrategy(Fanout? fanout) : IRunAware
                 RingSuccessors.SendToAll(payload, context);
                 break;
             case PlannedStrategy.Ring when !rumor.IsRepair && context.MemberCount > 0:
-                RingSuccessors.Send(payload, isOrigin ? FirstCopies(route) : route.Fanout, context);
+                int copies = isOrigin ? FirstCopies(route) : route.Fanout;
+                RingSuccessors.Send(payload, copies, RingReach.Neighbours, context);
                 if (route.Block == 0)
                 {
                     RingStart.OnRumor(rumor, FirstCopies(route), route.ToValue(), context);

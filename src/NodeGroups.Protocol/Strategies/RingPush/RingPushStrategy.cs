@@ -22,7 +22,7 @@ internal sealed class RingPushStrategy(Fanout? fanout) : IRunAware
 
         int rings = FanoutInUse.RingsOf(fanout, context);
         uint route = rumor.From == context.Self ? _blocks.Add(context) : rumor.Route;
-        RingSuccessors.Send(GossipMessage.Payload(rumor.Id) with { Route = route }, rings, context);
+        RingSuccessors.Send(GossipMessage.Payload(rumor.Id) with { Route = route }, rings, RingReach.Anywhere, context);
         if (!StreamBlocks.IsIn(route))
         {
             RingStart.OnRumor(rumor, rings, route, context);
@@ -33,7 +33,7 @@ internal sealed class RingPushStrategy(Fanout? fanout) : IRunAware
     {
         if (message.Rumor.Origin == context.Self)
         {
-            RingStart.OnMessage(message, FanoutInUse.RingsOf(fanout, context), context);
+            RingStart.OnMessage(message, FanoutInUse.RingsOf(fanout, context), RingReach.Anywhere, context);
         }
     }
 

@@ -44,7 +44,7 @@ internal static class RingStart
         RumorRoute.TryRead(context.StateOf(rumor) >> RouteShift, out RumorRoute route) ? route : default;
 
     /// <summary>Handles a confirmation, or the end of the wait for them, of a rumor of this node.</summary>
-    public static void OnMessage(in GossipMessage message, int copies, IGossipContext context)
+    public static void OnMessage(in GossipMessage message, int copies, RingReach reach, IGossipContext context)
     {
         ref ulong state = ref context.StateOf(message.Rumor);
         if (message.Kind == GossipMessageKind.Announce)
@@ -55,7 +55,7 @@ internal static class RingStart
             && !RingSuccessors.IsToAll(copies, context))
         {
             GossipMessage payload = GossipMessage.Payload(message.Rumor) with { Route = (uint)(state >> RouteShift) };
-            RingSuccessors.SendOn(payload, copies, 2 * copies, context);
+            RingSuccessors.SendOn(payload, copies, 2 * copies, reach, context);
         }
     }
 }

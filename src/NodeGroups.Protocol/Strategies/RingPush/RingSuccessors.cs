@@ -2,6 +2,16 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups.Gossip;
 
+/// <summary>Where the successors of a node are in a large group.</summary>
+internal enum RingReach
+{
+    /// <summary>At another distance for each rumor, so that every member is a successor now and then.</summary>
+    Anywhere,
+
+    /// <summary>Among its <see cref="Gossip.Neighbours"/>, to which it has connections.</summary>
+    Neighbours,
+}
+
 /// <summary>
 /// Sends to this node's successors on pseudo-random rings. The rumor's id selects the rings and the distance to the
 /// successor, so that a node with dead predecessors for one rumor has others for the next, or in a fast stream for the
@@ -10,7 +20,7 @@ namespace NodeGroups.Gossip;
 internal static class RingSuccessors
 {
     /// <summary>Sends a payload to the successors on some rings, or to all members if there are not more.</summary>
-    public static void Send(in GossipMessage payload, int rings, IGossipContext context)
+    public static void Send(in GossipMessage payload, int rings, RingReach reach, IGossipContext context)
     {
         if (IsToAll(rings, context))
         {
@@ -18,7 +28,7 @@ internal static class RingSuccessors
         }
         else
         {
-            SendOn(payload, first: 0, rings, context);
+            SendOn(payload, first: 0, rings, reach, context);
         }
     }
 
@@ -29,16 +39,19 @@ internal static class RingSuccessors
     /// <param name="payload">The payload.</param>
     /// <param name="first">The first ring, in the rumor's own count.</param>
     /// <param name="end">The ring after the last one.</param>
+    /// <param name="reach">Where the successors are.</param>
     /// <param name="context">The group; at least two members.</param>
-    public static void SendOn(in GossipMessage payload, int first, int end, IGossipContext context)
+    public static void SendOn(in GossipMessage payload, int first, int end, RingReach reach, IGossipContext context)
     {
         int count = context.MemberCount;
         ulong hash = StreamBlocks.HashOf(payload.Rumor, payload.Route);
         for (int i = first; i < end; i++)
         {
-            int ring = (int)((hash + (ulong)i) % (ulong)context.RingCount);
+            (int ring, int step) = reach == RingReach.Neighbours && count > Neighbours.AllUpTo
+                ? Neighbours.WayOf(hash, i, count)
+                : ((int)((hash + (ulong)i) % (ulong)context.RingCount),
+                    StepOf(DeterministicRandom.Mix(hash + (ulong)i), count));
             int position = context.RingPosition(ring, context.Self);
-            int step = StepOf(DeterministicRandom.Mix(hash + (ulong)i), count);
             NodeId peer = context.RingMember(ring, position < 0 ? step : (position + step) % count);
             if (peer != context.Self)
             {

@@ -285,14 +285,15 @@ internal sealed class EngineRepair(
     /// <remarks>Where the protocol draws among open connections, any live node is drawn.</remarks>
     private int FindPartner(int node, ulong round)
     {
-        if (RepairPartner.IsAnyConnected(round, isRetaining: rumors.HeldBy(node) != 0) && options.Live > 1)
+        if (RepairPartner.IsAnyConnected(round, isRetaining: rumors.HeldBy(node) != 0, group.MemberCount)
+            && options.Live > 1)
         {
             int other = (int)group.Random.Below((uint)options.Live - 1);
             return other < node ? other : other + 1;
         }
 
         RepairPartner partner = new(group.IdOf(node), rumors.NameOf(_latest[node] - 1), round);
-        int position = group.Rings.PositionOf(partner.Ring, node) + partner.Offset(group.MemberCount);
-        return group.Rings.MemberAt(partner.Ring, position % group.MemberCount);
+        (int ring, int offset) = partner.Place(group.MemberCount);
+        return group.Rings.MemberAt(ring, (group.Rings.PositionOf(ring, node) + offset) % group.MemberCount);
     }
 }

@@ -1,0 +1,32 @@
+using NodeGroups.Protocol;
+
+namespace NodeGroups.Gossip;
+
+/// <summary>Detects whether this node publishes so fast that a tree of its own pays in a large group.</summary>
+/// <remarks>A tree saves two of three copies, but opens a connection for each member. Rings need none.</remarks>
+internal struct FastStreamSense
+{
+    private const int Rumors = 32;
+    private static readonly TimeSpan s_span = TimeSpan.FromSeconds(1);
+
+    /// <summary>How long a stream stays fast. An overloaded origin publishes in bursts with long pauses.</summary>
+    private static readonly TimeSpan s_memory = TimeSpan.FromSeconds(10);
+
+    private MonotonicTime _spanEnd;
+    private MonotonicTime _fastUntil;
+    private int _count;
+
+    /// <summary>Counts new rumors of this node.</summary>
+    /// <returns>Whether the last one belongs to a fast stream.</returns>
+    public bool OnRumors(int count, MonotonicTime now)
+    {
+        if (now >= _spanEnd)
+        {
+            (_spanEnd, _count) = (now + s_span, 0);
+        }
+
+        _count += count;
+        _fastUntil = _count >= Rumors ? now + s_memory : _fastUntil;
+        return now < _fastUntil;
+    }
+}
