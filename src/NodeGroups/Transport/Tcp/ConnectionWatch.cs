@@ -3,7 +3,7 @@ using NodeGroups.Runtime;
 
 namespace NodeGroups.Transport;
 
-/// <summary>Closes connections that are idle, make no progress or break the rules of frames.</summary>
+/// <summary>Closes connections that are idle or spare, make no progress or break the rules of frames.</summary>
 internal sealed class ConnectionWatch(TcpTransport transport) : IDisposable
 {
     /// <summary>A connection that another one has replaced ends by itself much sooner, when all its frames have
@@ -65,6 +65,11 @@ internal sealed class ConnectionWatch(TcpTransport transport) : IDisposable
             EndSurplus(now);
         }
 
+        if (transport.Connections.Count > SpareConnections.Kept)
+        {
+            EndSpare(now);
+        }
+
         EndOutdated();
         if (now - _cleaned >= transport.Limits.IdleTimeout.TotalMilliseconds / 16)
         {
@@ -96,6 +101,17 @@ internal sealed class ConnectionWatch(TcpTransport transport) : IDisposable
 
                 connection.Abort(PeerSignal.TimedOut);
             }
+        }
+    }
+
+    private void EndSpare(long now)
+    {
+        IEnumerable<(TcpConnection, TimeSpan)> open = transport.Connections.Enumerate()
+            .Where(static connection => !connection.Draining)
+            .Select(connection => (connection, TimeSpan.FromMilliseconds(now - connection.LastActivity)));
+        foreach (TcpConnection spare in SpareConnections.Choose(open))
+        {
+            spare.Drain();
         }
     }
 

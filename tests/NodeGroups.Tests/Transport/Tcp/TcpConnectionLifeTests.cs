@@ -57,6 +57,37 @@ public sealed class TcpConnectionLifeTests
     }
 
     [Test]
+    public async Task Only_the_least_recently_used_connection_beyond_32_should_close_early_and_in_order()
+    {
+        FakeTimeProvider time = new();
+        TransportLimits limits = new() { WriteTimeout = TimeSpan.FromDays(1), HandshakeTimeout = TimeSpan.FromDays(1) };
+        await using TestNode node =
+            await TestNode.OpenAsync(TcpTransportFactory.Instance, 1, limits: limits, time: time);
+        List<RawPeer> peers = [];
+        try
+        {
+            for (int i = 0; i < 33; i++)
+            {
+                peers.Add(await RawPeer.ConnectAsync(node));
+                await peers[i].SendAsync(
+                    RawPeer.Introduce(HandshakeKind.Hello, (ulong)i + 2, NodeAddress.Loopback(i + 2), default));
+                await peers[i].ReadHandshakeAsync();
+                await node.NextSignalAsync(PeerSignal.Connected);
+                time.Advance(TimeSpan.FromMilliseconds(10));
+            }
+
+            time.Advance(TimeSpan.FromSeconds(30));
+
+            Assert.That(await peers[0].ReadAsync(4), Is.EqualTo(new byte[4]));
+            Assert.That(((TcpTransport)node.Transport).Connections.Open.Count(one => one.Draining), Is.EqualTo(1));
+        }
+        finally
+        {
+            peers.ForEach(peer => peer.Dispose());
+        }
+    }
+
+    [Test]
     public async Task Write_without_progress_should_end_the_connection()
     {
         FakeTimeProvider time = new();
