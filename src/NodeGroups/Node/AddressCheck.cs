@@ -1,3 +1,4 @@
+using NodeGroups.Gossip;
 using NodeGroups.Protocol;
 using NodeGroups.Runtime;
 using NodeGroups.Transport;
@@ -51,6 +52,7 @@ internal sealed class AddressCheck(NodeContext context, Func<Member, Task<bool?>
             foreach (TimeSpan pause in pauses)
             {
                 await Task.Delay(pause, context.Options.TimeProvider, runtime.Stopped).ConfigureAwait(false);
+                await context.OutlastCrowdAsync(runtime.Stopped).ConfigureAwait(false);
                 if (Choose() is not { } member || await dialBack(member).ConfigureAwait(false) is not { } isReached)
                 {
                     continue;
@@ -81,12 +83,19 @@ internal sealed class AddressCheck(NodeContext context, Func<Member, Task<bool?>
         }
     }
 
-    /// <summary>Returns a random member, of another host if there is one.</summary>
+    /// <summary>Returns a random member, of another host if there is one. In a large cluster, neighbours come first,
+    /// because the connection stays.</summary>
     private Member? Choose()
     {
-        Member[] others =
-            [.. context.Node.All.View.Members.Where(member => member.Id != context.Id && !_near.Contains(member.Id))];
+        IReadOnlyList<Member> members = context.Node.All.View.Members;
+        Member[] others = [.. members.Where(member => member.Id != context.Id && !_near.Contains(member.Id))];
         context.Runtime.Random.Shuffle(others);
+        if (members.Count > Neighbours.AllUpTo)
+        {
+            NodeId[] neighbours = Neighbours.Find(context.Id, members);
+            others = [.. others.OrderByDescending(member => neighbours.Contains(member.Id))];
+        }
+
         return Array.Find(others, member => member.Address.Host != context.Address.Host) ?? others.FirstOrDefault();
     }
 

@@ -44,7 +44,7 @@ internal sealed class LedgerComparer(NodeContext context, ILogger logger)
     /// <returns>False if this node may still lack entries.</returns>
     public async Task<bool> CatchUpAsync(SharedGroup shared, bool takesOptions)
     {
-        Member[] others = Others(shared.Name);
+        Member[] others = [.. Others(shared.Name)];
         int answers = 0;
         foreach (Member other in others.Take(QueryLimit))
         {
@@ -56,6 +56,9 @@ internal sealed class LedgerComparer(NodeContext context, ILogger logger)
                     takesOptions = false;
                     answers++;
                     break;
+                case Comparison.Failed when context.Runtime.Machine.IsInCrowd:
+                    // It is likely to be busy, and connections to the others would add to that.
+                    return false;
             }
         }
 
@@ -66,7 +69,7 @@ internal sealed class LedgerComparer(NodeContext context, ILogger logger)
     /// same entries, and each would otherwise have to choose a member of the other side by chance.</summary>
     public async Task CompareWithOneAsync(SharedGroup shared)
     {
-        if (Others(shared.Name) is [var other, ..] && context.Node.Groups.Find(shared.Name) is { } group)
+        if (Others(shared.Name).FirstOrDefault() is { } other && context.Node.Groups.Find(shared.Name) is { } group)
         {
             await CompareAsync(shared, other, takesOptions: false, audience: group).ConfigureAwait(false);
         }
@@ -74,7 +77,7 @@ internal sealed class LedgerComparer(NodeContext context, ILogger logger)
 
     /// <summary>Returns the other members in random order, those with an open connection first: while many nodes join,
     /// a new connection may take long.</summary>
-    private Member[] Others(GroupName group)
+    private IEnumerable<Member> Others(GroupName group)
     {
         if (group == GroupName.Local || context.Groups.Find(group) is not { } state)
         {
@@ -97,16 +100,25 @@ internal sealed class LedgerComparer(NodeContext context, ILogger logger)
         }
     }
 
-    private static Member[] ConnectedFirst(Member[] members, IInspectableTransport transport)
+    private static IEnumerable<Member> ConnectedFirst(Member[] members, IInspectableTransport transport)
     {
-        List<Member> connected = [];
         List<Member> rest = [];
         foreach (Member member in members)
         {
-            (transport.IsConnected(member.Address) ? connected : rest).Add(member);
+            if (transport.IsConnected(member.Address))
+            {
+                yield return member;
+            }
+            else
+            {
+                rest.Add(member);
+            }
         }
 
-        return [.. connected, .. rest];
+        foreach (Member member in rest)
+        {
+            yield return member;
+        }
     }
 
     private async Task<Comparison> CompareAsync(

@@ -35,6 +35,9 @@ internal sealed class GroupValues : IDisposable
 
     public ValueGossip Gossip => LazyInitializer.EnsureInitialized(ref field, () => new ValueGossip(_peers, Copy));
 
+    public TagIntroduction Introduction =>
+        LazyInitializer.EnsureInitialized(ref field, () => new TagIntroduction(_peers, Gossip));
+
     /// <summary>Gets the first copy in the background, and then keeps it in step with the other members.</summary>
     public void Start()
     {
@@ -42,9 +45,22 @@ internal sealed class GroupValues : IDisposable
         _peers.Group.Changed = _repair.OnViewChanged;
         _ = Background.Run(async () =>
         {
-            await new FirstCopy(_peers, Copy, _intake).RunAsync(closed).ConfigureAwait(false);
-            await _repair.RunAsync(closed).ConfigureAwait(false);
+            FirstCopy first = new(_peers, Copy, _intake);
+            await first.RunAsync(closed).ConfigureAwait(false);
+            await _repair.RunAsync(first.Source, closed).ConfigureAwait(false);
         });
+    }
+
+    /// <summary>Takes the entries that a member has sent.</summary>
+    public async ValueTask<MergeReply> MergeAsync(MergeRequest request, bool isGossip)
+    {
+        MergeReply reply = await Server.MergeAsync(request, isGossip).ConfigureAwait(false);
+        if (!isGossip && reply.IsKept && request is { IsForAll: true, Entries: [{ Key.IsTags: true } tags] })
+        {
+            _ = Introduction.SpreadAsync(tags);
+        }
+
+        return reply;
     }
 
     /// <summary>Waits for the first copy, and warns if it takes too long.</summary>

@@ -28,7 +28,7 @@ internal sealed class OwnTags(NodeContext context, GroupValues all, bool hasStor
     {
         if (Volatile.Read(ref _announced) is { } entry)
         {
-            all.Gossip.Send(entry);
+            _ = all.Introduction.IntroduceAsync(entry);
         }
     }
 
@@ -80,7 +80,7 @@ internal sealed class OwnTags(NodeContext context, GroupValues all, bool hasStor
     {
         while (TakeChange())
         {
-            Announce();
+            all.Gossip.Send(Volatile.Read(ref _announced)!);
             await Task.Delay(s_interval, context.Options.TimeProvider, context.Runtime.Stopped).ConfigureAwait(false);
         }
     }

@@ -35,9 +35,9 @@ internal sealed class ValueKeeper
         LibraryHandlers.Add(
             handlers,
             ValueMethods.Compare,
-            (request, call, _) => ValueTask.FromResult(Serve(request.Group).Compare(request, call.Caller)),
+            (request, call, _) => ValueTask.FromResult(Serve(request.Group).Server.Compare(request, call.Caller)),
             members);
-        LibraryHandlers.Add(handlers, ValueMethods.Get, request => Serve(request.Group).Get(request), members);
+        LibraryHandlers.Add(handlers, ValueMethods.Get, request => Serve(request.Group).Server.Get(request), members);
     }
 
     public IValueStore? Store { get; }
@@ -154,6 +154,6 @@ internal sealed class ValueKeeper
         return Store?.DisposeAsync().AsTask() ?? Task.CompletedTask;
     }
 
-    private ValueServer Serve(GroupName group) => Find(group)?.Server ?? throw new CallRefusedException(
+    private GroupValues Serve(GroupName group) => Find(group) ?? throw new CallRefusedException(
         CallResult.UnknownGroup, $"This node has not joined a group named '{group}'.");
 }

@@ -82,6 +82,28 @@ internal sealed class TagTests
         });
 
     [Test]
+    public Task Tags_of_a_crowd_should_reach_all_without_gossip_and_those_of_a_later_node_by_it() =>
+        TestCluster.RunAsync(1, static async cluster =>
+        {
+            const int Crowd = 110;
+            TestHost seed = await StartAsync(cluster, "seed", "early");
+            TestHost[] others =
+                await Task.WhenAll(Enumerable.Range(1, Crowd - 1).Select(i => StartAsync(cluster, $"h{i}", "early")));
+            TestHost[] hosts = [seed, .. others];
+            await cluster.UntilAsync(() => AllSee("early", Crowd), TimeSpan.FromSeconds(60));
+            long published = hosts.Sum(static host => host.Node.GetStatus().Totals.RumorsPublished);
+            await cluster.DelayAsync(TimeSpan.FromSeconds(20));
+
+            await StartAsync(cluster, "late", "late");
+
+            await cluster.UntilAsync(() => AllSee("late", 1), TimeSpan.FromSeconds(2));
+            Assert.That(published, Is.LessThan(Crowd / 3));
+
+            bool AllSee(string role, int count) =>
+                hosts.All(host => host.Node.All.Where("role", role).Members.Count == count);
+        });
+
+    [Test]
     public Task Tags_beyond_a_limit_should_be_refused() =>
         TestCluster.RunAsync(1, static async cluster =>
         {

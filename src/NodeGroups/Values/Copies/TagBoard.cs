@@ -14,6 +14,9 @@ internal sealed class TagBoard(NodeContext context, ValueCopy copy)
     /// <summary>How many more members than are in view can have tags here.</summary>
     private const int AbsentLimit = 4096;
 
+    /// <summary>How many of the entries before are searched for equal tags.</summary>
+    private const int SharingDistance = 32;
+
     private readonly GroupState _all = context.Groups.GetOrAdd(GroupName.All);
     private readonly Lock _lock = new();
     private Dictionary<NodeId, Posting>? _postings;
@@ -40,7 +43,7 @@ internal sealed class TagBoard(NodeContext context, ValueCopy copy)
                     continue;
                 }
 
-                if (entry.Key.Key != entry.Writer.ToString() || TagFormat.Read(entry.Value) is not { } tags
+                if (entry.Key.Key != entry.Writer.ToString() || ReadTags(entry, newer) is not { } tags
                     || (known is null && !HasRoomFor(entry.Writer, _postings)))
                 {
                     invalid++;
@@ -57,6 +60,21 @@ internal sealed class TagBoard(NodeContext context, ValueCopy copy)
 
             return Show(newer, _postings);
         }
+    }
+
+    /// <summary>Many members have the same tags, such as a role. Those that arrive together share one
+    /// dictionary.</summary>
+    private static IReadOnlyDictionary<string, string>? ReadTags(ValueEntry entry, List<Posting> earlier)
+    {
+        for (int i = earlier.Count - 1; i >= Math.Max(0, earlier.Count - SharingDistance); i--)
+        {
+            if (earlier[i].Entry.Value.AsSpan().SequenceEqual(entry.Value))
+            {
+                return earlier[i].Tags;
+            }
+        }
+
+        return TagFormat.Read(entry.Value);
     }
 
     private bool HasRoomFor(NodeId member, Dictionary<NodeId, Posting> postings)

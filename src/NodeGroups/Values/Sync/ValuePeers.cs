@@ -1,3 +1,4 @@
+using NodeGroups.Gossip;
 using NodeGroups.Protocol;
 using NodeGroups.Runtime;
 using NodeGroups.Transport;
@@ -13,6 +14,7 @@ internal sealed class ValuePeers(NodeContext context, GroupState group, ValueRep
 
     /// <summary>The members whose version keeps no values.</summary>
     private readonly HashSet<NodeId> _older = [];
+    private volatile Neighbourhood? _neighbourhood;
 
     public NodeContext Context => context;
 
@@ -31,12 +33,14 @@ internal sealed class ValuePeers(NodeContext context, GroupState group, ValueRep
 
     /// <summary>Returns the members in random order, suspected ones last.</summary>
     /// <param name="prefersConnected">Whether those with an open connection come first, because they answer
-    /// sooner.</param>
+    /// sooner. In a large group they always do.</param>
     public List<Member> Choose(bool prefersConnected)
     {
         Member[] members = [.. group.View.Members.Where(KeepsValues)];
         context.Runtime.Random.Shuffle(members);
-        IInspectableTransport? transport = prefersConnected ? context.Transport as IInspectableTransport : null;
+        IInspectableTransport? transport = prefersConnected || members.Length >= Neighbours.AllUpTo
+            ? context.Transport as IInspectableTransport
+            : null;
         List<Member> first = [];
         List<Member> second = [];
         List<Member> suspected = [];
@@ -48,6 +52,22 @@ internal sealed class ValuePeers(NodeContext context, GroupState group, ValueRep
         }
 
         return [.. first, .. second, .. suspected];
+    }
+
+    /// <summary>Returns those of some members that are this node's neighbours, as all are in a small group.</summary>
+    public IReadOnlyList<Member> KeepNeighbours(IReadOnlyList<Member> members, GroupView view)
+    {
+        if (view.Members.Count <= Neighbours.AllUpTo || members.Count == 0)
+        {
+            return members;
+        }
+
+        if (_neighbourhood is not { } known || known.ViewVersion != view.Version)
+        {
+            _neighbourhood = known = new Neighbourhood(view.Version, Neighbours.Find(context.Id, view.Members));
+        }
+
+        return [.. members.Where(member => known.Ids.Contains(member.Id))];
     }
 
     /// <returns>The reply; null if the call has failed.</returns>
@@ -83,4 +103,6 @@ internal sealed class ValuePeers(NodeContext context, GroupState group, ValueRep
             _older.Add(member.Id);
         }
     }
+
+    private sealed record Neighbourhood(ulong ViewVersion, NodeId[] Ids);
 }

@@ -1,3 +1,4 @@
+using NodeGroups.Gossip;
 using NodeGroups.Runtime;
 
 namespace NodeGroups.Values;
@@ -7,12 +8,17 @@ namespace NodeGroups.Values;
 /// <remarks>
 /// A member with entries compares every 10 seconds, and sooner while comparisons find differences. Members that have
 /// come into view are compared first, because they may come from the other side of a cut. A member without entries
-/// compares only with those, so that a group without values sends nothing at rest.
+/// compares only with those, so that a group without values sends nothing at rest. In a large group, only neighbours
+/// count, so that comparisons open no connections.
 /// </remarks>
 internal sealed class ValueRepair(ValuePeers peers, ValueCopy copy, ValueIntake intake)
 {
     private const int ArrivalLimit = 4;
     private const int FailedLimit = 16_384;
+
+    /// <summary>With fewer neighbours that keep values, as during an upgrade, a few members could compare only among
+    /// themselves.</summary>
+    private const int EnoughNeighbours = 5;
 
     private static readonly TimeSpan s_shortestPause = TimeSpan.FromMilliseconds(100);
     private static readonly TimeSpan s_longestPause = TimeSpan.FromSeconds(10);
@@ -28,6 +34,9 @@ internal sealed class ValueRepair(ValuePeers peers, ValueCopy copy, ValueIntake 
     /// <summary>One member of each of the last changes that brought some, the latest last.</summary>
     private readonly List<Member> _arrivals = [];
     private TaskCompletionSource _reunited = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+    /// <summary>Whether the last comparison failed. This node may be cut off from its neighbours.</summary>
+    private bool _hasFailed;
 
     /// <summary>Follows the group's view. The node's loop calls it.</summary>
     public void OnViewChanged(GroupViewChange change)
@@ -54,6 +63,10 @@ internal sealed class ValueRepair(ValuePeers peers, ValueCopy copy, ValueIntake 
             }
 
             IReadOnlyList<Member> arrived = returned.Count > 0 ? returned : change.Joined;
+
+            // A node that was alone took itself for the first of its group, and the others may do so, too.
+            bool isReunion = returned.Count > 0 || change.Current.Members.Count == change.Joined.Count + 1;
+            arrived = isReunion ? peers.KeepNeighbours(arrived, change.Current) : arrived;
             if (arrived.Count == 0)
             {
                 return;
@@ -65,15 +78,17 @@ internal sealed class ValueRepair(ValuePeers peers, ValueCopy copy, ValueIntake 
                 _arrivals.RemoveAt(0);
             }
 
-            // A node that was alone took itself for the first of its group, and the others may do so, too.
-            if (returned.Count > 0 || change.Current.Members.Count == change.Joined.Count + 1)
+            if (isReunion)
             {
                 _reunited.TrySetResult();
             }
         }
     }
 
-    public async Task RunAsync(CancellationToken cancellationToken)
+    /// <param name="source">The member that has given the first copy, or null. After a crowd it is asked first, because
+    /// most nodes have left their tags there.</param>
+    /// <param name="cancellationToken">Ends the repair.</param>
+    public async Task RunAsync(Member? source, CancellationToken cancellationToken)
     {
         TimeProvider time = _context.Options.TimeProvider;
         TimeSpan pause = s_shortestPause;
@@ -82,6 +97,7 @@ internal sealed class ValueRepair(ValuePeers peers, ValueCopy copy, ValueIntake 
             await _reunited.Task.WaitAsync(copy.IsEmpty ? s_longestPause : pause, time, cancellationToken)
                 .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             cancellationToken.ThrowIfCancellationRequested();
+            bool wasInCrowd = await _context.OutlastCrowdAsync(cancellationToken).ConfigureAwait(false);
             bool isReunited = _reunited.Task.IsCompleted;
             if (isReunited)
             {
@@ -94,7 +110,8 @@ internal sealed class ValueRepair(ValuePeers peers, ValueCopy copy, ValueIntake 
                 }
             }
 
-            bool hasChanged = ChooseMember() is { } member && await CompareAsync(member).ConfigureAwait(false);
+            Member? member = wasInCrowd && source is not null && !copy.IsEmpty ? source : ChooseMember();
+            bool hasChanged = member is not null && await CompareAsync(member).ConfigureAwait(false);
             pause = isReunited || hasChanged ? s_shortestPause
                 : 4 * pause < s_longestPause ? 4 * pause
                 : s_longestPause;
@@ -104,25 +121,36 @@ internal sealed class ValueRepair(ValuePeers peers, ValueCopy copy, ValueIntake 
     private Member? ChooseMember()
     {
         GroupView view = peers.Group.View;
+        IReadOnlyList<Member> neighbours = peers.KeepNeighbours(view.Members, view);
         using (_lock.EnterScope())
         {
             while (_arrivals is [.., var latest])
             {
                 _arrivals.RemoveAt(_arrivals.Count - 1);
-                if (view.Contains(latest.Id) && peers.KeepsValues(latest))
+                if (neighbours.Any(member => member.Id == latest.Id) && peers.KeepsValues(latest))
                 {
                     return latest;
                 }
             }
         }
 
-        return !copy.IsEmpty && peers.Choose(prefersConnected: false) is [var any, ..] ? any : null;
+        if (copy.IsEmpty)
+        {
+            return null;
+        }
+
+        Member[] partners = view.Members.Count <= Neighbours.AllUpTo || _hasFailed
+            ? []
+            : [.. neighbours.Where(member => member.Status == MemberStatus.Alive && peers.KeepsValues(member))];
+        return partners.Length >= EnoughNeighbours
+            ? partners[(int)(_context.Runtime.Random.NextDouble() * partners.Length)]
+            : peers.Choose(prefersConnected: false).FirstOrDefault();
     }
 
     private async Task<bool> CompareAsync(Member member)
     {
         ValueComparison comparison = new(peers, copy, intake, member);
-        await comparison.RunAsync(ComparisonPurpose.Repair).ConfigureAwait(false);
+        _hasFailed = await comparison.RunAsync(ComparisonPurpose.Repair).ConfigureAwait(false) is null;
         return comparison.HasChanged;
     }
 }

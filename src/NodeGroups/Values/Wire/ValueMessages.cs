@@ -29,7 +29,10 @@ internal enum ComparisonAnswer
 }
 
 /// <summary>Entries for another member.</summary>
-internal sealed record MergeRequest(GroupName Group, IReadOnlyList<ValueEntry> Entries);
+/// <param name="Group">The group.</param>
+/// <param name="Entries">The entries.</param>
+/// <param name="IsForAll">Whether they are the tags of a new node, which the member is to gossip.</param>
+internal sealed record MergeRequest(GroupName Group, IReadOnlyList<ValueEntry> Entries, bool IsForAll = false);
 
 /// <param name="IsKept">Whether the member has all the entries or newer ones, and stays.</param>
 /// <param name="IsStored">Whether they are in its data folder, too.</param>

@@ -23,12 +23,16 @@ internal static class ValueMethods
         {
             writer.WriteGroup(value.Group);
             EntryWire.Write(ref writer, value.Entries);
+            if (value.IsForAll)
+            {
+                writer.WriteBoolean(true);
+            }
         }
 
         protected override MergeRequest? Read(ref WireReader reader) =>
             reader.TryReadName(optional: false, out GroupName group)
             && EntryWire.TryRead(ref reader, out ValueEntry[] entries)
-                ? new MergeRequest(group, entries)
+                ? new MergeRequest(group, entries, reader.TryReadBoolean(out bool isForAll) && isForAll)
                 : null;
     }
 
