@@ -95,6 +95,8 @@ internal sealed class MeasuredNode(NodeContext context, ReceivePump pump, ValueK
     {
         BytesSent = TransportCounters?.BytesSent ?? 0,
         BytesReceived = TransportCounters?.BytesReceived ?? 0,
+        Connections = Connections ?? 0,
+        ConnectionsDialled = TransportCounters?.ConnectionsDialled ?? 0,
         MessagesHandled = Counters.MessagesReceived,
         MessagesSent = Counters.MessagesSent,
         MessagesDropped = Drops().Sum(drop => drop.Count),

@@ -15,6 +15,12 @@ public sealed record NodeTotals
     /// <summary>Gets the bytes received. 0 if the transport does not count them.</summary>
     public long BytesReceived { get; init; }
 
+    /// <summary>Gets the connections that are open now. 0 if the transport has none.</summary>
+    public long Connections { get; init; }
+
+    /// <summary>Gets the connections that this node has opened to others.</summary>
+    public long ConnectionsDialled { get; init; }
+
     /// <summary>Gets the protocol messages dropped because of an error or a limit.</summary>
     public long MessagesDropped { get; init; }
 
@@ -101,6 +107,8 @@ public sealed record NodeTotals
         MessagesSent = left.MessagesSent + right.MessagesSent,
         BytesSent = left.BytesSent + right.BytesSent,
         BytesReceived = left.BytesReceived + right.BytesReceived,
+        Connections = left.Connections + right.Connections,
+        ConnectionsDialled = left.ConnectionsDialled + right.ConnectionsDialled,
         MessagesDropped = left.MessagesDropped + right.MessagesDropped,
         RumorsPublished = left.RumorsPublished + right.RumorsPublished,
         RumorsDelivered = left.RumorsDelivered + right.RumorsDelivered,
