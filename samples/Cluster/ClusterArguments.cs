@@ -11,14 +11,17 @@ internal sealed record ClusterArguments
         Starts a cluster of real nodes over TCP on loopback, spreads rumors, calls the group, kills nodes, stops all.
 
         Usage: Cluster [options]
-          --nodes N         the number of nodes, 2 to 500                             (default 20)
+          --nodes N         the number of nodes, 2 to 2000                            (default 20)
           --mode MODE       inprocess, or processes for a child process per node      (default inprocess)
           --strategy NAME   auto, broadcast, push, push-forever, ring, pushpull,
                             rumor, plumtree, tree or antientropy                      (default auto)
           --fanout F        peers per step: 3, log, log+2, or a reliability 0.999999  (default: the library's)
-          --rumors N        measured rumors per strategy, 1 to 100000                 (default 50)
+          --rumors N        measured rumors per strategy, 1 to 100000                 (default 50; 10 above 300 nodes)
           --payload BYTES   bytes of one message, 32 to 262144                        (default 64)
+          --join N          further nodes that join before the kill, 0 to 1000        (default 0)
           --kill N          nodes to kill, 0 to nodes - 1                             (default 1)
+          --rest SECONDS    how long to measure the cost of idle nodes, 0 to 3600     (default 30 above 100 nodes)
+          --tags            gives each node a tag, and waits until all know all of them
           --seed N          the random seed                                           (default: random, and printed)
           --secure          encrypts all connections with a new cluster key
           --host FILE       the program of the child processes: this sample, published natively (default: itself)
@@ -26,14 +29,16 @@ internal sealed record ClusterArguments
 
         Exit code: 0 if every step succeeded and every node received all rumors, 1 if not, 2 for an invalid argument,
         130 if interrupted. Three rumors before the measured ones open connections. Of these, only
-        the time of the first is reported (firstMs).
+        the time of the first is reported (firstMs). Above 100 nodes, one node makes all broadcasts and calls, because
+        they need a connection to every other. The rest starts when the connections of the launch have closed.
 
         """;
 
     /// <summary>The text before the error of an invalid argument.</summary>
     public const string ShortUsage = """
         Usage: Cluster [--nodes N] [--mode inprocess|processes] [--strategy NAME] [--fanout F] [--rumors N]
-                       [--payload BYTES] [--kill N] [--seed N] [--secure] [--host FILE] [--json]
+                       [--payload BYTES] [--join N] [--kill N] [--rest SECONDS] [--tags] [--seed N] [--secure]
+                       [--host FILE] [--json]
         Try --help for details.
 
         """;
@@ -47,11 +52,29 @@ internal sealed record ClusterArguments
     /// <summary>Gets the fan-out as given; null for the library's default.</summary>
     public string? Fanout { get; private init; }
 
-    public int Rumors { get; private init; } = 50;
+    public int Rumors
+    {
+        get => field > 0 ? field : Nodes > 300 ? 10 : 50;
+        private init;
+    }
 
     public int Payload { get; private init; } = 64;
 
+    /// <summary>Gets the number of nodes that join the running cluster.</summary>
+    public int Join { get; private init; }
+
     public int Kill { get; private init; } = 1;
+
+    /// <summary>Gets the seconds for which to measure idle nodes; null for the default.</summary>
+    public int? Rest { get; private init; }
+
+    /// <summary>Gets whether each node has a tag.</summary>
+    public bool Tags { get; private init; }
+
+    /// <summary>Gets whether the nodes are too many to connect each with every other.</summary>
+    public bool IsLarge => Nodes + Join > 100;
+
+    public int RestSeconds => Rest ?? (IsLarge ? 30 : 0);
 
     public ulong Seed { get; private init; }
 
@@ -92,9 +115,14 @@ internal sealed record ClusterArguments
                 continue;
             }
 
-            if (name is "--json" or "--secure")
+            if (name is "--json" or "--secure" or "--tags")
             {
-                parsed = name == "--json" ? parsed with { Json = true } : parsed with { Secure = true };
+                parsed = name switch
+                {
+                    "--json" => parsed with { Json = true },
+                    "--secure" => parsed with { Secure = true },
+                    _ => parsed with { Tags = true },
+                };
                 problem = parts.Length == 2 ? $"{name} takes no value." : null;
                 continue;
             }
@@ -108,6 +136,11 @@ internal sealed record ClusterArguments
         if (problem is null && parsed is { Host: not null, Mode: ClusterMode.InProcess })
         {
             problem = "--host goes with --mode processes.";
+        }
+
+        if (problem is null && parsed is { Mode: ClusterMode.Processes } and ({ Tags: true } or { Join: > 0 }))
+        {
+            problem = $"{(parsed.Tags ? "--tags" : "--join")} goes with --mode inprocess.";
         }
 
         if (problem is null && parsed.Kill >= parsed.Nodes)
@@ -126,14 +159,16 @@ internal sealed record ClusterArguments
 
     private static bool IsKnown(string name) => name is
         "--nodes" or "--mode" or "--strategy" or "--fanout" or "--rumors" or "--payload" or "--kill" or "--seed"
-        or "--host";
+        or "--host" or "--rest" or "--join";
 
     private (ClusterArguments Arguments, string? Problem) With(string name, string value) => name switch
     {
-        "--nodes" => Integer(name, value, 2, 500, number => this with { Nodes = number }),
+        "--nodes" => Integer(name, value, 2, 2000, number => this with { Nodes = number }),
         "--rumors" => Integer(name, value, 1, 100_000, number => this with { Rumors = number }),
         "--payload" => Integer(name, value, 32, 262_144, number => this with { Payload = number }),
-        "--kill" => Integer(name, value, 0, 499, number => this with { Kill = number }),
+        "--kill" => Integer(name, value, 0, 1999, number => this with { Kill = number }),
+        "--join" => Integer(name, value, 0, 1000, number => this with { Join = number }),
+        "--rest" => Integer(name, value, 0, 3600, number => this with { Rest = number }),
         "--mode" => value switch
         {
             "inprocess" => (this with { Mode = ClusterMode.InProcess }, null),

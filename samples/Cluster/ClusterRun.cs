@@ -48,6 +48,8 @@ internal sealed class ClusterRun(ClusterArguments arguments, IRunLog log)
         _report = _report with { Launch = await LaunchPhase.RunAsync(_context, cancellationToken) };
         _step = "converge";
         _report = _report with { Converge = await ConvergePhase.RunAsync(_context, cancellationToken) };
+        _step = "rest";
+        _report = _report with { Rest = await RestPhase.RunAsync(_context, cancellationToken) };
         _step = "gossip";
         SpreadPhase spread = new(_context);
         await KeepAsync(
@@ -56,6 +58,8 @@ internal sealed class ClusterRun(ClusterArguments arguments, IRunLog log)
         _step = "calls";
         CallPhase calls = new(_context);
         await KeepAsync(calls.RunAsync(cancellationToken), () => _report with { Calls = calls.Report });
+        _step = "join";
+        _report = _report with { Join = await JoinPhase.RunAsync(_context, cancellationToken) };
         _step = "kill";
         _report = _report with { Kill = await KillPhase.RunAsync(_context, cancellationToken) };
     }

@@ -31,6 +31,17 @@ if (!ClusterArguments.TryParse(args, out ClusterArguments? arguments, out string
     return ExitCodes.Usage;
 }
 
+if (SystemLimits.FindProblem(arguments) is { } tooLow)
+{
+    Console.Error.WriteLine($"error: {tooLow}");
+    return ExitCodes.Failure;
+}
+
+if (TunedRestart.IsNeeded(arguments))
+{
+    return await TunedRestart.RunAsync(args);
+}
+
 using CancellationTokenSource stop = new();
 void Stop(PosixSignalContext context)
 {

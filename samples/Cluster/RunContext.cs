@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using Cluster.Nodes;
 using Cluster.Reports;
 using NodeGroups;
@@ -11,6 +12,9 @@ internal sealed class RunContext(ClusterArguments arguments, IRunLog log)
     public ClusterArguments Arguments { get; } = arguments;
 
     public IRunLog Log { get; } = log;
+
+    /// <summary>Gets an id that no other run has.</summary>
+    public string ClusterId { get; } = $"sample-{Environment.ProcessId}-{Stopwatch.GetTimestamp()}";
 
     /// <summary>Gets the choices of the run, all from its seed.</summary>
     public DeterministicRandom Random { get; } = new DeterministicRandom(arguments.Seed).Split("run");
@@ -33,4 +37,18 @@ internal sealed class RunContext(ClusterArguments arguments, IRunLog log)
 
     /// <summary>Gets the problems; none after a successful run.</summary>
     public List<string> Problems { get; } = [];
+
+    /// <summary>Chooses a node that will contact all others. Among many, it is always the same, so that the run needs
+    /// one connection more for each node, and not one for each pair.</summary>
+    public NodeHandle ChooseSenderToAll() => Arguments.IsLarge ? Nodes[^1] : Nodes[Random.NextInt32(Nodes.Count)];
+
+    /// <summary>Gives hundreds of nodes on a few processors the time for the repair rounds that follow some rumors, so
+    /// that these do not count for the next step.</summary>
+    public Task CalmDownAsync(int rumors, CancellationToken cancellationToken) => Arguments.IsLarge
+        ? Task.Delay(TimeSpan.FromMilliseconds(2 * rumors * Nodes.Count), cancellationToken)
+        : Task.CompletedTask;
+
+    /// <summary>Reads the counters of all nodes.</summary>
+    public async Task<NodeCounts[]> CountAsync(CancellationToken cancellationToken) =>
+        await Task.WhenAll(Nodes.Select(node => node.GetCountsAsync(cancellationToken)));
 }

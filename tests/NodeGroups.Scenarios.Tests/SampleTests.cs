@@ -61,6 +61,25 @@ internal sealed class SampleTests
     }
 
     [Test]
+    [Platform("Linux", Reason = "The limit is read from /proc.")]
+    public async Task Cluster_beyond_the_limit_of_descriptors_should_name_it_before_it_starts()
+    {
+        ProcessStartInfo start = new(
+            "bash",
+            ["-c", "ulimit -n 1024; exec \"$0\" --nodes 1000", Path.Combine(AppContext.BaseDirectory, "Cluster")])
+        {
+            RedirectStandardError = true,
+        };
+        using Process program = Process.Start(start)!;
+
+        string error = await program.StandardError.ReadToEndAsync(Token);
+        await program.WaitForExitAsync(Token);
+
+        Assert.That(program.ExitCode, Is.EqualTo(1));
+        Assert.That(error, Does.Contain("file descriptors, but this process may have 1024"));
+    }
+
+    [Test]
     [Platform("Linux", Reason = "The children of a process are read from /proc.")]
     public async Task Lost_child_should_be_named_and_keep_the_figures_so_far()
     {

@@ -12,6 +12,7 @@ internal sealed class ClusterNode
     private readonly RumorLog _broadcasted = new();
     private IGroup _gossip = null!;
     private IGroup _broadcast = null!;
+    private long _deaths;
 
     private ClusterNode(NodeConfig config, INode node)
     {
@@ -25,6 +26,7 @@ internal sealed class ClusterNode
         INode node, NodeConfig config, CancellationToken cancellationToken)
     {
         ClusterNode served = new(config, node);
+        _ = served.CountDeathsAsync();
         node.Handle(ClusterMessages.Greet, (greeting, _, _) => ValueTask.FromResult(greeting));
         GroupOptions options = Strategies.CreateOptions(config.Strategy, config.Fanout);
         served._gossip = await node.JoinAsync(ClusterMessages.GossipGroup, options, cancellationToken);
@@ -40,7 +42,10 @@ internal sealed class ClusterNode
     public async Task WaitForMembersAsync(int count, CancellationToken cancellationToken)
     {
         int all = count + _config.Coordinators;
-        await _node.All.WaitForViewAsync(view => view.Members.Count == all, cancellationToken);
+        bool hasTags = _node.All.View.Find(Id)?.Tags.Count > 0;
+        await _node.All.WaitForViewAsync(
+            view => view.Members.Count == all && (!hasTags || view.Members.All(member => member.Tags.Count > 0)),
+            cancellationToken);
         await _gossip.WaitForViewAsync(view => view.Members.Count == count, cancellationToken);
         await _broadcast.WaitForViewAsync(view => view.Members.Count == count, cancellationToken);
     }
@@ -82,13 +87,26 @@ internal sealed class ClusterNode
             _gossiped.Duplicates,
             _broadcasted.Duplicates,
             _gossiped.OutOfOrder,
-            _broadcasted.OutOfOrder);
+            _broadcasted.OutOfOrder,
+            totals.BytesSent,
+            totals.Connections,
+            totals.ConnectionsDialled,
+            Volatile.Read(ref _deaths));
     }
 
     public async Task<long> WaitUntilGoneAsync(IReadOnlyList<NodeId> ids, CancellationToken cancellationToken)
     {
         await _node.All.WaitForViewAsync(view => !ids.Any(view.Contains), cancellationToken);
         return Stopwatch.GetTimestamp();
+    }
+
+    // The stream ends with the node.
+    private async Task CountDeathsAsync()
+    {
+        await foreach (GroupViewChange change in _node.All.WatchAsync())
+        {
+            Interlocked.Add(ref _deaths, change.Failed.Count);
+        }
     }
 
     private void Listen(IGroup group, RumorLog log)

@@ -7,6 +7,9 @@ namespace Cluster.Nodes;
 /// <param name="GossipOutOfOrder">Gossiped rumors that its handler saw after a later one of the same origin; must
 /// stay 0.</param>
 /// <param name="BroadcastOutOfOrder">The same for those of the broadcast group.</param>
+/// <param name="Connections">The connections that are open now.</param>
+/// <param name="Dialled">The connections that it has opened.</param>
+/// <param name="Deaths">The members that it has declared dead.</param>
 internal sealed record NodeCounts(
     long Published,
     long Delivered,
@@ -15,9 +18,13 @@ internal sealed record NodeCounts(
     long GossipDuplicates,
     long BroadcastDuplicates,
     long GossipOutOfOrder,
-    long BroadcastOutOfOrder)
+    long BroadcastOutOfOrder,
+    long BytesSent,
+    long Connections,
+    long Dialled,
+    long Deaths)
 {
-    public static readonly NodeCounts None = new(0, 0, 0, 0, 0, 0, 0, 0);
+    public static readonly NodeCounts None = new(0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0);
 
     /// <summary>Gets the payloads that came over the wire: others' rumors, and further copies.</summary>
     public long PayloadsReceived => Delivered - Published + Redundant;
@@ -30,7 +37,11 @@ internal sealed record NodeCounts(
         left.GossipDuplicates + right.GossipDuplicates,
         left.BroadcastDuplicates + right.BroadcastDuplicates,
         left.GossipOutOfOrder + right.GossipOutOfOrder,
-        left.BroadcastOutOfOrder + right.BroadcastOutOfOrder);
+        left.BroadcastOutOfOrder + right.BroadcastOutOfOrder,
+        left.BytesSent + right.BytesSent,
+        left.Connections + right.Connections,
+        left.Dialled + right.Dialled,
+        left.Deaths + right.Deaths);
 
     public static NodeCounts operator -(NodeCounts left, NodeCounts right) => new(
         left.Published - right.Published,
@@ -40,5 +51,9 @@ internal sealed record NodeCounts(
         left.GossipDuplicates - right.GossipDuplicates,
         left.BroadcastDuplicates - right.BroadcastDuplicates,
         left.GossipOutOfOrder - right.GossipOutOfOrder,
-        left.BroadcastOutOfOrder - right.BroadcastOutOfOrder);
+        left.BroadcastOutOfOrder - right.BroadcastOutOfOrder,
+        left.BytesSent - right.BytesSent,
+        left.Connections - right.Connections,
+        left.Dialled - right.Dialled,
+        left.Deaths - right.Deaths);
 }

@@ -38,7 +38,7 @@ internal sealed class CallPhase(RunContext context)
         {
             for (int i = 0; i < Calls; i++)
             {
-                NodeHandle caller = context.Nodes[context.Random.NextInt32(context.Nodes.Count)];
+                NodeHandle caller = context.ChooseSenderToAll();
                 CallOutcome outcome = await caller.CallAllAsync(token);
                 _times.Add(outcome.Milliseconds);
                 _replies += outcome.Replies;

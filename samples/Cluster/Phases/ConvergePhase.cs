@@ -6,8 +6,6 @@ namespace Cluster.Phases;
 /// <summary>Waits until all see all, in <c>all</c> and in both groups; counted from the end of the launch.</summary>
 internal static class ConvergePhase
 {
-    private static readonly TimeSpan Limit = TimeSpan.FromSeconds(60);
-
     public static async Task<ConvergeReport> RunAsync(RunContext context, CancellationToken cancellationToken)
     {
         int count = context.Nodes.Count;
@@ -15,7 +13,7 @@ internal static class ConvergePhase
         long start = Stopwatch.GetTimestamp();
         int converged = 0;
         await PhaseTimeout.RunAsync(
-            Limit,
+            TimeSpan.FromSeconds(Math.Max(60, count / 5)),
             token => Task.WhenAll(context.Nodes.Select(node => WaitAsync(node, token))),
             cancellationToken);
         double elapsed = Statistics.MillisecondsSince(start);

@@ -15,7 +15,7 @@ internal static class KillPhase
         int count = context.Arguments.Kill;
         if (count == 0)
         {
-            return new KillReport(0, 0);
+            return new KillReport(0, 0, await CountFalseDeathsAsync(context, cancellationToken));
         }
 
         using IDisposable step = context.Log.Begin($"Killing {count} of {context.Nodes.Count} nodes");
@@ -28,7 +28,8 @@ internal static class KillPhase
         double elapsed = 0;
         await PhaseTimeout.RunAsync(Limit, KillAsync, cancellationToken);
         context.Log.Done($"{count} killed, known to all {context.Nodes.Count} others after {elapsed:F0} ms");
-        return new KillReport(count, Statistics.Round(elapsed));
+        long falseDeaths = await CountFalseDeathsAsync(context, cancellationToken);
+        return new KillReport(count, Statistics.Round(elapsed), falseDeaths);
 
         async Task KillAsync(CancellationToken token)
         {
@@ -48,4 +49,7 @@ internal static class KillPhase
             }
         }
     }
+
+    private static async Task<long> CountFalseDeathsAsync(RunContext context, CancellationToken cancellationToken) =>
+        (await context.CountAsync(cancellationToken)).Sum(node => Math.Max(0, node.Deaths - context.Arguments.Kill));
 }

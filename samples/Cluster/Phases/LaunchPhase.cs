@@ -32,11 +32,41 @@ internal static class LaunchPhase
                 : await SpawnAsync(context, token);
     }
 
+    /// <summary>Starts a node in this process, and adds it to the nodes of the run.</summary>
+    public static async Task<InProcessNode> StartNodeAsync(
+        RunContext context, int index, NodeAddress? seed, CancellationToken cancellationToken)
+    {
+        NodeConfig config = CreateConfig(context, index, coordinators: 0);
+        NodeOptions options = new()
+        {
+            Name = config.Name,
+            ClusterId = context.ClusterId,
+            Security = context.Security,
+            RandomSeed = SeedOf(context, index),
+        };
+        if (seed is { } address)
+        {
+            options.Seeds.Add(address);
+        }
+
+        if (context.Arguments.Tags)
+        {
+            options.Tags["zone"] = $"zone-{index % 3}";
+        }
+
+        InProcessNode node = await InProcessNode.StartAsync(config, options, cancellationToken);
+        lock (context.Nodes)
+        {
+            context.Nodes.Add(node);
+        }
+
+        return node;
+    }
+
     private static async Task<IReadOnlyList<double>> StartHereAsync(
         RunContext context, CancellationToken cancellationToken)
     {
         List<double> times = [];
-        string clusterId = CreateClusterId();
         InProcessNode first = await StartAsync(0, null);
         try
         {
@@ -52,26 +82,12 @@ internal static class LaunchPhase
 
         async Task<InProcessNode> StartAsync(int index, NodeAddress? seed)
         {
-            NodeConfig config = CreateConfig(context, index, coordinators: 0);
-            NodeOptions options = new()
-            {
-                Name = config.Name,
-                ClusterId = clusterId,
-                Security = context.Security,
-                RandomSeed = SeedOf(context, index),
-            };
-            if (seed is { } address)
-            {
-                options.Seeds.Add(address);
-            }
-
             long start = Stopwatch.GetTimestamp();
-            InProcessNode node = await InProcessNode.StartAsync(config, options, cancellationToken);
-            lock (context.Nodes)
+            InProcessNode node = await StartNodeAsync(context, index, seed, cancellationToken);
+            lock (times)
             {
                 times.Add(Statistics.MillisecondsSince(start));
-                context.Nodes.Add(node);
-                context.Log.Progress(context.Nodes.Count, context.Arguments.Nodes);
+                context.Log.Progress(times.Count, context.Arguments.Nodes);
             }
 
             return node;
@@ -89,7 +105,7 @@ internal static class LaunchPhase
         NodeOptions options = new()
         {
             Name = "coordinator",
-            ClusterId = CreateClusterId(),
+            ClusterId = context.ClusterId,
             Security = context.Security,
         };
         options.Processes.ChildLimit = count;
@@ -143,6 +159,4 @@ internal static class LaunchPhase
 
     private static ulong SeedOf(RunContext context, int index) =>
         new DeterministicRandom(context.Arguments.Seed).Split((ulong)index).NextUInt64();
-
-    private static string CreateClusterId() => $"sample-{Environment.ProcessId}-{Stopwatch.GetTimestamp()}";
 }

@@ -13,6 +13,7 @@ internal sealed class SpreadPhase(RunContext context)
     /// <summary>Rumors of each group before the measured ones. The very first is told apart.</summary>
     public const int WarmUpRumors = 3;
 
+    private const int NamedLimit = 20;
     private const int BurstRumors = 10;
     private const int BurstPayloadLimit = 4096;
 
@@ -33,7 +34,7 @@ internal sealed class SpreadPhase(RunContext context)
         SpreadTally[] tallies = [Gossip, Broadcast];
         using IDisposable step =
             context.Log.Begin($"Spreading {rumors} rumors by {Gossip.Name} and {rumors} by {Broadcast.Name}");
-        NodeCounts[] first = await CountAsync(cancellationToken);
+        NodeCounts[] first = await context.CountAsync(cancellationToken);
         for (int i = 0; i < rumors + WarmUpRumors; i++)
         {
             int rumor = i;
@@ -52,7 +53,7 @@ internal sealed class SpreadPhase(RunContext context)
                 StepLimit, token => BurstAsync(tally, rumors + WarmUpRumors, token), cancellationToken);
         }
 
-        NodeCounts all = Sum(Spent(first, await CountAsync(cancellationToken)));
+        NodeCounts all = Sum(Spent(first, await context.CountAsync(cancellationToken)));
         foreach (SpreadTally tally in tallies)
         {
             tally.End(all);
@@ -68,8 +69,9 @@ internal sealed class SpreadPhase(RunContext context)
             [.. context.Nodes.Select(node => node.WaitForRumorAsync(broadcast, rumor, waiting.Token))];
 
         // The counts show that every node already waits, so the rumor meets no other traffic.
-        NodeCounts[] before = await CountAsync(cancellationToken);
-        NodeHandle origin = context.Nodes[context.Random.NextInt32(context.Nodes.Count)];
+        NodeCounts[] before = await context.CountAsync(cancellationToken);
+        NodeHandle origin =
+            broadcast ? context.ChooseSenderToAll() : context.Nodes[context.Random.NextInt32(context.Nodes.Count)];
         long start = await origin.PublishAsync(broadcast, rumor, 1, context.Arguments.Payload, cancellationToken);
         Task<long[]> complete = Task.WhenAll(deliveries);
         try
@@ -106,6 +108,8 @@ internal sealed class SpreadPhase(RunContext context)
             await Task.WhenAll(
                 context.Nodes.Select(node => node.WaitForRumorAsync(tally.IsBroadcast, rumor, cancellationToken)));
         }
+
+        await context.CalmDownAsync(BurstRumors / 2, cancellationToken);
     }
 
     /// <summary>Waits for all deliveries, and names the nodes without the rumor if it is late.</summary>
@@ -118,7 +122,8 @@ internal sealed class SpreadPhase(RunContext context)
             NodeHandle[] missing = [.. context.Nodes.Where((_, i) => !deliveries[i].IsCompleted)];
             context.Log.Note(
                 $"rumor {rumor} is late, after {LateLimit.TotalSeconds:F0} s not at "
-                + string.Join(", ", missing.AsEnumerable()));
+                + string.Join(", ", missing.Take(NamedLimit))
+                + (missing.Length > NamedLimit ? $" and {missing.Length - NamedLimit} more" : ""));
         }
 
         await complete.WaitAsync(RumorLimit - LateLimit, cancellationToken);
@@ -130,7 +135,8 @@ internal sealed class SpreadPhase(RunContext context)
         long start = System.Diagnostics.Stopwatch.GetTimestamp();
         while (true)
         {
-            NodeCounts[] spent = Spent(before, await CountAsync(cancellationToken));
+            await context.CalmDownAsync(rumors: 1, cancellationToken);
+            NodeCounts[] spent = Spent(before, await context.CountAsync(cancellationToken));
             NodeCounts sum = Sum(spent);
             if (sum.PayloadsSent == sum.PayloadsReceived
                 || Statistics.MillisecondsSince(start) > SettleLimit.TotalMilliseconds)
@@ -146,7 +152,4 @@ internal sealed class SpreadPhase(RunContext context)
         [.. after.Zip(before, (now, then) => now - then)];
 
     private static NodeCounts Sum(NodeCounts[] counts) => counts.Aggregate((left, right) => left + right);
-
-    private async Task<NodeCounts[]> CountAsync(CancellationToken cancellationToken) =>
-        await Task.WhenAll(context.Nodes.Select(node => node.GetCountsAsync(cancellationToken)));
 }

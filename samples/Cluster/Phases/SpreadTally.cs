@@ -100,6 +100,7 @@ internal sealed class SpreadTally(RunContext context, bool broadcast)
             LastDeliveryMsP99 = Statistics.Percentile(_lastDeliveries, 0.99),
             PayloadsPerDelivery = received == 0 ? null : Statistics.Round((double)_total.PayloadsReceived / received),
             MaxSendsPerNode = _busiest,
+            ConnectionsOpened = _total.Dialled,
             FirstMs = _first,
         };
     }

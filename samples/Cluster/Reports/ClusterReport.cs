@@ -23,11 +23,19 @@ internal sealed record ClusterReport
 
     public ConvergeReport? Converge { get; init; }
 
+    /// <summary>Gets the cost of idle nodes; left out if it was not measured.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public RestReport? Rest { get; init; }
+
     public SpreadReport? Gossip { get; init; }
 
     public SpreadReport? Broadcast { get; init; }
 
     public CallsReport? Calls { get; init; }
+
+    /// <summary>Gets the join of further nodes; left out if there were none.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public JoinReport? Join { get; init; }
 
     public KillReport? Kill { get; init; }
 
@@ -46,9 +54,32 @@ internal sealed record LaunchReport(double TotalMs, double? PerNodeMsP50, string
 
 internal sealed record ConvergeReport(double ViewMs);
 
+/// <summary>What the nodes cost while they only watch over each other.</summary>
+/// <param name="Connections">The mean number of open connections of a node.</param>
+/// <param name="MostConnections">The same of the node with the most.</param>
+/// <param name="ConnectionsOpened">The connections that all nodes opened meanwhile.</param>
+/// <param name="BytesPerSecond">The mean of what a node sent.</param>
+/// <param name="HeapKiB">This process's managed memory for each node; null for child processes.</param>
+/// <param name="ResidentMiB">The memory of this whole process; null for child processes.</param>
+/// <param name="CorePercent">Its share of one processor; null for child processes.</param>
+internal sealed record RestReport(
+    double Connections,
+    long MostConnections,
+    long ConnectionsOpened,
+    double BytesPerSecond,
+    long? HeapKiB,
+    long? ResidentMiB,
+    double? CorePercent);
+
 internal sealed record CallsReport(double? GroupCallMsP50, double? GroupCallMsP99, int Replies, int Expected);
 
-internal sealed record KillReport(int Killed, double DetectedByAllMs);
+internal sealed record JoinReport(int Joined, double KnownToAllMs);
+
+/// <summary>The kill of some nodes.</summary>
+/// <param name="Killed">Their number.</param>
+/// <param name="DetectedByAllMs">Until all others knew of it.</param>
+/// <param name="FalseDeaths">How often, in the whole run, a node declared a running one dead.</param>
+internal sealed record KillReport(int Killed, double DetectedByAllMs, long FalseDeaths);
 
 /// <summary>The error that ended a run early.</summary>
 /// <param name="Step">The step that was running.</param>

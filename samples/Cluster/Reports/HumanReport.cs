@@ -13,6 +13,11 @@ internal static class HumanReport
         AnsiConsole.MarkupLine(
             $"[bold]{report.Nodes} nodes[/] ({report.Mode}, TCP on loopback, {encryption}), random seed {report.Seed}");
         AnsiConsole.Write(Steps(report));
+        if (report.Rest is { } rest)
+        {
+            AnsiConsole.Write(Costs(rest));
+        }
+
         if (report is { Gossip: { } gossip, Broadcast: { } broadcast })
         {
             AnsiConsole.Write(Comparison(report.Strategy, gossip, broadcast));
@@ -68,9 +73,17 @@ internal static class HumanReport
                 $"p99 {Ms(calls.GroupCallMsP99)}, {calls.Replies}/{calls.Expected} replies");
         }
 
+        if (report.Join is { } join)
+        {
+            table.AddRow("join", Ms(join.KnownToAllMs), $"until all knew {join.Joined} more nodes");
+        }
+
         if (report.Kill is { Killed: > 0 } kill)
         {
-            table.AddRow("kill", Ms(kill.DetectedByAllMs), $"until all others knew of {kill.Killed}");
+            table.AddRow(
+                "kill",
+                Ms(kill.DetectedByAllMs),
+                $"until all others knew of {kill.Killed}; {kill.FalseDeaths} false deaths");
         }
 
         if (report.Stop is { } stop)
@@ -89,6 +102,26 @@ internal static class HumanReport
         }
     }
 
+    private static Table Costs(RestReport rest)
+    {
+        Table table = new Table { Border = TableBorder.Rounded }
+            .AddColumn("at rest")
+            .AddColumn(new TableColumn("one node").RightAligned())
+            .AddColumn("all nodes");
+        table.AddRow(
+            "connections",
+            Number(rest.Connections),
+            $"at most {rest.MostConnections} each, {rest.ConnectionsOpened} new");
+        table.AddRow("bytes sent a second", Number(rest.BytesPerSecond), "");
+        if (rest.HeapKiB is not null)
+        {
+            table.AddRow("memory", $"{rest.HeapKiB} KiB", $"{rest.ResidentMiB} MiB resident");
+            table.AddRow("processor", "", $"{Number(rest.CorePercent)} % of a core");
+        }
+
+        return table;
+    }
+
     private static Table Comparison(string strategy, SpreadReport gossip, SpreadReport broadcast)
     {
         string left = strategy == Strategies.Broadcast ? "broadcast (as chosen)" : strategy;
@@ -103,6 +136,7 @@ internal static class HumanReport
         Row("the first of all, not counted", spread => Ms(spread.FirstMs));
         Row("payloads per delivery", spread => Number(spread.PayloadsPerDelivery));
         Row("sends by the busiest node", spread => Number(spread.MaxSendsPerNode));
+        Row("connections opened by all rumors", spread => Number(spread.ConnectionsOpened));
         return table;
 
         void Row(string name, Func<SpreadReport, string> value) => table.AddRow(name, value(gossip), value(broadcast));

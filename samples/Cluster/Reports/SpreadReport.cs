@@ -33,6 +33,9 @@ internal sealed record SpreadReport
     /// <summary>Gets the most payloads one node sent for one rumor.</summary>
     public required long MaxSendsPerNode { get; init; }
 
+    /// <summary>Gets the connections that all nodes opened during the measured rumors.</summary>
+    public required long ConnectionsOpened { get; init; }
+
     /// <summary>Gets the last delivery of the very first rumor, before the measured ones: it meets cold code, and
     /// connections that have still to be made. Null when it was not delivered everywhere.</summary>
     public required double? FirstMs { get; init; }

@@ -1,0 +1,47 @@
+using System.Globalization;
+
+namespace Cluster;
+
+/// <summary>Checks before the start whether this system allows so many nodes in one process.</summary>
+internal static class SystemLimits
+{
+    private const string LimitsFile = "/proc/self/limits";
+    private const string OpenFiles = "Max open files";
+
+    /// <returns>A sentence about the limit that is too low; null if there is none.</returns>
+    public static string? FindProblem(ClusterArguments arguments)
+    {
+        if (arguments is not { Mode: ClusterMode.InProcess, IsLarge: true })
+        {
+            return null;
+        }
+
+        // A node has a listener, eight neighbours, both ends of a connection to the seed node and to the sender of
+        // broadcasts, and a few to spare.
+        long nodes = arguments.Nodes + arguments.Join;
+        long descriptors = 200 + (nodes * 18);
+        if (ReadDescriptorLimit() is { } limit && limit < descriptors)
+        {
+            return $"{nodes} nodes need about {descriptors} file descriptors, but this process may have {limit}. "
+                + "Raise the limit with 'ulimit -n', or start fewer nodes.";
+        }
+
+        // Each node has a record of every other.
+        long memory = nodes * nodes * 1500;
+        long available = GC.GetGCMemoryInfo().TotalAvailableMemoryBytes;
+        return available >= memory
+            ? null
+            : $"{nodes} nodes need about {memory >> 20} MiB of memory, but this process may have {available >> 20}. "
+                + "Start fewer nodes.";
+    }
+
+    /// <returns>The limit on Linux; null elsewhere, or if there is none.</returns>
+    private static long? ReadDescriptorLimit()
+    {
+        string? line = File.Exists(LimitsFile)
+            ? File.ReadLines(LimitsFile).FirstOrDefault(one => one.StartsWith(OpenFiles, StringComparison.Ordinal))
+            : null;
+        string? soft = line?[OpenFiles.Length..].Split(' ', StringSplitOptions.RemoveEmptyEntries)[0];
+        return long.TryParse(soft, CultureInfo.InvariantCulture, out long limit) ? limit : null;
+    }
+}

@@ -1,0 +1,45 @@
+using System.Diagnostics;
+using System.Runtime.InteropServices;
+
+namespace Cluster;
+
+/// <summary>Runs this program again with a runtime that is set up for very many nodes in one process.</summary>
+/// <remarks>The runtime reads these settings only at its start, and they would slow a small run down.</remarks>
+internal static class TunedRestart
+{
+    private const int UntunedLimit = 300;
+
+    private static readonly Dictionary<string, string> s_settings = new()
+    {
+        // Each collection stops all nodes, so let 256 MiB pass between two. The value is hexadecimal.
+        ["DOTNET_GCgen0size"] = "10000000",
+
+        // Optimize hot code at once. The launch alone would keep the processors busy for longer than a node may join.
+        ["DOTNET_TC_CallCountingDelayMs"] = "0",
+    };
+
+    public static bool IsNeeded(ClusterArguments arguments) =>
+        arguments is { Mode: ClusterMode.InProcess, Nodes: > UntunedLimit }
+        && s_settings.Keys.Any(name => Environment.GetEnvironmentVariable(name) is null);
+
+    /// <returns>The exit code of the new process.</returns>
+    public static async Task<int> RunAsync(string[] args)
+    {
+        string program = Environment.ProcessPath!;
+        bool isHosted = Path.GetFileNameWithoutExtension(program) == "dotnet";
+        ProcessStartInfo start = new(program, isHosted ? Environment.GetCommandLineArgs() : args);
+        foreach ((string name, string value) in s_settings)
+        {
+            start.Environment.TryAdd(name, value);
+        }
+
+        using Process run = Process.Start(start)!;
+
+        // Ctrl+C reaches both processes, and the new one reports what it has measured so far.
+        using PosixSignalRegistration interrupt =
+            PosixSignalRegistration.Create(PosixSignal.SIGINT, context => context.Cancel = true);
+        using PosixSignalRegistration terminate = PosixSignalRegistration.Create(PosixSignal.SIGTERM, _ => run.Kill());
+        await run.WaitForExitAsync();
+        return run.ExitCode;
+    }
+}
