@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
 # Shows that the fault campaign notices bugs: plants each patch of eng/planted-bugs in a copy of the committed tree, and
 # runs the campaign until a seed fails. It is no part of .ci/run. A NAME is a patch's name or its start, such as 07.
+# A patch with "test" after its number runs the tests in its line "Test: PROJECT FILTER" instead.
 # Usage: eng/find-planted-bugs.sh [NAME...]
 set -euo pipefail
 cd "$(dirname "$0")/.."
@@ -35,14 +36,14 @@ campaign() {
 
 # command_of NAME: prints the campaign that searches for a bug.
 command_of() {
-  if [[ $1 =~ ^[0-9]+-(values|owners|caches|hubs)- ]]; then echo "${BASH_REMATCH[1]}"; else echo faults; fi
+  if [[ $1 =~ ^[0-9]+-(values|owners|caches|hubs|scale|test)- ]]; then echo "${BASH_REMATCH[1]}"; else echo faults; fi
 }
 
 # passes_clean: succeeds if the campaigns of the chosen patches pass without a planted bug.
 passes_clean() {
   local patch command
   for command in $(for patch in "${patches[@]}"; do command_of "$(basename "$patch")"; done | sort -u); do
-    campaign "$command" "$clean_seeds" || return 1
+    [ "$command" = test ] || campaign "$command" "$clean_seeds" || return 1
   done
 }
 
@@ -52,9 +53,26 @@ broken() {
   tail -n 20 "$log" >&2
 }
 
+# search_by_tests NAME PROJECT FILTER: prints the outcome for the bug that is planted, and succeeds if a test has failed.
+search_by_tests() {
+  local failed
+  if dotnet test "tests/$2" -c Release --filter "$3" -p:RunAnalyzers=false -p:TreatWarningsAsErrors=false \
+    >"$log" 2>&1; then
+    echo "MISSED $1"
+    return 1
+  fi
+  failed=$(sed -n '/^  Failed /{s/^  Failed //;s/ \[.*//p;q}' "$log")
+  [ -n "$failed" ] || { broken "$1" "does not build"; return 1; }
+  echo "found  $1  $failed"
+}
+
 # search NAME: prints the outcome for the bug that is planted, and succeeds if a seed has failed.
 search() {
   local status=0 seed cause
+  if [ "$(command_of "$1")" = test ]; then
+    search_by_tests "$1" $(sed -n 's/^Test: //p' "eng/planted-bugs/$1.patch")
+    return
+  fi
   build --no-restore || { broken "$1" "does not build"; return 1; }
   campaign "$(command_of "$1")" "$seeds" || status=$?
   [ "$status" -ne 0 ] || { echo "MISSED $1"; return 1; }

@@ -13,6 +13,7 @@ RootCommand root = new("Runs whole nodes with an application in virtual time, an
     FaultsCommand.Create("owners", "Shares the work on keys under random faults.", OwnerScenario.RunAsync),
     FaultsCommand.Create("hubs", "Sends through a channel and a hub under random faults.", HubScenario.RunAsync),
     FaultsCommand.Create("caches", "Invalidates both kinds of cache under random faults.", CacheScenario.RunAsync),
+    ScaleCommand.Create(),
     YearCommand.Create(),
     LossCommand.Create(),
     SpeedCommand.Create(),

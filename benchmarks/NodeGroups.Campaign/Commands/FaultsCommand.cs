@@ -13,14 +13,14 @@ internal static class FaultsCommand
 
     public static Command Create(string name, string description, Func<TestCluster, FaultPlan, Task> scenario)
     {
-        Option<int[]> seeds = Declare.Parsed("--seeds", "The seeds, as A..B. The default is 1..20.", ParseSeeds);
+        Option<int[]> seeds = SeedRange.CreateOption();
         Option<double> minutes = Declare.Positive("--minutes", "The virtual minutes of each seed.", 10, 1440);
         Option<bool> twice = Declare.Flag("--twice", "Runs each seed in two processes, and compares the hashes.");
         Option<int> failures = Declare.Number("--failures", "The failures after which to stop.", 1, 1, 10_000);
         Option<int> processes = Declare.Number("--processes", "The processes that run at a time.", 2, 1, 256);
         Command command = new(name, description) { seeds, minutes, twice, failures, processes };
         command.SetAction(arguments => RunAsync(
-            arguments.GetValue(seeds) ?? [.. Enumerable.Range(1, 20)],
+            arguments.GetValue(seeds) ?? SeedRange.Default,
             new Settings(
                 scenario,
                 FaultPlan.Dense(arguments.GetValue(minutes)),
@@ -28,14 +28,6 @@ internal static class FaultsCommand
                 arguments.GetValue(failures),
                 arguments.GetValue(processes))).GetAwaiter().GetResult());
         return command;
-    }
-
-    private static int[] ParseSeeds(string text)
-    {
-        string[] ends = text.Split("..", 2);
-        int first = Declare.ParseNumber("--seeds", ends[0], 0, 1_000_000_000);
-        int last = Declare.ParseNumber("--seeds", ends[^1], first, first + 1_000_000);
-        return [.. Enumerable.Range(first, last - first + 1)];
     }
 
     private static async Task<int> RunAsync(int[] seeds, Settings settings)

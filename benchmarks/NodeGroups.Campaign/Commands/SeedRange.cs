@@ -1,0 +1,21 @@
+using System.CommandLine;
+using NodeGroups.Experiments;
+
+namespace NodeGroups.Campaign;
+
+/// <summary>The option <c>--seeds</c>.</summary>
+internal static class SeedRange
+{
+    public static int[] Default => [.. Enumerable.Range(1, 20)];
+
+    public static Option<int[]> CreateOption() =>
+        Declare.Parsed("--seeds", "The seeds, as A..B. The default is 1..20.", Parse);
+
+    private static int[] Parse(string text)
+    {
+        string[] ends = text.Split("..", 2);
+        int first = Declare.ParseNumber("--seeds", ends[0], 0, 1_000_000_000);
+        int last = Declare.ParseNumber("--seeds", ends[^1], first, first + 1_000_000);
+        return [.. Enumerable.Range(first, last - first + 1)];
+    }
+}
