@@ -7,6 +7,7 @@ namespace NodeGroups.Experiments;
 internal static class UpgradeCommand
 {
     private static readonly TimeSpan s_limit = TimeSpan.FromMinutes(5);
+    private static readonly TimeSpan s_limitPerNode = TimeSpan.FromSeconds(15);
 
     private static readonly Option<string> s_from = Declare.Text(
         "--from",
@@ -16,7 +17,8 @@ internal static class UpgradeCommand
     private static readonly Option<string> s_to =
         Declare.Text("--to", "The nodegroups-upgradenode.dll of the other version.", isRequired: true);
 
-    private static readonly Option<int> s_nodes = Declare.Number("--nodes", "The number of nodes at a time.", 3, 2, 50);
+    private static readonly Option<int> s_nodes =
+        Declare.Number("--nodes", "The number of nodes at a time.", 3, 2, 100);
 
     private static readonly Option<double> s_pause =
         Declare.Number("--pause", "The seconds between two replacements.", 1.0);
@@ -25,12 +27,14 @@ internal static class UpgradeCommand
         Declare.Text("--strategy", "Publish in a group with this strategy, instead of to all nodes.");
 
     private static readonly Option<int> s_milliseconds = Declare.Number(
-        "--milliseconds", "The pause between two calls. That between two messages is twice as long.", 10, 1, 1000);
+        "--milliseconds", "The pause between two calls. That between two messages is twice as long.", 10, 1, 10_000);
+
+    private static readonly Option<bool> s_oneWay = Declare.Flag("--one-way", "Do not go back to the first version.");
 
     public static Experiment Command { get; } = new(
         "upgrade",
         "Replaces nodes of one version by those of another under load.",
-        [s_from, s_to, s_nodes, s_pause, s_strategy, s_milliseconds],
+        [s_from, s_to, s_nodes, s_pause, s_strategy, s_milliseconds, s_oneWay],
         RunAsync)
     {
         Details = """
@@ -51,12 +55,12 @@ internal static class UpgradeCommand
             ("UPGRADE_PAUSE", $"{arguments.GetValue(s_milliseconds)}"),
         ];
 
-        using CancellationTokenSource limit = new(s_limit);
+        using CancellationTokenSource limit = new(s_limit + (s_limitPerNode * count));
         List<UpgradeNode> all = [];
         List<UpgradeNode> running = [];
         try
         {
-            string[] versions = [from, to, from];
+            string[] versions = arguments.GetValue(s_oneWay) ? [from, to] : [from, to, from];
             for (int round = 0; round < versions.Length; round++)
             {
                 for (int i = 0; i < count; i++)
