@@ -2,7 +2,7 @@
 # Prints the commands of the manual and of CONTRIBUTING.md that start or publish a program, one a line, for .ci/run. Long
 # ones get smaller numbers, and what they write goes to artifacts. Native programs are built apart: they would replace the
 # others. The tutorial's commands are for a project of its own: eng/check-tutorial.sh runs them. The experiment
-# recipes has stages of its own in .ci/run.
+# recipes has stages of its own in .ci/run, and the campaign scale has a test.
 set -euo pipefail
 cd "$(dirname "$0")/.."
 awk '
@@ -12,6 +12,9 @@ awk '
   on && /^(dotnet (run|publish)|NODEGROUPS_.* dotnet test) /' docs/*.md CONTRIBUTING.md |
   sed -E '
     /-- recipes\b/d
+    /Campaign -- scale\b/d
+    s/(samples\/Cluster --) --nodes (300|1000)\b.*/\1 --nodes 40 --rumors 5 --tags --join 4/
+    s/-- growth\b.*/-- growth --largest 0 --plot artifacts\/growth.svg/
     s/ +#.*//
     s/^dotnet run/& --no-build/
     s/dotnet test/& --no-build --results-directory artifacts\/manual/

@@ -23,6 +23,7 @@ internal static class ExperimentList
         LargeCommand.Command,
         SecuredCommand.Command,
         IdleCommand.Command,
+        GrowthCommand.Command,
         StoppedCommand.Command,
         CutCommand.Command,
         FloodCommand.Command,
