@@ -120,12 +120,19 @@ internal sealed class KeyRotationTests
         FakeTimeProvider time = new(DateTimeOffset.UtcNow);
         string file = Path.Combine(_folder, "key");
         Write(file, ClusterSecurity.CreateKey());
-        await using TestNode one = await OpenAsync(1, file, time);
-        await using TestNode other = await OpenAsync(2, file, time);
-
+        AdjustableTimeProvider calendar = new(time);
+        await using TestNode one = await OpenAsync(1, file, calendar);
+        await using TestNode other = await OpenAsync(2, file, calendar);
         uint frames = await ExchangeAsync(one, other, time, 0);
-        time.Advance(TimeSpan.FromDays(8));
+
+        // Only the date jumps: eight days of timers would end the connection faster than its sockets can close.
+        calendar.Ahead = TimeSpan.FromDays(8);
         await ExchangeAsync(one, other, time, frames);
+
+        Assert.That(
+            ((TcpTransport)one.Transport).Counters.ConnectionsDialled
+            + ((TcpTransport)other.Transport).Counters.ConnectionsDialled,
+            Is.GreaterThan(1));
     }
 
     /// <summary>A certificate that was made while the clock was ahead would be refused until then.</summary>
