@@ -8,10 +8,13 @@ namespace NodeGroups.Experiments;
 internal static class OverloadCommand
 {
     private static readonly Option<int> s_nodes =
-        Declare.Number("--nodes", "The number of nodes that stay.", 4, 2, 100);
+        Declare.Number("--nodes", "The number of nodes that stay.", 4, 2, 500);
+
+    private static readonly Option<int?> s_publishers =
+        Declare.OptionalNumber("--publishers", "How many of those publish. The default is all.", 1, 500);
 
     private static readonly Option<int> s_messages =
-        Declare.Number("--messages", "The number of messages of each node that stays.", 50_000, 1, 10_000_000);
+        Declare.Number("--messages", "The number of messages of each publisher.", 50_000, 1, 10_000_000);
 
     private static readonly Option<int> s_last = Declare.Number(
         "--last", "The number of messages of the node that leaves. With 0 there is no such node.", 2000, 0, 1_000_000);
@@ -29,11 +32,11 @@ internal static class OverloadCommand
     public static Experiment Command { get; } = new(
         "overload",
         "Lets nodes publish faster than they can deliver, while one of them leaves.",
-        [s_nodes, s_messages, s_last, s_payload, s_strategy, s_patience, s_json],
+        [s_nodes, s_publishers, s_messages, s_last, s_payload, s_strategy, s_patience, s_json],
         RunAsync)
     {
         Details = """
-            It starts nodes over TCP on loopback in this process, which all publish without a pause. Meanwhile another
+            It starts nodes over TCP on loopback in this process, which publish without a pause. Meanwhile another
             node publishes a few messages and is disposed at once. Then it counts what has not arrived. The exit code is
             1 if a message is missing.
             """,
@@ -43,6 +46,7 @@ internal static class OverloadCommand
     {
         bool json = arguments.GetValue(s_json);
         int stay = arguments.GetValue(s_nodes);
+        int publishers = arguments.GetValue(s_publishers) ?? stay;
         int messages = arguments.GetValue(s_messages);
         int last = arguments.GetValue(s_last);
         int bytes = arguments.GetValue(s_payload);
@@ -50,7 +54,8 @@ internal static class OverloadCommand
         string strategy = arguments.GetRequiredValue(s_strategy);
 
         error.WriteLine($"starting {stay + (last > 0 ? 1 : 0)} nodes over TCP");
-        int[] counts = [.. Enumerable.Repeat(messages, stay), .. last > 0 ? (int[])[last] : []];
+        int[] counts =
+            [.. Enumerable.Range(0, stay).Select(i => i < publishers ? messages : 0), .. last > 0 ? (int[])[last] : []];
         OverloadNode[] nodes = await OverloadNode.StartAsync(strategy, counts);
         try
         {
@@ -69,10 +74,11 @@ internal static class OverloadCommand
     {
         OverloadNode[] staying = nodes[..stay];
         long started = Stopwatch.GetTimestamp();
-        Task[] publishing = [.. staying.Select(node => Task.Run(() => node.PublishAsync(bytes)))];
+        OverloadNode[] publishers = [.. staying.Where((_, i) => counts[i] > 0)];
+        Task[] publishing = [.. publishers.Select(node => Task.Run(() => node.PublishAsync(bytes)))];
         Task<double> leaving = Task.Run(() => LeaveAsync(nodes[stay..], bytes));
         await Task.WhenAny(publishing);
-        int slowest = staying.Min(node => node.Published);
+        int slowest = publishers.Min(node => node.Published);
         await Task.WhenAll(publishing);
         double stopSeconds = await leaving;
         TimeSpan latest = await WaitForAllAsync(staying, counts.Sum(count => (long)count), started, patience);
