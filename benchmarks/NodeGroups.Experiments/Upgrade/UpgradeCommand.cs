@@ -6,6 +6,19 @@ namespace NodeGroups.Experiments;
 /// version, and back.</summary>
 internal static class UpgradeCommand
 {
+    private const int Seeds = 3;
+    private const int FewNodes = 20;
+
+    /// <summary>Keeps many processes on few processors from spinning, and from compiling their code twice.</summary>
+    private static readonly (string, string)[] s_thrifty =
+    [
+        ("DOTNET_ThreadPool_UnfairSemaphoreSpinLimit", "0"),
+        ("DOTNET_PROCESSOR_COUNT", "1"),
+        ("DOTNET_TC_CallCountingDelayMs", "FFFFF"),
+        ("DOTNET_TieredPGO", "0"),
+        ("DOTNET_EnableWriteXorExecute", "0"),
+    ];
+
     private static readonly TimeSpan s_limit = TimeSpan.FromMinutes(5);
     private static readonly TimeSpan s_limitPerNode = TimeSpan.FromSeconds(15);
 
@@ -53,6 +66,7 @@ internal static class UpgradeCommand
         [
             ("UPGRADE_STRATEGY", arguments.GetValue(s_strategy) ?? ""),
             ("UPGRADE_PAUSE", $"{arguments.GetValue(s_milliseconds)}"),
+            .. count > FewNodes ? s_thrifty : [],
         ];
 
         using CancellationTokenSource limit = new(s_limit + (s_limitPerNode * count));
@@ -66,7 +80,8 @@ internal static class UpgradeCommand
                 for (int i = 0; i < count; i++)
                 {
                     string name = $"{(versions[round] == from ? "from" : "to")}{round}-{i}";
-                    UpgradeNode started = await UpgradeNode.StartAsync(versions[round], name, running, variables);
+                    UpgradeNode started =
+                        await UpgradeNode.StartAsync(versions[round], name, running.TakeLast(Seeds), variables);
                     all.Add(started);
                     running.Add(started);
                     await Task.Delay(TimeSpan.FromSeconds(pause), limit.Token);

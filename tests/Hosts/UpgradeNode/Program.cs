@@ -99,7 +99,7 @@ async Task WriteAsync()
     {
         await counts.SetAsync(node.Name, count);
         node.SetTag("counts", "true");
-        await Task.Delay(10 * pause);
+        await PauseAsync(10 * pause);
     }
 }
 #endif
@@ -118,16 +118,19 @@ async Task CallAsync()
             failures.AddOrUpdate(failure.Error.ToString(), 1, (_, count) => count + 1);
         }
 
-        await Task.Delay(pause);
+        await PauseAsync(pause);
     }
 }
+
+async Task PauseAsync(int milliseconds) =>
+    await Task.Delay(milliseconds, ending.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
 
 async Task PublishAsync()
 {
     while (!ending.IsCancellationRequested)
     {
         await readers.GossipAsync(news, ++published);
-        await Task.Delay(2 * pause);
+        await PauseAsync(2 * pause);
     }
 }
 
