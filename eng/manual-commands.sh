@@ -14,6 +14,7 @@ awk '
     /-- recipes\b/d
     /Campaign -- scale\b/d
     s/(samples\/Cluster --) --nodes (300|1000)\b.*/\1 --nodes 40 --rumors 5 --tags --join 4/
+    s/(-- overload) --nodes 150\b.*/\1 --nodes 4 --publishers 1 --messages 100 --last 0/
     s/-- growth\b.*/-- growth --largest 0 --plot artifacts\/growth.svg/
     s/ +#.*//
     s/^dotnet run/& --no-build/
