@@ -15,6 +15,7 @@ internal sealed class GroupTable(NodeId self, GroupGossipOptions allOptions)
         [GroupName.Local.Value] = new Entry(GroupName.Local) { Options = allOptions },
     };
 
+    private Member[] _present = [];
     private ulong _retiredVersion;
 
     /// <summary>Gets a view, or null.</summary>
@@ -92,30 +93,7 @@ internal sealed class GroupTable(NodeId self, GroupGossipOptions allOptions)
     /// <summary>Builds every view, and returns the changes in the order of names.</summary>
     public List<GroupViewChange> Rebuild(MemberTable table)
     {
-        Dictionary<GroupName, List<Member>> live = [];
-        foreach (Member member in table.Present)
-        {
-            for (int i = 0; i < member.Groups.Count; i++)
-            {
-                GroupName group = member.Groups[i];
-                if (group.IsReserved)
-                {
-                    continue;
-                }
-
-                if (!live.TryGetValue(group, out List<Member>? members))
-                {
-                    live.Add(group, members = []);
-                    Ensure(group);
-                }
-
-                if (members.Count == 0 || members[^1].Id != member.Id)
-                {
-                    members.Add(member);
-                }
-            }
-        }
-
+        UpdateLiveMembers(table.Present);
         List<GroupViewChange> changes = [];
         foreach (Entry entry in _entries.Values.ToArray())
         {
@@ -123,7 +101,7 @@ internal sealed class GroupTable(NodeId self, GroupGossipOptions allOptions)
             Member[] members = group == GroupName.All ? table.Present
                 : group == GroupName.Local ? table.Find(self) is { IsPresent: true } own ? [own] : []
                 : entry.Defined is not null ? Resolve(entry.Defined, table)
-                : live.TryGetValue(group, out List<Member>? found) ? [.. found] : [];
+                : entry.Live;
             if (Compare(group, entry, members, table) is { } change)
             {
                 entry.View = change.Current;
@@ -140,9 +118,6 @@ internal sealed class GroupTable(NodeId self, GroupGossipOptions allOptions)
         return changes;
     }
 
-    private static int Order(Member left, Member right) => left.Id.CompareTo(right.Id) is not 0 and int order
-        ? order : left.Address.CompareTo(right.Address);
-
     private static Member[] Resolve(Peer[] peers, MemberTable table) =>
     [
         .. peers
@@ -154,36 +129,74 @@ internal sealed class GroupTable(NodeId self, GroupGossipOptions allOptions)
             .ThenBy(member => member.Address),
     ];
 
-    private static bool IsSame(Member left, Member right) => ReferenceEquals(left, right)
-        || (left.Id.IsNone && right.Id.IsNone && left.Address == right.Address)
+    private static bool IsSame(Member left, Member right) =>
+        (left.Id.IsNone && right.Id.IsNone && left.Address == right.Address)
         || (left.Id == right.Id && left.Incarnation == right.Incarnation && left.Status == right.Status
             && left.Name == right.Name && left.Address == right.Address && left.Tags == right.Tags);
 
+    /// <summary>Applies what has changed in the cluster to the live groups that it concerns.</summary>
+    private void UpdateLiveMembers(Member[] present)
+    {
+        Dictionary<GroupName, List<MemberDifference>> byGroup = [];
+        foreach ((Member? before, Member? after) in MemberDifference.Between(_present, present))
+        {
+            AddToGroups(new MemberDifference(before, After: null));
+            AddToGroups(new MemberDifference(Before: null, after));
+        }
+
+        _present = present;
+        foreach ((GroupName group, List<MemberDifference> differences) in byGroup)
+        {
+            Entry entry = Ensure(group);
+            entry.Live = MemberDifference.Apply(entry.Live, differences);
+        }
+
+        // A changed member goes from the groups of its old record, and comes to those of its new one.
+        void AddToGroups(MemberDifference difference)
+        {
+            IReadOnlyList<GroupName> groups = (difference.Before ?? difference.After)?.Groups ?? [];
+            for (int i = 0; i < groups.Count; i++)
+            {
+                GroupName group = groups[i];
+                if (group.IsReserved)
+                {
+                    continue;
+                }
+
+                if (!byGroup.TryGetValue(group, out List<MemberDifference>? differences))
+                {
+                    byGroup.Add(group, differences = []);
+                }
+
+                if (differences.Count == 0 || differences[^1] != difference)
+                {
+                    differences.Add(difference);
+                }
+            }
+        }
+    }
+
     private GroupViewChange? Compare(GroupName group, Entry entry, Member[] members, MemberTable table)
     {
-        Member[] before = entry.View is null ? [] : [.. entry.View.Members];
         List<Member> joined = [];
         List<Member> left = [];
         List<Member> failed = [];
         bool refreshed = entry.View is null || entry.IsViewDue;
         entry.IsViewDue = false;
-        int i = 0;
-        int j = 0;
-        while (i < before.Length || j < members.Length)
+        ReadOnlySpan<Member> shown = entry.View is null ? [] : entry.View.AsSpan();
+        foreach ((Member? before, Member? after) in MemberDifference.Between(shown, members))
         {
-            int order = i == before.Length ? 1 : j == members.Length ? -1 : Order(before[i], members[j]);
-            if (order == 0)
+            if (before is null)
             {
-                refreshed |= !IsSame(before[i++], members[j++]);
+                joined.Add(after!);
             }
-            else if (order > 0)
+            else if (after is null)
             {
-                joined.Add(members[j++]);
+                (table.Find(before.Id) is { Status: MemberStatus.Dead } ? failed : left).Add(before);
             }
             else
             {
-                Member gone = before[i++];
-                (table.Find(gone.Id) is { Status: MemberStatus.Dead } ? failed : left).Add(gone);
+                refreshed |= !IsSame(before, after);
             }
         }
 
@@ -215,6 +228,9 @@ internal sealed class GroupTable(NodeId self, GroupGossipOptions allOptions)
         public bool IsJoined { get; set; }
 
         public Peer[]? Defined { get; set; }
+
+        /// <summary>The members that have joined a live group of this name, even if it is defined here.</summary>
+        public Member[] Live { get; set; } = [];
 
         public GroupView? View { get; set; }
 

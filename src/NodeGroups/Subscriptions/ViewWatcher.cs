@@ -1,4 +1,5 @@
 using System.Diagnostics.CodeAnalysis;
+using NodeGroups.Protocol;
 
 namespace NodeGroups.Runtime;
 
@@ -34,13 +35,24 @@ internal sealed class ViewWatcher(GroupState group, GroupView view) : Watcher<Gr
             return false;
         }
 
-        HashSet<Member> before = new(_seen.Members, MemberIdentityComparer.Instance);
-        Member[] joined = [.. _latest.Members.Where(member => !before.Remove(member))];
-        ILookup<bool, Member> gone =
-            _seen.Members.Where(before.Contains).ToLookup(member => _failed.Contains(member.Id));
+        List<Member> joined = [];
+        List<Member> left = [];
+        List<Member> failed = [];
+        foreach ((Member? before, Member? after) in MemberDifference.Between(_seen.AsSpan(), _latest.AsSpan()))
+        {
+            if (before is null)
+            {
+                joined.Add(after!);
+            }
+            else if (after is null)
+            {
+                (_failed.Contains(before.Id) ? failed : left).Add(before);
+            }
+        }
+
         _failed.Clear();
         _seen = _latest;
-        change = new GroupViewChange(_latest, joined, [.. gone[false]], [.. gone[true]]);
+        change = new GroupViewChange(_latest, [.. joined], [.. left], [.. failed]);
         return true;
     }
 }

@@ -26,6 +26,19 @@ internal sealed class GroupTests
     }
 
     [Test]
+    public void Live_group_should_show_what_has_changed_while_its_name_was_defined()
+    {
+        LoneMachine node = new();
+        node.Hear(2, LoneMachine.Record(2, groups: Name), LoneMachine.Record(3, groups: Name), LoneMachine.Record(4));
+        node.Execute(new DefineGroup(Name, [LoneMachine.Record(4).ToPeer()], GroupGossipOptions.Default));
+        node.Hear(2, LoneMachine.Record(2, incarnation: 1), LoneMachine.Record(5, groups: Name));
+
+        node.Execute(new UndefineGroup(Name));
+
+        Assert.That(Ids(node), Is.EqualTo(new[] { 3, 5 }));
+    }
+
+    [Test]
     public void Group_defined_with_the_members_of_its_live_view_should_take_publications()
     {
         LoneMachine node = new();
