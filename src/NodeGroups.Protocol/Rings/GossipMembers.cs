@@ -14,11 +14,11 @@ internal sealed class GossipMembers
     private readonly Peer[] _members;
     private readonly GroupView _view;
     private readonly ulong[] _states;
-    private readonly uint[] _stamps;
-    private readonly PeerSampler _sampler;
 
     /// <summary>Recent results of <see cref="IndexOf"/>, by the hash of the id.</summary>
     private readonly int[] _found;
+    private uint[]? _stamps;
+    private PeerSampler? _sampler;
     private StreamPeer[]? _streams;
     private NodeId[]? _neighbours;
     private int _knowingStreams;
@@ -30,16 +30,19 @@ internal sealed class GossipMembers
     public GossipMembers(GroupView view, NodeId self, GossipMembers? former)
     {
         _view = view;
-        _members = Array.ConvertAll([.. view.Members.Where(IsAddressable)], static member => member.ToPeer());
-        _states = Array.ConvertAll(
-            _members, peer => former?.IndexOf(peer.Id) is >= 0 and int before ? former._states[before] : 0);
-        _streams = former?._streams is not { } streams ? null : Array.ConvertAll(
-            _members, peer => former.IndexOf(peer.Id) is >= 0 and int before ? streams[before] : default);
-        _stamps = new uint[_members.Length];
+        if (former is not null && HaveSamePeers(former._view, view))
+        {
+            // Most views differ only in a status or in tags, and the rings of a large group are costly.
+            (_members, _states, _streams, _found) = (former._members, former._states, former._streams, former._found);
+            (SelfIndex, Rings, _neighbours) = (former.SelfIndex, former.Rings, former._neighbours);
+            return;
+        }
 
+        _members = ToPeers(view);
+        _states = former is null ? new ulong[Count] : CarryOver(former._members, former._states);
+        _streams = former?._streams is { } streams ? CarryOver(former._members, streams) : null;
         _found = new int[BitOperations.RoundUpToPowerOf2((uint)Math.Clamp(8 * _members.Length, 1, FoundPlaces))];
         SelfIndex = IndexOf(self);
-        _sampler = new PeerSampler(_members.Length, SelfIndex);
         Rings = new RingTable(_members);
     }
 
@@ -91,6 +94,7 @@ internal sealed class GossipMembers
     /// <summary>Marks a member with a stamp; returns false if it has that stamp already.</summary>
     public bool TryStamp(int index, uint stamp)
     {
+        _stamps ??= new uint[Count];
         bool isNew = _stamps[index] != stamp;
         _stamps[index] = stamp;
         return isNew;
@@ -99,6 +103,7 @@ internal sealed class GossipMembers
     /// <summary>Draws distinct peers.</summary>
     public int Draw(Span<NodeId> destination, DeterministicRandom random)
     {
+        _sampler ??= new PeerSampler(Count, SelfIndex);
         ReadOnlySpan<int> drawn = _sampler.Draw(destination.Length, random);
         for (int i = 0; i < drawn.Length; i++)
         {
@@ -118,4 +123,44 @@ internal sealed class GossipMembers
     }
 
     private static bool IsAddressable(Member member) => member.IsPresent && !member.Id.IsNone;
+
+    private static bool HaveSamePeers(GroupView earlier, GroupView later) =>
+        earlier.Members.Count == later.Members.Count
+        && MemberDifference.Between(earlier.AsSpan(), later.AsSpan()).TrueForAll(static difference =>
+            difference is ({ } before, { } after) && IsAddressable(before) == IsAddressable(after));
+
+    private static Peer[] ToPeers(GroupView view)
+    {
+        Peer[] peers = new Peer[view.Members.Count];
+        int count = 0;
+        foreach (Member member in view.AsSpan())
+        {
+            if (IsAddressable(member))
+            {
+                peers[count++] = member.ToPeer();
+            }
+        }
+
+        Array.Resize(ref peers, count);
+        return peers;
+    }
+
+    /// <summary>Returns what was known of each member in a former table. Both are in the order of ids.</summary>
+    private T[] CarryOver<T>(Peer[] formerMembers, T[] known)
+    {
+        T[] carried = new T[Count];
+        for (int i = 0, j = 0; i < Count && j < formerMembers.Length;)
+        {
+            int order = _members[i].Id.CompareTo(formerMembers[j].Id);
+            if (order == 0)
+            {
+                carried[i] = known[j];
+            }
+
+            i += order <= 0 ? 1 : 0;
+            j += order >= 0 ? 1 : 0;
+        }
+
+        return carried;
+    }
 }
