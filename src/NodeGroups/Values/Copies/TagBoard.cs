@@ -19,7 +19,13 @@ internal sealed class TagBoard(NodeContext context, ValueCopy copy)
 
     private readonly GroupState _all = context.Groups.GetOrAdd(GroupName.All);
     private readonly Lock _lock = new();
-    private Dictionary<NodeId, Posting>? _postings;
+    private readonly Dictionary<NodeId, Posting> _postings = [];
+
+    /// <summary>The timestamp since which a member with a posting is not in view.</summary>
+    private readonly Dictionary<NodeId, long> _absent = [];
+
+    /// <summary>The view by which all postings are shown; null before the first.</summary>
+    private GroupView? _view;
 
     /// <summary>Takes the newer ones of entries with tags.</summary>
     /// <returns>The number that have changed a member in view.</returns>
@@ -29,12 +35,12 @@ internal sealed class TagBoard(NodeContext context, ValueCopy copy)
         List<Posting> newer = [];
         lock (_lock)
         {
-            if (_postings is null)
+            if (_view is null)
             {
-                _postings = [];
                 _ = Background.Run(FollowViewAsync);
             }
 
+            GroupView view = CatchUp();
             foreach (ValueEntry entry in entries)
             {
                 Posting? known = _postings.GetValueOrDefault(entry.Writer);
@@ -44,7 +50,8 @@ internal sealed class TagBoard(NodeContext context, ValueCopy copy)
                 }
 
                 if (entry.Key.Key != entry.Writer.ToString() || ReadTags(entry, newer) is not { } tags
-                    || (known is null && !HasRoomFor(entry.Writer, _postings)))
+                    || (known is null && _postings.Count >= view.Members.Count + AbsentLimit
+                        && !view.Contains(entry.Writer)))
                 {
                     invalid++;
                     continue;
@@ -58,7 +65,7 @@ internal sealed class TagBoard(NodeContext context, ValueCopy copy)
                 copy.Report.OnInvalid(copy.Group, invalid);
             }
 
-            return Show(newer, _postings);
+            return Show(newer, view);
         }
     }
 
@@ -77,17 +84,6 @@ internal sealed class TagBoard(NodeContext context, ValueCopy copy)
         return TagFormat.Read(entry.Value);
     }
 
-    private bool HasRoomFor(NodeId member, Dictionary<NodeId, Posting> postings)
-    {
-        GroupView view = _all.View;
-        if (postings.Count == view.Members.Count + AbsentLimit)
-        {
-            Show([.. postings.Values], postings);
-        }
-
-        return view.Contains(member) || postings.Count < view.Members.Count + AbsentLimit;
-    }
-
     private async Task FollowViewAsync()
     {
         using ViewWatcher watcher = _all.Watch();
@@ -95,24 +91,51 @@ internal sealed class TagBoard(NodeContext context, ValueCopy copy)
         {
             lock (_lock)
             {
-                Show([.. _postings!.Values], _postings);
+                CatchUp();
             }
         }
     }
 
+    /// <summary>Shows the postings of members that differ in the latest view, and drops those of members that have been
+    /// absent for too long.</summary>
+    /// <returns>That view.</returns>
+    private GroupView CatchUp()
+    {
+        GroupView view = _all.View;
+        List<Posting> concerned = [];
+        foreach (MemberDifference difference in MemberDifference.Between((_view ?? view).AsSpan(), view.AsSpan()))
+        {
+            if (_postings.TryGetValue(difference.Member.Id, out Posting? posting))
+            {
+                concerned.Add(posting);
+            }
+        }
+
+        _view = view;
+        Show(concerned, view);
+        foreach ((NodeId member, long since) in _absent)
+        {
+            if (context.Options.TimeProvider.GetElapsedTime(since) > s_absenceLimit)
+            {
+                _absent.Remove(member);
+                _postings.Remove(member);
+            }
+        }
+
+        return view;
+    }
+
     /// <summary>Brings the copy and the views in line with some postings.</summary>
     /// <returns>The number that are new in the copy.</returns>
-    private int Show(List<Posting> shown, Dictionary<NodeId, Posting> postings)
+    private int Show(List<Posting> shown, GroupView view)
     {
-        TimeProvider time = context.Options.TimeProvider;
-        GroupView view = _all.View;
         List<ValueEntry> entries = [];
         List<MemberTags> changes = [];
         foreach (Posting posting in shown)
         {
             if (view.Find(posting.Entry.Writer) is { } member)
             {
-                posting.AbsentSince = null;
+                _absent.Remove(member.Id);
                 if (copy.Find(posting.Entry.Key) != posting.Entry)
                 {
                     entries.Add(posting.Entry);
@@ -123,14 +146,9 @@ internal sealed class TagBoard(NodeContext context, ValueCopy copy)
                     changes.Add(new MemberTags(member.Id, posting.Tags));
                 }
             }
-            else if (posting.AbsentSince is not { } since)
+            else if (_absent.TryAdd(posting.Entry.Writer, context.Options.TimeProvider.GetTimestamp()))
             {
-                posting.AbsentSince = time.GetTimestamp();
                 copy.RemoveTags(posting.Entry.Key);
-            }
-            else if (time.GetElapsedTime(since) > s_absenceLimit)
-            {
-                postings.Remove(posting.Entry.Writer);
             }
         }
 
@@ -143,13 +161,5 @@ internal sealed class TagBoard(NodeContext context, ValueCopy copy)
         return copy.Merge(entries).Taken;
     }
 
-    private sealed class Posting(ValueEntry entry, IReadOnlyDictionary<string, string> tags)
-    {
-        public ValueEntry Entry => entry;
-
-        public IReadOnlyDictionary<string, string> Tags => tags;
-
-        /// <summary>Gets or sets the timestamp since which the member is not in view; null while it is.</summary>
-        public long? AbsentSince { get; set; }
-    }
+    private sealed record Posting(ValueEntry Entry, IReadOnlyDictionary<string, string> Tags);
 }
