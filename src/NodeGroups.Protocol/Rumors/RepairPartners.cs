@@ -36,19 +36,20 @@ internal sealed class RepairPartners(GroupPeers peers, ConnectedPeers connected,
         return members.Reach(partner.Place(members.Count));
     }
 
-    /// <summary>Draws the indices of distinct members, connected ones if there are some.</summary>
+    /// <summary>Draws the indices of distinct members, connected ones if there are some. In a crowd, that is
+    /// usually only the seed node.</summary>
     public List<int> DrawSeveral(int count)
     {
+        if (connected.AvoidsDials && DrawConnected() is >= 0 and int only)
+        {
+            return [only];
+        }
+
         NodeId[] any = new NodeId[count];
         int others = DrawUnconnected(any);
         List<int> drawn = [];
         for (int i = 0; i < count + others && drawn.Count < count; i++)
         {
-            if (i == count && drawn.Count > 0 && connected.AvoidsDials)
-            {
-                break;
-            }
-
             int index = i < count ? DrawConnected() : peers.Find(any[i - count]);
             if (index >= 0 && !drawn.Contains(index))
             {
