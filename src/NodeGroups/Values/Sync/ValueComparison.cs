@@ -1,3 +1,5 @@
+using NodeGroups.Protocol.Membership;
+
 namespace NodeGroups.Values;
 
 /// <summary>One comparison of this node's entries with another member's, in which each gets what it lacks.</summary>
@@ -8,8 +10,8 @@ internal sealed class ValueComparison(ValuePeers peers, ValueCopy copy, ValueInt
     /// <summary>Far more entries than any member has, so that a wrong one cannot keep a comparison going.</summary>
     private const int SummaryLimit = 1 << 18;
 
-    private static readonly CallOptions s_pageOptions = new() { Timeout = TimeSpan.FromSeconds(2) };
-    private static readonly CallOptions s_entriesOptions = new() { Timeout = TimeSpan.FromSeconds(10) };
+    private static readonly CallOptions s_promptOptions = new() { Timeout = TimeSpan.FromSeconds(2) };
+    private static readonly CallOptions s_patientOptions = new() { Timeout = TimeSpan.FromSeconds(10) };
 
     private bool _hasRefused;
 
@@ -30,8 +32,8 @@ internal sealed class ValueComparison(ValuePeers peers, ValueCopy copy, ValueInt
         {
             ulong[] sums = copy.IsEmpty ? [] : copy.Read(static table => table.Sums.ToArray());
             CompareRequest request = new(copy.Group, purpose, Math.Max(forgotten, copy.Forgotten), sums, after);
-            CompareReply? page =
-                await peers.CallAsync(member, ValueMethods.Compare, request, s_pageOptions).ConfigureAwait(false);
+            CompareReply? page = await peers.CallAsync(member, ValueMethods.Compare, request, PageOptionsFor(purpose))
+                .ConfigureAwait(false);
             if (page is not { Answer: ComparisonAnswer.Compared })
             {
                 return page;
@@ -67,6 +69,13 @@ internal sealed class ValueComparison(ValuePeers peers, ValueCopy copy, ValueInt
         return null;
     }
 
+    /// <summary>After a crowd, hundreds of members repair at once. Nobody waits for that, and a page that comes too
+    /// late has cost both sides as much as one that is used.</summary>
+    private CallOptions PageOptionsFor(ComparisonPurpose purpose) =>
+        purpose == ComparisonPurpose.Repair && peers.Group.View.Members.Count > Crowd.SmallCluster
+            ? s_patientOptions
+            : s_promptOptions;
+
     /// <summary>Exchanges the differences among the keys of a page.</summary>
     /// <param name="page">The page.</param>
     /// <param name="after">The key after which it starts; null for the first page.</param>
@@ -101,7 +110,7 @@ internal sealed class ValueComparison(ValuePeers peers, ValueCopy copy, ValueInt
             List<ValueEntry> batch =
                 EntryWire.TakeFitting(entries.Skip(sent), EntryWire.SizeOf, peers.BatchBytes, out _);
             MergeReply? reply = await peers
-                .CallAsync(member, ValueMethods.Merge, new MergeRequest(copy.Group, batch), s_entriesOptions)
+                .CallAsync(member, ValueMethods.Merge, new MergeRequest(copy.Group, batch), s_patientOptions)
                 .ConfigureAwait(false);
             if (reply is null)
             {
@@ -123,7 +132,7 @@ internal sealed class ValueComparison(ValuePeers peers, ValueCopy copy, ValueInt
             List<EntryKey> batch =
                 EntryWire.TakeFitting(keys.Skip(answered), EntryWire.SizeOf, peers.BatchBytes, out _);
             GetReply? reply = await peers
-                .CallAsync(member, ValueMethods.Get, new GetRequest(copy.Group, batch), s_entriesOptions)
+                .CallAsync(member, ValueMethods.Get, new GetRequest(copy.Group, batch), s_patientOptions)
                 .ConfigureAwait(false);
             if (reply is null || reply.Answered == 0 || reply.Answered > batch.Count)
             {
