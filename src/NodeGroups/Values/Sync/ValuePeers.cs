@@ -54,20 +54,21 @@ internal sealed class ValuePeers(NodeContext context, GroupState group, ValueRep
         return [.. first, .. second, .. suspected];
     }
 
-    /// <summary>Returns those of some members that are this node's neighbours, as all are in a small group.</summary>
-    public IReadOnlyList<Member> KeepNeighbours(IReadOnlyList<Member> members, GroupView view)
+    /// <summary>Returns this node's neighbours in a view; in a small group, all members.</summary>
+    public IReadOnlyList<Member> FindNeighbours(GroupView view)
     {
-        if (view.Members.Count <= Neighbours.AllUpTo || members.Count == 0)
+        if (view.Members.Count <= Neighbours.AllUpTo)
         {
-            return members;
+            return view.Members;
         }
 
         if (_neighbourhood is not { } known || known.ViewVersion != view.Version)
         {
-            _neighbourhood = known = new Neighbourhood(view.Version, Neighbours.Find(context.Id, view.Members));
+            Member[] members = Array.ConvertAll(Neighbours.Find(context.Id, view.Members), id => view.Find(id)!);
+            _neighbourhood = known = new Neighbourhood(view.Version, members);
         }
 
-        return [.. members.Where(member => known.Ids.Contains(member.Id))];
+        return known.Members;
     }
 
     /// <returns>The reply; null if the call has failed.</returns>
@@ -104,5 +105,5 @@ internal sealed class ValuePeers(NodeContext context, GroupState group, ValueRep
         }
     }
 
-    private sealed record Neighbourhood(ulong ViewVersion, NodeId[] Ids);
+    private sealed record Neighbourhood(ulong ViewVersion, Member[] Members);
 }

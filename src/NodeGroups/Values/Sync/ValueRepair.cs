@@ -66,7 +66,7 @@ internal sealed class ValueRepair(ValuePeers peers, ValueCopy copy, ValueIntake 
 
             // A node that was alone took itself for the first of its group, and the others may do so, too.
             bool isReunion = returned.Count > 0 || change.Current.Members.Count == change.Joined.Count + 1;
-            arrived = isReunion ? peers.KeepNeighbours(arrived, change.Current) : arrived;
+            arrived = isReunion ? [.. arrived.Intersect(peers.FindNeighbours(change.Current))] : arrived;
             if (arrived.Count == 0)
             {
                 return;
@@ -121,7 +121,7 @@ internal sealed class ValueRepair(ValuePeers peers, ValueCopy copy, ValueIntake 
     private Member? ChooseMember()
     {
         GroupView view = peers.Group.View;
-        IReadOnlyList<Member> neighbours = peers.KeepNeighbours(view.Members, view);
+        IReadOnlyList<Member> neighbours = peers.FindNeighbours(view);
         using (_lock.EnterScope())
         {
             while (_arrivals is [.., var latest])
