@@ -27,10 +27,12 @@ internal sealed record ClusterArguments
           --host FILE       the program of the child processes: this sample, published natively (default: itself)
           --json            one JSON object on standard output, progress on standard error
 
-        Exit code: 0 if every step succeeded and every node received all rumors, 1 if not, 2 for an invalid argument,
-        130 if interrupted. Three rumors before the measured ones open connections. Of these, only
-        the time of the first is reported (firstMs). Above 100 nodes, one node makes all broadcasts and calls, because
-        they need a connection to every other. The rest starts when the connections of the launch have closed.
+        Exit code: 0 if every step succeeded, every node received all rumors and no running node was declared dead,
+        1 if not, 2 for an invalid argument, 130 if interrupted.
+
+        Three rumors before the measured ones open connections. Of these, only the time of the first is reported
+        (firstMs). Above 100 nodes, one node makes all broadcasts and calls, because they need a connection to every
+        other. The rest starts when the connections of the launch have closed.
 
         """;
 

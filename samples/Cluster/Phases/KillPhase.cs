@@ -50,6 +50,15 @@ internal static class KillPhase
         }
     }
 
-    private static async Task<long> CountFalseDeathsAsync(RunContext context, CancellationToken cancellationToken) =>
-        (await context.CountAsync(cancellationToken)).Sum(node => Math.Max(0, node.Deaths - context.Arguments.Kill));
+    private static async Task<long> CountFalseDeathsAsync(RunContext context, CancellationToken cancellationToken)
+    {
+        NodeCounts[] counts = await context.CountAsync(cancellationToken);
+        long falseDeaths = counts.Sum(node => Math.Max(0, node.Deaths - context.Arguments.Kill));
+        if (falseDeaths > 0)
+        {
+            context.Problems.Add($"membership: {falseDeaths} times a node declared a running member dead");
+        }
+
+        return falseDeaths;
+    }
 }
