@@ -16,6 +16,9 @@ internal static class TunedRestart
 
         // Optimize hot code at once. The launch alone would keep the processors busy for longer than a node may join.
         ["DOTNET_TC_CallCountingDelayMs"] = "0",
+
+        // Idle threads sleep at once. They would spin after each of a thousand probes a second.
+        ["DOTNET_ThreadPool_UnfairSemaphoreSpinLimit"] = "0",
     };
 
     public static bool IsNeeded(ClusterArguments arguments) =>
