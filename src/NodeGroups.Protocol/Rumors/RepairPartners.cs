@@ -36,28 +36,37 @@ internal sealed class RepairPartners(GroupPeers peers, ConnectedPeers connected,
         return members.Reach(partner.Place(members.Count));
     }
 
-    /// <summary>Draws the indices of distinct members, connected ones if there are some. In a crowd, that is
-    /// usually only the seed node.</summary>
+    /// <summary>Draws the indices of distinct members, connected ones if there are some. In a crowd, it then takes no
+    /// others.</summary>
     public List<int> DrawSeveral(int count)
     {
-        if (connected.AvoidsDials && DrawConnected() is >= 0 and int only)
+        List<int> drawn = [];
+        for (int i = 0; i < count && connected.AvoidsDials; i++)
         {
-            return [only];
+            Add(DrawConnected());
+        }
+
+        if (drawn.Count > 0)
+        {
+            return drawn;
         }
 
         NodeId[] any = new NodeId[count];
         int others = DrawUnconnected(any);
-        List<int> drawn = [];
         for (int i = 0; i < count + others && drawn.Count < count; i++)
         {
-            int index = i < count ? DrawConnected() : peers.Find(any[i - count]);
+            Add(i < count ? DrawConnected() : peers.Find(any[i - count]));
+        }
+
+        return drawn;
+
+        void Add(int index)
+        {
             if (index >= 0 && !drawn.Contains(index))
             {
                 drawn.Add(index);
             }
         }
-
-        return drawn;
     }
 
     /// <summary>Draws any members, but only neighbours in a large group.</summary>
