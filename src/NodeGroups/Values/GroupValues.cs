@@ -13,6 +13,7 @@ internal sealed class GroupValues : IDisposable
     private readonly ValueRepair _repair;
     private readonly CancellationTokenSource _closed = new();
     private readonly bool _hasStore;
+    private volatile EarlyTags? _earlyTags;
 
     public GroupValues(NodeContext context, GroupState group, IValueStore? store, ValueReport report)
     {
@@ -47,6 +48,12 @@ internal sealed class GroupValues : IDisposable
         {
             FirstCopy first = new(_peers, Copy, _intake);
             await first.RunAsync(closed).ConfigureAwait(false);
+            if (Tags is not null && first.Source is { } source)
+            {
+                _earlyTags = new EarlyTags(_peers, Copy, _intake, source);
+            }
+
+            Copy.OnFirstCopy();
             await _repair.RunAsync(first.Source, closed).ConfigureAwait(false);
         });
     }
@@ -74,6 +81,22 @@ internal sealed class GroupValues : IDisposable
         catch (TimeoutException)
         {
             ValueLog.CopyIsSlow(Copy.Report.Logger, Copy.Group);
+        }
+    }
+
+    /// <summary>Waits for the first copy, which has the members' tags. If a node that has started among many still lacks
+    /// the ones that it needs, it fetches those that have come since.</summary>
+    public async Task WaitForTagsAsync(Func<bool> hasTags, CancellationToken cancellationToken)
+    {
+        TimeProvider time = _context.Options.TimeProvider;
+        long started = time.GetTimestamp();
+        await WaitForFirstCopyAsync(cancellationToken).ConfigureAwait(false);
+        TimeSpan left = s_firstCopyLimit - time.GetElapsedTime(started);
+        if (_earlyTags is { IsUseful: true } early && left > TimeSpan.Zero && !hasTags())
+        {
+            await early.FetchAsync().WaitAsync(left, time, cancellationToken)
+                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            cancellationToken.ThrowIfCancellationRequested();
         }
     }
 

@@ -104,6 +104,23 @@ internal sealed class TagTests
         });
 
     [Test]
+    public Task Selection_should_find_a_member_of_its_large_start_before_the_tags_have_spread() =>
+        TestCluster.RunAsync(1, static async cluster =>
+        {
+            const int Members = 40;
+            await StartAsync(cluster, "seed", "seed");
+            TestHost caller = await StartAsync(cluster, "caller", "caller");
+            await Task.WhenAll(Enumerable.Range(2, Members - 3).Select(i => StartAsync(cluster, $"h{i}", "other")));
+            await StartAsync(cluster, "last", "wanted");
+            await cluster.UntilAsync(() => caller.Node.All.View.Members.Count == Members);
+            await cluster.DelayAsync(TimeSpan.FromMilliseconds(20));
+            GroupSelection wanted = caller.Node.All.Where("role", "wanted");
+            Assert.That(wanted.Members, Is.Empty);
+
+            Assert.That(await wanted.CallAnyAsync(s_name, 0), Is.EqualTo("last"));
+        });
+
+    [Test]
     public Task Tags_beyond_a_limit_should_be_refused() =>
         TestCluster.RunAsync(1, static async cluster =>
         {

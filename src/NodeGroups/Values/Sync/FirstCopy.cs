@@ -38,8 +38,6 @@ internal sealed class FirstCopy(ValuePeers peers, ValueCopy copy, ValueIntake in
         {
             peers.Context.Runtime.CatchUp();
         }
-
-        copy.OnFirstCopy();
     }
 
     private async Task<bool> TryAsync(TimeSpan pause)
