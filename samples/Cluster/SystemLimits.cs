@@ -11,23 +11,23 @@ internal static class SystemLimits
     /// <returns>A sentence about the limit that is too low; null if there is none.</returns>
     public static string? FindProblem(ClusterArguments arguments)
     {
-        if (arguments is not { Mode: ClusterMode.InProcess, IsLarge: true })
+        if (arguments.Mode != ClusterMode.InProcess)
         {
             return null;
         }
 
-        // A node has a listener, eight neighbours, both ends of a connection to the seed node and to the sender of
-        // broadcasts, and a few to spare.
+        // In a small run, any node may broadcast or call. In a large one, a node has a listener, eight neighbours, both
+        // ends of a connection to the seed node and to the sender of broadcasts, and a few to spare.
         long nodes = arguments.Nodes + arguments.Join;
-        long descriptors = 200 + (nodes * 18);
+        long descriptors = 200 + (nodes * (arguments.IsLarge ? 18 : nodes));
         if (ReadDescriptorLimit() is { } limit && limit < descriptors)
         {
             return $"{nodes} nodes need about {descriptors} file descriptors, but this process may have {limit}. "
                 + "Raise the limit with 'ulimit -n', or start fewer nodes.";
         }
 
-        // Each node has a record of every other.
-        long memory = nodes * nodes * 1500;
+        // Each node has a record of every other, and its tags.
+        long memory = nodes * nodes * (arguments.Tags ? 2500 : 1700);
         long available = GC.GetGCMemoryInfo().TotalAvailableMemoryBytes;
         return available >= memory
             ? null
