@@ -8,6 +8,7 @@ namespace Cluster;
 internal static class TunedRestart
 {
     private const int UntunedLimit = 300;
+    private const int TerminateSignal = 15;
 
     private static readonly Dictionary<string, string> s_settings = new()
     {
@@ -41,8 +42,15 @@ internal static class TunedRestart
         // Ctrl+C reaches both processes, and the new one reports what it has measured so far.
         using PosixSignalRegistration interrupt =
             PosixSignalRegistration.Create(PosixSignal.SIGINT, context => context.Cancel = true);
-        using PosixSignalRegistration terminate = PosixSignalRegistration.Create(PosixSignal.SIGTERM, _ => run.Kill());
+        using PosixSignalRegistration terminate = PosixSignalRegistration.Create(PosixSignal.SIGTERM, context =>
+        {
+            // Windows, too, tells both processes.
+            context.Cancel = OperatingSystem.IsWindows() || SendSignal(run.Id, TerminateSignal) == 0;
+        });
         await run.WaitForExitAsync();
         return run.ExitCode;
     }
+
+    [DllImport("libc", EntryPoint = "kill")]
+    private static extern int SendSignal(int process, int signal);
 }
