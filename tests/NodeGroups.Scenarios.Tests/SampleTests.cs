@@ -62,11 +62,12 @@ internal sealed class SampleTests
 
     [Test]
     [Platform("Linux", Reason = "The limit is read from /proc.")]
-    public async Task Cluster_beyond_the_limit_of_descriptors_should_name_it_before_it_starts()
+    public async Task Cluster_beyond_the_limit_of_descriptors_should_name_it_before_it_starts(
+        [Values(100, 1000)] int nodes)
     {
         ProcessStartInfo start = new(
             "bash",
-            ["-c", "ulimit -n 1024; exec \"$0\" --nodes 1000", Path.Combine(AppContext.BaseDirectory, "Cluster")])
+            ["-c", $"ulimit -n 1024; exec \"$0\" --nodes {nodes}", Path.Combine(AppContext.BaseDirectory, "Cluster")])
         {
             RedirectStandardError = true,
         };
@@ -215,7 +216,7 @@ internal sealed class SampleTests
     private async Task ReadUntilARumorCountsAsync(SampleProgram program)
     {
         while (await program.Error.ReadLineAsync(Token) is { } line
-            && !Regex.IsMatch(line, @"\b([5-9]|\d\d+) of 100003"))
+            && !Regex.IsMatch(line, @"\b([5-9]|\d\d+) of 100005"))
         {
         }
     }

@@ -9,7 +9,8 @@ internal static class ConvergePhase
     public static async Task<ConvergeReport> RunAsync(RunContext context, CancellationToken cancellationToken)
     {
         int count = context.Nodes.Count;
-        using IDisposable step = context.Log.Begin("Waiting until every node sees every other");
+        string tags = context.Arguments.Tags ? " and its tag" : "";
+        using IDisposable step = context.Log.Begin($"Waiting until every node sees every other{tags}");
         long start = Stopwatch.GetTimestamp();
         int converged = 0;
         await PhaseTimeout.RunAsync(

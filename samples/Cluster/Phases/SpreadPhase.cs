@@ -34,6 +34,7 @@ internal sealed class SpreadPhase(RunContext context)
         SpreadTally[] tallies = [Gossip, Broadcast];
         using IDisposable step =
             context.Log.Begin($"Spreading {rumors} rumors by {Gossip.Name} and {rumors} by {Broadcast.Name}");
+        int steps = rumors + WarmUpRumors + tallies.Length;
         NodeCounts[] first = await context.CountAsync(cancellationToken);
         for (int i = 0; i < rumors + WarmUpRumors; i++)
         {
@@ -44,13 +45,14 @@ internal sealed class SpreadPhase(RunContext context)
                     StepLimit, token => SpreadAsync(tally, rumor, token), cancellationToken);
             }
 
-            context.Log.Progress(i + 1, rumors + WarmUpRumors);
+            context.Log.Progress(i + 1, steps);
         }
 
         foreach (SpreadTally tally in tallies.Where(tally => !tally.IsHopeless))
         {
             await PhaseTimeout.RunAsync(
                 StepLimit, token => BurstAsync(tally, rumors + WarmUpRumors, token), cancellationToken);
+            context.Log.Progress(rumors + WarmUpRumors + Array.IndexOf(tallies, tally) + 1, steps);
         }
 
         NodeCounts all = Sum(Spent(first, await context.CountAsync(cancellationToken)));

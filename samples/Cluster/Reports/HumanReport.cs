@@ -12,7 +12,7 @@ internal static class HumanReport
         string encryption = arguments.Secure ? $"encrypted with key {report.Launch?.Key}" : "not encrypted";
         AnsiConsole.MarkupLine(
             $"[bold]{report.Nodes} nodes[/] ({report.Mode}, TCP on loopback, {encryption}), random seed {report.Seed}");
-        AnsiConsole.Write(Steps(report));
+        AnsiConsole.Write(Steps(report, arguments));
         if (report.Rest is { } rest)
         {
             AnsiConsole.Write(Costs(rest));
@@ -47,7 +47,7 @@ internal static class HumanReport
         return $"{report.Strategy}, fan-out {fanout}";
     }
 
-    private static Table Steps(ClusterReport report)
+    private static Table Steps(ClusterReport report, ClusterArguments arguments)
     {
         Table table = new Table { Border = TableBorder.Rounded }
             .AddColumn("step")
@@ -60,7 +60,10 @@ internal static class HumanReport
 
         if (report.Converge is { } converge)
         {
-            table.AddRow("all see all", Ms(converge.ViewMs), "after the launch");
+            table.AddRow(
+                arguments.Tags ? "all see all, with tags" : "all see all",
+                Ms(converge.ViewMs),
+                $"after the launch; {Ms(report.Launch?.TotalMs + converge.ViewMs)} in total");
         }
 
         CountRumors(report.Strategy, report.Gossip);
