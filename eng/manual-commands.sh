@@ -1,8 +1,9 @@
 #!/usr/bin/env bash
 # Prints the commands of the manual and of CONTRIBUTING.md that start or publish a program, one a line, for .ci/run. Long
 # ones get smaller numbers, and what they write goes to artifacts. Native programs are built apart: they would replace the
-# others. The tutorial's commands are for a project of its own: eng/check-tutorial.sh runs them. The experiment
-# recipes has stages of its own in .ci/run, and the campaign scale has a test.
+# others. The tutorial's commands are for a project of its own: eng/check-tutorial.sh runs them. The experiments
+# recipes and upgrade have stages of their own in .ci/run, and the campaign scale has a test. Benchmarks are started
+# directly, because "dotnet run" takes seconds to find each of them.
 set -euo pipefail
 cd "$(dirname "$0")/.."
 awk '
@@ -11,7 +12,7 @@ awk '
   /^```/ { on = 0 }
   on && /^(dotnet (run|publish)|NODEGROUPS_.* dotnet test) /' docs/*.md CONTRIBUTING.md |
   sed -E '
-    /-- recipes\b/d
+    /-- (recipes|upgrade)\b/d
     /Campaign -- scale\b/d
     s/(samples\/Cluster --) --nodes (300|1000)\b.*/\1 --nodes 40 --rumors 5 --tags --join 4/
     s/(-- overload) --nodes 150\b.*/\1 --nodes 4 --publishers 1 --messages 100 --last 0/
@@ -37,11 +38,12 @@ awk '
     s/-- pace\b.*/-- pace --count 10/
     s/(-- streams .*--seconds) [0-9]+/\1 3/
     s/(-- streams .*--rounds) [0-9]+/\1 1/
-    s/--seconds 1000\b/--seconds 3/
+    s/--seconds 1000\b/--seconds 20/
     s/(Campaign -- (faults|values|owners|caches|hubs))\b.*/\1 --seeds 1..2 --minutes 1 --twice/
     s/(Campaign -- year)\b.*/\1 --days 0.01/
     s/(Campaign -- loss)\b.*/\1 --node-hours 1/
     s/(Campaign -- speed)\b.*/\1 --hours 0.2 --seeds 5/
     s/--executions 10000000\b/--executions 1000/
-    s/NODEGROUPS_SEEDS=200\b/NODEGROUPS_SEEDS=1/' |
+    s/NODEGROUPS_SEEDS=200\b/NODEGROUPS_SEEDS=1/
+    s/^dotnet run .* --project benchmarks\/([A-Za-z.]+) --( |$)/dotnet artifacts\/bin\/\1\/release\/\1.dll /' |
   sort -u

@@ -1,4 +1,5 @@
 using System.CommandLine;
+using System.Diagnostics;
 
 namespace NodeGroups.Experiments;
 
@@ -7,17 +8,10 @@ namespace NodeGroups.Experiments;
 internal static class UpgradeCommand
 {
     private const int Seeds = 3;
-    private const int FewNodes = 20;
 
-    /// <summary>Keeps many processes on few processors from spinning, and from compiling their code twice.</summary>
-    private static readonly (string, string)[] s_thrifty =
-    [
-        ("DOTNET_ThreadPool_UnfairSemaphoreSpinLimit", "0"),
-        ("DOTNET_PROCESSOR_COUNT", "1"),
-        ("DOTNET_TC_CallCountingDelayMs", "FFFFF"),
-        ("DOTNET_TieredPGO", "0"),
-        ("DOTNET_EnableWriteXorExecute", "0"),
-    ];
+    /// <summary>The most nodes with a process each. A hundred runtimes would keep a few processors too busy to start
+    /// one more in time.</summary>
+    private const int FewNodes = 20;
 
     private static readonly TimeSpan s_limit = TimeSpan.FromMinutes(5);
     private static readonly TimeSpan s_limitPerNode = TimeSpan.FromSeconds(15);
@@ -52,7 +46,8 @@ internal static class UpgradeCommand
     {
         Details = """
             All nodes call and publish meanwhile. Afterwards it goes back to the first version. The exit code is 1 if a
-            call or a message was lost, or if a member was declared dead.
+            call or a message was lost, or if a member was declared dead. Above 20 nodes, those of one version share a
+            process.
             """,
     };
 
@@ -66,12 +61,14 @@ internal static class UpgradeCommand
         [
             ("UPGRADE_STRATEGY", arguments.GetValue(s_strategy) ?? ""),
             ("UPGRADE_PAUSE", $"{arguments.GetValue(s_milliseconds)}"),
-            .. count > FewNodes ? s_thrifty : [],
         ];
 
         using CancellationTokenSource limit = new(s_limit + (s_limitPerNode * count));
         List<UpgradeNode> all = [];
         List<UpgradeNode> running = [];
+        Dictionary<string, Process> shared = count > FewNodes
+            ? new[] { from, to }.Distinct().ToDictionary(one => one, one => UpgradeNode.LaunchShared(one, variables))
+            : [];
         try
         {
             string[] versions = arguments.GetValue(s_oneWay) ? [from, to] : [from, to, from];
@@ -80,8 +77,9 @@ internal static class UpgradeCommand
                 for (int i = 0; i < count; i++)
                 {
                     string name = $"{(versions[round] == from ? "from" : "to")}{round}-{i}";
-                    UpgradeNode started =
-                        await UpgradeNode.StartAsync(versions[round], name, running.TakeLast(Seeds), variables);
+                    UpgradeNode started = shared.TryGetValue(versions[round], out Process? process)
+                        ? await UpgradeNode.StartAsync(process, name, running.TakeLast(Seeds))
+                        : await UpgradeNode.StartAsync(versions[round], name, running.TakeLast(Seeds), variables);
                     all.Add(started);
                     running.Add(started);
                     await Task.Delay(TimeSpan.FromSeconds(pause), limit.Token);
@@ -99,7 +97,7 @@ internal static class UpgradeCommand
                 await last.StopAsync(limit.Token);
             }
 
-            List<string> problems = UpgradeCheck.Find(all, atATime: count);
+            List<string> problems = UpgradeCheck.Find(all, atATime: count, demandsHistory: count <= FewNodes);
             problems.ForEach(output.WriteLine);
             output.WriteLine(
                 $"{all.Count} nodes of two versions replaced each other: {all.Sum(node => node.Report?.Calls)} calls, "
@@ -109,6 +107,7 @@ internal static class UpgradeCommand
         finally
         {
             all.ForEach(node => node.Dispose());
+            shared.Values.ToList().ForEach(UpgradeNode.End);
         }
     }
 }

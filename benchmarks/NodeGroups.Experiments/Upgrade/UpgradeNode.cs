@@ -3,17 +3,19 @@ using System.Text.Json;
 
 namespace NodeGroups.Experiments;
 
-/// <summary>A process of <c>tests/Hosts/UpgradeNode</c>, built against one version of the library.</summary>
+/// <summary>A node in a process of <c>tests/Hosts/UpgradeNode</c>, built against one version of the library.</summary>
 internal sealed class UpgradeNode : IDisposable
 {
     private static readonly JsonSerializerOptions s_json = new(JsonSerializerDefaults.Web);
 
     private readonly Process _process;
+    private readonly bool _ownsProcess;
 
-    private UpgradeNode(string name, Process process, string address, string id)
+    private UpgradeNode(string name, Process process, bool ownsProcess, string address, string id)
     {
         Name = name;
         _process = process;
+        _ownsProcess = ownsProcess;
         Address = address;
         Id = id;
     }
@@ -27,7 +29,7 @@ internal sealed class UpgradeNode : IDisposable
     /// <summary>What it saw, once it has ended.</summary>
     public UpgradeReport? Report { get; private set; }
 
-    /// <summary>Starts a node that joins through others.</summary>
+    /// <summary>Starts a node that joins through others, in a process of its own.</summary>
     /// <param name="program">The program.</param>
     /// <param name="name">The node's name.</param>
     /// <param name="others">The running nodes.</param>
@@ -38,7 +40,65 @@ internal sealed class UpgradeNode : IDisposable
         IEnumerable<UpgradeNode> others,
         params IEnumerable<(string Name, string Value)> variables)
     {
-        ProcessStartInfo start = new("dotnet", [program, name, .. others.Select(other => other.Address)])
+        Process process = Launch([program, name, .. others.Select(other => other.Address)], variables);
+        return await ReadStartAsync(name, process, ownsProcess: true);
+    }
+
+    /// <summary>Starts a process for many nodes.</summary>
+    public static Process LaunchShared(string program, IEnumerable<(string Name, string Value)> variables) =>
+        Launch([program, "--many"], variables);
+
+    /// <summary>Starts a node that joins through others, in a process of <see cref="LaunchShared"/>.</summary>
+    public static async Task<UpgradeNode> StartAsync(Process shared, string name, IEnumerable<UpgradeNode> others)
+    {
+        await shared.StandardInput.WriteLineAsync(
+            $"start {name} {string.Join(' ', others.Select(other => other.Address))}");
+        return await ReadStartAsync(name, shared, ownsProcess: false);
+    }
+
+    /// <summary>Has it leave and end.</summary>
+    public async Task StopAsync(CancellationToken cancellationToken)
+    {
+        if (_ownsProcess)
+        {
+            _process.StandardInput.Close();
+        }
+        else
+        {
+            await _process.StandardInput.WriteLineAsync($"stop {Name}");
+        }
+
+        string? line = await _process.StandardOutput.ReadLineAsync(cancellationToken);
+        if (_ownsProcess)
+        {
+            await _process.WaitForExitAsync(cancellationToken);
+        }
+
+        Report = line is null ? null : JsonSerializer.Deserialize<UpgradeReport>(line, s_json);
+    }
+
+    public void Dispose()
+    {
+        if (_ownsProcess)
+        {
+            End(_process);
+        }
+    }
+
+    /// <summary>Kills a process if it still runs.</summary>
+    public static void End(Process process)
+    {
+        if (!process.HasExited)
+        {
+            process.Kill();
+        }
+
+        process.Dispose();
+    }
+
+    private static Process Launch(string[] arguments, IEnumerable<(string Name, string Value)> variables)
+    {
+        ProcessStartInfo start = new("dotnet", arguments)
         {
             RedirectStandardInput = true,
             RedirectStandardOutput = true,
@@ -48,29 +108,14 @@ internal sealed class UpgradeNode : IDisposable
             start.Environment[variable] = value;
         }
 
-        Process process = Process.Start(start)!;
+        return Process.Start(start)!;
+    }
+
+    private static async Task<UpgradeNode> ReadStartAsync(string name, Process process, bool ownsProcess)
+    {
         string line = await process.StandardOutput.ReadLineAsync()
-            ?? throw new UsageException($"'{program}' did not start a node.");
+            ?? throw new UsageException($"'{process.StartInfo.ArgumentList[0]}' did not start a node.");
         string[] words = line.Split(' ');
-        return new UpgradeNode(name, process, words[0], words[1]);
-    }
-
-    /// <summary>Has it leave and end.</summary>
-    public async Task StopAsync(CancellationToken cancellationToken)
-    {
-        _process.StandardInput.Close();
-        string? line = await _process.StandardOutput.ReadLineAsync(cancellationToken);
-        await _process.WaitForExitAsync(cancellationToken);
-        Report = line is null ? null : JsonSerializer.Deserialize<UpgradeReport>(line, s_json);
-    }
-
-    public void Dispose()
-    {
-        if (!_process.HasExited)
-        {
-            _process.Kill();
-        }
-
-        _process.Dispose();
+        return new UpgradeNode(name, process, ownsProcess, words[0], words[1]);
     }
 }

@@ -1,0 +1,220 @@
+using System.Collections.Concurrent;
+using System.Globalization;
+using System.Text.Json;
+
+namespace NodeGroups.UpgradeHost;
+
+/// <summary>A node that calls, publishes and listens until it is stopped. Later versions also write shared
+/// values.</summary>
+internal sealed class BusyNode : IAsyncDisposable
+{
+    private static readonly RpcMethod<int, int> s_echo = RpcMethod.Create<int, int>("upgrade.echo");
+    private static readonly Topic<int> s_news = Topic.Create<int>("upgrade.news");
+    private static readonly int s_pause = ReadNumber("UPGRADE_PAUSE", 10);
+    private static readonly int s_members = ReadNumber("UPGRADE_MEMBERS", 1);
+
+    private readonly Node _node;
+    private readonly IGroup _readers;
+    private readonly ISubscription<int> _subscription;
+    private readonly CancellationTokenSource _ending = new();
+    private readonly ConcurrentDictionary<string, int> _failures = new();
+    private readonly Dictionary<string, List<int>> _heard = [];
+    private readonly TaskCompletionSource _hasAll = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly List<string> _failed = [];
+    private readonly Dictionary<string, int> _publishedBefore = [];
+    private readonly Task _listening;
+    private readonly Task _watching;
+    private readonly Task _working;
+    private Dictionary<string, int>? _ends;
+    private int _calls;
+    private int _published;
+
+    private BusyNode(Node node, IGroup readers)
+    {
+        (_node, _readers) = (node, readers);
+        _subscription = readers.Subscribe(s_news);
+        _listening = ListenAsync();
+        _watching = WatchAsync();
+        _working = WorkAsync();
+    }
+
+    public static async Task<BusyNode> StartAsync(string name, string[] seeds)
+    {
+        NodeOptions options = new() { Name = name };
+        foreach (string seed in seeds)
+        {
+            options.Seeds.Add(NodeAddress.Parse(seed));
+        }
+
+        Node node = await Node.StartAsync(options);
+        node.Handle(s_echo, async (value, _, token) =>
+        {
+            await Task.Delay(value % 20, token);
+            return value;
+        });
+
+        // UPGRADE_STRATEGY names the strategy of the messages; without it, they go the usual way.
+        IGroup readers = Environment.GetEnvironmentVariable("UPGRADE_STRATEGY") is { Length: > 0 } strategy
+            ? await node.JoinAsync(
+                new GroupName("readers"), new GroupOptions { Strategy = GossipStrategies.FromName(strategy)! })
+            : node.All;
+        return new BusyNode(node, readers);
+    }
+
+    /// <summary>Leaves the cluster.</summary>
+    /// <returns>What the node saw, as JSON.</returns>
+    public async Task<string> StopAsync()
+    {
+        // Calls and messages end first: what is lost from now on would be lost by this program.
+        await _ending.CancelAsync();
+        await _working;
+        Dictionary<string, List<int>> heard = _readers == _node.All ? _heard : await FinishReadingAsync();
+        await _node.DisposeAsync();
+        await Task.WhenAll(_listening, _watching);
+        return JsonSerializer.Serialize(new
+        {
+            calls = _calls,
+            published = _published,
+            publishedBefore = _publishedBefore,
+            failures = _failures,
+            failed = _failed,
+            heard,
+        });
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        await _node.DisposeAsync();
+        _ending.Dispose();
+    }
+
+    public override string ToString() => $"{_node.Address} {_node.Id}";
+
+    private static int ReadNumber(string variable, int usual) =>
+        int.Parse(Environment.GetEnvironmentVariable(variable) ?? $"{usual}", CultureInfo.InvariantCulture);
+
+    /// <summary>Repair brings what is on its way; later messages do not count.</summary>
+    private async Task<Dictionary<string, List<int>>> FinishReadingAsync()
+    {
+        lock (_heard)
+        {
+            _ends = _heard.ToDictionary(one => one.Key, one => one.Value.Max());
+            CheckEnds();
+        }
+
+        await Task.WhenAny(_hasAll.Task, Task.Delay(TimeSpan.FromSeconds(10)));
+        await _subscription.DisposeAsync();
+        await _listening;
+        return _ends.ToDictionary(one => one.Key, one => _heard[one.Key].FindAll(value => value <= one.Value));
+    }
+
+    // UPGRADE_MEMBERS keeps the load away from the start of a large cluster.
+    private async Task WorkAsync()
+    {
+        await _node.All.WaitForMembersAsync(s_members);
+#if SHARED_VALUES
+        await Task.WhenAll(CallAsync(), CallAsync(), PublishAsync(), WriteAsync());
+#else
+        await Task.WhenAll(CallAsync(), CallAsync(), PublishAsync());
+#endif
+    }
+
+#if SHARED_VALUES
+    // Each node counts up under its name, and tags itself once it has begun. A joining node must find all those counts.
+    private async Task WriteAsync()
+    {
+        var counts = await _node.All.GetValuesAsync(Values.ValueMap.Create<int>("upgrade.counts"));
+        if (!counts.IsComplete
+            || _node.All.Where("counts", "true").Members.Any(member => !counts.TryGetValue(member.Name, out _)))
+        {
+            _failures.TryAdd("The node has joined without all shared values.", 1);
+        }
+
+        for (int count = 1; !_ending.IsCancellationRequested; count++)
+        {
+            await counts.SetAsync(_node.Name, count);
+            _node.SetTag("counts", "true");
+            await PauseAsync(10 * s_pause);
+        }
+    }
+#endif
+
+    // The pauses set the load: at most 200 calls and 50 messages a second from each node, unless UPGRADE_PAUSE is longer.
+    private async Task CallAsync()
+    {
+        while (!_ending.IsCancellationRequested)
+        {
+            try
+            {
+                await _node.All.CallAnyAsync(s_echo, Interlocked.Increment(ref _calls));
+            }
+            catch (CallFailedException failure)
+            {
+                _failures.AddOrUpdate(failure.Error.ToString(), 1, (_, count) => count + 1);
+            }
+
+            await PauseAsync(s_pause);
+        }
+    }
+
+    private async Task PauseAsync(int milliseconds) =>
+        await Task.Delay(milliseconds, _ending.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+
+    private async Task PublishAsync()
+    {
+        while (!_ending.IsCancellationRequested)
+        {
+            await _readers.GossipAsync(s_news, ++_published);
+            await PauseAsync(2 * s_pause);
+        }
+    }
+
+    private async Task ListenAsync()
+    {
+        // A member of a new group has no claim to messages from before it was known to all.
+        ConcurrentDictionary<string, int> early = new();
+        long known = Environment.TickCount64 + (_readers == _node.All ? 0 : 1000);
+        await foreach (Rumor<int> rumor in _subscription)
+        {
+            string origin = rumor.Id.Origin.ToString();
+            if (Environment.TickCount64 < known)
+            {
+                early[origin] = Math.Max(rumor.Value, early.GetValueOrDefault(origin));
+            }
+
+            if (rumor.Value <= early.GetValueOrDefault(origin))
+            {
+                continue;
+            }
+
+            lock (_heard)
+            {
+                _heard.TryAdd(origin, []);
+                _heard[origin].Add(rumor.Value);
+                CheckEnds();
+            }
+        }
+    }
+
+    // Ends the wait for messages once none is missing before the last ones that count.
+    private void CheckEnds()
+    {
+        if (_ends is not null && _ends.All(end => _heard[end.Key].Count(value => value <= end.Value)
+            > end.Value - _heard[end.Key].Min()))
+        {
+            _hasAll.TrySetResult();
+        }
+    }
+
+    private async Task WatchAsync()
+    {
+        await foreach (GroupViewChange change in _node.All.WatchAsync())
+        {
+            _failed.AddRange(change.Failed.Select(member => member.Name));
+            foreach (Member member in change.Joined)
+            {
+                _publishedBefore.TryAdd(member.Id.ToString(), Volatile.Read(ref _published));
+            }
+        }
+    }
+}
