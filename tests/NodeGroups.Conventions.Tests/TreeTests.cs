@@ -47,6 +47,22 @@ public sealed class TreeTests
     }
 
     [Test]
+    public void Imports_should_be_sorted_with_those_of_the_system_first()
+    {
+        Assert.That(Repository.Files(CodeFolders, ".cs").Where(path => !AreSorted(ImportsOf(path))), Is.Empty);
+
+        static string[] ImportsOf(string path) =>
+        [
+            .. Repository.ReadLines(path).Select(line => line.TrimEnd(';').Split(' '))
+                .Where(words => words is ["using", _]).Select(words => words[1]),
+        ];
+
+        static bool AreSorted(string[] imports) => imports.SequenceEqual(imports
+            .OrderBy(name => name.Split('.')[0] != "System")
+            .ThenBy(name => name, StringComparer.OrdinalIgnoreCase));
+    }
+
+    [Test]
     public void Samples_should_state_what_they_show()
     {
         IEnumerable<string> silent = Repository.Files(["samples"], ".csproj")
