@@ -84,8 +84,8 @@ internal sealed class GroupValues : IDisposable
         }
     }
 
-    /// <summary>Waits for the first copy, which has the members' tags. If a node that has started among many still lacks
-    /// the ones that it needs, it fetches those that have come since.</summary>
+    /// <summary>Waits for the first copy, which has the members' tags. If a node that has started among many still
+    /// lacks the ones that it needs, it fetches those that have come since.</summary>
     public async Task WaitForTagsAsync(Func<bool> hasTags, CancellationToken cancellationToken)
     {
         TimeProvider time = _context.Options.TimeProvider;

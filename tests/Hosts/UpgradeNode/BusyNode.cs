@@ -139,7 +139,8 @@ internal sealed class BusyNode : IAsyncDisposable
     }
 #endif
 
-    // The pauses set the load: at most 200 calls and 50 messages a second from each node, unless UPGRADE_PAUSE is longer.
+    // The pauses set the load: at most 200 calls and 50 messages a second from each node, unless UPGRADE_PAUSE is
+    // longer.
     private async Task CallAsync()
     {
         while (!_ending.IsCancellationRequested)
