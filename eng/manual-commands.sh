@@ -26,7 +26,7 @@ awk '
     s/> nodegroups.key/> artifacts\/nodegroups.key/
     s/--nodes 100\b/--nodes 20/
     s/--rumors 200\b/--rumors 20/
-    s/--largest 100000\b/--largest 1000 --page no --out artifacts/
+    s/--largest 100000\b/--largest 300 --page no --out artifacts/
     s/-- peers\b.*/-- peers --nodes 4 --callers 2 --rounds 1 --warm-up 0.2/
     s/(Benchmarks -- values)\b.*/\1 --nodes 3 --changes 10 --entries 16/
     s/(Benchmarks -- caches)\b.*/\1 --removals 20 --without-redis/
@@ -44,6 +44,6 @@ awk '
     s/(Campaign -- loss)\b.*/\1 --node-hours 1/
     s/(Campaign -- speed)\b.*/\1 --hours 0.2 --seeds 5/
     s/--executions 10000000\b/--executions 1000/
-    s/NODEGROUPS_SEEDS=200\b/NODEGROUPS_SEEDS=1/
+    s/NODEGROUPS_SEEDS=200\b/NODEGROUPS_SEEDS=1 NODEGROUPS_CASE=tree\/Loss/
     s/^dotnet run .* --project benchmarks\/([A-Za-z.]+) --( |$)/dotnet artifacts\/bin\/\1\/release\/\1.dll /' |
   sort -u
