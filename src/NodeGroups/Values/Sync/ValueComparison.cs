@@ -69,8 +69,8 @@ internal sealed class ValueComparison(ValuePeers peers, ValueCopy copy, ValueInt
         return null;
     }
 
-    /// <summary>After a crowd, hundreds of members repair at once. Nobody waits for that, and a page that comes too
-    /// late has cost both sides as much as one that is used.</summary>
+    /// <summary>After a crowd, hundreds of members repair at once, and a page that comes too late has cost both sides
+    /// as much as one that is used.</summary>
     private CallOptions PageOptionsFor(ComparisonPurpose purpose) =>
         purpose == ComparisonPurpose.Repair && peers.Group.View.Members.Count > Crowd.SmallCluster
             ? s_patientOptions
