@@ -2,6 +2,7 @@ using NodeGroups.Protocol.Tests.Support;
 
 namespace NodeGroups.Protocol.Tests;
 
+[NonParallelizable]
 internal sealed class MachineEffectsTests
 {
     [Test]

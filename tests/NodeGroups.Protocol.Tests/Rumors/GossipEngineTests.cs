@@ -2,6 +2,7 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups.Tests.Gossip;
 
+[NonParallelizable]
 public sealed class GossipEngineTests
 {
     private static readonly GroupGossipOptions Push3 = new(GossipStrategies.Push(), Fanout.Constant(3));

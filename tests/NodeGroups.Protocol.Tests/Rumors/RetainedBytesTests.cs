@@ -3,6 +3,7 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups.Tests.Gossip;
 
+[NonParallelizable]
 internal sealed class RetainedBytesTests
 {
     [Test]

@@ -3,6 +3,7 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups.Tests.Gossip;
 
+[NonParallelizable]
 internal sealed class RetainedRumorsTests
 {
     private static readonly OriginLog s_origin = new(new NodeId(1, 1), 64);

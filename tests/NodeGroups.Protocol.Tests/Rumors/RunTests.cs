@@ -4,6 +4,7 @@ using NodeGroups.Protocol;
 namespace NodeGroups.Tests.Gossip;
 
 /// <summary>Node 0 of twelve gets runs of node 1. All but node 11 know runs.</summary>
+[NonParallelizable]
 public sealed class RunTests
 {
     private const int Members = 12;

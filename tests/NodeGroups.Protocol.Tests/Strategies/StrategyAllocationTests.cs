@@ -2,6 +2,7 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups.Tests.Gossip;
 
+[NonParallelizable]
 public sealed class StrategyAllocationTests
 {
     private static readonly GossipStrategy[] Strategies =

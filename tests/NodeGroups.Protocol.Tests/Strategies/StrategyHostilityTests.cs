@@ -3,6 +3,7 @@ using NodeGroups.Protocol;
 namespace NodeGroups.Tests.Gossip;
 
 /// <summary>Hostile peers and publishers, and empty groups, with each strategy.</summary>
+[NonParallelizable]
 public sealed class StrategyHostilityTests
 {
     private static readonly RumorMongeringOptions Blind = new() { UsesFeedback = false };

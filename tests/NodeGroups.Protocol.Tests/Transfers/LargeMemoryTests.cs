@@ -4,6 +4,7 @@ using NodeGroups.Protocol;
 namespace NodeGroups.Tests.Gossip.Large;
 
 /// <summary>The memory that an announcement costs its receiver before the payload arrives.</summary>
+[NonParallelizable]
 public sealed class LargeMemoryTests
 {
     private const int Size = 4 * 1024 * 1024;

@@ -4,6 +4,7 @@ using static NodeGroups.Tests.Wire.Frames;
 namespace NodeGroups.Tests.Wire;
 
 /// <summary>Frames made to cost as much memory as their bytes can buy.</summary>
+[NonParallelizable]
 public sealed class HostileFrameTests
 {
     private const string Characters = "-.0123456789:ABCDEFGHIJKLMNOPQRSTUVWXYZ_abcdefghijklmnopqrstuvwxyz";

@@ -4,6 +4,7 @@ using static NodeGroups.Tests.Wire.Frames;
 
 namespace NodeGroups.Tests.Wire;
 
+[NonParallelizable]
 public sealed class MessageCodecTests
 {
     [TestCaseSource(typeof(SampleMessages), nameof(SampleMessages.All))]

@@ -6,6 +6,7 @@ using NodeGroups.Transport;
 namespace NodeGroups.Tests.Runtime;
 
 /// <summary>In tests the pool overwrites what is returned, so an early return shows.</summary>
+[NonParallelizable]
 internal sealed class ReturnedBufferTests
 {
     [Test]

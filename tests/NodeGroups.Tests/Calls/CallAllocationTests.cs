@@ -3,6 +3,7 @@ using NodeGroups.Protocol;
 namespace NodeGroups.Tests;
 
 /// <summary>Counts the memory that calls allocate, on both nodes together.</summary>
+[NonParallelizable]
 internal sealed class CallAllocationTests
 {
     private const int Callers = 64;

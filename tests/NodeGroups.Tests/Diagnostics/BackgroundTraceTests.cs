@@ -9,6 +9,7 @@ namespace NodeGroups.Tests.Diagnostics;
 
 /// <summary>Work that continues after an activity of the application has traces of its own.</summary>
 [FixtureLifeCycle(LifeCycle.InstancePerTestCase)]
+[NonParallelizable]
 internal sealed class BackgroundTraceTests : IDisposable
 {
     private readonly ConcurrentQueue<Activity> _started = [];

@@ -4,6 +4,7 @@ using System.Diagnostics.Metrics;
 namespace NodeGroups.Tests.Diagnostics;
 
 /// <summary>A listener to metrics or traces costs its own measurements when it throws, and no call.</summary>
+[NonParallelizable]
 internal sealed class HostileListenerTests
 {
     [Test]

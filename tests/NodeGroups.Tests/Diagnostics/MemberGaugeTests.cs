@@ -2,6 +2,7 @@ using System.Diagnostics.Metrics;
 
 namespace NodeGroups.Tests.Diagnostics;
 
+[NonParallelizable]
 internal sealed class MemberGaugeTests
 {
     [Test]

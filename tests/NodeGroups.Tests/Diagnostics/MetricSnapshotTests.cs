@@ -5,6 +5,7 @@ using OpenTelemetry.Metrics;
 namespace NodeGroups.Tests.Diagnostics;
 
 /// <summary>What OpenTelemetry exports of nodes. Dashboards depend on each name, unit and tag.</summary>
+[NonParallelizable]
 internal sealed class MetricSnapshotTests
 {
     /// <summary>All have the node's tag, besides these.</summary>

@@ -5,6 +5,7 @@ using NodeGroups.Tests.Transport;
 namespace NodeGroups.Tests.Diagnostics;
 
 /// <summary>Metrics and logs show the choice and the prediction of <c>auto</c>.</summary>
+[NonParallelizable]
 internal sealed class PlanTelemetryTests
 {
     [Test]

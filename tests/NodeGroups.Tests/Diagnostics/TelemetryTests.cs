@@ -7,6 +7,7 @@ using NodeGroups.Runtime;
 
 namespace NodeGroups.Tests.Diagnostics;
 
+[NonParallelizable]
 internal sealed class TelemetryTests
 {
     private static readonly RpcMethod<string, string> s_echo = RpcMethod.Create<string, string>("traced.echo");

@@ -7,6 +7,7 @@ namespace NodeGroups.Tests.Diagnostics;
 
 /// <summary>What OpenTelemetry exports of calls and messages that cross nodes.</summary>
 [FixtureLifeCycle(LifeCycle.InstancePerTestCase)]
+[NonParallelizable]
 internal sealed class TracePropagationTests : IDisposable
 {
     private static readonly RpcMethod<string, string> s_echo = RpcMethod.Create<string, string>("test.echo");

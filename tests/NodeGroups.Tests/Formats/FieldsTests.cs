@@ -2,6 +2,7 @@ using NodeGroups.Processes;
 
 namespace NodeGroups.Tests;
 
+[NonParallelizable]
 internal sealed class FieldsTests
 {
     [TestCase("")]

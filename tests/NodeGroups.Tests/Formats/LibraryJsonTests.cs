@@ -5,6 +5,7 @@ namespace NodeGroups.Tests.Formats;
 
 /// <summary>The library's own JSON comes from other nodes: a part that is missing must not fail later, in the
 /// application.</summary>
+[NonParallelizable]
 internal sealed class LibraryJsonTests
 {
     [TestCase("""{"group":"g","version":1}""")]

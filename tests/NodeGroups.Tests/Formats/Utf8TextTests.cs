@@ -2,6 +2,7 @@ using System.Text;
 
 namespace NodeGroups.Tests.Formats;
 
+[NonParallelizable]
 internal sealed class Utf8TextTests
 {
     [TestCase("")]

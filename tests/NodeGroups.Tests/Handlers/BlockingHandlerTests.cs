@@ -7,6 +7,7 @@ using NodeGroups.Tests.Transport;
 namespace NodeGroups.Tests;
 
 /// <summary>More blocked handlers than the pool has threads do not disturb other work.</summary>
+[NonParallelizable]
 internal sealed class BlockingHandlerTests
 {
     private static readonly RpcMethod<bool, bool> s_block =

@@ -4,6 +4,7 @@ using NodeGroups.Protocol;
 namespace NodeGroups.Tests;
 
 /// <summary>A message whose handler throws each time.</summary>
+[NonParallelizable]
 internal sealed class GossipPoisonTests
 {
     [Test]

@@ -6,6 +6,7 @@ namespace NodeGroups.Tests;
 
 /// <summary>A handler that throws, in every way, costs its own message and nothing else. The kind of
 /// <see cref="OutOfMemoryException"/> is the one that a program may throw.</summary>
+[NonParallelizable]
 internal sealed class HandlerFaultTests
 {
     private const string Always = "always";

@@ -5,6 +5,7 @@ using NodeGroups.Protocol;
 namespace NodeGroups.Tests;
 
 /// <summary>After any exception around a handler, its caller gets a reply and its place serves the next call.</summary>
+[NonParallelizable]
 internal sealed class HandlerPlaceAfterFaultTests
 {
     private static readonly CallOptions s_patient = new() { Timeout = TimeSpan.FromSeconds(60) };

@@ -1,6 +1,7 @@
 namespace NodeGroups.Tests.Processes;
 
 /// <summary>The cluster key on the command line of a host.</summary>
+[NonParallelizable]
 internal sealed class HostKeyTests
 {
     private static readonly string s_key = ClusterSecurity.CreateKey();

@@ -6,6 +6,7 @@ using NodeGroups.Tests.Transport;
 namespace NodeGroups.Tests.Processes;
 
 /// <summary>A stand-alone host between its readiness line and its end.</summary>
+[NonParallelizable]
 internal sealed class HostStopTests
 {
     [Test]

@@ -5,6 +5,7 @@ using NodeGroups.Processes;
 namespace NodeGroups.Tests.Processes;
 
 /// <summary>Hosts that end on a signal, or end themselves by one.</summary>
+[NonParallelizable]
 internal sealed class StopSignalTests
 {
     [Test]

@@ -7,6 +7,7 @@ using static NodeGroups.Tests.Programs;
 namespace NodeGroups.Tests;
 
 /// <summary>Application and stand-alone host read the same variables.</summary>
+[NonParallelizable]
 internal sealed class VariableTests
 {
     private const string Expected = "a blue 10.0.0.1:7400 a.orders:0 b:1 c:2";
@@ -164,7 +165,6 @@ internal sealed class VariableTests
         Is.EqualTo(["The variables NODEGROUPS_CLUSTER and NodeGroups__ClusterId differ. Set only one of them."]));
 
     [Test]
-    [NonParallelizable]
     public async Task Every_node_should_report_a_misspelt_key_variable_of_its_process()
     {
         using FakeLoggers log = new();

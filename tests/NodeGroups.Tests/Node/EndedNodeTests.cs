@@ -1,6 +1,7 @@
 namespace NodeGroups.Tests;
 
 /// <summary>Many nodes, one after another, in one process.</summary>
+[NonParallelizable]
 internal sealed class EndedNodeTests
 {
     [Test]

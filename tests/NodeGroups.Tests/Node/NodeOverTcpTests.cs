@@ -4,6 +4,7 @@ using Microsoft.Extensions.Logging;
 
 namespace NodeGroups.Tests;
 
+[NonParallelizable]
 internal sealed class NodeOverTcpTests
 {
     [Test]

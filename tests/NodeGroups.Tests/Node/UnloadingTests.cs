@@ -5,6 +5,7 @@ using System.Runtime.Loader;
 namespace NodeGroups.Tests;
 
 /// <summary>A program that loads nodes with a plug-in can let go of them.</summary>
+[NonParallelizable]
 internal sealed class UnloadingTests
 {
     [Test]

@@ -4,6 +4,7 @@ using NodeGroups.Tests.Transport;
 namespace NodeGroups.Tests.Processes;
 
 /// <summary>Children of a secured node.</summary>
+[NonParallelizable]
 internal sealed class SecuredChildTests
 {
     /// <summary>As an application's configuration is called in the environment.</summary>

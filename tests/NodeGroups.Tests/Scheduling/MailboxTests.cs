@@ -2,6 +2,7 @@ using NodeGroups.Runtime;
 
 namespace NodeGroups.Tests.Runtime;
 
+[NonParallelizable]
 internal sealed class MailboxTests
 {
     [Test]

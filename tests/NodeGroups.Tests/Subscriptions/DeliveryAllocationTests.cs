@@ -1,6 +1,7 @@
 namespace NodeGroups.Tests;
 
 /// <summary>Counts the memory that a message allocates from its publication until two readers have it.</summary>
+[NonParallelizable]
 internal sealed class DeliveryAllocationTests
 {
     private const int PayloadBytes = 1024;

@@ -3,6 +3,7 @@ using System.Runtime.CompilerServices;
 namespace NodeGroups.Tests;
 
 /// <summary>A subscription that is disposed hands out nothing more and leaves nothing behind.</summary>
+[NonParallelizable]
 internal sealed class DisposedSubscriptionTests
 {
     private static readonly Topic<int> s_numbers = Topic.Create("numbers", TestJson.Default.Int32);

@@ -3,6 +3,7 @@ using NodeGroups.Runtime;
 
 namespace NodeGroups.Tests.Runtime;
 
+[NonParallelizable]
 internal sealed class GroupStatesTests
 {
     [Test]

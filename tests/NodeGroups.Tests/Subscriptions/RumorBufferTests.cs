@@ -3,6 +3,7 @@ using NodeGroups.Runtime;
 
 namespace NodeGroups.Tests;
 
+[NonParallelizable]
 internal sealed class RumorBufferTests
 {
     private static readonly RumorMessage s_first = new("g", new NodeId(1, 2), 5, 1, RumorKind.Message, "t", default);

@@ -3,6 +3,7 @@ using NodeGroups.Transport;
 namespace NodeGroups.Tests.Transport;
 
 /// <summary>The time limit of a frame, with a clock that advances on each read.</summary>
+[NonParallelizable]
 internal sealed class FrameReaderTests
 {
     private const int FrameBytes = 1024 * 1024;

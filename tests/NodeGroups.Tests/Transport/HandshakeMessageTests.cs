@@ -4,6 +4,7 @@ using NodeGroups.Transport;
 
 namespace NodeGroups.Tests.Transport;
 
+[NonParallelizable]
 internal sealed class HandshakeMessageTests
 {
     [Test]

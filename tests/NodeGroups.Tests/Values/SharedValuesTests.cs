@@ -4,6 +4,7 @@ using NodeGroups.Values;
 namespace NodeGroups.Tests.Values;
 
 /// <summary>What an application sees of shared values without faults.</summary>
+[NonParallelizable]
 internal sealed class SharedValuesTests
 {
     private static readonly ValueMap<Limit> s_limits = ValueMap.Create<Limit>("limits");

@@ -1,6 +1,7 @@
 namespace NodeGroups.Tests.Transport;
 
 /// <summary>Nodes of a secured cluster, over TCP.</summary>
+[NonParallelizable]
 internal sealed class SecuredNodeTests
 {
     [Test]

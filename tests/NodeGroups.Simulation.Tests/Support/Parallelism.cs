@@ -1,0 +1,2 @@
+// Simulations share no state.
+[assembly: Parallelizable(ParallelScope.Fixtures)]
