@@ -2,13 +2,22 @@ using System.Diagnostics;
 using System.Runtime.Versioning;
 using System.Text.Json;
 using System.Text.RegularExpressions;
+using NodeGroups.Conventions.Tests;
 
 namespace NodeGroups.Scenarios.Tests;
 
-/// <summary>The features that are programs: counting who has heard and the figures of a cluster.</summary>
+/// <summary>Runs the samples as programs.</summary>
+[Category("Slow")]
 internal sealed class SampleTests
 {
     private CancellationTokenSource? _safety;
+
+    // Cluster and StandaloneNode have tests of their own below, and Deployment has ImageTests.
+    private static IEnumerable<string> SamplesWithExpectedOutput =>
+        Repository.Files(["samples"], ".csproj")
+            .Where(project => !Repository.Read(project).Contains("<IsTestProject>true", StringComparison.Ordinal))
+            .Select(project => Path.GetFileNameWithoutExtension(project))
+            .Except(["Cluster", "StandaloneNode", "Deployment"]);
 
     private CancellationToken Token => _safety!.Token;
 
@@ -18,16 +27,49 @@ internal sealed class SampleTests
     [TearDown]
     public void EndLimit() => _safety?.Dispose();
 
-    [Test]
-    public async Task Rumor_counter_should_count_every_node_once()
+    [TestCaseSource(nameof(SamplesWithExpectedOutput))]
+    public async Task Sample_should_print_what_its_comment_says(string sample)
     {
-        using SampleProgram program = new("RumorCounter");
+        ExpectedOutput expected = new(sample);
+        using SampleProgram program = new(sample);
+
         (int exitCode, string output) = await program.EndAsync(Token);
-        using (Assert.EnterMultipleScope())
-        {
-            Assert.That(exitCode, Is.Zero);
-            Assert.That(output, Does.Contain("20 of 20 nodes have called the counter, each once."));
-        }
+
+        Assert.That(exitCode, Is.Zero, output);
+        expected.Check(output);
+    }
+
+    [Test]
+    public async Task Standalone_node_should_run_until_its_input_ends()
+    {
+        using SampleProgram program = new("StandaloneNode", "--stdin", "watch");
+
+        Assert.That(await program.FirstLine.WaitAsync(Token), Does.StartWith("ready {"));
+        Assert.That((await program.EndAsync(Token)).ExitCode, Is.Zero);
+    }
+
+    [Test]
+    public async Task Cluster_in_one_process_should_reach_every_node()
+    {
+        using SampleProgram program = new("Cluster", "--nodes", "8", "--rumors", "10", "--json");
+
+        (int exitCode, string output) = await program.EndAsync(Token);
+
+        Assert.That(exitCode, Is.Zero, output);
+        using JsonDocument document = JsonDocument.Parse(output);
+        Assert.That(Number(document.RootElement, "gossip", "coverage"), Is.EqualTo(1));
+    }
+
+    [Test]
+    public async Task Secured_cluster_should_give_its_key_to_the_children()
+    {
+        using SampleProgram program = new(
+            "Cluster", "--nodes", "3", "--mode", "processes", "--rumors", "5", "--secure", "--json");
+
+        (int exitCode, string output) = await program.EndAsync(Token);
+
+        Assert.That(exitCode, Is.Zero, output);
+        Assert.That(output, Does.Match("\"key\":\"[0-9a-f]{8}\""));
     }
 
     [Test]
@@ -67,7 +109,7 @@ internal sealed class SampleTests
     {
         ProcessStartInfo start = new(
             "bash",
-            ["-c", $"ulimit -n 1024; exec \"$0\" --nodes {nodes}", Path.Combine(AppContext.BaseDirectory, "Cluster")])
+            ["-c", $"ulimit -n 1024; exec \"$0\" --nodes {nodes}", SampleProgram.FileOf("Cluster")])
         {
             RedirectStandardError = true,
         };

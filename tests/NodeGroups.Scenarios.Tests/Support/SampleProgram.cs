@@ -3,7 +3,7 @@ using System.Globalization;
 
 namespace NodeGroups.Scenarios.Tests;
 
-/// <summary>A sample as a program, started from beside the tests. Disposing ends it with all that it started.</summary>
+/// <summary>A sample as a program, started from its own folder. Disposing ends it with all that it started.</summary>
 internal sealed class SampleProgram : IDisposable
 {
     private readonly Process _process;
@@ -11,15 +11,18 @@ internal sealed class SampleProgram : IDisposable
 
     public SampleProgram(string name, params string[] arguments)
     {
-        string file = Path.Combine(AppContext.BaseDirectory, OperatingSystem.IsWindows() ? $"{name}.exe" : name);
+        string file = FileOf(name);
         ProcessStartInfo start = new(file, arguments)
         {
+            WorkingDirectory = Path.GetDirectoryName(file),
             UseShellExecute = false,
+            RedirectStandardInput = true,
             RedirectStandardOutput = true,
             RedirectStandardError = true,
         };
         _process = Process.Start(start)!;
-        _output = _process.StandardOutput.ReadToEndAsync();
+        FirstLine = _process.StandardOutput.ReadLineAsync();
+        _output = ReadOutputAsync();
     }
 
     public int ProcessId => _process.Id;
@@ -27,10 +30,25 @@ internal sealed class SampleProgram : IDisposable
     /// <summary>Gets a stream of the lines on standard error; it has to be read for the program to go on.</summary>
     public StreamReader Error => _process.StandardError;
 
-    /// <summary>Waits for the end and gets what was printed on standard output.</summary>
+    /// <summary>Gets the first line on standard output, or null if the program ends without one.</summary>
+    public Task<string?> FirstLine { get; }
+
+    /// <summary>Returns the path of a sample's program, which is in artifacts/bin/SAMPLE/CONFIGURATION.</summary>
+    public static string FileOf(string sample)
+    {
+        DirectoryInfo own = new(AppContext.BaseDirectory);
+        string name = sample == "StandaloneNode" ? "nodegroups-node" : sample;
+        string file = OperatingSystem.IsWindows() ? $"{name}.exe" : name;
+        return Path.GetFullPath(Path.Combine(own.FullName, "..", "..", sample, own.Name, file));
+    }
+
+    /// <summary>Closes standard input, waits for the end and gets what was printed on standard output.</summary>
     public async Task<(int ExitCode, string Output)> EndAsync(CancellationToken cancellationToken)
     {
-        await _process.StandardError.ReadToEndAsync(cancellationToken);
+        _process.StandardInput.Close();
+
+        // The report of a failed test shows it.
+        await TestContext.Out.WriteAsync(await _process.StandardError.ReadToEndAsync(cancellationToken));
         string output = await _output.WaitAsync(cancellationToken);
         await _process.WaitForExitAsync(cancellationToken);
         return (_process.ExitCode, output);
@@ -78,6 +96,9 @@ internal sealed class SampleProgram : IDisposable
 
         _process.Dispose();
     }
+
+    private async Task<string> ReadOutputAsync() =>
+        await FirstLine is { } line ? $"{line}\n{await _process.StandardOutput.ReadToEndAsync()}" : "";
 
     private bool IsInterruptIgnored()
     {
