@@ -6,6 +6,7 @@ using NUnit.Framework;
 namespace JobWorkers;
 
 /// <summary>One scenario with the same seeds, for the worker with the bug and for the mended one.</summary>
+[Category("Slow")]
 public sealed class WorkerTests
 {
     private static readonly IEnumerable<int> s_seeds = Enumerable.Range(1, 60);

@@ -124,6 +124,7 @@ public sealed class LocalViewerTests
     [TestCase("proxy_set_header X-Real-IP $remote_addr;")]
     [TestCase("proxy_http_version 1.1; proxy_set_header Host $host; proxy_set_header X-Real-IP $remote_addr;")]
     [TestCase("proxy_http_version 1.1; proxy_set_header X-Client $remote_addr;")]
+    [Category("Slow")]
     public async Task Nginx_should_reach_only_a_page_that_the_application_opens(string settings)
     {
         await using WebNode open = await WebNode.StartAsync(

@@ -17,6 +17,7 @@ public sealed class PageFailureTests
     }
 
     [Test]
+    [Category("Slow")]
     public async Task Member_that_does_not_answer_should_give_503_with_the_cause()
     {
         // The member stays in the view while it is cut off.

@@ -3,6 +3,7 @@ using Microsoft.Playwright;
 namespace NodeGroups.Browser.Tests;
 
 /// <summary>Opens pages in a headless Chromium of this machine.</summary>
+[Category("Slow")]
 public abstract class BrowserFixture
 {
     /// <summary>Names the browser's file, if it is not on the path.</summary>

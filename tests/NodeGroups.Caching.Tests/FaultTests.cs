@@ -7,6 +7,7 @@ namespace NodeGroups.Caching.Tests;
 internal sealed class FaultTests
 {
     [Test]
+    [Sweep]
     public Task No_entry_should_stay_stale_after_a_fault([Values] Framework framework) =>
         TestCluster.RunAsync(1, framework, static (cluster, kind) => new Story(cluster, kind).RunAsync());
 

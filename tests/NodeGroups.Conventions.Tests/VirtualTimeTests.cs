@@ -30,6 +30,7 @@ public sealed class VirtualTimeTests
     };
 
     [Test]
+    [Category("Slow")]
     public void Node_should_use_no_clock_and_no_chance_but_its_own()
     {
         string[] found = [.. Find(SourceGraph.Compile("NodeGroups"))];

@@ -8,6 +8,8 @@ namespace NodeGroups.Deployment.Tests;
 
 /// <summary>Does what the Dockerfile says, without Docker: copies the files into an empty folder, publishes there, and
 /// starts the program.</summary>
+[Category("Slow")]
+[Category("ReleaseCheck")] // It compiles the library again, which takes too long for the gate.
 public sealed class ImageTests
 {
     private const string Listening = "Now listening on: ";

@@ -6,6 +6,7 @@ internal sealed class CallScenarioTests() : ScenarioFixture(helpers: 3)
     private static readonly CallOptions s_short = new() { Timeout = TimeSpan.FromSeconds(3) };
 
     [Test]
+    [Category("Slow")]
     public async Task Handler_that_never_answers_should_time_out_alone()
     {
         Scenario.ServeDouble(N[..2]);
@@ -119,6 +120,7 @@ internal sealed class CallScenarioTests() : ScenarioFixture(helpers: 3)
     }
 
     [Test]
+    [Category("Slow")]
     public async Task Change_of_members_during_a_call_should_neither_hang_nor_count_twice()
     {
         using SemaphoreSlim asked = new(0);

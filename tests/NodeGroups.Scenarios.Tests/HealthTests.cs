@@ -1,6 +1,7 @@
 namespace NodeGroups.Scenarios.Tests;
 
 /// <summary>Health: who does not answer leaves the views, and comes back by itself.</summary>
+[Category("Slow")]
 internal sealed class HealthTests() : ScenarioFixture(helpers: 1)
 {
     [Test]

@@ -114,6 +114,7 @@ internal sealed class LocalAndAllTests() : ScenarioFixture(helpers: 3)
     }
 
     [Test]
+    [Category("Slow")]
     public async Task Node_spawned_through_all_should_be_seen_by_all_until_it_is_stopped()
     {
         NodeProcess child = await Coordinator.All.SpawnAsync(Child.Node("n8", "serve"), Token);

@@ -4,6 +4,7 @@ using System.Globalization;
 namespace NodeGroups.Scenarios.Tests;
 
 /// <summary>The start and end of processes.</summary>
+[Category("Slow")]
 internal sealed class ProcessScenarioTests() : ScenarioFixture(helpers: 0)
 {
     [Test]

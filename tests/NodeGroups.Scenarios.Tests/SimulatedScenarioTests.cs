@@ -9,6 +9,7 @@ internal sealed class SimulatedScenarioTests
     private static readonly TimeSpan s_limit = TimeSpan.FromMinutes(5);
 
     [Test]
+    [Sweep]
     public void Gossip_should_reach_every_node_in_spite_of_loss(
         [Values(1, 2, 3, 10, 100)] int count, [Values(0, 0.1, 0.3)] double loss)
     {
@@ -42,6 +43,7 @@ internal sealed class SimulatedScenarioTests
     [TestCase(0)]
     [TestCase(0.1)]
     [TestCase(0.3)]
+    [Sweep]
     public void Gossip_should_reach_a_thousand_nodes_in_a_few_rounds(double loss)
     {
         SpreadResult result = SpreadModel.Run(new SpreadOptions

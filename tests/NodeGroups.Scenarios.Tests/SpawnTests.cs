@@ -1,6 +1,7 @@
 namespace NodeGroups.Scenarios.Tests;
 
 /// <summary>Spawning and stopping child processes.</summary>
+[Category("Slow")]
 internal sealed class SpawnTests() : ScenarioFixture(helpers: 0)
 {
     [Test]

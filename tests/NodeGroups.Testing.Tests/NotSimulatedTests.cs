@@ -115,6 +115,7 @@ public sealed class NotSimulatedTests
 
     [Test]
     [Order(1)] // It computes for ten seconds, beside the other tests.
+    [Category("Slow")]
     public async Task Endless_loop_should_be_named()
     {
         TestClusterException failure = await Failure.OfRunAsync(static async _ =>

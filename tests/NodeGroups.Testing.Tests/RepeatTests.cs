@@ -6,6 +6,7 @@ public sealed class RepeatTests
     private static int s_runs;
 
     [Test]
+    [Category("Slow")]
     public async Task Seed_should_give_its_own_hash_alone_and_among_others()
     {
         IReadOnlyList<TestRun> many = await TestCluster.RunManyAsync([6, 7, -8, 7], CutAndCrashAsync);

@@ -49,6 +49,7 @@ public sealed class OutputTests
     [TestCase("key new >/dev/full 2>&1", 5, "")]
     [TestCase("nonsense 2>/dev/full", 2, "")]
     [TestCase("nonsense 2>&-", 2, "")]
+    [Category("Slow")]
     public async Task Redirection_that_fails_should_end_with_an_exit_code(string line, int exitCode, string error)
     {
         using Process command = StartInShell(line);
@@ -58,6 +59,7 @@ public sealed class OutputTests
 
     [Test]
     [Platform("Linux")]
+    [Category("Slow")]
     public async Task Watch_should_end_quietly_when_its_reader_has_ended()
     {
         await using ToolCluster cluster = await ToolCluster.StartAsync(2);

@@ -27,6 +27,7 @@ public sealed class ExampleTests
     }
 
     [TestCaseSource(nameof(Names))]
+    [Category("Slow")]
     public async Task Example_should_run(string name)
     {
         ManualExample example = ManualExamples.All[name];

@@ -8,6 +8,7 @@ public sealed class CallNumberWindowTests
     private const int Size = 10_000;
 
     [Test]
+    [Sweep]
     public void Window_should_answer_as_a_set_of_all_numbers_does([Range(1, 20)] int seed)
     {
         DeterministicRandom random = new((ulong)seed);

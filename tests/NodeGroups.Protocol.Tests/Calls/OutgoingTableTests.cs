@@ -13,6 +13,7 @@ public sealed class OutgoingTableTests
     private OutgoingTable _table = NewTable();
 
     [Test]
+    [Sweep]
     public void Table_should_find_what_a_search_among_all_peers_finds([Range(1, 20)] int seed)
     {
         _random = new DeterministicRandom((ulong)seed);

@@ -148,6 +148,7 @@ internal sealed class GroupTests
     }
 
     [Test]
+    [Category("Slow")]
     public void Group_beyond_the_limit_should_not_be_joined_and_repeated_names_should_count_once()
     {
         LoneMachine node = new();

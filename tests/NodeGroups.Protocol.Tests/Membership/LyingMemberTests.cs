@@ -107,6 +107,7 @@ internal sealed class LyingMemberTests
     }
 
     [Test]
+    [Category("Slow")]
     public void Many_changes_should_be_taken_one_by_one_without_sorting_all()
     {
         GroupName[] groups = [.. Enumerable.Range(0, 800).Select(i => new GroupName($"{i:d4}".PadRight(128, 'x')))];

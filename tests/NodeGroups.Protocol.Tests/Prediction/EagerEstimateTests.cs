@@ -22,6 +22,7 @@ public sealed class EagerEstimateTests
     [TestCase(100, 0.25, 0.3)]
     [TestCase(300, 0.25, 0.0)]
     [TestCase(300, 0.01, 0.4)]
+    [Sweep]
     public void Rings_should_reach_all_as_often_as_predicted(int nodes, double loss, double dead)
     {
         GossipConditions conditions = new() { Loss = loss, DeadShare = dead };

@@ -17,6 +17,7 @@ public sealed class StripedEstimateTests
     [TestCase(17, 2, 0.01, 100_000)]
     [TestCase(50, 5, 0.0, 1_000_000)]
     [TestCase(50, 0, 0.01, 1_000_000)]
+    [Sweep]
     public void Reach_should_be_that_of_the_trees(int members, int dead, double loss, int bytes)
     {
         StripedEstimate stripes = StripedEstimate.For(members, bytes, new LargePayloadSettings());

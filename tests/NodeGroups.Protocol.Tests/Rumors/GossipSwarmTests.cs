@@ -23,6 +23,7 @@ public sealed class GossipSwarmTests
     ];
 
     [TestCaseSource(nameof(Strategies))]
+    [Sweep]
     public void Every_rumor_should_reach_every_member_once_over_a_network_that_loses_a_third(GossipStrategy strategy)
     {
         for (ulong seed = 1; seed <= 20; seed++)

@@ -8,6 +8,7 @@ public sealed class OriginWindowTests
     [TestCase(64, 200)]
     [TestCase(128, 2000)]
     [TestCase(64, 60)]
+    [Sweep]
     public void Window_should_agree_with_a_slow_twin(int size, int range)
     {
         for (ulong seed = 0; seed < 200; seed++)

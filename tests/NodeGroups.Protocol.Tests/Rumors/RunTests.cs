@@ -13,6 +13,7 @@ public sealed class RunTests
     private const uint Blocks = 6 << RumorRoute.BlockPosition;
 
     [Test]
+    [Sweep]
     public void Runs_should_have_the_effects_of_their_single_rumors(
         [Values("broadcast", "push", "ring", "tree", "auto")] string strategy,
         [Values(16_384, 150, 1)] int retained,

@@ -26,6 +26,7 @@ public sealed class PlumtreeTests
 
     [TestCase(1, 5)]
     [TestCase(20, 100)]
+    [Category("Slow")]
     public void Many_senders_should_cost_little_more(double minimumLatency, double maximumLatency)
     {
         for (ulong seed = 1; seed <= 6; seed++)

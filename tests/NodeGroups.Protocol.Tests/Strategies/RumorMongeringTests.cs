@@ -16,6 +16,7 @@ public sealed class RumorMongeringTests
     [TestCase(true, true, 4, 0.90, 1.00)]
     [TestCase(false, false, 3, 0.90, 0.97)]
     [TestCase(false, true, 5, 0.85, 1.00)]
+    [Sweep]
     public void Rumor_mongering_should_miss_as_many_as_the_theory_predicts(
         bool usesFeedback, bool usesCoin, int k, double least, double most)
     {

@@ -123,6 +123,7 @@ public sealed class StrategyHostilityTests
     }
 
     [TestCaseSource(nameof(Strategies))]
+    [Sweep]
     public void Without_peers_a_publisher_should_stay_within_bounds(GossipStrategy strategy)
     {
         GossipProbe probe = new(0, new GossipSettings { RetainedRumorsLimit = 100 });

@@ -5,6 +5,7 @@ namespace NodeGroups.Tests.Wire;
 public sealed class MessageRoundTripTests
 {
     [Test]
+    [Sweep]
     public void Codec_should_read_what_it_wrote_whatever_the_content([Range(0, 9)] int part)
     {
         MessageDecoder decoder = new();

@@ -12,6 +12,7 @@ public sealed class LostMembersTests
     private static readonly TimeSpan Interval = new MembershipSettings().RejoinInterval;
 
     [Test]
+    [Sweep]
     public void Halves_without_a_seed_node_should_unite_within_the_rejoin_interval_after_a_cut_of_an_hour(
         [Values(1, 2, 10)] int half, [Range(1, 6)] int seed)
     {

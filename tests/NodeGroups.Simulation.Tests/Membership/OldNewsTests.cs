@@ -27,6 +27,7 @@ public sealed class OldNewsTests
     }
 
     [Test]
+    [Sweep]
     public void Members_that_reach_each_other_only_through_others_should_not_be_missed_for_long(
         [Range(1, 3)] int seed)
     {
@@ -53,6 +54,7 @@ public sealed class OldNewsTests
 
     /// <summary>Each change of its groups raises its incarnation, and others believe no absurd step.</summary>
     [Test]
+    [Category("Slow")]
     public void Member_whose_groups_changed_a_million_times_while_it_was_cut_off_should_return()
     {
         using Simulation simulation = new(1, new SimulationOptions { CheckInvariants = false });

@@ -14,6 +14,7 @@ public sealed class QuietStartTests
     private static readonly TimeSpan QuietLimit = TimeSpan.FromSeconds(30);
 
     [Test]
+    [Sweep]
     public void Quiet_joining_nodes_should_be_in_every_view_as_soon_as_they_are_introduced(
         [Range(1, 8)] int seed)
     {

@@ -9,6 +9,7 @@ public sealed class RollingRestartTests
 {
     [TestCase(1, 5, Description = "The nodes are still a crowd.")]
     [TestCase(2, 45, Description = "The nodes have reached their neighbours.")]
+    [Category("Slow")]
     public void Members_that_left_should_never_be_reported_as_failed(int seed, int age)
     {
         using Simulation simulation = new((ulong)seed, new SimulationOptions { CheckInvariants = false });

@@ -10,6 +10,7 @@ public sealed class OutrunMemberTests
     private const int RumorCount = 10_000;
 
     [Test]
+    [Category("Slow")]
     public void A_fast_publisher_should_wait_for_members_that_still_fetch_rumors(
         [Values("broadcast", "push", "ring", "tree")] string strategy)
     {

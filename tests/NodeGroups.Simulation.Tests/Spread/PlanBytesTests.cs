@@ -17,6 +17,7 @@ public sealed class PlanBytesTests
     [TestCase(1_000, 8_192, 0.05, 0.0, 10)]
     [TestCase(3_000, 1_024, 0.25, 0.3, 50)]
     [TestCase(10_000, 1_024, 0.0, 0.0, 50)]
+    [Sweep]
     public void Bytes_of_a_member_should_be_within_a_sixth_of_the_plan(
         int nodes, int payload, double loss, double crash, double milliseconds)
     {

@@ -23,6 +23,7 @@ public sealed class PredictionTests
     [TestCase(SpreadStrategy.PushPull, 10_000, 1, 0.1, 0.2)]
     [TestCase(SpreadStrategy.Push, 100, 1, 0.0, 0.0)]
     [TestCase(SpreadStrategy.Push, 10_000, 2, 0.1, 0.2)]
+    [Sweep]
     public void Exchanges_should_take_about_the_rounds_and_copies_computed(
         SpreadStrategy strategy, int nodes, int fanout, double loss, double crash)
     {
@@ -55,6 +56,7 @@ public sealed class PredictionTests
     [TestCase(12, 0.99, 0.05)]
     [TestCase(30, 0.99, 0.2)]
     [TestCase(200, 0.99, 0.2)]
+    [Sweep]
     public void Rings_for_a_reliability_should_reach_all_as_often_without_repair(int nodes, double wish, double loss)
     {
         const int trials = 4_000;
@@ -105,6 +107,7 @@ public sealed class PredictionTests
     }
 
     [Test]
+    [Sweep]
     public void Mongering_should_lose_interest_as_computed(
         [Values] MongeringKind kind,
         [Values] MongeringStop stop,
@@ -154,6 +157,7 @@ public sealed class PredictionTests
     [TestCase("auto", 12, 0.1, 0.3)]
     [TestCase("auto", 100, 0.25, 0.1)]
     [TestCase("auto", 600, 0.1, 0.0)]
+    [Sweep]
     public void The_eager_phase_should_reach_what_is_computed(string name, int nodes, double loss, double crash)
     {
         const int trials = 1_500;

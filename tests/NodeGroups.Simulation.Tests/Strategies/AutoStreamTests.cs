@@ -9,6 +9,7 @@ public sealed class AutoStreamTests
     [TestCase(50, 64, 1_000)]
     [TestCase(100, 64, 200)]
     [TestCase(25, 1_024, 1_000)]
+    [Sweep]
     public void Light_stream_should_go_to_all_directly(int members, int bytes, int perSecond)
     {
         (SimulatedNode publisher, int published) = Stream(members, bytes, perSecond, loss: 0);
@@ -20,6 +21,7 @@ public sealed class AutoStreamTests
     [TestCase(100, 64, 16_384)]
     [TestCase(100, 4_096, 256)]
     [TestCase(101, 64, 200)]
+    [Sweep]
     public void Fast_publisher_should_send_no_more_than_an_inner_node_of_a_tree(int members, int bytes, int perSecond)
     {
         (SimulatedNode publisher, int published) = Stream(members, bytes, perSecond, loss: 0);
@@ -28,6 +30,7 @@ public sealed class AutoStreamTests
     }
 
     [Test]
+    [Category("Slow")]
     public void Stream_should_have_a_second_route_where_messages_are_lost()
     {
         (SimulatedNode publisher, _) = Stream(20, 64, 100, loss: 0.15);

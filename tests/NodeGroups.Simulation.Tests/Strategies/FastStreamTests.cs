@@ -11,6 +11,7 @@ public sealed class FastStreamTests
     private const int RumorCount = 1_000;
 
     [Test]
+    [Sweep]
     public void Every_member_should_get_every_rumor_once(
         [Values("tree", "plumtree", "ring", "push")] string strategy,
         [Values(0, 0.1)] double loss,
@@ -43,6 +44,7 @@ public sealed class FastStreamTests
     }
 
     [Test]
+    [Sweep]
     public void Runs_of_several_publishers_should_arrive_whole_in_few_frames(
         [Values("auto", "broadcast", "tree", "plumtree", "ring", "push")] string strategy,
         [Values(0, 0.05)] double loss)
@@ -73,6 +75,7 @@ public sealed class FastStreamTests
 
     [TestCase("tree")]
     [TestCase("plumtree")]
+    [Category("Slow")]
     public void Few_rumors_should_be_announced(string strategy)
     {
         using Simulation simulation = new(8, new SimulationOptions

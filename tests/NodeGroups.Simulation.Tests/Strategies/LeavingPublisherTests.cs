@@ -13,6 +13,7 @@ public sealed class LeavingPublisherTests
     private static IReadOnlyList<StrategyPromise> Promises => StrategyPromise.All;
 
     [Test]
+    [Sweep]
     public void Members_should_get_what_a_node_published_before_it_left(
         [ValueSource(nameof(Promises))] StrategyPromise promise, [Values] bool leavesCluster)
     {

@@ -10,6 +10,7 @@ public sealed class PushStreamTests
     [TestCase(20, 3, 0.0, 2UL)]
     [TestCase(20, 3, 0.0, 3UL)]
     [TestCase(50, 6, 0.1, 4UL)]
+    [Sweep]
     public void Each_rumor_of_a_stream_should_reach_as_many_as_a_single_one(
         int nodes, int fanout, double loss, ulong seed)
     {

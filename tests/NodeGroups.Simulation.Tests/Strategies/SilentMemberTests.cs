@@ -11,6 +11,7 @@ public sealed class SilentMemberTests
     private static IReadOnlyList<StrategyPromise> Promises => StrategyPromise.All;
 
     [TestCaseSource(nameof(Promises))]
+    [Sweep]
     public void A_silent_member_should_not_slow_the_others(StrategyPromise promise)
     {
         SimulationOptions options = new() { Strategy = new GroupGossipOptions(promise.Strategy, Fanout.Log(2)) };

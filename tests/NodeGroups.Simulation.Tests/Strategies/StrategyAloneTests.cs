@@ -18,6 +18,7 @@ public sealed class StrategyAloneTests
     private static IReadOnlyList<StrategyPromise> Promises => StrategyPromise.All;
 
     [Test]
+    [Sweep]
     public void Alone_a_strategy_should_send_and_miss_no_more_than_its_theory(
         [ValueSource(nameof(Promises))] StrategyPromise promise)
     {

@@ -19,6 +19,7 @@ public sealed class StrategyContractTests
     private static IReadOnlyList<StrategyPromise> Promises => StrategyPromise.All;
 
     [Test]
+    [Sweep]
     public void Every_strategy_should_keep_the_contract(
         [ValueSource(nameof(Promises))] StrategyPromise promise, [Values] ContractFault fault) =>
         Sweep(promise, fault, FirstSeed, fault >= ContractFault.LargestPayload ? 2 : 6);

@@ -14,6 +14,7 @@ public sealed class StrategyNewcomerTests
     private static IReadOnlyList<StrategyPromise> Promises => StrategyPromise.All;
 
     [Test]
+    [Sweep]
     public void A_joining_node_should_get_what_is_retained_and_nothing_older(
         [ValueSource(nameof(Promises))] StrategyPromise promise)
     {

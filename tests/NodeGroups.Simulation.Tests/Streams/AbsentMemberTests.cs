@@ -10,6 +10,7 @@ public sealed class AbsentMemberTests
     [TestCase(2, 1)]
     [TestCase(5, 1)]
     [TestCase(12, 11)]
+    [Sweep]
     public void A_silent_member_should_not_stop_the_publishers(int count, int publisherCount)
     {
         using StreamCluster cluster = new(count, new SimulationOptions { ReceivedRumorsLimit = 0 });
@@ -40,6 +41,7 @@ public sealed class AbsentMemberTests
     }
 
     [Test]
+    [Category("Slow")]
     public void A_member_that_returns_from_the_dead_should_not_stop_the_publisher([Range(1, 3)] int seed)
     {
         using StreamCluster cluster = new(4, new SimulationOptions { ReceivedRumorsLimit = 0 }, (ulong)seed);
@@ -60,6 +62,7 @@ public sealed class AbsentMemberTests
     }
 
     [Test]
+    [Category("Slow")]
     public void A_returning_member_should_not_stop_the_publisher()
     {
         using StreamCluster cluster = new(5, new SimulationOptions { ReceivedRumorsLimit = 0 });

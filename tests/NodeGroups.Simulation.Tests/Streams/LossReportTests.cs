@@ -9,6 +9,7 @@ public sealed class LossReportTests
 {
     [TestCase(10_000, 4)]
     [TestCase(10, 90)]
+    [Sweep]
     public void A_member_cut_off_before_the_first_publication_should_report_what_it_missed(int perSecond, int seconds)
     {
         using StreamCluster cluster = new(3);

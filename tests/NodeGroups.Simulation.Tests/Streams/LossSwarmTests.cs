@@ -13,10 +13,12 @@ public sealed class LossSwarmTests
     private static readonly TimeSpan s_recovery = TimeSpan.FromSeconds(20);
 
     [Test]
+    [Category("Slow")]
     public void Every_number_should_be_delivered_or_reported() =>
         Assert.That(Sweep(1, Seeds, RunWithLosses), Is.Positive, "losses");
 
     [Test]
+    [Category("Slow")]
     public void Both_orders_should_deliver_the_same_messages_while_origins_live() =>
         Assert.That(Sweep(1, Seeds / 4, CompareOrders), Is.Positive, "deliveries");
 

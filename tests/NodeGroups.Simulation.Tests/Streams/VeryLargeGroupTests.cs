@@ -8,6 +8,7 @@ public sealed class VeryLargeGroupTests
     private const int Messages = 100;
 
     [Test]
+    [Category("Slow")]
     public void Publisher_should_wait_for_the_receipts_of_a_few_members_and_lose_nothing()
     {
         using Simulation simulation = new(seed: 1, new SimulationOptions { UseRuns = true, CheckInvariants = false });

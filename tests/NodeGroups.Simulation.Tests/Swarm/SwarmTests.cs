@@ -8,6 +8,7 @@ public sealed class SwarmTests
     private const ulong FirstSeed = 1000;
 
     [Test]
+    [Category("Slow")]
     public void Random_clusters_should_be_safe_under_faults_and_well_after_them()
     {
         Coverage coverage = Sweep(FirstSeed, 30);

@@ -43,6 +43,7 @@ public sealed class LargePayloadTests
     }
 
     [Test]
+    [Category("Slow")]
     public void The_origin_should_not_serve_every_member_when_the_trees_are_slow([Values(1, 3)] int jitter)
     {
         // A single run varies by a third.
@@ -80,6 +81,7 @@ public sealed class LargePayloadTests
     }
 
     [Test]
+    [Sweep]
     public void Survivors_should_get_it_when_inner_nodes_crash([Range(1, 12)] int seed)
     {
         using LargeCluster cluster = new((ulong)seed, 24);
@@ -96,6 +98,7 @@ public sealed class LargePayloadTests
     }
 
     [Test]
+    [Sweep]
     public void All_survivors_or_none_should_get_it_when_the_origin_dies([Range(1, 24)] int seed)
     {
         using LargeCluster cluster = new((ulong)seed, 12);
@@ -115,6 +118,7 @@ public sealed class LargePayloadTests
     }
 
     [Test]
+    [Sweep]
     public void A_partition_should_only_delay_it([Range(1, 6)] int seed)
     {
         using LargeCluster cluster = new((ulong)seed, 16);

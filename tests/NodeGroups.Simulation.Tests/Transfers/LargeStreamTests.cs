@@ -14,6 +14,7 @@ public sealed class LargeStreamTests
     [TestCase(3, 3, 200)]
     [TestCase(5, 5, 100)]
     [TestCase(20, 4, 40)]
+    [Sweep]
     public void Burst_should_wait_for_no_timer(int count, int publishers, int messages)
     {
         // The shortest timer of transfers is an eighth of the repair interval: here one second.
@@ -37,6 +38,7 @@ public sealed class LargeStreamTests
     [TestCase(5, 5)]
     [TestCase(12, 2)]
     [TestCase(12, 8)]
+    [Sweep]
     public void Stream_of_five_times_the_memory_should_wait_for_no_timer(int count, int publishers)
     {
         const int Messages = 200;
@@ -75,6 +77,7 @@ public sealed class LargeStreamTests
     }
 
     [Test]
+    [Sweep]
     public void Returning_member_should_soon_give_up_what_nobody_keeps([Values(2, 3, 5, 20)] int count)
     {
         const int Messages = 200;
@@ -99,6 +102,7 @@ public sealed class LargeStreamTests
     }
 
     [Test]
+    [Sweep]
     public void Lost_chunk_or_pull_should_cost_a_few_round_trips([Values(2, 3, 10, 20)] int count)
     {
         using LargeCluster cluster = new(2, count);

@@ -11,6 +11,7 @@ public sealed class SilentParentTests
     private const int Seeds = 6;
 
     [Test]
+    [Category("Slow")]
     public void Silent_member_should_not_hold_up_the_others([Values(5, 10, 17, 50)] int count)
     {
         double usual = 0;

@@ -11,6 +11,7 @@ public sealed class OverloadTests
     private static readonly TimeSpan Step = TimeSpan.FromMilliseconds(50);
 
     [Test]
+    [Category("Slow")]
     public void Cluster_should_settle_after_its_process_was_suspended_for_two_seconds()
     {
         using Simulation simulation = new(seed: 1, new SimulationOptions { CheckInvariants = false });

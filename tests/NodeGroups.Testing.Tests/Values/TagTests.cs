@@ -82,6 +82,7 @@ internal sealed class TagTests
         });
 
     [Test]
+    [Category("Slow")]
     public Task Tags_of_a_crowd_should_reach_all_without_gossip_and_those_of_a_later_node_by_it() =>
         TestCluster.RunAsync(1, static async cluster =>
         {

@@ -10,6 +10,7 @@ internal sealed class ValueFaultTests
     private static readonly int[] s_seeds = [1, 2, 3];
 
     [Test]
+    [Category("Slow")]
     public Task Nodes_that_join_together_should_each_get_all_values() =>
         TestCluster.RunManyAsync(s_seeds, static async cluster =>
         {
@@ -44,6 +45,7 @@ internal sealed class ValueFaultTests
 
     /// <summary>The campaign <c>values</c> found this with the seed 19.</summary>
     [Test]
+    [Category("Slow")]
     public Task Nodes_that_first_see_only_each_other_should_wait_for_the_member_with_the_values() =>
         TestCluster.RunManyAsync(Enumerable.Range(1, 20), static async cluster =>
         {

@@ -6,6 +6,7 @@ namespace NodeGroups.Tests.Transport;
 /// <summary>Host programs that find each other by the names and addresses of their machine: a network namespace with
 /// name files of its own.</summary>
 [Platform("Linux", Reason = "There are no such namespaces elsewhere.")]
+[Category("Slow")]
 internal sealed class MachineNetworkTests
 {
     private const string LocalNames = "127.0.0.1 localhost\n";

@@ -9,6 +9,7 @@ internal sealed class JsonCallTests
     private static readonly RpcMethod<JsonElement, JsonElement> s_echo = RpcMethod.Json("test.echo");
 
     [Test]
+    [Category("Slow")]
     public async Task Each_failure_should_have_its_own_outcome_for_that_member_only()
     {
         await using MemoryCluster cluster = new();
@@ -115,6 +116,7 @@ internal sealed class JsonCallTests
     }
 
     [Test]
+    [Category("Slow")]
     public async Task Streaming_should_end_at_the_deadline_with_an_outcome_for_each_member()
     {
         await using MemoryCluster cluster = new();

@@ -23,6 +23,7 @@ internal sealed class DecoderPropertyTests
     }
 
     [TestCaseSource(nameof(All))]
+    [Sweep]
     public void Decoder_should_keep_its_promises_when_messages_are_damaged(Decoder decoder)
     {
         DecoderCheck check = new(decoder);

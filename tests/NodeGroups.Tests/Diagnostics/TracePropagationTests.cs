@@ -32,6 +32,7 @@ internal sealed class TracePropagationTests : IDisposable
     }
 
     [Test]
+    [Category("Slow")]
     public async Task Trace_should_pass_through_a_process_without_a_listener()
     {
         await using SpawnFixture fixture = new();

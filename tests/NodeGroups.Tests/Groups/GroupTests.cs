@@ -52,6 +52,7 @@ internal sealed class GroupTests
     }
 
     [Test]
+    [Category("Slow")]
     public async Task Group_beyond_the_limit_should_be_refused_at_the_call()
     {
         await using MemoryCluster cluster = new();

@@ -100,6 +100,7 @@ internal sealed class HostStartTests
 
     [Test]
     [Platform("Linux", Reason = "Elsewhere script has other options.")]
+    [Category("Slow")]
     public async Task Program_started_in_a_terminal_as_a_child_should_report_it_without_waiting_for_input()
     {
         await using SpawnFixture fixture = new();

@@ -57,6 +57,7 @@ internal sealed class HostStopTests
 
     [Test]
     [Platform("Linux", Reason = "There is no setsid elsewhere.")]
+    [Category("Slow")]
     public async Task Host_should_not_kill_its_process_group_at_the_end_of_its_input()
     {
         await using SpawnFixture fixture = new();

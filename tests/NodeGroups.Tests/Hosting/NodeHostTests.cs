@@ -137,6 +137,7 @@ internal sealed class NodeHostTests
     [TestCase("--bogus 2>&-", NodeExitCode.Usage)]
     [TestCase("--create-key >/dev/full 2>/dev/full", NodeExitCode.Failure)]
     [Platform("Linux")]
+    [Category("Slow")]
     public async Task Exit_code_should_tell_an_error_that_cannot_be_written(string arguments, int exitCode)
     {
         string host = Path.Combine(AppContext.BaseDirectory, "nodegroups-node");
@@ -235,6 +236,7 @@ internal sealed class NodeHostTests
 
     [Test]
     [Platform("Linux,MacOsX", Reason = "There are no such signals elsewhere.")]
+    [Category("Slow")]
     public async Task Host_process_should_leave_and_exit_with_0_on_a_signal_or_at_the_end_of_its_input()
     {
         await using SpawnFixture fixture = new();
@@ -257,6 +259,7 @@ internal sealed class NodeHostTests
 
     [Test]
     [Platform("Linux", Reason = "There is no list of ignored signals elsewhere.")]
+    [Category("Slow")]
     public async Task Host_process_should_leave_when_its_terminal_is_closed_unless_it_was_started_to_stay()
     {
         await using SpawnFixture fixture = new();

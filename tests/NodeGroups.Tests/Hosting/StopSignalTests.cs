@@ -50,6 +50,7 @@ internal sealed class StopSignalTests
 
     [Test]
     [Platform("Linux", Reason = "There are no such containers elsewhere.")]
+    [Category("Slow")]
     public async Task First_process_of_a_container_should_end_when_it_hangs_after_the_end_of_its_input()
     {
         await using SpawnFixture fixture = new();

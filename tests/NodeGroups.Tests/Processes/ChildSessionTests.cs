@@ -7,6 +7,7 @@ using NodeGroups.Protocol;
 namespace NodeGroups.Tests.Processes;
 
 /// <summary>Children whose parent is the test: it writes their input, ends it, or kills them.</summary>
+[Category("Slow")]
 internal sealed class ChildSessionTests
 {
     private const string Ready = $"{ChildMessage.Mark}id=";

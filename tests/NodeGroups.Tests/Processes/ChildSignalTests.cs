@@ -4,6 +4,7 @@ namespace NodeGroups.Tests.Processes;
 
 /// <summary>Parents that have inherited settings under which the system does not report the end of a child.</summary>
 [Platform("Linux", Reason = "Elsewhere env cannot do that.")]
+[Category("Slow")]
 internal sealed class ChildSignalTests
 {
     [TestCase("--ignore-signal=CHLD", false)]

@@ -6,6 +6,7 @@ namespace NodeGroups.Tests.Processes;
 /// <summary>Processes that children have started end with them, and children with their parent, for any
 /// cause.</summary>
 [Platform("Linux,MacOsX", Reason = "There are no process groups elsewhere.")]
+[Category("Slow")]
 internal sealed class DescendantTests
 {
     [TestCase("of-grandchild")]

@@ -6,6 +6,7 @@ namespace NodeGroups.Tests.Processes;
 
 /// <summary>Nodes whose process may have few file descriptors.</summary>
 [Platform("Linux", Reason = "Elsewhere nothing is known of how many descriptors .NET itself needs.")]
+[Category("Slow")]
 internal sealed class DescriptorLimitTests
 {
     [TestCase(128)]

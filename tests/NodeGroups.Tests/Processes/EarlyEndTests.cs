@@ -1,6 +1,7 @@
 namespace NodeGroups.Tests.Processes;
 
 /// <summary>A failed spawn reports how far a child came that ended by itself.</summary>
+[Category("Slow")]
 internal sealed class EarlyEndTests
 {
     [Test]

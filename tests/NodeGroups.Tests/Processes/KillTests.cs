@@ -7,6 +7,7 @@ namespace NodeGroups.Tests.Processes;
 
 /// <summary>Children that are ended by force.</summary>
 [Platform("Linux", Reason = "Elsewhere these numbers of the system are others.")]
+[Category("Slow")]
 internal sealed class KillTests
 {
     private const int ByProcess = 1;

@@ -1,6 +1,7 @@
 namespace NodeGroups.Tests.Processes;
 
 /// <summary>Children whose end the system never reports.</summary>
+[Category("Slow")]
 internal sealed class LostChildTests
 {
     [Test]

@@ -5,6 +5,7 @@ namespace NodeGroups.Tests.Processes;
 
 /// <summary>Children of a secured node.</summary>
 [NonParallelizable]
+[Category("Slow")]
 internal sealed class SecuredChildTests
 {
     /// <summary>As an application's configuration is called in the environment.</summary>

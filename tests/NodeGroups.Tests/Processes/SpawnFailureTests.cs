@@ -5,6 +5,7 @@ using NodeGroups.Runtime;
 namespace NodeGroups.Tests.Processes;
 
 /// <summary>Children that fail to start cause a typed error in time, and leave no process behind.</summary>
+[Category("Slow")]
 internal sealed class SpawnFailureTests
 {
     [Test]

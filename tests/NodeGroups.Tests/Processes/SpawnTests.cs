@@ -4,6 +4,7 @@ using NodeGroups.Tests.Transport;
 namespace NodeGroups.Tests.Processes;
 
 /// <summary>The start of child processes.</summary>
+[Category("Slow")]
 internal sealed class SpawnTests
 {
     [Test]

@@ -5,6 +5,7 @@ using NodeGroups.Protocol;
 namespace NodeGroups.Tests.Processes;
 
 /// <summary>The end of child processes.</summary>
+[Category("Slow")]
 internal sealed class StopTests
 {
     [Test]

@@ -58,6 +58,7 @@ internal sealed class LedgerRequestTests
     }
 
     [Test]
+    [Category("Slow")]
     public async Task Group_should_have_a_bounded_number_of_services_and_schedules_and_make_room_by_removals()
     {
         await using MemoryCluster cluster = new();

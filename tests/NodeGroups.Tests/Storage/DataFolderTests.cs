@@ -10,6 +10,7 @@ internal sealed class DataFolderTests
     private static readonly ValueMap<string> s_numbers = ValueMap.Create<string>("numbers");
 
     [Test]
+    [Category("Slow")]
     public async Task Process_should_hold_its_folder_and_lose_nothing_confirmed_when_it_is_killed()
     {
         using TemporaryFolder folder = new();

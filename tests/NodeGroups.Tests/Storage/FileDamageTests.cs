@@ -33,6 +33,7 @@ internal sealed class FileDamageTests
     }
 
     [Test]
+    [Category("Slow")]
     public async Task Flipped_bit_should_cost_only_its_lines_and_never_go_unnoticed()
     {
         FaultyDisk whole = await CreateAsync();

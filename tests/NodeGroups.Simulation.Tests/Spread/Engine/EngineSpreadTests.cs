@@ -9,6 +9,7 @@ public sealed class EngineSpreadTests
     private static IReadOnlyList<string> Names => GossipStrategies.Names;
 
     [Test]
+    [Sweep]
     public void Every_member_should_be_reached_in_spite_of_loss_and_crashes(
         [ValueSource(nameof(Names))] string name,
         [Values(SpreadLatency.Constant, SpreadLatency.LogNormal)] SpreadLatency latency)
@@ -21,6 +22,7 @@ public sealed class EngineSpreadTests
     }
 
     [Test]
+    [Sweep]
     public void Seed_alone_should_decide([ValueSource(nameof(Names))] string name)
     {
         SpreadOptions options = Options(name, 150, 6) with
@@ -137,6 +139,7 @@ public sealed class EngineSpreadTests
     }
 
     [Test]
+    [Category("Slow")]
     public void Tree_should_not_pause_for_seconds_where_many_requests_are_lost()
     {
         SpreadOptions options = Options("tree", 1_000, 50) with

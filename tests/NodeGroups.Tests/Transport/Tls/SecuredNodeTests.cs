@@ -92,6 +92,7 @@ internal sealed class SecuredNodeTests
 
     /// <summary>A forgotten key must not make a second healthy cluster.</summary>
     [Test]
+    [Category("Slow")]
     public async Task Node_without_the_key_should_not_start_and_report_why()
     {
         using CancellationTokenSource safety = new(TimeSpan.FromSeconds(60));
@@ -106,6 +107,7 @@ internal sealed class SecuredNodeTests
     /// <summary>The node that is missing cannot be asked, and its log may be out of reach.</summary>
     [TestCase(false, "it has no cluster key, and this cluster needs one. Set NODEGROUPS_KEY there.")]
     [TestCase(true, "its key id is ")]
+    [Category("Slow")]
     public async Task Status_of_every_member_should_show_refused_nodes_with_reasons(bool hasOtherKey, string reason)
     {
         using CancellationTokenSource safety = new(TimeSpan.FromSeconds(60));
