@@ -1,9 +1,10 @@
 #!/usr/bin/env bash
 # Builds tests/Hosts/UpgradeNode against a released version, which lies in the history of this repository, and prints
 # the path of the program. Usage: eng/build-released.sh FOLDER [COMMIT]
+# eng/releases.txt has the commits. The default is the oldest.
 set -euo pipefail
 cd "$(dirname "$0")/.."
-released=${2:-79d67ee}
+released=${2:-$(awk '!/^#/ && NF { print $2; exit }' eng/releases.txt)}
 folder=$1
 program=tests/Hosts/UpgradeNode
 
@@ -11,5 +12,5 @@ mkdir -p "$folder"
 git archive "$released" | tar -x -C "$folder"
 rm -rf "${folder:?}/$program"
 cp -r "$program" "$folder/$program"
-dotnet build "$folder/$program" -c Release -v q -nologo >&2
+dotnet build "$folder/$program" -c Release -v q -nologo -p:RunAnalyzers=false >&2
 echo "$folder/artifacts/bin/UpgradeNode/release/nodegroups-upgradenode.dll"

@@ -1,18 +1,13 @@
 #!/usr/bin/env bash
-# Fails if today's packages lack or change a type, member or parameter name of a released version, which lies in the
-# history of this repository. Build the solution first. Usage: eng/check-compatibility.sh FOLDER COMMIT
+# Fails if today's packages lack or change a type, member or parameter name of a release. The newest release suffices,
+# because it has the API of all older ones. Build the solution first.
+# Usage: eng/check-compatibility.sh FOLDER, in which eng/build-released.sh has built the release
 set -euo pipefail
+folder=$(realpath "$1")
 cd "$(dirname "$0")/.."
-mkdir -p "$1"
-folder=$(cd "$1" && pwd)
-released=$2
 
-# eng/build-released.sh may have put the sources there, and built some of them.
-[ -d "$folder/src" ] || git archive "$released" | tar -x -C "$folder"
-for project in "$folder"/src/*/*.csproj; do
-  grep -q PackAsTool "$project" ||
-    dotnet pack "$project" -c Release -v q -nologo -p:PackageVersion=0.0.1 -o "$folder/packages"
-done
+dotnet pack "$folder/src/Packages.slnf" -c Release -v q -nologo -o "$folder/packages" \
+  -p:PackageVersion=0.0.1 -p:RunAnalyzers=false -p:EnablePackageValidation=false
 ls "$folder/packages/NodeGroups.0.0.1.nupkg"
 
 # The SDK would skip the validation of assemblies that it has compared with another release.

@@ -4,6 +4,9 @@ on:
   push:
     branches: [main]
   pull_request:
+  schedule:
+    - cron: "17 2 * * *"
+  workflow_dispatch:
 
 permissions:
   contents: read
@@ -23,7 +26,7 @@ jobs:
         with:
           global-json-file: global.json
 
-      # As root, the gate installs what it lacks and can make network namespaces. The runner's image has Chrome.
+      # As root, the gate installs what it lacks. The runner's image has Chrome.
       - name: Run the gate
         run: |
           sudo git config --system --add safe.directory "$PWD"
@@ -34,3 +37,29 @@ jobs:
         with:
           name: logs
           path: artifacts/ci
+
+  release-check:
+    if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'
+    runs-on: ubuntu-latest
+    timeout-minutes: 120
+    steps:
+      - uses: actions/checkout@v4
+        with:
+          fetch-depth: 0
+          persist-credentials: false
+
+      - uses: actions/setup-dotnet@v4
+        with:
+          global-json-file: global.json
+
+      # As root, the check can make network namespaces.
+      - name: Run the release check
+        run: |
+          sudo git config --system --add safe.directory "$PWD"
+          sudo --preserve-env env "PATH=$PATH" HOME=/root eng/check-release.sh
+
+      - uses: actions/upload-artifact@v4
+        if: failure()
+        with:
+          name: release-check-logs
+          path: artifacts/release-check

@@ -2,7 +2,7 @@ using System.Text.RegularExpressions;
 
 namespace NodeGroups.Conventions.Tests;
 
-/// <summary>Each recipe shows the program of a sample, and the output that .ci/run demands of that sample.</summary>
+/// <summary>Each recipe shows the program of a sample, and the output that SampleTests demands of that sample.</summary>
 public sealed partial class RecipeTests
 {
     internal static IEnumerable<string> Pages => Repository.Files(["docs/recipes"], ".md");

@@ -75,19 +75,6 @@ public sealed class TreeTests
     }
 
     [Test]
-    public void Samples_should_be_run_by_the_check()
-    {
-        string check = Repository.Read(".ci/run");
-
-        using (Assert.EnterMultipleScope())
-        {
-            Assert.That(check, Does.Contain("for project in samples/*/*.csproj"));
-            Assert.That(check, Does.Contain("readme_command cluster"));
-            Assert.That(check, Does.Contain("--mode processes"));
-        }
-    }
-
-    [Test]
     public void Documents_should_link_to_files_and_headings_that_exist()
     {
         List<string> broken = [];

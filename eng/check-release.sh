@@ -1,0 +1,196 @@
+#!/usr/bin/env bash
+# The release check: does all hold that the manual and the releases promise? It runs what is too long for .ci/run, and
+# repeats none of that gate's tests, so a release needs both. The logs go to artifacts/release-check.
+# Usage: eng/check-release.sh [--list | STAGE...]
+# shellcheck disable=SC2317 # a stage's function is called by its name
+cd "$(dirname "$0")/.." || exit 1
+source eng/stages.sh
+source eng/steps.sh
+
+# The stage NAME is the function check_NAME.
+stages='upgrades     rolling upgrades from every release, and a change of the cluster key
+recipes      the recipes for flags and workers as processes, after an upgrade from every release
+tool         the installed command, against a node of today and of every release
+network      cuts, pods and a flood in network namespaces, which need root on Linux
+stress       races among real nodes
+overload     publishers that are faster than their readers, with each kind of strategy
+orphans      the children of a killed parent
+fuzzer       damaged input for every decoder
+campaigns    a short run of each campaign that no test runs
+experiments  a short run of each other experiment
+benchmarks   a short run of each benchmark
+native       the host and the cluster sample as native programs
+image        the Dockerfile of samples/Deployment
+site         the manual and the API as a site
+tutorial     the tutorial, and the examples of hosting and deployment, as typed
+testing      the package NodeGroups.Testing in a new test project
+feeds        a restore on a machine with two package sources'
+
+check_upgrades() {
+  local release
+  for release in $releases; do
+    upgrade_from "$release"
+  done
+  experiment rotate --program "$upgrade_node" --nodes 4 --times 1
+}
+
+check_recipes() {
+  local release
+  for release in $releases; do
+    build_release "$release"
+    experiment recipes --from "$released_node"
+  done
+}
+
+check_tool() {
+  local release
+  pack_as_readme_says
+  as_new_user dotnet tool install NodeGroups.Tool --tool-path "$work/tool"
+  eng/check-tool.sh "$work/tool/nodegroups" "$upgrade_node"
+  for release in $releases; do
+    build_release "$release"
+    eng/check-tool.sh "$work/tool/nodegroups" "$released_node"
+  done
+}
+
+check_network() {
+  install_programs ip
+  ip netns add "nodegroups-check-$$" || skip 'It needs Linux, root and the right to make network namespaces.'
+  ip netns del "nodegroups-check-$$"
+  experiment cut --hosts 6 --seconds 14
+  experiment cut --hosts 3 --seconds 14 --link
+  experiment pods
+  experiment flood --seconds 3
+}
+
+check_stress() {
+  experiment stress --seconds 3
+  experiment stress --case chaos --seconds 20
+}
+
+check_overload() {
+  local strategy
+  for strategy in auto tree plumtree push; do
+    experiment overload --strategy "$strategy"
+  done
+  experiment overload --nodes 4 --publishers 1 --messages 100 --last 0
+}
+
+check_orphans() {
+  experiment orphans --times 2
+}
+
+check_fuzzer() {
+  run_built NodeGroups.Fuzzing --executions 1000
+}
+
+check_campaigns() {
+  run_built NodeGroups.Campaign year --days 0.01
+  run_built NodeGroups.Campaign loss --node-hours 1
+  run_built NodeGroups.Campaign speed --hours 0.2 --seeds 5
+  NODEGROUPS_SEED=1 NODEGROUPS_SEEDS=1 NODEGROUPS_CASE=tree/Loss \
+    dotnet test tests/NodeGroups.Simulation.Tests -c Release --no-build --filter Name=StrategyCampaign
+}
+
+check_experiments() {
+  experiment spread --strategy tree --nodes 5000 --loss 0.05
+  experiment compare --largest 300 --page no --out "$work"
+  experiment growth --largest 0 --plot "$work/growth.svg"
+  experiment idle --nodes 20 --settle 1 --seconds 1
+  experiment pace --count 10
+  experiment secured --nodes 20 --rounds 1 --seconds 1
+  experiment streams --case burst --rounds 1
+  experiment streams --case load --payload 64 --seconds 3
+  experiment streams --case stopped --seconds 3
+  experiment streams --case throttled --rate 20000 --seconds 3
+  run_built Cluster --nodes 40 --rumors 5 --tags --join 4
+}
+
+check_benchmarks() {
+  install_programs redis-server
+  run_built NodeGroups.Benchmarks peers --nodes 4 --callers 2 --rounds 1 --warm-up 0.2
+  run_built NodeGroups.Benchmarks values --nodes 3 --changes 10 --entries 16
+  run_built NodeGroups.Benchmarks caches --removals 20
+  run_built NodeGroups.Benchmarks hubs --rounds 1 --seconds 0.05 --messages 20
+  run_built NodeGroups.Benchmarks faults --restarts 1
+  run_built NodeGroups.Benchmarks routing --servers 4 --groups 100 --seconds 0.2 --churn 1000 --rest 0.1
+
+  # BenchmarkDotNet exits with 0 even if a benchmark has failed.
+  run_built NodeGroups.Benchmarks --job dry --inProcess --filter '*' --artifacts "$work/benchmarks" | tee "$work/dry.log"
+  ! grep -A 40 'Benchmarks with issues' "$work/dry.log"
+}
+
+check_native() {
+  local sample
+  install_programs gcc
+  for sample in StandaloneNode Cluster; do
+    # They are built apart, or they would replace the programs that the other stages run.
+    dotnet publish "samples/$sample" -c Release -p:PublishAot=true --artifacts-path artifacts/native -o "$work/$sample"
+  done
+  "$work/Cluster/Cluster" --mode processes --nodes 20
+
+  # The host runs until its input is closed.
+  coproc host { exec "$work/StandaloneNode/nodegroups-node" --stdin watch; }
+  local pid=$! input=${host[1]}
+  grep -m 1 '^ready {' <&"${host[0]}"
+  exec {input}>&-
+  wait "$pid"
+}
+
+check_image() {
+  dotnet test tests/NodeGroups.Deployment.Tests -c Release --no-build --filter TestCategory=ReleaseCheck
+}
+
+check_site() {
+  eng/build-site.sh
+}
+
+check_tutorial() {
+  local page
+  install_programs curl
+  pack_as_readme_says
+  for page in getting-started hosting deployment; do
+    mkdir "$work/$page"
+    as_new_user eng/check-tutorial.sh "docs/$page.md" "$work/$page"
+  done
+}
+
+check_testing() {
+  pack_as_readme_says
+  eng/check-testing.sh --packages "$work/home/packages" xunit2:coverlet
+}
+
+# All packages are in the cache after the build, so neither source is asked.
+check_feeds() {
+  cat >"$work/feeds.config" <<'END'
+<configuration>
+  <packageSources>
+    <clear />
+    <add key="public" value="https://public.invalid/index.json" />
+    <add key="company" value="https://company.invalid/index.json" />
+  </packageSources>
+</configuration>
+END
+  dotnet restore src/NodeGroups.Protocol --configfile "$work/feeds.config" --artifacts-path "$work/feeds" -p:NuGetAudit=false
+}
+
+stage_names=$(cut -d ' ' -f 1 <<<"$stages")
+case ${1-} in
+  --list | --help | -h)
+    printf 'Usage: eng/check-release.sh [STAGE...]\nWithout a name, it runs all of these stages:\n\n%s\n' "$stages"
+    exit 0
+    ;;
+esac
+for chosen; do
+  grep -qxF -- "$chosen" <<<"$stage_names" ||
+    { echo "There is no stage '$chosen'. eng/check-release.sh --list names the stages." >&2; exit 2; }
+done
+
+# shellcheck disable=SC2086 # several names
+[ $# -gt 0 ] || set -- $stage_names
+start_check artifacts/release-check
+stage build 20m build_solution || finish
+for chosen; do
+  stage "$chosen" 30m "check_$chosen"
+done
+finish

@@ -1,0 +1,104 @@
+# shellcheck shell=bash
+# Runs the stages of a check, for .ci/run and eng/check-release.sh. Each stage prints one line, and a failed one also the
+# end of its log. The last line counts the tests, and the stages that failed or were skipped outside a test.
+
+set -uo pipefail
+
+export DOTNET_CLI_TELEMETRY_OPTOUT=1 DOTNET_NOLOGO=1 DOTNET_CLI_UI_LANGUAGE=en MSBUILDDISABLENODEREUSE=1
+export skipped_code=77
+failed_stages=()
+failed_outside_tests=0
+skipped_stages=0
+
+# start_check FOLDER: empties the folder for the logs, and makes the folder $work, which is outside the tree.
+start_check() {
+  logs=$1
+  rm -rf "$logs" artifacts/test-results
+  mkdir -p "$logs" artifacts/test-results
+  work=$(mktemp -d) || exit 1
+  trap 'rm -rf "$work"' EXIT
+  export work
+
+  # Each stage runs in a shell of its own, which knows the functions of this one and its exported variables.
+  declare -f >"$work/functions.sh"
+}
+
+# stage NAME TIMEOUT COMMAND...: runs a program or a function with its output in a log. A function ends at its first error.
+stage() {
+  local name=$1 limit=$2 log=$logs/$1.log start=$SECONDS code=0
+  shift 2
+
+  # timeout makes a process group, which Ctrl+C does not reach by itself.
+  # shellcheck disable=SC2016 # the stage's shell expands it
+  timeout --kill-after=30s "$limit" bash -euo pipefail -c 'source "$0"; "$@"' "$work/functions.sh" "$@" \
+    </dev/null >"$log" 2>&1 &
+  trap 'kill $!; wait; exit 130' INT TERM
+  wait $! || code=$?
+
+  if [ "$code" -eq 0 ]; then
+    printf 'ok      %-16s %4d s\n' "$name" $((SECONDS - start))
+  elif [ "$code" -eq "$skipped_code" ]; then
+    printf 'skipped %-16s %s\n' "$name" "$(tail -n 1 "$log")"
+    skipped_stages=$((skipped_stages + 1))
+  else
+    printf 'FAILED  %-16s %4d s  (exit code %d, limit %s)\n' "$name" $((SECONDS - start)) "$code" "$limit"
+    failed_stages+=("$name")
+    if grep -q '^Failed! ' "$log"; then
+      grep -A 8 '^  Failed ' "$log" | quote
+    else
+      failed_outside_tests=$((failed_outside_tests + 1))
+      quote <"$log"
+    fi
+    return 1
+  fi
+}
+
+quote() {
+  tail -n 80 | cut -c 1-300 | sed 's/^/        | /'
+}
+
+# skip REASON: ends a stage that this machine cannot run.
+skip() {
+  echo "$1"
+  exit "$skipped_code"
+}
+
+# count_tests COUNTER: sums a counter, or several as in "a|b", over the results of all test runs.
+count_tests() {
+  grep -rhoE --include '*.trx' '<Counters [^>]*>' artifacts/test-results |
+    grep -oE " ($1)=\"[0-9]+" | awk -F '"' '{ sum += $2 } END { print sum + 0 }'
+}
+
+finish() {
+  printf '%-24s %4d s\n' 'all stages' "$SECONDS"
+  [ ${#failed_stages[@]} -eq 0 ] || echo "Failed: ${failed_stages[*]}. The whole logs are in $logs."
+  printf '%d passed, %d failed, %d skipped\n' \
+    "$(count_tests passed)" \
+    $(($(count_tests 'failed|error|timeout|aborted') + failed_outside_tests)) \
+    $(($(count_tests total) - $(count_tests executed) + skipped_stages))
+  exit $((${#failed_stages[@]} > 0))
+}
+
+has_program() {
+  PATH=$PATH:/usr/sbin command -v "$1" >/dev/null
+}
+
+# install_programs PROGRAM...: installs the Debian packages of those that are missing.
+install_programs() {
+  local program missing=()
+  for program; do
+    has_program "$program" && continue
+    case $program in
+      chromium) [ -n "${NODEGROUPS_BROWSER-}" ] || missing+=(chromium) ;;
+      gcc) has_program clang || missing+=(gcc libc6-dev) ;;
+      ip) missing+=(iproute2) ;;
+      *) missing+=("$program") ;;
+    esac
+  done
+  [ ${#missing[@]} -gt 0 ] || return 0
+  if ! has_program apt-get || [ "$(id -u)" -ne 0 ]; then
+    skip "Without root and apt-get, you have to install these yourself: ${missing[*]}"
+  fi
+  apt-get update
+  DEBIAN_FRONTEND=noninteractive apt-get install -y --no-install-recommends "${missing[@]}"
+}

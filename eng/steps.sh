@@ -1,0 +1,113 @@
+# shellcheck shell=bash disable=SC2034,SC2154 # shares variables with eng/stages.sh and with the checks
+# What the stages of .ci/run do. eng/check-release.sh builds on these steps, too. Source eng/stages.sh first.
+
+releases=$(awk '!/^#/ && NF { print $2 }' eng/releases.txt)
+newest_release=$(tail -n 1 <<<"$releases")
+upgrade_node=artifacts/bin/UpgradeNode/release/nodegroups-upgradenode.dll
+export releases upgrade_node
+
+# readme_command NAME: prints the commands in the README under the marker <!-- command: NAME -->, and fails without any.
+readme_command() {
+  awk -v marker="<!-- command: $1 -->" '
+    index($0, marker) { found = 1; next }
+    found && /^```/ { if (fence++) exit; next }
+    found && fence' README.md | grep . || { echo "README.md has no command '$1'." >&2; return 1; }
+}
+
+# run_built PROJECT ARGUMENT...: starts a program directly, because "dotnet run" takes seconds to find it.
+run_built() {
+  echo "--- after $SECONDS s: $*"
+  dotnet "artifacts/bin/$1/release/$1.dll" "${@:2}"
+}
+
+experiment() {
+  run_built NodeGroups.Experiments "$@"
+}
+
+build_solution() {
+  # The compiler does not run long enough to earn back the time that the runtime spends on profiling it.
+  export DOTNET_TieredPGO=0
+
+  # The compiler of eng/CompileAhead.targets is a package of its own. Without it, all else must still be checked.
+  if ! dotnet restore NodeGroups.sln -p:Configuration=Release; then
+    echo 'Trying again without the package for CompileAhead.'
+    export CompileAhead=false
+    dotnet restore NodeGroups.sln -p:Configuration=Release
+  fi
+  dotnet build NodeGroups.sln -c Release --no-restore "$@"
+}
+
+# eng/find-planted-bugs.sh runs them. Here they must only follow the code.
+check_planted_bugs_apply() {
+  local bug
+  for bug in eng/planted-bugs/*.patch; do
+    git apply --check "$bug"
+  done
+}
+
+run_readme_tests() {
+  local command
+  command=$(readme_command test)
+  bash -c "$command --no-build"
+}
+
+run_slow_tests() {
+  # These make tests fail that would skip themselves, so that nobody takes a skipped test for a passed one.
+  export NODEGROUPS_BROWSER_REQUIRED=1
+  if has_program nginx; then
+    export NODEGROUPS_NGINX_REQUIRED=1
+  fi
+  dotnet test NodeGroups.sln -c Release --no-build -m:3 --filter 'TestCategory=Slow&TestCategory!=ReleaseCheck'
+}
+
+# as_new_user COMMAND...: runs it with a home folder that has the packages, their source and a package cache of its own.
+as_new_user() {
+  env -u NUGET_PACKAGES "HOME=$work/home" "DOTNET_CLI_HOME=$work/home" "$@"
+}
+
+# Runs the README's installation but for its last line, once in a check. The tree keeps its own package cache.
+pack_as_readme_says() {
+  local install
+  [ ! -e "$work/is-packed" ] || return 0
+  install=$(readme_command install)
+  mkdir -p "$work/home/.nuget/NuGet"
+  [ ! -f ~/.nuget/NuGet/NuGet.Config ] || cp ~/.nuget/NuGet/NuGet.Config "$work/home/.nuget/NuGet/"
+  as_new_user "NUGET_PACKAGES=${NUGET_PACKAGES:-$HOME/.nuget/packages}" bash -ec "$(sed '$d' <<<"$install")"
+  touch "$work/is-packed"
+}
+
+# Runs the README's cluster, installs the packages, and runs its program and its backplane lines in new projects.
+follow_readme() {
+  local cluster add printed program=$work/QuickStart
+  cluster=$(readme_command cluster)
+  bash -c "$cluster --no-build"
+
+  pack_as_readme_says
+  add=$(readme_command install | tail -n 1 | sed 's/ *#.*//')
+  mkdir "$program" "$work/Backplanes"
+  (cd "$program" && as_new_user bash -ec "dotnet new console --no-restore; $add; $add.Simulation")
+  cp samples/QuickStart/Program.cs "$program/"
+  as_new_user dotnet build "$program" -c Release -warnaserror -o "$program/out"
+  printed=$(dotnet "$program/out/QuickStart.dll" | sort)
+  sed -n 's|^//   ||p' "$program/Program.cs" | sort | diff - <(echo "$printed")
+
+  as_new_user eng/check-backplanes.sh "$work/Backplanes"
+}
+
+# build_release COMMIT: builds it once in a check, and sets released_node to the path of its node for upgrades.
+build_release() {
+  git cat-file -e "$1" || skip "The release $1 is not in this clone. Fetch the whole history."
+  released_node=$work/$1/$upgrade_node
+  [ -f "$released_node" ] || eng/build-released.sh "$work/$1" "$1"
+}
+
+compare_api() {
+  build_release "$1"
+  eng/check-compatibility.sh "$work/$1"
+}
+
+# Nodes of a release and of today replace each other under load.
+upgrade_from() {
+  build_release "$1"
+  experiment upgrade --from "$released_node" --to "$upgrade_node"
+}
