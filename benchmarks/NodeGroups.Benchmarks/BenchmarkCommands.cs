@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.CommandLine.Help;
+using NodeGroups.Benchmarks.Backplanes;
 using NodeGroups.Benchmarks.Caches;
 using NodeGroups.Benchmarks.Peers;
 using NodeGroups.Benchmarks.Values;
@@ -15,5 +16,9 @@ internal static class BenchmarkCommands
         PeerCommand.Create(),
         ValuesCommand.Create(),
         CachesCommand.Create(),
+        HubsCommand.Create(),
+        FaultsCommand.Create(),
+        RoutingCommand.Create(),
+        ServerCommand.Create(),
     };
 }

@@ -6,7 +6,7 @@ using NodeGroups.Benchmarks;
 using NodeGroups.Benchmarks.Clusters;
 using NodeGroups.Experiments;
 
-if (args is ["peers" or "values" or "caches", ..])
+if (args is [string name, ..] && BenchmarkCommands.Root.Subcommands.Any(command => command.Name == name))
 {
     return CommandRunner.Run(CommandRunner.Parse(BenchmarkCommands.Root, args), Console.Out, Console.Error);
 }

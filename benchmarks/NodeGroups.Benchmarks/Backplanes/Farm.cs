@@ -2,7 +2,7 @@ using System.Diagnostics;
 using System.Net.Sockets;
 using NodeGroups.Experiments;
 
-namespace NodeGroups.Backplanes;
+namespace NodeGroups.Benchmarks.Backplanes;
 
 /// <summary>Three server processes, and a client of each in this process.</summary>
 internal sealed class Farm : IDisposable

@@ -1,4 +1,4 @@
-namespace NodeGroups.Backplanes;
+namespace NodeGroups.Benchmarks.Backplanes;
 
 /// <summary>Summarizes measured values.</summary>
 internal static class Figures

@@ -1,6 +1,6 @@
 using System.Diagnostics;
 
-namespace NodeGroups.Backplanes;
+namespace NodeGroups.Benchmarks.Backplanes;
 
 /// <summary>Waits on the main thread, from which the commands direct their runs. That leaves the thread pool to what
 /// is measured, and a sleep is more exact than a timer.</summary>

@@ -1,4 +1,4 @@
-namespace NodeGroups.Backplanes;
+namespace NodeGroups.Benchmarks.Backplanes;
 
 /// <summary>Numbered messages from one server, and what the clients have received of them.</summary>
 internal sealed class Load

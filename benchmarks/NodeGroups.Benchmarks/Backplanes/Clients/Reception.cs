@@ -1,6 +1,6 @@
 using System.Diagnostics;
 
-namespace NodeGroups.Backplanes;
+namespace NodeGroups.Benchmarks.Backplanes;
 
 /// <summary>What one client has received of one load. One thread adds; others may read the count meanwhile.</summary>
 internal sealed class Reception

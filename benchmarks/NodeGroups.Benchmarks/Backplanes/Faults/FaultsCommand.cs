@@ -2,7 +2,7 @@ using System.CommandLine;
 using System.Diagnostics;
 using NodeGroups.Experiments;
 
-namespace NodeGroups.Backplanes;
+namespace NodeGroups.Benchmarks.Backplanes;
 
 /// <summary>Checks that clients get every message, once and in order, while servers restart or are cut off.</summary>
 internal static class FaultsCommand
@@ -10,7 +10,7 @@ internal static class FaultsCommand
     /// <summary>How long the load runs before and after a fault.</summary>
     private static readonly TimeSpan s_calm = TimeSpan.FromSeconds(0.5);
 
-    public static Command Create(CancellationToken cancellationToken)
+    public static Command Create()
     {
         Option<int> restarts = Declare.Number("--restarts", "How many servers to restart in turn.", Farm.Size, 0, 1000);
 
@@ -21,7 +21,8 @@ internal static class FaultsCommand
         {
             restarts, cut,
         };
-        command.SetAction(arguments => Run(arguments.GetValue(restarts), arguments.GetValue(cut), cancellationToken));
+        command.SetInterruptibleAction((arguments, cancellationToken) =>
+            Run(arguments.GetValue(restarts), arguments.GetValue(cut), cancellationToken));
         return command;
     }
 

@@ -1,6 +1,6 @@
 using System.Diagnostics;
 
-namespace NodeGroups.Backplanes;
+namespace NodeGroups.Benchmarks.Backplanes;
 
 /// <summary>Lets every server send at a fixed rate, in turn to all, to the group and to the connections.</summary>
 internal sealed class SteadyLoad : IDisposable

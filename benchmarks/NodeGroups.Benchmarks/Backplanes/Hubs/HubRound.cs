@@ -1,6 +1,6 @@
 using System.Diagnostics;
 
-namespace NodeGroups.Backplanes;
+namespace NodeGroups.Benchmarks.Backplanes;
 
 /// <summary>One measured value.</summary>
 /// <param name="Name">What it is, with its unit.</param>

@@ -3,12 +3,12 @@ using System.Globalization;
 using NodeGroups.Benchmarks.Peers;
 using NodeGroups.Experiments;
 
-namespace NodeGroups.Backplanes;
+namespace NodeGroups.Benchmarks.Backplanes;
 
 /// <summary>Measures the backplanes of NodeGroups and Redis in turns.</summary>
 internal static class HubsCommand
 {
-    public static Command Create(CancellationToken cancellationToken)
+    public static Command Create()
     {
         Option<string> program = Declare.Text("--redis", "The path of redis-server, if it is not on the PATH.");
         Option<int> rounds = Declare.Number("--rounds", "The number of rounds for each backplane.", 3, 1, 100);
@@ -18,7 +18,7 @@ internal static class HubsCommand
         {
             program, rounds, seconds, messages,
         };
-        command.SetAction(arguments =>
+        command.SetInterruptibleAction((arguments, cancellationToken) =>
         {
             RedisServer? redis = StartRedis(arguments.GetValue(program));
             List<Figure> ours = [];
@@ -37,6 +37,7 @@ internal static class HubsCommand
             }
 
             Print(ours, theirs);
+            return 0;
 
             IReadOnlyList<Figure> Measure(int round, string? address)
             {

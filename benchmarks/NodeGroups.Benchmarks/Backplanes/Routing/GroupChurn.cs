@@ -1,6 +1,6 @@
 using System.Diagnostics;
 
-namespace NodeGroups.Backplanes;
+namespace NodeGroups.Benchmarks.Backplanes;
 
 /// <summary>Measures the memory that stays after many groups have come and gone.</summary>
 internal static class GroupChurn

@@ -1,6 +1,6 @@
 using System.Diagnostics;
 
-namespace NodeGroups.Backplanes;
+namespace NodeGroups.Benchmarks.Backplanes;
 
 /// <summary>Measures what a message to a group costs its sender, and what a mute costs a join.</summary>
 internal sealed class GroupTraffic(StandInServers servers, SenderMetrics metrics, CancellationToken cancellationToken)

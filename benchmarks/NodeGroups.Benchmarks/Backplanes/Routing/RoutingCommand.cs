@@ -1,12 +1,12 @@
 using System.CommandLine;
 using NodeGroups.Experiments;
 
-namespace NodeGroups.Backplanes;
+namespace NodeGroups.Benchmarks.Backplanes;
 
 /// <summary>Measures the traffic and the memory of groups.</summary>
 internal static class RoutingCommand
 {
-    public static Command Create(CancellationToken cancellationToken)
+    public static Command Create()
     {
         Option<int[]> sizes = Declare.Parsed<int[]>(
             "--servers",
@@ -23,7 +23,7 @@ internal static class RoutingCommand
         {
             sizes, groups, seconds, churn, rest,
         };
-        command.SetAction(arguments =>
+        command.SetInterruptibleAction((arguments, cancellationToken) =>
         {
             // First, while the heap holds nothing of other servers.
             if (arguments.GetValue(churn) > 0)
@@ -39,6 +39,8 @@ internal static class RoutingCommand
                 new GroupTraffic(servers, metrics, cancellationToken)
                     .Run(arguments.GetValue(groups), TimeSpan.FromSeconds(arguments.GetValue(seconds)));
             }
+
+            return 0;
         });
         return command;
     }

@@ -1,7 +1,7 @@
 using System.Collections.Concurrent;
 using System.Diagnostics.Metrics;
 
-namespace NodeGroups.Backplanes;
+namespace NodeGroups.Benchmarks.Backplanes;
 
 /// <summary>Reads the traffic of one node from its metrics.</summary>
 internal sealed class SenderMetrics : IDisposable

@@ -4,7 +4,7 @@ using Microsoft.AspNetCore.SignalR.Protocol;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging.Abstractions;
 
-namespace NodeGroups.Backplanes;
+namespace NodeGroups.Benchmarks.Backplanes;
 
 /// <summary>Servers in this process, with real nodes and backplanes but without Kestrel. Each has one connection,
 /// which only counts its messages. The first server sends.</summary>

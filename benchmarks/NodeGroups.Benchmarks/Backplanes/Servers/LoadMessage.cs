@@ -1,6 +1,6 @@
 using System.Globalization;
 
-namespace NodeGroups.Backplanes;
+namespace NodeGroups.Benchmarks.Backplanes;
 
 /// <summary>A message to the clients. It travels as 64 characters.</summary>
 /// <param name="Load">The id of its load.</param>

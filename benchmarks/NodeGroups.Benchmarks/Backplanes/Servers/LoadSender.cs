@@ -1,7 +1,7 @@
 using System.Diagnostics;
 using Microsoft.AspNetCore.SignalR;
 
-namespace NodeGroups.Backplanes;
+namespace NodeGroups.Benchmarks.Backplanes;
 
 /// <summary>Sends the messages of one load in a server, as many as it is allowed.</summary>
 internal sealed class LoadSender : IDisposable

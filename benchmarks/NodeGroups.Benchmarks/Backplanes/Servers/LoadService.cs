@@ -3,7 +3,7 @@ using System.Globalization;
 using Microsoft.AspNetCore.SignalR;
 using Microsoft.Extensions.Hosting;
 
-namespace NodeGroups.Backplanes;
+namespace NodeGroups.Benchmarks.Backplanes;
 
 /// <summary>Carries out the orders that a <see cref="ServerProcess"/> writes to the standard input. It sends until
 /// the host stops it, as an application's service does.</summary>

@@ -2,7 +2,7 @@ using System.Diagnostics;
 using System.Globalization;
 using NodeGroups.Experiments;
 
-namespace NodeGroups.Backplanes;
+namespace NodeGroups.Benchmarks.Backplanes;
 
 /// <summary>A process that runs <see cref="ServerCommand"/>. Disposing kills it.</summary>
 internal sealed class ServerProcess : IDisposable
