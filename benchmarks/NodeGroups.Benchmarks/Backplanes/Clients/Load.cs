@@ -1,3 +1,5 @@
+using System.Diagnostics;
+
 namespace NodeGroups.Benchmarks.Backplanes;
 
 /// <summary>Numbered messages from one server, and what the clients have received of them.</summary>
@@ -42,4 +44,26 @@ internal sealed class Load
 
     /// <returns>The number of messages sent.</returns>
     public int Stop() => _server.StopLoad(_id);
+
+    /// <summary>Sends as fast as the window allows, and waits until all clients have everything.</summary>
+    /// <param name="window">The most messages that are sent and have not reached all clients.</param>
+    /// <param name="time">How long to send.</param>
+    /// <param name="cancellationToken">Cancels the waiting.</param>
+    /// <returns>The number of messages, which is at least 1.</returns>
+    /// <exception cref="TimeoutException">A client misses a message.</exception>
+    public int Flood(int window, TimeSpan time, CancellationToken cancellationToken)
+    {
+        long start = Stopwatch.GetTimestamp();
+        do
+        {
+            AllowUpTo(CountReceived() + window);
+            Waiting.For(TimeSpan.FromMilliseconds(10), cancellationToken);
+        }
+        while (Stopwatch.GetElapsedTime(start) < time);
+
+        Waiting.Reach(CountReceived, 1, cancellationToken);
+        int sent = Stop();
+        Waiting.Reach(CountReceived, sent, cancellationToken);
+        return sent;
+    }
 }

@@ -2,12 +2,6 @@ using System.Diagnostics;
 
 namespace NodeGroups.Benchmarks.Backplanes;
 
-/// <summary>One measured value.</summary>
-/// <param name="Name">What it is, with its unit.</param>
-/// <param name="Value">The value.</param>
-/// <param name="Format">How to print it.</param>
-internal sealed record Figure(string Name, double Value, string Format);
-
 /// <summary>Measures one backplane once, in servers that have just started. The first server sends.</summary>
 /// <param name="farm">The servers. The last is left frozen.</param>
 /// <param name="duration">How long to send for each rate.</param>
@@ -52,7 +46,7 @@ internal sealed class HubRound(Farm farm, TimeSpan duration, int messages, Cance
     {
         for (int turn = 0; turn < WarmUpTurns; turn++)
         {
-            Flood(new Load(farm.Servers[0], _clients, ManySenders), duration);
+            new Load(farm.Servers[0], _clients, ManySenders).Flood(Window, duration, cancellationToken);
             SendOneByOne(messages);
             Waiting.For(duration / 2, cancellationToken);
         }
@@ -84,7 +78,7 @@ internal sealed class HubRound(Farm farm, TimeSpan duration, int messages, Cance
     private void MeasureRate(string name, int senders, TimeSpan time)
     {
         long start = Stopwatch.GetTimestamp();
-        int sent = Flood(new Load(farm.Servers[0], _clients, senders), time);
+        int sent = new Load(farm.Servers[0], _clients, senders).Flood(Window, time, cancellationToken);
         double rate = sent / Stopwatch.GetElapsedTime(start).TotalSeconds;
         _figures.Add(new Figure($"messages a second, {name}", rate, "N0"));
     }
@@ -92,26 +86,8 @@ internal sealed class HubRound(Farm farm, TimeSpan duration, int messages, Cance
     private void MeasureOrder()
     {
         Load load = new(farm.Servers[0], _clients, alternates: true);
-        int sent = Flood(load, duration / 4);
+        int sent = load.Flood(Window, duration / 4, cancellationToken);
         double overtaken = load.Receptions.Skip(1).Average(static reception => reception.Overtaken);
         _figures.Add(new Figure("overtaken of 1,000", 1000 * overtaken / sent, "0.###"));
-    }
-
-    /// <summary>Sends as fast as the window allows, and waits until all clients have everything.</summary>
-    /// <returns>The number of messages, which is at least 1.</returns>
-    private int Flood(Load load, TimeSpan time)
-    {
-        long start = Stopwatch.GetTimestamp();
-        do
-        {
-            load.AllowUpTo(load.CountReceived() + Window);
-            Waiting.For(TimeSpan.FromMilliseconds(10), cancellationToken);
-        }
-        while (Stopwatch.GetElapsedTime(start) < time);
-
-        Waiting.Reach(load.CountReceived, 1, cancellationToken);
-        int sent = load.Stop();
-        Waiting.Reach(load.CountReceived, sent, cancellationToken);
-        return sent;
     }
 }

@@ -1,11 +1,10 @@
 using System.CommandLine;
-using System.Globalization;
-using NodeGroups.Benchmarks.Peers;
 using NodeGroups.Experiments;
 
 namespace NodeGroups.Benchmarks.Backplanes;
 
-/// <summary>Measures the backplanes of NodeGroups and Redis in turns.</summary>
+/// <summary>Compares the backplanes with one client on each server, where the backplane does most of the
+/// work.</summary>
 internal static class HubsCommand
 {
     public static Command Create()
@@ -20,69 +19,14 @@ internal static class HubsCommand
         };
         command.SetInterruptibleAction((arguments, cancellationToken) =>
         {
-            RedisServer? redis = StartRedis(arguments.GetValue(program));
-            List<Figure> ours = [];
-            List<Figure> theirs = [];
-            try
-            {
-                for (int round = 1; round <= arguments.GetValue(rounds); round++)
-                {
-                    ours.AddRange(Measure(round, address: null));
-                    theirs.AddRange(redis is null ? [] : Measure(round, redis.Address));
-                }
-            }
-            finally
-            {
-                redis?.DisposeAsync().AsTask().Finish(CancellationToken.None);
-            }
-
-            Print(ours, theirs);
+            TimeSpan duration = TimeSpan.FromSeconds(arguments.GetValue(seconds));
+            SideBySide.Run(
+                arguments.GetValue(program),
+                arguments.GetValue(rounds),
+                farm => new HubRound(farm, duration, arguments.GetValue(messages), cancellationToken).Run(),
+                cancellationToken);
             return 0;
-
-            IReadOnlyList<Figure> Measure(int round, string? address)
-            {
-                using Farm farm = new(address, network: null, cancellationToken);
-                TimeSpan duration = TimeSpan.FromSeconds(arguments.GetValue(seconds));
-                IReadOnlyList<Figure> figures =
-                    new HubRound(farm, duration, arguments.GetValue(messages), cancellationToken).Run();
-                Console.WriteLine($"round {round}, {(address is null ? "NodeGroups" : "Redis")}: "
-                    + string.Join("  ", figures.Select(static figure => Text(figure.Value, figure.Format))));
-                return figures;
-            }
         });
         return command;
     }
-
-    private static RedisServer? StartRedis(string? program)
-    {
-        try
-        {
-            return RedisServer.StartAsync(program).Finish(CancellationToken.None);
-        }
-        catch (UsageException problem) when (program is null)
-        {
-            Console.WriteLine($"{problem.Message} This run measures only NodeGroups.");
-            return null;
-        }
-    }
-
-    private static void Print(List<Figure> ours, List<Figure> theirs)
-    {
-        Console.WriteLine();
-        Console.WriteLine($"{"median of the rounds",-42}{"NodeGroups",12}{"Redis",12}{"ratio",8}");
-        foreach ((string name, _, string format) in ours.DistinctBy(static figure => figure.Name))
-        {
-            double? our = MedianOf(ours, name);
-            double? their = MedianOf(theirs, name);
-            double? ratio = their > 0 ? our / their : null;
-            Console.WriteLine($"{name,-42}{Text(our, format),12}{Text(their, format),12}{Text(ratio, "N2"),8}");
-        }
-    }
-
-    private static double? MedianOf(List<Figure> figures, string name) => figures.Count == 0
-        ? null
-        : figures.Where(figure => figure.Name == name).Select(static figure => figure.Value).Median();
-
-    private static string Text(double? value, string format) =>
-        value?.ToString(format, CultureInfo.InvariantCulture) ?? "-";
 }
