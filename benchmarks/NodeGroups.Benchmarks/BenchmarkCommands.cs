@@ -17,6 +17,7 @@ internal static class BenchmarkCommands
         ValuesCommand.Create(),
         CachesCommand.Create(),
         HubsCommand.Create(),
+        ClientsCommand.Create(),
         FaultsCommand.Create(),
         RoutingCommand.Create(),
         ServerCommand.Create(),

@@ -4,10 +4,13 @@ using NodeGroups.Experiments;
 
 namespace NodeGroups.Benchmarks.Backplanes;
 
-/// <summary>Three server processes, and a client of each in this process.</summary>
+/// <summary>Three server processes, and their clients in this process. Each starts with one client.</summary>
 internal sealed class Farm : IDisposable
 {
     public const int Size = 3;
+
+    /// <summary>Few enough for the backlog of a listening socket.</summary>
+    private const int ConnectsAtOnce = 60;
 
     private readonly List<ServerProcess> _servers = [];
     private readonly List<LoadClient> _clients = [];
@@ -39,6 +42,17 @@ internal sealed class Farm : IDisposable
 
     public IReadOnlyList<LoadClient> Clients => _clients;
 
+    /// <summary>Connects more clients, to each server in turn.</summary>
+    public void AddClients(int count)
+    {
+        foreach (int[] numbers in Enumerable.Range(_clients.Count, count).Chunk(ConnectsAtOnce))
+        {
+            LoadClient[] batch = [.. numbers.Select(number => CreateClient(_servers[number % Size]))];
+            _clients.AddRange(batch);
+            Task.WhenAll(batch.Select(static client => client.StartAsync())).Finish(_cancellation);
+        }
+    }
+
     /// <summary>Starts a server and a client in the place of a server that has ended.</summary>
     /// <returns>The old server, which the caller disposes.</returns>
     public ServerProcess Replace(int place)
@@ -67,9 +81,14 @@ internal sealed class Farm : IDisposable
             ["server", "--host", _network is null ? "127.0.0.1" : HostNetwork.AddressOf(place), .. backplane]);
         _network?.Place(start, place);
         _servers.Insert(place, new ServerProcess(start, _cancellation));
+        _clients.Insert(place, CreateClient(_servers[place]));
+        _clients[place].StartAsync().Finish(_cancellation);
+    }
+
+    private LoadClient CreateClient(ServerProcess server)
+    {
         Socket socket = _network?.OpenSocket(Size, SocketType.Stream)
             ?? new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
-        _clients.Insert(place, new LoadClient(_servers[place].Url, socket));
-        _clients[place].StartAsync().Finish(_cancellation);
+        return new LoadClient(server.Url, socket);
     }
 }

@@ -44,6 +44,12 @@ internal sealed class LoadService(IHubContext<LoadHub> hub, IHostApplicationLife
                 case ["stop", var load]:
                     StopLoadAsync(Number(load)).GetAwaiter().GetResult();
                     break;
+                case ["heap"]:
+                    Console.WriteLine(GC.GetTotalMemory(forceFullCollection: true));
+                    break;
+                case ["processor"]:
+                    Console.WriteLine(Environment.CpuUsage.TotalTime.Ticks);
+                    break;
                 default:
                     throw new InvalidDataException($"The order '{line}' is unknown.");
             }

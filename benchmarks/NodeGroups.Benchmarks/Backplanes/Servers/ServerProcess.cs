@@ -44,11 +44,13 @@ internal sealed class ServerProcess : IDisposable
     public void Allow(int load, long messages) => Order($"allow {load} {messages}");
 
     /// <returns>The number of messages that the server has sent, also if it has ended meanwhile.</returns>
-    public int StopLoad(int load)
-    {
-        Order($"stop {load}");
-        return int.Parse(ReadLine(), CultureInfo.InvariantCulture);
-    }
+    public int StopLoad(int load) => (int)Query($"stop {load}");
+
+    /// <summary>Returns the bytes of the managed heap after a full collection.</summary>
+    public long MeasureHeap() => Query("heap");
+
+    /// <summary>Returns the processor time since the start, including that in the kernel.</summary>
+    public TimeSpan MeasureProcessorTime() => TimeSpan.FromTicks(Query("processor"));
 
     public void Freeze() => ProcessSignals.Stop(_process.Id);
 
@@ -70,6 +72,12 @@ internal sealed class ServerProcess : IDisposable
         _process.Kill();
         _process.WaitForExit();
         _process.Dispose();
+    }
+
+    private long Query(string order)
+    {
+        Order(order);
+        return long.Parse(ReadLine(), CultureInfo.InvariantCulture);
     }
 
     private void Order(string line)
