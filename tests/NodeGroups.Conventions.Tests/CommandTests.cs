@@ -1,13 +1,14 @@
 using System.CommandLine;
 using System.Text.RegularExpressions;
 using NodeGroups.Benchmarks;
+using NodeGroups.Campaign;
 using NodeGroups.Experiments;
 using NodeGroups.Fuzzing;
 
 namespace NodeGroups.Conventions.Tests;
 
 /// <summary>The commands of the documents name projects and options that exist. None is started here, as some run for
-/// minutes; .ci/run runs them.</summary>
+/// minutes; eng/check-release.sh runs short forms of them.</summary>
 public sealed partial class CommandTests
 {
     private static IEnumerable<TestCaseData> Commands =>
@@ -45,6 +46,7 @@ public sealed partial class CommandTests
     /// <summary>Returns the declared commands and options of a program; null if it has a parser of its own.</summary>
     private static Command? DeclarationOf(string project, string arguments) => project switch
     {
+        "benchmarks/NodeGroups.Campaign" => CampaignCommands.Root,
         "benchmarks/NodeGroups.Experiments" => ExperimentList.Root,
         "benchmarks/NodeGroups.Fuzzing" => FuzzProgram.Root,
         "benchmarks/NodeGroups.Benchmarks" when arguments is [not '-', ..] => BenchmarkCommands.Root,
