@@ -8,7 +8,6 @@ namespace NodeGroups.Experiments;
 /// frozen, for long or again and again, costs the others.</summary>
 internal static class StoppedStream
 {
-    private static readonly CallOptions Patient = CallOptions.Default with { Timeout = StreamLoad.Patience };
     private static readonly TimeSpan CallInterval = TimeSpan.FromMilliseconds(20);
 
     /// <summary>Returns whether the members that were not stopped for long got every message.</summary>
@@ -34,34 +33,44 @@ internal static class StoppedStream
         IReadOnlyList<NodeProcess> children = await node.SpawnManyAsync(load.Nodes - 1, child, limit.Token);
         await self.Group.WaitForMembersAsync(load.Nodes, limit.Token);
         NodeProcess[] healthy = [.. children.SkipLast(1)];
+        TimeSpan afterReturn = load.Duration / 2;
+        MessageTimes times = new(self, healthy);
+        await times.StartAsync(offered: load.Rate * (load.Warm + load.Duration + afterReturn).TotalSeconds);
         if (load.Warm > TimeSpan.Zero)
         {
-            output.WriteLine($"all running: {await MeasureAsync(node, self, healthy, load, load.Warm)}");
+            await RunPhaseAsync("all running", load.Warm);
         }
 
         try
         {
             if (isThrottled)
             {
-                Task<string> measuring = MeasureAsync(node, self, healthy, load, load.Duration);
+                Task measuring = RunPhaseAsync("one throttled", load.Duration);
                 await ProcessSignals.ThrottleAsync(children[^1].ProcessId, until: measuring);
-                output.WriteLine($"one throttled: {await measuring}");
+                await measuring;
             }
             else
             {
                 ProcessSignals.Stop(children[^1].ProcessId);
-                output.WriteLine($"one stopped: {await MeasureAsync(node, self, healthy, load, load.Duration)}");
+                await RunPhaseAsync("one stopped", load.Duration);
                 ProcessSignals.Continue(children[^1].ProcessId);
-                output.WriteLine($"it returns: {await MeasureAsync(node, self, healthy, load, load.Duration / 2)}");
+                await RunPhaseAsync("it returns", afterReturn);
             }
 
             long missing = await DrainAsync(node, self, isThrottled ? [.. children] : healthy);
+            await times.PrintAsync(output);
             output.WriteLine($"missing {missing}, members at the end {self.Group.View.Members.Count} of {load.Nodes}");
             return missing == 0;
         }
         finally
         {
             children[^1].Kill();
+        }
+
+        async Task RunPhaseAsync(string name, TimeSpan duration)
+        {
+            output.WriteLine($"{name}: {await MeasureAsync(node, self, healthy, load, duration)}");
+            times.EndPhase(name);
         }
     }
 
@@ -78,7 +87,8 @@ internal static class StoppedStream
         while (healthy.Length > 0 && !offering.IsCompleted)
         {
             long called = Stopwatch.GetTimestamp();
-            await node.CallAsync(healthy[calls.Count % healthy.Length].Member, StreamNode.Count, 0, Patient);
+            await node.CallAsync(
+                healthy[calls.Count % healthy.Length].Member, StreamNode.Count, 0, StreamLoad.PatientCall);
             calls.Add(Stopwatch.GetElapsedTime(called).TotalMilliseconds);
             await Task.WhenAny(offering, Task.Delay(CallInterval));
         }
@@ -102,7 +112,7 @@ internal static class StoppedStream
         long fewest = self.Received;
         foreach (NodeProcess child in healthy)
         {
-            fewest = Math.Min(fewest, await node.CallAsync(child.Member, StreamNode.Count, 0, Patient));
+            fewest = Math.Min(fewest, await node.CallAsync(child.Member, StreamNode.Count, 0, StreamLoad.PatientCall));
         }
 
         return fewest;

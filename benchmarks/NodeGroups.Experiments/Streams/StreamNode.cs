@@ -18,6 +18,8 @@ internal sealed class StreamNode
     private long _outOfOrder;
     private long _lastArrival;
     private int _published;
+    private volatile MessageStamps? _publications;
+    private volatile MessageStamps? _arrivals;
 
     private StreamNode(INode node, IGroup group)
     {
@@ -28,6 +30,13 @@ internal sealed class StreamNode
 
     /// <summary>Gets the method that returns how many messages a member has received.</summary>
     public static RpcMethod<int, long> Count { get; } = RpcMethod.Create<int, long>("streams.count");
+
+    /// <summary>Gets the method that calls <see cref="StartSampling"/>.</summary>
+    public static RpcMethod<int, bool> Sample { get; } = RpcMethod.Create<int, bool>("streams.sample");
+
+    /// <summary>Gets the method that calls <see cref="CopyArrivals"/>.</summary>
+    public static RpcMethod<int, Dictionary<int, long>> Arrivals { get; } =
+        RpcMethod.Create<int, Dictionary<int, long>>("streams.arrivals");
 
     public INode Node { get; }
 
@@ -56,6 +65,12 @@ internal sealed class StreamNode
         StreamNode member = new(node, await node.JoinAsync("streams", options, cancellationToken));
         _ = member.ReadAsync();
         node.Handle(Count, (_, _, _) => ValueTask.FromResult(member.Received));
+        node.Handle(Arrivals, (_, _, _) => ValueTask.FromResult(member.CopyArrivals()));
+        node.Handle(Sample, (step, _, _) =>
+        {
+            member.StartSampling(step);
+            return ValueTask.FromResult(true);
+        });
         return member;
     }
 
@@ -92,6 +107,7 @@ internal sealed class StreamNode
         byte[] message = new byte[bytes];
         BinaryPrimitives.WriteInt32LittleEndian(message, publisher);
         BinaryPrimitives.WriteInt32LittleEndian(message.AsSpan(sizeof(int)), _published);
+        _publications?.Record(_published);
         long start = Stopwatch.GetTimestamp();
         try
         {
@@ -108,6 +124,19 @@ internal sealed class StreamNode
     /// <summary>Forgets the waits so far, which belong to the warm-up.</summary>
     public void ForgetWaits() => LongestWait = TimeSpan.Zero;
 
+    /// <summary>Records the times of one message in <paramref name="step"/>. Only one member may publish.</summary>
+    public void StartSampling(int step)
+    {
+        _publications = new MessageStamps(step);
+        _arrivals = new MessageStamps(step);
+    }
+
+    /// <summary>Returns when the sampled messages were published, by their numbers.</summary>
+    public Dictionary<int, long> CopyPublications() => _publications?.Copy() ?? [];
+
+    /// <summary>Returns when the sampled messages arrived, by their numbers.</summary>
+    public Dictionary<int, long> CopyArrivals() => _arrivals?.Copy() ?? [];
+
     private async Task ReadAsync()
     {
         Dictionary<int, int> highest = [];
@@ -115,6 +144,7 @@ internal sealed class StreamNode
         {
             int publisher = BinaryPrimitives.ReadInt32LittleEndian(rumor.Value.Span);
             int number = BinaryPrimitives.ReadInt32LittleEndian(rumor.Value.Span[sizeof(int)..]);
+            _arrivals?.Record(number);
             if (number < highest.GetValueOrDefault(publisher))
             {
                 Volatile.Write(ref _outOfOrder, _outOfOrder + 1);

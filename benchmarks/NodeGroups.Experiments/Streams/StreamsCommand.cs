@@ -63,6 +63,8 @@ internal static class StreamsCommand
 
             In the case stopped, this process publishes to child processes, one of which is stopped by SIGSTOP for
             --seconds. Then that child continues, and the load goes on for half as long. The warm-up has the same load.
+            The time of a message runs from its publication until all members but that child have it. Up to 2000
+            messages are timed, at even distances.
 
             The case throttled is the same, but that child runs for 5 ms and is stopped for 60 ms in turns. It must miss
             nothing.
