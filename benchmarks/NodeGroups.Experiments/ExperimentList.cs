@@ -24,7 +24,6 @@ internal static class ExperimentList
         SecuredCommand.Command,
         IdleCommand.Command,
         GrowthCommand.Command,
-        StoppedCommand.Command,
         CutCommand.Command,
         FloodCommand.Command,
         PodsCommand.Command,

@@ -12,7 +12,6 @@ internal static class ExperimentProgram
     {
         StartActions =
         {
-            [StoppedNode.StartAction] = async (node, name, token) => await StoppedNode.ServeAsync(node, name!, token),
             [StreamNode.StartAction] = async (node, name, token) =>
                 await StreamNode.JoinAsync(node, name!, Delivery.MessageOrder.Publisher, token),
         },
