@@ -16,7 +16,6 @@ internal static class ExperimentList
         new HelpOption(),
         SpreadCommand.Command,
         CompareCommand.Command,
-        AimsCommand.Command,
         GridCommand.Command,
         ClusterCommand.Command,
         PlanCommand.Command,

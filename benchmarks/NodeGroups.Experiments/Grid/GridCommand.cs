@@ -101,10 +101,6 @@ internal static class GridCommand
         return missed + off + dear == 0 ? 0 : 1;
     }
 
-    /// <summary>Runs the whole grid, the smallest groups first.</summary>
-    public static IEnumerable<GridCell> Cells(int largest, double effort) =>
-        Cells(Grid(largest, payload: 1_024, seed: 1), new GridEffort(effort, effort, Threads: 1));
-
     private static IEnumerable<GridCell> Cells(IEnumerable<SpreadOptions> grid, GridEffort effort) =>
         grid.Select(options => GridCell.Of(options, effort));
 

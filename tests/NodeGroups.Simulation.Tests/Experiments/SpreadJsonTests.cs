@@ -100,7 +100,6 @@ public sealed class SpreadJsonTests
     [TestCase("spread --strategy tree --rumors 0", "--rumors must be 1 to 1000000, not 0.\n")]
     [TestCase("cluster --strategy nope", "it is one of antientropy")]
     [TestCase("grid --largest 1", "--largest is a whole number from 2")]
-    [TestCase("aims --quick --page no", "--page is for the whole run")]
     public void Error_should_name_the_typed_option(string arguments, string problem)
     {
         using StringWriter output = new();
