@@ -8,7 +8,8 @@ source eng/stages.sh
 source eng/steps.sh
 
 # The stage NAME is the function check_NAME.
-stages='upgrades     rolling upgrades from every release, and a change of the cluster key
+stages='upgrades     rolling upgrades from every release
+rotation     a change of the cluster key under load
 recipes      the recipes for flags and workers as processes, after an upgrade from every release
 tool         the installed command, against a node of today and of every release
 network      cuts, pods and a flood in network namespaces, which need root on Linux
@@ -31,6 +32,9 @@ check_upgrades() {
   for release in $releases; do
     upgrade_from "$release"
   done
+}
+
+check_rotation() {
   experiment rotate --program "$upgrade_node" --nodes 4 --times 1
 }
 
@@ -95,6 +99,12 @@ check_campaigns() {
 check_experiments() {
   experiment spread --strategy tree --nodes 5000 --loss 0.05
   experiment compare --largest 300 --page no --out "$work"
+  experiment grid --largest 100
+  experiment plan --nodes 1000
+  experiment cluster --nodes 50 --rumors 2
+  experiment large --nodes 4 --payload 200000 --rumors 1
+  experiment split --minutes 1 --runs 1
+  experiment long-run --days 8 --nodes 6 --day-hours 2 --seed 1
   experiment growth --largest 0 --plot "$work/growth.svg"
   experiment idle --nodes 20 --settle 1 --seconds 1
   experiment pace --count 10
@@ -112,6 +122,7 @@ check_benchmarks() {
   run_built NodeGroups.Benchmarks values --nodes 3 --changes 10 --entries 16
   run_built NodeGroups.Benchmarks caches --removals 20
   run_built NodeGroups.Benchmarks hubs --rounds 1 --seconds 0.05 --messages 20
+  run_built NodeGroups.Benchmarks clients --clients 30 --rounds 1 --seconds 0.05
   run_built NodeGroups.Benchmarks faults --restarts 1
   run_built NodeGroups.Benchmarks routing --servers 4 --groups 100 --seconds 0.2 --churn 1000 --rest 0.1
 
