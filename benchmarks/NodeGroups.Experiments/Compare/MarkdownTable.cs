@@ -9,19 +9,13 @@ internal sealed class MarkdownTable
 
     /// <summary>Begins a table of names and their numbers.</summary>
     public MarkdownTable(string title, params ReadOnlySpan<string> columns)
-        : this(title, isText: false, columns)
-    {
-    }
-
-    /// <summary>Begins a table.</summary>
-    public MarkdownTable(string title, bool isText, params ReadOnlySpan<string> columns)
     {
         _text.AppendLine(title + ":").AppendLine();
         Add(columns);
         _text.Append('|');
         for (int i = 0; i < columns.Length; i++)
         {
-            _text.Append(i == 0 || isText ? " --- |" : " ---: |");
+            _text.Append(i == 0 ? " --- |" : " ---: |");
         }
 
         _text.AppendLine();
