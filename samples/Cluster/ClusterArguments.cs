@@ -8,31 +8,33 @@ namespace Cluster;
 internal sealed record ClusterArguments
 {
     public const string Usage = """
-        Starts a cluster of real nodes over TCP on loopback, spreads rumors, calls the group, kills nodes, stops all.
+        Starts a cluster of nodes on this machine, sends messages to all, calls all, kills some, and stops the rest.
 
         Usage: Cluster [options]
           --nodes N         the number of nodes, 2 to 2000                            (default 20)
           --mode MODE       inprocess, or processes for a child process per node      (default inprocess)
-          --strategy NAME   auto, broadcast, push, push-forever, ring, pushpull,
-                            rumor, plumtree, tree or antientropy                      (default auto)
-          --fanout F        peers per step: 3, log, log+2, or a reliability 0.999999  (default: the library's)
-          --rumors N        measured rumors per strategy, 1 to 100000                 (default 50; 10 above 300 nodes)
+          --strategy NAME   how messages travel (see docs/strategies.md): auto,
+                            broadcast, push, push-forever, ring, pushpull, rumor,
+                            plumtree, tree or antientropy                             (default auto)
+          --fanout F        how many others a node forwards a message to: 3, log,
+                            log+2, or the chance of reaching all, such as 0.999999    (default: the library's)
+          --rumors N        messages by gossip, and by broadcast, 1 to 100000         (default 50; 10 above 300 nodes)
           --payload BYTES   bytes of one message, 32 to 262144                        (default 64)
           --join N          further nodes that join before the kill, 0 to 1000        (default 0)
           --kill N          nodes to kill, 0 to nodes - 1                             (default 1)
           --rest SECONDS    how long to measure the cost of idle nodes, 0 to 3600     (default 30 above 100 nodes)
-          --tags            gives each node a tag, and waits until all know all of them
+          --tags            gives each node a tag (a label), and waits until all know all of them
           --seed N          the random seed                                           (default: random, and printed)
           --secure          encrypts all connections with a new cluster key
           --host FILE       the program of the child processes: this sample, published natively (default: itself)
           --json            one JSON object on standard output, progress on standard error
 
-        Exit code: 0 if every step succeeded, every node received all rumors and no running node was declared dead,
+        Exit code: 0 if every step succeeded, every node received all messages and no running node was declared dead,
         1 if not, 2 for an invalid argument, 130 if interrupted.
 
-        Three rumors before the measured ones open connections. Of these, only the time of the first is reported
+        Three messages before the measured ones open connections. Of these, only the time of the first is reported
         (firstMs). Above 100 nodes, one node makes all broadcasts and calls, because they need a connection to every
-        other. The rest starts when the connections of the launch have closed.
+        other. Idle nodes are measured when the connections of the launch have closed.
 
         """;
 

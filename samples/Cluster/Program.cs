@@ -1,4 +1,4 @@
-// The sample cluster: starts nodes over real TCP, spreads rumors by gossip and by full broadcast, calls a group, kills
+// The sample cluster: starts nodes over real TCP, sends messages by gossip and by full broadcast, calls a group, kills
 // nodes, stops the rest, and reports the time of each step. It prints two tables and two sentences, and exits with 0.
 // With --secure, a new key encrypts all connections.
 // With --mode processes each node is a child process of this program. They start in milliseconds when it is native:
@@ -51,6 +51,13 @@ void Stop(PosixSignalContext context)
 
 using PosixSignalRegistration interrupt = PosixSignalRegistration.Create(PosixSignal.SIGINT, Stop);
 using PosixSignalRegistration terminate = PosixSignalRegistration.Create(PosixSignal.SIGTERM, Stop);
+
+if (!arguments.Json)
+{
+    Console.Out.WriteLine($"This runs a cluster of {arguments.Nodes} nodes on this machine, with no server.");
+    Console.Out.WriteLine("Each node stands for one instance of an application.");
+    Console.Out.WriteLine();
+}
 
 IRunLog log = arguments.Json ? new PlainRunLog(Console.Error) : ConsoleRunLog.Create();
 ClusterRun run = new(arguments, log);

@@ -30,9 +30,7 @@ internal sealed class CallPhase(RunContext context)
             context.Problems.Add($"calls: {report.Replies} of {report.Expected} replies");
         }
 
-        context.Log.Done(
-            $"{Calls} group calls, {report.Replies} of {report.Expected} replies, "
-            + $"median {report.GroupCallMsP50:F2} ms");
+        context.Log.Done($"{Calls} calls to all nodes got {report.Replies} of {report.Expected} replies");
 
         async Task CallAsync(CancellationToken token)
         {

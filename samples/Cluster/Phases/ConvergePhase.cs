@@ -18,7 +18,7 @@ internal static class ConvergePhase
             token => Task.WhenAll(context.Nodes.Select(node => WaitAsync(node, token))),
             cancellationToken);
         double elapsed = Statistics.MillisecondsSince(start);
-        context.Log.Done($"all {count} see all after {elapsed:F0} ms more");
+        context.Log.Done($"every node knew all the others after {elapsed:F0} ms more");
         return new ConvergeReport(Statistics.Round(elapsed));
 
         async Task WaitAsync(Nodes.NodeHandle node, CancellationToken token)

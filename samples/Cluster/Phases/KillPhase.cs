@@ -27,7 +27,8 @@ internal static class KillPhase
 
         double elapsed = 0;
         await PhaseTimeout.RunAsync(Limit, KillAsync, cancellationToken);
-        context.Log.Done($"{count} killed, known to all {context.Nodes.Count} others after {elapsed:F0} ms");
+        context.Log.Done(
+            $"{count} of the nodes killed; the other {context.Nodes.Count} noticed within {elapsed:F0} ms");
         long falseDeaths = await CountFalseDeathsAsync(context, cancellationToken);
         return new KillReport(count, Statistics.Round(elapsed), falseDeaths);
 

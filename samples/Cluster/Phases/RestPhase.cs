@@ -22,7 +22,7 @@ internal static class RestPhase
         long heap = GC.GetTotalMemory(forceFullCollection: false);
         NodeCounts[] before = await context.CountAsync(cancellationToken);
         (long start, TimeSpan used) = (Stopwatch.GetTimestamp(), Environment.CpuUsage.TotalTime);
-        await WaitAsync(context, "Measuring the nodes at rest", seconds, cancellationToken);
+        await WaitAsync(context, "Measuring the idle nodes", seconds, cancellationToken);
         TimeSpan took = Stopwatch.GetElapsedTime(start);
         double cores = (Environment.CpuUsage.TotalTime - used) / took;
         NodeCounts[] after = await context.CountAsync(cancellationToken);
@@ -37,7 +37,7 @@ internal static class RestPhase
             isHere ? Environment.WorkingSet >> 20 : null,
             isHere ? Math.Round(100 * cores, 1) : null);
         context.Log.Done(
-            $"at rest, a node has {report.Connections} connections and sends {report.BytesPerSecond} bytes a second");
+            $"an idle node has {report.Connections} connections and sends {report.BytesPerSecond} bytes a second");
         return report;
     }
 

@@ -33,7 +33,7 @@ internal sealed class SpreadPhase(RunContext context)
         int rumors = context.Arguments.Rumors;
         SpreadTally[] tallies = [Gossip, Broadcast];
         using IDisposable step =
-            context.Log.Begin($"Spreading {rumors} rumors by {Gossip.Name} and {rumors} by {Broadcast.Name}");
+            context.Log.Begin($"Warming up, then sending {rumors} messages to all nodes in two ways");
         int steps = rumors + WarmUpRumors + tallies.Length;
         NodeCounts[] first = await context.CountAsync(cancellationToken);
         for (int i = 0; i < rumors + WarmUpRumors; i++)
@@ -123,7 +123,7 @@ internal sealed class SpreadPhase(RunContext context)
         {
             NodeHandle[] missing = [.. context.Nodes.Where((_, i) => !deliveries[i].IsCompleted)];
             context.Log.Note(
-                $"rumor {rumor} is late, after {LateLimit.TotalSeconds:F0} s not at "
+                $"message {rumor} is late, after {LateLimit.TotalSeconds:F0} s not at "
                 + string.Join(", ", missing.Take(NamedLimit))
                 + (missing.Length > NamedLimit ? $" and {missing.Length - NamedLimit} more" : ""));
         }

@@ -21,7 +21,7 @@ internal sealed class SpreadTally(RunContext context, bool broadcast)
     /// <summary>Gets a value indicating whether the publisher sends rumors to every node.</summary>
     public bool IsBroadcast { get; } = broadcast;
 
-    public string Name { get; } = broadcast ? Strategies.Broadcast : context.Arguments.Strategy;
+    public string Name { get; } = broadcast ? Strategies.Broadcast : "gossip";
 
     /// <summary>Gets a value indicating whether too many rumors were missed to continue.</summary>
     public bool IsHopeless => _misses > MissesTolerated;
@@ -72,8 +72,7 @@ internal sealed class SpreadTally(RunContext context, bool broadcast)
         }
 
         context.Log.Done(
-            $"{Name}: {report.Rumors} rumors, {report.Delivered} of {report.Expected} deliveries, "
-            + $"{report.OutOfOrder} out of order, the last after {report.LastDeliveryMsP50:F2} ms (median)");
+            $"{report.Rumors} messages sent to all nodes by {Name}: {report.Delivered} of {report.Expected} arrived");
     }
 
     private void NoteFaults(NodeCounts counts)

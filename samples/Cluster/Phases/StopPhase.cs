@@ -48,7 +48,7 @@ internal static class StopPhase
 
         int[] left = FindLeft(context);
         string of = forced.Length > 0 ? $"; forced: {string.Join(", ", forced.AsEnumerable())}"
-            : last is null ? string.Empty : $", {last} last";
+            : last is null ? string.Empty : $"; the last was node {last}";
         context.Log.Done($"{count} nodes stopped in {elapsed:F0} ms{of}");
         return new StopReport(Statistics.Round(elapsed), forced.Length + left.Length, count);
 

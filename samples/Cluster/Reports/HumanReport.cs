@@ -4,14 +4,15 @@ using Spectre.Console;
 namespace Cluster.Reports;
 
 /// <summary>The report for people: what each step cost, gossip beside broadcast, and two sentences.</summary>
+/// <remarks>It is the first thing that a new user sees, so it uses no term that it does not explain.</remarks>
 internal static class HumanReport
 {
     public static void Write(ClusterReport report, ClusterArguments arguments)
     {
         AnsiConsole.WriteLine();
         string encryption = arguments.Secure ? $"encrypted with key {report.Launch?.Key}" : "not encrypted";
-        AnsiConsole.MarkupLine(
-            $"[bold]{report.Nodes} nodes[/] ({report.Mode}, TCP on loopback, {encryption}), random seed {report.Seed}");
+        string place = arguments.Mode == ClusterMode.InProcess ? "in one process" : "in a process each";
+        AnsiConsole.MarkupLine($"[bold]{report.Nodes} nodes[/] {place}, connected by TCP, {encryption}");
         AnsiConsole.Write(Steps(report, arguments));
         if (report.Rest is { } rest)
         {
@@ -20,31 +21,33 @@ internal static class HumanReport
 
         if (report is { Gossip: { } gossip, Broadcast: { } broadcast })
         {
-            AnsiConsole.Write(Comparison(report.Strategy, gossip, broadcast));
+            Console.Out.WriteLine();
+            Console.Out.WriteLine("The nodes sent messages to all in two ways:");
+            Console.Out.WriteLine($"  gossip:    {DescribeGossip(report, arguments)}");
+            Console.Out.WriteLine("  broadcast: the sender itself always sends a copy to every node");
+            AnsiConsole.Write(Comparison(gossip, broadcast));
         }
 
         if (report is { Launch: { } launch, Gossip: { LastDeliveryMsP50: { } last } spread })
         {
             AnsiConsole.WriteLine();
-            Console.Out.WriteLine(
-                $"Launching {report.Nodes} nodes took {launch.TotalMs / 1000:F2} s "
-                + $"(in parallel; a single one {launch.PerNodeMsP50:F0} ms, median).");
+            Console.Out.WriteLine($"Launching {report.Nodes} nodes took {launch.TotalMs / 1000:F2} s.");
             Console.Out.WriteLine(
                 $"A message of {arguments.Payload} bytes reached all {report.Nodes} nodes in {last:F2} ms "
-                + $"(median of {spread.Rumors} rumors) with strategy {Describe(report, arguments)}.");
+                + $"(median of {spread.Rumors}, by gossip).");
         }
+
+        Console.Out.WriteLine($"To repeat this run's random choices, pass --seed {report.Seed}.");
     }
 
-    private static string Describe(ClusterReport report, ClusterArguments arguments)
+    private static string DescribeGossip(ClusterReport report, ClusterArguments arguments)
     {
-        if (report.Strategy == Strategies.Broadcast || report.Fanout == report.Strategy)
-        {
-            return report.Strategy;
-        }
-
-        string peers = arguments.GroupOptions.Fanout.For(report.Nodes).ToString(CultureInfo.InvariantCulture);
-        string fanout = report.Fanout == peers ? peers : $"{report.Fanout} = {peers}";
-        return $"{report.Strategy}, fan-out {fanout}";
+        string route = report.Strategy == Strategies.Auto
+            ? "NodeGroups chooses whether to send directly or through other nodes"
+            : $"as you chose with --strategy {report.Strategy}";
+        return report.Strategy == Strategies.Broadcast || report.Fanout == report.Strategy
+            ? route
+            : $"{route}; a node contacts {arguments.GroupOptions.Fanout.For(report.Nodes)} others at a time";
     }
 
     private static Table Steps(ClusterReport report, ClusterArguments arguments)
@@ -52,55 +55,56 @@ internal static class HumanReport
         Table table = new Table { Border = TableBorder.Rounded }
             .AddColumn("step")
             .AddColumn(new TableColumn("took").RightAligned())
-            .AddColumn("of which");
+            .AddColumn("details");
         if (report.Launch is { } launch)
         {
-            table.AddRow("launch", Ms(launch.TotalMs), $"{Ms(launch.PerNodeMsP50)} per node (median)");
+            table.AddRow(
+                "launch the nodes", Ms(launch.TotalMs), $"in parallel; {Ms(launch.PerNodeMsP50)} each (median)");
         }
 
         if (report.Converge is { } converge)
         {
             table.AddRow(
-                arguments.Tags ? "all see all, with tags" : "all see all",
+                arguments.Tags ? "find each other, with tags" : "find each other",
                 Ms(converge.ViewMs),
                 $"after the launch; {Ms(report.Launch?.TotalMs + converge.ViewMs)} in total");
         }
 
-        CountRumors(report.Strategy, report.Gossip);
+        CountRumors("gossip", report.Gossip);
         CountRumors(Strategies.Broadcast, report.Broadcast);
         if (report.Calls is { } calls)
         {
             table.AddRow(
-                "group call",
+                "call all nodes",
                 Ms(calls.GroupCallMsP50),
-                $"p99 {Ms(calls.GroupCallMsP99)}, {calls.Replies}/{calls.Expected} replies");
+                $"median; 99 % within {Ms(calls.GroupCallMsP99)}");
         }
 
         if (report.Join is { } join)
         {
-            table.AddRow("join", Ms(join.KnownToAllMs), $"until all knew {join.Joined} more nodes");
+            table.AddRow("add nodes", Ms(join.KnownToAllMs), $"until all knew {join.Joined} more nodes");
         }
 
         if (report.Kill is { Killed: > 0 } kill)
         {
             table.AddRow(
-                "kill",
+                "notice a crash",
                 Ms(kill.DetectedByAllMs),
-                $"until all others knew of {kill.Killed}; {kill.FalseDeaths} false deaths");
+                $"{kill.Killed} killed, {kill.FalseDeaths} false alarms");
         }
 
         if (report.Stop is { } stop)
         {
-            table.AddRow("stop", Ms(stop.TotalMs), $"{stop.Nodes} nodes, {stop.Orphans} orphans");
+            table.AddRow("stop the nodes", Ms(stop.TotalMs), $"{stop.Nodes} nodes, {stop.Orphans} failed to stop");
         }
 
         return table;
 
-        void CountRumors(string strategy, SpreadReport? spread)
+        void CountRumors(string route, SpreadReport? spread)
         {
             if (spread is not null && spread.Rumors < spread.Requested)
             {
-                table.AddRow("rumors", "–", $"{spread.Rumors} of {spread.Requested} by {strategy}: ended early");
+                table.AddRow("send messages", "–", $"{spread.Rumors} of {spread.Requested} by {route}: ended early");
             }
         }
     }
@@ -108,7 +112,7 @@ internal static class HumanReport
     private static Table Costs(RestReport rest)
     {
         Table table = new Table { Border = TableBorder.Rounded }
-            .AddColumn("at rest")
+            .AddColumn("while idle")
             .AddColumn(new TableColumn("one node").RightAligned())
             .AddColumn("all nodes");
         table.AddRow(
@@ -125,21 +129,20 @@ internal static class HumanReport
         return table;
     }
 
-    private static Table Comparison(string strategy, SpreadReport gossip, SpreadReport broadcast)
+    private static Table Comparison(SpreadReport gossip, SpreadReport broadcast)
     {
-        string left = strategy == Strategies.Broadcast ? "broadcast (as chosen)" : strategy;
         Table table = new Table { Border = TableBorder.Rounded }
-            .AddColumn("one rumor")
-            .AddColumn(new TableColumn(left).RightAligned())
+            .AddColumn("a message to all")
+            .AddColumn(new TableColumn("gossip").RightAligned())
             .AddColumn(new TableColumn(Strategies.Broadcast).RightAligned());
-        Row("coverage", spread => spread.Coverage.ToString("P2", CultureInfo.InvariantCulture));
+        Row("nodes reached", spread => spread.Coverage.ToString("P2", CultureInfo.InvariantCulture));
         Row("messages out of order", spread => Number(spread.OutOfOrder));
-        Row("last delivery, median", spread => Ms(spread.LastDeliveryMsP50));
-        Row("last delivery, p99", spread => Ms(spread.LastDeliveryMsP99));
-        Row("the first of all, not counted", spread => Ms(spread.FirstMs));
-        Row("payloads per delivery", spread => Number(spread.PayloadsPerDelivery));
-        Row("sends by the busiest node", spread => Number(spread.MaxSendsPerNode));
-        Row("connections opened by all rumors", spread => Number(spread.ConnectionsOpened));
+        Row("time to reach all, median", spread => Ms(spread.LastDeliveryMsP50));
+        Row("99 % reached all within", spread => Ms(spread.LastDeliveryMsP99));
+        Row("the first message (warm-up, not counted)", spread => Ms(spread.FirstMs));
+        Row("copies that a node received (1 is ideal)", spread => Number(spread.PayloadsPerDelivery));
+        Row("copies that the busiest node sent", spread => Number(spread.MaxSendsPerNode));
+        Row("new connections, for all messages", spread => Number(spread.ConnectionsOpened));
         return table;
 
         void Row(string name, Func<SpreadReport, string> value) => table.AddRow(name, value(gossip), value(broadcast));
