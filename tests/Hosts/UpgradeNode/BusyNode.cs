@@ -13,7 +13,8 @@ internal sealed class BusyNode : IAsyncDisposable
     private static readonly int s_pause = ReadNumber("UPGRADE_PAUSE", 10);
     private static readonly int s_members = ReadNumber("UPGRADE_MEMBERS", 1);
 
-    private readonly Node _node;
+    private readonly INode _node;
+    private readonly Func<ValueTask> _stopNode;
     private readonly IGroup _readers;
     private readonly ISubscription<int> _subscription;
     private readonly CancellationTokenSource _ending = new();
@@ -29,9 +30,10 @@ internal sealed class BusyNode : IAsyncDisposable
     private int _calls;
     private int _published;
 
-    private BusyNode(Node node, IGroup readers)
+    private BusyNode(INode node, Func<ValueTask> stopNode, IGroup readers)
     {
         (_node, _readers) = (node, readers);
+        _stopNode = stopNode;
         _subscription = readers.Subscribe(s_news);
         _listening = ListenAsync();
         _watching = WatchAsync();
@@ -40,13 +42,24 @@ internal sealed class BusyNode : IAsyncDisposable
 
     public static async Task<BusyNode> StartAsync(string name, string[] seeds)
     {
-        NodeOptions options = new() { Name = name };
+        NodeOptions options = new();
+        Configure(options, name, seeds);
+        Node node = await Node.StartAsync(options);
+        return await StartAsync(node, node.DisposeAsync);
+    }
+
+    public static void Configure(NodeOptions options, string name, string[] seeds)
+    {
+        options.Name = name;
         foreach (string seed in seeds)
         {
             options.Seeds.Add(NodeAddress.Parse(seed));
         }
+    }
 
-        Node node = await Node.StartAsync(options);
+    /// <summary>Starts the load on a running node.</summary>
+    public static async Task<BusyNode> StartAsync(INode node, Func<ValueTask> stopNode)
+    {
         node.Handle(s_echo, async (value, _, token) =>
         {
             await Task.Delay(value % 20, token);
@@ -58,7 +71,7 @@ internal sealed class BusyNode : IAsyncDisposable
             ? await node.JoinAsync(
                 new GroupName("readers"), new GroupOptions { Strategy = GossipStrategies.FromName(strategy)! })
             : node.All;
-        return new BusyNode(node, readers);
+        return new BusyNode(node, stopNode, readers);
     }
 
     /// <summary>Leaves the cluster.</summary>
@@ -69,7 +82,7 @@ internal sealed class BusyNode : IAsyncDisposable
         await _ending.CancelAsync();
         await _working;
         Dictionary<string, List<int>> heard = _readers == _node.All ? _heard : await FinishReadingAsync();
-        await _node.DisposeAsync();
+        await _stopNode();
         await Task.WhenAll(_listening, _watching);
         return JsonSerializer.Serialize(new
         {
