@@ -2,7 +2,25 @@
 // what those have. Each node prints its address and id when it has started, and what it saw when it has left.
 //   nodegroups-upgradenode NAME [SEED...]    runs one node until the input ends
 //   nodegroups-upgradenode --many            follows lines of input: "start NAME [SEED...]" and "stop NAME"
+//   nodegroups-upgradenode --capabilities    prints those that this version can check, one on each line
+// With UPGRADE_DATA_FOLDER, the one node also uses those capabilities, and answers each line of input, a CheckRequest.
 using NodeGroups.UpgradeHost;
+
+if (args is ["--capabilities"])
+{
+#if CAPABILITIES
+    Array.ForEach(Enum.GetNames<Capability>(), Console.WriteLine);
+#endif
+    return;
+}
+
+#if CAPABILITIES
+if (Environment.GetEnvironmentVariable("UPGRADE_DATA_FOLDER") is { Length: > 0 } dataFolder)
+{
+    await WebInstance.RunAsync(args[0], args[1..], dataFolder);
+    return;
+}
+#endif
 
 if (args is not ["--many"])
 {
