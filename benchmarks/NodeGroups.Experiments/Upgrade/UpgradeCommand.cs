@@ -28,7 +28,7 @@ internal static class UpgradeCommand
         Declare.Number("--nodes", "The number of nodes at a time.", 3, 2, 100);
 
     private static readonly Option<double> s_pause =
-        Declare.Number("--pause", "The seconds between two replacements.", 1.0);
+        Declare.Number("--pause", "The least seconds between two replacements.", 1.0);
 
     private static readonly Option<string> s_strategy =
         Declare.Text("--strategy", "Publish in a group with this strategy, instead of to all nodes.");
@@ -48,6 +48,9 @@ internal static class UpgradeCommand
             All nodes call and publish meanwhile. Afterwards it goes back to the first version. The exit code is 1 if a
             call or a message was lost, or if a member was declared dead. Above 20 nodes, those of one version share a
             process.
+
+            Up to 20 nodes of 0.1.1443 or later also use channels, a SignalR hub, both caches, owners, shared values and
+            data folders. The exit code is also 1 if one of these fails, or carries nothing between the versions.
             """,
     };
 
@@ -57,6 +60,7 @@ internal static class UpgradeCommand
         string to = arguments.GetRequiredValue(s_to);
         int count = arguments.GetValue(s_nodes);
         double pause = arguments.GetValue(s_pause);
+        bool isOneWay = arguments.GetValue(s_oneWay);
         (string, string)[] variables =
         [
             ("UPGRADE_STRATEGY", arguments.GetValue(s_strategy) ?? ""),
@@ -64,6 +68,8 @@ internal static class UpgradeCommand
         ];
 
         using CancellationTokenSource limit = new(s_limit + (s_limitPerNode * count));
+        using CapabilityRun? capabilities =
+            count > FewNodes ? null : await CapabilityRun.CreateAsync(from, to, count, limit.Token);
         List<UpgradeNode> all = [];
         List<UpgradeNode> running = [];
         Dictionary<string, Process> shared = count > FewNodes
@@ -71,18 +77,26 @@ internal static class UpgradeCommand
             : [];
         try
         {
-            string[] versions = arguments.GetValue(s_oneWay) ? [from, to] : [from, to, from];
+            string[] versions = isOneWay ? [from, to] : [from, to, from];
             for (int round = 0; round < versions.Length; round++)
             {
                 for (int i = 0; i < count; i++)
                 {
                     string name = $"{(versions[round] == from ? "from" : "to")}{round}-{i}";
+                    (string, string) folder = ("UPGRADE_DATA_FOLDER", capabilities?.FolderOf(all.Count) ?? "");
                     UpgradeNode started = shared.TryGetValue(versions[round], out Process? process)
                         ? await UpgradeNode.StartAsync(process, name, running.TakeLast(Seeds))
-                        : await UpgradeNode.StartAsync(versions[round], name, running.TakeLast(Seeds), variables);
+                        : await UpgradeNode.StartAsync(
+                            versions[round], name, running.TakeLast(Seeds), [.. variables, folder]);
                     all.Add(started);
                     running.Add(started);
-                    await Task.Delay(TimeSpan.FromSeconds(pause), limit.Token);
+                    Task paused = Task.Delay(TimeSpan.FromSeconds(pause), limit.Token);
+                    if (running.Count >= count && !await CheckCapabilitiesAsync())
+                    {
+                        return 1;
+                    }
+
+                    await paused;
                     if (round > 0)
                     {
                         error.WriteLine($"{name} replaces {running[0].Name}");
@@ -92,12 +106,28 @@ internal static class UpgradeCommand
                 }
             }
 
+            // The messages and keys of the node that left last are still unchecked.
+            if (!await CheckCapabilitiesAsync())
+            {
+                return 1;
+            }
+
             foreach (UpgradeNode last in running)
             {
                 await last.StopAsync(limit.Token);
             }
 
             List<string> problems = UpgradeCheck.Find(all, atATime: count, demandsHistory: count <= FewNodes);
+            foreach (string capability in capabilities?.Capabilities ?? [])
+            {
+                CrossVersionTraffic traffic = CrossVersionTraffic.Count(capability, all, atATime: count);
+                output.WriteLine(traffic);
+                if (traffic.LacksDirection(isOneWay))
+                {
+                    problems.Add($"{capability} did not carry traffic in both directions between the versions.");
+                }
+            }
+
             problems.ForEach(output.WriteLine);
             output.WriteLine(
                 $"{all.Count} nodes of two versions replaced each other: {all.Sum(node => node.Report?.Calls)} calls, "
@@ -108,6 +138,14 @@ internal static class UpgradeCommand
         {
             all.ForEach(node => node.Dispose());
             shared.Values.ToList().ForEach(UpgradeNode.End);
+        }
+
+        // A problem ends the run, because each further node would wait in vain for the same thing.
+        async Task<bool> CheckCapabilitiesAsync()
+        {
+            List<string> found = capabilities is null ? [] : await capabilities.CheckAsync(all, running, limit.Token);
+            found.ForEach(output.WriteLine);
+            return found.Count == 0;
         }
     }
 }

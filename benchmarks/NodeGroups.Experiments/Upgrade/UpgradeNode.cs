@@ -29,6 +29,21 @@ internal sealed class UpgradeNode : IDisposable
     /// <summary>What it saw, once it has ended.</summary>
     public UpgradeReport? Report { get; private set; }
 
+    /// <summary>What it had seen of each capability at the latest check.</summary>
+    public Dictionary<string, CapabilityFindings> Findings { get; private set; } = [];
+
+    /// <summary>Returns the capabilities that a program can check: none for 0.1.1067 or older.</summary>
+    public static async Task<string[]> ListCapabilitiesAsync(string program, CancellationToken cancellationToken)
+    {
+        using Process process = Launch([program, "--capabilities"], []);
+        process.StandardInput.Close();
+        string lines = await process.StandardOutput.ReadToEndAsync(cancellationToken);
+        await process.WaitForExitAsync(cancellationToken);
+        return process.ExitCode == 0
+            ? lines.Split(Environment.NewLine, StringSplitOptions.RemoveEmptyEntries)
+            : throw new UsageException($"'{program}' did not start.");
+    }
+
     /// <summary>Starts a node that joins through others, in a process of its own.</summary>
     /// <param name="program">The program.</param>
     /// <param name="name">The node's name.</param>
@@ -54,6 +69,15 @@ internal sealed class UpgradeNode : IDisposable
         await shared.StandardInput.WriteLineAsync(
             $"start {name} {string.Join(' ', others.Select(other => other.Address))}");
         return await ReadStartAsync(name, shared, ownsProcess: false);
+    }
+
+    /// <summary>Has it run one phase of its checks, and updates <see cref="Findings"/>.</summary>
+    public async Task CheckAsync(object request, CancellationToken cancellationToken)
+    {
+        await _process.StandardInput.WriteLineAsync(JsonSerializer.Serialize(request, s_json));
+        string line = await _process.StandardOutput.ReadLineAsync(cancellationToken)
+            ?? throw new IOException($"{Name} ended during a check.");
+        Findings = JsonSerializer.Deserialize<Dictionary<string, CapabilityFindings>>(line, s_json)!;
     }
 
     /// <summary>Has it leave and end.</summary>
@@ -91,6 +115,9 @@ internal sealed class UpgradeNode : IDisposable
         if (!process.HasExited)
         {
             process.Kill();
+
+            // Its data folder can be deleted only afterwards.
+            process.WaitForExit();
         }
 
         process.Dispose();
