@@ -1,18 +1,25 @@
 #!/usr/bin/env bash
-# Follows docs/getting-started.md step by step, and compares with the outputs that it shows. Ports become free ones.
-# Usage: eng/check-tutorial.sh FOLDER, which is empty
+# Follows a page of the manual step by step, and compares with the outputs that it shows. Ports become free ones.
+# Usage: eng/check-tutorial.sh PAGE FOLDER
+# PAGE is a path from the repository's root, such as docs/hosting.md. FOLDER is empty. NuGet must find the packages.
 #
 # The comment above a block of the page says what the block is:
-#   none, above a bash block    commands for the reader's terminal; all must succeed
+#   none, above bash or sh      commands for the reader's terminal; all must succeed
 #   output                      all that those commands print
 #   output: among other lines   some of the lines that they print
 #   file: NAME                  the content of a file
 #   start: NAME                 a command that keeps running in a terminal of its own
 #   log: NAME...                lines that must appear in those terminals
+#   excerpt                     a part of a program or of its output, which is not followed
+# Two comments stand alone, for what the page's text tells the reader to do:
+#   clone                       the following commands run in a copy of the repository
+#   stop: NAME                  that terminal's command gets SIGTERM, and must end with code 0
 # In outputs and logs, ... stands for any text. A link <http://...> must lead to the live page.
 set -euo pipefail
-page=$(realpath "$(dirname "$0")/../docs/getting-started.md")
-cd "$1"
+[ $# -eq 2 ] || { echo 'Usage: eng/check-tutorial.sh PAGE FOLDER' >&2; exit 2; }
+root=$(realpath "$(dirname "$0")/..")
+page=$(cd "$root" && realpath -e "$1")
+cd "$2"
 terminals=$(mktemp -d)
 printed=$terminals/printed
 declare -A started=()
@@ -28,7 +35,7 @@ close_terminals() {
     printf '\n--- %s\n%s\n' "$name" "$(cat "$terminals/$name")"
   done
   rm -rf "$terminals"
-  [ "$code" -eq 0 ] || printf '\nFAILED at this part of docs/getting-started.md:\n%s\n' "${step-}"
+  [ "$code" -eq 0 ] || printf '\nFAILED at this part of %s:\n%s\n' "${page#"$root/"}" "${step-}"
 }
 trap close_terminals EXIT
 trap 'exit 1' INT TERM
@@ -41,7 +48,7 @@ free_ports() {
     while (: <>"/dev/tcp/127.0.0.1/$port") 2>/dev/null; do
       port=$((port + 1))
     done
-    printf 's/:%s\\b/:%s/g;' "$shown" "$port"
+    printf 's/\\b%s\\b/%s/g;' "$shown" "$port"
   done
 }
 
@@ -65,12 +72,26 @@ await_line() {
   done
 }
 
+stop_terminal() {
+  step="$1 did not end with code 0 after SIGTERM."
+  kill -- "-${started[$1]}"
+  wait "${started[$1]}"
+}
+
+# A build in the repository itself would tie its build output to the caller's package cache.
+enter_clone() {
+  mkdir clone
+  cd clone
+  tar -c -C "$root" --exclude=./artifacts --exclude=./.git . | tar -x
+}
+
 # follow MARKER LANGUAGE TEXT: does what one block asks for.
 follow() {
   local marker=$1 language=$2 text=$3 name=${1#*: } line
   step=$text
   case $language/$marker in
-    bash/)
+    */excerpt) ;;
+    bash/ | sh/)
       printf '$ %s\n' "$text"
       # In this shell, so that "cd" lasts. curl shows its progress on standard error, which is not compared.
       eval "$text" </dev/null >"$printed"
@@ -88,7 +109,7 @@ follow() {
     */'file: '*)
       printf '%s\n' "$text" >"$name"
       ;;
-    'bash/start: '*)
+    'bash/start: '* | 'sh/start: '*)
       printf '%s$ %s\n' "$name" "$text"
       : >"$terminals/$name"
       set -m
@@ -119,6 +140,10 @@ for row in "${lines[@]}"; do
     block+=$row$'\n'
   elif [[ $row == '```'* ]]; then
     language=${row#'```'} block='' inside=true
+  elif [ "$row" = '<!-- clone -->' ]; then
+    enter_clone
+  elif [[ $row =~ ^'<!-- stop: '(.*)' -->'$ ]]; then
+    stop_terminal "${BASH_REMATCH[1]}"
   elif [[ $row =~ ^'<!-- '(.*)' -->'$ ]]; then
     marker=${BASH_REMATCH[1]}
   elif [[ $row =~ '<'(http://127\.0\.0\.1:[^>]+)'>' ]]; then
