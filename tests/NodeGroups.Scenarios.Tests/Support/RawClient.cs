@@ -40,7 +40,7 @@ internal sealed class RawClient : IDisposable
         return client;
     }
 
-    /// <summary>The introduction of a dialler; see docs/wire-format.md.</summary>
+    /// <summary>The introduction of a dialler; see docs/internals/wire-format.md.</summary>
     public static byte[] Hello(NodeId? id = null)
     {
         byte[] identity = new byte[NodeId.SizeInBytes];
