@@ -2,7 +2,7 @@ using NodeGroups.Values;
 
 namespace NodeGroups.Storage;
 
-/// <summary>What a line of a data folder says. docs/data-folder.md describes the format.</summary>
+/// <summary>What a line of a data folder says. docs/internals/wire-format.md describes the format.</summary>
 internal abstract record StoredLine;
 
 /// <summary>A value or a mark.</summary>
