@@ -2,7 +2,7 @@ using System.CommandLine;
 
 namespace NodeGroups.Experiments;
 
-/// <summary>The experiment <c>compare</c>: the tables and plots of docs/performance.md, from one seed.</summary>
+/// <summary>The experiment <c>compare</c>: the tables and plots of docs/internals/measurements.md.</summary>
 internal static class CompareCommand
 {
     private static readonly (string Name, Func<Comparison, string> Run)[] Documented =
@@ -17,7 +17,7 @@ internal static class CompareCommand
     private static readonly Option<string> s_page = Declare.Text(
         "--page",
         "The page whose generated parts are replaced, or 'no' to print the tables. The default is "
-        + "docs/performance.md.");
+        + "docs/internals/measurements.md.");
 
     private static readonly Option<int?> s_largest = Declare.OptionalNumber(
         "--largest", "The largest group. The default is 1000000, or 1000 with --quick.", 100, 10_000_000);
@@ -43,7 +43,8 @@ internal static class CompareCommand
         bool json = arguments.GetValue(s_json);
         bool quick = arguments.GetValue(s_quick);
         string? directory = arguments.GetValue(s_out) ?? (quick ? null : Path.Combine("docs", "plots"));
-        string page = arguments.GetValue(s_page) ?? (quick ? "no" : Path.Combine("docs", "performance.md"));
+        string page = arguments.GetValue(s_page)
+            ?? (quick ? "no" : Path.Combine("docs", "internals", "measurements.md"));
         int largest = arguments.GetValue(s_largest) ?? (quick ? 1_000 : 1_000_000);
         ulong seed = arguments.GetValue(s_seed);
         GeneratedPage? target = json || page == "no" ? null
