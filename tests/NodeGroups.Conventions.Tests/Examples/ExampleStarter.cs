@@ -90,7 +90,8 @@ internal sealed partial class ExampleStarter(ExampleProgram program)
         options.Processes.Launcher = new ProgramLauncher(program);
     }
 
-    [GeneratedRegex(@"^```json\n(?<text>.*?)^```", RegexOptions.Singleline | RegexOptions.Multiline)]
+    // A block below a comment is a file for eng/check-tutorial.sh, which replaces its fixed ports.
+    [GeneratedRegex(@"(?<!-->\n)^```json\n(?<text>.*?)^```", RegexOptions.Singleline | RegexOptions.Multiline)]
     private static partial Regex Json();
 
     /// <summary>Runs the example's program again for each child, in this process.</summary>
