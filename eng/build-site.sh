@@ -39,9 +39,10 @@ for sample in samples/*/; do
     done < <(find "$sample" -type f ! -name '*.md' ! -path '*/bin/*' ! -path '*/obj/*' ! -path '*/lib/*' | sort)
   } >"$source/$sample/index.md"
 done
+sed -E 's#\]\(([A-Za-z]+)\)#](\1/index.md)#g' samples/README.md >"$source/samples/index.md"
 find "$source" -name '*.md' -exec sed -i -E '
   s#\]\(((\.\./)*samples/[A-Za-z]+)(/[^)]*)?\)#](\1/index.md)#g
-  s#\]\(((\.\./)*)README\.md#](\1index.md#g' {} +
+  s#\]\(((\.\./)*(samples/)?)README\.md#](\1index.md#g' {} +
 
 for page in $(cd docs && find . -name '*.md' -printf '%P\n'); do
   grep -q "href: $page" eng/site/docs/toc.yml || { echo "eng/site/docs/toc.yml lacks $page."; exit 1; }

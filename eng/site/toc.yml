@@ -1,4 +1,5 @@
 - { name: Manual, href: docs/ }
+- { name: Samples, href: samples/index.md }
 - { name: API, href: api/ }
 - { name: Changes, href: CHANGELOG.md }
 - { name: Contributing, href: CONTRIBUTING.md }
