@@ -31,9 +31,12 @@
 - href: hosting.md
 - href: configuration.md
 - href: deployment.md
+- href: upgrading.md
 - href: security.md
 - href: monitoring.md
+- href: command.md
 - href: membership.md
+- href: large-clusters.md
 - name: Reference
 - href: reference/options.md
 - href: reference/warnings.md
@@ -41,7 +44,9 @@
 - href: performance.md
 - href: glossary.md
 - name: Internals
-- href: design.md
-- href: flow-control.md
-- href: repair.md
-- href: wire-format.md
+- href: internals/design.md
+- href: internals/flow-control.md
+- href: internals/wire-format.md
+- href: internals/simulator.md
+- href: internals/campaigns.md
+- href: internals/measurements.md
