@@ -34,6 +34,9 @@ close_terminals() {
   for name in "${!started[@]}"; do
     printf '\n--- %s\n%s\n' "$name" "$(cat "$terminals/$name")"
   done
+  if [ "$code" -ne 0 ] && [ -s "$printed" ]; then
+    printf '\n--- the last commands printed\n%s\n' "$(cat "$printed")"
+  fi
   rm -rf "$terminals"
   [ "$code" -eq 0 ] || printf '\nFAILED at this part of %s:\n%s\n' "${page#"$root/"}" "${step-}"
 }
