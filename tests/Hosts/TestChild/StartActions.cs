@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using System.Globalization;
 using NodeGroups;
 using NodeGroups.Values;
 
@@ -14,6 +15,8 @@ internal static class StartActions
     public static readonly RpcMethod<string, string> Relay = RpcMethod.Create<string, string>("test.relay");
 
     public static readonly RpcMethod<string, string> Probe = RpcMethod.Create<string, string>("test.probe");
+
+    public static readonly RpcMethod<string, string> Exit = RpcMethod.Create<string, string>("test.exit");
 
     public static NodeHostOptions CreateHost() => new()
     {
@@ -32,6 +35,7 @@ internal static class StartActions
                 Environment.Exit(9);
                 return ValueTask.CompletedTask;
             },
+            ["exit-code"] = UseExitCode,
             ["hang"] = async (_, _, _) => await Task.Delay(Timeout.Infinite, CancellationToken.None),
             ["grandchild"] = (_, _, _) =>
             {
@@ -82,6 +86,19 @@ internal static class StartActions
                 .. Environment.GetEnvironmentVariables().Cast<System.Collections.DictionaryEntry>()
                     .Select(variable => $"{variable.Key}={variable.Value}"),
             ])));
+        return ValueTask.CompletedTask;
+    }
+
+    /// <summary>Makes the argument the exit code, both after a stop and at a call of <see cref="Exit"/>.</summary>
+    private static ValueTask UseExitCode(INode node, string? argument, CancellationToken cancellationToken)
+    {
+        int exitCode = int.Parse(argument!, CultureInfo.InvariantCulture);
+        AppDomain.CurrentDomain.ProcessExit += (_, _) => Environment.ExitCode = exitCode;
+        node.Handle(Exit, (text, _, _) =>
+        {
+            Environment.Exit(exitCode);
+            return ValueTask.FromResult(text);
+        });
         return ValueTask.CompletedTask;
     }
 
