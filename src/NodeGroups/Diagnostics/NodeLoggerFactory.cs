@@ -43,6 +43,9 @@ internal sealed class NodeLoggerFactory(ILoggerFactory inner, string node, TimeP
     /// <summary>Waits until all lines are written, unless the application's logger is slow.</summary>
     public Task FlushAsync() => _queue.FlushAsync(s_flushLimit, platformTime);
 
+    /// <summary>Waits until all lines are written, even if the application's logger blocks.</summary>
+    public Task FlushWithoutLimitAsync() => _queue.FlushAsync(Timeout.InfiniteTimeSpan, platformTime);
+
     /// <summary>Does nothing: the inner factory belongs to the application.</summary>
     public void Dispose()
     {

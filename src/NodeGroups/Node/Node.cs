@@ -246,8 +246,14 @@ public sealed class Node : INode, INodeParts
     internal Task StopAsync(TimeSpan? grace, CancellationToken hurry = default) =>
         EndAsync(graceful: true, grace, hurry);
 
-    /// <summary>Waits until the log lines so far are written, unless the application's logger is slow.</summary>
-    internal Task FlushLogAsync() => _loggers.FlushAsync();
+    /// <summary>Waits until the log lines so far are written, however long that takes. Tests call it before they read
+    /// the log: the start and the stop wait too briefly for a busy machine.</summary>
+    internal Task FlushLogAsync()
+    {
+        // The loop publishes a view before it logs the change.
+        Runtime.CatchUp();
+        return _loggers.FlushWithoutLimitAsync();
+    }
 
     /// <summary>Builds the loop and the parts that carry out its effects. All other parts build on these.</summary>
     private NodeContext BuildCore(
@@ -322,7 +328,7 @@ public sealed class Node : INode, INodeParts
         await shutdown.BoundAsync(storing, EndPart.Receiver, "the data folder").ConfigureAwait(false);
         NodeLog.Stopped(
             Context.Logger, Runtime.Joined.Task.IsCompleted ? string.Empty : " It had not joined a cluster.");
-        await FlushLogAsync().ConfigureAwait(false);
+        await _loggers.FlushAsync().ConfigureAwait(false);
         _stopped.TrySetResult();
     }
 }

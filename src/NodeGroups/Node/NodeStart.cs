@@ -83,7 +83,7 @@ internal static class NodeStart
             node = new Node(options, time, loggers, transport, settings, store);
             seeds = new SeedFinder(options, transport is TcpTransport ? plan.Resolver : null, node.Context.Logger);
             await JoinAsync(node, options, plan, seeds, cancellationToken).ConfigureAwait(false);
-            await node.FlushLogAsync().ConfigureAwait(false);
+            await loggers.FlushAsync().ConfigureAwait(false);
             if (!plan.IsHosted)
             {
                 node.ShowReady();

@@ -38,6 +38,8 @@ internal sealed class CallbackSecretTests
         failures.Add(Fail(caller, callback, 1));
         await caller.DisposeAsync();
 
+        await owner.FlushLogAsync();
+        await caller.FlushLogAsync();
         string[] lines = [.. loggers.Lines.GetSnapshot().Select(line => $"{line.Message} {line.Exception}")];
         Assert.That(lines, Has.Some.Contains(nameof(DivideByZeroException)));
         Assert.That(

@@ -54,6 +54,22 @@ internal sealed class HostileLoggerTests
     }
 
     [Test]
+    public async Task Flush_should_wait_for_a_blocked_logger_longer_than_the_stop_does()
+    {
+        using ManualResetEventSlim released = new();
+        await using MemoryCluster cluster = new();
+        Node slow = await cluster.StartAsync("slow", options => options.LoggerFactory = new BlockingLogger(released));
+        Task flushed = slow.FlushLogAsync();
+
+        await slow.DisposeAsync();
+        bool hasEndedEarly = flushed.IsCompleted;
+        released.Set();
+
+        await flushed.WaitAsync(cluster.Token);
+        Assert.That(hasEndedEarly, Is.False);
+    }
+
+    [Test]
     public async Task Lines_that_were_not_written_should_be_counted_in_the_next_one()
     {
         using CancellationTokenSource safety = new(TimeSpan.FromSeconds(60));

@@ -10,7 +10,8 @@ internal sealed class NodeLogTests
     public async Task Every_line_should_name_its_node_once()
     {
         using CancellationTokenSource safety = new(TimeSpan.FromSeconds(60));
-        using FakeLoggers logs = new();
+        using ExpectedLine ofChild = new("Joined the cluster");
+        FakeLoggers logs = ofChild.Loggers;
         InMemoryNetwork network = new();
         NodeId alphaId;
         NodeOptions options = new() { Name = "alpha", TransportFactory = network, LoggerFactory = logs };
@@ -21,6 +22,8 @@ internal sealed class NodeLogTests
             await alpha.JoinAsync("orders", cancellationToken: safety.Token);
             await using NodeProcess child =
                 await alpha.SpawnAsync(new NodeProcessOptions { Name = "child" }, safety.Token);
+            await ofChild.WrittenAsync(safety.Token);
+            await alpha.FlushLogAsync();
         }
 
         FakeLogRecord[] lines = [.. logs.Lines.GetSnapshot()];
@@ -46,6 +49,7 @@ internal sealed class NodeLogTests
         NodeOptions options = new() { LoggerFactory = logs };
         options.Advertise = advertise is null ? null : new NodeAddress(advertise, 0);
         await using Node node = await Node.StartAsync(options, safety.Token);
+        await node.FlushLogAsync();
         string[] lines = [.. logs.Lines.GetSnapshot().Select(line => line.Message)];
         using (Assert.EnterMultipleScope())
         {
@@ -67,12 +71,13 @@ internal sealed class NodeLogTests
         using FakeLoggers betaLogs = new();
         await using MemoryCluster cluster = new();
         Node alpha = await cluster.StartAsync("alpha", options => options.LoggerFactory = logs);
-        await cluster.StartAsync("beta", options => options.LoggerFactory = betaLogs);
+        Node beta = await cluster.StartAsync("beta", options => options.LoggerFactory = betaLogs);
         Node gamma = await cluster.StartAsync("gamma");
         await alpha.All.WaitForMembersAsync(3, cluster.Token);
         await gamma.DisposeAsync();
         await alpha.All.WaitForViewAsync(view => view.Members.Count == 2, cluster.Token);
         await alpha.FlushLogAsync();
+        await beta.FlushLogAsync();
         using (Assert.EnterMultipleScope())
         {
             Assert.That(
@@ -92,11 +97,16 @@ internal sealed class NodeLogTests
     {
         await using MemoryCluster cluster = new();
         using CancellationTokenSource stop = CancellationTokenSource.CreateLinkedTokenSource(cluster.Token);
+        TaskCompletionSource stopped = new(TaskCreationOptions.RunContinuationsAsynchronously);
         using FakeLoggers logs = new(line =>
         {
             if (line.Contains("Listening at", StringComparison.Ordinal))
             {
                 stop.Cancel();
+            }
+            else if (line.Contains("Stopped.", StringComparison.Ordinal))
+            {
+                stopped.TrySetResult();
             }
         });
         NodeOptions options = cluster.Options("alpha");
@@ -104,6 +114,7 @@ internal sealed class NodeLogTests
         options.LoggerFactory = logs;
         Assert.ThrowsAsync(
             Is.InstanceOf<OperationCanceledException>(), async () => await Node.StartAsync(options, stop.Token));
+        await stopped.Task.WaitAsync(cluster.Token);
         Assert.That(
             logs.Lines.GetSnapshot().Single(line => line.Id.Id == 1003).Message,
             Does.EndWith(": Stopped. It had not joined a cluster."));

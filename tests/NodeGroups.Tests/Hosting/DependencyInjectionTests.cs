@@ -129,6 +129,7 @@ internal sealed class DependencyInjectionTests
         using IHost host = builder.Build();
         await host.StartAsync(cluster.Token);
         INode node = host.Services.GetRequiredService<INode>();
+        Node running = (Node)host.Services.GetRequiredService<NodeStarter>().Running;
         Task<int> call = node.CallAsync(node.Address, Methods.Echo, 1, null, cluster.Token).AsTask();
         await runs.Task.WaitAsync(cluster.Token);
         await other.All.WaitForMembersAsync(2, cluster.Token);
@@ -140,6 +141,7 @@ internal sealed class DependencyInjectionTests
         Assert.That(node.Stopped.IsCompletedSuccessfully);
         Assert.That(async () => await call, Throws.Exception);
         Assert.That(await failed, Is.Empty, "it has left");
+        await running.FlushLogAsync();
         Assert.That(logs.Warnings, Has.Some.Contains(
             "Stopping took too long at: running handlers. The rest is stopped by force."));
     }

@@ -226,7 +226,7 @@ internal sealed class OptionsBindingTests
             })
             .BuildServiceProvider();
         INode node = await services.StartNodeAsync();
-        await ((Node)services.GetRequiredService<NodeStarter>().Running).FlushLogAsync();
+        await services.FlushLogAsync();
 
         string name = MachineName.For(Environment.MachineName, new NodeAddress("host", 7400));
         Assert.That((node.Name, read!.Name, node.GetStatus().Name), Is.EqualTo((name, name, name)));

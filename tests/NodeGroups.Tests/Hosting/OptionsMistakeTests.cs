@@ -204,6 +204,7 @@ internal sealed class OptionsMistakeTests
             .BuildServiceProvider();
         await services.StartNodeAsync();
 
+        await services.FlushLogAsync();
         Assert.That(logs.Warnings, warning is null ? Is.Empty : Has.One.EndsWith(warning));
     }
 

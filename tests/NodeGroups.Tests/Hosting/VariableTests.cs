@@ -177,13 +177,19 @@ internal sealed class VariableTests
             await using ServiceProvider services = new ServiceCollection()
                 .AddSingleton<ILoggerFactory>(log).AddNodeGroups(static _ => { }).BuildServiceProvider();
             await services.StartNodeAsync();
+            await node.FlushLogAsync();
+            await services.FlushLogAsync();
             await NodeHost.RunAsync(
                 [],
                 new NodeHostOptions
                 {
                     Error = error,
                     Output = TextWriter.Null,
-                    OnStart = (_, _) => new ValueTask(stop.CancelAsync()),
+                    OnStart = async (hosted, _) =>
+                    {
+                        await ((Node)hosted).FlushLogAsync();
+                        await stop.CancelAsync();
+                    },
                 },
                 stop.Token);
         }

@@ -22,8 +22,10 @@ internal sealed class NodeTests
     {
         using FakeLoggers logs = new();
         await using MemoryCluster cluster = new();
-        await cluster.StartAsync("alpha", options => options.LoggerFactory = logs);
-        await cluster.StartAsync("beta", options => options.LoggerFactory = logs);
+        Node alpha = await cluster.StartAsync("alpha", options => options.LoggerFactory = logs);
+        await alpha.FlushLogAsync();
+        Node beta = await cluster.StartAsync("beta", options => options.LoggerFactory = logs);
+        await beta.FlushLogAsync();
         Assert.That(
             logs.Lines.GetSnapshot().Select(line => line.Id.Id).Where(id => id is 1010 or 1021),
             Is.EqualTo(new[] { 1021, 1010 }));

@@ -169,6 +169,7 @@ internal sealed class SpawnTests
         });
         NodeProcess child = await parent.SpawnAsync(SpawnFixture.Child("serve"), fixture.Token);
         string seen = await parent.CallAsync(child.Member, ChildMethods.Probe, "", cancellationToken: fixture.Token);
+        await parent.FlushLogAsync();
         ChildProof proof = ChildStartFormat.Instance.FromLine(sent[0].TrimEnd('\n'))!.Proof;
         using (Assert.EnterMultipleScope())
         {

@@ -23,6 +23,7 @@ internal sealed class SeedSourceTests
         });
 
         Assert.That(second.All.View.Members, Has.Count.EqualTo(2));
+        await second.FlushLogAsync();
         Assert.That(
             logs.Warnings.Single(),
             Does.Contain("correct the source. InvalidOperationException: The registry"));

@@ -90,8 +90,12 @@ internal sealed class SharedApplication : IAsyncDisposable
         return SettleAsync();
     }
 
-    public string[] Logged(int id) =>
-        [.. Services.GetFakeLogCollector().GetSnapshot().Where(one => one.Id.Id == id).Select(one => one.Message)];
+    public async Task<string[]> ReadLogAsync(int id)
+    {
+        await Services.FlushLogAsync();
+        IReadOnlyList<FakeLogRecord> lines = Services.GetFakeLogCollector().GetSnapshot();
+        return [.. lines.Where(line => line.Id.Id == id).Select(line => line.Message)];
+    }
 
     public async ValueTask DisposeAsync()
     {

@@ -112,7 +112,7 @@ internal sealed class SharedSettingTests
                 .Select(one => $"{one.Key}={one.Value}"),
             Is.EquivalentTo(["Shop:Prices:Tea=3", "Shop:Database=own", "Limits:Max=2"]));
         Assert.That(
-            application.Logged(1741),
+            await application.ReadLogAsync(1741),
             Has.Length.EqualTo(2).And.One.Contains("Shop:Database").And.One.Contains("LimitsOfOthers\ufffd "));
         Assert.That(application.Report.RejectedSettings, Is.Zero);
     }

@@ -39,7 +39,8 @@ internal sealed class WrongFlagTests
         await application.SetAsync(Beta, flag);
 
         Assert.That(await IsOnAsync(application), Is.True);
-        Assert.That(application.Logged(1740).Single(), Does.Contain("The flag 'Beta'").And.Contain(reason));
+        string[] lines = await application.ReadLogAsync(1740);
+        Assert.That(lines.Single(), Does.Contain("The flag 'Beta'").And.Contain(reason));
     }
 
     [Test]

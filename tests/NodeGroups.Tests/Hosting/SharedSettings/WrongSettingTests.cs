@@ -22,7 +22,7 @@ internal sealed class WrongSettingTests
 
         await application.ReceiveAsync(("Limits:Max", json, 2), ("Limits:Unit", "\"kg\"", 3));
         Assert.That((application.Current.Max, application.Current.Unit), Is.EqualTo((100, "kg")));
-        Assert.That(application.Logged(1740), Has.Length.EqualTo(1).And.All.Contains(reason));
+        Assert.That(await application.ReadLogAsync(1740), Has.Length.EqualTo(1).And.All.Contains(reason));
         Assert.That(application.Report.RejectedSettings, Is.EqualTo(1));
 
         await application.SetAsync("Limits:Max", "200");
@@ -122,7 +122,7 @@ internal sealed class WrongSettingTests
 
         await application.SetAsync("Limits:Max", null);
         Assert.That((application.Current.Max, application.Report.RejectedSettings), Is.EqualTo((60, 1)));
-        Assert.That(application.Logged(1740), Has.One.Contains("removal"));
+        Assert.That(await application.ReadLogAsync(1740), Has.One.Contains("removal"));
 
         await application.SetAsync("Limits:Min", null);
         Assert.That((application.Current.Min, application.Current.Max), Is.EqualTo((1, 10)));
@@ -189,7 +189,7 @@ internal sealed class WrongSettingTests
 
         await application.ReceiveAsync(("Limits:Max", "13", 1), ("Limits:Min", "5", 2));
         Assert.That((application.Current.Min, application.Current.Max), Is.EqualTo((5, 10)));
-        Assert.That(application.Logged(1740), Has.Length.EqualTo(1).And.All.Contains("Not\ufffd13."));
+        Assert.That(await application.ReadLogAsync(1740), Has.Length.EqualTo(1).And.All.Contains("Not\ufffd13."));
 
         int before = refusals;
         await application.SetAsync("Limits:Min", "6");
@@ -208,6 +208,6 @@ internal sealed class WrongSettingTests
         await application.SetAsync("Limits:Max", "100");
 
         Assert.That((application.Current.Max, application.Report.RejectedSettings), Is.EqualTo((100, 0)));
-        Assert.That(application.Logged(1742), Is.Not.Empty.And.All.Contains("Always."));
+        Assert.That(await application.ReadLogAsync(1742), Is.Not.Empty.And.All.Contains("Always."));
     }
 }

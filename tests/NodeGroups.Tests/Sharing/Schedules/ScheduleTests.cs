@@ -173,6 +173,7 @@ internal sealed class ScheduleTests
             await Task.Yield();
         }
 
+        await node.FlushLogAsync();
         double seconds = (time.GetUtcNow() - started).TotalSeconds;
         Assert.That(
             loggers.Lines.GetSnapshot().Count(line => line.Id.Id == 1130), Is.LessThanOrEqualTo(10 * (seconds + 1)));

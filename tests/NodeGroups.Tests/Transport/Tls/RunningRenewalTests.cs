@@ -38,6 +38,7 @@ internal sealed class RunningRenewalTests
         Assert.That(added, Is.EqualTo("all use CN=Old; all accept CN=Next"));
         Assert.That(used, Is.EqualTo("all use CN=Next; all accept CN=Old"));
         Assert.That(DescribeKeys(), Is.EqualTo("all use CN=Next"));
+        await Task.WhenAll(nodes.Values.Select(static node => node.FlushLogAsync()));
         Assert.That(logs.Lines.GetSnapshot().Select(static line => line.Id.Id), Has.None.AnyOf(1402, 1403, 1423));
 
         // One node after the other reads its files. All call each other until its connections are replaced.
