@@ -36,6 +36,8 @@ internal sealed class RecordIntake(
                     // A recent departure in the table of a large cluster, where others may still list the member.
                     transitions.Apply(received, spread: false);
                     break;
+                case MergeDecision.Ignore when HasMissedObjection(received, current, message)
+                    && state.MayCorrect(received.Id):
                 case MergeDecision.Correct when message is Sync || IsDepartureInLargeCluster(current)
                     || state.MayCorrect(received.Id):
                     corrections.Add(current!);
@@ -80,6 +82,13 @@ internal sealed class RecordIntake(
     /// it.</summary>
     private bool IsDepartureInLargeCluster(Member? member) =>
         state.Table.IsLarge && member?.Status == MemberStatus.Left;
+
+    /// <summary>Returns whether a probe in a large cluster repeats a suspicion that the member has refuted. Only its
+    /// neighbours verify a suspicion there, so any other node that has missed the objection would declare it
+    /// dead.</summary>
+    private bool HasMissedObjection(Member received, Member? current, MembershipMessage message) =>
+        state.Table.IsLarge && message is Ping or Ack
+        && received.Status == MemberStatus.Suspect && current?.Status == MemberStatus.Alive;
 
     private void Adopt(in Peer from, Member received, bool isNew, bool spread)
     {
