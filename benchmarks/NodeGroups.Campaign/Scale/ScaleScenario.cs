@@ -20,8 +20,15 @@ internal sealed class ScaleScenario : IDisposable
 
     private ScaleScenario(int seed)
     {
-        // The built-in invariants keep a copy of every view; the other campaigns check them.
-        _simulation = new((ulong)seed, new SimulationOptions { CheckInvariants = false, ReceivedRumorsLimit = 1 });
+        _simulation = new((ulong)seed, new SimulationOptions
+        {
+            // The built-in invariants keep a copy of every view; the other campaigns check them.
+            CheckInvariants = false,
+            ReceivedRumorsLimit = 1,
+
+            // Without runs, publishers have no window, and decide otherwise than real nodes.
+            UseRuns = true,
+        });
         _watch = new ClusterWatch(_simulation.Coverage);
         _simulation.Invariants.Add(_watch);
         _random = _simulation.CreateRandom("scale");
