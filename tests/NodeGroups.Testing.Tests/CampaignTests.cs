@@ -2,14 +2,34 @@ using NodeGroups.Campaign;
 
 namespace NodeGroups.Testing.Tests;
 
-/// <summary>A few seeds of the campaign, and the defects that it has found.</summary>
+/// <summary>A few seeds of the campaigns, and the defects that they have found.</summary>
 internal sealed class CampaignTests
 {
     private const int Missed = 5;
 
     private static readonly Topic<int> s_news = Topic.Create<int>("news");
 
+    private static IEnumerable<TestCaseData> Campaigns =>
+    [
+        CreateCase("faults", FaultScenario.RunAsync),
+        CreateCase("values", ValueScenario.RunAsync),
+        CreateCase("owners", OwnerScenario.RunAsync),
+        CreateCase("hubs", HubScenario.RunAsync),
+        CreateCase("caches", CacheScenario.RunAsync),
+    ];
+
     [Test]
+    public async Task Nodes_should_keep_their_promises_in_one_round_of_faults()
+    {
+        FaultPlan plan = FaultPlan.Dense(minutes: 1) with { Hosts = 3 };
+
+        IReadOnlyList<TestRun> runs = await TestCluster.RunManyAsync([1], plan, FaultScenario.RunAsync);
+
+        Assert.That(runs.Single().Elapsed, Is.GreaterThan(plan.Duration));
+    }
+
+    [Test]
+    [Category("Slow")]
     public async Task Nodes_should_keep_their_promises_under_random_faults()
     {
         FaultPlan plan = FaultPlan.Dense(minutes: 5);
@@ -19,15 +39,32 @@ internal sealed class CampaignTests
         Assert.That(runs.Select(static run => run.Elapsed), Is.All.GreaterThan(plan.Duration));
     }
 
+    [TestCaseSource(nameof(Campaigns))]
+    [Category("Slow")]
+    public async Task Campaign_should_pass_with_the_same_hashes_in_two_processes(
+        Func<TestCluster, FaultPlan, Task> scenario)
+    {
+        FaultPlan plan = FaultPlan.Dense(minutes: 1);
+
+        // The other order shows a state that one seed leaves behind for the next.
+        IReadOnlyList<TestRun> runs = await TestCluster.RunManyAsync([1, 2], plan, scenario);
+        IReadOnlyList<TestRun> again = await TestCluster.RunManyAsync([2, 1], plan, scenario);
+
+        Assert.That(runs.Select(static run => run.Elapsed), Is.All.GreaterThan(plan.Duration));
+        Assert.That(again.Reverse().Select(static run => run.Hash), Is.EqualTo(runs.Select(static run => run.Hash)));
+    }
+
     /// <summary>The command <c>year</c> found both cases with the seed 1. Its course changes with the library, so this
     /// scenario takes the same steps on purpose.</summary>
     [TestCase(false, TestName = "Reader_should_count_losses_of_a_publisher_that_returns_with_new_members")]
     [TestCase(true, TestName = "Reader_should_count_losses_of_a_publisher_that_returns_after_new_members")]
+    [Category("Slow")]
     public Task Reader_should_count_losses_of_a_publisher_that_it_has_forgotten(bool returnsLater) =>
         TestCluster.RunManyAsync([1, 2, 3], returnsLater, ReturnAfterLongCutAsync);
 
     /// <summary>The command <c>faults</c> found this with the seed 359.</summary>
     [Test]
+    [Category("Slow")]
     public Task Service_of_a_long_cut_should_reach_all_members_with_the_first_comparison() =>
         TestCluster.RunManyAsync([1, 2, 3, 4], static async cluster =>
         {
@@ -73,6 +110,9 @@ internal sealed class CampaignTests
                 await ((Task)caller.Node.CallAsync(target.Address, method, large, options).AsTask())
                     .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         });
+
+    private static TestCaseData CreateCase(string command, Func<TestCluster, FaultPlan, Task> scenario) =>
+        new TestCaseData(scenario).SetArgDisplayNames(command);
 
     private static async Task ReturnAfterLongCutAsync(TestCluster cluster, bool returnsLater)
     {
