@@ -10,6 +10,8 @@ public sealed class ArchitectureTests
     [TestCase("NodeGroups")]
     [TestCase("NodeGroups.Simulation")]
     [TestCase("NodeGroups.Testing")]
+    [TestCase("NodeGroups.SignalR")]
+    [Category("Slow")]
     public void Folders_should_form_no_circle(string project)
     {
         IReadOnlyList<Mention> mentions = SourceGraph.OfProject(project);
