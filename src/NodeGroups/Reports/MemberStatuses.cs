@@ -20,6 +20,7 @@ internal sealed class MemberStatuses(NodeContext context)
     private readonly TimeProvider _time = context.Options.TimeProvider;
     private readonly Lock _lock = new();
     private IReadOnlyDictionary<NodeId, MemberSample> _latest = new Dictionary<NodeId, MemberSample>();
+    private ConcurrentDictionary<NodeId, MemberSample> _arriving = new();
     private Task? _reading;
     private long _latestAt;
     private long _readAt;
@@ -33,6 +34,9 @@ internal sealed class MemberStatuses(NodeContext context)
             await reading.WaitAsync(s_patience, _time, cancellationToken)
                 .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             cancellationToken.ThrowIfCancellationRequested();
+
+            // A silent member must not hide the answers of the others.
+            return _arriving.UnionBy(_latest, static sample => sample.Key).ToDictionary();
         }
 
         return _latest;
@@ -45,6 +49,7 @@ internal sealed class MemberStatuses(NodeContext context)
             if (_reading is null || (_reading.IsCompleted && _time.GetElapsedTime(_readAt) >= s_age))
             {
                 _readAt = _time.GetTimestamp();
+                _arriving = new();
                 _reading = Background.Run(ReadAsync);
             }
 
@@ -54,7 +59,7 @@ internal sealed class MemberStatuses(NodeContext context)
 
     private async Task ReadAsync()
     {
-        ConcurrentDictionary<NodeId, MemberSample> samples = new();
+        ConcurrentDictionary<NodeId, MemberSample> samples = _arriving;
         ParallelOptions limits = new()
         {
             MaxDegreeOfParallelism = ConcurrencyLimit,
