@@ -6,6 +6,7 @@ namespace NodeGroups.Testing.Tests;
 internal sealed class ScaleCampaignTests
 {
     [Test]
+    [Category("Slow")]
     public void Large_cluster_should_keep_its_promises_with_few_connections()
     {
         Dictionary<string, double> figures = ScaleScenario.Run(seed: 1, nodes: 110).ToDictionary();
