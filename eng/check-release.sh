@@ -21,7 +21,7 @@ campaigns    a short run of each campaign that no test runs
 experiments  a short run of each other experiment
 benchmarks   a short run of each benchmark
 native       the host and the cluster sample as native programs
-image        the Dockerfile of samples/Deployment
+image        the tests of the category ReleaseCheck, which follow the Dockerfile of samples/Deployment
 site         the manual and the API as a site
 tutorial     the tutorial, and the examples of hosting and deployment, as typed
 testing      the package NodeGroups.Testing in a new test project
@@ -93,7 +93,7 @@ check_campaigns() {
   run_built NodeGroups.Campaign loss --node-hours 1
   run_built NodeGroups.Campaign speed --hours 0.2 --seeds 5
   NODEGROUPS_SEED=1 NODEGROUPS_SEEDS=1 NODEGROUPS_CASE=tree/Loss \
-    dotnet test tests/NodeGroups.Simulation.Tests -c Release --no-build --filter Name=StrategyCampaign
+    run_tests dotnet test tests/NodeGroups.Simulation.Tests -c Release --no-build --filter Name=StrategyCampaign
 }
 
 check_experiments() {
@@ -117,10 +117,11 @@ check_experiments() {
 }
 
 check_benchmarks() {
-  install_programs redis-server
+  local without_redis=()
+  (install_programs redis-server) || without_redis=(--without-redis)
   run_built NodeGroups.Benchmarks peers --nodes 4 --callers 2 --rounds 1 --warm-up 0.2
   run_built NodeGroups.Benchmarks values --nodes 3 --changes 10 --entries 16
-  run_built NodeGroups.Benchmarks caches --removals 20
+  run_built NodeGroups.Benchmarks caches --removals 20 "${without_redis[@]}"
   run_built NodeGroups.Benchmarks hubs --rounds 1 --seconds 0.05 --messages 20
   run_built NodeGroups.Benchmarks clients --clients 30 --rounds 1 --seconds 0.05
   run_built NodeGroups.Benchmarks faults --restarts 1
@@ -128,7 +129,10 @@ check_benchmarks() {
 
   # BenchmarkDotNet exits with 0 even if a benchmark has failed.
   run_built NodeGroups.Benchmarks --job dry --inProcess --filter '*' --artifacts "$work/benchmarks" | tee "$work/dry.log"
-  ! grep -A 40 'Benchmarks with issues' "$work/dry.log"
+  if grep -A 40 'Benchmarks with issues' "$work/dry.log"; then
+    return 1
+  fi
+  has_program redis-server || skip 'All ran, but not beside Redis: redis-server is missing.'
 }
 
 check_native() {
@@ -149,7 +153,7 @@ check_native() {
 }
 
 check_image() {
-  dotnet test tests/NodeGroups.Deployment.Tests -c Release --no-build --filter TestCategory=ReleaseCheck
+  run_tests dotnet test NodeGroups.sln -c Release --no-build --filter TestCategory=ReleaseCheck
 }
 
 check_site() {

@@ -37,8 +37,8 @@ stage() {
 
   if [ "$code" -eq 0 ]; then
     printf 'ok      %-16s %4d s\n' "$name" $((SECONDS - start))
-  elif [ "$code" -eq "$skipped_code" ]; then
-    printf 'skipped %-16s %s\n' "$name" "$(tail -n 1 "$log")"
+  elif [ "$code" -eq "$skipped_code" ] && [[ $(tail -n 1 "$log") == 'Skipped: '* ]]; then
+    printf 'skipped %-16s %s\n' "$name" "$(sed -n '$s/^Skipped: //p' "$log")"
     skipped_stages=$((skipped_stages + 1))
   else
     printf 'FAILED  %-16s %4d s  (exit code %d, limit %s)\n' "$name" $((SECONDS - start)) "$code" "$limit"
@@ -59,7 +59,7 @@ quote() {
 
 # skip REASON: ends a stage that this machine cannot run.
 skip() {
-  echo "$1"
+  echo "Skipped: $1"
   exit "$skipped_code"
 }
 

@@ -45,10 +45,16 @@ check_planted_bugs_apply() {
   done
 }
 
+# run_tests COMMAND...: also fails if no test ran, for which "dotnet test" exits with 0.
+run_tests() {
+  "$@" | tee "$work/tests.log"
+  grep -q '^Passed! ' "$work/tests.log" || { echo 'No test matches the filter.'; return 1; }
+}
+
 run_readme_tests() {
   local command
   command=$(readme_command test)
-  bash -c "$command --no-build"
+  run_tests bash -ec "$command --no-build"
 }
 
 run_slow_tests() {
@@ -57,7 +63,7 @@ run_slow_tests() {
   if has_program nginx; then
     export NODEGROUPS_NGINX_REQUIRED=1
   fi
-  dotnet test NodeGroups.sln -c Release --no-build -m:3 --filter 'TestCategory=Slow&TestCategory!=ReleaseCheck'
+  run_tests dotnet test NodeGroups.sln -c Release --no-build -m:3 --filter 'TestCategory=Slow&TestCategory!=ReleaseCheck'
 }
 
 # as_new_user COMMAND...: runs it with a home folder that has the packages, their source and a package cache of its own.
@@ -80,7 +86,7 @@ pack_as_readme_says() {
 follow_readme() {
   local cluster add printed program=$work/QuickStart
   cluster=$(readme_command cluster)
-  bash -c "$cluster --no-build"
+  bash -ec "$cluster --no-build"
 
   pack_as_readme_says
   add=$(readme_command install | tail -n 1 | sed 's/ *#.*//')
@@ -96,7 +102,9 @@ follow_readme() {
 
 # build_release COMMIT: builds it once in a check, and sets released_node to the path of its node for upgrades.
 build_release() {
-  git cat-file -e "$1" || skip "The release $1 is not in this clone. Fetch the whole history."
+  if ! git cat-file -e "$1" && [ "$(git rev-parse --is-shallow-repository)" != false ]; then
+    skip "The release $1 is not in this clone. Fetch the whole history."
+  fi
   released_node=$work/$1/$upgrade_node
   [ -f "$released_node" ] || eng/build-released.sh "$work/$1" "$1"
 }
