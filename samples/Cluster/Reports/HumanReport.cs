@@ -43,7 +43,7 @@ internal static class HumanReport
     private static string DescribeGossip(ClusterReport report, ClusterArguments arguments)
     {
         string route = report.Strategy == Strategies.Auto
-            ? "NodeGroups chooses whether to send directly or through other nodes"
+            ? "directly among few nodes, and through other nodes where that pays"
             : $"as you chose with --strategy {report.Strategy}";
         return report.Strategy == Strategies.Broadcast || report.Fanout == report.Strategy
             ? route
