@@ -249,7 +249,7 @@ internal sealed class NodeHostTests
         await signalled.StandardOutput.ReadLineAsync(fixture.Token);
         await watching.StandardOutput.ReadLineAsync(fixture.Token);
         Task<Member[]> failed = SpawnFixture.WatchFailuresAsync(seed, fixture.Token);
-        Send("TERM", signalled);
+        SpawnFixture.Signal("TERM", signalled);
         watching.StandardInput.Close();
         Assert.That(await failed, Is.Empty, "they have left");
         await signalled.WaitForExitAsync(fixture.Token);
@@ -275,23 +275,17 @@ internal sealed class NodeHostTests
         await host.StandardOutput.ReadLineAsync(fixture.Token);
         await stays.StandardOutput.ReadLineAsync(fixture.Token);
         Assert.That(IgnoresClosedTerminal(stays.Id));
-        Send("TERM", stays);
+        SpawnFixture.Signal("TERM", stays);
         await stays.WaitForExitAsync(fixture.Token);
         await seed.All.WaitForViewAsync(view => view.Members.Count == 2, fixture.Token);
         Task<Member[]> failed = SpawnFixture.WatchFailuresAsync(seed, fixture.Token);
-        Send("HUP", host);
+        SpawnFixture.Signal("HUP", host);
         Assert.That(await failed, Is.Empty, "it has left");
         await host.WaitForExitAsync(fixture.Token);
         Assert.That(host.ExitCode, Is.Zero);
     }
 
     private static string HostFile => Path.Combine(AppContext.BaseDirectory, "nodegroups-node");
-
-    private static void Send(string signal, Process process)
-    {
-        using Process kill = Process.Start("kill", [$"-{signal}", $"{process.Id}"]);
-        kill.WaitForExit();
-    }
 
     /// <summary>The last of the hexadecimal digits has a bit for SIGHUP, the first signal.</summary>
     private static bool IgnoresClosedTerminal(int processId)

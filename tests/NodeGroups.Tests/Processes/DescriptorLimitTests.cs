@@ -40,7 +40,8 @@ internal sealed class DescriptorLimitTests
             idle.ForEach(client => client.Dispose());
         }
 
-        host.StandardInput.Close();
+        // After the end of its input, a host has only four seconds until it kills itself.
+        SpawnFixture.Signal("TERM", host);
         await host.WaitForExitAsync(fixture.Token);
         Assert.That(host.ExitCode, Is.Zero);
 
