@@ -54,7 +54,7 @@ internal static class WebInstance
         builder.WebHost.UseKestrelCore().ConfigureKestrel(kestrel => kestrel.Listen(IPAddress.Loopback, 0));
 
         // The experiment reads the standard output.
-        builder.Logging.SetMinimumLevel(LogLevel.Error)
+        builder.Logging.SetMinimumLevel(LogLevel.Warning)
             .AddConsole(console => console.LogToStandardErrorThreshold = LogLevel.Trace);
         builder.Services.AddNodeGroups(options =>
         {
