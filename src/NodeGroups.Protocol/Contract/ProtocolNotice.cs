@@ -9,6 +9,9 @@ namespace NodeGroups.Protocol;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record ProtocolNotice(ProtocolNoticeKind Kind, Member? Member, string Detail)
 {
+    /// <summary>The detail of a <see cref="ProtocolNoticeKind.SelfRefuted"/> that answers a mere suspicion.</summary>
+    internal const string Suspected = "suspected";
+
     /// <summary>Gets the plan of <see cref="ProtocolNoticeKind.RouteChosen"/>. Its predictions are computed when
     /// they are read.</summary>
     /// <value>Null for every other kind.</value>

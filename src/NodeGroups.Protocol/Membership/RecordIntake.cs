@@ -137,7 +137,10 @@ internal sealed class RecordIntake(
             state.Counters.Refutations++;
             prober.OnRefuted();
             transitions.Announce(self.With(MemberStatus.Alive, accusation.Incarnation + 1));
-            state.Notify(ProtocolNoticeKind.SelfRefuted, state.Self);
+            state.Notify(
+                ProtocolNoticeKind.SelfRefuted,
+                state.Self,
+                accusation.Status == MemberStatus.Suspect ? ProtocolNotice.Suspected : string.Empty);
         }
     }
 }

@@ -121,8 +121,8 @@ internal sealed class RuntimeEffects(
 
     public void Notify(ProtocolNotice notice)
     {
-        // Members that took this node for failed may have sent it nothing meanwhile, in any group.
-        if (notice.Kind == ProtocolNoticeKind.SelfRefuted)
+        // Members that took this node for dead have sent it nothing meanwhile, in any group. A suspect gets all.
+        if (notice is { Kind: ProtocolNoticeKind.SelfRefuted, Detail: not ProtocolNotice.Suspected })
         {
             subscriptions.WarnOfLoss(group: default);
         }

@@ -25,7 +25,7 @@ internal sealed class LossTotals
     public long AddUnreadable() => Add(new Totals { Unreadable = 1 }).Unreadable;
 
     /// <summary>Records that messages may be missing which nobody can count.</summary>
-    public void Warn() => Add(new Totals { Warnings = 1 });
+    public void Warn(bool wasDeclaredDead) => Add(new Totals { Warnings = 1, OwnDeaths = wasDeclaredDead ? 1 : 0 });
 
     /// <summary>Ends the streams of all watchers, after their last report.</summary>
     public void End()
@@ -54,6 +54,7 @@ internal sealed class LossTotals
                     Dropped = now.Dropped - seen.Dropped,
                     Unreadable = now.Unreadable - seen.Unreadable,
                     MayHaveLostMore = now.Warnings != seen.Warnings,
+                    WasDeclaredDead = now.OwnDeaths != seen.OwnDeaths,
                 };
                 seen = now;
             }
@@ -87,7 +88,8 @@ internal sealed class LossTotals
                 _totals.Lost + more.Lost,
                 _totals.Dropped + more.Dropped,
                 _totals.Unreadable + more.Unreadable,
-                _totals.Warnings + more.Warnings);
+                _totals.Warnings + more.Warnings,
+                _totals.OwnDeaths + more.OwnDeaths);
             Signal();
             return _totals;
         }
@@ -99,5 +101,5 @@ internal sealed class LossTotals
         _change = null;
     }
 
-    private readonly record struct Totals(long Lost, long Dropped, long Unreadable, long Warnings);
+    private readonly record struct Totals(long Lost, long Dropped, long Unreadable, long Warnings, long OwnDeaths);
 }

@@ -43,7 +43,7 @@ internal sealed class RecentLosses(GossipSettings settings, TimeProvider timePro
 
         if (_warnings.ContainsKey(group) || _warnings.ContainsKey(default))
         {
-            subscription.WarnOfLoss();
+            subscription.WarnOfLoss(wasDeclaredDead: _warnings.ContainsKey(default));
         }
     }
 

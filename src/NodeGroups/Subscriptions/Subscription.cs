@@ -72,7 +72,7 @@ internal abstract class Subscription
     }
 
     /// <inheritdoc cref="LossTotals.Warn"/>
-    public void WarnOfLoss() => _missed.Warn();
+    public void WarnOfLoss(bool wasDeclaredDead) => _missed.Warn(wasDeclaredDead);
 
     /// <inheritdoc cref="ISubscription{T}.WatchLossAsync"/>
     public IAsyncEnumerable<LossReport> WatchLossAsync(CancellationToken cancellationToken = default) =>

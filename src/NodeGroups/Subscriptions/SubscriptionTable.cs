@@ -44,6 +44,8 @@ internal sealed class SubscriptionTable(GossipSettings settings, TimeProvider ti
 
     public void CountDropped(long rumors) => Interlocked.Add(ref _dropped, rumors);
 
+    public bool Contains(TopicKey key) => _subscriptions.ContainsKey(key);
+
     public void Add(Subscription subscription)
     {
         using (_lock.EnterScope())
@@ -134,7 +136,7 @@ internal sealed class SubscriptionTable(GossipSettings settings, TimeProvider ti
     }
 
     /// <summary>Warns subscriptions that rumors may be missing which nobody can count.</summary>
-    /// <param name="group">Their group; none for all groups.</param>
+    /// <param name="group">Their group; none for all groups, because this node was declared dead.</param>
     public void WarnOfLoss(GroupName group)
     {
         using (_lock.EnterScope())
@@ -143,7 +145,7 @@ internal sealed class SubscriptionTable(GossipSettings settings, TimeProvider ti
             ExpireLater();
             foreach (Subscription subscription in FindAll(group))
             {
-                subscription.WarnOfLoss();
+                subscription.WarnOfLoss(wasDeclaredDead: group == default);
             }
         }
     }

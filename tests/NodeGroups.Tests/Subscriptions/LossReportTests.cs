@@ -104,7 +104,12 @@ internal sealed class LossReportTests
         GroupViewChange returned = new(view, member, [], []);
         Assert.That(await NextAsync(reports, () => _effects.ViewChanged(returned)), Is.EqualTo(s_warning));
         ProtocolNotice refuted = new(ProtocolNoticeKind.SelfRefuted, view.Members[0], string.Empty);
-        Assert.That(await NextAsync(reports, () => _effects.Notify(refuted)), Is.EqualTo(s_warning));
+        Assert.That(
+            await NextAsync(reports, () => _effects.Notify(refuted)),
+            Is.EqualTo(s_warning with { WasDeclaredDead = true }));
+
+        _effects.Notify(refuted with { Detail = ProtocolNotice.Suspected });
+        Assert.That(await NextAsync(reports, () => Lose(s_one, 1, 1)), Is.EqualTo(new LossReport { Lost = 1 }));
     }
 
     [Test]

@@ -14,7 +14,11 @@ public sealed record LossReport
     public long Unreadable { get; init; }
 
     /// <summary>Gets a value indicating whether messages may be missing that nobody can count.</summary>
-    /// <value>True if a member of the group was declared dead, if such a member has returned, or if others took this
-    /// node for failed.</value>
+    /// <value>True if a member of the group was declared dead, if such a member has returned, or if others had declared
+    /// this node dead.</value>
     public bool MayHaveLostMore { get; init; }
+
+    /// <summary>Gets a value indicating whether others had declared this node dead, as after a long pause.</summary>
+    /// <value>True for the one cause of <see cref="MayHaveLostMore"/> that the group's views do not show.</value>
+    public bool WasDeclaredDead { get; init; }
 }
