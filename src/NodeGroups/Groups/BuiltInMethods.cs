@@ -22,6 +22,11 @@ internal static class BuiltInMethods
     public static RpcMethod<string, bool> DialBack { get; } =
         new("nodegroups.dialback", TextFormat.Instance, FlagFormat.Instance);
 
+    /// <summary>Returns whether the called node subscribes to a topic in the group of all. The cache packages ask this.
+    /// Nodes of 0.1.1443 or older do not know the method.</summary>
+    public static RpcMethod<string, bool> Subscribes { get; } =
+        new("nodegroups.subscribes", TextFormat.Instance, FlagFormat.Instance);
+
     public static RpcMethod<GroupRequest, GroupViewData> PutGroup { get; } =
         Create("nodegroups.groups.put", static () => LibraryJson.Default.GroupViewData);
 
@@ -45,6 +50,8 @@ internal static class BuiltInMethods
         LibraryHandlers.Add(handlers, Status, _ => node.GetStatus());
         LibraryHandlers.Add(handlers, Ping, text => text);
         LibraryHandlers.Add(handlers, DialBack, (_, call, _) => DialBackAsync(context, call.Caller));
+        LibraryHandlers.Add(
+            handlers, Subscribes, topic => context.Subscriptions.Contains(new TopicKey(GroupName.All, topic)));
         LibraryHandlers.Add(handlers, PutGroup, request => GroupViewData.From(
             groups.Put(
                 request.Group,

@@ -12,8 +12,8 @@ internal sealed class AuthorizeTests
     [
         "nodegroups.callbacks.invoke", "nodegroups.cluster", "nodegroups.dialback", "nodegroups.groups.get",
         "nodegroups.ledger.compare", "nodegroups.ledger.is-same", "nodegroups.ledger.merge", "nodegroups.ping",
-        "nodegroups.status", "nodegroups.test", "nodegroups.test.arrived", "nodegroups.test.confirmed",
-        "nodegroups.view.await",
+        "nodegroups.status", "nodegroups.subscribes", "nodegroups.test", "nodegroups.test.arrived",
+        "nodegroups.test.confirmed", "nodegroups.view.await",
     ];
 
     [TestCase(false)]
