@@ -7,13 +7,15 @@ namespace NodeGroups.Caching;
 /// <summary>What the parts that connect one cache to a node share.</summary>
 internal sealed class CacheContext
 {
-    private volatile bool _wasUsedBeforeStart;
+    private readonly long _created;
 
     public CacheContext(INode node, string name, TimeProvider? clock, ILoggerFactory? loggers, IMeterFactory? meters)
     {
         Node = node;
         Started = node.WhenStartedAsync();
         Clock = clock ?? TimeProvider.System;
+        _created = Clock.GetTimestamp();
+        CreatedAt = Now;
         Reports = new CacheReports(name, () => Started.IsCompletedSuccessfully ? node.Name : null, loggers, meters);
     }
 
@@ -26,7 +28,13 @@ internal sealed class CacheContext
 
     public CacheReports Reports { get; }
 
-    public bool WasUsedBeforeStart => _wasUsedBeforeStart;
+    /// <summary>Gets the time of day, in ticks of UTC, as notices carry it.</summary>
+    public long Now => Clock.GetUtcNow().UtcTicks;
+
+    /// <summary>Gets the time of day before which the cache had no entry.</summary>
+    public long CreatedAt { get; }
+
+    public TimeSpan Age => Clock.GetElapsedTime(_created);
 
     /// <summary>Gets a value indicating whether the node has stopped, or will never start.</summary>
     public bool HasEnded => Started.IsCompleted && (!Started.IsCompletedSuccessfully || Node.Stopped.IsCompleted);
@@ -43,14 +51,4 @@ internal sealed class CacheContext
         services.GetService<TimeProvider>(),
         services.GetService<ILoggerFactory>(),
         services.GetService<IMeterFactory>());
-
-    /// <summary>Records that the cache may store an entry now.</summary>
-    public void RecordUse()
-    {
-        // Started can complete a moment after the host has begun to use the cache, so the node is asked again.
-        if (!Started.IsCompleted && !_wasUsedBeforeStart && !Node.WhenStartedAsync().IsCompleted)
-        {
-            _wasUsedBeforeStart = true;
-        }
-    }
 }

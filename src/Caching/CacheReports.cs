@@ -21,6 +21,7 @@ internal sealed partial class CacheReports
     private bool _hasLoggedFailure;
     private bool _hasLoggedUnsent;
     private bool _hasLoggedStop;
+    private bool _hasLoggedKeptFill;
 
     public CacheReports(string name, Func<string?> nodeName, ILoggerFactory? loggers, IMeterFactory? meters)
     {
@@ -73,6 +74,16 @@ internal sealed partial class CacheReports
         Count(_failed, 1, CacheTag, Name);
     }
 
+    public void OnTakingBackFailed(Exception exception)
+    {
+        if (IsFirst(ref _hasLoggedKeptFill))
+        {
+            LogTakingBackFailed(Logger, Name, exception);
+        }
+
+        Count(_failed, 1, CacheTag, Name);
+    }
+
     public void OnUnsent(int notices, string reason, Exception? exception)
     {
         if (IsFirst(ref _hasLoggedUnsent))
@@ -120,6 +131,11 @@ internal sealed partial class CacheReports
 
     [LoggerMessage(1905, LogLevel.Error, "The cache {Cache} no longer receives the invalidations of other instances.")]
     private static partial void LogListeningFailed(ILogger logger, string cache, Exception exception);
+
+    [LoggerMessage(1906, LogLevel.Warning,
+        "The cache {Cache} could not take an outdated value out of its second level, where it stays until it expires. "
+        + "Further cases are only counted.")]
+    private static partial void LogTakingBackFailed(ILogger logger, string cache, Exception exception);
 
     private void Count(Counter<long> counter, int amount, string tag, string value)
     {

@@ -1,69 +1,189 @@
+using NodeGroups.Delivery;
+
 namespace NodeGroups.Caching;
 
-/// <summary>Finds the two losses that only a joining member reveals, and that gossip does not report.</summary>
+/// <summary>Decides which changes of the membership can have cost a notice that gossip neither repairs nor counts, and
+/// clears the cache for those alone. Thread-safe.</summary>
 /// <remarks>
+/// <para>A member with the cache that dies takes its last notices along. If it was only cut off, it may publish more.
+/// Gossip repairs those if it returns within the retention, but not if it returns later, or is replaced.</para>
 /// <para>Clusters that have never met can merge, as when an instance has started during a cut. To gossip that is a
-/// join. So a cache that has seen notices greets each new member, and a greeted cache clears itself, unless it has
-/// known the greeter from its own start. A normal join thus clears nothing.</para>
-/// <para>A member that was cut off may have published after it was declared dead, and may then be replaced instead of
-/// returning. So the join that follows a failure clears the cache once more.</para>
+/// join. So a cache greets each new member, and a cache that is greeted by a stranger knows of the merge.</para>
 /// </remarks>
-internal sealed class MemberWatch(INode node, NoticeSender sender, NoticeInbox inbox)
+internal sealed class MemberWatch(CacheContext context, string topic, NoticeSender sender, NoticeInbox inbox)
 {
-    private readonly GroupView _first = node.All.View;
-    private volatile bool _hasSeenNotices;
+    /// <summary>Most dead members never return, so only the last ones are remembered.</summary>
+    private const int DeathLimit = 1024;
 
-    public void OnNotice() => _hasSeenNotices = true;
+    /// <summary>When a cut ends, the others' return and this node's objection are at most this far apart.</summary>
+    private static readonly TimeSpan s_reunionTime = TimeSpan.FromSeconds(3);
+
+    private readonly Lock _lock = new();
+    private readonly GroupView _first = context.Node.All.View;
+    private readonly TimeSpan _retention = context.Node.All.GetRetention();
+    private readonly CachePeers _peers = new(context, topic);
+    private readonly HashSet<NodeId> _greeters = [];
+
+    /// <summary>The cache's age at the death of each member.</summary>
+    private readonly OrderedDictionary<NodeId, TimeSpan> _deaths = [];
+
+    /// <summary>The dead members with the cache in whose place nobody has joined yet.</summary>
+    private readonly List<NodeId> _missing = [];
+    private TimeSpan? _lastTimelyReturn;
+
+    public void OnMessage(NodeId origin) => _peers.OnMessage(origin);
+
+    public bool HasGreeted(NodeId origin)
+    {
+        lock (_lock)
+        {
+            return _greeters.Contains(origin);
+        }
+    }
 
     /// <returns>False if the greeting is damaged.</returns>
     public bool OnGreeting(NodeId origin, ReadOnlySpan<byte> ids)
     {
-        for (; ids.Length >= NodeId.SizeInBytes; ids = ids[NodeId.SizeInBytes..])
+        Meeting? meeting = Greetings.Read(ids, context.Node.Id);
+        bool isStranger;
+        lock (_lock)
         {
-            if (NodeId.Read(ids) == node.Id)
+            isStranger = meeting is Meeting.AtStart or Meeting.Later && _greeters.Add(origin) && !_first.Contains(origin);
+        }
+
+        if (isStranger && meeting == Meeting.Later && !IsAllKeptSince(TimeSpan.Zero))
+        {
+            inbox.Clear(ClearReasons.Merge);
+        }
+
+        return meeting is not null;
+    }
+
+    /// <summary>Clears the cache after a pause of unknown length. After a short cut, the deaths of the other side have
+    /// done what is needed.</summary>
+    public async Task OnDeclaredDeadAsync(CancellationToken stopping)
+    {
+        TimeSpan now = context.Age;
+        bool mayBeShortCut;
+        lock (_lock)
+        {
+            mayBeShortCut = _deaths.Values.Any(death => now - death < _retention);
+        }
+
+        await Task.Delay(mayBeShortCut ? s_reunionTime : TimeSpan.Zero, context.Clock, stopping).ConfigureAwait(false);
+        lock (_lock)
+        {
+            if (now - _lastTimelyReturn < s_reunionTime)
             {
-                // The greeter may have ended when this cache meets the next cluster.
-                OnNotice();
-                if (!_first.Contains(origin))
-                {
-                    inbox.Clear(ClearReasons.Merge);
-                }
+                return;
             }
         }
 
-        return ids.IsEmpty;
+        inbox.Clear(ClearReasons.Loss);
     }
 
     public async Task RunAsync(CancellationToken stopping)
     {
+        TimeSpan started = context.Age;
+        if (started > _retention && _first.Members.Count > 1)
+        {
+            inbox.Clear(ClearReasons.Start);
+        }
+
         GroupView previous = _first;
-        int missing = 0;
-        await foreach (GroupViewChange change in node.All.WatchAsync(stopping).ConfigureAwait(false))
+        Meet([.. _first.Members.Where(member => member.Id != context.Node.Id)], Meeting.AtStart, stopping);
+        await foreach (GroupViewChange change in context.Node.All.WatchAsync(stopping).ConfigureAwait(false))
         {
             Member[] joined = [.. change.Joined.Where(member => !previous.Contains(member.Id))];
             previous = change.Current;
-            if (joined.Length > 0 && _hasSeenNotices)
-            {
-                Greet(joined);
-            }
-
-            if (joined.Length > 0 && missing > 0)
+            if (Record(change.Failed, joined))
             {
                 inbox.Clear(ClearReasons.Loss);
             }
 
-            missing = Math.Max(0, missing + change.Failed.Count - joined.Length);
+            Meet(joined, IsAllKeptSince(started) ? Meeting.AtStart : Meeting.Later, stopping);
+            foreach (Member member in change.Left)
+            {
+                Forget(member.Id);
+            }
         }
     }
 
-    private void Greet(Member[] members)
+    /// <summary>Instances that start together meet some members late, too. That is no merge while gossip has all notices
+    /// since then, and the time to fetch them.</summary>
+    private bool IsAllKeptSince(TimeSpan age) => context.Age - age < _retention / 2;
+
+    private void Meet(Member[] members, Meeting meeting, CancellationToken stopping)
     {
-        byte[] ids = new byte[members.Length * NodeId.SizeInBytes];
-        for (int i = 0; i < members.Length; i++)
+        if (members.Length > 0)
         {
-            members[i].Id.Write(ids.AsSpan(i * NodeId.SizeInBytes));
+            sender.Send(Greetings.Create(members, meeting));
         }
 
-        sender.Send(new Notice(NoticeKind.Greeting, ids));
+        foreach (Member member in members)
+        {
+            _ = _peers.AskAsync(member, stopping);
+        }
+    }
+
+    /// <returns>Whether a notice may be lost.</returns>
+    private bool Record(IReadOnlyList<Member> failed, Member[] joined)
+    {
+        lock (_lock)
+        {
+            bool mayHaveLost = false;
+            foreach (Member member in failed)
+            {
+                mayHaveLost |= RecordDeath(member.Id);
+            }
+
+            foreach (Member member in joined)
+            {
+                mayHaveLost |= _deaths.Remove(member.Id, out TimeSpan death)
+                    ? RecordReturn(member.Id, death)
+                    : _missing.Count > 0 && _missing.Remove(_missing[0]);
+            }
+
+            return mayHaveLost;
+        }
+    }
+
+    private bool RecordDeath(NodeId member)
+    {
+        _deaths[member] = context.Age;
+        if (_deaths.Count > DeathLimit)
+        {
+            Forget(_deaths.GetAt(0).Key);
+        }
+
+        bool mayHaveCache = _peers.MayHaveCache(member);
+        if (mayHaveCache)
+        {
+            _missing.Add(member);
+        }
+
+        return mayHaveCache;
+    }
+
+    private bool RecordReturn(NodeId member, TimeSpan death)
+    {
+        _missing.Remove(member);
+        if (context.Age - death >= _retention)
+        {
+            return _peers.MayHaveCache(member);
+        }
+
+        _lastTimelyReturn = context.Age;
+        return false;
+    }
+
+    private void Forget(NodeId member)
+    {
+        lock (_lock)
+        {
+            _deaths.Remove(member);
+            _greeters.Remove(member);
+            _peers.Forget(member);
+        }
     }
 }

@@ -101,7 +101,7 @@ internal sealed class NoticeInbox
             return;
         }
 
-        // The pause grows, since a cache whose second level is down needs its memory most.
+        // The pause grows, since a cache that keeps throwing must not be cleared all the time.
         TimeSpan pause = TimeSpan.FromSeconds(_pauseSeconds);
         _pauseSeconds = Math.Min(2 * _pauseSeconds, LongestPauseSeconds);
         await Task.Delay(pause, _context.Clock, _stopping).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);

@@ -14,10 +14,14 @@ internal sealed class NoticeListener : IDisposable
     private readonly ILocalCache _cache;
     private readonly NoticeInbox _inbox;
 
+    /// <summary>A cache that is younger than its node may have missed the greetings.</summary>
+    private readonly bool _hasWaitedForStart;
+
     public NoticeListener(CacheContext context, NoticeSender sender, ILocalCache cache)
     {
         (_context, _sender, _cache) = (context, sender, cache);
         _inbox = new NoticeInbox(context, cache, _stop.Token);
+        _hasWaitedForStart = !context.Started.IsCompleted;
     }
 
     /// <summary>Opens the sender and starts to listen. If the node is running, it has subscribed on return.</summary>
@@ -48,7 +52,7 @@ internal sealed class NoticeListener : IDisposable
             {
                 // In such a group, a cache that blocks the reader would make all publishers wait.
                 _inbox.LeavesThread = group.Options.SlowReceivers == SlowReceiverPolicy.HoldPublishers;
-                MemberWatch members = new(_context.Node, _sender, _inbox);
+                MemberWatch members = new(_context, topic.Name, _sender, _inbox);
                 await ConnectAsync().ConfigureAwait(false);
                 await Task.WhenAll(
                     members.RunAsync(stopping),
@@ -76,21 +80,22 @@ internal sealed class NoticeListener : IDisposable
         {
             OnCacheFailed(exception);
         }
-
-        // A start can take longer than the others keep their notices.
-        if (_context.WasUsedBeforeStart)
-        {
-            _inbox.Clear(ClearReasons.Start);
-        }
     }
 
     private async Task WatchLossAsync(
         ISubscription<ReadOnlyMemory<byte>> subscription, MemberWatch members, CancellationToken stopping)
     {
-        await foreach (LossReport _ in subscription.WatchLossAsync(stopping).ConfigureAwait(false))
+        // MayHaveLostMore does not say who has died or returned, so MemberWatch judges that by the views.
+        await foreach (LossReport report in subscription.WatchLossAsync(stopping).ConfigureAwait(false))
         {
-            members.OnNotice();
-            _inbox.Clear(ClearReasons.Loss);
+            if (report.Lost > 0 || report.Dropped > 0)
+            {
+                _inbox.Clear(ClearReasons.Loss);
+            }
+            else if (report.WasDeclaredDead)
+            {
+                await members.OnDeclaredDeadAsync(stopping).ConfigureAwait(false);
+            }
         }
     }
 
@@ -101,6 +106,7 @@ internal sealed class NoticeListener : IDisposable
         await foreach (Rumor<ReadOnlyMemory<byte>> rumor in
             subscription.WithCancellation(stopping).ConfigureAwait(false))
         {
+            members.OnMessage(rumor.Origin);
             ReadOnlyMemory<byte> rest = rumor.Value;
             do
             {
@@ -128,7 +134,13 @@ internal sealed class NoticeListener : IDisposable
             return;
         }
 
-        members.OnNotice();
+        // Gossip gives a new member the notices of the last minute. The publisher's clock may be behind, so it is
+        // believed only until the publisher has met this node.
+        if (_hasWaitedForStart && notice.Times?.Published < _context.CreatedAt && !members.HasGreeted(origin))
+        {
+            return;
+        }
+
         if (notice.Kind == NoticeKind.Clear)
         {
             _inbox.Clear(ClearReasons.Request);

@@ -18,18 +18,6 @@ internal sealed class NoticeSender
 
     private bool IsOpen => _topic is not null && _context.Started.IsCompleted;
 
-    /// <exception cref="ArgumentException">The notice could never be queued.</exception>
-    public static void ThrowIfTooLarge(Notice notice, string parameter)
-    {
-        if (notice.Size > NoticeQueue.BytesLimit)
-        {
-            throw new ArgumentException(
-                $"The key or tag takes {notice.Size} bytes, but at most {NoticeQueue.BytesLimit} can be sent to the "
-                + "other instances.",
-                parameter);
-        }
-    }
-
     /// <summary>Sets the topic. Notices wait until there is one.</summary>
     public void Open(Topic<ReadOnlyMemory<byte>> topic)
     {
@@ -50,7 +38,7 @@ internal sealed class NoticeSender
     /// has changed already, so the others must still hear of it.</summary>
     public async ValueTask SendAsync(Notice notice, CancellationToken cancellationToken)
     {
-        while (IsOpen && !cancellationToken.IsCancellationRequested)
+        while (IsOpen && !cancellationToken.IsCancellationRequested && notice.Size <= NoticeQueue.BytesLimit)
         {
             if (_queue.TryAdd(notice))
             {

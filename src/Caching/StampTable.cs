@@ -1,8 +1,7 @@
 namespace NodeGroups.Caching;
 
 /// <summary>Remembers the highest stamp of each recent key. Thread-safe.</summary>
-/// <remarks>It keeps two generations. A forgotten key has the highest forgotten stamp, so an answer can be too high,
-/// which costs a miss, but never too low.</remarks>
+/// <remarks>It keeps two generations, and forgets the older one when the newer is full.</remarks>
 internal sealed class StampTable
 {
     private const int GenerationLimit = 8192;
@@ -14,12 +13,15 @@ internal sealed class StampTable
     private long _characters;
     private long _forgotten;
 
-    /// <returns>The highest stamp of a key; 0 if it cannot have one.</returns>
+    /// <summary>Gets the highest stamp that a forgotten key had.</summary>
+    public long Forgotten => Volatile.Read(ref _forgotten);
+
+    /// <returns>The highest stamp of a key; 0 if it has none, or is forgotten.</returns>
     public long Get(string key)
     {
         lock (_lock)
         {
-            return _newer.TryGetValue(key, out long stamp) || _older.TryGetValue(key, out stamp) ? stamp : _forgotten;
+            return _newer.TryGetValue(key, out long stamp) || _older.TryGetValue(key, out stamp) ? stamp : 0;
         }
     }
 

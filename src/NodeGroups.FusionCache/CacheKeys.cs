@@ -12,10 +12,12 @@ internal sealed class CacheKeys(FusionCacheOptions options)
     public string Clear { get; } =
         options.CacheKeyPrefix + options.InternalStrings.TagCacheKeyPrefix + options.InternalStrings.ClearRemoveTag;
 
+    /// <summary>Returns whether a key can be of this cache, in a memory that others use, too.</summary>
+    public bool HasPrefix(string key) => key.StartsWith(_prefix, StringComparison.Ordinal);
+
     /// <summary>Returns whether a key is that of a tag, also if the cache's prefix is unknown.</summary>
     public bool IsTag(string key) => key.Contains(_tagPrefix, StringComparison.Ordinal);
 
     /// <summary>Returns a message's key as the application has written it.</summary>
-    public string WithoutPrefix(string key) =>
-        key.StartsWith(_prefix, StringComparison.Ordinal) ? key[_prefix.Length..] : key;
+    public string WithoutPrefix(string key) => HasPrefix(key) ? key[_prefix.Length..] : key;
 }

@@ -1,27 +1,24 @@
 using Microsoft.Extensions.Logging;
 using ZiggyCreatures.Caching.Fusion;
 using ZiggyCreatures.Caching.Fusion.Backplane;
-using ZiggyCreatures.Caching.Fusion.Events;
 
 namespace NodeGroups.Caching;
 
-/// <summary>A backplane for one FusionCache. It spreads notices by gossip, and clears the cache if it may have missed
-/// one. With a container, use <c>WithNodeGroupsBackplane</c>. Thread-safe.</summary>
+/// <summary>A backplane for one FusionCache. It spreads notices by gossip, and clears the cache's memory if it may
+/// have missed one. With a container, use <c>WithNodeGroupsBackplane</c>. Thread-safe.</summary>
 public sealed partial class NodeGroupsBackplane : IFusionCacheBackplane
 {
     private readonly CacheContext _context;
-    private readonly CacheKeys _keys;
     private readonly TimeProvider _cacheClock;
     private readonly bool _invalidatesOnSet;
-    private readonly bool _canClear;
+    private volatile CacheKeys _keys;
     private Subscription? _subscription;
-    private volatile IFusionCache? _cache;
 
     /// <summary>Initializes a new instance of the <see cref="NodeGroupsBackplane"/> class.</summary>
     /// <param name="node">The node. It need not have started yet, and several backplanes can share it.</param>
     /// <param name="options">The options; null for the defaults.</param>
-    /// <param name="cacheOptions">The options of the cache. If they set <c>CacheKeyPrefix</c> or
-    /// <c>InternalStrings</c>, the backplane cannot clear the cache without them.</param>
+    /// <param name="cacheOptions">The options of the cache. They give its name for logs and metrics, and
+    /// the keys of its tags.</param>
     /// <param name="loggerFactory">Where to log; null for nowhere.</param>
     public NodeGroupsBackplane(
         INode node,
@@ -51,7 +48,6 @@ public sealed partial class NodeGroupsBackplane : IFusionCacheBackplane
         (_context, _cacheClock) = (context, cacheClock);
         _keys = new CacheKeys(cacheOptions ?? new FusionCacheOptions());
         _invalidatesOnSet = options?.InvalidateOnSet ?? true;
-        _canClear = cacheOptions is not { DisableTagging: true };
         Sender = new NoticeSender(context);
     }
 
@@ -70,14 +66,18 @@ public sealed partial class NodeGroupsBackplane : IFusionCacheBackplane
             throw new ArgumentException("A subscription needs a channel and a handler for messages.", nameof(options));
         }
 
-        SubscribedCache cache = new(options, _keys, _cacheClock);
+        CacheMemory? memory = CacheMemory.Find(options);
+        CacheKeys keys = memory is null ? _keys : new CacheKeys(memory.Options);
+        SubscribedCache cache = new(options, memory, keys, _cacheClock, _context.Reports);
         Subscription subscription = new(cache, new NoticeListener(_context, Sender, cache));
         if (Interlocked.CompareExchange(ref _subscription, subscription, null) is not null)
         {
             throw new InvalidOperationException("This backplane serves a cache already. Create one for each cache.");
         }
 
-        if (!_canClear)
+        _keys = keys;
+        memory?.Fills.Stored = cache.OnStored;
+        if (!cache.CanClear)
         {
             LogCannotClear(_context.Reports.Logger, _context.Reports.Name);
         }
@@ -106,9 +106,9 @@ public sealed partial class NodeGroupsBackplane : IFusionCacheBackplane
 
     /// <summary>Queues a message. It never blocks: if the queue is full, all caches clear themselves instead.</summary>
     /// <param name="message">The message.</param>
-    /// <param name="options">Not used.</param>
+    /// <param name="options">The options of the change.</param>
     /// <param name="token">Not used.</param>
-    /// <exception cref="ArgumentException">The message is not valid, or larger than the queue.</exception>
+    /// <exception cref="ArgumentException">The message is not valid.</exception>
     public void Publish(BackplaneMessage message, FusionCacheEntryOptions options, CancellationToken token = default)
     {
         if (CreateNotice(message) is { } notice)
@@ -116,20 +116,20 @@ public sealed partial class NodeGroupsBackplane : IFusionCacheBackplane
             Sender.Send(notice);
         }
 
-        _ = OnPublishingAsync(message);
+        _ = OnPublishingAsync(message, options);
     }
 
     /// <summary>Queues a message, and waits for room if the node is running.</summary>
     /// <param name="message">The message.</param>
-    /// <param name="options">Not used.</param>
+    /// <param name="options">The options of the change.</param>
     /// <param name="token">Ends waiting for room. All caches then clear themselves instead.</param>
     /// <returns>A task that completes when the message is queued.</returns>
-    /// <exception cref="ArgumentException">The message is not valid, or larger than the queue.</exception>
+    /// <exception cref="ArgumentException">The message is not valid.</exception>
     public async ValueTask PublishAsync(
         BackplaneMessage message, FusionCacheEntryOptions options, CancellationToken token = default)
     {
         Notice? notice = CreateNotice(message);
-        Task checking = OnPublishingAsync(message);
+        Task checking = OnPublishingAsync(message, options);
         if (notice is not null)
         {
             await Sender.SendAsync(notice.Value, token).ConfigureAwait(false);
@@ -138,27 +138,11 @@ public sealed partial class NodeGroupsBackplane : IFusionCacheBackplane
         await checking.ConfigureAwait(false);
     }
 
-    /// <summary>Tells the backplane its cache, which a subscription does not.</summary>
-    internal void Attach(IFusionCache cache)
+    internal void WarnIfFillsEvict(IFusionCache cache)
     {
-        _cache = cache;
         if (_invalidatesOnSet && !cache.HasDistributedCache && !cache.DefaultEntryOptions.SkipBackplaneNotifications)
         {
             LogFillsEvict(_context.Reports.Logger, _context.Reports.Name);
-        }
-
-        // Entries with SkipBackplaneNotifications are stored without a message.
-        if (!_context.Started.IsCompleted)
-        {
-            FusionCacheMemoryEventsHub events = cache.Events.Memory;
-            events.Set += OnSet;
-
-            // FusionCache raises the event on another thread, a moment later.
-            void OnSet(object? sender, FusionCacheEntryEventArgs entry)
-            {
-                _context.RecordUse();
-                events.Set -= OnSet;
-            }
         }
     }
 
@@ -168,7 +152,8 @@ public sealed partial class NodeGroupsBackplane : IFusionCacheBackplane
     private static partial void LogFillsEvict(ILogger logger, string cache);
 
     [LoggerMessage(1951, LogLevel.Warning,
-        "The cache {Cache} has DisableTagging, so it cannot be cleared when it may have missed an invalidation.")]
+        "The cache {Cache} cannot be cleared when it may have missed an invalidation, because its version of "
+        + "FusionCache keeps its memory in an unknown way. Update NodeGroups.FusionCache.")]
     private static partial void LogCannotClear(ILogger logger, string cache);
 
     /// <returns>The notice; null if the message is not to be published.</returns>
@@ -180,21 +165,19 @@ public sealed partial class NodeGroupsBackplane : IFusionCacheBackplane
             throw new ArgumentException("A message needs a source, a time, an action and a key.", nameof(message));
         }
 
-        if (message.Action == BackplaneMessageAction.EntrySet && !_keys.IsTag(message.CacheKey!))
+        if (!_invalidatesOnSet && message.Action == BackplaneMessageAction.EntrySet && !_keys.IsTag(message.CacheKey!))
         {
-            _context.RecordUse();
-            if (!_invalidatesOnSet)
-            {
-                return null;
-            }
+            return null;
         }
 
-        Notice notice = new(NoticeKind.Message, BackplaneMessage.ToByteArray(message));
-        NoticeSender.ThrowIfTooLarge(notice, nameof(message));
-        return notice;
+        bool isChange = Volatile.Read(ref _subscription)?.Cache.IsKnownChange(message) == true;
+        return new Notice(NoticeKind.Message, BackplaneMessage.ToByteArray(message))
+        {
+            Times = (isChange ? message.Timestamp : 0, _context.Now),
+        };
     }
 
-    private async Task OnPublishingAsync(BackplaneMessage message)
+    private async Task OnPublishingAsync(BackplaneMessage message, FusionCacheEntryOptions options)
     {
         if (Volatile.Read(ref _subscription) is not { } subscription)
         {
@@ -203,7 +186,7 @@ public sealed partial class NodeGroupsBackplane : IFusionCacheBackplane
 
         try
         {
-            await subscription.Cache.OnPublishingAsync(message, _cache).ConfigureAwait(false);
+            await subscription.Cache.OnPublishingAsync(message, options).ConfigureAwait(false);
         }
         catch (Exception exception)
         {

@@ -12,7 +12,7 @@ public static class NodeGroupsFusionCacheBuilderExtensions
     private const string Line = "AddFusionCache().WithNodeGroupsBackplane()";
 
     /// <summary>Gives the cache a backplane that reaches the other instances by gossip. An instance that may have
-    /// missed an invalidation clears its cache.</summary>
+    /// missed an invalidation clears its memory.</summary>
     /// <param name="builder">The result of <c>AddFusionCache</c>.</param>
     /// <param name="configure">Sets options.</param>
     /// <returns>The same builder.</returns>
@@ -50,7 +50,7 @@ public static class NodeGroupsFusionCacheBuilderExtensions
                         options,
                         cacheOptions,
                         TimeProvider.System))
-            .WithPostSetup((_, cache) => Find(cache, builder).Attach(cache));
+            .WithPostSetup((_, cache) => Find(cache, builder).WarnIfFillsEvict(cache));
     }
 
     private static IFusionCache Resolve(IServiceProvider provider, string name) =>

@@ -6,20 +6,53 @@ namespace NodeGroups.Caching;
 /// <summary>Changes a FusionCache through the handlers of its subscription, and makes up for notices that come in the
 /// wrong order or during a factory.</summary>
 /// <param name="subscription">The cache's handlers.</param>
+/// <param name="memory">The cache's memory, if it can be reached.</param>
 /// <param name="keys">The cache's keys.</param>
 /// <param name="clock">The clock with which the cache stamps its entries.</param>
-internal sealed class SubscribedCache(BackplaneSubscriptionOptions subscription, CacheKeys keys, TimeProvider clock)
+/// <param name="reports">The cache's log and metrics.</param>
+internal sealed class SubscribedCache(
+    BackplaneSubscriptionOptions subscription, CacheMemory? memory, CacheKeys keys, TimeProvider clock, CacheReports reports)
     : ILocalCache
 {
     /// <summary>The source of messages that the backplane makes. A cache ignores those with its own id.</summary>
     private const string Source = "NodeGroups";
 
+    /// <summary>With these, <c>GetOrSet</c> only takes a key's lock and releases it.</summary>
+    private static readonly FusionCacheEntryOptions s_lockOnly = new()
+    {
+        SkipMemoryCacheRead = true,
+        SkipMemoryCacheWrite = true,
+        SkipDistributedCacheRead = true,
+        SkipDistributedCacheWrite = true,
+        SkipDistributedLocker = true,
+        SkipBackplaneNotifications = true,
+    };
+
     private readonly StampTable _tags = new();
-    private readonly StampTable _writes = new();
-    private readonly StampTable _removals = new();
+
+    /// <summary>When a key was removed, or set by another instance. A fill that began before is known to be overtaken.
+    /// </summary>
+    private readonly StampTable _changes = new();
+
+    /// <summary>When the notice of another instance's write has arrived.</summary>
+    private readonly StampTable _arrivals = new();
+
+    /// <summary>Memory must not keep a fill that is older. A removal counts from its arrival here, whatever its
+    /// publisher's clock says.</summary>
+    private readonly StampTable _outdated = new();
 
     /// <summary>When this cache has reported that it stored an entry.</summary>
     private readonly StampTable _stores = new();
+
+    /// <summary>Taking back is no change of the data. If it were, instances would take back each other's fills for ever.
+    /// </summary>
+    private readonly AsyncLocal<bool> _isTakingBack = new();
+    private long _cleared;
+
+    /// <summary>Gets a value indicating whether a clearing would leave the second level alone.</summary>
+    public bool CanClear { get; } = memory is not null || CacheMemory.SubscriberOf(subscription) is null;
+
+    private bool IgnoresOthers => memory is { Options.IgnoreIncomingBackplaneNotifications: true };
 
     private long Now => clock.GetUtcNow().UtcTicks;
 
@@ -32,6 +65,11 @@ internal sealed class SubscribedCache(BackplaneSubscriptionOptions subscription,
             return false;
         }
 
+        if (IgnoresOthers)
+        {
+            return true;
+        }
+
         bool isOwn = message.SourceId == subscription.CacheInstanceId;
         if (message.Action == BackplaneMessageAction.EntrySet && keys.IsTag(key))
         {
@@ -39,10 +77,20 @@ internal sealed class SubscribedCache(BackplaneSubscriptionOptions subscription,
         }
         else if (!isOwn)
         {
-            // A removal holds whatever its publisher's clock says, and a stamp in the future would keep a key uncached.
-            _ = message.Action == BackplaneMessageAction.EntrySet
-                ? _writes.Raise(key, Math.Min(message.Timestamp, Now))
-                : _removals.Raise(key, Now);
+            // A stamp in the future would keep a key uncached.
+            long stamp = Math.Min(message.Timestamp, Now);
+            bool isWrite = message.Action == BackplaneMessageAction.EntrySet;
+            _outdated.Raise(key, isWrite ? stamp : Now);
+            if (isWrite)
+            {
+                _arrivals.Raise(key, Now);
+            }
+
+            if (notice.Times is { } times ? times.Changed > 0 : !isWrite)
+            {
+                _changes.Raise(key, stamp);
+            }
+
             await DeliverAsync(message).ConfigureAwait(false);
         }
 
@@ -51,49 +99,86 @@ internal sealed class SubscribedCache(BackplaneSubscriptionOptions subscription,
 
     public async ValueTask ClearAsync()
     {
-        await ApplyTagAsync(BackplaneMessage.CreateForEntrySet(Source, keys.Clear, Now), keys.Clear, isOwn: false)
-            .ConfigureAwait(false);
+        if (IgnoresOthers || !CanClear)
+        {
+            return;
+        }
+
+        Volatile.Write(ref _cleared, Now);
+        if (memory is not null)
+        {
+            memory.ExpireAll(keys);
+        }
+        else
+        {
+            await ApplyTagAsync(BackplaneMessage.CreateForEntrySet(Source, keys.Clear, Now), keys.Clear, isOwn: false)
+                .ConfigureAwait(false);
+        }
+
         await ReportConnectionAsync(isReconnection: true).ConfigureAwait(false);
     }
 
-    /// <summary>Records a change that the cache publishes, and invalidates an entry that it has just stored if a
-    /// change has overtaken it. The entry's stamp is the time at which its factory started.</summary>
-    /// <param name="message">The cache's message.</param>
-    /// <param name="cache">The cache, if it is known.</param>
-    public async ValueTask OnPublishingAsync(BackplaneMessage message, IFusionCache? cache)
+    /// <summary>Returns whether a message that the cache is publishing surely comes from a change of the data.</summary>
+    public bool IsKnownChange(BackplaneMessage message) =>
+        memory is not null && memory.Fills.FillOf(message) is null && !_isTakingBack.Value;
+
+    /// <summary>Repeats a notice or a clearing that has come while an older value was on its way into memory.</summary>
+    public void OnStored(Fill fill)
     {
-        string key = message.CacheKey!;
-        if (keys.IsTag(key))
+        long outdated = OutdatedUntil(fill.Key);
+        if (Math.Max(outdated, _arrivals.Get(fill.Key)) > fill.Began && !keys.IsTag(fill.Key))
+        {
+            memory!.Expire(fill.Key, before: outdated);
+        }
+    }
+
+    /// <summary>Records a change that the cache publishes, and invalidates a fill that it has just stored if a
+    /// change has overtaken it.</summary>
+    /// <param name="message">The cache's message.</param>
+    /// <param name="options">The options of the change.</param>
+    public async ValueTask OnPublishingAsync(BackplaneMessage message, FusionCacheEntryOptions options)
+    {
+        (string key, long stamp) = (message.CacheKey!, message.Timestamp);
+        if (keys.IsTag(key) || _isTakingBack.Value)
         {
             return;
         }
 
         if (message.Action != BackplaneMessageAction.EntrySet)
         {
+            _outdated.Raise(key, stamp);
+            _changes.Raise(key, stamp);
+
             // The cache reports a removal late, so an older factory may have stored its value since.
-            _removals.Raise(key, message.Timestamp);
-            if (_stores.Get(key) > message.Timestamp)
+            if (_stores.Get(key) > stamp && options is not { SkipMemoryCacheWrite: true })
             {
-                await ExpireAsync(key, before: message.Timestamp).ConfigureAwait(false);
+                await ExpireAsync(key, before: stamp).ConfigureAwait(false);
             }
 
             return;
         }
 
-        _stores.Raise(key, Now);
-        long written = _writes.Raise(key, message.Timestamp);
-        if (_removals.Get(key) > message.Timestamp)
+        long lastWrite = Math.Max(_stores.Raise(key, Now), _arrivals.Get(key));
+
+        // A Set outdates no fill of its own instance, since the factory itself may have called it.
+        if (IsKnownChange(message))
         {
-            await DeliverAsync(BackplaneMessage.CreateForEntryRemove(Source, key, Now)).ConfigureAwait(false);
-            if (cache is { HasDistributedCache: true })
-            {
-                await cache.RemoveAsync(keys.WithoutPrefix(key)).ConfigureAwait(false);
-            }
+            return;
         }
-        else if (written > message.Timestamp)
+
+        long outdated = OutdatedUntil(key);
+        _outdated.Raise(key, stamp);
+
+        // A write that became known after this one began may be the second level's entry, and must stay.
+        Fill? fill = memory?.Fills.FillOf(message);
+        if (fill is not null && _changes.Get(key) > fill.Began && lastWrite < fill.Stored
+            && memory!.Cache.HasDistributedCache && options is { SkipDistributedCacheWrite: false })
         {
-            // The second level stays: the write may be a fill, and instances would keep removing each other's.
-            await ExpireAsync(key, before: written).ConfigureAwait(false);
+            await TakeBackAsync(memory.Cache, key, options).ConfigureAwait(false);
+        }
+        else if (outdated > (fill?.Began ?? stamp))
+        {
+            await ExpireAsync(key, before: stamp + 1).ConfigureAwait(false);
         }
     }
 
@@ -112,18 +197,58 @@ internal sealed class SubscribedCache(BackplaneSubscriptionOptions subscription,
         }
     }
 
-    private ValueTask ExpireAsync(string key, long before) =>
-        DeliverAsync(BackplaneMessage.CreateForEntryExpire(Source, key, before));
+    private long OutdatedUntil(string key) => Math.Max(_outdated.Get(key), Volatile.Read(ref _cleared));
 
-    /// <summary>FusionCache keeps the last time that it was given for a tag, so it must always get the highest. Its own
-    /// notice is repeated to it if an older one of another instance may have replaced that time.</summary>
-    private ValueTask ApplyTagAsync(BackplaneMessage message, string key, bool isOwn)
+    private async Task TakeBackAsync(IFusionCache cache, string key, FusionCacheEntryOptions options)
+    {
+        try
+        {
+            _isTakingBack.Value = true;
+            await cache.ExpireAsync(keys.WithoutPrefix(key), options).ConfigureAwait(false);
+        }
+        catch (Exception exception)
+        {
+            reports.OnTakingBackFailed(exception);
+        }
+    }
+
+    private ValueTask ExpireAsync(string key, long before)
+    {
+        memory?.Expire(key, before);
+        return memory is null
+            ? DeliverAsync(BackplaneMessage.CreateForEntryExpire(Source, key, before))
+            : ValueTask.CompletedTask;
+    }
+
+    /// <summary>FusionCache keeps the last time that it was given for a tag, so it must always get the highest. A time
+    /// is repeated to it if an older one has replaced it: that of another instance, or that of a look-up of the tag
+    /// which was under way.</summary>
+    private async ValueTask ApplyTagAsync(BackplaneMessage message, string key, bool isOwn)
     {
         long previous = _tags.Raise(key, message.Timestamp);
-        return isOwn && previous == 0
-            ? ValueTask.CompletedTask
-            : DeliverAsync(BackplaneMessage.CreateForEntrySet(
-                isOwn ? Source : message.SourceId!, key, Math.Max(previous, message.Timestamp)));
+        if (!isOwn)
+        {
+            await DeliverTagAsync(message.SourceId!, key, message.Timestamp).ConfigureAwait(false);
+        }
+
+        bool isReplaced = isOwn && previous > 0;
+        if (memory is not null && keys.HasPrefix(key))
+        {
+            // A look-up holds the lock until it has stored its result. An own time is a moment older than its notice.
+            await memory.Cache.GetOrSetAsync(keys.WithoutPrefix(key), 0L, s_lockOnly).ConfigureAwait(false);
+            isReplaced = memory.TimeOfTag(key) <= (isOwn ? previous : message.Timestamp - 1);
+        }
+
+        if (isReplaced)
+        {
+            await DeliverTagAsync(Source, key, message.Timestamp).ConfigureAwait(false);
+        }
+    }
+
+    private ValueTask DeliverTagAsync(string source, string key, long time)
+    {
+        long known = Math.Max(_tags.Get(key), memory?.TimeOfTag(key) ?? 0);
+        return DeliverAsync(BackplaneMessage.CreateForEntrySet(source, key, Math.Max(time, known)));
     }
 
     private ValueTask DeliverAsync(BackplaneMessage message) =>

@@ -1,28 +1,31 @@
+using System.Diagnostics;
 using Microsoft.Extensions.Caching.Hybrid;
 
 namespace NodeGroups.Caching;
 
 /// <summary>Wraps a cache: publishes its changes, and applies those of other instances. Fills publish nothing.
-/// </summary>
-internal sealed class ClusterHybridCache : HybridCache, ILocalCache, IDisposable
+/// <see cref="ContextOverload"/> derives from it.</summary>
+internal class ClusterHybridCache : HybridCache, ILocalCache, IDisposable
 {
-    private readonly InvalidationHistory _history = new();
-    private readonly HybridCache _inner;
-    private readonly bool _ownsInner;
+    /// <summary>The fill whose value the base class is about to pass to <see cref="SetAsync"/>.</summary>
+    private readonly AsyncLocal<Load?> _fillOfBaseClass = new();
+    private readonly InnerCache _inner;
     private readonly CacheContext _context;
     private readonly NoticeListener _listener;
     private readonly GuardedReads _reads;
 
-    public ClusterHybridCache(HybridCache inner, bool ownsInner, string name, CacheContext context)
+    public ClusterHybridCache(InnerCache inner, string name, CacheContext context)
     {
-        (_inner, _ownsInner, _context) = (inner, ownsInner, context);
+        (_inner, _context) = (inner, context);
         Sender = new NoticeSender(context);
+        _reads = new GuardedReads(this, inner, context);
         _listener = new NoticeListener(context, Sender, this);
-        _reads = new GuardedReads(inner, _history, _listener.OnCacheFailed);
         _listener.Start("hybrid", name);
     }
 
     public NoticeSender Sender { get; }
+
+    private InvalidationHistory History => _inner.History;
 
     public override ValueTask<T> GetOrCreateAsync<TState, T>(
         string key,
@@ -32,13 +35,47 @@ internal sealed class ClusterHybridCache : HybridCache, ILocalCache, IDisposable
         IEnumerable<string>? tags = null,
         CancellationToken cancellationToken = default)
     {
-        ArgumentNullException.ThrowIfNull(key);
-        ArgumentNullException.ThrowIfNull(factory);
-        _context.RecordUse();
-        return _reads.GetOrCreateAsync(key, state, factory, options, tags, cancellationToken);
+        if (!StateType<TState>.IsOfBaseClass || key is null)
+        {
+            return _reads.GetOrCreateAsync<TState, T>(key!, state, factory, null, options, tags, cancellationToken);
+        }
+
+        // The base class builds an overload that we do not override from this call and SetAsync. The mark is set after
+        // the factory has started, so that only the base class has it.
+        Load fill = new(History, LoadSource.Factory, key, History.Latest) { StartedAt = _context.Now };
+        ValueTask<T> reading =
+            _reads.GetOrCreateAsync<TState, T>(key, state, factory, null, options, tags, cancellationToken);
+        _fillOfBaseClass.Value = fill;
+        return reading;
     }
 
-    // Each change is published even if the inner cache throws: the data behind the cache has changed all the same.
+    /// <summary>The body of the overload that <see cref="ContextOverload"/> overrides.</summary>
+    public ValueTask<T> GetOrCreateWithContextAsync<TState, TContext, T>(
+        string key,
+        TState state,
+        Func<TState, TContext, CancellationToken, ValueTask<T>> factory,
+        HybridCacheEntryOptions? options,
+        IEnumerable<string>? tags,
+        CancellationToken cancellationToken) => _reads.GetOrCreateAsync(
+            key,
+            state,
+            factory,
+            static (factory, state, entryContext, token) =>
+                ((Func<TState, TContext, CancellationToken, ValueTask<T>>)factory)(state, (TContext)entryContext!, token),
+            options,
+            tags,
+            cancellationToken);
+
+    /// <summary>Calls that overload of another cache. <see cref="ContextOverload"/> gives it its body.</summary>
+    public virtual ValueTask<T> ForwardWithContextAsync<TState, T>(
+        HybridCache cache,
+        string key,
+        TState state,
+        Func<TState, object, CancellationToken, ValueTask<T>> factory,
+        HybridCacheEntryOptions? options,
+        IEnumerable<string>? tags,
+        CancellationToken cancellationToken) => throw new UnreachableException();
+
     public override async ValueTask SetAsync<T>(
         string key,
         T value,
@@ -46,93 +83,133 @@ internal sealed class ClusterHybridCache : HybridCache, ILocalCache, IDisposable
         IEnumerable<string>? tags = null,
         CancellationToken cancellationToken = default)
     {
-        Notice notice = TextNotices.Create(NoticeKind.Key, key, nameof(key));
-        _context.RecordUse();
-        _history.RecordKey(key);
-        try
+        tags = tags is null or IReadOnlyCollection<string> ? tags : [.. tags];
+        Load load = _fillOfBaseClass.Value ?? new Load(History, LoadSource.Caller, key, History.Latest);
+        load.Tags = [.. tags ?? []];
+        load.MakeCurrent();
+        if (load.Source == LoadSource.Caller)
         {
-            await _inner.SetAsync(key, value, options, tags, cancellationToken).ConfigureAwait(false);
+            await ChangeAsync(key, StoreAsync, cancellationToken).ConfigureAwait(false);
         }
-        finally
+        else
         {
-            // A read that has started in between may have found the old value in the second level.
-            _history.RecordKey(key);
-            await Sender.SendAsync(notice, cancellationToken).ConfigureAwait(false);
-        }
-    }
-
-    public override async ValueTask RemoveAsync(string key, CancellationToken cancellationToken = default)
-    {
-        Notice notice = TextNotices.Create(NoticeKind.Key, key, nameof(key));
-        try
-        {
-            await RemoveKeyAsync(key, cancellationToken).ConfigureAwait(false);
-        }
-        finally
-        {
-            await Sender.SendAsync(notice, cancellationToken).ConfigureAwait(false);
+            await StoreAsync().ConfigureAwait(false);
         }
 
-        // While the second level was removing the entry, a read may have copied it back into memory.
-        await RemoveKeyAsync(key, cancellationToken).ConfigureAwait(false);
+        ValueTask StoreAsync() => _inner.Cache.SetAsync(key, value, options, tags, cancellationToken);
     }
 
-    public override async ValueTask RemoveByTagAsync(string tag, CancellationToken cancellationToken = default)
-    {
-        Notice notice = TextNotices.Create(NoticeKind.Tag, tag, nameof(tag));
-        try
+    // A notice reaches these two through a decorator that is connected, too.
+    public override ValueTask RemoveAsync(string key, CancellationToken cancellationToken = default) =>
+        NoticeScope.Current is not null
+            ? _inner.EvictAsync(key)
+            : ChangeAsync(key, () => _inner.Cache.RemoveAsync(key, cancellationToken), cancellationToken);
+
+    public override ValueTask RemoveByTagAsync(string tag, CancellationToken cancellationToken = default) =>
+        NoticeScope.Current switch
         {
-            await RemoveTagAsync(tag, cancellationToken).ConfigureAwait(false);
-        }
-        finally
-        {
-            await Sender.SendAsync(notice, cancellationToken).ConfigureAwait(false);
-        }
-    }
+            { Time: { } time } => _inner.EvictTagAsync(tag, time),
+            not null => _inner.ClearMemoryAsync(),
+            null when tag is null => _inner.Cache.RemoveByTagAsync(tag!, cancellationToken),
+            null => ChangeTagAsync(tag, cancellationToken),
+        };
 
     public void Dispose()
     {
         _listener.Dispose();
-        if (_ownsInner)
-        {
-            (_inner as IDisposable)?.Dispose();
-        }
+        _inner.Dispose();
     }
 
     ValueTask ILocalCache.OnConnectedAsync() => ValueTask.CompletedTask;
 
     async ValueTask<bool> ILocalCache.ApplyAsync(Notice notice)
     {
-        string? text = TextNotices.Read(notice);
-        if (text is null || notice.IsFromThisNode)
+        if (TextNotices.Read(notice) is not { } text)
         {
-            return text is not null;
+            return false;
         }
 
-        if (notice.Kind == NoticeKind.Key)
+        // A time in the future would keep a tag's entries uncached until then.
+        long changed = Math.Clamp(notice.Times?.Changed ?? long.MaxValue, 0, _context.Now);
+        if (notice is { IsFromThisNode: false, Kind: NoticeKind.Key })
         {
-            await RemoveKeyAsync(text, default).ConfigureAwait(false);
+            await _inner.EvictAsync(text).ConfigureAwait(false);
         }
-        else
+        else if (!notice.IsFromThisNode)
         {
-            await RemoveTagAsync(text, default).ConfigureAwait(false);
+            await _inner.EvictTagAsync(text, changed).ConfigureAwait(false);
+        }
+
+        if (notice.Kind == NoticeKind.Key && _inner.SecondLevel?.Fills.TakeOvertaken(text, changed) is { } write)
+        {
+            // Later notices must not wait for the second level.
+            _ = TakeBackAsync(text, write);
         }
 
         return true;
     }
 
-    ValueTask ILocalCache.ClearAsync() => RemoveTagAsync(InvalidationHistory.AllTag, default);
+    ValueTask ILocalCache.ClearAsync() => _inner.ClearMemoryAsync();
 
-    // The record comes first. A read then either sees it, or has stored its value before the removal.
-    private ValueTask RemoveKeyAsync(string key, CancellationToken cancellationToken)
+    // Each change is published even if the inner cache throws: the data behind the cache has changed all the same.
+    private async ValueTask ChangeAsync(string? key, Func<ValueTask> change, CancellationToken cancellationToken)
     {
-        _history.RecordKey(key);
-        return _inner.RemoveAsync(key, cancellationToken);
+        if (key is null)
+        {
+            await change().ConfigureAwait(false);
+            return;
+        }
+
+        long began = _context.Now;
+        History.BeginChange(key);
+        try
+        {
+            await change().ConfigureAwait(false);
+        }
+        finally
+        {
+            History.EndChange(key);
+            await PublishAsync(NoticeKind.Key, key, began, cancellationToken).ConfigureAwait(false);
+        }
     }
 
-    private ValueTask RemoveTagAsync(string tag, CancellationToken cancellationToken)
+    private async ValueTask ChangeTagAsync(string tag, CancellationToken cancellationToken)
     {
-        _history.RecordTag(tag);
-        return _inner.RemoveByTagAsync(tag, cancellationToken);
+        long began = _context.Now;
+        try
+        {
+            await _inner.RemoveByTagAsync(tag, began, cancellationToken).ConfigureAwait(false);
+        }
+        finally
+        {
+            await PublishAsync(NoticeKind.Tag, tag, began, cancellationToken).ConfigureAwait(false);
+        }
+    }
+
+    private ValueTask PublishAsync(NoticeKind kind, string text, long began, CancellationToken cancellationToken) =>
+        Sender.SendAsync(TextNotices.Create(kind, text) with { Times = (began, _context.Now) }, cancellationToken);
+
+    /// <summary>Removes a fill whose write has reached the second level after the change that has outdated it.</summary>
+    private async Task TakeBackAsync(string key, FillWrite write)
+    {
+        try
+        {
+            if (await _inner.SecondLevel!.StillHasAsync(key, write).ConfigureAwait(false))
+            {
+                // Other instances may have copied it. They must not take back their own fills for this notice.
+                await _inner.Cache.RemoveAsync(key).ConfigureAwait(false);
+                await _inner.EvictAsync(key).ConfigureAwait(false);
+                await PublishAsync(NoticeKind.Key, key, began: 0, default).ConfigureAwait(false);
+            }
+        }
+        catch (Exception exception)
+        {
+            _context.Reports.OnTakingBackFailed(exception);
+        }
+    }
+
+    private static class StateType<TState>
+    {
+        public static readonly bool IsOfBaseClass = typeof(TState).DeclaringType == typeof(HybridCache);
     }
 }

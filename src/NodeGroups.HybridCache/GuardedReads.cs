@@ -1,119 +1,150 @@
+using System.Globalization;
 using Microsoft.Extensions.Caching.Hybrid;
 
 namespace NodeGroups.Caching;
 
-/// <summary>Reads through a cache so that a value which an invalidation has overtaken does not stay in it.</summary>
-/// <remarks>HybridCache stores what a factory returns even if the key was removed meanwhile. Removing it again is not
-/// enough, since the write to the second level continues after the read has returned. So an overtaken factory ends
-/// with an exception, which stores nothing.</remarks>
-internal sealed class GuardedReads(HybridCache inner, InvalidationHistory history, Action<Exception> onFailure)
-{
-    private const HybridCacheEntryFlags Uncached =
-        HybridCacheEntryFlags.DisableLocalCache | HybridCacheEntryFlags.DisableDistributedCache;
+/// <summary>Calls the application's factory, which is of either overload of <c>GetOrCreateAsync</c>.</summary>
+internal delegate ValueTask<T> FactoryCall<in TState, T>(
+    Delegate factory, TState state, object? entryContext, CancellationToken token);
 
+/// <summary>Reads through a cache so that the value of a factory which an invalidation has overtaken is not stored, nor
+/// given to a caller who came after the invalidation.</summary>
+/// <remarks>HybridCache lets later callers join a running factory. An overtaken one ends with an exception, which stores
+/// nothing and reaches all of them.</remarks>
+internal sealed class GuardedReads(ClusterHybridCache outer, InnerCache inner, CacheContext context)
+{
+    private static readonly HybridCacheEntryOptions s_uncached =
+        new() { Flags = HybridCacheEntryFlags.DisableLocalCache | HybridCacheEntryFlags.DisableDistributedCache };
+
+    private long _copies;
+
+    /// <summary>Reads a value. <c>callWithContext</c> is null for a factory that takes no entry context.</summary>
     public ValueTask<T> GetOrCreateAsync<TState, T>(
         string key,
         TState state,
-        Func<TState, CancellationToken, ValueTask<T>> factory,
+        Delegate factory,
+        FactoryCall<TState, T>? callWithContext,
         HybridCacheEntryOptions? options,
         IEnumerable<string>? tags,
-        CancellationToken cancellationToken)
+        CancellationToken token)
     {
-        // Calls with the same flags share a factory, and must agree on the type of its state.
-        if ((options?.Flags & Uncached) == Uncached)
-        {
-            return inner.GetOrCreateAsync(key, state, factory, options, tags, cancellationToken);
-        }
-
         // The tags are enumerated again later.
         tags = tags is null or IReadOnlyCollection<string> ? tags : [.. tags];
-        Read<TState, T> read = new(history, history.Latest, key, tags, state, factory);
-        ValueTask<T> reading = inner.GetOrCreateAsync(
-            key, read, static (read, token) => read.RunFactoryAsync(token), options, tags, cancellationToken);
-        return reading.IsCompletedSuccessfully && !read.IsOvertaken
-            ? reading
-            : FinishAsync(reading, read, options, cancellationToken);
+        Read<TState, T> read = new(this, inner.History.Latest, key, tags, state, factory, callWithContext);
+        ValueTask<T> reading = StartAsync(read, options, token);
+        return reading.IsCompletedSuccessfully ? reading : FinishAsync(reading, read, options, token);
     }
+
+    private ValueTask<T> StartAsync<TState, T>(
+        in Read<TState, T> read, HybridCacheEntryOptions? options, CancellationToken token) =>
+        read.CallWithContext is null
+            ? inner.Cache.GetOrCreateAsync(
+                read.Key,
+                read,
+                static (read, token) => read.Owner.FillAsync(read, entryContext: null, token),
+                options,
+                read.Tags,
+                token)
+            : outer.ForwardWithContextAsync(
+                inner.Cache,
+                read.Key,
+                read,
+                static (read, entryContext, token) => read.Owner.FillAsync(read, entryContext, token),
+                options,
+                read.Tags,
+                token);
 
     private async ValueTask<T> FinishAsync<TState, T>(
         ValueTask<T> reading, Read<TState, T> read, HybridCacheEntryOptions? options, CancellationToken token)
     {
-        T value;
-        try
+        while (true)
         {
-            value = await reading.ConfigureAwait(false);
-        }
-        catch (OvertakenException<T> overtaken) when (overtaken.Key == read.Key)
-        {
-            // Callers that have joined the factory later may know of the change, and must not get the old value.
-            if (read.Number <= overtaken.Number && overtaken.TryClaim())
+            try
             {
-                return overtaken.Value;
+                return await reading.ConfigureAwait(false);
             }
+            catch (OvertakenException<T> overtaken) when (overtaken.Owner == this && overtaken.Key == read.Key)
+            {
+                if (read.Number <= overtaken.Number)
+                {
+                    return await CopyAsync(overtaken.Value).ConfigureAwait(false);
+                }
 
-            HybridCacheEntryOptions uncached = new() { Flags = (options?.Flags ?? default) | Uncached };
-            return await GetOrCreateAsync(read.Key, read.State, read.Factory, uncached, read.Tags, token)
-                .ConfigureAwait(false);
+                // This caller may know of the change. The next factory starts after it has come, so its value will do.
+                reading = StartAsync(read with { Number = inner.History.Latest }, options, token);
+            }
         }
-        catch (OperationCanceledException) when (read.IsOvertaken)
-        {
-            // Callers that have joined later keep the read running, and have to remove its result.
-            history.RecordKey(read.Key);
-            throw;
-        }
-
-        // The value came from the second level, or the invalidation came just after the factory.
-        if (read.IsOvertaken)
-        {
-            await RemoveAsync(read.Key).ConfigureAwait(false);
-        }
-
-        return value;
     }
 
-    private async Task RemoveAsync(string key)
+    /// <summary>Has the inner cache copy a mutable value, as it does for each caller. Calls with one key would be
+    /// joined.</summary>
+    private ValueTask<T> CopyAsync<T>(T value) => inner.Cache.GetOrCreateAsync(
+        string.Create(CultureInfo.InvariantCulture, $"nodegroups.copy.{Interlocked.Increment(ref _copies)}"),
+        value,
+        static (value, _) => new ValueTask<T>(value),
+        s_uncached);
+
+    /// <summary>It must not be <c>async</c>; see <see cref="Load"/>.</summary>
+    private ValueTask<T> FillAsync<TState, T>(in Read<TState, T> read, object? entryContext, CancellationToken token)
     {
+        // HybridCache runs the factory for a null key, and stores nothing.
+        if (read.Key is null)
+        {
+            return read.RunFactoryAsync(entryContext, token);
+        }
+
+        Load load = new(inner.History, LoadSource.Factory, read.Key, read.Number)
+        {
+            Tags = [.. read.Tags ?? []],
+            StartedAt = context.Now,
+        };
+        return GuardAsync(read, load.MakeCurrent(), entryContext, token);
+    }
+
+    private async ValueTask<T> GuardAsync<TState, T>(
+        Read<TState, T> read, Load load, object? entryContext, CancellationToken token)
+    {
+        T value;
+        bool isOvertaken;
+        load.BeginFactory();
         try
         {
-            await inner.RemoveAsync(key).ConfigureAwait(false);
+            value = await read.RunFactoryAsync(entryContext, token).ConfigureAwait(false);
         }
-        catch (Exception exception)
+        finally
         {
-            // Reads of HybridCache do not fail with the second level.
-            onFailure(exception);
+            isOvertaken = load.EndFactory();
         }
+
+        return isOvertaken ? throw new OvertakenException<T>(this, read.Key, read.Number, value) : value;
     }
 
-    /// <summary>One call. <c>Number</c> is that of the last invalidation before it.</summary>
+    /// <summary>One call. <c>Number</c> is that of the last invalidation before it. Both overloads use this type, since
+    /// calls that share a factory must agree on the type of its state.</summary>
     private readonly record struct Read<TState, T>(
-        InvalidationHistory History,
+        GuardedReads Owner,
         long Number,
         string Key,
         IEnumerable<string>? Tags,
         TState State,
-        Func<TState, CancellationToken, ValueTask<T>> Factory)
+        Delegate Factory,
+        FactoryCall<TState, T>? CallWithContext)
     {
-        public bool IsOvertaken => History.IsInvalidatedSince(Number, Key, Tags);
-
-        public async ValueTask<T> RunFactoryAsync(CancellationToken token)
-        {
-            T value = await Factory(State, token).ConfigureAwait(false);
-            return IsOvertaken ? throw new OvertakenException<T>(Key, Number, value) : value;
-        }
+        public ValueTask<T> RunFactoryAsync(object? entryContext, CancellationToken token) => CallWithContext is null
+            ? ((Func<TState, CancellationToken, ValueTask<T>>)Factory)(State, token)
+            : CallWithContext(Factory, State, entryContext, token);
     }
 
-    /// <summary>Carries a value past the cache. Only one caller gets it, since it may be mutable.</summary>
-    private sealed class OvertakenException<T>(string key, long number, T value)
+    /// <summary>Carries a value past the cache.</summary>
+    private sealed class OvertakenException<T>(GuardedReads owner, string key, long number, T value)
         : Exception("The entry was invalidated while its factory ran. NodeGroups handles this exception.")
     {
-        private bool _isClaimed;
+        public GuardedReads Owner => owner;
 
         public string Key => key;
 
         public long Number => number;
 
         public T Value => value;
-
-        public bool TryClaim() => !Interlocked.Exchange(ref _isClaimed, true);
     }
 }

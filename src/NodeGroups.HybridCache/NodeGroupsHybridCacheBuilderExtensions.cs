@@ -11,7 +11,7 @@ public static class NodeGroupsHybridCacheBuilderExtensions
     private const string Line = "AddHybridCache().AddNodeGroups()";
 
     /// <summary>Makes <c>SetAsync</c>, <c>RemoveAsync</c> and <c>RemoveByTagAsync</c> invalidate the entries of all
-    /// instances. An instance that may have missed an invalidation clears its cache.</summary>
+    /// instances. An instance that may have missed an invalidation clears its memory.</summary>
     /// <param name="builder">The result of <c>AddHybridCache</c> or <c>AddKeyedHybridCache</c>.</param>
     /// <returns>The same builder.</returns>
     /// <remarks>It connects every <see cref="HybridCache"/> that is registered so far. A keyed one is connected to
@@ -31,39 +31,49 @@ public static class NodeGroupsHybridCacheBuilderExtensions
 
         foreach (ServiceDescriptor cache in caches)
         {
-            services[services.IndexOf(cache)] = new Connected(cache);
-            if (cache.ServiceKey != KeyedService.AnyKey)
-            {
-                services.AddSingleton<IHostedService>(
-                    provider => new CacheLifetime(() => Resolve(provider, cache.ServiceKey).Sender));
-            }
+            Connect(services, cache);
         }
 
         return builder;
     }
 
-    private static ClusterHybridCache Resolve(IServiceProvider provider, object? key) =>
-        provider.GetKeyedService<HybridCache>(key) as ClusterHybridCache ?? throw new InvalidOperationException(
-            $"Another HybridCache was registered after {Line}, and replaces that cache. Remove one of the two.");
+    private static void Connect(IServiceCollection services, ServiceDescriptor cache)
+    {
+        int place = services.IndexOf(cache);
+        if (cache.ServiceKey == KeyedService.AnyKey)
+        {
+            services[place] = new Connected(cache, (provider, key) => Wrap(cache, provider, key));
+            return;
+        }
+
+        // The wrapper has a registration of its own, because a decorator may take the place of the cache's.
+        services.AddKeyedSingleton(
+            cache, (provider, _) => new Wrapper(() => Wrap(cache, provider, cache.ServiceKey)));
+        Connected connected = new(cache, (provider, _) => provider.GetRequiredKeyedService<Wrapper>(cache).Value);
+        services[place] = connected;
+        services.AddSingleton<IHostedService>(provider => new CacheLifetime(() =>
+        {
+            _ = provider.GetKeyedService<HybridCache>(cache.ServiceKey);
+            Wrapper wrapper = provider.GetRequiredKeyedService<Wrapper>(cache);
+            bool isReplaced = !wrapper.IsValueCreated
+                && services.Contains(connected)
+                && services.Last(one => one.ServiceType == typeof(HybridCache) && Equals(one.ServiceKey, cache.ServiceKey))
+                    is not Connected;
+            return !isReplaced ? wrapper.Value.Sender : throw new InvalidOperationException(
+                $"Another HybridCache was registered after {Line}, and replaces that cache. Remove one of the two.");
+        }));
+    }
 
     private static ClusterHybridCache Wrap(ServiceDescriptor cache, IServiceProvider provider, object? key)
     {
         string name = key is null ? nameof(HybridCache) : $"{nameof(HybridCache)}:{key}";
         CacheContext context = CacheContext.Create(provider, name, Line);
-        object? given = cache.IsKeyedService ? cache.KeyedImplementationInstance : cache.ImplementationInstance;
-        object inner = given
-            ?? (cache.IsKeyedService
-                ? cache.KeyedImplementationFactory?.Invoke(provider, key)
-                : cache.ImplementationFactory?.Invoke(provider))
-            ?? ActivatorUtilities.CreateInstance(
-                provider, (cache.IsKeyedService ? cache.KeyedImplementationType : cache.ImplementationType)!);
-        return new ClusterHybridCache((HybridCache)inner, ownsInner: given is null, name, context);
+        return ContextOverload.CreateCache(new InnerCache(cache, provider, key, context), name, context);
     }
 
+    private sealed class Wrapper(Func<ClusterHybridCache> create) : Lazy<ClusterHybridCache>(create);
+
     /// <summary>The registration that replaces that of a cache. Its type shows that the cache is connected.</summary>
-    private sealed class Connected(ServiceDescriptor cache) : ServiceDescriptor(
-        typeof(HybridCache),
-        cache.ServiceKey,
-        (provider, key) => Wrap(cache, provider, key),
-        ServiceLifetime.Singleton);
+    private sealed class Connected(ServiceDescriptor cache, Func<IServiceProvider, object?, object> factory)
+        : ServiceDescriptor(typeof(HybridCache), cache.ServiceKey, factory, ServiceLifetime.Singleton);
 }

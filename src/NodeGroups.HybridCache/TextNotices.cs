@@ -6,19 +6,15 @@ namespace NodeGroups.Caching;
 /// HybridCache accepts in a key.</summary>
 internal static class TextNotices
 {
-    /// <exception cref="ArgumentException">The text is null or too long.</exception>
-    public static Notice Create(NoticeKind kind, string text, string parameter)
+    public static Notice Create(NoticeKind kind, string text)
     {
-        ArgumentNullException.ThrowIfNull(text, parameter);
         byte[] content = new byte[text.Length * sizeof(char)];
         for (int i = 0; i < text.Length; i++)
         {
             BinaryPrimitives.WriteUInt16LittleEndian(content.AsSpan(i * sizeof(char)), text[i]);
         }
 
-        Notice notice = new(kind, content);
-        NoticeSender.ThrowIfTooLarge(notice, parameter);
-        return notice;
+        return new Notice(kind, content);
     }
 
     /// <returns>The key or tag; null if the notice has neither.</returns>

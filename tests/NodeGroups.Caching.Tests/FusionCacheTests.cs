@@ -1,6 +1,9 @@
 using System.Threading.Channels;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Diagnostics.Metrics.Testing;
 using ZiggyCreatures.Caching.Fusion;
 using ZiggyCreatures.Caching.Fusion.Backplane;
+using ZiggyCreatures.Caching.Fusion.Serialization.SystemTextJson;
 
 namespace NodeGroups.Caching.Tests;
 
@@ -53,6 +56,143 @@ internal sealed class FusionCacheTests
         await other.CatchUpWithAsync(one);
 
         Assert.That(await other.Cache.ReadAsync("tea", "new", "drinks"), Is.EqualTo("new"));
+    }
+
+    [Test]
+    public async Task Doubt_should_keep_values_for_fail_safe([Values] bool hasTagging)
+    {
+        await using Instances instances = new(services => services.AddFusionCache()
+            .WithNodeGroupsBackplane(static options => options.InvalidateOnSet = false)
+            .WithRegisteredMemoryCache()
+            .WithOptions(options => options.DisableTagging = !hasTagging)
+            .WithDefaultEntryOptions(static options => options.SetDurationInfinite().SetFailSafe(true))
+            .AsHybridCache());
+        (Instance one, Instance other) = await instances.StartTwoAsync();
+        IFusionCache cache = other.Get<IFusionCache>();
+        await cache.SetAsync("tea", "old");
+
+        await other.DoubtAsync(Framework.Fusion, one);
+
+        Assert.That(await cache.GetOrDefaultAsync<string>("tea"), Is.Null);
+        Assert.That(await cache.GetOrSetAsync<string>("tea", static _ => throw new IOException()), Is.EqualTo("old"));
+        Assert.That(other.Warnings, Is.Empty);
+    }
+
+    [Test]
+    public async Task Doubt_without_a_container_should_reach_only_memory()
+    {
+        await using Node node = await Node.StartAsync(new NodeOptions { TransportFactory = new InMemoryNetwork() });
+        using FusionCache cache =
+            new(new FusionCacheOptions { CacheKeyPrefix = "a:", WaitForInitialBackplaneSubscribe = true });
+        cache.SetupDistributedCache(new SecondLevel(), new FusionCacheSystemTextJsonSerializer());
+        cache.SetupBackplane(new NodeGroupsBackplane(node)).DefaultEntryOptions.Duration = TimeSpan.FromHours(1);
+        await cache.SetAsync("tea", "shared");
+        await cache.SetAsync("tea", "in memory", static options => options.SkipDistributedCacheWrite = true);
+        TaskCompletionSource received = new();
+        cache.Events.Backplane.MessageReceived += (_, _) => received.TrySetResult();
+        using FusionCache other = new(new FusionCacheOptions());
+
+        await node.All.GossipAsync(Frameworks.TopicOf(Framework.Fusion), Frameworks.ClearNotice);
+        await other.SetupBackplane(new NodeGroupsBackplane(node)).RemoveAsync("last");
+        await received.Task;
+
+        Assert.That(await cache.GetOrDefaultAsync<string>("tea"), Is.EqualTo("shared"));
+    }
+
+    [Test]
+    public async Task Removal_of_a_tag_should_outlast_a_look_up_of_that_tag()
+    {
+        SecondLevel level = new();
+        await using Instances instances = new(Framework.Fusion, level);
+        (Instance one, Instance other) = await instances.StartTwoAsync();
+        using MetricCollector<long> received = other.Collect("received");
+        await other.Cache.ReadAsync("tea", "old", "drinks");
+        Gate lookUp = new();
+        level.AfterRead =
+            key => key.EndsWith("drinks", StringComparison.Ordinal) ? lookUp.PassOnceAsync() : Task.CompletedTask;
+        Task reading = other.Cache.ReadAsync("tea", "new", "drinks");
+        await lookUp.Reached;
+
+        await one.Cache.RemoveByTagAsync("drinks");
+        await other.CatchUpWithAsync(one);
+        lookUp.Open();
+        await Task.WhenAll(reading, received.WaitForMeasurementsAsync(2));
+
+        Assert.That(await other.Cache.ReadAsync("tea", "new", "drinks"), Is.EqualTo("new"));
+    }
+
+    [Test]
+    public async Task One_of_two_overlapping_sets_should_stay()
+    {
+        await using Instances instances = new(Framework.Fusion);
+        Instance instance = await instances.StartAsync();
+        IFusionCache cache = instance.Get<IFusionCache>();
+        instance.Memory.Storing = () =>
+        {
+            instance.Memory.Storing = null;
+            cache.Set("tea", "second");
+        };
+
+        await cache.SetAsync("tea", "first");
+
+        Assert.That(await cache.GetOrDefaultAsync<string>("tea"), Is.EqualTo("first"));
+    }
+
+    [Test]
+    public async Task Fill_that_a_set_has_overtaken_should_not_stay([Values] bool hasSecondLevel)
+    {
+        await using Instances instances = hasSecondLevel
+            ? new(Framework.Fusion, new SecondLevel())
+            : new(static services => services.AddCache(Framework.Fusion, invalidatesOnSet: true));
+        (Instance one, Instance other) = await instances.StartTwoAsync();
+        Gate query = new();
+        Task reading = other.Cache.ReadAsync("tea", query, "old");
+
+        await one.Cache.SetAsync("tea", "set");
+        await other.CatchUpWithAsync(one);
+        query.Open();
+        await reading;
+
+        Assert.That(await other.Cache.ReadAsync("tea", "new"), Is.EqualTo("new"));
+    }
+
+    [Test]
+    public async Task Fill_should_stay_although_another_one_is_stored_and_taken_back_during_it()
+    {
+        await using Instances instances = new(Framework.Fusion, new SecondLevel());
+        (Instance one, Instance other) = await instances.StartTwoAsync();
+        (Gate overtaken, Gate fresh) = (new(), new());
+        Task first = one.Cache.ReadAsync("tea", overtaken, "old");
+        await one.Cache.RemoveAsync("tea");
+        Task second = other.Cache.ReadAsync("tea", fresh, "new");
+
+        overtaken.Open();
+        await first;
+        await other.CatchUpWithAsync(one);
+        fresh.Open();
+        await second;
+
+        Assert.That(await other.Cache.PeekAsync("tea"), Is.EqualTo("new"));
+    }
+
+    [Test]
+    public async Task Removal_during_a_factory_in_the_background_should_leave_no_old_value()
+    {
+        await using Instances instances = new(Framework.Fusion, new SecondLevel());
+        (Instance one, Instance other) = await instances.StartTwoAsync();
+        IFusionCache cache = other.Get<IFusionCache>();
+        (TaskCompletionSource<string> query, TaskCompletionSource stored) = (new(), new());
+        cache.Events.BackgroundFactorySuccess += (_, _) => stored.SetResult();
+        FusionCacheEntryOptions impatient =
+            cache.CreateEntryOptions().SetFailSafe(true).SetFactoryTimeouts(hardTimeout: TimeSpan.FromMilliseconds(1));
+        await cache.GetOrSetAsync<string>("tea", (_, _) => query.Task, "meanwhile", impatient);
+
+        await one.Cache.RemoveAsync("tea");
+        await other.CatchUpWithAsync(one);
+        query.SetResult("old");
+        await stored.Task;
+
+        Assert.That(await other.Cache.ReadAsync("tea", "new"), Is.EqualTo("new"));
     }
 
     [Test]

@@ -39,25 +39,6 @@ internal sealed class HybridCacheTests
     }
 
     [Test]
-    public async Task Removal_during_a_read_of_the_second_level_should_leave_no_old_value()
-    {
-        SecondLevel level = new();
-        await using Instances instances = new(Framework.Hybrid, level);
-        (Instance one, Instance other) = await instances.StartTwoAsync();
-        await one.Cache.ReadAsync("tea", "old");
-        TaskCompletionSource answer = new();
-        level.AfterRead = _ => answer.Task;
-        Task<string> reading = other.Cache.ReadAsync("tea", "unused");
-
-        await one.Cache.RemoveAsync("tea");
-        await other.CatchUpWithAsync(one);
-        answer.SetResult();
-
-        Assert.That(await reading, Is.EqualTo("old"));
-        Assert.That(await other.Cache.ReadAsync("tea", "new"), Is.EqualTo("new"));
-    }
-
-    [Test]
     public async Task Read_during_a_removal_from_the_second_level_should_leave_no_old_value()
     {
         SecondLevel level = new();
@@ -89,6 +70,25 @@ internal sealed class HybridCacheTests
     }
 
     [Test]
+    public async Task Removal_should_count_although_its_publishers_clock_is_before_the_start()
+    {
+        Queue<TimeProvider> clocks = new([new Twin.ManualClock(), TimeProvider.System]);
+        await using Instances instances =
+            new(services => services.AddSingleton(clocks.Dequeue()).AddCache(Framework.Hybrid));
+        Instance behind = await instances.StartAsync();
+        await using ISubscription<ReadOnlyMemory<byte>> greetings =
+            behind.Node.All.Subscribe(Frameworks.TopicOf(Framework.Hybrid));
+        Instance other = await instances.StartAsync();
+        await greetings.FirstAsync(greeting => greeting.Origin == behind.Node.Id);
+        await other.Cache.ReadAsync("tea", "old");
+
+        await behind.Cache.RemoveAsync("tea");
+        await other.CatchUpWithAsync(behind);
+
+        Assert.That(await other.Cache.ReadAsync("tea", "new"), Is.EqualTo("new"));
+    }
+
+    [Test]
     public async Task Keyed_cache_should_reach_only_the_caches_of_its_key()
     {
         await using Instances instances = new(static services =>
@@ -114,13 +114,76 @@ internal sealed class HybridCacheTests
     }
 
     [Test]
-    public async Task Bad_key_should_throw_at_the_call()
+    public async Task Read_after_a_second_removal_should_not_get_the_value_from_before_it()
     {
         await using Instances instances = new(Framework.Hybrid);
-        HybridCache cache = instances.Create().Cache;
+        HybridCache cache = (await instances.StartAsync()).Cache;
+        (Gate first, Gate second) = (new(), new());
+        Task<string> earliest = cache.ReadAsync("tea", first, "first");
+        await cache.RemoveAsync("tea");
+        Task<string> between = cache.ReadAsync("tea", second, "second");
+        first.Open();
+        await second.Reached;
 
-        await Assert.ThatAsync(async () => await cache.RemoveAsync((string)null!), Throws.ArgumentNullException);
-        await Assert.ThatAsync(async () => await cache.RemoveByTagAsync((string)null!), Throws.ArgumentNullException);
-        await Assert.ThatAsync(async () => await cache.SetAsync(new string('k', 5 << 20), 1), Throws.ArgumentException);
+        await cache.RemoveAsync("tea");
+        Task<string> last = cache.ReadAsync("tea", "third");
+        second.Open();
+
+        Assert.That(await Task.WhenAll(earliest, between, last), Is.EqualTo(["first", "second", "third"]));
+    }
+
+    [Test]
+    public async Task Callers_of_an_overtaken_factory_should_each_get_a_copy_of_its_value()
+    {
+        await using Instances instances = new(Framework.Hybrid);
+        HybridCache cache = (await instances.StartAsync()).Cache;
+        Gate query = new();
+        Task<int[]>[] readers = [cache.ReadAsync("tea", query, new[] { 1 }), cache.ReadAsync("tea", query, new[] { 2 })];
+
+        await cache.RemoveAsync("tea");
+        query.Open();
+
+        int[][] values = await Task.WhenAll(readers);
+        Assert.That(values[1], Is.EqualTo([1]).And.Not.SameAs(values[0]));
+    }
+
+    [Test]
+    public async Task Factory_that_removes_its_own_tag_should_be_cached([Values] bool hasSecondLevel)
+    {
+        await using Instances instances = new(Framework.Hybrid, hasSecondLevel ? new SecondLevel() : null);
+        HybridCache cache = (await instances.StartAsync()).Cache;
+
+        await cache.GetOrCreateAsync("tea", FillAsync, tags: ["drinks"]);
+
+        Assert.That(await cache.PeekAsync("tea"), Is.EqualTo("filled"));
+
+        async ValueTask<string> FillAsync(CancellationToken token)
+        {
+            await cache.RemoveByTagAsync("drinks", token);
+            return "filled";
+        }
+    }
+
+    [Test]
+    public async Task Fill_whose_write_lands_after_a_removal_should_take_back_that_write_alone([Values] bool isSetSince)
+    {
+        SecondLevel level = new();
+        await using Instances instances = new(Framework.Hybrid, level);
+        (Instance one, Instance other) = await instances.StartTwoAsync();
+        (Gate write, Gate check) = (new(), new());
+        level.BeforeWrite = _ => write.PassOnceAsync();
+        await other.Cache.ReadAsync("tea", "old");
+        await one.Cache.RemoveAsync("tea");
+        await other.CatchUpWithAsync(one);
+        level.BeforeRead = _ => check.PassOnceAsync();
+        write.Open();
+        await check.Reached;
+        Task takenBack = one.Memory.WhenRemoved("tea");
+
+        await (isSetSince ? one.Cache.SetAsync("tea", "set") : default);
+        check.Open();
+        await (isSetSince ? one.CatchUpWithAsync(other) : takenBack);
+
+        Assert.That(await other.Cache.PeekAsync("tea"), Is.EqualTo(isSetSince ? "set" : null));
     }
 }

@@ -84,10 +84,17 @@ internal sealed record Instance(IHost Host)
     public MetricCollector<long> Collect(string metric) =>
         new(Get<IMeterFactory>(), NodeGroupsTelemetry.SourceName, $"nodegroups.cache.{metric}");
 
+    /// <summary>Makes all instances doubt their memory, and waits until this one has done so.</summary>
+    public async Task DoubtAsync(Framework framework, Instance publisher)
+    {
+        await publisher.Node.All.GossipAsync(Frameworks.TopicOf(framework), Frameworks.ClearNotice);
+        await CatchUpWithAsync(publisher);
+    }
+
     /// <summary>Waits until this instance has applied all that another one has published so far.</summary>
     public async Task CatchUpWithAsync(Instance publisher)
     {
-        string key = $"{Guid.NewGuid():N}";
+        string key = SecondLevel.CreateMarker();
         Task removed = Memory.WhenRemoved(key);
         await publisher.Cache.RemoveAsync(key);
         await removed;

@@ -72,6 +72,18 @@ internal sealed class InvalidationTests(Framework framework, bool hasSecondLevel
     }
 
     [Test]
+    public async Task Factory_that_sets_its_own_key_should_be_cached()
+    {
+        await _one.Cache.GetOrCreateAsync("tea", async token =>
+        {
+            await _one.Cache.SetAsync("tea", "filled", cancellationToken: token);
+            return "filled";
+        });
+
+        Assert.That(await _one.Cache.PeekAsync("tea"), Is.EqualTo("filled"));
+    }
+
+    [Test]
     public async Task Damaged_notices_should_be_counted_and_logged_once_and_change_nothing()
     {
         byte[][] damaged =

@@ -30,17 +30,56 @@ internal sealed class OverloadTests(Framework framework)
     }
 
     [Test]
-    public async Task Entry_from_before_the_start_should_be_cleared()
+    public async Task Entry_from_before_the_start_should_obey_only_later_notices()
     {
         await using Instances instances = new(framework);
         Instance first = await instances.StartAsync();
+        await first.Cache.RemoveAsync("bread");
         Instance late = instances.Create();
+        await late.Cache.ReadAsync("bread", "old");
         await late.Cache.ReadAsync("tea", "old");
+        await first.Cache.RemoveAsync("tea");
+        Task removed = late.Memory.WhenRemoved("tea");
 
         await late.Host.StartAsync();
-        await late.CatchUpWithAsync(first);
+        await removed;
 
         Assert.That(await late.Cache.ReadAsync("tea", "new"), Is.EqualTo("new"));
+        Assert.That(await late.Cache.ReadAsync("bread", "new"), Is.EqualTo("old"));
+    }
+
+    [Test]
+    public async Task Removal_of_a_key_that_no_queue_can_hold_should_clear_the_others()
+    {
+        await using Instances instances = new(framework);
+        (Instance one, Instance other) = await instances.StartTwoAsync();
+        await other.Cache.ReadAsync("tea", "old");
+
+        await one.Cache.RemoveAsync(new string('k', 9 << 20));
+        await other.CatchUpWithAsync(one);
+
+        Assert.That(await other.Cache.ReadAsync("tea", "new"), Is.EqualTo("new"));
+        Assert.That(one.Warnings, Is.EqualTo([1903]));
+    }
+
+    [Test]
+    public async Task Factory_should_be_cached_although_many_other_keys_change_meanwhile()
+    {
+        await using Instances instances = new(framework);
+        Instance instance = await instances.StartAsync();
+
+        await instance.Cache.GetOrCreateAsync("tea", async token =>
+        {
+            await RemoveManyAsync(instance, MoreThanAQueue);
+            for (int i = 0; i < MoreThanAQueue; i++)
+            {
+                await instance.Cache.SetAsync($"{i}", "set", cancellationToken: token);
+            }
+
+            return "filled";
+        });
+
+        Assert.That(await instance.Cache.PeekAsync("tea"), Is.EqualTo("filled"));
     }
 
     [Test]

@@ -1,11 +1,16 @@
+using Microsoft.Extensions.Caching.Distributed;
+using Microsoft.Extensions.Caching.Hybrid;
+using Microsoft.Extensions.Caching.Memory;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
+using Microsoft.Extensions.Options;
 using ZiggyCreatures.Caching.Fusion;
 using ZiggyCreatures.Caching.Fusion.NullObjects;
 
 namespace NodeGroups.Caching.Tests;
 
-/// <summary>A wrong registration stops the start with an error that names the line.</summary>
+/// <summary>A wrong registration stops the start with an error that names the line, and an unusual one works.
+/// </summary>
 internal sealed class RegistrationTests
 {
     private const string HybridLine = "AddHybridCache().AddNodeGroups()";
@@ -52,12 +57,42 @@ internal sealed class RegistrationTests
     }
 
     [Test]
-    public async Task FusionCache_without_tagging_should_warn_that_it_cannot_be_cleared()
+    public async Task Decorated_cache_should_be_connected_and_spare_the_second_level(
+        [Values] bool isBeforeOurLine, [Values] bool movesRegistration)
     {
-        await using Instances instances = new(static services => services.AddFusionCache()
-            .WithNodeGroupsBackplane(static options => options.InvalidateOnSet = false)
-            .WithOptions(static options => options.DisableTagging = true));
+        SecondLevel level = new();
+        await using Instances instances = new(services =>
+        {
+            IHybridCacheBuilder builder = services.AddSingleton<IDistributedCache>(level).AddHybridCache();
+            Action[] steps = [() => builder.AddNodeGroups(), () => PassingCache.Decorate(services, movesRegistration)];
+            Array.ForEach(isBeforeOurLine ? [steps[1], steps[0]] : steps, static step => step());
+        });
+        (Instance one, Instance other) = await instances.StartTwoAsync();
+        await other.Cache.ReadAsync("tea", "old");
 
-        Assert.That((await instances.StartAsync()).Warnings, Is.EqualTo([1951]));
+        await one.Cache.SetAsync("tea", "set");
+        await other.CatchUpWithAsync(one);
+        Assert.That(await other.Cache.PeekAsync("tea"), Is.EqualTo("set"));
+
+        await other.DoubtAsync(Framework.Hybrid, one);
+        Assert.That(await other.Cache.PeekAsync("tea"), Is.EqualTo("set"));
+        Assert.That(level.Changes, Is.EqualTo(["set tea", "set tea"]));
+    }
+
+    [Test]
+    public async Task HybridCache_should_go_on_ignoring_a_second_level_that_is_only_memory([Values] bool isKeyed)
+    {
+        MemoryDistributedCache level = new(Options.Create(new MemoryDistributedCacheOptions()));
+        string? key = isKeyed ? "level" : null;
+        await using Instances instances = new(services => services
+            .AddSingleton<IMemoryCache, MemoryCache>()
+            .AddKeyedSingleton<IDistributedCache>(key, level)
+            .AddHybridCache(options => options.DistributedCacheServiceKey = key)
+            .AddNodeGroups());
+        HybridCache cache = (await instances.StartAsync()).Cache;
+
+        await cache.SetAsync("tea", "set");
+
+        Assert.That((await cache.PeekAsync("tea"), await level.GetAsync("tea")), Is.EqualTo(("set", (byte[]?)null)));
     }
 }

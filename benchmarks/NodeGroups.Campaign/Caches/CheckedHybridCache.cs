@@ -43,7 +43,11 @@ internal sealed class CheckedHybridCache(HybridCache cache, CheckedHybridCache.M
             CancellationToken cancellationToken = default)
         {
             T value = await factory(state, cancellationToken);
-            await SetAsync(key, value, options, tags, cancellationToken);
+            if (options?.Flags is null)
+            {
+                await SetAsync(key, value, options, tags, cancellationToken);
+            }
+
             return value;
         }
 

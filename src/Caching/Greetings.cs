@@ -1,0 +1,63 @@
+namespace NodeGroups.Caching;
+
+/// <summary>How a greeting names a node.</summary>
+internal enum Meeting
+{
+    /// <summary>The greeting is for others.</summary>
+    None,
+
+    /// <summary>The node was a member when the greeter started, or soon after.</summary>
+    AtStart,
+
+    /// <summary>The node has joined the greeter's view later.</summary>
+    Later,
+}
+
+/// <summary>Writes and reads the notices with which a cache names the members that it has met.</summary>
+/// <remarks>The ids of <see cref="Meeting.AtStart"/> have all bits inverted, because a cache of 0.1.1443 would clear
+/// itself if it found its id.</remarks>
+internal static class Greetings
+{
+    public static Notice Create(IReadOnlyList<Member> members, Meeting meeting)
+    {
+        byte[] ids = new byte[members.Count * NodeId.SizeInBytes];
+        for (int i = 0; i < members.Count; i++)
+        {
+            members[i].Id.Write(ids.AsSpan(i * NodeId.SizeInBytes));
+        }
+
+        if (meeting == Meeting.AtStart)
+        {
+            Invert(ids);
+        }
+
+        return new Notice(NoticeKind.Greeting, ids);
+    }
+
+    /// <returns>How the greeting names a node; null if it is damaged.</returns>
+    public static Meeting? Read(ReadOnlySpan<byte> ids, NodeId node)
+    {
+        if (ids.Length % NodeId.SizeInBytes != 0)
+        {
+            return null;
+        }
+
+        Span<byte> id = stackalloc byte[NodeId.SizeInBytes];
+        node.Write(id);
+        if (ids.IndexOf(id) >= 0)
+        {
+            return Meeting.Later;
+        }
+
+        Invert(id);
+        return ids.IndexOf(id) >= 0 ? Meeting.AtStart : Meeting.None;
+    }
+
+    private static void Invert(Span<byte> bytes)
+    {
+        foreach (ref byte value in bytes)
+        {
+            value = (byte)~value;
+        }
+    }
+}

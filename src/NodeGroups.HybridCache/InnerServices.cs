@@ -1,0 +1,84 @@
+using Microsoft.Extensions.Caching.Distributed;
+using Microsoft.Extensions.Caching.Hybrid;
+using Microsoft.Extensions.Caching.Memory;
+using Microsoft.Extensions.DependencyInjection;
+
+namespace NodeGroups.Caching;
+
+/// <summary>The container as the inner cache sees it: its two levels and its clock are wrapped. The rest of the
+/// application keeps the originals.</summary>
+internal sealed class InnerServices(
+    IServiceProvider services, InvalidationHistory history, CacheContext context, TagRefresh refreshTags)
+    : IKeyedServiceProvider
+{
+    private bool _hasMemory;
+    private GuardedSecondLevel? _secondLevel;
+
+    /// <summary>Gets the second level, if the cache has taken both of its levels from here.</summary>
+    public GuardedSecondLevel? SecondLevel => _hasMemory ? _secondLevel : null;
+
+    /// <summary>Creates the cache of a registration that has a type or a factory.</summary>
+    public object Create(ServiceDescriptor cache, object? key)
+    {
+        Type? type = cache.IsKeyedService ? cache.KeyedImplementationType : cache.ImplementationType;
+        Delegate? factory = cache.IsKeyedService ? cache.KeyedImplementationFactory : cache.ImplementationFactory;
+
+        // Only Microsoft's cache is known to do without a level that is withheld from it.
+        bool isMicrosofts = (type ?? factory?.Target?.GetType())?.Assembly == typeof(HybridCacheOptions).Assembly;
+        IServiceProvider provider = isMicrosofts || !IsIgnored(services.GetService<IDistributedCache>()) ? this : services;
+        return factory switch
+        {
+            Func<IServiceProvider, object?, object> keyed => keyed(provider, key),
+            Func<IServiceProvider, object> plain => plain(provider),
+            _ => ActivatorUtilities.CreateInstance(provider, type!),
+        };
+    }
+
+    public object? GetService(Type serviceType) =>
+        serviceType == typeof(IServiceProvider) ? this : Wrap(serviceType, services.GetService(serviceType));
+
+    public object? GetKeyedService(Type serviceType, object? serviceKey) =>
+        Wrap(serviceType, services.GetKeyedService(serviceType, serviceKey));
+
+    public object GetRequiredKeyedService(Type serviceType, object? serviceKey) =>
+        Wrap(serviceType, services.GetRequiredKeyedService(serviceType, serviceKey))!;
+
+    private object? Wrap(Type type, object? service) => service switch
+    {
+        IMemoryCache memory when type == typeof(IMemoryCache) => Wrap(memory),
+        IDistributedCache level when type == typeof(IDistributedCache) =>
+            IsIgnored(level) ? null : _secondLevel = GuardedSecondLevel.Create(level, history, context, refreshTags),
+        TimeProvider clock when type == typeof(TimeProvider) => new NoticeClock(clock, this),
+        _ => service,
+    };
+
+    private GuardedMemory Wrap(IMemoryCache memory)
+    {
+        _hasMemory = true;
+        return new GuardedMemory(memory, history, () => SecondLevel is not null);
+    }
+
+    /// <summary>HybridCache uses no second level that is only another memory. It cannot see that through wrappers.
+    /// </summary>
+    private bool IsIgnored(IDistributedCache? level) =>
+        level?.GetType() == typeof(MemoryDistributedCache)
+        && services.GetService<IMemoryCache>()?.GetType() == typeof(MemoryCache);
+
+    /// <summary>Shows the time of a tag's removal while we repeat it, since HybridCache takes that from its clock.
+    /// </summary>
+    private sealed class NoticeClock(TimeProvider clock, InnerServices owner) : TimeProvider
+    {
+        public override TimeZoneInfo LocalTimeZone => clock.LocalTimeZone;
+
+        public override long TimestampFrequency => clock.TimestampFrequency;
+
+        public override DateTimeOffset GetUtcNow() => owner.SecondLevel is not null && NoticeScope.Current?.Time is { } time
+            ? new DateTimeOffset(time, TimeSpan.Zero)
+            : clock.GetUtcNow();
+
+        public override long GetTimestamp() => clock.GetTimestamp();
+
+        public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period) =>
+            clock.CreateTimer(callback, state, dueTime, period);
+    }
+}

@@ -1,0 +1,82 @@
+using System.Buffers.Binary;
+using System.Text;
+
+namespace NodeGroups.Caching;
+
+/// <summary>Reads the little that we need of what HybridCache stores in a second level.</summary>
+internal static class StoredFormat
+{
+    private const string TagKeyPrefix = "__MSFT_HCT__";
+
+    /// <summary>A mark, a version, two random bytes and the time of creation.</summary>
+    private const int FixedBytes = 12;
+
+    public static bool IsTagKey(string key) => key.StartsWith(TagKeyPrefix, StringComparison.Ordinal);
+
+    public static string KeyOfTag(string tag) => TagKeyPrefix + tag;
+
+    /// <returns>The time of a tag's last removal; null if there is none.</returns>
+    public static long? ReadTagTime(byte[]? stored) => stored?.Length == sizeof(long)
+        ? Math.Clamp(BinaryPrimitives.ReadInt64LittleEndian(stored), 0, DateTimeOffset.MaxValue.UtcTicks)
+        : null;
+
+    /// <returns>The tags of an entry; null if it ends before them, or has an unknown format.</returns>
+    public static string[]? ReadTags(ReadOnlySpan<byte> entry)
+    {
+        if (entry is not [3, 1 or 2, ..] || entry.Length < FixedBytes)
+        {
+            return null;
+        }
+
+        // The numbers are the flags, the value's length, its duration, in version 2 its size, and the count of tags.
+        ReadOnlySpan<byte> rest = entry[FixedBytes..];
+        ulong count = 0;
+        for (int numbers = entry[1] == 1 ? 4 : 5; numbers > 0; numbers--)
+        {
+            if (!TryReadNumber(ref rest, out count))
+            {
+                return null;
+            }
+        }
+
+        // The key comes before the tags.
+        if (!TryReadText(ref rest, out _) || count > (ulong)rest.Length)
+        {
+            return null;
+        }
+
+        string[] tags = count == 0 ? [] : new string[count];
+        for (int i = 0; i < tags.Length; i++)
+        {
+            if (!TryReadText(ref rest, out ReadOnlySpan<byte> tag))
+            {
+                return null;
+            }
+
+            tags[i] = Encoding.UTF8.GetString(tag);
+        }
+
+        return tags;
+    }
+
+    private static bool TryReadText(scoped ref ReadOnlySpan<byte> rest, out ReadOnlySpan<byte> text)
+    {
+        bool isWhole = TryReadNumber(ref rest, out ulong length) && length <= (ulong)rest.Length;
+        text = isWhole ? rest[..(int)length] : default;
+        rest = rest[text.Length..];
+        return isWhole;
+    }
+
+    private static bool TryReadNumber(ref ReadOnlySpan<byte> rest, out ulong number)
+    {
+        number = 0;
+        int last = rest.IndexOfAnyInRange((byte)0, (byte)0x7F);
+        for (int i = last; i >= 0; i--)
+        {
+            number = (number << 7) | (rest[i] & 0x7FUL);
+        }
+
+        rest = rest[(last + 1)..];
+        return last >= 0;
+    }
+}
