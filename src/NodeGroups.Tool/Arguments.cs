@@ -43,6 +43,8 @@ internal sealed class Arguments
           --certificate-file FILE  --certificate-key-file FILE  --authority-file FILE
                              your own certificate, if the cluster has no key
           --timeout SECONDS  how long to wait for replies (default: 5)
+          --check            for values set in the map configuration: writes only
+                             what a member that shares the section accepts
           --json             one JSON object a line, also for errors
           --help, --version
 
@@ -50,9 +52,10 @@ internal sealed class Arguments
         NodeGroups__Listen and NodeGroups__Security__*.
 
         Exit codes: 0 done, 1 status found a failed node, a call failed, a value is
-        missing or a write is not confirmed, 2 wrong usage, 3 no connection to the node
-        or its values are incomplete, 4 it refuses or is too old, 5 the output cannot
-        be written. members only lists: it ends with 0 also if some have failed.
+        missing or refused or a write is not confirmed, 2 wrong usage, 3 no connection
+        to the node or its values are incomplete, 4 it refuses or is too old, 5 the
+        output cannot be written. members only lists: it ends with 0 also if some have
+        failed.
 
         """;
 
@@ -70,7 +73,7 @@ internal sealed class Arguments
         ["key"] = ["new|show", "[FILE]"],
     };
 
-    private static readonly string[] s_flags = ["--json", "--help", "--version"];
+    private static readonly string[] s_flags = ["--json", "--check", "--help", "--version"];
 
     private static readonly string[] s_certificate =
         ["--certificate-file", "--certificate-key-file", "--authority-file"];
@@ -150,6 +153,8 @@ internal sealed class Arguments
     public bool ShowsVersion => _options.ContainsKey("--version");
 
     public bool IsJson => _options.ContainsKey("--json");
+
+    public bool ChecksSetting => _options.ContainsKey("--check");
 
     public string Command => _values[0];
 
@@ -261,6 +266,11 @@ internal sealed class Arguments
         if (Command == "values")
         {
             values = ValueCommands.UsageOf(this[0]);
+        }
+
+        if (ChecksSetting && (Command, this[0]) is not ("values", "set"))
+        {
+            throw ToolException.Usage("Only values set takes --check.");
         }
 
         if (Group is not null)

@@ -13,7 +13,7 @@ internal static class ToolExitCode
 {
     public const int Ok = 0;
 
-    /// <summary><c>status</c> found a failed member, a call failed, a value is missing, or a write is not
+    /// <summary><c>status</c> found a failed member, a call failed, a value is missing or refused, or a write is not
     /// confirmed.</summary>
     public const int Failed = 1;
 

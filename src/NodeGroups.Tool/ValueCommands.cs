@@ -66,6 +66,12 @@ internal static class ValueCommands
         {
             session.Output.Line($"The map {map} of {GroupOf(session)} has no values. See nodegroups values list.");
         }
+        else if (rows.Exists(static row => row.Refusal is not null))
+        {
+            session.Output.Table(
+                [.. ValueRow.Titles, "REFUSED BY"],
+                rows.ConvertAll(static row => (string[])[.. row.ToCells(), row.Refusal ?? string.Empty]));
+        }
         else
         {
             session.Output.Table(ValueRow.Titles, rows.ConvertAll(static row => row.ToCells()));
@@ -135,8 +141,16 @@ internal static class ValueCommands
     private static async Task<int> WriteAsync(
         Session session, string map, string key, byte[]? value, CancellationToken cancellationToken)
     {
+        if (session.Arguments.ChecksSetting)
+        {
+            await CheckAsync(session, WriteEdit, cancellationToken);
+        }
+
         JsonElement reply = await session.CallValuesAsync(
             "nodegroups.values.write", WriteEdit, session.Arguments.Timeout + s_confirmation, cancellationToken);
+
+        // Nodes of 0.1.1443 or older report no effect, and only a problem of their own application.
+        bool hasEffect = reply.TryGetProperty("setting", out JsonElement effect);
         Output output = session.Output;
         if (output.IsJson)
         {
@@ -156,15 +170,21 @@ internal static class ValueCommands
             }
 
             WriteHints(reply, map, output);
+            if (hasEffect)
+            {
+                SettingLines.Write(effect, output);
+            }
         }
 
-        // Older nodes report no such problem.
         if (reply.TryGetProperty("settingProblem", out JsonElement problem) && problem.GetString() is { } text)
         {
+            string advice = hasEffect
+                ? "correct it."
+                : "correct it now: an instance that starts lacks the key's earlier value.";
             throw new ToolException(
                 ToolExitCode.Failed,
-                $"{reply.GetProperty("member")} does not apply the change: {text} It is in the map all the same. If it "
-                + "is a mistake, correct it now: an instance that starts lacks the key's earlier value.");
+                $"{(hasEffect ? effect : reply).GetProperty("member")} does not apply the change: {text} It is in the "
+                + $"map all the same. If it is a mistake, {advice}");
         }
 
         return (Is("isCopied") || !Is("canBeCopied")) && (Is("isStored") || !Is("canBeStored"))
@@ -184,6 +204,21 @@ internal static class ValueCommands
             json.WriteString("map", map);
             json.WriteString("key", key);
             json.WriteString("value", value is null ? null : Convert.ToBase64String(value));
+        }
+    }
+
+    /// <exception cref="ToolException">No member that shares the section accepts the value.</exception>
+    private static async Task CheckAsync(
+        Session session, Action<Utf8JsonWriter> writeEdit, CancellationToken cancellationToken)
+    {
+        JsonElement effect = await session.CallValuesAsync(
+            "nodegroups.values.check", writeEdit, session.Arguments.Timeout, cancellationToken);
+        if (effect.GetProperty("problem").GetString() is { } problem)
+        {
+            string judge = effect.GetProperty("member").GetString() is { } member
+                ? $"{member} would not apply the change: "
+                : string.Empty;
+            throw new ToolException(ToolExitCode.Failed, $"Nothing was written. {judge}{problem}");
         }
     }
 

@@ -19,6 +19,9 @@ internal sealed class ValueRow(JsonElement entry)
 
     public string Key { get; } = entry.GetProperty("key").GetString()!;
 
+    /// <summary>Gets which member refuses the value as a shared setting, and why; null for none.</summary>
+    public string? Refusal { get; } = entry.TryGetProperty("refusal", out JsonElement text) ? text.GetString() : null;
+
     /// <summary>Returns the value as one line without control characters; null if it is no JSON.</summary>
     public string? ToJson()
     {
@@ -75,6 +78,11 @@ internal sealed class ValueRow(JsonElement entry)
         else
         {
             json.WriteString("error", "The value is no JSON.");
+        }
+
+        if (Refusal is not null)
+        {
+            json.WriteString("refusal", Refusal);
         }
     }
 }

@@ -78,6 +78,7 @@ public sealed class DependencyArrowTests
         [
             "Microsoft.Extensions.DependencyInjection.Abstractions", "Microsoft.Extensions.Logging.Abstractions",
             "Microsoft.Extensions.Hosting.Abstractions", // So that a host starts the node before all services.
+            "Microsoft.Extensions.Configuration", // Flags merge by id only among providers of its base class.
             "System.Text.Json", "Microsoft.CodeAnalysis.BannedApiAnalyzers",
         ];
         const string Testing = "src/NodeGroups.Testing/NodeGroups.Testing.csproj";

@@ -52,23 +52,22 @@ public sealed class ValueTests
     }
 
     [Test]
-    public async Task Mistyped_map_or_setting_should_be_pointed_out()
+    public async Task Mistyped_map_should_be_pointed_out()
     {
         await using ToolCluster cluster = await ToolCluster.StartAsync(1);
         Merge(cluster[0], [("limits", "eu", "1"), ("texts", "top", "1")]);
         ToolRun none = await ToolRun.OfAsync(cluster[0], "values", "list", "limts");
         ToolRun first = await ToolRun.OfAsync(cluster[0], "values", "set", "limts", "eu", "2");
-        cluster[0].Values.Report.ExplainSetting = (key, _) => Task.FromResult<string?>($"Not {key.Key}.");
         ToolRun second = await ToolRun.OfAsync(cluster[0], "values", "set", "limts", "us", "2");
         Merge(cluster[0], Enumerable.Range(0, 10).Select(number => ($"a{number}", "key", "1")));
         ToolRun many = await ToolRun.OfAsync(cluster[0], "values", "set", "new", "eu", "2");
 
         using (Assert.EnterMultipleScope())
         {
-            Assert.That(new[] { none, first, second }.Select(run => run.ExitCode), Is.EqualTo([0, 0, 1]));
+            Assert.That(new[] { none, first, second }.Select(run => run.ExitCode), Is.All.Zero);
             Assert.That(none.Lines.Single(), Does.StartWith("The map limts of all has no values."));
             Assert.That(first.Lines[3..], Is.EqualTo(new[] { "The map limts is new. Other maps: limits, texts." }));
-            Assert.That(second.Error, Does.Contain("web-1 does not apply the change: Not us."));
+            Assert.That(second.Lines, Has.Length.EqualTo(3));
             Assert.That(many.Lines[3], Does.EndWith("a8, a9 and more."));
         }
     }

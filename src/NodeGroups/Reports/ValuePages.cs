@@ -15,7 +15,8 @@ internal static class ValuePages
 
     /// <exception cref="ArgumentException">The map's name is not valid or is reserved, or a key has no
     /// map.</exception>
-    public static ValuePage Read(NodeContext context, ValueCopy copy, ValueQuery query)
+    public static ValuePage Read(
+        NodeContext context, ValueCopy copy, ValueQuery query, Func<ValueEntry, string?>? findRefusal = null)
     {
         // Read first: a copy that becomes complete meanwhile must not vouch for what was read before.
         bool isComplete = copy.IsComplete;
@@ -35,7 +36,8 @@ internal static class ValuePages
             : copy.Find(new EntryKey(map, query.Key)) is { IsMark: false } only ? [only]
             : [];
         GroupView view = context.Node.All.View;
-        (ListedValue[] values, bool hasMore) = Take(found.Select(entry => Describe(entry, view)), SizeOf, room);
+        (ListedValue[] values, bool hasMore) = Take(
+            found.Select(entry => Describe(entry, view) with { Refusal = findRefusal?.Invoke(entry) }), SizeOf, room);
         return new ValuePage(context.Name, isComplete, [], values, hasMore ? values[^1].Key : null);
     }
 
@@ -51,8 +53,8 @@ internal static class ValuePages
     private static ListedValue Describe(ValueEntry entry, GroupView view) =>
         new(entry.Key.Key, entry.Value!, entry.Time, entry.Writer, view.Find(entry.Writer)?.Name ?? string.Empty);
 
-    private static int SizeOf(ListedValue listed) =>
-        FieldBytes + (EscapedBytes * (listed.Key.Length + listed.WriterName.Length)) + (listed.Value.Length * 4 / 3);
+    private static int SizeOf(ListedValue listed) => FieldBytes + (listed.Value.Length * 4 / 3)
+        + (EscapedBytes * (listed.Key.Length + listed.WriterName.Length + (listed.Refusal?.Length ?? 0)));
 
     /// <summary>Returns the first items that fit. They are at least one, so that a reader always advances.</summary>
     private static (T[] Items, bool HasMore) Take<T>(IEnumerable<T> items, Func<T, int> sizeOf, int room)

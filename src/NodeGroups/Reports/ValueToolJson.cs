@@ -1,4 +1,5 @@
 using System.Text.Json.Serialization;
+using NodeGroups.Values;
 
 namespace NodeGroups.Runtime;
 
@@ -15,4 +16,5 @@ namespace NodeGroups.Runtime;
 [JsonSerializable(typeof(ValuePage))]
 [JsonSerializable(typeof(ValueEdit))]
 [JsonSerializable(typeof(ValueEditReply))]
+[JsonSerializable(typeof(SettingSummary))]
 internal sealed partial class ValueToolJson : JsonSerializerContext;

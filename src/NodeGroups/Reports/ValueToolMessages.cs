@@ -1,3 +1,6 @@
+using System.Text.Json.Serialization;
+using NodeGroups.Values;
+
 namespace NodeGroups.Runtime;
 
 /// <summary>A request for a page of a group's maps, or of the values of one map.</summary>
@@ -28,14 +31,24 @@ internal sealed record ListedMap(string Map, int Count, long Bytes);
 /// <param name="Time">The time of its stamp.</param>
 /// <param name="Writer">The node that claims the write.</param>
 /// <param name="WriterName">That node's name; empty if it is not in view.</param>
-internal sealed record ListedValue(string Key, byte[] Value, DateTimeOffset Time, NodeId Writer, string WriterName);
+/// <param name="Refusal">Which member refuses the value as a shared setting, and why; null for none.</param>
+internal sealed record ListedValue(
+    string Key,
+    byte[] Value,
+    DateTimeOffset Time,
+    NodeId Writer,
+    string WriterName,
+    [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] string? Refusal = null);
 
 /// <summary>A request to set or remove one value.</summary>
 /// <param name="Group">The group.</param>
 /// <param name="Map">The map.</param>
 /// <param name="Key">The key.</param>
 /// <param name="Value">The value's JSON; null for a removal.</param>
-internal sealed record ValueEdit(GroupName Group, string Map, string Key, byte[]? Value);
+internal sealed record ValueEdit(GroupName Group, string Map, string Key, byte[]? Value)
+{
+    public bool IsWithinLimits() => new EntryKey(Map, Key).IsValid && Value is not { Length: > ValueLimits.ValueBytes };
+}
 
 /// <summary>The reply to a <see cref="ValueEdit"/>, which has taken effect.</summary>
 /// <param name="Member">The name of the member that made the write.</param>
@@ -47,8 +60,9 @@ internal sealed record ValueEdit(GroupName Group, string Map, string Key, byte[]
 /// <param name="CanBeStored">Whether a member has a data folder.</param>
 /// <param name="OtherMaps">If this is the map's first value, the group's first other maps; otherwise null.</param>
 /// <param name="HasMoreMaps">Whether there are more than <paramref name="OtherMaps"/>.</param>
-/// <param name="SettingProblem">Why the member's application does not apply a shared setting; null if it does, or if
-/// it shares no sections.</param>
+/// <param name="SettingProblem">The problem of <paramref name="Setting"/>, where the command of 0.1.1443 and scripts
+/// look for it.</param>
+/// <param name="Setting">What the write does as a shared setting; null if it is of another map.</param>
 internal sealed record ValueEditReply(
     string Member,
     bool IsComplete,
@@ -59,4 +73,5 @@ internal sealed record ValueEditReply(
     bool CanBeStored,
     string[]? OtherMaps = null,
     bool HasMoreMaps = false,
-    string? SettingProblem = null);
+    string? SettingProblem = null,
+    [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] SettingEffect? Setting = null);

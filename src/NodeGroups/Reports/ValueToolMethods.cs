@@ -25,6 +25,13 @@ internal static class ValueToolMethods
         static () => ValueToolJson.Default.ValueEdit,
         static () => ValueToolJson.Default.ValueEditReply);
 
+    /// <summary>Gets the method that tries a shared setting. It is no option of <see cref="Write"/>, because a node of
+    /// 0.1.1443 would ignore that, and write.</summary>
+    public static RpcMethod<ValueEdit, SettingEffect> Check { get; } = RpcMethod.Create(
+        "nodegroups.values.check",
+        static () => ValueToolJson.Default.ValueEdit,
+        static () => ValueToolJson.Default.SettingEffect);
+
     public static void Register(NodeContext context, ValueKeeper keeper)
     {
         HandlerTable handlers = context.Dispatcher.Handlers;
@@ -32,7 +39,7 @@ internal static class ValueToolMethods
             handlers,
             Read,
             (query, call, cancellationToken) => keeper.Find(query.Group) is { } values
-                ? ValueTask.FromResult(ValuePages.Read(context, values.Copy, query))
+                ? ReadAsync(context, values, query)
                 : ForwardAsync(context, call.Caller, query.Group, Read, query, cancellationToken),
             context.MembersAndTools);
         LibraryHandlers.Add(
@@ -42,6 +49,37 @@ internal static class ValueToolMethods
                 ? WriteAsync(context, values, edit, cancellationToken)
                 : ForwardAsync(context, call.Caller, edit.Group, Write, edit, cancellationToken),
             context.MembersAndTools);
+        LibraryHandlers.Add(
+            handlers,
+            Check,
+            (edit, _, cancellationToken) => CheckAsync(context, keeper.All, edit, cancellationToken),
+            context.MembersAndTools);
+    }
+
+    private static bool HasSettings(GroupName group, string? map) => group == GroupName.All && map == ISettingJudge.Map;
+
+    private static bool IsSetting(ValueEdit edit) => HasSettings(edit.Group, edit.Map) && edit.IsWithinLimits();
+
+    private static async ValueTask<ValuePage> ReadAsync(NodeContext context, GroupValues values, ValueQuery query)
+    {
+        Dictionary<(string, DateTimeOffset), string> refusals = HasSettings(query.Group, query.Map) && query.Key is null
+            ? await new SettingSharers(context, values).FindRefusalsAsync().ConfigureAwait(false)
+            : [];
+        return ValuePages.Read(
+            context, values.Copy, query, entry => refusals.GetValueOrDefault((entry.Key.Key, entry.Time)));
+    }
+
+    private static async ValueTask<SettingEffect> CheckAsync(
+        NodeContext context, GroupValues all, ValueEdit edit, CancellationToken cancellationToken)
+    {
+        if (!IsSetting(edit))
+        {
+            throw new CallRefusedException(
+                CallResult.BadArgument, $"Only a value for the map {ISettingJudge.Map} of all can be checked.");
+        }
+
+        return await new SettingInquiry(context, all, edit).PreviewAsync(cancellationToken).ConfigureAwait(false)
+            ?? new SettingEffect("No member that shares this section has answered.", [], []);
     }
 
     private static async ValueTask<ValueEditReply> WriteAsync(
@@ -53,17 +91,24 @@ internal static class ValueToolMethods
             throw new CallRefusedException(CallResult.BadArgument, "The value is no JSON.");
         }
 
+        SettingInquiry? inquiry = IsSetting(edit) ? new SettingInquiry(context, values, edit) : null;
+        if (inquiry is not null)
+        {
+            await inquiry.PreviewAsync(cancellationToken).ConfigureAwait(false);
+        }
+
         bool isComplete = values.Copy.IsComplete;
         bool hadValue = values.Copy.Find(new EntryKey(edit.Map, edit.Key)) is { IsMark: false };
         bool isNewMap = isComplete && !hadValue && edit.Value is not null && values.Copy.ReadMap(edit.Map).Length == 0;
         ValuePage? others = isNewMap ? ValuePages.Read(context, values.Copy, new ValueQuery(edit.Group)) : null;
         try
         {
-            (WriteResult result, WriteResult possible) =
-                await values.WriteAsync(edit.Map, edit.Key, edit.Value, cancellationToken).ConfigureAwait(false);
-            string? settingProblem = edit.Group == GroupName.All && values.Copy.Report.ExplainSetting is { } explain
-                ? await explain(new EntryKey(edit.Map, edit.Key), cancellationToken).ConfigureAwait(false)
-                : null;
+            // The copy has the write at once, so the application can deal with it while members confirm it.
+            Task<WriteOutcome> writing = values.WriteAsync(edit.Map, edit.Key, edit.Value, cancellationToken);
+            SettingEffect? setting = inquiry is null || writing.IsFaulted
+                ? null
+                : await inquiry.ConcludeAsync(cancellationToken).ConfigureAwait(false);
+            (WriteResult result, WriteResult possible) = await writing.ConfigureAwait(false);
             return new ValueEditReply(
                 context.Name,
                 isComplete,
@@ -74,7 +119,8 @@ internal static class ValueToolMethods
                 possible.IsStored,
                 others?.Maps.Take(NamedMaps).Select(static map => map.Map).ToArray(),
                 others is { Maps.Length: > NamedMaps } or { Next: not null },
-                settingProblem);
+                setting?.Problem,
+                setting);
         }
         catch (InvalidOperationException exception)
         {

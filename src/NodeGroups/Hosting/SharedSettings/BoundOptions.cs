@@ -9,7 +9,8 @@ namespace NodeGroups.Values;
 /// <param name="Type">Their type.</param>
 /// <param name="Name">Their name; null if their services cannot be created.</param>
 /// <param name="Reason">The text for the log.</param>
-internal sealed record OptionsFailure(Type Type, string? Name, string Reason);
+/// <param name="IsLocal">Whether an instance that starts would not fail so.</param>
+internal sealed record OptionsFailure(Type Type, string? Name, string Reason, bool IsLocal = false);
 
 /// <summary>The application's options that follow its configuration.</summary>
 /// <remarks>A reload tests only options whose monitor exists. An instance that starts has few monitors, so it would
@@ -17,7 +18,7 @@ internal sealed record OptionsFailure(Type Type, string? Name, string Reason);
 internal sealed class BoundOptions(IServiceCollection registrations, IServiceProvider services)
 {
     /// <summary>Gets the types <c>IOptionsChangeTokenSource&lt;T&gt;</c>: binding a section registers one.</summary>
-    private Type[] Sources => field ??=
+    public Type[] Sources => field ??=
     [
         .. registrations.Select(static registration => registration.ServiceType)
             .Where(static type => type.IsConstructedGenericType
@@ -26,27 +27,29 @@ internal sealed class BoundOptions(IServiceCollection registrations, IServicePro
             .Distinct(),
     ];
 
-    /// <summary>Binds and validates new instances of all options, on this thread.</summary>
-    public List<OptionsFailure> FindFailures()
+    /// <summary>Returns the type of options that one of the <see cref="Sources"/> is for.</summary>
+    public static Type TypeOf(Type source) => source.GenericTypeArguments[0];
+
+    /// <summary>Binds and validates new instances of a source's options, on this thread.</summary>
+    public List<OptionsFailure> FindFailures(Type source) =>
+        services.GetRequiredService<TrialOptions>().FindFailures(() => Build(source));
+
+    private List<OptionsFailure> Build(Type source)
     {
         List<OptionsFailure> failures = [];
-        foreach (Type source in Sources)
+        Type type = TypeOf(source);
+        Try(name: null, () =>
         {
-            Type type = source.GenericTypeArguments[0];
-            Try(type, name: null, () =>
+            using IServiceScope scope = services.CreateScope();
+            IOptionsSnapshot<object> snapshot = GetSnapshot(scope.ServiceProvider, type);
+            foreach (string name in GetNames(scope.ServiceProvider, source))
             {
-                using IServiceScope scope = services.CreateScope();
-                IOptionsSnapshot<object> snapshot = GetSnapshot(scope.ServiceProvider, type);
-                foreach (string name in GetNames(scope.ServiceProvider, source))
-                {
-                    Try(type, name, () => snapshot.Get(name));
-                }
-            });
-        }
-
+                Try(name, () => snapshot.Get(name));
+            }
+        });
         return failures;
 
-        void Try(Type type, string? name, Action build)
+        void Try(string? name, Action build)
         {
             try
             {

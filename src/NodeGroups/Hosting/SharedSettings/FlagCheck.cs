@@ -18,9 +18,26 @@ internal sealed class FlagCheck(IServiceCollection registrations, IServiceProvid
     public List<OptionsFailure> FindFailures()
     {
         List<OptionsFailure> failures = [];
+        ForEachFlag((library, name, plain) => failures.AddRange(FindMistakes(library, name, plain).Select(
+            mistake => new OptionsFailure(_definitions.Value!, name, $"The flag '{name}' is not valid. {mistake}"))));
+        return failures;
+    }
+
+    /// <summary>Reads all that an evaluation of the flags could read.</summary>
+    /// <param name="record">Runs the library's reads. This class also reads flags that the library hides.</param>
+    public void ReadAll(Action<Action> record) => ForEachFlag((library, name, _) => record(() =>
+    {
+        if (FindMistakes(library, name, plain: null).Count == 0)
+        {
+            ReadDeferredParts(library, library.Parse(name));
+        }
+    }));
+
+    private void ForEachFlag(Action<FlagLibrary, string, IConfigurationSection?> visit)
+    {
         if (_definitions.Value is not { } type)
         {
-            return failures;
+            return;
         }
 
         try
@@ -29,16 +46,28 @@ internal sealed class FlagCheck(IServiceCollection registrations, IServiceProvid
             using FlagLibrary? library = FlagLibrary.Open(scope.ServiceProvider, type);
             foreach ((string name, IConfigurationSection? plain) in library?.ListFlags() ?? [])
             {
-                failures.AddRange(FindMistakes(library!, name, plain)
-                    .Select(mistake => new OptionsFailure(type, name, $"The flag '{name}' is not valid. {mistake}")));
+                visit(library!, name, plain);
             }
         }
         catch (Exception)
         {
             // What cannot be checked, as with another version or after trimming, must not keep settings out.
         }
+    }
 
-        return failures;
+    /// <summary>Reads the parts that the library, a filter or the application reads only in a request.</summary>
+    private static void ReadDeferredParts(FlagLibrary library, object? definition)
+    {
+        object? allocation = FlagLibrary.Read(definition, "Allocation");
+        _ = Items(allocation, "User").Concat(Items(allocation, "Group")).ToList();
+        _ = Items(definition, "EnabledFor")
+            .Where(use => FlagLibrary.Read(use, "Name") is not string name
+                || library.FindFilters(name)?.Any(library.IsOwn) != true)
+            .Select(static use => FlagLibrary.Read(use, "Parameters"))
+            .Concat(Items(definition, "Variants").Select(static one => FlagLibrary.Read(one, "ConfigurationValue")))
+            .OfType<IConfiguration>()
+            .SelectMany(static section => section.AsEnumerable())
+            .ToList();
     }
 
     private static List<string> FindMistakes(FlagLibrary library, string name, IConfigurationSection? plain)
@@ -50,8 +79,9 @@ internal sealed class FlagCheck(IServiceCollection registrations, IServiceProvid
             mistakes.Add($"'{text}' is neither true nor false.");
         }
 
-        // An empty name is no mistake: it switches off a filter that a file has at this index.
-        if (plain?.GetSection("EnabledFor").GetChildren().Any(static use => use["Name"] is null) == true)
+        // An empty name is no mistake: it switches off a filter that a file has at this index. Nor is a null item.
+        IEnumerable<IConfigurationSection> uses = plain?.GetSection("EnabledFor").GetChildren() ?? [];
+        if (uses.Any(static use => use.Exists() && use["Name"] is null))
         {
             mistakes.Add("""A filter has no name. Write "EnabledFor": [{ "Name": "..." }].""");
         }

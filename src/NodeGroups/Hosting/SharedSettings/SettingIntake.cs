@@ -4,144 +4,161 @@ using NodeGroups.Transport;
 namespace NodeGroups.Values;
 
 /// <summary>Brings the map's entries into the configuration, except those that would break the application. The key of
-/// such an entry keeps the setting that it had. Not thread-safe.</summary>
+/// such an entry keeps the setting that it had. Only <see cref="Outcome"/> is thread-safe.</summary>
 internal sealed class SettingIntake(
     SharedSections sections,
     SharedSettingsProvider provider,
-    Func<List<OptionsFailure>> trial,
-    ValueReport report,
+    Func<SettingTrial> createTrial,
+    ValueCopy copy,
+    FallbackKeeper fallbacks,
     TimeProvider time)
 {
-    private readonly RateLimitedLog _lines = new(time, count => ValueLog.Suppressed(report.Logger, count));
-    private Dictionary<ValueEntry, SharedSetting> _read = [];
-    private Dictionary<SettingChange, SettingObjection> _rejected = [];
-    private SettingSet _applied = new([]);
+    private static readonly SettingObjection s_foreignVeto =
+        new("An instance that ran before this one has refused it; see its log.", IsVeto: true);
 
-    /// <param name="entries">All values of the map.</param>
-    public SettingOutcome Apply(ValueEntry[] entries)
+    private readonly RateLimitedLog _lines = new(time, count => ValueLog.Suppressed(copy.Report.Logger, count));
+    private Dictionary<SharedSetting, SettingObjection> _vetoes = [];
+    private volatile SettingOutcome _outcome = new(new([]), new Dictionary<SharedSetting, SettingObjection>());
+    private SettingMaps? _maps;
+
+    public SettingOutcome Outcome => _outcome;
+
+    /// <summary>Applies what has changed in the copy since the last call.</summary>
+    public void CatchUp()
     {
-        _read = entries.ToDictionary(static entry => entry, entry => _read.GetValueOrDefault(entry) ?? Read(entry));
-        List<SettingChange> changes =
-            _applied.FindChanges(_read.Values.Where(static one => one.Paths.Count > 0 || one.Fault is not null));
-
-        Dictionary<SettingChange, SettingObjection> rejected = [];
-        foreach (SettingChange change in changes)
+        SettingMaps maps = new(copy, sections, _maps);
+        SharedSetting[] arrived = [.. SharedSetting.InOrder(maps.Present.Where(one => _maps?.Find(one.Key) != one))];
+        if (arrived.Length == 0 && maps.Present.Count == _maps?.Present.Count && !fallbacks.HasUpdates(maps))
         {
-            if (change.Setting?.Fault is { } fault)
-            {
-                rejected[change] = new SettingObjection(fault, IsFinal: true);
-            }
-            else if (_rejected.GetValueOrDefault(change) is { IsFinal: true } earlier)
-            {
-                rejected[change] = earlier;
-            }
+            return;
         }
 
-        if (changes.Count > rejected.Count)
-        {
-            // Reload even if no change passes: options that read another's monitor may have filled it in the trial.
-            SettingSet tested = Sift(TestOptions);
-            _applied = Reload(_applied, tested) is null
-                ? tested
-                : Sift((accepted, next) => TestOptions(accepted, next) ?? Reload(accepted, next));
-        }
-
-        Report(rejected);
-        return new SettingOutcome(sections, _read, rejected);
-
-        SettingSet Sift(Func<SettingSet, SettingSet, SettingObjection?> judge)
-        {
-            SettingSieve sieve = new(_applied, judge);
-            sieve.Run(changes.FindAll(change => !rejected.ContainsKey(change)));
-            foreach ((SettingChange change, SettingObjection objection) in sieve.Rejected)
-            {
-                rejected[change] = objection;
-            }
-
-            return sieve.Accepted;
-        }
+        UpdateVetoes(maps);
+        _maps = maps;
+        SettingTrial trial = createTrial();
+        SettingOutcome outcome = Publish(Choose(trial, ListWanted()), trial);
+        fallbacks.Update(maps, outcome);
+        ReportForeign(arrived);
+        ReportRejected(outcome.Rejected);
+        _outcome = outcome;
     }
 
-    private SharedSetting Read(ValueEntry entry)
+    /// <summary>Returns what a write would do after <see cref="CatchUp"/>. The application does not see it.</summary>
+    /// <param name="key">The key.</param>
+    /// <param name="value">The value's JSON; null for a removal.</param>
+    public SettingEffect Preview(string key, byte[]? value)
     {
-        SharedSetting setting = new(entry, sections);
-        if (setting.ForeignPath is { } path && _lines.TryAcquire())
-        {
-            SharedSettingsLog.Foreign(report.Logger, PrintableText.From(path), sections.ToString());
-        }
-
-        return setting;
+        EntryKey name = new(SharedConfiguration.Map.Name, key);
+        ulong stamp = copy.Read(table => table.NextStamp(name, time.GetUtcNow()));
+        SharedSetting written = new(new ValueEntry(name, stamp, writer: default, value), sections);
+        SettingTrial trial = createTrial();
+        SettingOutcome outcome = Choose(trial, ListWanted().Where(one => one.Key != key).Append(written));
+        string? problem = outcome.Explain(key, sections);
+        return outcome.Applied.Contains(written)
+            ? new SettingComparison(trial, sections, _outcome.Applied, outcome.Applied).Describe(written, problem)
+            : new SettingEffect(problem, [], []);
     }
 
-    /// <summary>Objects if options or flags fail that did not fail in the same way before.</summary>
-    private SettingObjection? TestOptions(SettingSet accepted, SettingSet next)
+    private void UpdateVetoes(SettingMaps maps)
     {
-        List<OptionsFailure> failures = FindFailures(next);
-        if (failures.Count == 0)
-        {
-            return null;
-        }
+        // An instance that starts has few listeners yet, so it relies on those of the instances that run.
+        _vetoes = _maps is null
+            ? maps.Present.Where(one => fallbacks.IsVetoed(maps, one)).ToDictionary(one => one, _ => s_foreignVeto)
+            : _vetoes
+                .Where(veto => veto.Value == s_foreignVeto ? fallbacks.IsVetoed(maps, veto.Key) : IsInUse(veto.Key))
+                .ToDictionary();
 
-        List<OptionsFailure> before = FindFailures(accepted);
-        failures.RemoveAll(before.Contains);
-        if (failures.Count > 0 && before.Count > 0)
-        {
-            // A reason that differs each time, as one with the time in it, would keep all settings out.
-            foreach (OptionsFailure unsteady in before.Except(FindFailures(accepted)))
-            {
-                failures.RemoveAll(failure => (failure.Type, failure.Name) == (unsteady.Type, unsteady.Name));
-            }
-        }
-
-        return failures is [OptionsFailure first, ..] ? new SettingObjection(first.Reason, IsFinal: false) : null;
+        bool IsInUse(SharedSetting setting) =>
+            maps.Find(setting.Key) is { } present && (present == setting || maps.KeptFor(present).Contains(setting));
     }
 
-    private List<OptionsFailure> FindFailures(SettingSet settings) => provider.Pretend(settings.Data, trial);
+    /// <summary>Returns the latest write of each key, also of one whose mark the copy has dropped.</summary>
+    private IEnumerable<SharedSetting> ListWanted() => _outcome.Applied.Settings
+        .Where(setting => setting.Paths.Count > 0 && _maps!.Find(setting.Key) is null)
+        .Select(setting => new ValueEntry(setting.Entry.Key, setting.Entry.Stamp, writer: default, value: null))
+        .Select(mark => new SharedSetting(mark, sections))
+        .Concat(_maps!.Present);
+
+    private SettingOutcome Choose(SettingTrial trial, IEnumerable<SharedSetting> wanted)
+    {
+        SettingSet applied = _outcome.Applied.Without(one => one.Paths.Count == 0 && _maps!.Find(one.Key) is null);
+        return new SettingChoice(applied, _maps!, trial, _vetoes).Choose([.. wanted]);
+    }
+
+    /// <summary>Publishes the chosen settings, except those because of which a listener throws.</summary>
+    private SettingOutcome Publish(SettingOutcome chosen, SettingTrial trial)
+    {
+        SettingSet applied = _outcome.Applied;
+        if (!chosen.Applied.Settings.Any(applied.IsChangedBy) || Reload(applied, chosen.Applied) is null)
+        {
+            return chosen;
+        }
+
+        SettingSieve sieve = new(applied, (accepted, next) => trial.Judge(accepted, next) ?? Reload(accepted, next));
+        sieve.Run([.. SharedSetting.InOrder(chosen.Applied.Settings)]);
+        foreach ((SharedSetting setting, SettingObjection veto) in sieve.Rejected.Where(one => one.Value.IsVeto))
+        {
+            _vetoes[setting] = veto;
+        }
+
+        return new SettingOutcome(
+            sieve.Accepted, chosen.Rejected.UnionBy(sieve.Rejected, static one => one.Key.Key).ToDictionary());
+    }
 
     /// <summary>Publishes settings, and takes them back if a listener throws because of them.</summary>
     private SettingObjection? Reload(SettingSet accepted, SettingSet next)
     {
-        if (provider.Publish(next.Data) is not { } exception)
+        if (provider.Publish(next.Layer) is not { } exception)
         {
             return null;
         }
 
-        if (provider.Publish(accepted.Data) is null)
+        if (provider.Publish(accepted.Layer) is null)
         {
-            // Final, because each further attempt would show the value to the application again.
-            return new SettingObjection(ExceptionText.Describe(exception), IsFinal: true);
+            // It is not tried again, because each further attempt would show the value to the application again.
+            return new SettingObjection(ExceptionText.Describe(exception), IsVeto: true);
         }
 
-        _ = provider.Publish(next.Data);
+        _ = provider.Publish(next.Layer);
         if (_lines.TryAcquire())
         {
-            SharedSettingsLog.ReloadFails(report.Logger, PrintableText.From(ExceptionText.Describe(exception)));
+            SharedSettingsLog.ReloadFails(copy.Report.Logger, PrintableText.From(ExceptionText.Describe(exception)));
         }
 
         return null;
     }
 
-    private void Report(Dictionary<SettingChange, SettingObjection> rejected)
+    private void ReportForeign(SharedSetting[] arrived)
     {
-        foreach ((SettingChange change, SettingObjection objection) in rejected)
+        foreach (SharedSetting setting in arrived)
         {
-            if (_rejected.ContainsKey(change))
+            if (setting.ForeignPath is { } path && _lines.TryAcquire())
+            {
+                SharedSettingsLog.Foreign(copy.Report.Logger, PrintableText.From(path), sections.ToString());
+            }
+        }
+    }
+
+    private void ReportRejected(IReadOnlyDictionary<SharedSetting, SettingObjection> rejected)
+    {
+        foreach ((SharedSetting setting, SettingObjection objection) in rejected)
+        {
+            if (_outcome.Rejected.ContainsKey(setting))
             {
                 continue;
             }
 
-            report.OnRefused(ValueRefusal.Setting);
+            copy.Report.OnRefused(ValueRefusal.Setting);
             if (_lines.TryAcquire())
             {
                 SharedSettingsLog.Rejected(
-                    report.Logger,
-                    change.Setting is null ? "removal" : "value",
-                    PrintableText.From(change.Key),
+                    copy.Report.Logger,
+                    setting.Entry.IsMark ? "removal" : "value",
+                    PrintableText.From(setting.Key),
                     PrintableText.From(objection.Reason));
             }
         }
 
-        _rejected = rejected;
-        report.RejectedSettings = rejected.Count;
+        copy.Report.RejectedSettings = rejected.Count;
     }
 }

@@ -2,8 +2,8 @@ namespace NodeGroups.Values;
 
 /// <summary>Why the application does not accept a change.</summary>
 /// <param name="Reason">The text for the log.</param>
-/// <param name="IsFinal">Whether the change stays out even if other settings change.</param>
-internal sealed record SettingObjection(string Reason, bool IsFinal);
+/// <param name="IsVeto">Whether only a running instance can find the reason, as when a listener throws.</param>
+internal sealed record SettingObjection(string Reason, bool IsVeto);
 
 /// <summary>Separates the changes that the application accepts from those that it does not.</summary>
 /// <param name="start">The settings that apply.</param>
@@ -16,12 +16,18 @@ internal sealed class SettingSieve(SettingSet start, Func<SettingSet, SettingSet
     public SettingSet Accepted { get; private set; } = start;
 
     /// <summary>Gets the changes that are left out.</summary>
-    public Dictionary<SettingChange, SettingObjection> Rejected { get; } = [];
+    public Dictionary<SharedSetting, SettingObjection> Rejected { get; } = [];
 
-    public void Run(IReadOnlyList<SettingChange> changes)
+    public void Run(IReadOnlyList<SharedSetting> changes)
     {
+        // Most marks, and the settings of other applications, need no trial.
+        SharedSetting[] left = [.. changes.Where(Accepted.IsChangedBy)];
+        if (left.Length < changes.Count)
+        {
+            Accepted = Accepted.With(changes.Except(left));
+        }
+
         // A change may need a later one, as a greater minimum needs a greater maximum. So repeat while that helps.
-        SettingChange[] left = [.. changes];
         while (left.Length > 0)
         {
             Bisect(left);
@@ -35,14 +41,14 @@ internal sealed class SettingSieve(SettingSet start, Func<SettingSet, SettingSet
     }
 
     /// <summary>Tries halves rather than single changes: a node that joins gets all settings at once.</summary>
-    private void Bisect(SettingChange[] changes)
+    private void Bisect(SharedSetting[] changes)
     {
         if (Try(changes) is not { } objection)
         {
             return;
         }
 
-        if (changes is [SettingChange only])
+        if (changes is [SharedSetting only])
         {
             Rejected[only] = objection;
             return;
@@ -53,10 +59,10 @@ internal sealed class SettingSieve(SettingSet start, Func<SettingSet, SettingSet
     }
 
     /// <summary>Finds changes that are valid only together, beside a wrong one.</summary>
-    private bool TryAllButOne(SettingChange[] changes) => changes.Length is > 2 and <= MostToCombine
+    private bool TryAllButOne(SharedSetting[] changes) => changes.Length is > 2 and <= MostToCombine
         && changes.Any(wrong => Try(Array.FindAll(changes, change => change != wrong)) is null);
 
-    private SettingObjection? Try(SettingChange[] changes)
+    private SettingObjection? Try(SharedSetting[] changes)
     {
         SettingSet next = Accepted.With(changes);
         SettingObjection? objection = judge(Accepted, next);

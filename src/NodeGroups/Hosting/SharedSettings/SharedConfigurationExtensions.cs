@@ -37,15 +37,16 @@ public static class SharedConfigurationExtensions
         shared.Add(sections);
         builder.Properties[typeof(SharedSections)] = shared;
 
-        SharedSettingsProvider provider = new();
+        SharedSettingsProvider provider = new(builder.Configuration.Build());
         builder.Configuration.Add(provider);
         IServiceCollection registrations = builder.Services;
+        TrialOptions.Register(registrations, provider);
         registrations.AddHostedService(services =>
         {
             BoundOptions options = new(registrations, services);
             FlagCheck flags = new(registrations, services);
             return new SharedSettingsService(
-                services, shared, provider, () => [.. options.FindFailures(), .. flags.FindFailures()]);
+                services, shared, provider, () => new SettingTrial(provider, options, flags));
         });
         return builder;
     }

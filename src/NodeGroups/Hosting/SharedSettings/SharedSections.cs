@@ -1,3 +1,5 @@
+using Microsoft.Extensions.Configuration;
+
 namespace NodeGroups.Values;
 
 /// <summary>The sections of the configuration that members may change. Without this limit, any member could replace
@@ -7,6 +9,8 @@ internal sealed class SharedSections
     private const string NodeSection = "NodeGroups";
 
     private readonly List<string> _sections = [];
+
+    public IReadOnlyList<string> Names => _sections;
 
     /// <exception cref="ArgumentException">There is no section, or one cannot be shared.</exception>
     public static void ThrowIfInvalid(string[] sections)
@@ -28,7 +32,7 @@ internal sealed class SharedSections
                     nameof(sections));
             }
 
-            if (IsWithin(section, NodeSection))
+            if (SettingPath.IsWithin(section, NodeSection))
             {
                 throw new ArgumentException(
                     $"The section '{NodeSection}' cannot be shared: the node needs its options before it can get "
@@ -38,14 +42,17 @@ internal sealed class SharedSections
         }
     }
 
-    /// <summary>Returns whether a path is a section or lies below it.</summary>
-    public static bool IsWithin(string path, string section) =>
-        path.StartsWith(section, StringComparison.OrdinalIgnoreCase)
-        && (path.Length == section.Length || path[section.Length] == ':');
-
     public void Add(string[] sections) => _sections.AddRange(sections);
 
-    public bool Contains(string path) => _sections.Exists(section => IsWithin(path, section));
+    public bool Contains(string path) => _sections.Exists(section => SettingPath.IsWithin(path, section));
+
+    /// <summary>Returns the paths that a configuration has within these sections, with their texts.</summary>
+    public Dictionary<string, string?> ReadFrom(IConfiguration configuration) => _sections
+        .Select(configuration.GetSection)
+        .Where(static section => section.Exists())
+        .SelectMany(static section => section.AsEnumerable())
+        .DistinctBy(static path => path.Key, SettingPath.Comparer)
+        .ToDictionary(SettingPath.Comparer);
 
     public override string ToString() => string.Join(", ", _sections);
 }

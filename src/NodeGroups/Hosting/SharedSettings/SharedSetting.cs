@@ -4,20 +4,29 @@ using NodeGroups.Runtime;
 
 namespace NodeGroups.Values;
 
-/// <summary>An entry of the map, flattened into paths as .NET flattens a JSON file. Immutable.</summary>
+/// <summary>An entry of the map, flattened into paths as .NET flattens a JSON file. It has only paths within the shared
+/// sections, and a removal has none. Immutable.</summary>
 internal sealed class SharedSetting
 {
-    private readonly List<KeyValuePair<string, string?>> _paths = [];
+    /// <summary>Bounds the parents of a path: names that are full of colons would have thousands.</summary>
+    private const int DepthLimit = 256;
 
-    /// <param name="entry">A value, not a mark.</param>
-    /// <param name="sections">The sections whose paths count.</param>
+    private readonly List<KeyValuePair<string, string?>> _paths = [];
+    private readonly List<string> _replaced = [];
+    private readonly List<string> _mergedArrays = [];
+
     public SharedSetting(ValueEntry entry, SharedSections sections)
     {
         Entry = entry;
+        if (entry.IsMark)
+        {
+            return;
+        }
+
         try
         {
             using JsonDocument document = JsonDocument.Parse(entry.Value);
-            Flatten(entry.Key.Key, document.RootElement);
+            Flatten(Key, document.RootElement);
         }
         catch (Exception exception) when (exception is JsonException or InvalidOperationException)
         {
@@ -28,12 +37,28 @@ internal sealed class SharedSetting
 
         ForeignPath = _paths.Find(path => !sections.Contains(path.Key)).Key;
         _paths.RemoveAll(path => !sections.Contains(path.Key));
+        _replaced.RemoveAll(path => !sections.Contains(path));
+        _mergedArrays.RemoveAll(path => !sections.Contains(path));
+        Parents =
+            [.. _paths.SelectMany(static path => SettingPath.ParentsOf(path.Key)).Distinct().Where(sections.Contains)];
     }
 
     public ValueEntry Entry { get; }
 
-    /// <summary>Gets the paths within the shared sections, with their texts.</summary>
+    public string Key => Entry.Key.Key;
+
+    /// <summary>Gets the innermost paths, with their texts.</summary>
     public IReadOnlyList<KeyValuePair<string, string?>> Paths => _paths;
+
+    /// <summary>Gets the paths of scalars and of arrays without objects. They replace all that is at and below
+    /// them.</summary>
+    public IReadOnlyList<string> Replaced => _replaced;
+
+    /// <summary>Gets the paths of arrays with objects. They merge by index, because stored values rely on it.</summary>
+    public IReadOnlyList<string> MergedArrays => _mergedArrays;
+
+    /// <summary>Gets the sections above <see cref="Paths"/>. Each hides a scalar at its own path.</summary>
+    public IReadOnlyList<string> Parents { get; } = [];
 
     /// <summary>Gets the first path outside the shared sections; null for none.</summary>
     public string? ForeignPath { get; }
@@ -41,8 +66,30 @@ internal sealed class SharedSetting
     /// <summary>Gets why the value cannot be read; null if it can.</summary>
     public string? Fault { get; }
 
+    /// <summary>Orders settings by the time of their writes, on every member alike.</summary>
+    public static IEnumerable<SharedSetting> InOrder(IEnumerable<SharedSetting> settings) => settings
+        .OrderBy(static setting => setting.Entry.Stamp)
+        .ThenBy(static setting => setting.Key, StringComparer.Ordinal);
+
+    private static bool HasObject(JsonElement value) => value.ValueKind == JsonValueKind.Object
+        || (value.ValueKind == JsonValueKind.Array && value.EnumerateArray().Any(HasObject));
+
     private void Flatten(string path, JsonElement value)
     {
+        if (path.AsSpan().Count(':') >= DepthLimit)
+        {
+            throw new JsonException($"A path has more than {DepthLimit} parts.");
+        }
+
+        if (!HasObject(value))
+        {
+            _replaced.Add(path);
+        }
+        else if (value.ValueKind == JsonValueKind.Array)
+        {
+            _mergedArrays.Add(path);
+        }
+
         switch (value.ValueKind)
         {
             case JsonValueKind.Object when value.GetPropertyCount() > 0:

@@ -1,5 +1,3 @@
-using System.Diagnostics.CodeAnalysis;
-using System.Globalization;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.Primitives;
 
@@ -7,21 +5,39 @@ namespace NodeGroups.Values;
 
 /// <summary>Shows shared settings to the application's configuration. Any thread may read, one at a time may change
 /// them.</summary>
-[SuppressMessage("Design", "CA1001", Justification = "A configuration disposes providers that it then builds again.")]
-internal sealed class SharedSettingsProvider : IConfigurationSource, IConfigurationProvider
+/// <remarks>The base class is needed: Microsoft.FeatureManagement stops merging the flags of all sources by id as soon
+/// as one provider does not derive from it.</remarks>
+internal sealed class SharedSettingsProvider : ConfigurationProvider, IConfigurationSource
 {
-    private volatile IReadOnlyDictionary<string, string?> _data = new Dictionary<string, string?>();
+    private volatile SettingLayer _published = new([]);
     private volatile Trial? _trial;
-    private CancellationTokenSource _changed = new();
+    private volatile CompletedLayer? _completed;
 
-    private IReadOnlyDictionary<string, string?> Data =>
-        _trial is { } trial && trial.Thread == Environment.CurrentManagedThreadId ? trial.Data : _data;
+    /// <param name="root">The configuration to which this provider is added.</param>
+    public SharedSettingsProvider(IConfigurationRoot root)
+    {
+        Root = root;
+
+        // That library reads Data by reflection, and keeps the object. So it has to be a view that knows of trials.
+        Data = new SettingDataView(ReadWholeFlags, path => OwnTrial?.Reads?.Texts.Add(path));
+    }
+
+    public IConfigurationRoot Root { get; }
+
+    /// <summary>Gets whether this thread is within <see cref="Pretend"/>.</summary>
+    public bool IsOnTrial => OwnTrial is not null;
+
+    private Trial? OwnTrial => _trial is { } trial && trial.Thread == Environment.CurrentManagedThreadId ? trial : null;
+
+    private SettingLayer Layer => OwnTrial?.Layer ?? _published;
+
+    private IEnumerable<IConfigurationProvider> Beneath => Root.Providers.TakeWhile(provider => provider != this);
 
     /// <summary>Runs a function that sees other settings than all other threads do. So a request never meets a wrong
     /// value, not even for the moment in which it is checked.</summary>
-    public T Pretend<T>(IReadOnlyDictionary<string, string?> data, Func<T> read)
+    public T Pretend<T>(SettingLayer layer, Func<T> read)
     {
-        _trial = new Trial(Environment.CurrentManagedThreadId, data);
+        _trial = new Trial(Environment.CurrentManagedThreadId, layer, Reads: null);
         try
         {
             return read();
@@ -32,14 +48,29 @@ internal sealed class SharedSettingsProvider : IConfigurationSource, IConfigurat
         }
     }
 
-    /// <summary>Replaces the settings, and reloads the configuration.</summary>
-    /// <returns>The first exception of those who follow the configuration; null for none.</returns>
-    public Exception? Publish(IReadOnlyDictionary<string, string?> data)
+    /// <summary>Records what an action reads, within <see cref="Pretend"/>.</summary>
+    public void Record(SettingReads reads, Action read)
     {
-        _data = data;
+        Trial trial = _trial!;
+        _trial = trial with { Reads = reads };
         try
         {
-            Interlocked.Exchange(ref _changed, new CancellationTokenSource()).Cancel();
+            read();
+        }
+        finally
+        {
+            _trial = trial;
+        }
+    }
+
+    /// <summary>Replaces the settings, and reloads the configuration.</summary>
+    /// <returns>The first exception of those who follow the configuration; null for none.</returns>
+    public Exception? Publish(SettingLayer layer)
+    {
+        _published = layer;
+        try
+        {
+            OnReload();
             return null;
         }
         catch (AggregateException exception)
@@ -50,43 +81,53 @@ internal sealed class SharedSettingsProvider : IConfigurationSource, IConfigurat
 
     public IConfigurationProvider Build(IConfigurationBuilder builder) => this;
 
-    public bool TryGet(string key, out string? value) => Data.TryGetValue(key, out value);
-
-    public IEnumerable<string> GetChildKeys(IEnumerable<string> earlierKeys, string? parentPath)
+    public override bool TryGet(string key, out string? value)
     {
-        int start = parentPath is null ? 0 : parentPath.Length + 1;
-        List<string> keys = [];
-        foreach (string path in Data.Keys)
-        {
-            if (parentPath is null || (path.Length >= start && SharedSections.IsWithin(path, parentPath)))
-            {
-                int end = path.IndexOf(':', start);
-                keys.Add(end < 0 ? path[start..] : path[start..end]);
-            }
-        }
+        OwnTrial?.Reads?.Texts.Add(key);
+        SettingLayer layer = Layer;
 
-        // The last provider decides the order of all keys, and arrays are bound in that order.
-        return earlierKeys.Concat(keys).OrderBy(IndexOf).ThenBy(static key => key, StringComparer.OrdinalIgnoreCase);
+        // A provider can hide a text only by answering null. The binder writes that null over a property's default, so
+        // it is the answer only where there is something to hide.
+        return layer.Texts.TryGetValue(key, out value) || (layer.Hides(key) && IsBeneath(key));
     }
 
-    public IChangeToken GetReloadToken() => new CancellationChangeToken(Volatile.Read(ref _changed).Token);
+    public override IEnumerable<string> GetChildKeys(IEnumerable<string> earlierKeys, string? parentPath)
+    {
+        OwnTrial?.Reads?.Sections.Add(parentPath ?? "");
+        SettingLayer layer = Layer;
+        IEnumerable<string> kept = parentPath is not null && layer.Replaces(parentPath) ? [] : earlierKeys;
+
+        // Arrays are bound in this order. Unlike the sort of the base class it is stable, so that the key of a
+        // dictionary keeps the letter case that it has in a file.
+        return kept.Concat(layer.ChildrenOf(parentPath)).Order(ConfigurationKeyComparer.Instance);
+    }
 
     /// <summary>Does nothing: the other providers keep what the application assigns, below the shared
     /// settings.</summary>
-    public void Set(string key, string? value)
-    {
-    }
-
-    /// <summary>Does nothing: the settings are always current.</summary>
-    public void Load()
+    public override void Set(string key, string? value)
     {
     }
 
     /// <summary>Returns the name that <c>GetDebugView</c> shows as the origin of a setting.</summary>
     public override string ToString() => "NodeGroups shared configuration";
 
-    private static long IndexOf(string key) =>
-        int.TryParse(key, CultureInfo.InvariantCulture, out int index) ? index : long.MaxValue;
+    private bool IsBeneath(string key) => Beneath.Any(provider => provider.TryGet(key, out _));
 
-    private sealed record Trial(int Thread, IReadOnlyDictionary<string, string?> Data);
+    private Dictionary<string, string?> ReadWholeFlags()
+    {
+        SettingLayer layer = Layer;
+        IChangeToken version = Root.GetReloadToken();
+        if (_completed is not { } completed || completed.Layer != layer || completed.Version != version)
+        {
+            completed = new CompletedLayer(layer, version, WholeFlags.Complete(layer, [.. Beneath]));
+            _completed = completed;
+        }
+
+        OwnTrial?.Reads?.WholeFlags = completed.Texts;
+        return completed.Texts;
+    }
+
+    private sealed record Trial(int Thread, SettingLayer Layer, SettingReads? Reads);
+
+    private sealed record CompletedLayer(SettingLayer Layer, IChangeToken Version, Dictionary<string, string?> Texts);
 }

@@ -10,12 +10,9 @@ internal sealed class SharedSettingsService(
     IServiceProvider services,
     SharedSections sections,
     SharedSettingsProvider provider,
-    Func<List<OptionsFailure>> trial) : IHostedLifecycleService, IDisposable
+    Func<SettingTrial> createTrial) : IHostedLifecycleService, IDisposable
 {
-    /// <summary>Bounds a tool's wait for the outcome of its write: a listener of the application can hang.</summary>
-    private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(2);
-
-    private KeyWatcher? _watcher;
+    private KeyWatcher[] _watchers = [];
     private Task _following = Task.CompletedTask;
 
     /// <summary>Waits for the node and its first copy. If the host stops meanwhile, this throws no exception.</summary>
@@ -30,7 +27,7 @@ internal sealed class SharedSettingsService(
             await starter.StartAsync(cancellationToken).ConfigureAwait(false);
             Node node = (Node)starter.Running;
             await node.Values.All.WaitForFirstCopyAsync(cancellationToken).ConfigureAwait(false);
-            Follow(node.Values.All.Copy, node.Context.Options.TimeProvider);
+            Follow(node.Context, node.Values.All);
         }
         catch (OperationCanceledException) when (lifetime?.ApplicationStopping.IsCancellationRequested == true)
         {
@@ -54,52 +51,22 @@ internal sealed class SharedSettingsService(
 
     public void Dispose()
     {
-        _watcher?.Dispose();
-        _watcher?.End();
-    }
-
-    /// <summary>Waits until the application has dealt with a key's present entry, and returns why it does not apply;
-    /// null if it does.</summary>
-    private static async Task<string?> ExplainAsync(ValueCopy copy, Batch batch, EntryKey key)
-    {
-        while (!batch.Outcome.Covers(key.Key, copy.Find(key)))
+        foreach (KeyWatcher watcher in _watchers)
         {
-            batch = await batch.Next.Task.ConfigureAwait(false);
+            watcher.Dispose();
+            watcher.End();
         }
-
-        return batch.Outcome.Explain(key.Key);
     }
 
-    private void Follow(ValueCopy copy, TimeProvider time)
+    private void Follow(NodeContext context, GroupValues all)
     {
-        string map = SharedConfiguration.Map.Name;
-        SettingIntake intake = new(sections, provider, trial, copy.Report, time);
-        KeyWatcher watcher = _watcher = copy.Watch(map);
-        Batch latest = new(intake.Apply(copy.ReadMap(map)));
-        copy.Report.ExplainSetting = async (key, cancellationToken) =>
-        {
-            try
-            {
-                return key.Map != map ? null : await ExplainAsync(copy, Volatile.Read(ref latest), key)
-                    .WaitAsync(s_patience, time, cancellationToken).ConfigureAwait(false);
-            }
-            catch (TimeoutException)
-            {
-                return "The application has not applied the change yet. See its log.";
-            }
-        };
-        _following = Background.Run(async () =>
-        {
-            while (await watcher.NextAsync(CancellationToken.None).ConfigureAwait(false) is not null)
-            {
-                Batch next = new(intake.Apply(copy.ReadMap(map)));
-                Interlocked.Exchange(ref latest, next).Next.SetResult(next);
-            }
-        });
-    }
+        FallbackKeeper fallbacks = new(context, all, services.GetService<IHostEnvironment>()?.ApplicationName ?? "");
+        SettingIntake intake = new(sections, provider, createTrial, all.Copy, fallbacks, context.Options.TimeProvider);
+        _watchers = [all.Copy.Watch(SharedConfiguration.Map.Name), all.Copy.Watch(SettingFallback.Map)];
+        intake.CatchUp();
 
-    private sealed record Batch(SettingOutcome Outcome)
-    {
-        public TaskCompletionSource<Batch> Next { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        SettingFollower follower = new(intake, sections);
+        SettingMethods.Register(context, all.Copy.Report, follower);
+        _following = Background.Run(() => follower.FollowAsync(_watchers));
     }
 }

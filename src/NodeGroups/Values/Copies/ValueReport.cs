@@ -34,9 +34,8 @@ internal sealed class ValueReport(ILogger logger, TimeProvider time)
     /// <summary>Gets or sets the number of shared settings that are left out at present.</summary>
     public int RejectedSettings { get; set; }
 
-    /// <summary>Gets or sets the function that tells why a key of <c>all</c> does not apply as a shared setting. It
-    /// returns null if the key applies or is of another map. Null if the application shares no sections.</summary>
-    public Func<EntryKey, CancellationToken, Task<string?>>? ExplainSetting { get; set; }
+    /// <summary>Gets or sets the application that follows the shared settings; null if it shares no sections.</summary>
+    public ISettingJudge? Settings { get; set; }
 
     private RateLimitedLog Lines => LazyInitializer.EnsureInitialized(
         ref field, () => new RateLimitedLog(time, count => ValueLog.Suppressed(logger, count)));

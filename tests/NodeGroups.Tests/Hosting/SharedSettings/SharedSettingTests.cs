@@ -97,6 +97,56 @@ internal sealed class SharedSettingTests
         Assert.That(application.Current.Steps, Is.EqualTo(Enumerable.Range(0, 12)));
     }
 
+    [TestCase("[1, 2]", new[] { 1, 2 })]
+    [TestCase("[]", new int[0])]
+    [TestCase("null", new int[0])]
+    public async Task Array_should_replace_that_of_a_file(string json, int[] expected)
+    {
+        await using SharedApplication application = new("""{ "Limits": { "Steps": [1, 2, 3] } }""");
+        application.AddLimits();
+
+        await application.StartAsync(("Limits:Steps", json));
+
+        Assert.That(application.Current.Steps, Is.EqualTo(expected));
+        Assert.That(application.Configuration["Limits:Steps:2"], Is.Null);
+    }
+
+    [Test]
+    public async Task Only_a_hidden_setting_should_be_bound_as_null()
+    {
+        await using SharedApplication application = new("""{ "Limits": { "Min": 1 } }""");
+        application.Builder.Services.Configure<Limits>(limits => (limits.Min, limits.Unit) = (3, "kg"));
+        application.AddLimits();
+        await application.StartAsync();
+
+        await application.ReceiveAsync(("Limits", "null", 1), ("Limits:Max", "5", 2));
+
+        Assert.That((application.Current.Min, application.Current.Unit), Is.EqualTo((0, "kg")));
+    }
+
+    [Test]
+    public async Task Key_should_keep_the_letter_case_of_the_file()
+    {
+        await using SharedApplication application = new();
+
+        await application.StartAsync(("limits:MAX", "5"));
+
+        Assert.That(
+            application.Configuration.GetSection("Limits").GetChildren().Select(child => child.Key),
+            Is.EqualTo(["Max", "Min"]));
+    }
+
+    [Test]
+    public async Task Value_above_a_shared_section_should_hide_nothing()
+    {
+        await using SharedApplication application = new("""{ "Shop": { "Database": "own" } }""");
+        application.Builder.AddSharedConfiguration("Shop:Prices");
+
+        await application.StartAsync(("Shop", "null"), ("Shop:Database:Other", "1"));
+
+        Assert.That(application.Configuration["Shop:Database"], Is.EqualTo("own"));
+    }
+
     [Test]
     public async Task Other_sections_should_not_apply()
     {

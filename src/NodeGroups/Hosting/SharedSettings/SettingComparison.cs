@@ -1,0 +1,116 @@
+using Microsoft.Extensions.Configuration;
+
+namespace NodeGroups.Values;
+
+/// <summary>Describes for an operator how a write changes the effective settings, and where it does not do what it
+/// seems to. It quotes only from the shared sections, because the others may hold secrets.</summary>
+internal sealed class SettingComparison(
+    SettingTrial trial, SharedSections sections, SettingSet before, SettingSet after)
+{
+    private const int PathLimit = 50;
+
+    /// <summary>The most paths that a warning names.</summary>
+    private const int NamedLimit = 5;
+
+    private readonly Dictionary<string, string?> _before = trial.ReadEffective(before, sections);
+    private readonly Dictionary<string, string?> _after = trial.ReadEffective(after, sections);
+    private readonly Dictionary<Type, SettingReads> _options = trial.RecordOptions(after);
+    private readonly SettingReads _flags = trial.RecordFlags(after);
+
+    public SettingEffect Describe(SharedSetting written, string? problem)
+    {
+        SettingLayer typed = new([written]);
+
+        // Other paths change, too: those that the write hides or uncovers, and those of writes that it makes valid.
+        string[] paths =
+        [
+            .. typed.Texts.Keys.Union(_before.Keys.Concat(_after.Keys).Where(HasChanged), SettingPath.Comparer)
+                .OrderByDescending(HasChanged)
+                .ThenBy(static path => path, ConfigurationKeyComparer.Instance),
+        ];
+        return new SettingEffect(
+            problem,
+            [.. paths.Take(PathLimit).Order(ConfigurationKeyComparer.Instance).Select(Describe)],
+            [.. FindWarnings(written, typed).OfType<string>()],
+            OmittedPaths: Math.Max(0, paths.Length - PathLimit));
+    }
+
+    /// <returns>Null if there is no path to warn of.</returns>
+    private static string? Warn(IEnumerable<string> paths, Func<string, string> sentence)
+    {
+        string[] all = [.. paths.Order(ConfigurationKeyComparer.Instance)];
+        string named = string.Join(", ", all.Take(NamedLimit).Select(SettingQuote.Path));
+        return all.Length == 0
+            ? null
+            : sentence(all.Length > NamedLimit ? $"{named} and {all.Length - NamedLimit} more" : named);
+    }
+
+    private bool HasChanged(string path) => _before.GetValueOrDefault(path) != _after.GetValueOrDefault(path);
+
+    private PathEffect Describe(string path)
+    {
+        string? text = _after.GetValueOrDefault(path);
+        string? meaning = _options.Where(one => after.Layer.Hides(path) && one.Value.Texts.Contains(path))
+            .Select(one => SettingMeaning.Find(one.Key, path, text))
+            .FirstOrDefault(static found => found is not null);
+        return new PathEffect(
+            SettingQuote.Cut(path),
+            SettingQuote.Cut(_before.GetValueOrDefault(path)),
+            SettingQuote.Cut(text),
+            IsNew: !_before.ContainsKey(path),
+            meaning);
+    }
+
+    private IEnumerable<string?> FindWarnings(SharedSetting written, SettingLayer typed)
+    {
+        HashSet<string> overridden = _after.Keys.Concat(typed.Texts.Keys)
+            .Where(path => typed.Hides(path) && _after.GetValueOrDefault(path) != typed.Texts.GetValueOrDefault(path))
+            .ToHashSet(SettingPath.Comparer);
+        yield return Warn(overridden, static paths =>
+            $"A source that was added after AddSharedConfiguration, or a key with a later time, overrides {paths}.");
+
+        string[] unread = [.. FindUnread(typed).Where(path => !overridden.Contains(path))];
+        string hint = unread.Any(static path => SettingPath.IsWithin(path, WholeFlags.Named))
+            ? "Check the spelling, and whether a flag of that name under feature_management hides this one."
+            : "Check the spelling, unless the application reads it from IConfiguration itself.";
+        yield return Warn(unread, paths => $"No options and no flags read {paths}. {hint}");
+
+        // The binder turns to the children of a path only if it has no use for its text.
+        yield return Warn(
+            typed.Texts.Keys.Where(path => typed.Texts[path] is { Length: > 0 }
+                && _options.Values.Any(reads => reads.Sections.Contains(path))),
+            static paths => $"The options expect an array or an object at {paths}, and ignore a single value.");
+
+        yield return Warn(FindMixed(written, typed), static paths =>
+            $"An array of objects merges by index with the one beneath, so it is mixed with {paths}.");
+
+        yield return Warn(
+            written.Replaced.Where(path => _flags.WholeFlags is not null && WholeFlags.WouldRemoveFlags(path)),
+            static paths => $"With CustomConfigurationMergingEnabled, {paths} removes no flag of another source. "
+                + "Switch each flag off instead.");
+    }
+
+    private IEnumerable<string> FindUnread(SettingLayer typed)
+    {
+        HashSet<string> read = _options.Values.Append(_flags)
+            .SelectMany(static reads => reads.Texts.Concat(reads.Sections))
+            .ToHashSet(SettingPath.Comparer);
+
+        // A null or an empty array also has its effect on one who reads below it.
+        HashSet<string> searched = read.SelectMany(SettingPath.ParentsOf).ToHashSet(SettingPath.Comparer);
+        return typed.Texts.Keys.Where(path =>
+            !read.Contains(path) && !(string.IsNullOrEmpty(typed.Texts[path]) && searched.Contains(path)));
+    }
+
+    private IEnumerable<string> FindMixed(SharedSetting written, SettingLayer typed)
+    {
+        HashSet<string> arrays = new(written.MergedArrays, SettingPath.Comparer);
+        return _after.Keys.Where(path => _after[path] is not null
+            && SettingPath.IsWithin(path, arrays)
+            && !typed.Hides(path)
+            && !IsOfAnotherFlag(path));
+
+        bool IsOfAnotherFlag(string path) =>
+            _flags.WholeFlags is { } whole && SettingPath.IsWithin(path, WholeFlags.Listed) && !whole.ContainsKey(path);
+    }
+}

@@ -1,0 +1,65 @@
+using System.Diagnostics.CodeAnalysis;
+using NodeGroups.Runtime;
+
+namespace NodeGroups.Values;
+
+/// <summary>Lets changes of the maps and the queries of tools use the intake, one at a time. Thread-safe.</summary>
+[SuppressMessage("Design", "CA1001", Justification = "The semaphore has no wait handle, and late queries use it.")]
+internal sealed class SettingFollower(SettingIntake intake, SharedSections sections) : ISettingJudge
+{
+    /// <summary>The most refusals that a summary names, so that it fits a reply.</summary>
+    private const int RefusalLimit = 256;
+
+    private readonly SemaphoreSlim _access = new(1);
+    private bool _hasEnded;
+
+    /// <summary>Applies changes until the watchers end. After that, nothing uses the application's services.</summary>
+    public async Task FollowAsync(KeyWatcher[] watchers)
+    {
+        await Task.WhenAll(watchers.Select(FollowAsync)).ConfigureAwait(false);
+        await _access.WaitAsync().ConfigureAwait(false);
+        _hasEnded = true;
+        _access.Release();
+    }
+
+    public SettingSummary Summarize() => new(
+        [.. sections.Names],
+        [
+            .. intake.Outcome.Rejected.Take(RefusalLimit).Select(static one =>
+                new RefusedSetting(one.Key.Key, one.Key.Entry.Time, SettingQuote.Cut(one.Value.Reason))),
+        ]);
+
+    public Task<SettingEffect> PreviewAsync(string key, byte[]? value, CancellationToken cancellationToken) =>
+        CatchUpAsync(() => intake.Preview(key, value), cancellationToken);
+
+    public Task<string?> ExplainAsync(string key, CancellationToken cancellationToken) =>
+        CatchUpAsync(() => intake.Outcome.Explain(key, sections), cancellationToken);
+
+    private async Task FollowAsync(KeyWatcher watcher)
+    {
+        while (await watcher.NextAsync(CancellationToken.None).ConfigureAwait(false) is not null)
+        {
+            await CatchUpAsync(() => intake.Outcome, CancellationToken.None).ConfigureAwait(false);
+        }
+    }
+
+    /// <summary>Runs in the background, so that the caller can stop waiting for a listener that hangs.</summary>
+    private Task<T> CatchUpAsync<T>(Func<T> read, CancellationToken cancellationToken) => Background.Run(async () =>
+    {
+        await _access.WaitAsync(cancellationToken).ConfigureAwait(false);
+        try
+        {
+            if (_hasEnded)
+            {
+                throw new OperationCanceledException("The application stops.");
+            }
+
+            intake.CatchUp();
+            return read();
+        }
+        finally
+        {
+            _access.Release();
+        }
+    }).WaitAsync(cancellationToken);
+}

@@ -1,0 +1,64 @@
+using System.Collections;
+using System.Diagnostics.CodeAnalysis;
+using System.Globalization;
+
+namespace NodeGroups.Values;
+
+/// <summary>Spells out what the binder makes of a text that people read otherwise, such as <c>30</c> for a
+/// <see cref="TimeSpan"/>.</summary>
+/// <remarks>It converts the text itself. The options' own property could have been computed from a secret.</remarks>
+internal static class SettingMeaning
+{
+    private static CultureInfo Invariant => CultureInfo.InvariantCulture;
+
+    /// <param name="options">A type of options that reads the path.</param>
+    /// <param name="path">The path.</param>
+    /// <param name="text">Its effective text.</param>
+    /// <returns>Null if there is nothing to add to the text.</returns>
+    public static string? Find(Type options, string path, string? text)
+    {
+        // The section to which the options are bound is not known, so the longest end of the path that fits counts.
+        string[] names = path.Split(':');
+        return Enumerable.Range(0, names.Length)
+            .Select(start => names.Skip(start).Aggregate<string, Type?>(options, FindMember))
+            .FirstOrDefault(static type => type is not null) is { } found ? Describe(found, text) : null;
+    }
+
+    [UnconditionalSuppressMessage("Trimming", "IL2070", Justification = "A trimmed property only gets no remark.")]
+    private static Type? FindMember(Type? owner, string name) => typeof(IEnumerable).IsAssignableFrom(owner)
+        ? owner.GetElementType() ?? owner.GenericTypeArguments.LastOrDefault()
+        : owner?.GetProperties().FirstOrDefault(one => SettingPath.Comparer.Equals(one.Name, name))?.PropertyType;
+
+    private static string? Describe(Type type, string? text)
+    {
+        if (text is null)
+        {
+            return type == typeof(bool) ? "false"
+                : type.IsPrimitive || type.IsEnum || type == typeof(decimal) || type == typeof(TimeSpan) ? "0"
+                : null;
+        }
+
+        type = Nullable.GetUnderlyingType(type) ?? type;
+        if (type == typeof(TimeSpan) && TimeSpan.TryParse(text, Invariant, out TimeSpan span))
+        {
+            return Describe(span);
+        }
+
+        bool isDate = type == typeof(DateTime) || type == typeof(DateTimeOffset) || type == typeof(DateOnly);
+        return isDate && DateTimeOffset.TryParse(text, Invariant, out DateTimeOffset date)
+            ? date.ToString(date.TimeOfDay == TimeSpan.Zero ? "d MMMM yyyy" : "d MMMM yyyy, HH:mm:ss", Invariant)
+            : null;
+    }
+
+    private static string Describe(TimeSpan span)
+    {
+        (double count, string unit) = Math.Abs(span.TotalSeconds) switch
+        {
+            >= TimeSpan.SecondsPerDay => (span.TotalDays, "day"),
+            >= TimeSpan.SecondsPerHour => (span.TotalHours, "hour"),
+            >= TimeSpan.SecondsPerMinute => (span.TotalMinutes, "minute"),
+            _ => (span.TotalSeconds, "second"),
+        };
+        return string.Create(Invariant, $"{count:0.####} {unit}{(count == 1 ? "" : "s")}");
+    }
+}

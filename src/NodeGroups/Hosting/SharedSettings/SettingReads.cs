@@ -1,0 +1,15 @@
+namespace NodeGroups.Values;
+
+/// <summary>What a part of a trial has read of the configuration. Not thread-safe.</summary>
+internal sealed class SettingReads
+{
+    /// <summary>Gets the paths whose text was read.</summary>
+    public HashSet<string> Texts { get; } = new(SettingPath.Comparer);
+
+    /// <summary>Gets the paths whose children were listed.</summary>
+    public HashSet<string> Sections { get; } = new(SettingPath.Comparer);
+
+    /// <summary>Gets or sets the <see cref="WholeFlags"/> that were read; null if the reader does not merge the sources
+    /// itself.</summary>
+    public IReadOnlyDictionary<string, string?>? WholeFlags { get; set; }
+}

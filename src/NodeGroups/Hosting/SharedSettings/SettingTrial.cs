@@ -1,0 +1,63 @@
+namespace NodeGroups.Values;
+
+/// <summary>Tries settings on the application's options and flags, unseen by its other threads. An instance serves one
+/// decision, because the application's own settings can change between two. Not thread-safe.</summary>
+internal sealed class SettingTrial(SharedSettingsProvider provider, BoundOptions options, FlagCheck flags)
+{
+    private (SettingSet? Settings, List<OptionsFailure> Failures) _accepted;
+
+    /// <summary>Objects if options or flags fail that did not fail in the same way before.</summary>
+    public SettingObjection? Judge(SettingSet accepted, SettingSet next)
+    {
+        // The accepted settings come first: a singleton that the options need is created now, and keeps what it reads.
+        if (_accepted.Settings != accepted)
+        {
+            _accepted = (accepted, FindFailures(accepted));
+        }
+
+        List<OptionsFailure> before = _accepted.Failures;
+        List<OptionsFailure> after = FindFailures(next);
+        List<OptionsFailure> added = [.. after.Except(before)];
+        if (added.Count > 0 && before.Count > 0)
+        {
+            // A reason that differs each time, as one with the time in it, would keep all settings out.
+            foreach (OptionsFailure unsteady in before.Except(FindFailures(accepted)))
+            {
+                added.RemoveAll(failure => (failure.Type, failure.Name) == (unsteady.Type, unsteady.Name));
+            }
+        }
+
+        if (added is [OptionsFailure first, ..])
+        {
+            return new SettingObjection(first.Reason, IsVeto: first.IsLocal);
+        }
+
+        _accepted = (next, after);
+        return null;
+    }
+
+    /// <summary>Returns what each type of options reads with some settings.</summary>
+    public Dictionary<Type, SettingReads> RecordOptions(SettingSet settings) => provider.Pretend(
+        settings.Layer,
+        () => options.Sources.ToDictionary(BoundOptions.TypeOf, source =>
+        {
+            SettingReads reads = new();
+            provider.Record(reads, () => options.FindFailures(source));
+            return reads;
+        }));
+
+    /// <summary>Returns what Microsoft.FeatureManagement reads with some settings.</summary>
+    public SettingReads RecordFlags(SettingSet settings) => provider.Pretend(settings.Layer, () =>
+    {
+        SettingReads reads = new();
+        flags.ReadAll(read => provider.Record(reads, read));
+        return reads;
+    });
+
+    /// <summary>Returns all paths of the shared sections with their effective texts, from whatever source.</summary>
+    public Dictionary<string, string?> ReadEffective(SettingSet settings, SharedSections sections) =>
+        provider.Pretend(settings.Layer, () => sections.ReadFrom(provider.Root));
+
+    private List<OptionsFailure> FindFailures(SettingSet settings) => provider.Pretend<List<OptionsFailure>>(
+        settings.Layer, () => [.. options.Sources.SelectMany(options.FindFailures), .. flags.FindFailures()]);
+}

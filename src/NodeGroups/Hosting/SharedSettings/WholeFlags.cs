@@ -1,0 +1,64 @@
+using Microsoft.Extensions.Configuration;
+
+namespace NodeGroups.Values;
+
+/// <summary>Completes the flags of which shared settings have only a part.</summary>
+/// <remarks>With <c>CustomConfigurationMergingEnabled</c>, Microsoft.FeatureManagement takes a whole flag from the last
+/// source that has it. Alone, a shared <c>feature_flags:0:enabled</c> would lack its id and be ignored, and a shared
+/// percentage would lack its filter and switch the flag off.</remarks>
+internal static class WholeFlags
+{
+    /// <summary>The section whose keys are the names of flags.</summary>
+    public const string Named = "FeatureManagement";
+
+    /// <summary>The array whose items are flags with an <c>id</c>.</summary>
+    public const string Listed = "feature_management:feature_flags";
+
+    /// <summary>Returns a layer's texts, and the rest of each of its flags from the last source that has it.</summary>
+    public static Dictionary<string, string?> Complete(SettingLayer layer, IConfigurationProvider[] beneath)
+    {
+        Dictionary<string, string?> texts = new(layer.Texts, SettingPath.Comparer);
+        foreach (string flag in layer.ChildrenOf(Named).Select(static name => $"{Named}:{name}"))
+        {
+            if (Array.FindLast(beneath, one => one.TryGet(flag, out _) || one.GetChildKeys([], flag).Any()) is { } last)
+            {
+                Copy(last, flag);
+            }
+        }
+
+        foreach (string flag in layer.ChildrenOf(Listed).Select(static index => $"{Listed}:{index}"))
+        {
+            // An item with another id is another flag, of which nothing may be mixed in.
+            string? sharedId = layer.Texts.GetValueOrDefault($"{flag}:id");
+            if (Array.FindLast(beneath, one => IdOf(one, flag) is not null) is { } last
+                && (sharedId is null || SettingPath.Comparer.Equals(sharedId, IdOf(last, flag))))
+            {
+                Copy(last, flag);
+            }
+        }
+
+        return texts;
+
+        void Copy(IConfigurationProvider source, string path)
+        {
+            if (!layer.Hides(path) && source.TryGet(path, out string? text))
+            {
+                texts.TryAdd(path, text);
+            }
+
+            foreach (string child in source.GetChildKeys([], path).Distinct(SettingPath.Comparer))
+            {
+                Copy(source, $"{path}:{child}");
+            }
+        }
+    }
+
+    /// <summary>Returns whether a scalar at a path would have to remove flags, which one source cannot do to another in
+    /// that mode.</summary>
+    public static bool WouldRemoveFlags(string path) => SettingPath.IsWithin(Named, path)
+        || SettingPath.IsWithin(Listed, path)
+        || SettingPath.Comparer.Equals(ConfigurationPath.GetParentPath(path), Listed);
+
+    private static string? IdOf(IConfigurationProvider source, string flag) =>
+        source.TryGet($"{flag}:id", out string? id) ? id : null;
+}

@@ -1,0 +1,52 @@
+using NodeGroups.Protocol;
+using NodeGroups.Values;
+
+namespace NodeGroups.Runtime;
+
+/// <summary>The methods by which a node queries another's application about shared settings, on behalf of a tool.
+/// Nodes of 0.1.1443 or older do not have them.</summary>
+internal static class SettingMethods
+{
+    /// <summary>Gets the method for <see cref="ISettingJudge.Summarize"/>. Its argument says whether the refusals are
+    /// wanted.</summary>
+    public static RpcMethod<bool, SettingSummary> Summarize { get; } = RpcMethod.Create(
+        "nodegroups.values.settings.summarize",
+        static () => ValueToolJson.Default.Boolean,
+        static () => ValueToolJson.Default.SettingSummary);
+
+    public static RpcMethod<ValueEdit, SettingEffect> Preview { get; } = RpcMethod.Create(
+        "nodegroups.values.settings.preview",
+        static () => ValueToolJson.Default.ValueEdit,
+        static () => ValueToolJson.Default.SettingEffect);
+
+    /// <summary>Gets the method that takes a key, and replies with only the problem of its present entry.</summary>
+    public static RpcMethod<string, SettingEffect> Explain { get; } = RpcMethod.Create(
+        "nodegroups.values.settings.explain",
+        static () => ValueToolJson.Default.String,
+        static () => ValueToolJson.Default.SettingEffect);
+
+    /// <summary>Offers an application's judgement. A node that shares no sections does not have the methods.</summary>
+    public static void Register(NodeContext context, ValueReport report, ISettingJudge judge)
+    {
+        HandlerTable handlers = context.Dispatcher.Handlers;
+        LibraryHandlers.Add(
+            handlers,
+            Summarize,
+            wantsRefusals => wantsRefusals ? judge.Summarize() : judge.Summarize() with { Refused = [] },
+            context.MembersAndTools);
+        LibraryHandlers.Add(
+            handlers,
+            Preview,
+            async (edit, _, cancellationToken) => edit.IsWithinLimits()
+                ? await judge.PreviewAsync(edit.Key, edit.Value, cancellationToken).ConfigureAwait(false)
+                : throw new CallRefusedException(CallResult.BadArgument, "The key or the value is too long."),
+            context.MembersAndTools);
+        LibraryHandlers.Add(
+            handlers,
+            Explain,
+            async (key, _, cancellationToken) =>
+                new SettingEffect(await judge.ExplainAsync(key, cancellationToken).ConfigureAwait(false), [], []),
+            context.MembersAndTools);
+        report.Settings = judge;
+    }
+}

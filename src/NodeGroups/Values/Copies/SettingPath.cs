@@ -1,0 +1,37 @@
+namespace NodeGroups.Values;
+
+/// <summary>The rules for paths of the configuration, such as <c>Limits:Max</c>.</summary>
+internal static class SettingPath
+{
+    public static StringComparer Comparer => StringComparer.OrdinalIgnoreCase;
+
+    /// <summary>Returns whether a path is a section or lies below it.</summary>
+    public static bool IsWithin(string path, string section) =>
+        path.StartsWith(section, StringComparison.OrdinalIgnoreCase)
+        && (path.Length == section.Length || path[section.Length] == ':');
+
+    /// <summary>Returns whether a path is one of some sections or lies below one. It allocates nothing, because every
+    /// read of the configuration comes here.</summary>
+    public static bool IsWithin(ReadOnlySpan<char> path, HashSet<string> sections)
+    {
+        HashSet<string>.AlternateLookup<ReadOnlySpan<char>> lookup = sections.GetAlternateLookup<ReadOnlySpan<char>>();
+        for (int end = path.Length; end > 0; end = path[..end].LastIndexOf(':'))
+        {
+            if (lookup.Contains(path[..end]))
+            {
+                return true;
+            }
+        }
+
+        return false;
+    }
+
+    /// <summary>Returns the sections above a path, the outermost first.</summary>
+    public static IEnumerable<string> ParentsOf(string path)
+    {
+        for (int end = path.IndexOf(':', 0); end >= 0; end = path.IndexOf(':', end + 1))
+        {
+            yield return path[..end];
+        }
+    }
+}
