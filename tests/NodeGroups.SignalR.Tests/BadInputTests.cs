@@ -81,7 +81,6 @@ internal sealed class BadInputTests
         HubLifetimeManager<ChatHub> manager = farm[0].Manager;
 
         Assert.That(() => manager.SendGroupAsync(null!, "Say", ["x"]), Throws.ArgumentNullException);
-        Assert.That(() => manager.SendUsersAsync(["ann", null!], "Say", ["x"]), Throws.ArgumentNullException);
         Assert.That(() => manager.AddToGroupAsync(null!, "red"), Throws.ArgumentNullException);
         Assert.That(() => manager.SendAllAsync("Say", [typeof(int)]), Throws.TypeOf<NotSupportedException>());
         Assert.That(

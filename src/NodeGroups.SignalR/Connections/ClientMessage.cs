@@ -1,4 +1,5 @@
 using Microsoft.AspNetCore.SignalR;
+using Microsoft.AspNetCore.SignalR.Protocol;
 
 namespace NodeGroups.SignalR;
 
@@ -7,8 +8,28 @@ internal sealed class ClientMessage(SerializedMessage[] payloads)
 {
     public SerializedHubMessage Serialized { get; } = new(payloads);
 
+    /// <summary>Gets whether a sender on this server has named the connection, and so waits for the client.</summary>
+    public bool IsDirect { get; init; }
+
+    /// <summary>Serializes a message in the protocols of some clients only.</summary>
+    public static SerializedMessage[] Serialize(HubMessage message, params ReadOnlySpan<LocalConnection> clients)
+    {
+        SerializedMessage[] payloads = [];
+        foreach (LocalConnection client in clients)
+        {
+            if (client.Context.Protocol is { } protocol && SizeIn(payloads, protocol.Name) < 0)
+            {
+                payloads = [.. payloads, HubProtocols.Serialize(message, protocol)];
+            }
+        }
+
+        return payloads;
+    }
+
     /// <returns>Its size in a protocol; -1 if its sender lacks that.</returns>
-    public int SizeIn(string protocol)
+    public int SizeIn(string protocol) => SizeIn(payloads, protocol);
+
+    private static int SizeIn(SerializedMessage[] payloads, string protocol)
     {
         foreach (SerializedMessage payload in payloads)
         {

@@ -31,7 +31,7 @@ internal sealed class ClientResults
         {
             using CancellationTokenRegistration aborted =
                 connection.Context.ConnectionAborted.Register(() => invocation.TrySetResult(null));
-            if (!connection.Write(new ClientMessage(call.Payloads)))
+            if (!connection.Write(new ClientMessage(call.Payloads) { IsDirect = caller is null }))
             {
                 throw new HubException($"The caller lacks the client's protocol '{connection.Context.Protocol.Name}'.");
             }

@@ -18,6 +18,31 @@ internal sealed class ConnectionTable
 
     public LocalConnection? FindById(string connectionId) => Find(RouteKey.Connection(connectionId)).FirstOrDefault();
 
+    /// <summary>Divides the keys of connections into the connections of this server and the other keys.</summary>
+    public (LocalConnection[] Found, RouteKey[] Others) Resolve(RouteKey[] keys)
+    {
+        if (keys is [var only])
+        {
+            return Find(only) is { Length: > 0 } one ? (one, []) : ([], keys);
+        }
+
+        List<LocalConnection> found = [];
+        List<RouteKey> others = [];
+        foreach (RouteKey key in keys)
+        {
+            if (Find(key) is [var connection, ..])
+            {
+                found.Add(connection);
+            }
+            else
+            {
+                others.Add(key);
+            }
+        }
+
+        return ([.. found], [.. others]);
+    }
+
     public void Add(LocalConnection connection, params ReadOnlySpan<RouteKey> keys)
     {
         lock (_lock)

@@ -42,7 +42,8 @@ internal sealed class LocalConnection(HubConnectionContext context, HubReport re
                 return false;
             }
 
-            Accept(message, bytes);
+            // As on a single server, a message whose sender waits for the client counts towards no limit.
+            Accept(message, message.IsDirect && _senders?.IsStalled != true ? 0 : bytes);
         }
         catch (Exception exception)
         {

@@ -9,7 +9,10 @@ internal sealed class WaitingSenders(TimeProvider time)
     private readonly Lock _lock = new();
     private readonly Queue<(long Number, TaskCompletionSource Written)> _senders = [];
     private ITimer? _stallTimer;
-    private bool _isStalled;
+    private volatile bool _isStalled;
+
+    /// <summary>Gets whether senders no longer wait for the client.</summary>
+    public bool IsStalled => _isStalled;
 
     /// <summary>Waits until a number of messages have been written.</summary>
     public Task WaitAsync(long number)

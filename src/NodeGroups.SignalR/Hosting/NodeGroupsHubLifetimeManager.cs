@@ -1,5 +1,4 @@
 using System.Diagnostics.CodeAnalysis;
-using System.Runtime.CompilerServices;
 using Microsoft.AspNetCore.SignalR;
 using Microsoft.AspNetCore.SignalR.Protocol;
 
@@ -35,8 +34,15 @@ internal sealed class NodeGroupsHubLifetimeManager<THub>(Backplane<THub> backpla
         SendAsync([RouteKey.All], Copy(excludedConnectionIds), methodName, args, cancellationToken);
 
     public override Task SendConnectionAsync(
-        string connectionId, string methodName, object?[] args, CancellationToken cancellationToken = default) =>
-        SendAsync([RouteKey.Connection(connectionId)], [], methodName, args, cancellationToken);
+        string connectionId, string methodName, object?[] args, CancellationToken cancellationToken = default)
+    {
+        Task sending = SendAsync([RouteKey.Connection(connectionId)], [], methodName, args, cancellationToken);
+
+        // SignalR writes such a message too, and then throws. That is what ends a loop of sends to the caller.
+        return cancellationToken.IsCancellationRequested && backplane.Router.IsOpenHere(connectionId)
+            ? Task.FromCanceled(cancellationToken)
+            : sending;
+    }
 
     public override Task SendConnectionsAsync(
         IReadOnlyList<string> connectionIds,
@@ -66,7 +72,7 @@ internal sealed class NodeGroupsHubLifetimeManager<THub>(Backplane<THub> backpla
 
     public override Task SendUserAsync(
         string userId, string methodName, object?[] args, CancellationToken cancellationToken = default) =>
-        SendAsync([RouteKey.User(userId)], [], methodName, args, cancellationToken);
+        SendAsync(userId is null ? [] : [RouteKey.User(userId)], [], methodName, args, cancellationToken);
 
     public override Task SendUsersAsync(
         IReadOnlyList<string> userIds,
@@ -88,8 +94,7 @@ internal sealed class NodeGroupsHubLifetimeManager<THub>(Backplane<THub> backpla
     {
         ArgumentNullException.ThrowIfNull(connectionId);
         ArgumentNullException.ThrowIfNull(methodName);
-        ArgumentNullException.ThrowIfNull(args);
-        return backplane.Invoker.InvokeAsync<T>(connectionId, methodName, args, cancellationToken);
+        return backplane.Invoker.InvokeAsync<T>(connectionId, methodName, args ?? [], cancellationToken);
     }
 
     public override Task SetConnectionResultAsync(string connectionId, CompletionMessage result)
@@ -103,22 +108,20 @@ internal sealed class NodeGroupsHubLifetimeManager<THub>(Backplane<THub> backpla
     public override bool TryGetReturnType(string invocationId, [NotNullWhen(true)] out Type? type) =>
         (type = backplane.Results.FindReturnType(invocationId)) is not null;
 
-    private static string[] Copy(
-        IReadOnlyList<string> names, [CallerArgumentExpression(nameof(names))] string? parameterName = null)
-    {
-        ArgumentNullException.ThrowIfNull(names, parameterName);
-        string[] copy = [.. names];
-        return Array.IndexOf(copy, null) < 0
-            ? copy
-            : throw new ArgumentNullException(parameterName, "An item is null.");
-    }
+    /// <summary>Null names no client, as with Redis: a caller without a connection, or a missing user.</summary>
+    private static string[] Copy(IReadOnlyList<string?>? names) => names is null ? [] : [.. names.OfType<string>()];
+
+    /// <summary>Lets a token end only the waiting, so that a call takes effect on all servers alike. One that is
+    /// cancelled already is ignored, as with Redis: in <c>OnDisconnectedAsync</c>, the connection's always is.</summary>
+    private static Task WaitAsync(Task call, CancellationToken cancellationToken) =>
+        cancellationToken.IsCancellationRequested ? call : call.WaitAsync(cancellationToken);
 
     private Task SendAsync(
         RouteKey[] keys, string[] excluded, string methodName, object?[] args, CancellationToken cancellationToken)
     {
         ArgumentNullException.ThrowIfNull(methodName);
-        ArgumentNullException.ThrowIfNull(args);
-        return backplane.Router.SendAsync(keys, excluded, new InvocationMessage(methodName, args), cancellationToken);
+        InvocationMessage message = new(methodName, args ?? []);
+        return WaitAsync(backplane.Router.SendAsync(keys, excluded, message), cancellationToken);
     }
 
     private Task ChangeGroupAsync(
@@ -126,6 +129,7 @@ internal sealed class NodeGroupsHubLifetimeManager<THub>(Backplane<THub> backpla
     {
         ArgumentNullException.ThrowIfNull(connectionId);
         ArgumentNullException.ThrowIfNull(groupName);
-        return backplane.Groups.ChangeAsync(new GroupChange(connectionId, groupName, isJoin), cancellationToken);
+        return WaitAsync(
+            backplane.Groups.ChangeAsync(new GroupChange(connectionId, groupName, isJoin)), cancellationToken);
     }
 }

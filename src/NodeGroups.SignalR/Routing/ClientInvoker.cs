@@ -24,8 +24,12 @@ internal sealed class ClientInvoker(
             cancellationToken.ThrowIfCancellationRequested();
             await channel.GetAsync(cancellationToken).ConfigureAwait(false);
             string id = $"{channel.Node.Id}-{Interlocked.Increment(ref _lastNumber)}";
-            ClientCall call = new(connectionId, id, protocols.Serialize(new InvocationMessage(id, methodName, args)));
-            completion = connections.FindById(connectionId) is { } connection
+            InvocationMessage message = new(id, methodName, args);
+            LocalConnection? connection = connections.FindById(connectionId);
+            SerializedMessage[] payloads =
+                connection is null ? protocols.Serialize(message) : ClientMessage.Serialize(message, connection);
+            ClientCall call = new(connectionId, id, payloads);
+            completion = connection is not null
                 ? await results.InvokeAsync(connection, call, typeof(T), null, cancellationToken).ConfigureAwait(false)
                     ?? throw new IOException($"Connection '{connectionId}' disconnected.")
                 : await results.AwaitElsewhereAsync(

@@ -33,20 +33,19 @@ internal sealed class GroupChanges(
 
     /// <summary>Changes the groups of a connection on whichever server has it. If none has, nothing happens.</summary>
     /// <exception cref="TimeoutException">A server that may have the connection has not answered.</exception>
-    public async Task ChangeAsync(GroupChange change, CancellationToken cancellationToken)
+    public async Task ChangeAsync(GroupChange change)
     {
-        cancellationToken.ThrowIfCancellationRequested();
         if (connections.FindById(change.ConnectionId) is { } connection)
         {
-            await ApplyAsync(connection, change).WaitAsync(cancellationToken).ConfigureAwait(false);
+            await ApplyAsync(connection, change).ConfigureAwait(false);
             return;
         }
 
-        INodeChannel open = await channel.GetAsync(cancellationToken).ConfigureAwait(false);
+        INodeChannel open = await channel.GetAsync(CancellationToken.None).ConfigureAwait(false);
 
         // A failed server may only be cut off. It gets the change when it returns, unless its queue has overflowed.
-        (Answer? found, List<Member> silent) =
-            await requests.SearchAsync(open.Recipients, change, s_searchLimit, cancellationToken).ConfigureAwait(false);
+        (Answer? found, List<Member> silent) = await requests
+            .SearchAsync(open.Recipients, change, s_searchLimit, CancellationToken.None).ConfigureAwait(false);
         if (found is null && silent.IntersectBy(open.Recipients.Select(IdOf), IdOf).FirstOrDefault() is { } server)
         {
             throw new TimeoutException(

@@ -20,23 +20,28 @@ internal sealed class MessageRouter(
     /// <summary>Sends a message. Its place in the order is fixed when this returns.</summary>
     /// <returns>A task that completes when it is queued for all servers, and written to the local connections
     /// that it names.</returns>
-    /// <exception cref="ArgumentException">The message is too large.</exception>
-    public Task SendAsync(RouteKey[] keys, string[] excluded, HubMessage message, CancellationToken cancellationToken)
+    /// <exception cref="ArgumentException">The message is too large for other servers.</exception>
+    public Task SendAsync(RouteKey[] keys, string[] excluded, HubMessage message)
     {
-        if (cancellationToken.IsCancellationRequested)
+        LocalConnection[] named = [];
+        if (keys is [{ Kind: RouteKind.Connection }, ..])
         {
-            return Task.FromCanceled(cancellationToken);
+            (named, keys) = connections.Resolve(keys);
         }
 
-        // All that can fail comes first, so that either every client gets the message or none.
-        SerializedMessage[] payloads = protocols.Serialize(message);
-        Delivery local = new(mutes.Now, keys, excluded, payloads);
-        Delivery remote = keys is [{ Kind: RouteKind.Connection }, ..] ? WithoutLocalConnections(local) : local;
-        byte[] note = NoteWriter.Write(remote);
+        // All that can fail comes first, so that either every client gets the message or none. What stays on this
+        // server needs no other protocol than its clients', and has no limit of size.
+        bool isLocal = keys.Length == 0;
+        SerializedMessage[] payloads = isLocal ? ClientMessage.Serialize(message, named) : protocols.Serialize(message);
+        Delivery delivery = new(mutes.Now, keys, excluded, payloads);
+        byte[] note = isLocal ? [] : NoteWriter.Write(delivery);
         return channel.Current is { } open
-            ? SendAsync(open, local, remote.Keys, note, cancellationToken)
-            : SendLaterAsync(local, remote.Keys, note, cancellationToken);
+            ? SendAsync(open, named, delivery, note)
+            : SendLaterAsync(named, delivery, note);
     }
+
+    public bool IsOpenHere(string connectionId) =>
+        connections.FindById(connectionId) is { Context.ConnectionAborted.IsCancellationRequested: false };
 
     /// <summary>Takes the message of another server.</summary>
     public void Receive(Member sender, Delivery delivery)
@@ -45,14 +50,9 @@ internal sealed class MessageRouter(
         Deliver(delivery, sender);
     }
 
-    private Delivery WithoutLocalConnections(Delivery delivery) =>
-        delivery with { Keys = Array.FindAll(delivery.Keys, key => connections.Find(key).Length == 0) };
-
-    private async Task SendLaterAsync(
-        Delivery local, RouteKey[] remoteKeys, byte[] note, CancellationToken cancellationToken)
+    private async Task SendLaterAsync(LocalConnection[] named, Delivery delivery, byte[] note)
     {
-        Task sending =
-            channel.UseAsync(open => SendAsync(open, local, remoteKeys, note, cancellationToken), cancellationToken);
+        Task sending = channel.UseAsync(open => SendAsync(open, named, delivery, note), CancellationToken.None);
         await sending.WaitAsync(s_startPatience, time, CancellationToken.None)
             .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         if (!sending.IsCompleted && channel.Current is null)
@@ -63,15 +63,13 @@ internal sealed class MessageRouter(
         await sending.ConfigureAwait(false);
     }
 
-    private Task SendAsync(
-        INodeChannel open, Delivery local, RouteKey[] remoteKeys, byte[] note, CancellationToken cancellationToken)
+    private Task SendAsync(INodeChannel open, LocalConnection[] named, Delivery delivery, byte[] note)
     {
-        IReadOnlyList<Member> all = remoteKeys.Length > 0 ? open.Recipients : [];
-        IReadOnlyList<Member> servers = mutes.Choose(all, remoteKeys, local.Stamp);
+        IReadOnlyList<Member> all = delivery.Keys.Length > 0 ? open.Recipients : [];
+        IReadOnlyList<Member> servers = mutes.Choose(all, delivery.Keys, delivery.Stamp);
         List<Task>? waiting = null;
         for (int i = 0; i < servers.Count; i++)
         {
-            // The token ends only the caller's wait. Otherwise some servers would get the message and others not.
             ValueTask<bool> sending = open.SendAsync(servers[i], note, CancellationToken.None);
             if (!sending.IsCompletedSuccessfully)
             {
@@ -80,19 +78,19 @@ internal sealed class MessageRouter(
         }
 
         report.OnSent(servers.Count, all.Count - servers.Count);
-        Deliver(local, sender: null);
+        Deliver(delivery, sender: null);
 
         // A hub may close the connection next, or return a result. Neither must overtake what it has awaited.
-        for (int i = 0; remoteKeys.Length < local.Keys.Length && i < local.Keys.Length; i++)
+        foreach (LocalConnection connection in named)
         {
-            if (connections.Find(local.Keys[i]) is [var named]
-                && named.WhenWrittenAsync(time) is { IsCompleted: false } writing)
+            connection.Write(new ClientMessage(delivery.Payloads) { IsDirect = true });
+            if (connection.WhenWrittenAsync(time) is { IsCompleted: false } writing)
             {
                 (waiting ??= []).Add(writing);
             }
         }
 
-        return waiting is null ? Task.CompletedTask : Task.WhenAll(waiting).WaitAsync(cancellationToken);
+        return waiting is null ? Task.CompletedTask : Task.WhenAll(waiting);
     }
 
     /// <param name="delivery">The message.</param>
