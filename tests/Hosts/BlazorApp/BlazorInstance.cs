@@ -1,0 +1,27 @@
+using Microsoft.AspNetCore.DataProtection;
+using NodeGroups;
+
+namespace BlazorApp;
+
+/// <summary>Puts one instance of the application together.</summary>
+public static class BlazorInstance
+{
+    public static WebApplication Build(params string[] args)
+    {
+        // Blazor's script is found through the application's name, which would otherwise be the test runner's.
+        WebApplicationBuilder builder = WebApplication.CreateBuilder(
+            new WebApplicationOptions { Args = args, ApplicationName = nameof(BlazorApp) });
+        builder.WebHost.UseStaticWebAssets();
+        builder.Services.AddDataProtection().UseEphemeralDataProtectionProvider();
+        builder.Services.AddRazorComponents().AddInteractiveServerComponents();
+        builder.Services.AddNodeGroups(builder.Configuration.GetSection("NodeGroups"));
+        builder.Services.AddSignalR().AddNodeGroups();
+
+        WebApplication app = builder.Build();
+        app.UseAntiforgery();
+        app.MapStaticAssets();
+        app.MapRazorComponents<App>().AddInteractiveServerRenderMode();
+        app.MapHub<NewsHub>("/news");
+        return app;
+    }
+}

@@ -1,0 +1,107 @@
+using BlazorApp;
+using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.SignalR.Client;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Playwright;
+using static Microsoft.Playwright.Assertions;
+
+namespace NodeGroups.Browser.Tests;
+
+/// <summary>Blazor Server on two instances. The backplane also carries the messages of Blazor's own hub.</summary>
+public sealed class BlazorTests : BrowserFixture
+{
+    private const int TimeoutMilliseconds = 90_000;
+
+    private WebApplication _first;
+    private WebApplication _second;
+
+    [OneTimeSetUp]
+    public async Task StartInstancesAsync()
+    {
+        _first = await StartInstanceAsync();
+        INode seed = _first.Services.GetRequiredService<INode>();
+        _second = await StartInstanceAsync($"--NodeGroups:Seeds:0={seed.Address}");
+        await seed.All.WaitForMembersAsync(2);
+    }
+
+    [OneTimeTearDown]
+    public async Task StopInstancesAsync()
+    {
+        await _second.DisposeAsync();
+        await _first.DisposeAsync();
+    }
+
+    [Test]
+    public async Task Clicks_should_change_only_their_own_page()
+    {
+        IPage one = await OpenAsync(_first);
+        IPage other = await OpenAsync(_second);
+
+        await ClickAsync(one, "Count");
+        await ClickAsync(one, "Count");
+        await ClickAsync(other, "Count");
+
+        await ExpectTextAsync(one, "#clicks", "2");
+        await ExpectTextAsync(other, "#clicks", "1");
+    }
+
+    [Test]
+    public async Task Page_should_respond_after_a_render_of_9_MB()
+    {
+        IPage page = await OpenAsync(_first);
+
+        await ClickAsync(page, "Render");
+        await ClickAsync(page, "Count");
+
+        await ExpectTextAsync(page, "#clicks", "1");
+        int rendered = await page.Locator("#large").EvaluateAsync<int>("p => p.textContent.length");
+        Assert.That(rendered, Is.EqualTo(9_000_000));
+    }
+
+    [Test]
+    public async Task JavaScript_should_receive_an_array_of_10_MB()
+    {
+        IPage page = await OpenAsync(_second);
+
+        await ClickAsync(page, "Pass bytes");
+
+        await ExpectTextAsync(page, "#sum", "10000000");
+    }
+
+    [Test]
+    public async Task Component_should_reach_a_client_of_its_own_hub_on_the_other_instance()
+    {
+        await using HubConnection reader = new HubConnectionBuilder().WithUrl($"{_second.Urls.First()}/news").Build();
+        TaskCompletionSource<int> announced = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        reader.On<int>("Clicks", announced.SetResult);
+        await reader.StartAsync();
+        await reader.InvokeAsync(nameof(NewsHub.Subscribe));
+        IPage page = await OpenAsync(_first);
+
+        await ClickAsync(page, "Count");
+        await ClickAsync(page, "Announce");
+
+        Assert.That(await announced.Task.WaitAsync(TimeSpan.FromMilliseconds(TimeoutMilliseconds)), Is.EqualTo(1));
+    }
+
+    private static async Task<WebApplication> StartInstanceAsync(params string[] settings)
+    {
+        WebApplication instance = BlazorInstance.Build(
+        [
+            "--Urls=http://127.0.0.1:0",
+            "--NodeGroups:Listen=127.0.0.1:0",
+            "--Logging:LogLevel:Default=Error",
+            .. settings,
+        ]);
+        await instance.StartAsync();
+        return instance;
+    }
+
+    private static Task ClickAsync(IPage page, string button) =>
+        page.Locator("button", new() { HasText = button }).ClickAsync(new() { Timeout = TimeoutMilliseconds });
+
+    private static Task ExpectTextAsync(IPage page, string selector, string text) =>
+        Expect(page.Locator(selector)).ToHaveTextAsync(text, new() { Timeout = TimeoutMilliseconds });
+
+    private Task<IPage> OpenAsync(WebApplication instance) => OpenAsync(new Uri(instance.Urls.First()), "/");
+}
