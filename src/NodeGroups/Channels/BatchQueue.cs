@@ -4,12 +4,19 @@ namespace NodeGroups.Channels;
 
 /// <summary>The unconfirmed messages for one member, packed into numbered batches. Not thread-safe.</summary>
 /// <param name="batchBytes">The size of a batch.</param>
-internal sealed class BatchQueue(int batchBytes)
+/// <param name="time">The clock.</param>
+internal sealed class BatchQueue(int batchBytes, TimeProvider time)
 {
-    private readonly Queue<Batch> _batches = [];
+    private readonly List<Batch> _batches = [];
 
     /// <summary>The batch that takes further messages. One that was sent never changes: it may be sent again.</summary>
     private Batch? _open;
+
+    /// <summary>Whether expendable messages were removed, and no number has been skipped for them yet.</summary>
+    private bool _owesGap;
+
+    /// <summary>Whether an expendable message was added since they were last removed.</summary>
+    private bool _mayHaveExpendable;
 
     /// <summary>Gets the number of the oldest batch, or of the next if there is none.</summary>
     public ulong FirstSequence { get; private set; }
@@ -21,36 +28,17 @@ internal sealed class BatchQueue(int batchBytes)
 
     public bool IsEmpty => _batches.Count == 0;
 
-    public void Add(ReadOnlyMemory<byte> message)
-    {
-        bool isFirst = true;
-        bool isLast;
-        do
-        {
-            if (_open is null || _open.Length + BatchPart.HeaderBytes >= batchBytes)
-            {
-                _batches.Enqueue(_open = new Batch(BufferPool.Shared.Rent(batchBytes)));
-            }
+    /// <summary>Gets how long the oldest message has been queued.</summary>
+    public TimeSpan Age => IsEmpty ? TimeSpan.Zero : time.GetElapsedTime(_batches[0].QueuedAt);
 
-            int length = Math.Min(message.Length, batchBytes - _open.Length - BatchPart.HeaderBytes);
-            isLast = length == message.Length;
-            int written = new BatchPart(message[..length], isFirst, isLast).WriteTo(_open.Buffer.AsSpan(_open.Length));
-            _open.Length += written;
-            Bytes += written;
-            message = message[length..];
-            isFirst = false;
-        }
-        while (!isLast);
-
-        _open.Messages++;
-        Messages++;
-    }
+    public void Add(ReadOnlyMemory<byte> message, bool isExpendable) =>
+        Append(new BatchPart(message, IsFirst: true, IsLast: true), isExpendable, queuedAt: null);
 
     /// <summary>Closes the oldest batch for further messages.</summary>
     /// <returns>Its bytes, which are valid until it is removed.</returns>
     public ReadOnlyMemory<byte> SealFirst()
     {
-        Batch first = _batches.Peek();
+        Batch first = _batches[0];
         _open = _open == first ? null : _open;
         return first.Buffer.AsMemory(0, first.Length);
     }
@@ -58,13 +46,65 @@ internal sealed class BatchQueue(int batchBytes)
     /// <returns>The number of messages that ended in the batch.</returns>
     public int RemoveFirst()
     {
-        Batch first = _batches.Dequeue();
-        _open = _open == first ? null : _open;
+        Batch first = _batches[0];
+        _batches.RemoveAt(0);
         FirstSequence++;
-        Bytes -= first.Length;
-        Messages -= first.Messages;
-        BufferPool.Shared.Return(first.Buffer);
+        Release(first);
         return first.Messages;
+    }
+
+    /// <summary>Removes the batches before the one that the member needs next.</summary>
+    public void Confirm(ulong expected)
+    {
+        if (FirstSequence >= expected)
+        {
+            return;
+        }
+
+        while (!IsEmpty && FirstSequence < expected)
+        {
+            RemoveFirst();
+        }
+
+        // Only now has no batch been sent with its number. And a gap within a message would lose that message.
+        if (_owesGap && (IsEmpty || !_batches[0].ContinuesMessage))
+        {
+            SkipNumber();
+        }
+    }
+
+    /// <summary>Removes the expendable messages, and packs the others anew. The oldest batch may have been sent, and
+    /// stays. A receiver discards the start of a message whose end does not follow.</summary>
+    /// <returns>The number of messages removed.</returns>
+    public int RemoveExpendable()
+    {
+        int start = _mayHaveExpendable ? _batches.FindIndex(1, static batch => batch.Expendable is not null) : -1;
+        _mayHaveExpendable = false;
+        if (start < 0)
+        {
+            return 0;
+        }
+
+        int before = Messages;
+        List<Batch> unpacked = _batches[start..];
+        _batches.RemoveRange(start, unpacked.Count);
+        _open = null;
+        foreach (Batch batch in unpacked)
+        {
+            ReadOnlyMemory<byte> rest = batch.Buffer.AsMemory(0, batch.Length);
+            while (BatchPart.TryTake(ref rest, out BatchPart part))
+            {
+                if (batch.Expendable?.Contains(batch.Length - rest.Length) != true)
+                {
+                    Append(part, isExpendable: false, batch.QueuedAt);
+                }
+            }
+
+            Release(batch);
+        }
+
+        _owesGap = true;
+        return before - Messages;
     }
 
     /// <summary>Removes all batches, and numbers the next ones from 0.</summary>
@@ -87,21 +127,87 @@ internal sealed class BatchQueue(int batchBytes)
     public int Restart()
     {
         int messages = Reset();
-        if (messages > 0)
+        if (messages > 0 || _owesGap)
         {
-            FirstSequence = 1;
-            _batches.Enqueue(_open = new Batch(BufferPool.Shared.Rent(batchBytes)));
+            SkipNumber();
         }
 
         return messages;
     }
 
-    private sealed class Batch(byte[] buffer)
+    /// <summary>Makes the receiver report a gap before the oldest batch.</summary>
+    private void SkipNumber()
     {
-        public byte[] Buffer => buffer;
+        _owesGap = false;
+        FirstSequence++;
+        if (IsEmpty)
+        {
+            _batches.Add(_open = new Batch(batchBytes, time.GetTimestamp()));
+        }
+    }
+
+    private void Append(BatchPart part, bool isExpendable, long? queuedAt)
+    {
+        ReadOnlyMemory<byte> rest = part.Bytes;
+        bool isFirst = part.IsFirst;
+        do
+        {
+            if (_open is null || _open.Length + BatchPart.HeaderBytes >= batchBytes)
+            {
+                _open = new Batch(batchBytes, queuedAt ?? time.GetTimestamp()) { ContinuesMessage = !isFirst };
+                _batches.Add(_open);
+            }
+
+            int length = Math.Min(rest.Length, batchBytes - _open.Length - BatchPart.HeaderBytes);
+            bool isLast = part.IsLast && length == rest.Length;
+            int written = new BatchPart(rest[..length], isFirst, isLast).WriteTo(_open.Buffer.AsSpan(_open.Length));
+            _open.Length += written;
+            Bytes += written;
+            if (isExpendable)
+            {
+                (_open.Expendable ??= []).Add(_open.Length);
+                _mayHaveExpendable = true;
+            }
+
+            rest = rest[length..];
+            isFirst = false;
+        }
+        while (!rest.IsEmpty);
+
+        if (part.IsLast)
+        {
+            _open.Messages++;
+            Messages++;
+        }
+    }
+
+    private void Release(Batch batch)
+    {
+        if (_open == batch)
+        {
+            _open = null;
+        }
+
+        Bytes -= batch.Length;
+        Messages -= batch.Messages;
+        BufferPool.Shared.Return(batch.Buffer);
+    }
+
+    private sealed class Batch(int bytes, long queuedAt)
+    {
+        public byte[] Buffer { get; } = BufferPool.Shared.Rent(bytes);
+
+        /// <summary>Gets the timestamp of its oldest message.</summary>
+        public long QueuedAt => queuedAt;
+
+        /// <summary>Gets whether its first message has started in an earlier batch.</summary>
+        public bool ContinuesMessage { get; init; }
 
         public int Length { get; set; }
 
         public int Messages { get; set; }
+
+        /// <summary>Gets or sets the positions at which parts of expendable messages end; null for none.</summary>
+        public HashSet<int>? Expendable { get; set; }
     }
 }

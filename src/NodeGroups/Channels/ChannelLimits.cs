@@ -8,6 +8,10 @@ internal static class ChannelLimits
     /// <summary>The most that waits for a member that confirms nothing: the largest message with its framing.</summary>
     public const int QueueBytes = MessageBytes + BatchBytes;
 
+    /// <summary>The most that waits for a member that is left behind but makes progress. It holds several of the
+    /// largest messages, so that one does not displace another that is half sent.</summary>
+    public const int LaggingQueueBytes = 4 * QueueBytes;
+
     /// <summary>The backlog of a confirming member from which senders wait.</summary>
     public const int PacingBytes = 1 << 20;
 

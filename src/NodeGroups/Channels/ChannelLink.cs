@@ -38,15 +38,23 @@ internal sealed class ChannelLink
     /// <summary>The timestamp of the first call since the member has made progress; null if there was none.</summary>
     private long? _waitingSince;
     private long _overflowReportedAt;
+    private bool _wasLeftBehind;
 
-    public ChannelLink(NodeContext context, ILinkOwner owner, ChannelReport report, Member member, ulong token)
+    public ChannelLink(
+        NodeContext context,
+        NodeChannelOptions options,
+        ILinkOwner owner,
+        ChannelReport report,
+        Member member,
+        ulong token)
     {
         (_context, _owner, _report) = (context, owner, report);
         _greeting = new ChannelRequest(
             report.Channel, ChannelRequestKind.Greeting, token, 0, 0, Encoding.ASCII.GetBytes(context.Name));
         _requestBytes = Math.Min(ChannelLimits.BatchBytes, context.Runtime.PayloadLimit);
         Inbox = new ChannelInbox(token, member, report);
-        Outbox = new ChannelOutbox(_requestBytes - ChannelMethods.HeaderBytes);
+        Outbox = new ChannelOutbox(
+            _requestBytes - ChannelMethods.HeaderBytes, options.LagLimit, context.Options.TimeProvider);
     }
 
     public ChannelInbox Inbox { get; }
@@ -172,6 +180,14 @@ internal sealed class ChannelLink
         TimeProvider time = _context.Options.TimeProvider;
         Outbox.SetStalled(
             _waitingSince is { } since && (HasFailed || time.GetElapsedTime(since) >= ChannelLimits.Stall));
+
+        bool isLeftBehind = Outbox.IsLeftBehind;
+        if (isLeftBehind && !_wasLeftBehind)
+        {
+            _report.OnLeftBehind(Member);
+        }
+
+        _wasLeftBehind = isLeftBehind;
 
         // A full queue drops a batch for each new one, which would be hundreds of log lines a second.
         if ((Outbox.Messages == 0 || time.GetElapsedTime(_overflowReportedAt) >= s_overflowInterval)

@@ -1,16 +1,19 @@
 namespace NodeGroups.Channels;
 
 /// <summary>What a channel has yet to send to one member. It lets senders wait for a slow member, and drops the oldest
-/// messages for one that has stalled. Thread-safe.</summary>
+/// messages for one that has stalled or is left behind. Thread-safe.</summary>
 /// <param name="batchBytes">The size of a batch.</param>
-internal sealed class ChannelOutbox(int batchBytes)
+/// <param name="lagLimit">The channel's <see cref="NodeChannelOptions.LagLimit"/>.</param>
+/// <param name="time">The clock.</param>
+internal sealed class ChannelOutbox(int batchBytes, TimeSpan? lagLimit, TimeProvider time)
 {
     private readonly Lock _lock = new();
-    private readonly BatchQueue _queue = new(batchBytes);
+    private readonly BatchQueue _queue = new(batchBytes, time);
 
     /// <summary>The sends that wait for room, in their order. Their messages are still the senders' memory.</summary>
     private readonly LinkedList<WaitingSend> _waiting = [];
     private TaskCompletionSource? _wakeUp;
+    private ITimer? _lagTimer;
     private long _waitingBytes;
     private ulong _receiverToken;
     private int _overflow;
@@ -21,6 +24,9 @@ internal sealed class ChannelOutbox(int batchBytes)
     public ulong ReceiverToken => Volatile.Read(ref _receiverToken);
 
     public int Messages => _queue.Messages;
+
+    /// <summary>Gets whether the lag limit has let the queue grow beyond the size from which senders wait.</summary>
+    public bool IsLeftBehind { get; private set; }
 
     /// <summary>Gets whether all messages are confirmed, and none will come.</summary>
     public bool IsDone
@@ -35,7 +41,8 @@ internal sealed class ChannelOutbox(int batchBytes)
     }
 
     /// <inheritdoc cref="INodeChannel.SendAsync"/>
-    public ValueTask<bool> SendAsync(ReadOnlyMemory<byte> message, CancellationToken cancellationToken)
+    public ValueTask<bool> SendAsync(
+        ReadOnlyMemory<byte> message, bool isExpendable, CancellationToken cancellationToken)
     {
         TaskCompletionSource? wakeUp;
         lock (_lock)
@@ -47,13 +54,13 @@ internal sealed class ChannelOutbox(int batchBytes)
 
             if (_waiting.Count > 0 || !HasRoomFor(message))
             {
-                LinkedListNode<WaitingSend> place = _waiting.AddLast(new WaitingSend(message));
+                LinkedListNode<WaitingSend> place = _waiting.AddLast(new WaitingSend(message, isExpendable));
                 _waitingBytes += place.Value.Bytes;
                 AdmitWaiting();
                 return WaitAsync(place, cancellationToken);
             }
 
-            Add(message);
+            Add(message, isExpendable);
             (wakeUp, _wakeUp) = (_wakeUp, null);
         }
 
@@ -116,9 +123,15 @@ internal sealed class ChannelOutbox(int batchBytes)
     {
         lock (_lock)
         {
-            while (reply.Token == _receiverToken && !_queue.IsEmpty && _queue.FirstSequence < reply.Expected)
+            if (reply.Token == _receiverToken)
             {
-                _queue.RemoveFirst();
+                _queue.Confirm(reply.Expected);
+            }
+
+            // Only at half, so that a member at the edge is not logged with each batch.
+            if (_queue.Bytes <= ChannelLimits.PacingBytes / 2)
+            {
+                IsLeftBehind = false;
             }
 
             AdmitWaiting();
@@ -166,18 +179,32 @@ internal sealed class ChannelOutbox(int batchBytes)
                 send.SetResult(false);
             }
 
+            _lagTimer?.Dispose();
             _waiting.Clear();
             return _queue.Reset();
         }
     }
 
-    private bool HasRoomFor(ReadOnlyMemory<byte> message) =>
-        _isStalled || _queue.IsEmpty || _queue.Bytes + message.Length <= ChannelLimits.PacingBytes;
+    private bool HasRoomFor(ReadOnlyMemory<byte> message) => Fits(message) || _isStalled || _queue.Age >= lagLimit;
 
-    private void Add(ReadOnlyMemory<byte> message)
+    private bool Fits(ReadOnlyMemory<byte> message) =>
+        _queue.IsEmpty || _queue.Bytes + message.Length <= ChannelLimits.PacingBytes;
+
+    private void Add(ReadOnlyMemory<byte> message, bool isExpendable)
     {
-        _queue.Add(message);
-        while (_queue.Bytes > ChannelLimits.QueueBytes)
+        if (lagLimit is not null && !Fits(message))
+        {
+            IsLeftBehind = true;
+        }
+
+        _queue.Add(message, isExpendable);
+        if (_queue.Bytes > ChannelLimits.QueueBytes)
+        {
+            Interlocked.Add(ref _overflow, _queue.RemoveExpendable());
+        }
+
+        int limit = IsLeftBehind && !_isStalled ? ChannelLimits.LaggingQueueBytes : ChannelLimits.QueueBytes;
+        while (_queue.Bytes > limit)
         {
             Interlocked.Add(ref _overflow, _queue.RemoveFirst());
         }
@@ -190,8 +217,25 @@ internal sealed class ChannelOutbox(int batchBytes)
         {
             _waiting.RemoveFirst();
             _waitingBytes -= send.Bytes;
-            Add(send.Message);
+            Add(send.Message, send.IsExpendable);
             send.SetResult(true);
+        }
+
+        // A slow member's next answer may come long after the limit.
+        if (_waiting.Count > 0 && _lagTimer is null && lagLimit is { } limit)
+        {
+            TimeSpan left = TimeSpan.FromMilliseconds(Math.Max(1, (limit - _queue.Age).TotalMilliseconds));
+            _lagTimer = time.CreateTimer(OnLagTimer, null, left, Timeout.InfiniteTimeSpan);
+        }
+    }
+
+    private void OnLagTimer(object? state)
+    {
+        lock (_lock)
+        {
+            _lagTimer?.Dispose();
+            _lagTimer = null;
+            AdmitWaiting();
         }
     }
 
@@ -216,10 +260,12 @@ internal sealed class ChannelOutbox(int batchBytes)
         }
     }
 
-    private sealed class WaitingSend(ReadOnlyMemory<byte> message)
+    private sealed class WaitingSend(ReadOnlyMemory<byte> message, bool isExpendable)
         : TaskCompletionSource<bool>(TaskCreationOptions.RunContinuationsAsynchronously)
     {
         public ReadOnlyMemory<byte> Message => message;
+
+        public bool IsExpendable => isExpendable;
 
         /// <summary>Gets about the memory that it holds, with its tasks.</summary>
         public int Bytes => message.Length + 256;

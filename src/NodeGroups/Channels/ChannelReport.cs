@@ -55,6 +55,14 @@ internal sealed class ChannelReport : IChannelReceiver
         }
     }
 
+    public void OnLeftBehind(Member member)
+    {
+        if (_lines.TryAcquire())
+        {
+            ChannelLog.LeftBehind(_logger, member, Channel);
+        }
+    }
+
     /// <summary>Counts messages for a member that wants no more.</summary>
     public void OnUnwanted(int messages) => _drops.OnClosed(messages);
 

@@ -12,9 +12,11 @@ internal sealed record LinkSnapshot(
 /// <remarks>A link starts when a node comes into view or greets this one. It ends when the node has no channel, has
 /// left, has been replaced at its address, or has been out of view for a minute.</remarks>
 /// <param name="context">The node.</param>
+/// <param name="options">The channel's options.</param>
 /// <param name="report">The channel's receiver and log.</param>
 /// <param name="nextToken">Returns the token for a new link.</param>
-internal sealed class ChannelRoster(NodeContext context, ChannelReport report, Func<ulong> nextToken) : ILinkOwner
+internal sealed class ChannelRoster(
+    NodeContext context, NodeChannelOptions options, ChannelReport report, Func<ulong> nextToken) : ILinkOwner
 {
     private const int GivenUpLimit = 16_384;
 
@@ -153,7 +155,8 @@ internal sealed class ChannelRoster(NodeContext context, ChannelReport report, F
     {
         if (!_entries.TryGetValue(member.Id, out Entry? entry))
         {
-            _entries[member.Id] = entry = new Entry(new ChannelLink(context, this, report, member, nextToken()));
+            ChannelLink link = new(context, options, this, report, member, nextToken());
+            _entries[member.Id] = entry = new Entry(link);
             entry.Link.Start();
         }
 

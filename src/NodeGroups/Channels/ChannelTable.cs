@@ -17,9 +17,9 @@ internal sealed class ChannelTable(NodeContext context)
 
     /// <summary>Opens a channel, and waits until the members know it.</summary>
     public async Task<INodeChannel> OpenAsync(
-        string name, IChannelReceiver receiver, CancellationToken cancellationToken)
+        string name, IChannelReceiver receiver, NodeChannelOptions options, CancellationToken cancellationToken)
     {
-        NodeChannel channel = Add(name, receiver);
+        NodeChannel channel = Add(name, receiver, options);
         try
         {
             await channel.OpenAsync(cancellationToken).ConfigureAwait(false);
@@ -45,7 +45,7 @@ internal sealed class ChannelTable(NodeContext context)
         }
     }
 
-    private NodeChannel Add(string name, IChannelReceiver receiver)
+    private NodeChannel Add(string name, IChannelReceiver receiver, NodeChannelOptions options)
     {
         lock (_lock)
         {
@@ -56,7 +56,7 @@ internal sealed class ChannelTable(NodeContext context)
             }
 
             ChannelReport report = new(context, name, receiver, Drops);
-            ChannelRoster roster = new(context, report, () => Interlocked.Increment(ref _lastToken));
+            ChannelRoster roster = new(context, options, report, () => Interlocked.Increment(ref _lastToken));
             NodeChannel channel = new(context, report, roster, () => Remove(name));
             _channels = [.. _channels, channel];
 

@@ -23,6 +23,8 @@ internal sealed class NodeChannel(NodeContext context, ChannelReport report, Cha
 
     public IReadOnlyList<Member> Recipients => roster.Snapshot.Recipients;
 
+    public bool IsClosed => _closing is not null;
+
     public long Unconfirmed => roster.Snapshot.Links.Values.Sum(static link => (long)link.Outbox.Messages);
 
     /// <summary>Greets all nodes in view, and from now on each that appears.</summary>
@@ -37,27 +39,13 @@ internal sealed class NodeChannel(NodeContext context, ChannelReport report, Cha
         cancellationToken.ThrowIfCancellationRequested();
     }
 
-    public ValueTask<bool> SendAsync(Member member, ReadOnlyMemory<byte> message, CancellationToken cancellationToken)
-    {
-        ArgumentNullException.ThrowIfNull(member);
-        ObjectDisposedException.ThrowIf(_closing is not null, typeof(INodeChannel));
-        if (message.Length > ChannelLimits.MessageBytes)
-        {
-            throw new ArgumentException(
-                $"The message has {message.Length} bytes; at most {ChannelLimits.MessageBytes} (8 MiB) are allowed.",
-                nameof(message));
-        }
+    public ValueTask<bool> SendAsync(
+        Member member, ReadOnlyMemory<byte> message, CancellationToken cancellationToken) =>
+        SendAsync(member, message, isExpendable: false, cancellationToken);
 
-        if (member.Id == context.Id)
-        {
-            throw new ArgumentException("A channel sends to other nodes only.", nameof(member));
-        }
-
-        return cancellationToken.IsCancellationRequested ? ValueTask.FromCanceled<bool>(cancellationToken)
-            : roster.Snapshot.Links.TryGetValue(member.Id, out ChannelLink? link)
-                ? link.Outbox.SendAsync(message, cancellationToken)
-                : new ValueTask<bool>(false);
-    }
+    public ValueTask<bool> SendExpendableAsync(
+        Member member, ReadOnlyMemory<byte> message, CancellationToken cancellationToken) =>
+        SendAsync(member, message, isExpendable: true, cancellationToken);
 
     /// <summary>Answers a request of another node.</summary>
     public ChannelReply Receive(ChannelRequest request, in CallContext call)
@@ -91,6 +79,29 @@ internal sealed class NodeChannel(NodeContext context, ChannelReport report, Cha
         {
             return _closing ??= Background.Run(() => CloseOnceAsync(limit));
         }
+    }
+
+    private ValueTask<bool> SendAsync(
+        Member member, ReadOnlyMemory<byte> message, bool isExpendable, CancellationToken cancellationToken)
+    {
+        ArgumentNullException.ThrowIfNull(member);
+        ObjectDisposedException.ThrowIf(IsClosed, typeof(INodeChannel));
+        if (message.Length > ChannelLimits.MessageBytes)
+        {
+            throw new ArgumentException(
+                $"The message has {message.Length} bytes; at most {ChannelLimits.MessageBytes} (8 MiB) are allowed.",
+                nameof(message));
+        }
+
+        if (member.Id == context.Id)
+        {
+            throw new ArgumentException("A channel sends to other nodes only.", nameof(member));
+        }
+
+        return cancellationToken.IsCancellationRequested ? ValueTask.FromCanceled<bool>(cancellationToken)
+            : roster.Snapshot.Links.TryGetValue(member.Id, out ChannelLink? link)
+                ? link.Outbox.SendAsync(message, isExpendable, cancellationToken)
+                : new ValueTask<bool>(false);
     }
 
     private async Task CloseOnceAsync(TimeSpan limit)

@@ -22,4 +22,9 @@ internal static partial class ChannelLog
     [LoggerMessage(1803, LogLevel.Warning,
         "Left out {Count} log lines about channel {Channel}. Look at the lines before this one.")]
     public static partial void Suppressed(ILogger logger, long count, string channel);
+
+    [LoggerMessage(1804, LogLevel.Warning,
+        "{Member} has fallen behind in channel {Channel}, so senders no longer wait for it. Check that member's load "
+        + "and the connection to it.")]
+    public static partial void LeftBehind(ILogger logger, Member member, string channel);
 }

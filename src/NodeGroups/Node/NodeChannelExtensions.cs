@@ -17,18 +17,33 @@ public static class NodeChannelExtensions
     /// <exception cref="NotSupportedException">The node is a fake.</exception>
     /// <exception cref="OperationCanceledException"><paramref name="cancellationToken"/> was cancelled.</exception>
     /// <exception cref="ObjectDisposedException">The node is stopping or has stopped.</exception>
+    public static ValueTask<INodeChannel> OpenChannelAsync(
+        this INode node, string name, IChannelReceiver receiver, CancellationToken cancellationToken = default) =>
+        node.OpenChannelAsync(name, receiver, new NodeChannelOptions(), cancellationToken);
+
+    /// <inheritdoc cref="OpenChannelAsync(INode, string, IChannelReceiver, CancellationToken)"/>
+    /// <param name="node">The node. If it is a container's, this waits for its start.</param>
+    /// <param name="name">The channel's name. See <see cref="NameRules"/>.</param>
+    /// <param name="receiver">Receives the messages of the other members.</param>
+    /// <param name="options">How this node sends in the channel.</param>
+    /// <param name="cancellationToken">Cancels the call and closes the channel.</param>
     public static async ValueTask<INodeChannel> OpenChannelAsync(
-        this INode node, string name, IChannelReceiver receiver, CancellationToken cancellationToken = default)
+        this INode node,
+        string name,
+        IChannelReceiver receiver,
+        NodeChannelOptions options,
+        CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(node);
         NameRules.ThrowIfInvalid(name);
         ArgumentNullException.ThrowIfNull(receiver);
+        ArgumentNullException.ThrowIfNull(options);
         await node.WhenStartedAsync(cancellationToken).ConfigureAwait(false);
         cancellationToken.ThrowIfCancellationRequested();
 
         // An application's wrapper of a real node still returns real groups.
         return node.All is Group { Context.Node: Node real }
-            ? await real.Channels.OpenAsync(name, receiver, cancellationToken).ConfigureAwait(false)
+            ? await real.Channels.OpenAsync(name, receiver, options, cancellationToken).ConfigureAwait(false)
             : throw new NotSupportedException(
                 $"{node.GetType().Name} has no channels. In a test, use NodeGroups.Testing, or fake INodeChannel.");
     }

@@ -110,6 +110,47 @@ internal sealed class ChannelFaultTests
             Assert.That(pair.Seen, Is.EqualTo(["gap", .. Enumerable.Repeat("1", 71)]));
         });
 
+    [Test]
+    public Task Sender_should_wait_for_a_slow_member_only_until_the_lag_limit() =>
+        TestCluster.RunAsync(1, static async cluster =>
+        {
+            Pair pair = await Pair.OpenAsync(cluster, lagLimit: Seconds(0.5));
+            cluster.Latency = Seconds(0.2);
+
+            TimeSpan waited = await cluster.MeasureAsync(() => pair.SendAsync(1, 20, Megabyte));
+            cluster.Latency = Seconds(0.001);
+            await cluster.UntilAsync(() => pair.Seen.Contains("20"));
+
+            Assert.That(waited, Is.EqualTo(Seconds(0.5)).Within(Seconds(0.01)));
+            Assert.That(pair.Seen, Is.EqualTo(Numbers(1, 20)));
+        });
+
+    [Test]
+    public void Lag_limit_should_be_checked([Values(-1, 0, 100_000)] int seconds) => Assert.That(
+        () => new NodeChannelOptions { LagLimit = Seconds(seconds) }, Throws.TypeOf<ArgumentOutOfRangeException>());
+
+    [Test]
+    [Category("Slow")]
+    public Task Overflow_should_drop_expendable_messages_first_and_report_a_gap() =>
+        TestCluster.RunManyAsync([1, 2, 3, 4, 5, 6], static async cluster =>
+        {
+            Pair pair = await Pair.OpenAsync(cluster);
+            Member member = pair.Channel.Members[0];
+            int[] sizes = [.. new int[100].Select(_ => cluster.Random.Next(1, 140_000))];
+            cluster.Cut(pair.Sender, pair.Receiver);
+
+            for (int number = 1; number <= sizes.Length; number++)
+            {
+                await pair.Channel.SendExpendableAsync(member, new byte[cluster.Random.Next(1, 400_000)]);
+                await pair.SendAsync(number, number, sizes[number - 1]);
+            }
+
+            cluster.Heal();
+            await cluster.UntilAsync(() => pair.Seen.Contains("100") && pair.Seen.Contains("gap"));
+            Assert.That(pair.Seen.Where(one => one is not ("0" or "gap" or "lost")), Is.EqualTo(Numbers(1, 100)));
+            Assert.That(pair.Sizes[1..101], Is.EqualTo(sizes));
+        });
+
     private static IEnumerable<string> Numbers(int first, int last) =>
         Enumerable.Range(first, last - first + 1).Select(static number => $"{number}");
 
@@ -124,12 +165,16 @@ internal sealed class ChannelFaultTests
 
         public List<string> Seen { get; } = [];
 
-        public static async Task<Pair> OpenAsync(TestCluster cluster)
+        /// <summary>Gets the size of the last message with each number.</summary>
+        public int[] Sizes { get; } = new int[256];
+
+        public static async Task<Pair> OpenAsync(TestCluster cluster, TimeSpan? lagLimit = null)
         {
             TestHost[] hosts = await cluster.StartManyAsync(2);
             Pair pair = new(cluster, hosts[0], hosts[1]);
             await hosts[1].Node.OpenChannelAsync("numbers", pair);
-            pair.Channel = await hosts[0].Node.OpenChannelAsync("numbers", new Pair(cluster, hosts[1], hosts[0]));
+            pair.Channel = await hosts[0].Node.OpenChannelAsync(
+                "numbers", new Pair(cluster, hosts[1], hosts[0]), new NodeChannelOptions { LagLimit = lagLimit });
             return pair;
         }
 
@@ -151,7 +196,11 @@ internal sealed class ChannelFaultTests
             return seen;
         }
 
-        public void OnMessage(Member sender, ReadOnlyMemory<byte> message) => Seen.Add($"{message.Span[0]}");
+        public void OnMessage(Member sender, ReadOnlyMemory<byte> message)
+        {
+            Seen.Add($"{message.Span[0]}");
+            Sizes[message.Span[0]] = message.Length;
+        }
 
         public void OnGap(Member sender) => Seen.Add("gap");
 

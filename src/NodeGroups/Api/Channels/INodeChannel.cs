@@ -23,16 +23,27 @@ public interface INodeChannel : IAsyncDisposable
     /// seconds and may return, and nodes that have not yet said whether they have the channel.</remarks>
     IReadOnlyList<Member> Recipients { get; }
 
+    /// <summary>Gets whether the channel accepts no more sends, because it is disposed or its node stops.</summary>
+    bool IsClosed => false;
+
     /// <summary>Queues a message for a member.</summary>
     /// <param name="member">The member.</param>
     /// <param name="message">The message, of at most 8 MiB. Do not change it until the task has completed.</param>
     /// <param name="cancellationToken">Cancels waiting for room. The message is not sent then.</param>
     /// <returns>True when the message is queued; false if the node is not among the <see cref="Recipients"/>.</returns>
     /// <remarks>The call fixes the message's place in the order, even if you do not await it. The task waits while the
-    /// member is 1 MiB behind, unless it has confirmed nothing for two seconds.</remarks>
+    /// member is 1 MiB behind, unless it has confirmed nothing for two seconds, or exceeds the
+    /// <see cref="NodeChannelOptions.LagLimit"/>.</remarks>
     /// <exception cref="ArgumentException">The message is too large, or the member is this node.</exception>
     /// <exception cref="OperationCanceledException"><paramref name="cancellationToken"/> was cancelled.</exception>
     /// <exception cref="ObjectDisposedException">The channel is closed, or the node is stopping.</exception>
     ValueTask<bool> SendAsync(
         Member member, ReadOnlyMemory<byte> message, CancellationToken cancellationToken = default);
+
+    /// <summary>Queues a message that is dropped before the others if the member's queue overflows.</summary>
+    /// <remarks>The member is told of a gap then, but not at the message's place in the order.</remarks>
+    /// <inheritdoc cref="SendAsync"/>
+    ValueTask<bool> SendExpendableAsync(
+        Member member, ReadOnlyMemory<byte> message, CancellationToken cancellationToken = default) =>
+        SendAsync(member, message, cancellationToken);
 }
