@@ -18,6 +18,7 @@ internal static class BenchmarkCommands
         CachesCommand.Create(),
         HubsCommand.Create(),
         ClientsCommand.Create(),
+        BusyCommand.Create(),
         FaultsCommand.Create(),
         RoutingCommand.Create(),
         ServerCommand.Create(),
