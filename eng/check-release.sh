@@ -12,6 +12,9 @@ stages='upgrades     rolling upgrades from every release
 rotation     a change of the cluster key under load
 recipes      the recipes for flags and workers as processes, after an upgrade from every release
 tool         the installed command, against a node of today and of every release
+twins        2,000 seeds of the tests that compare each integration with its framework alone
+redis        those tests with Redis as the second level, and beside its backplanes
+frameworks   the integrations with other versions of their frameworks than the gate has
 network      cuts, pods and a flood in network namespaces, which need root on Linux
 stress       races among real nodes
 overload     publishers that are faster than their readers, with each kind of strategy
@@ -55,6 +58,55 @@ check_tool() {
     build_release "$release"
     eng/check-tool.sh "$work/tool/nodegroups" "$released_node"
   done
+}
+
+# run_twins PROJECT...: runs the tests that tests/Shared/TwinRuns.cs describes.
+run_twins() {
+  local project
+  for project; do
+    NODEGROUPS_TEST_MINUTES=20 run_tests dotnet test "tests/$project" -c Release --no-build --filter TestCategory=Twin
+  done
+}
+
+check_twins() {
+  TWIN_SEEDS=2000 run_twins NodeGroups.Caching.Tests NodeGroups.SignalR.Tests NodeGroups.Tests
+}
+
+# Redis cannot choose a free port itself, but ends at once if its port is taken.
+start_redis() {
+  local port
+  for port in $(shuf -i 20000-32000 -n 20); do
+    coproc redis { exec redis-server --bind 127.0.0.1 --port "$port" --save '' --dir "$work"; }
+    redis_pid=$!
+    if grep -m 1 -i 'ready to accept connections' <&"${redis[0]}"; then
+      trap 'kill "$redis_pid"' EXIT
+      export TWIN_REDIS=127.0.0.1:$port
+      return
+    fi
+  done
+  return 1
+}
+
+check_redis() {
+  install_programs redis-server
+  start_redis
+  TWIN_SEEDS=100 run_twins NodeGroups.Caching.Tests NodeGroups.SignalR.Tests
+}
+
+# test_with PROJECT FILTER PROPERTY...: builds apart, or it would replace the tests that the other stages run.
+test_with() {
+  run_tests dotnet test "tests/$1" -c Release --artifacts-path artifacts/frameworks -p:CompileAhead=false --filter "${@:2}"
+}
+
+check_frameworks() {
+  local newest=(-p:HybridCacheVersion=11.0.1 -p:FusionCacheVersion=2.9.0)
+  TWIN_SEEDS=500 test_with NodeGroups.Caching.Tests TestCategory!=Slow "${newest[@]}"
+  test_with NodeGroups.Caching.Tests VirtualMemberTests "${newest[@]}" -p:DynamicCodeSupport=false
+  test_with NodeGroups.Tests 'FeatureFlagTests|TestCategory=Twin' -p:FeatureManagementVersion=4.7.0
+
+  # SignalR comes with the runtime. The gate has the installed one.
+  test_with NodeGroups.SignalR.Tests 'TestCategory!=Slow|TestCategory=Twin' \
+    -p:UseCurrentRuntimeIdentifier=true -p:SelfContained=true -p:RuntimeFrameworkVersion=10.0.0
 }
 
 check_network() {
@@ -121,9 +173,10 @@ check_benchmarks() {
   (install_programs redis-server) || without_redis=(--without-redis)
   run_built NodeGroups.Benchmarks peers --nodes 4 --callers 2 --rounds 1 --warm-up 0.2
   run_built NodeGroups.Benchmarks values --nodes 3 --changes 10 --entries 16
-  run_built NodeGroups.Benchmarks caches --removals 20 "${without_redis[@]}"
+  run_built NodeGroups.Benchmarks caches --removals 20 --keys 20 "${without_redis[@]}"
   run_built NodeGroups.Benchmarks hubs --rounds 1 --seconds 0.05 --messages 20
   run_built NodeGroups.Benchmarks clients --clients 30 --rounds 1 --seconds 0.05
+  run_built NodeGroups.Benchmarks busy --rounds 1 --seconds 1
   run_built NodeGroups.Benchmarks faults --restarts 1
   run_built NodeGroups.Benchmarks routing --servers 4 --groups 100 --seconds 0.2 --churn 1000 --rest 0.1
 
