@@ -56,7 +56,7 @@ internal sealed class BadInputTests
     }
 
     [Test]
-    public async Task Send_that_waits_long_for_the_start_should_cause_a_warning()
+    public async Task Send_or_connection_that_waits_long_for_the_start_should_cause_a_warning([Values] bool isSend)
     {
         FakeTimeProvider time = new();
         TaskCompletionSource<string> warning = new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -66,11 +66,12 @@ internal sealed class BadInputTests
             .AddFakeLogging(options => options.OutputSink = line => warning.TrySetResult(line)));
         await using ServiceProvider worker = services.BuildServiceProvider();
 
-        Task sending = worker.GetRequiredService<IHubContext<ChatHub>>().Clients.All.SendAsync("Say", "early");
+        HubLifetimeManager<ChatHub> manager = worker.GetRequiredService<HubLifetimeManager<ChatHub>>();
+        Task waiting = isSend ? manager.SendAllAsync("Say", []) : manager.OnConnectedAsync(new StandIn("early"));
         time.Advance(TimeSpan.FromSeconds(5));
 
         Assert.That(await warning.Task, Does.Contain("waits for the node's start"));
-        Assert.That(sending.IsCompleted, Is.False);
+        Assert.That(waiting.IsCompleted, Is.False);
     }
 
     [Test]

@@ -24,13 +24,37 @@ internal sealed class FailureTests
 
         for (int i = 0; i < 100; i++)
         {
-            await farm[i % 2].Clients.All.SendAsync("Say", new string('x', 100_000));
+            await farm[i % 2].Clients.All.SendAsync("Say", new string('x', 450_000));
             await reading.Written.ReadAsync();
         }
 
         await aborted.Task;
         Assert.That(farm[1].Events.Count(static id => id == 1822), Is.EqualTo(1));
         Assert.That(reading.ConnectionAborted.IsCancellationRequested, Is.False);
+    }
+
+    [Test]
+    [Category("Slow")]
+    public async Task Client_that_is_closed_for_its_backlog_should_be_allowed_to_reconnect()
+    {
+        await using Farm farm = await new Farm().StartManyAsync(1);
+        using ClientWebSocket socket = new();
+        socket.Options.Proxy = null;
+        UriBuilder url = new(farm[0].App.Urls.First()) { Scheme = "ws", Path = "chat" };
+        await socket.ConnectAsync(url.Uri, CancellationToken.None);
+        await using Stream stream = WebSocketStream.Create(socket, WebSocketMessageType.Text);
+        await stream.WriteAsync("{\"protocol\":\"json\",\"version\":1}\u001e"u8.ToArray());
+
+        string text = new('x', 1 << 20);
+        while (!farm[0].Events.Contains(1822))
+        {
+            await farm[0].Clients.All.SendAsync("Say", text);
+        }
+
+        using StreamReader reader = new(stream);
+        string last = (await reader.ReadToEndAsync()).Split('\u001e')[^2];
+        socket.Abort();
+        Assert.That(last, Is.EqualTo("""{"type":7,"allowReconnect":true}"""));
     }
 
     [Test]
@@ -54,20 +78,16 @@ internal sealed class FailureTests
     }
 
     [Test]
-    public async Task Send_to_a_local_connection_should_wait_for_its_write_unless_the_client_has_stalled()
+    public async Task Send_to_a_local_connection_should_wait_for_its_write()
     {
         await using Farm farm = await new Farm().StartManyAsync(1);
         TaskCompletionSource reads = new();
         StandIn slow = new("slow") { Writing = reads.Task };
         await farm[0].Manager.OnConnectedAsync(slow);
-        await farm[0].Manager.OnConnectedAsync(new StandIn("stalled") { Writing = new TaskCompletionSource().Task });
         for (int i = 0; i < 20; i++)
         {
             await farm[0].Clients.All.SendAsync("Say");
         }
-
-        await farm[0].Clients.Client("stalled").SendAsync("Say");
-        Assert.That(farm[0].Clients.Client("stalled").SendAsync("Say").IsCompleted);
 
         Task sending = farm[0].Clients.Client("slow").SendAsync("Last");
         Assert.That(sending.IsCompleted, Is.False);

@@ -12,6 +12,8 @@ internal sealed class NoteFormatTests
     [
         (new Delivery(300, [s_key], ["c"], s_payloads), "01 AC02 01 0201E901 01 0163 01 016A 01AB"),
         (new Mute(s_key, 5), "02 0201E901 05"),
+        (Mute.Everything, "02 0000 FFFFFFFFFFFFFFFF7F"),
+        (new Request(0, Unmute.Everything), "06 00 0000"),
         (new Answer(7, true) { Error = "e", Connections = [("c", "u")] }, "03 07 01 0165 00 01 0163 0175"),
         (new Cancellation("i"), "04 0169"),
         (new GapNotice(), "05"),

@@ -60,9 +60,12 @@ internal sealed class RoutingTests
         mutes.Add(servers[1], new Mute(red, Stamp: 0));
         mutes.Add(servers[1], new Mute(blue, Stamp: 60_000));
 
-        Assert.That(mutes.Choose(servers, [red], now: 1999), Is.Empty);
-        Assert.That(mutes.Choose(servers, [red, blue], now: 1999), Is.EqualTo(servers[1..]));
-        Assert.That(mutes.Choose(servers, [red], now: 2000), Is.EqualTo(servers));
+        Assert.That(States([red], now: 1999), Is.EqualTo([MuteState.Holds, MuteState.Holds]));
+        Assert.That(States([red, blue], now: 1999), Is.EqualTo([MuteState.Holds, MuteState.None]));
+        Assert.That(States([red], now: 2000), Is.EqualTo([MuteState.Expired, MuteState.Expired]));
+
+        MuteState[] States(RouteKey[] keys, long now) =>
+            Array.ConvertAll(servers, server => mutes.Use(keys, now)!.GetValueOrDefault(server.Id));
     }
 
     [Test]
@@ -71,7 +74,7 @@ internal sealed class RoutingTests
         FakeTimeProvider time = new();
         ReceivedMutes mutes = new(time);
         ConnectionTable table = new();
-        LocalConnection staying = new(new StandIn("staying"), report: null!);
+        LocalConnection staying = new(new StandIn("staying"), channel: null!, report: null!, TimeProvider.System);
         table.Add(staying);
 
         WeakReference[] names = UseNames(table, staying, mutes);
@@ -89,7 +92,7 @@ internal sealed class RoutingTests
     private static WeakReference[] UseNames(ConnectionTable table, LocalConnection staying, ReceivedMutes mutes)
     {
         RouteKey[] keys = [.. Enumerable.Range(0, 1000).Select(static i => RouteKey.Group($"group-{i}"))];
-        LocalConnection leaving = new(new StandIn("leaving"), report: null!);
+        LocalConnection leaving = new(new StandIn("leaving"), channel: null!, report: null!, TimeProvider.System);
         table.Add(leaving, keys);
         Array.ForEach(keys, key => table.Join(staying, key));
         Array.ForEach(keys, key => mutes.Add(Member(1), new Mute(key, Stamp: 0)));

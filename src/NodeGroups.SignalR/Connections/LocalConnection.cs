@@ -1,13 +1,13 @@
+using Microsoft.AspNetCore.Connections.Features;
 using Microsoft.AspNetCore.SignalR;
 
 namespace NodeGroups.SignalR;
 
 /// <summary>A client of this server. Writing to it never waits, so one that does not read holds up no other.
 /// Thread-safe.</summary>
-internal sealed class LocalConnection(HubConnectionContext context, HubReport report)
+internal sealed class LocalConnection(
+    HubConnectionContext context, HubChannel channel, HubReport report, TimeProvider time)
 {
-    private const int BacklogBytes = 8 << 20;
-
     /// <summary>The most writes that wait in SignalR's own line, where the result of a hub method cannot overtake
     /// them. Further ones wait in the backlog, which takes far less memory for each.</summary>
     private const int PendingWrites = 8;
@@ -19,6 +19,9 @@ internal sealed class LocalConnection(HubConnectionContext context, HubReport re
     private int _pendingWrites;
     private long _accepted;
     private long _unwrittenBytes;
+
+    /// <summary>Null while the backlog is small.</summary>
+    private BacklogLimit? _limit;
 
     public HubConnectionContext Context => context;
 
@@ -53,8 +56,8 @@ internal sealed class LocalConnection(HubConnectionContext context, HubReport re
         return true;
     }
 
-    /// <summary>Waits until the messages so far are written, or the client has read nothing for two seconds.</summary>
-    public Task WhenWrittenAsync(TimeProvider time)
+    /// <summary>Waits until the messages so far are written, or the client has read nothing for 30 seconds.</summary>
+    public Task WhenWrittenAsync()
     {
         lock (_lock)
         {
@@ -84,11 +87,11 @@ internal sealed class LocalConnection(HubConnectionContext context, HubReport re
             }
 
             // This message does not count yet, so that one of the largest size closes no client that keeps up.
-            if (_unwrittenBytes > BacklogBytes)
+            if (IsTooFarBehind())
             {
                 report.OnSlowClient(Id, dropped: _pendingWrites + (_backlog?.Count ?? 0) + 1);
                 End();
-                context.Abort();
+                Close();
                 return;
             }
 
@@ -103,6 +106,37 @@ internal sealed class LocalConnection(HubConnectionContext context, HubReport re
                 (_backlog ??= []).Enqueue((message, bytes));
             }
         }
+    }
+
+    private bool IsTooFarBehind()
+    {
+        if (_unwrittenBytes <= BacklogLimit.FreeBytes)
+        {
+            _limit = null;
+            return false;
+        }
+
+        _limit ??= new BacklogLimit(time);
+        return _limit.IsExceeded(_unwrittenBytes, otherServers: channel.Current?.Recipients.Count ?? 0);
+    }
+
+    private void Close()
+    {
+        // Abort tells the client never to reconnect.
+        if (context.Features.Get<IConnectionLifetimeNotificationFeature>() is { } lifetime)
+        {
+            lifetime.RequestClose();
+        }
+        else
+        {
+            context.Abort();
+        }
+    }
+
+    private void OnWritten(int bytes)
+    {
+        _unwrittenBytes -= bytes;
+        _limit?.OnWritten(bytes);
     }
 
     private void StartWrite(ClientMessage message, int bytes)
@@ -125,7 +159,7 @@ internal sealed class LocalConnection(HubConnectionContext context, HubReport re
             report.OnWriteFailed(Id, exception);
         }
 
-        _unwrittenBytes -= bytes;
+        OnWritten(bytes);
     }
 
     private async Task FinishWriteAsync(Task writing, int bytes)
@@ -143,7 +177,7 @@ internal sealed class LocalConnection(HubConnectionContext context, HubReport re
         lock (_lock)
         {
             _pendingWrites--;
-            _unwrittenBytes -= bytes;
+            OnWritten(bytes);
             while (_pendingWrites == 0 && _backlog is { } backlog)
             {
                 (ClientMessage next, int nextBytes) = backlog.Dequeue();

@@ -4,7 +4,8 @@ namespace NodeGroups.SignalR;
 /// Thread-safe.</summary>
 internal sealed class WaitingSenders(TimeProvider time)
 {
-    private static readonly TimeSpan s_stallLimit = TimeSpan.FromSeconds(2);
+    /// <summary>A last resort: SignalR's <c>TransportSendTimeout</c> ends a client that does not read.</summary>
+    private static readonly TimeSpan s_stallLimit = TimeSpan.FromSeconds(30);
 
     private readonly Lock _lock = new();
     private readonly Queue<(long Number, TaskCompletionSource Written)> _senders = [];

@@ -25,6 +25,7 @@ internal sealed partial class HubReport(string hub, INode node, ILogger logger, 
     private int _hasLoggedUnreadable;
     private int _hasLoggedProtocol;
     private int _hasLoggedWaiting;
+    private int _hasLoggedStop;
 
     public void OnSent(int copies, int skipped)
     {
@@ -60,6 +61,17 @@ internal sealed partial class HubReport(string hub, INode node, ILogger logger, 
         }
     }
 
+    public void OnSentAfterStop()
+    {
+        CountDropped("stopped", 1);
+        if (Interlocked.Exchange(ref _hasLoggedStop, 1) == 0)
+        {
+            LogSentAfterStop(logger, hub);
+        }
+    }
+
+    public void OnRoleUnconfirmed(Member member) => LogRoleUnconfirmed(logger, member, hub);
+
     public void OnSlowClient(string connectionId, int dropped)
     {
         CountDropped("slow-client", dropped);
@@ -83,16 +95,27 @@ internal sealed partial class HubReport(string hub, INode node, ILogger logger, 
     private static partial void LogProtocolMissing(ILogger logger, string hub, string protocol);
 
     [LoggerMessage(1822, LogLevel.Warning,
-        "Closed the connection {ConnectionId} of hub {Hub} and dropped {Count} messages, because its client is 8 MiB "
-        + "behind. Check the client's network, or send less.")]
+        "Closed the connection {ConnectionId} of hub {Hub} and dropped {Count} messages, because its client is too "
+        + "far behind. Check the client's network, or send less.")]
     private static partial void LogSlowClient(ILogger logger, string connectionId, string hub, int count);
 
     [LoggerMessage(1823, LogLevel.Debug, "Writing to the connection {ConnectionId} of hub {Hub} failed.")]
     private static partial void LogWriteFailed(ILogger logger, string connectionId, string hub, Exception exception);
 
     [LoggerMessage(1824, LogLevel.Warning,
-        "A send of hub {Hub} waits for the node's start. If you await it before the host starts, it never returns.")]
+        "A call or a connection of hub {Hub} waits for the node's start. That never comes if you await a send before "
+        + "the host starts, or if a test has removed the hosted services.")]
     private static partial void LogWaitingForStart(ILogger logger, string hub);
+
+    [LoggerMessage(1825, LogLevel.Warning,
+        "A message of hub {Hub} reaches no other server, because the node has stopped. Further ones are only counted. "
+        + "Send before the host has stopped, such as in the StopAsync of a hosted service.")]
+    private static partial void LogSentAfterStop(ILogger logger, string hub);
+
+    [LoggerMessage(1826, LogLevel.Warning,
+        "{Member} has not confirmed that this server now has clients of hub {Hub}. They may miss its messages until "
+        + "it answers. Check that member and the connection to it.")]
+    private static partial void LogRoleUnconfirmed(ILogger logger, Member member, string hub);
 
     private void Count(Counter<long>? counter, int count)
     {

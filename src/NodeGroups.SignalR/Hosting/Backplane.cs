@@ -12,6 +12,7 @@ internal sealed class Backplane<THub> : IChannelReceiver, IAsyncDisposable, IDis
     private readonly HubChannel _channel;
     private readonly ServerRequests _requests;
     private readonly ReceivedMutes _mutes;
+    private readonly ServerList _servers = new();
 
     public Backplane(
         BackplaneSetup setup,
@@ -25,16 +26,19 @@ internal sealed class Backplane<THub> : IChannelReceiver, IAsyncDisposable, IDis
             resolver, hubOptions.Value.SupportedProtocols ?? allOptions.Value.SupportedProtocols);
         ConnectionTable connections = new();
         _report = new HubReport(hub, setup.Node, setup.Logger, setup.Meter);
-        _channel = new HubChannel(setup.Node, hub);
+        _channel = new HubChannel(setup.Node, hub, _report, setup.Time);
         _requests = new ServerRequests(_channel, setup.Time);
         _mutes = new ReceivedMutes(setup.Time);
         GrantedMutes grants = new(connections, _channel, _requests, setup.Time);
-        Router = new MessageRouter(connections, protocols, _channel, _mutes, grants, _report, setup.Time);
-        Groups = new GroupChanges(connections, grants, _channel, _requests, _report);
-        Invoker = new ClientInvoker(connections, protocols, Results, _channel, _requests);
-        Presence = new PresenceSearch(connections, _channel, _requests);
-        _channel.Open(this);
+        Role = new OwnRole(_requests, _report);
+        Router = new MessageRouter(connections, protocols, _channel, _servers, _mutes, grants, _report);
+        Groups = new GroupChanges(connections, grants, _channel, _servers, Role, _requests, _report, setup.Time);
+        Invoker = new ClientInvoker(connections, protocols, Results, _channel, _servers, _requests);
+        Presence = new PresenceSearch(connections, _channel, _servers, _requests);
+        _channel.Open(this, Role.Announce);
     }
+
+    public OwnRole Role { get; }
 
     public MessageRouter Router { get; }
 
@@ -53,12 +57,19 @@ internal sealed class Backplane<THub> : IChannelReceiver, IAsyncDisposable, IDis
             case Delivery delivery:
                 Router.Receive(sender, delivery);
                 break;
+            case Mute { Key.Kind: RouteKind.All }:
+                _servers.AddWorker(sender, _channel.Current);
+                break;
+            case Request { Question: Unmute { Key.Kind: RouteKind.All } } request:
+                _servers.RemoveWorker(sender);
+                Confirm(sender, request);
+                break;
             case Mute mute:
                 _mutes.Add(sender, mute);
                 break;
             case Request { Question: Unmute unmute } request:
                 _mutes.Remove(sender, unmute.Key);
-                _channel.Post(sender, new Answer(request.Id, IsFound: true));
+                Confirm(sender, request);
                 break;
             case Request { Question: GroupChange change } request:
                 _ = Groups.ServeAsync(sender, request.Id, change);
@@ -77,17 +88,23 @@ internal sealed class Backplane<THub> : IChannelReceiver, IAsyncDisposable, IDis
                 break;
             case GapNotice:
                 _requests.Abandon(sender);
+                Role.Forget(sender);
                 break;
             default:
                 _report.OnUnreadable(sender);
                 break;
         }
+
+        Role.OnMessageFrom(sender);
     }
 
     public void OnGap(Member sender)
     {
         // Requests and answers may be missing, so neither side can wait for the other.
         OnMemberLost(sender);
+
+        // So may a worker's report that it has become a server. If it has not, it answers the notice with its role.
+        _servers.RemoveWorker(sender);
         _channel.Post(sender, new GapNotice());
     }
 
@@ -95,6 +112,7 @@ internal sealed class Backplane<THub> : IChannelReceiver, IAsyncDisposable, IDis
     {
         _requests.Abandon(member);
         Results.CancelAll(member);
+        Role.Forget(member);
     }
 
     public async ValueTask DisposeAsync()
@@ -105,4 +123,12 @@ internal sealed class Backplane<THub> : IChannelReceiver, IAsyncDisposable, IDis
 
     /// <summary>Closes in the background, for a container that is not disposed asynchronously.</summary>
     public void Dispose() => _ = DisposeAsync().AsTask();
+
+    private void Confirm(Member sender, Request request)
+    {
+        if (request.Id != 0)
+        {
+            _channel.Post(sender, new Answer(request.Id, IsFound: true));
+        }
+    }
 }

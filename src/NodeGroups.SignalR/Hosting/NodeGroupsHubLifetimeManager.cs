@@ -9,6 +9,8 @@ namespace NodeGroups.SignalR;
 internal sealed class NodeGroupsHubLifetimeManager<THub>(Backplane<THub> backplane) : HubLifetimeManager<THub>
     where THub : Hub
 {
+    public void OnMapped() => _ = backplane.Role.BecomeServerAsync();
+
     public override Task OnConnectedAsync(HubConnectionContext connection)
     {
         ArgumentNullException.ThrowIfNull(connection);
@@ -112,7 +114,8 @@ internal sealed class NodeGroupsHubLifetimeManager<THub>(Backplane<THub> backpla
     private static string[] Copy(IReadOnlyList<string?>? names) => names is null ? [] : [.. names.OfType<string>()];
 
     /// <summary>Lets a token end only the waiting, so that a call takes effect on all servers alike. One that is
-    /// cancelled already is ignored, as with Redis: in <c>OnDisconnectedAsync</c>, the connection's always is.</summary>
+    /// cancelled already is ignored, as with Redis: in <c>OnDisconnectedAsync</c>, the connection's token always
+    /// is.</summary>
     private static Task WaitAsync(Task call, CancellationToken cancellationToken) =>
         cancellationToken.IsCancellationRequested ? call : call.WaitAsync(cancellationToken);
 

@@ -27,6 +27,14 @@ public static class NodeGroupsSignalRExtensions
         services.AddSingleton(typeof(Backplane<>));
         services.AddSingleton(typeof(HubLifetimeManager<>), typeof(NodeGroupsHubLifetimeManager<>));
         services.TryAddSingleton(typeof(IHubPresence<>), typeof(HubPresenceService<>));
+
+        // An application's own handler stays. Its node then becomes a server with its first connection.
+        Type handler = typeof(HubConnectionHandler<>);
+        if (services.All(service => service.ServiceType != handler || service.ImplementationType == handler))
+        {
+            services.AddSingleton(handler, typeof(MappedHubHandler<>));
+        }
+
         return signalR;
     }
 }

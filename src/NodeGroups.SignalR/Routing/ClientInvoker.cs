@@ -11,6 +11,7 @@ internal sealed class ClientInvoker(
     HubProtocols protocols,
     ClientResults results,
     HubChannel channel,
+    ServerList serverList,
     ServerRequests requests)
 {
     private long _lastNumber;
@@ -18,10 +19,11 @@ internal sealed class ClientInvoker(
     public async Task<T> InvokeAsync<T>(
         string connectionId, string methodName, object?[] args, CancellationToken cancellationToken)
     {
+        // As on a single server, only a later cancellation is a HubException.
+        cancellationToken.ThrowIfCancellationRequested();
         CompletionMessage completion;
         try
         {
-            cancellationToken.ThrowIfCancellationRequested();
             await channel.GetAsync(cancellationToken).ConfigureAwait(false);
             string id = $"{channel.Node.Id}-{Interlocked.Increment(ref _lastNumber)}";
             InvocationMessage message = new(id, methodName, args);
@@ -78,7 +80,11 @@ internal sealed class ClientInvoker(
         ClientCall call, Type resultType, CancellationToken cancellationToken)
     {
         INodeChannel open = channel.Current!;
-        IReadOnlyList<Member> servers = open.Members;
+
+        // A failed server is not asked: it would invoke its client when it returns, long after this call has thrown.
+        ILookup<bool, Member> byFailure =
+            serverList.In(open).ToLookup(server => channel.GetState(server) == ServerState.Failed);
+        Member[] servers = [.. byFailure[false]];
         try
         {
             (Answer? found, List<Member> silent) = await requests
@@ -89,7 +95,7 @@ internal sealed class ClientInvoker(
                 ({ } answer, _) => throw new HubException(answer.Error),
                 (null, [var server, ..]) => throw new HubException(
                     $"The server {server} was lost before connection '{call.ConnectionId}' had answered."),
-                _ when open.Recipients.FirstOrDefault(one => !servers.Any(asked => asked.Id == one.Id)) is { } absent =>
+                _ when byFailure[true].FirstOrDefault(one => serverList.Contains(open, one)) is { } absent =>
                     throw new HubException(
                         $"The server {absent} may have the connection '{call.ConnectionId}', but does not answer."),
                 _ => throw new IOException($"Connection '{call.ConnectionId}' does not exist."),

@@ -13,10 +13,14 @@ internal sealed class GrantedMutes(
     /// <summary>A record outlasts its mute, in case the sender's clock is slower.</summary>
     private const long RecordMilliseconds = ReceivedMutes.Milliseconds * 11 / 10;
 
+    /// <summary>How much longer a record is kept: until its sender has used the key again, or has swept its expired
+    /// mute away. Without an unmute, it would take a new client's messages for expendable.</summary>
+    private const long ExpiredMilliseconds = 3000;
+
     /// <summary>Makes the check for connections, the record and the note one step. So an unmute follows its mute in the
     /// channel, and no join misses a record.</summary>
     private readonly Lock _lock = new();
-    private readonly LeaseTable<Grant> _grants = new(time, static grant => grant.End);
+    private readonly LeaseTable<Grant> _grants = new(time, static grant => grant.End + ExpiredMilliseconds);
     private readonly RepeatFilter _repeats = new(ReceivedMutes.Milliseconds);
 
     /// <summary>Handles a message for which this server has no connection.</summary>
@@ -60,9 +64,13 @@ internal sealed class GrantedMutes(
 
     private async Task LiftAsync(RouteKey key, Grant grant)
     {
-        if (TimeLeft(grant) > TimeSpan.Zero && await requests
+        if (TimeLeft(grant) == TimeSpan.Zero)
+        {
+            channel.Post(grant.Sender, new Request(0, new Unmute(key)));
+        }
+        else if (await requests
             .AskAsync(grant.Sender, new Unmute(key), TimeLeft(grant), CancellationToken.None)
-            .ConfigureAwait(false) is null)
+            .ConfigureAwait(false) is not { IsFound: true })
         {
             // A sender that is lost to this server may still run, and skip it.
             await Task.Delay(TimeLeft(grant), time).ConfigureAwait(false);

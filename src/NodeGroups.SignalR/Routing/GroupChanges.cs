@@ -6,20 +6,36 @@ namespace NodeGroups.SignalR;
 /// <summary>Gives connections their keys and takes them away. When a change has returned, it holds for every later send
 /// of any server. Thread-safe.</summary>
 internal sealed class GroupChanges(
-    ConnectionTable connections, GrantedMutes grants, HubChannel channel, ServerRequests requests, HubReport report)
+    ConnectionTable connections,
+    GrantedMutes grants,
+    HubChannel channel,
+    ServerList servers,
+    OwnRole role,
+    ServerRequests requests,
+    HubReport report,
+    TimeProvider time)
 {
     private static readonly TimeSpan s_searchLimit = TimeSpan.FromSeconds(30);
 
     public async Task ConnectAsync(HubConnectionContext context)
     {
-        // Before that, other servers would not send here.
-        await channel.GetAsync(CancellationToken.None).ConfigureAwait(false);
-        LocalConnection connection = new(context, report);
+        LocalConnection connection = new(context, channel, report, time);
         RouteKey[] keys = connection.UserId.Length > 0
             ? [RouteKey.All, RouteKey.Connection(connection.Id), RouteKey.User(connection.UserId)]
             : [RouteKey.All, RouteKey.Connection(connection.Id)];
+
+        // Before any waiting, because the client's handshake has succeeded, and it expects broadcasts.
         connections.Add(connection, keys);
-        await Task.WhenAll(keys.Select(grants.LiftAsync)).ConfigureAwait(false);
+        await Task.WhenAll([role.BecomeServerAsync(), .. keys.Select(grants.LiftAsync)]).ConfigureAwait(false);
+        try
+        {
+            // Before that, not all servers send here.
+            await channel.GetAsync(context.ConnectionAborted).ConfigureAwait(false);
+        }
+        catch (OperationCanceledException) when (context.ConnectionAborted.IsCancellationRequested)
+        {
+            // SignalR can release the connection only when this has returned.
+        }
     }
 
     public void Disconnect(HubConnectionContext context)
@@ -45,8 +61,8 @@ internal sealed class GroupChanges(
 
         // A failed server may only be cut off. It gets the change when it returns, unless its queue has overflowed.
         (Answer? found, List<Member> silent) = await requests
-            .SearchAsync(open.Recipients, change, s_searchLimit, CancellationToken.None).ConfigureAwait(false);
-        if (found is null && silent.IntersectBy(open.Recipients.Select(IdOf), IdOf).FirstOrDefault() is { } server)
+            .SearchAsync(servers.In(open), change, s_searchLimit, CancellationToken.None).ConfigureAwait(false);
+        if (found is null && silent.Find(one => servers.Contains(open, one)) is { } server)
         {
             throw new TimeoutException(
                 $"The server {server} may have the connection '{change.ConnectionId}', but has not confirmed the change "
@@ -65,8 +81,6 @@ internal sealed class GroupChanges(
 
         channel.Post(asker, new Answer(requestId, IsFound: connection is not null));
     }
-
-    private static NodeId IdOf(Member server) => server.Id;
 
     private Task ApplyAsync(LocalConnection connection, GroupChange change)
     {

@@ -10,13 +10,11 @@ internal sealed class MessageRouter(
     ConnectionTable connections,
     HubProtocols protocols,
     HubChannel channel,
+    ServerList serverList,
     ReceivedMutes mutes,
     GrantedMutes grants,
-    HubReport report,
-    TimeProvider time)
+    HubReport report)
 {
-    private static readonly TimeSpan s_startPatience = TimeSpan.FromSeconds(5);
-
     /// <summary>Sends a message. Its place in the order is fixed when this returns.</summary>
     /// <returns>A task that completes when it is queued for all servers, and written to the local connections
     /// that it names.</returns>
@@ -50,47 +48,63 @@ internal sealed class MessageRouter(
         Deliver(delivery, sender);
     }
 
-    private async Task SendLaterAsync(LocalConnection[] named, Delivery delivery, byte[] note)
-    {
-        Task sending = channel.UseAsync(open => SendAsync(open, named, delivery, note), CancellationToken.None);
-        await sending.WaitAsync(s_startPatience, time, CancellationToken.None)
-            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        if (!sending.IsCompleted && channel.Current is null)
-        {
-            report.OnWaitingForStart();
-        }
-
-        await sending.ConfigureAwait(false);
-    }
+    /// <summary>Takes the send's place in the order, and warns if the channel does not open.</summary>
+    private Task SendLaterAsync(LocalConnection[] named, Delivery delivery, byte[] note) => Task.WhenAll(
+        channel.UseAsync(open => SendAsync(open, named, delivery, note)),
+        channel.GetAsync(CancellationToken.None).AsTask());
 
     private Task SendAsync(INodeChannel open, LocalConnection[] named, Delivery delivery, byte[] note)
     {
-        IReadOnlyList<Member> all = delivery.Keys.Length > 0 ? open.Recipients : [];
-        IReadOnlyList<Member> servers = mutes.Choose(all, delivery.Keys, delivery.Stamp);
-        List<Task>? waiting = null;
-        for (int i = 0; i < servers.Count; i++)
-        {
-            ValueTask<bool> sending = open.SendAsync(servers[i], note, CancellationToken.None);
-            if (!sending.IsCompletedSuccessfully)
-            {
-                (waiting ??= []).Add(sending.AsTask());
-            }
-        }
-
-        report.OnSent(servers.Count, all.Count - servers.Count);
+        List<Task>? waiting = delivery.Keys.Length > 0 ? SendToServers(open, delivery, note) : null;
         Deliver(delivery, sender: null);
 
         // A hub may close the connection next, or return a result. Neither must overtake what it has awaited.
         foreach (LocalConnection connection in named)
         {
             connection.Write(new ClientMessage(delivery.Payloads) { IsDirect = true });
-            if (connection.WhenWrittenAsync(time) is { IsCompleted: false } writing)
+            if (connection.WhenWrittenAsync() is { IsCompleted: false } writing)
             {
                 (waiting ??= []).Add(writing);
             }
         }
 
         return waiting is null ? Task.CompletedTask : Task.WhenAll(waiting);
+    }
+
+    /// <returns>The sends that wait for room; null for none.</returns>
+    private List<Task>? SendToServers(INodeChannel open, Delivery delivery, byte[] note)
+    {
+        // In this order, because a closed channel has no recipients, which would look like success.
+        IReadOnlyList<Member> servers = serverList.In(open);
+        if (open.IsClosed)
+        {
+            report.OnSentAfterStop();
+            return null;
+        }
+
+        Dictionary<NodeId, MuteState>? muted = mutes.Use(delivery.Keys, delivery.Stamp);
+        List<Task>? waiting = null;
+        int skipped = 0;
+        for (int i = 0; i < servers.Count; i++)
+        {
+            MuteState state = muted?.GetValueOrDefault(servers[i].Id) ?? MuteState.None;
+            if (state == MuteState.Holds)
+            {
+                skipped++;
+                continue;
+            }
+
+            ValueTask<bool> sending = state == MuteState.Expired
+                ? open.SendExpendableAsync(servers[i], note)
+                : open.SendAsync(servers[i], note);
+            if (!sending.IsCompletedSuccessfully)
+            {
+                (waiting ??= []).Add(sending.AsTask());
+            }
+        }
+
+        report.OnSent(servers.Count - skipped, skipped);
+        return waiting;
     }
 
     /// <param name="delivery">The message.</param>

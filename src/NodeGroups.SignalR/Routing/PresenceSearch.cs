@@ -3,16 +3,16 @@ using NodeGroups.Channels;
 namespace NodeGroups.SignalR;
 
 /// <summary>Asks all servers for the connections of a key, and answers them. Thread-safe.</summary>
-internal sealed class PresenceSearch(ConnectionTable connections, HubChannel channel, ServerRequests requests)
+internal sealed class PresenceSearch(
+    ConnectionTable connections, HubChannel channel, ServerList serverList, ServerRequests requests)
 {
     private static readonly TimeSpan s_limit = TimeSpan.FromSeconds(5);
 
     public async Task<HubPresence> FindAsync(RouteKey key, CancellationToken cancellationToken)
     {
         INodeChannel open = await channel.GetAsync(cancellationToken).ConfigureAwait(false);
-        IReadOnlyList<Member> servers = open.Recipients;
-        HashSet<NodeId> members = [.. open.Members.Select(static member => member.Id)];
-        Answer?[] answers = await Task.WhenAll(servers.Select(server => members.Contains(server.Id)
+        IReadOnlyList<Member> servers = serverList.In(open);
+        Answer?[] answers = await Task.WhenAll(servers.Select(server => channel.GetState(server) != ServerState.Failed
             ? requests.AskAsync(server, new PresenceQuery(key), s_limit, cancellationToken)
             : Task.FromResult<Answer?>(null))).ConfigureAwait(false);
 
@@ -20,7 +20,7 @@ internal sealed class PresenceSearch(ConnectionTable connections, HubChannel cha
         Member self = node.All.View.Find(node.Id) ?? throw new ObjectDisposedException(nameof(INode));
         List<PresentConnection> found = [.. Describe(List(key), self)];
         List<Member> unanswered = [];
-        HashSet<NodeId> remaining = [.. open.Recipients.Select(static server => server.Id)];
+        HashSet<NodeId> remaining = [.. serverList.In(open).Select(static server => server.Id)];
         foreach ((Member server, Answer? answer) in servers.Zip(answers))
         {
             if (answer is { Error: null })

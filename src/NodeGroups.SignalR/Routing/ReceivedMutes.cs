@@ -7,7 +7,12 @@ internal sealed class ReceivedMutes(TimeProvider time)
 {
     public const long Milliseconds = 2000;
 
-    private readonly LeaseTable<Mute> _mutes = new(time, static mute => mute.Stamp + Milliseconds);
+    /// <summary>The longest that an expired mute is remembered. It outlasts the queue of a failed server.</summary>
+    private const long MemoryMilliseconds = 120_000;
+
+    /// <summary>An expired mute is remembered only while its key is in use, which keeps the table small.</summary>
+    private readonly LeaseTable<Entry> _mutes =
+        new(time, static mute => Math.Min(mute.LastUse + Milliseconds, mute.Arrival + MemoryMilliseconds));
 
     /// <summary>Gets the stamp for a message.</summary>
     public long Now => _mutes.Now;
@@ -16,38 +21,42 @@ internal sealed class ReceivedMutes(TimeProvider time)
     {
         if (mute.Stamp <= Now && mute.Key.Name.Length <= GrantedMutes.NameLimit)
         {
-            _mutes.TrySet(mute.Key, server.Id, mute);
+            _mutes.TrySet(mute.Key, server.Id, new Entry(mute.Stamp, Now));
         }
     }
 
     public void Remove(Member server, RouteKey key) => _mutes.Remove(key, server.Id);
 
-    /// <summary>Returns the servers that want a message: those that have not muted all of its keys.</summary>
-    public IReadOnlyList<Member> Choose(IReadOnlyList<Member> servers, RouteKey[] keys, long now)
+    /// <summary>Records a message, and returns the servers that have muted all of its keys; null for none.</summary>
+    public Dictionary<NodeId, MuteState>? Use(RouteKey[] keys, long now)
     {
-        HashSet<NodeId>? muted = null;
+        Dictionary<NodeId, MuteState>? muted = null;
         foreach (RouteKey key in keys)
         {
             if (_mutes.Find(key) is not { Length: > 0 } mutes)
             {
-                return servers;
+                return null;
             }
 
-            HashSet<NodeId> ofKey = new(mutes.Length);
-            foreach ((NodeId server, Mute mute) in mutes)
+            Dictionary<NodeId, MuteState> ofKey = new(mutes.Length);
+            foreach ((NodeId server, Entry mute) in mutes)
             {
-                if (now < mute.Stamp + Milliseconds && muted?.Contains(server) != false)
+                mute.LastUse = now;
+                MuteState ofEarlierKeys = muted?.GetValueOrDefault(server) ?? MuteState.Holds;
+                if (ofEarlierKeys != MuteState.None)
                 {
-                    ofKey.Add(server);
+                    ofKey[server] = now < mute.Stamp + Milliseconds ? ofEarlierKeys : MuteState.Expired;
                 }
             }
 
             muted = ofKey;
         }
 
-        return muted is null ? [] : Without(servers, muted);
+        return muted;
     }
 
-    private static Member[] Without(IReadOnlyList<Member> servers, HashSet<NodeId> muted) =>
-        [.. servers.Where(server => !muted.Contains(server.Id))];
+    private sealed record Entry(long Stamp, long Arrival)
+    {
+        public long LastUse { get; set; } = Arrival;
+    }
 }

@@ -6,8 +6,15 @@ namespace NodeGroups.SignalR;
 /// in their order until the channel is open. Thread-safe.</summary>
 /// <param name="node">The node.</param>
 /// <param name="hub">The hub's name.</param>
-internal sealed class HubChannel(INode node, string hub) : IAsyncDisposable
+/// <param name="report">The hub's log.</param>
+/// <param name="time">The clock.</param>
+internal sealed class HubChannel(INode node, string hub, HubReport report, TimeProvider time) : IAsyncDisposable
 {
+    private static readonly TimeSpan s_startWarningDelay = TimeSpan.FromSeconds(5);
+
+    /// <summary>Senders wait for a server that is a moment behind a burst. A slower one falls behind alone.</summary>
+    private static readonly NodeChannelOptions s_options = new() { LagLimit = TimeSpan.FromSeconds(1) };
+
     private readonly Lock _lock = new();
     private readonly CancellationTokenSource _closing = new();
     private readonly TaskCompletionSource<INodeChannel?> _opened =
@@ -31,11 +38,13 @@ internal sealed class HubChannel(INode node, string hub) : IAsyncDisposable
     }
 
     /// <summary>Opens the channel in the background, when the node has started.</summary>
-    public void Open(IChannelReceiver receiver) => _ = OpenAsync(receiver);
+    /// <param name="receiver">Receives the notes of other servers.</param>
+    /// <param name="onOpen">Runs before the early sends.</param>
+    public void Open(IChannelReceiver receiver, Action<INodeChannel> onOpen) => _ = OpenAsync(receiver, onOpen);
 
     /// <summary>Runs an action when the channel is open, after those that were given earlier.</summary>
     /// <exception cref="ObjectDisposedException">The node has stopped before that.</exception>
-    public Task UseAsync(Func<INodeChannel, Task> action, CancellationToken cancellationToken)
+    public Task UseAsync(Func<INodeChannel, Task> action)
     {
         TaskCompletionSource<Task> started = new(TaskCreationOptions.RunContinuationsAsynchronously);
         lock (_lock)
@@ -43,24 +52,46 @@ internal sealed class HubChannel(INode node, string hub) : IAsyncDisposable
             if (_opening is null)
             {
                 _early.Add(() => started.SetResult(RunAsync()));
-                return started.Task.Unwrap().WaitAsync(cancellationToken);
+                return started.Task.Unwrap();
             }
         }
 
         return RunAsync();
 
-        async Task RunAsync()
-        {
-            cancellationToken.ThrowIfCancellationRequested();
-            await action(await _opening!.ConfigureAwait(false)).ConfigureAwait(false);
-        }
+        async Task RunAsync() => await action(await _opening!.ConfigureAwait(false)).ConfigureAwait(false);
     }
 
-    /// <summary>Waits until the channel is open.</summary>
+    /// <summary>Waits until the channel is open, and warns if that takes long.</summary>
     /// <exception cref="ObjectDisposedException">The node has stopped before that.</exception>
-    public async ValueTask<INodeChannel> GetAsync(CancellationToken cancellationToken) =>
-        _open ?? await _opened.Task.WaitAsync(cancellationToken).ConfigureAwait(false)
-        ?? await _opening!.ConfigureAwait(false);
+    public async ValueTask<INodeChannel> GetAsync(CancellationToken cancellationToken)
+    {
+        if (_open is { } open)
+        {
+            return open;
+        }
+
+        using ITimer warning =
+            time.CreateTimer(_ => report.OnWaitingForStart(), null, s_startWarningDelay, Timeout.InfiniteTimeSpan);
+        return await _opened.Task.WaitAsync(cancellationToken).ConfigureAwait(false)
+            ?? await _opening!.ConfigureAwait(false);
+    }
+
+    /// <summary>Tells whether a node can answer. The channel must be open.</summary>
+    public ServerState GetState(Member server)
+    {
+        INodeChannel open = _open!;
+        if (open.Members.Any(member => member.Id == server.Id))
+        {
+            return ServerState.Member;
+        }
+
+        if (!open.Recipients.Any(recipient => recipient.Id == server.Id))
+        {
+            return ServerState.Gone;
+        }
+
+        return node.All.View.Contains(server.Id) ? ServerState.Joining : ServerState.Failed;
+    }
 
     /// <summary>Queues a note in its order, without waiting for room.</summary>
     /// <exception cref="ArgumentException">The note is too large.</exception>
@@ -78,15 +109,20 @@ internal sealed class HubChannel(INode node, string hub) : IAsyncDisposable
     private async Task PostAsync(Member server, byte[] note)
     {
         // If the channel has closed, the server learns that from the channel, and expects no more notes.
-        await UseAsync(channel => channel.SendAsync(server, note).AsTask(), CancellationToken.None)
+        await UseAsync(channel => channel.SendAsync(server, note).AsTask())
             .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
 
-    private async Task OpenAsync(IChannelReceiver receiver)
+    private async Task OpenAsync(IChannelReceiver receiver, Action<INodeChannel> onOpen)
     {
-        Task<INodeChannel> opening = node.OpenChannelAsync(NameFor(hub), receiver, _closing.Token).AsTask();
+        Task<INodeChannel> opening = node.OpenChannelAsync(NameFor(hub), receiver, s_options, _closing.Token).AsTask();
         await ((Task)opening).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         INodeChannel? channel = opening.IsCompletedSuccessfully ? await opening.ConfigureAwait(false) : null;
+        if (channel is not null)
+        {
+            onOpen(channel);
+        }
+
         lock (_lock)
         {
             _opening = opening;

@@ -5,6 +5,8 @@ internal sealed class ServerRequests(HubChannel channel, TimeProvider time)
 {
     private const int Limit = 1_000_000;
 
+    private static readonly TimeSpan s_greetingInterval = TimeSpan.FromMilliseconds(20);
+
     private readonly Lock _lock = new();
     private readonly Dictionary<long, OpenRequest> _open = [];
     private long _lastId;
@@ -31,9 +33,9 @@ internal sealed class ServerRequests(HubChannel channel, TimeProvider time)
             channel.Post(server, new Request(id, question));
 
             // Only now, so that a loss is either seen here or reported later.
-            if (channel.Current is { } open && !open.Members.Any(member => member.Id == server.Id))
+            if (channel.Current is not null)
             {
-                return null;
+                _ = EndUnlessMemberAsync(server, id, request);
             }
 
             await ((Task)request.Task).WaitAsync(limit, time, cancellationToken)
@@ -43,6 +45,7 @@ internal sealed class ServerRequests(HubChannel channel, TimeProvider time)
         }
         finally
         {
+            request.TrySetResult(null);
             lock (_lock)
             {
                 _open.Remove(id);
@@ -102,6 +105,23 @@ internal sealed class ServerRequests(HubChannel channel, TimeProvider time)
     public void Abandon(Member server) => Abandon(request => request.Server == server.Id);
 
     public void AbandonAll() => Abandon(static _ => true);
+
+    /// <summary>Waits for the greeting of a joining node, and ends the request if no answer can come. This has to poll,
+    /// because the channel reports only the loss of a member.</summary>
+    private async Task EndUnlessMemberAsync(Member server, long id, OpenRequest request)
+    {
+        ServerState state = channel.GetState(server);
+        while (state == ServerState.Joining && !request.Task.IsCompleted)
+        {
+            await Task.Delay(s_greetingInterval, time).ConfigureAwait(false);
+            state = channel.GetState(server);
+        }
+
+        if (state != ServerState.Member)
+        {
+            request.TrySetResult(state == ServerState.Gone ? new Answer(id, IsFound: false) : null);
+        }
+    }
 
     private void Abandon(Func<OpenRequest, bool> isMeant)
     {

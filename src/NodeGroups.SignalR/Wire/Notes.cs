@@ -29,7 +29,12 @@ internal sealed record Delivery(long Stamp, RouteKey[] Keys, string[] Excluded, 
 /// <summary>Tells a sender that this server has no connection for a key.</summary>
 /// <param name="Key">The key.</param>
 /// <param name="Stamp">The stamp of the sender's delivery, from which the mute lasts.</param>
-internal sealed record Mute(RouteKey Key, long Stamp) : Note;
+internal sealed record Mute(RouteKey Key, long Stamp) : Note
+{
+    /// <summary>Gets a worker's report that it wants no message and no question. Nodes of 0.1.1443 or older ignore it
+    /// for its stamp, whereas they would warn of a new kind of note.</summary>
+    public static Mute Everything { get; } = new(RouteKey.All, long.MaxValue);
+}
 
 /// <summary>Ends a <see cref="ClientCall"/>, for which its caller no longer waits.</summary>
 internal sealed record Cancellation(string InvocationId) : Note;
@@ -57,7 +62,11 @@ internal sealed record Answer(long Id, bool IsFound) : Note
 internal abstract record Question;
 
 /// <summary>Ends a <see cref="Mute"/>.</summary>
-internal sealed record Unmute(RouteKey Key) : Question;
+internal sealed record Unmute(RouteKey Key) : Question
+{
+    /// <summary>Gets a server's report that it may have clients, which ends <see cref="Mute.Everything"/>.</summary>
+    public static Unmute Everything { get; } = new(RouteKey.All);
+}
 
 internal sealed record GroupChange(string ConnectionId, string GroupName, bool IsJoin) : Question;
 

@@ -69,7 +69,7 @@ internal static class IntendedDifferences
     /// a cancelled call should not wait for other instances.</summary>
     private static Call CancelledTokenInvokesNoClient(Call call, SequenceRun run) =>
         call is Invoke { IsCancelled: true, ConnectionId: not null }
-            ? new Throw(nameof(HubException))
+            ? new Throw(nameof(OperationCanceledException))
             : call;
 
     /// <summary>A single server throws for some of these, and takes a null among users for every anonymous client.

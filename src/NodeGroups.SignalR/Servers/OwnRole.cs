@@ -1,0 +1,89 @@
+using NodeGroups.Channels;
+
+namespace NodeGroups.SignalR;
+
+/// <summary>Notifies the other nodes whether this one is a <em>worker</em>, which only sends. It is one until it maps
+/// the hub or gets a connection, and a server from then on. Thread-safe.</summary>
+internal sealed class OwnRole(ServerRequests requests, HubReport report)
+{
+    private static readonly TimeSpan s_confirmationLimit = TimeSpan.FromSeconds(3);
+    private static readonly byte[] s_worker = NoteWriter.Write(Mute.Everything);
+    private static readonly byte[] s_server = NoteWriter.Write(new Request(0, Unmute.Everything));
+
+    /// <summary>Ensures that no worker's report follows the server's in the channel.</summary>
+    private readonly Lock _lock = new();
+    private readonly HashSet<NodeId> _notified = [];
+    private INodeChannel? _channel;
+
+    /// <summary>Completes when the others know that this is a server; null while it is a worker.</summary>
+    private volatile Task? _becomingServer;
+
+    /// <summary>Reports the role to all nodes. A server does so too, because that makes the workers answer.</summary>
+    public void Announce(INodeChannel channel)
+    {
+        lock (_lock)
+        {
+            _channel = channel;
+            foreach (Member node in channel.Recipients)
+            {
+                Notify(channel, node);
+            }
+        }
+    }
+
+    /// <summary>Lets a worker notify a node that it has not notified yet.</summary>
+    public void OnMessageFrom(Member node)
+    {
+        if (_becomingServer is not null)
+        {
+            return;
+        }
+
+        lock (_lock)
+        {
+            if (_becomingServer is null && _channel is { } channel && _notified.Add(node.Id))
+            {
+                Notify(channel, node);
+            }
+        }
+    }
+
+    /// <summary>Records that a node may no longer know the role.</summary>
+    public void Forget(Member node)
+    {
+        lock (_lock)
+        {
+            _notified.Remove(node.Id);
+        }
+    }
+
+    /// <summary>Makes this node a server, and waits until the others send to it.</summary>
+    public Task BecomeServerAsync()
+    {
+        lock (_lock)
+        {
+            return _becomingServer ??= Task.WhenAll((_channel?.Recipients ?? []).Select(ConfirmAsync));
+        }
+    }
+
+    private void Notify(INodeChannel channel, Member node)
+    {
+        try
+        {
+            _ = channel.SendAsync(node, _becomingServer is null ? s_worker : s_server).AsTask();
+        }
+        catch (ObjectDisposedException)
+        {
+            // The node learns from the channel that this one has closed it.
+        }
+    }
+
+    private async Task ConfirmAsync(Member node)
+    {
+        if (await requests.AskAsync(node, Unmute.Everything, s_confirmationLimit, CancellationToken.None)
+            .ConfigureAwait(false) is null)
+        {
+            report.OnRoleUnconfirmed(node);
+        }
+    }
+}
