@@ -1,5 +1,6 @@
 using NodeGroups.Protocol;
 using NodeGroups.Runtime;
+using NodeGroups.Values;
 
 namespace NodeGroups.Fuzzing;
 
@@ -41,6 +42,14 @@ internal static class ReportDecoders
             "value-edited",
             ValueToolMethods.Write.ReplyFormat,
             [new ValueEditReply("n1", true, false, true, false, true, false)]),
+        PayloadDecoders.Of(
+            "setting-summary",
+            SettingMethods.Summarize.ReplyFormat,
+            [new SettingSummary(["Limits"], [new("Limits:Max", default, "Too low.")])]),
+        PayloadDecoders.Of(
+            "setting-effect",
+            SettingMethods.Preview.ReplyFormat,
+            [new SettingEffect(null, [new("Limits:Wait", null, "30", true, "30 days")], ["Unread."], 1, "n1")]),
     ];
 
     private static ClusterStatus CreateStatus() => new()
