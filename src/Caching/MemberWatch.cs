@@ -23,6 +23,10 @@ internal sealed class MemberWatch(CacheContext context, string topic, NoticeSend
     private readonly TimeSpan _retention = context.Node.All.GetRetention();
     private readonly CachePeers _peers = new(context, topic);
     private readonly HashSet<NodeId> _greeters = [];
+    private readonly HashSet<NodeId> _yetToGreet = [.. context.Node.All.View.Members.Select(static member => member.Id)];
+
+    /// <summary>The members of whom a notice was skipped, and who have not greeted yet.</summary>
+    private readonly HashSet<NodeId> _skipped = [];
 
     /// <summary>The cache's age at the death of each member.</summary>
     private readonly OrderedDictionary<NodeId, TimeSpan> _deaths = [];
@@ -33,22 +37,43 @@ internal sealed class MemberWatch(CacheContext context, string topic, NoticeSend
 
     public void OnMessage(NodeId origin) => _peers.OnMessage(origin);
 
-    public bool HasGreeted(NodeId origin)
+    /// <summary>Returns whether a notice is older than the cache: gossip gives a new member those of the last minute.
+    /// The publisher's clock may be behind, so it is believed only until its greeting, which also tests it.</summary>
+    public bool TrySkip(NodeId origin, Notice notice)
     {
         lock (_lock)
         {
-            return _greeters.Contains(origin);
+            bool isOld = notice.Times?.Published < context.CreatedAt && _yetToGreet.Contains(origin);
+            if (isOld)
+            {
+                _skipped.Add(origin);
+            }
+
+            return isOld;
         }
     }
 
     /// <returns>False if the greeting is damaged.</returns>
-    public bool OnGreeting(NodeId origin, ReadOnlySpan<byte> ids)
+    public bool OnGreeting(NodeId origin, Notice greeting)
     {
-        Meeting? meeting = Greetings.Read(ids, context.Node.Id);
+        Meeting? meeting = Greetings.Read(greeting.Content.Span, context.Node.Id);
+        if (meeting is null or Meeting.None)
+        {
+            return meeting is not null;
+        }
+
         bool isStranger;
+        bool hasSkipped;
         lock (_lock)
         {
-            isStranger = meeting is Meeting.AtStart or Meeting.Later && _greeters.Add(origin) && !_first.Contains(origin);
+            isStranger = _greeters.Add(origin) && !_first.Contains(origin);
+            _yetToGreet.Remove(origin);
+            hasSkipped = _skipped.Remove(origin);
+        }
+
+        if (hasSkipped && greeting.Times?.Published < context.CreatedAt)
+        {
+            inbox.Clear(ClearReasons.Start);
         }
 
         if (isStranger && meeting == Meeting.Later && !IsAllKeptSince(TimeSpan.Zero))
@@ -56,7 +81,7 @@ internal sealed class MemberWatch(CacheContext context, string topic, NoticeSend
             inbox.Clear(ClearReasons.Merge);
         }
 
-        return meeting is not null;
+        return true;
     }
 
     /// <summary>Clears the cache after a pause of unknown length. After a short cut, the deaths of the other side have
@@ -117,7 +142,7 @@ internal sealed class MemberWatch(CacheContext context, string topic, NoticeSend
     {
         if (members.Length > 0)
         {
-            sender.Send(Greetings.Create(members, meeting));
+            sender.Send(Greetings.Create(members, meeting) with { Times = (0, context.Now) });
         }
 
         foreach (Member member in members)

@@ -126,7 +126,7 @@ internal sealed class NoticeListener : IDisposable
     {
         if (notice.Kind == NoticeKind.Greeting)
         {
-            if (!members.OnGreeting(origin, notice.Content.Span))
+            if (!members.OnGreeting(origin, notice))
             {
                 _context.Reports.OnDamaged();
             }
@@ -134,9 +134,7 @@ internal sealed class NoticeListener : IDisposable
             return;
         }
 
-        // Gossip gives a new member the notices of the last minute. The publisher's clock may be behind, so it is
-        // believed only until the publisher has met this node.
-        if (_hasWaitedForStart && notice.Times?.Published < _context.CreatedAt && !members.HasGreeted(origin))
+        if (_hasWaitedForStart && members.TrySkip(origin, notice))
         {
             return;
         }

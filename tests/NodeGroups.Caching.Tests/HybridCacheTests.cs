@@ -76,13 +76,15 @@ internal sealed class HybridCacheTests
         await using Instances instances =
             new(services => services.AddSingleton(clocks.Dequeue()).AddCache(Framework.Hybrid));
         Instance behind = await instances.StartAsync();
-        await using ISubscription<ReadOnlyMemory<byte>> greetings =
+        await using ISubscription<ReadOnlyMemory<byte>> messages =
             behind.Node.All.Subscribe(Frameworks.TopicOf(Framework.Hybrid));
-        Instance other = await instances.StartAsync();
-        await greetings.FirstAsync(greeting => greeting.Origin == behind.Node.Id);
+        Instance other = instances.Create();
         await other.Cache.ReadAsync("tea", "old");
 
+        // Its second message is the greeting.
         await behind.Cache.RemoveAsync("tea");
+        await other.Host.StartAsync();
+        await messages.Where(message => message.Origin == behind.Node.Id).ElementAtAsync(1);
         await other.CatchUpWithAsync(behind);
 
         Assert.That(await other.Cache.ReadAsync("tea", "new"), Is.EqualTo("new"));
