@@ -12,6 +12,7 @@ public sealed class SettingEffectTests
     [TestCase("Limits:Admins", "[]", "'Limits:Admins:0': \"ann\" -> nothing")]
     [TestCase("Limits:Wait", "30", "\"00:00:10\" -> \"30\", which means 30 days")]
     [TestCase("Limits:Max", "null", "\"10\" -> nothing, which means 0")]
+    [TestCase("Limits:Sub:Port", "\"44x\"", "which means nothing, because it is no Int32")]
     [TestCase("Limits:Until", "\"01.02.2027\"", "which means 2 January 2027")]
     [TestCase("FeatureManagement:Lvie", "false", ":Lvie': nothing -> \"False\" (no source had this path)")]
     [TestCase("FeatureManagement: Live", "false", ": Live': nothing -> \"False\" (no source had this path)")]
@@ -86,6 +87,17 @@ public sealed class SettingEffectTests
 
         JsonElement path = run.Json.Single().GetProperty("setting").GetProperty("paths")[0];
         Assert.That($"{path.GetProperty("before")} {path.GetProperty("after")}", Is.EqualTo("20 10"));
+    }
+
+    [Test]
+    public async Task Uncovered_item_of_a_file_should_not_be_called_new()
+    {
+        await using SharingShop shop = await SharingShop.StartAsync();
+        await shop.SetAsync("Limits:Admins", "[]");
+
+        ToolRun run = await ToolRun.OfAsync(shop.Node, "values", "remove", "configuration", "Limits:Admins");
+
+        Assert.That(run.Output, Does.Contain("nothing -> \"eve\"").And.Not.Contain("no source"));
     }
 
     [TestCase("Shop", "null")]

@@ -12,6 +12,7 @@ internal sealed class SettingComparison(
     /// <summary>The most paths that a warning names.</summary>
     private const int NamedLimit = 5;
 
+    private readonly Dictionary<string, string?> _unshared = trial.ReadEffective(new SettingSet([]), sections);
     private readonly Dictionary<string, string?> _before = trial.ReadEffective(before, sections);
     private readonly Dictionary<string, string?> _after = trial.ReadEffective(after, sections);
     private readonly Dictionary<Type, SettingReads> _options = trial.RecordOptions(after);
@@ -57,7 +58,7 @@ internal sealed class SettingComparison(
             SettingQuote.Cut(path),
             SettingQuote.Cut(_before.GetValueOrDefault(path)),
             SettingQuote.Cut(text),
-            IsNew: !_before.ContainsKey(path),
+            IsNew: !_before.ContainsKey(path) && !_unshared.ContainsKey(path),
             meaning);
     }
 

@@ -1,4 +1,5 @@
 using System.Collections;
+using System.ComponentModel;
 using System.Diagnostics.CodeAnalysis;
 using System.Globalization;
 
@@ -39,6 +40,13 @@ internal static class SettingMeaning
         }
 
         type = Nullable.GetUnderlyingType(type) ?? type;
+
+        // The binder throws for such a property, but leaves an item of a list or dictionary out without a word.
+        if (text.Length > 0 && type.IsValueType && !CanConvert(type, text))
+        {
+            return $"nothing, because it is no {type.Name}";
+        }
+
         if (type == typeof(TimeSpan) && TimeSpan.TryParse(text, Invariant, out TimeSpan span))
         {
             return Describe(span);
@@ -48,6 +56,21 @@ internal static class SettingMeaning
         return isDate && DateTimeOffset.TryParse(text, Invariant, out DateTimeOffset date)
             ? date.ToString(date.TimeOfDay == TimeSpan.Zero ? "d MMMM yyyy" : "d MMMM yyyy, HH:mm:ss", Invariant)
             : null;
+    }
+
+    [UnconditionalSuppressMessage("Trimming", "IL2026", Justification = "A trimmed converter only gets no remark.")]
+    [UnconditionalSuppressMessage("Trimming", "IL2067", Justification = "A trimmed converter only gets no remark.")]
+    private static bool CanConvert(Type type, string text)
+    {
+        try
+        {
+            TypeDescriptor.GetConverter(type).ConvertFromInvariantString(text);
+            return true;
+        }
+        catch (Exception exception)
+        {
+            return exception is not (ArgumentException or FormatException);
+        }
     }
 
     private static string Describe(TimeSpan span)
