@@ -12,7 +12,7 @@ public static class NodeChannelExtensions
     /// <param name="receiver">Receives the messages of the other members.</param>
     /// <param name="cancellationToken">Cancels the call and closes the channel.</param>
     /// <returns>The channel. Every member in view that has answered within three seconds knows this one.</returns>
-    /// <exception cref="ArgumentException">The name is not valid.</exception>
+    /// <exception cref="ArgumentException">The name or an option is not valid.</exception>
     /// <exception cref="InvalidOperationException">This node has a channel of that name open.</exception>
     /// <exception cref="NotSupportedException">The node is a fake.</exception>
     /// <exception cref="OperationCanceledException"><paramref name="cancellationToken"/> was cancelled.</exception>
@@ -38,6 +38,7 @@ public static class NodeChannelExtensions
         NameRules.ThrowIfInvalid(name);
         ArgumentNullException.ThrowIfNull(receiver);
         ArgumentNullException.ThrowIfNull(options);
+        options.Validate();
         await node.WhenStartedAsync(cancellationToken).ConfigureAwait(false);
         cancellationToken.ThrowIfCancellationRequested();
 

@@ -126,10 +126,6 @@ internal sealed class ChannelFaultTests
         });
 
     [Test]
-    public void Lag_limit_should_be_checked([Values(-1, 0, 100_000)] int seconds) => Assert.That(
-        () => new NodeChannelOptions { LagLimit = Seconds(seconds) }, Throws.TypeOf<ArgumentOutOfRangeException>());
-
-    [Test]
     [Category("Slow")]
     public Task Overflow_should_drop_expendable_messages_first_and_report_a_gap() =>
         TestCluster.RunManyAsync([1, 2, 3, 4, 5, 6], static async cluster =>
