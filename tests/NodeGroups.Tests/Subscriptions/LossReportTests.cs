@@ -108,7 +108,7 @@ internal sealed class LossReportTests
             await NextAsync(reports, () => _effects.Notify(refuted)),
             Is.EqualTo(s_warning with { WasDeclaredDead = true }));
 
-        _effects.Notify(refuted with { Detail = ProtocolNotice.Suspected });
+        _effects.Notify(refuted with { Detail = "suspected" });
         Assert.That(await NextAsync(reports, () => Lose(s_one, 1, 1)), Is.EqualTo(new LossReport { Lost = 1 }));
     }
 

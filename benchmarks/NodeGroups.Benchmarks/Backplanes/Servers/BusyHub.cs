@@ -32,7 +32,7 @@ internal sealed class BusyHub : Hub
 
         void Work(object? state)
         {
-            Thread.Sleep(100);
+            Waiting.For(TimeSpan.FromMilliseconds(100), CancellationToken.None);
             if (Stopwatch.GetElapsedTime(start).TotalSeconds < seconds)
             {
                 ThreadPool.QueueUserWorkItem(Work);
