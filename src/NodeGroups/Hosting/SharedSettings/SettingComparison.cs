@@ -80,7 +80,7 @@ internal sealed class SettingComparison(
         yield return Warn(
             typed.Texts.Keys.Where(path => typed.Texts[path] is { Length: > 0 }
                 && _options.Values.Any(reads => reads.Sections.Contains(path))),
-            static paths => $"The options expect an array or an object at {paths}, and ignore a single value.");
+            static paths => $"The options expect an array or an object at {paths}, so a single value leaves it empty.");
 
         yield return Warn(FindMixed(written, typed), static paths =>
             $"An array of objects merges by index with the one beneath, so it is mixed with {paths}.");
