@@ -29,6 +29,7 @@ internal sealed class SubscribedCache(
     };
 
     private readonly StampTable _tags = new();
+    private readonly OwnSets _ownSets = new();
 
     /// <summary>When a key was removed, or set by another instance. A fill that began before is known to be overtaken.
     /// </summary>
@@ -75,7 +76,7 @@ internal sealed class SubscribedCache(
         {
             await ApplyTagAsync(message, key, isOwn).ConfigureAwait(false);
         }
-        else if (!isOwn)
+        else if (!isOwn && !_ownSets.HasLater(key, message.Timestamp, Now))
         {
             // A stamp in the future would keep a key uncached.
             long stamp = Math.Min(message.Timestamp, Now);
@@ -163,6 +164,11 @@ internal sealed class SubscribedCache(
         // A Set outdates no fill of its own instance, since the factory itself may have called it.
         if (IsKnownChange(message))
         {
+            if (!memory!.Cache.HasDistributedCache && options is { SkipMemoryCacheWrite: false })
+            {
+                _ownSets.Record(key, stamp);
+            }
+
             return;
         }
 

@@ -84,7 +84,8 @@ internal class ClusterHybridCache : HybridCache, ILocalCache, IDisposable
         CancellationToken cancellationToken = default)
     {
         tags = tags is null or IReadOnlyCollection<string> ? tags : [.. tags];
-        Load load = _fillOfBaseClass.Value ?? new Load(History, LoadSource.Caller, key, History.Latest);
+        Load load = _fillOfBaseClass.Value
+            ?? new Load(History, LoadSource.Caller, key, History.Latest) { StartedAt = _context.Now };
         load.Tags = [.. tags ?? []];
         load.MakeCurrent();
         if (load.Source == LoadSource.Caller)
@@ -131,11 +132,11 @@ internal class ClusterHybridCache : HybridCache, ILocalCache, IDisposable
 
         // A time in the future would keep a tag's entries uncached until then.
         long changed = Math.Clamp(notice.Times?.Changed ?? long.MaxValue, 0, _context.Now);
-        if (notice is { IsFromThisNode: false, Kind: NoticeKind.Key })
+        if (notice is { IsFromThisNode: false, Kind: NoticeKind.Key } && !History.OwnSets.HasLater(text, changed, _context.Now))
         {
             await _inner.EvictAsync(text).ConfigureAwait(false);
         }
-        else if (!notice.IsFromThisNode)
+        else if (notice is { IsFromThisNode: false, Kind: NoticeKind.Tag })
         {
             await _inner.EvictTagAsync(text, changed).ConfigureAwait(false);
         }

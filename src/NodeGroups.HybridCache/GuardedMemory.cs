@@ -25,6 +25,10 @@ internal sealed class GuardedMemory(IMemoryCache memory, InvalidationHistory his
         {
             entry.ExpirationTokens.Add(load);
         }
+        else if (load is { Source: LoadSource.Caller, Key: not null })
+        {
+            history.OwnSets.Record(load.Key, load.StartedAt);
+        }
 
         return load.Source == LoadSource.Caller ? entry : new GuardedEntry(entry, load, history);
     }

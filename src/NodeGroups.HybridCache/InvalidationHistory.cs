@@ -23,6 +23,8 @@ internal sealed class InvalidationHistory
     /// <summary>Gets the lock under which no invalidation is recorded.</summary>
     public Lock Lock { get; } = new();
 
+    public OwnSets OwnSets { get; } = new();
+
     /// <summary>Gets the number of the latest invalidation.</summary>
     public long Latest => Volatile.Read(ref _latest);
 

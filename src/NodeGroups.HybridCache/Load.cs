@@ -34,7 +34,7 @@ internal sealed class Load(InvalidationHistory history, LoadSource source, strin
     /// <summary>Gets or sets the value's tags; null if they are unknown.</summary>
     public string[]? Tags { get; set; }
 
-    /// <summary>Gets the time of day at which a factory has started.</summary>
+    /// <summary>Gets the time of day at which a factory or a <c>SetAsync</c> has started.</summary>
     public long StartedAt { get; init; }
 
     public bool IsFactoryRunning { get; private set; }

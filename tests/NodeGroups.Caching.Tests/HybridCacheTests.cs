@@ -90,6 +90,24 @@ internal sealed class HybridCacheTests
         Assert.That(await other.Cache.ReadAsync("tea", "new"), Is.EqualTo("new"));
     }
 
+    [TestCase(1, "set")]
+    [TestCase(1000, null, Description = "The publisher's clock may be behind.")]
+    public async Task Set_without_a_second_level_should_outlast_the_notice_of_an_earlier_removal(int delay, string? found)
+    {
+        Twin.ManualClock clock = new();
+        await using Instances instances =
+            new(services => services.AddSingleton<TimeProvider>(clock).AddCache(Framework.Hybrid));
+        (Instance setter, Instance remover) = (await instances.StartAsync(), instances.Create());
+        await remover.Cache.RemoveAsync("tea");
+        clock.UtcNow += TimeSpan.FromMilliseconds(delay);
+
+        await setter.Cache.SetAsync("tea", "set");
+        await remover.Host.StartAsync();
+        await setter.CatchUpWithAsync(remover);
+
+        Assert.That(await setter.Cache.PeekAsync("tea"), Is.EqualTo(found));
+    }
+
     [Test]
     public async Task Keyed_cache_should_reach_only_the_caches_of_its_key()
     {
