@@ -23,7 +23,8 @@ internal sealed class MemberWatch(CacheContext context, string topic, NoticeSend
     private readonly TimeSpan _retention = context.Node.All.GetRetention();
     private readonly CachePeers _peers = new(context, topic);
     private readonly HashSet<NodeId> _greeters = [];
-    private readonly HashSet<NodeId> _yetToGreet = [.. context.Node.All.View.Members.Select(static member => member.Id)];
+    private readonly HashSet<NodeId> _yetToGreet =
+        [.. context.Node.All.View.Members.Select(static member => member.Id).Except([context.Node.Id])];
 
     /// <summary>The members of whom a notice was skipped, and who have not greeted yet.</summary>
     private readonly HashSet<NodeId> _skipped = [];
