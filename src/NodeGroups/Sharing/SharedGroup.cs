@@ -8,6 +8,8 @@ namespace NodeGroups;
 /// Thread-safe.</summary>
 internal sealed class SharedGroup
 {
+    private const int MergedLimit = 64;
+
     private readonly Lock _lock = new();
     private readonly GroupLedger _ledger = new();
     private readonly ServiceHost _services;
@@ -15,6 +17,9 @@ internal sealed class SharedGroup
     private readonly Task _predecessor;
     private readonly NodeContext _context;
     private readonly ILogger _logger;
+
+    /// <summary>The last entries that came from other ledgers, and whether each has changed anything here.</summary>
+    private readonly Queue<(LedgerEntry Entry, Task<bool> HasChanged)> _merged = [];
 
     /// <summary>Creates an empty ledger.</summary>
     /// <param name="context">The node.</param>
@@ -59,31 +64,22 @@ internal sealed class SharedGroup
     public async Task<LedgerAnswer> ApplyAsync(LedgerEntry? entry, IReadOnlyList<string> waiting)
     {
         LedgerRules.ThrowIfInvalid(entry);
-        await _predecessor.ConfigureAwait(false);
-        bool changed = false;
+        LedgerAnswer answer = await AdoptAsync(entry, waiting).ConfigureAwait(false);
+
+        // A service that waits for this change must not wait for a merge, which may in turn wait for that service.
+        if (answer is not { IsStale: false, HasChanged: false } || waiting.Count > 0)
+        {
+            return answer;
+        }
+
+        // A member that was called first can pass the entry on before its writer's call arrives here.
+        Task<bool>[] merges;
         lock (_lock)
         {
-            if (Refuse(entry) is { } refusal)
-            {
-                throw refusal;
-            }
-
-            if (_ledger.IsNewer(entry))
-            {
-                changed = Adopt(entry);
-            }
-            else if (_ledger.Find(entry.Key)?.StatesSame(entry) != true)
-            {
-                return new LedgerAnswer(IsStale: true, HasChanged: false, _ledger.Version);
-            }
+            merges = [.. _merged.Where(one => IsSameWrite(one.Entry, entry)).Select(static one => one.HasChanged)];
         }
 
-        if (LedgerRules.ServiceOf(entry) is { } service)
-        {
-            changed = await _services.UpdateAsync(service, waiting, retries: false).ConfigureAwait(false);
-        }
-
-        return new LedgerAnswer(IsStale: false, changed, Version);
+        return answer with { HasChanged = (await Task.WhenAll(merges).ConfigureAwait(false)).Contains(true) };
     }
 
     /// <summary>Adopts entries that came by gossip or from another member's ledger, and waits until their services are
@@ -159,6 +155,38 @@ internal sealed class SharedGroup
         return _services.CloseAsync(handlersTimeout);
     }
 
+    private static bool IsSameWrite(LedgerEntry one, LedgerEntry other) =>
+        (one.Key, one.Version, one.Writer) == (other.Key, other.Version, other.Writer);
+
+    private async Task<LedgerAnswer> AdoptAsync(LedgerEntry entry, IReadOnlyList<string> waiting)
+    {
+        await _predecessor.ConfigureAwait(false);
+        bool changed = false;
+        lock (_lock)
+        {
+            if (Refuse(entry) is { } refusal)
+            {
+                throw refusal;
+            }
+
+            if (_ledger.IsNewer(entry))
+            {
+                changed = Adopt(entry);
+            }
+            else if (_ledger.Find(entry.Key)?.StatesSame(entry) != true)
+            {
+                return new LedgerAnswer(IsStale: true, HasChanged: false, _ledger.Version);
+            }
+        }
+
+        if (LedgerRules.ServiceOf(entry) is { } service)
+        {
+            changed = await _services.UpdateAsync(service, waiting, retries: false).ConfigureAwait(false);
+        }
+
+        return new LedgerAnswer(IsStale: false, changed, Version);
+    }
+
     private async Task MergeAsync(LedgerEntry entry)
     {
         CallRefusedException? refusal;
@@ -179,12 +207,23 @@ internal sealed class SharedGroup
             return;
         }
 
+        TaskCompletionSource<bool> hasChanged = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        lock (_lock)
+        {
+            _merged.Enqueue((entry, hasChanged.Task));
+            if (_merged.Count > MergedLimit)
+            {
+                _merged.Dequeue();
+            }
+        }
+
         try
         {
-            await ApplyAsync(entry, []).ConfigureAwait(false);
+            hasChanged.SetResult((await AdoptAsync(entry, []).ConfigureAwait(false)).HasChanged);
         }
         catch (Exception exception)
         {
+            hasChanged.SetResult(false);
             ServiceLog.EntryFailed(_logger, entry.Key, Name, exception.Message);
         }
     }

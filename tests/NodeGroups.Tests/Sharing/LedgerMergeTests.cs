@@ -53,6 +53,21 @@ internal sealed class LedgerMergeTests
         Assert.That(await outcome.Task.WaitAsync(cluster.Token), Is.EqualTo("asked for nodegroups.ledger.merge"));
     }
 
+    [Test]
+    public async Task Change_that_a_merge_has_overtaken_should_still_count_as_a_change()
+    {
+        await using MemoryCluster cluster = new();
+        Node node = await cluster.StartAsync("keeper");
+        IGroup orders = await node.JoinAsync("orders", null, cluster.Token);
+        node.Catalogue.Offer("test", static (_, _) => ValueTask.CompletedTask);
+
+        await node.CallAsync(node.Address, LedgerMethods.Merge, ActivationBy(node), null, cluster.Token);
+        LedgerAnswer first = await node.CallAsync(node.Address, LedgerMethods.Change, ActivationBy(node), null, cluster.Token);
+        GroupReply<bool> second = await orders.ActivateServiceAsync("test", default, cluster.Token);
+
+        Assert.That((first.HasChanged, second.Results.Single()), Is.EqualTo((true, false)));
+    }
+
     private static LedgerChange ActivationBy(Node writer) => new("orders",
     [
         new LedgerEntry
