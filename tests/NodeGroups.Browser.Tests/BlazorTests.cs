@@ -10,8 +10,6 @@ namespace NodeGroups.Browser.Tests;
 /// <summary>Blazor Server on two instances. The backplane also carries the messages of Blazor's own hub.</summary>
 public sealed class BlazorTests : BrowserFixture
 {
-    private const int TimeoutMilliseconds = 90_000;
-
     private WebApplication _first;
     private WebApplication _second;
 
@@ -98,10 +96,10 @@ public sealed class BlazorTests : BrowserFixture
     }
 
     private static Task ClickAsync(IPage page, string button) =>
-        page.Locator("button", new() { HasText = button }).ClickAsync(new() { Timeout = TimeoutMilliseconds });
+        page.Locator("button", new() { HasText = button }).ClickAsync();
 
     private static Task ExpectTextAsync(IPage page, string selector, string text) =>
-        Expect(page.Locator(selector)).ToHaveTextAsync(text, new() { Timeout = TimeoutMilliseconds });
+        Expect(page.Locator(selector)).ToHaveTextAsync(text);
 
     private Task<IPage> OpenAsync(WebApplication instance) => OpenAsync(new Uri(instance.Urls.First()), "/");
 }

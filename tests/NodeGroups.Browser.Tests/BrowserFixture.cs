@@ -6,6 +6,9 @@ namespace NodeGroups.Browser.Tests;
 [Category("Slow")]
 public abstract class BrowserFixture
 {
+    /// <summary>Only ends a test that hangs. Playwright's own 5 seconds are too few on a busy machine.</summary>
+    protected const int TimeoutMilliseconds = 90_000;
+
     /// <summary>Names the browser's file, if it is not on the path.</summary>
     private const string PathVariable = "NODEGROUPS_BROWSER";
 
@@ -33,6 +36,7 @@ public abstract class BrowserFixture
         }
         else
         {
+            Assertions.SetDefaultExpectTimeout(TimeoutMilliseconds);
             _playwright = await Playwright.CreateAsync();
             _browser = await _playwright.Chromium.LaunchAsync(new() { ExecutablePath = path, Args = s_arguments });
         }
@@ -58,6 +62,7 @@ public abstract class BrowserFixture
             ColorScheme = scheme,
             ViewportSize = new() { Width = width, Height = 900 },
         });
+        page.SetDefaultTimeout(TimeoutMilliseconds);
         await page.GotoAsync(path);
         return page;
     }

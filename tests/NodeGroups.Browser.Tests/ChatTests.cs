@@ -12,8 +12,6 @@ public sealed class ChatTests : BrowserFixture
 
     private const string Markup = "<img src=x onerror=document.title='x'>";
 
-    private static readonly LocatorAssertionsToHaveTextOptions s_patience = new() { Timeout = 30_000 };
-
     [Test]
     public async Task Talk_should_cross_instances_and_survive_the_death_of_one()
     {
@@ -34,13 +32,13 @@ public sealed class ChatTests : BrowserFixture
         await SayAsync(bob, talk[1], ada);
 
         await sample.KillAsync(1);
-        await Expect(ada.Locator("#status")).ToHaveTextAsync(new Regex("Connected to web-[23]"), s_patience);
+        await Expect(ada.Locator("#status")).ToHaveTextAsync(new Regex("Connected to web-[23]"));
         await SayAsync(ada, talk[2], bob);
         await ClickAsync(ada, "web-3");
         await ExpectOnlineAsync([ada, bob], "Ada on web-3", "Bob on web-2");
         await SayAsync(bob, talk[3], ada);
-        await Expect(ada.Locator("article p")).ToHaveTextAsync(talk, s_patience);
-        await Expect(bob.Locator("article p")).ToHaveTextAsync(talk, s_patience);
+        await Expect(ada.Locator("article p")).ToHaveTextAsync(talk);
+        await Expect(bob.Locator("article p")).ToHaveTextAsync(talk);
         await TakePictureAsync(ada);
 
         await sample.RestartAsync(1);
@@ -62,11 +60,11 @@ public sealed class ChatTests : BrowserFixture
     {
         await speaker.GetByLabel("Message").FillAsync(text);
         await ClickAsync(speaker, "Send");
-        await Expect(listener.Locator("article p").Last).ToHaveTextAsync(text, s_patience);
+        await Expect(listener.Locator("article p").Last).ToHaveTextAsync(text);
     }
 
     private static Task ExpectOnlineAsync(IPage[] pages, params string[] people) =>
-        Task.WhenAll(pages.Select(page => Expect(page.Locator("#online li")).ToHaveTextAsync(people, s_patience)));
+        Task.WhenAll(pages.Select(page => Expect(page.Locator("#online li")).ToHaveTextAsync(people)));
 
     private static async Task TakePictureAsync(IPage page)
     {

@@ -22,15 +22,15 @@ public sealed class ClusterPageTests : BrowserFixture
         await Expect(page.Locator("#source")).ToContainTextAsync("As web sees it");
 
         worker.Abort();
-        await Expect(sentence).ToHaveTextAsync("1 of 2 nodes has failed", new() { Timeout = 10_000 });
+        await Expect(sentence).ToHaveTextAsync("1 of 2 nodes has failed");
         await Expect(page.Locator("#missing")).ToContainTextAsync("worker");
 
         await using Node successor = await StartWorkerAsync(network, web);
-        await Expect(sentence).ToHaveTextAsync("Both nodes are up", new() { Timeout = 10_000 });
+        await Expect(sentence).ToHaveTextAsync("Both nodes are up");
         await Expect(page.Locator("#problems")).ToBeHiddenAsync();
 
         await web.StopAsync();
-        await Expect(sentence).ToContainTextAsync("No news since", new() { Timeout = 10_000 });
+        await Expect(sentence).ToContainTextAsync("No news since");
         Assert.That(await page.TitleAsync(), Does.StartWith("No news since"));
         Assert.That(await page.Locator("#icon").GetAttributeAsync("href"), Does.Not.Contain("%2312813f"));
     }

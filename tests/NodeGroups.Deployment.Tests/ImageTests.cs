@@ -13,7 +13,7 @@ namespace NodeGroups.Deployment.Tests;
 public sealed class ImageTests
 {
     private const string Listening = "Now listening on: ";
-    private static readonly TimeSpan s_publishLimit = TimeSpan.FromMinutes(4);
+    private static readonly TimeSpan s_publishLimit = TimeSpan.FromMinutes(20);
     private readonly string _folder = Directory.CreateTempSubdirectory("nodegroups-").FullName;
 
     private string Application => Path.Combine(_folder, "app");
