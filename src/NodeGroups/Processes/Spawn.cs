@@ -16,6 +16,7 @@ internal sealed class Spawn(
 
     private static readonly TimeSpan s_exitAfterProblem = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan s_proofRetryInterval = TimeSpan.FromMilliseconds(200);
+    private static readonly TimeSpan s_firstProofTimeout = TimeSpan.FromSeconds(3);
 
     private readonly NodeOptions _parent = node.Options;
     private readonly ChildProof _proof = ChildProof.Create();
@@ -124,11 +125,11 @@ internal sealed class Spawn(
         }
     }
 
-    /// <summary>On a busy machine, a new child can be unreachable for a while. The call is repeated until the time is
-    /// over or the process has exited.</summary>
+    /// <summary>On a busy machine, a new child can be unreachable for a while, and a question or its answer can be lost
+    /// with a connection. The call is repeated until the time is over or the process has exited.</summary>
     private async Task<string> GetProofAsync(Peer child, CancellationToken cancellationToken)
     {
-        CallOptions call = CallOptions.Default with { Timeout = options.StartTimeout };
+        CallOptions call = CallOptions.Default with { Timeout = s_firstProofTimeout };
         while (true)
         {
             try
@@ -139,6 +140,10 @@ internal sealed class Spawn(
             catch (CallFailedException exception) when (exception.Status == ReplyStatus.Unreachable)
             {
                 await Task.Delay(s_proofRetryInterval, _parent.TimeProvider, cancellationToken).ConfigureAwait(false);
+            }
+            catch (CallFailedException exception) when (exception.Status == ReplyStatus.TimedOut)
+            {
+                call = call with { Timeout = call.Timeout + s_firstProofTimeout };
             }
         }
     }

@@ -13,10 +13,13 @@ namespace NodeGroups.Tests.Processes;
 internal sealed class ScriptedLauncher(Node child, bool proves) : INodeLauncher
 {
     private readonly TaskCompletionSource _asked = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly TaskCompletionSource _askedAgain = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly TaskCompletionSource<int> _exited = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
     /// <summary>Gets what completes when the parent has asked for the proof.</summary>
     public Task Asked => _asked.Task;
+
+    public Task AskedAgain => _askedAgain.Task;
 
     public static ChildStart CreateStart(NodeId parent, ChildProof proof) => new()
     {
@@ -50,7 +53,7 @@ internal sealed class ScriptedLauncher(Node child, bool proves) : INodeLauncher
         child.Context.Dispatcher.Handlers.Add(new Handler<string, string>(
             ProcessMethods.Prove, async (_, _, cancellationToken) =>
             {
-                _asked.TrySetResult();
+                (Asked.IsCompleted ? _askedAgain : _asked).TrySetResult();
                 await (proves ? Task.CompletedTask : Task.Delay(Timeout.Infinite, cancellationToken));
                 return start.Proof.Answer;
             }));

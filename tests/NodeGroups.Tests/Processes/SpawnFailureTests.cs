@@ -271,6 +271,21 @@ internal sealed class SpawnFailureTests
         }
     }
 
+    [Test]
+    public async Task Question_for_the_proof_should_be_repeated_if_no_answer_comes()
+    {
+        await using SpawnFixture fixture = new();
+        await using Node child = await Node.StartAsync(NodeOptions.Local());
+        ScriptedLauncher launcher = new(child, proves: false);
+        Task failing = FailAsync(fixture, await fixture.StartWithAsync(launcher), SpawnFixture.Child());
+
+        Task first = await Task.WhenAny(launcher.AskedAgain, failing);
+        launcher.Exit(9);
+        await failing;
+
+        Assert.That(first, Is.SameAs(launcher.AskedAgain));
+    }
+
     /// <summary>Spawns a child that does not come up, and sees that its process is gone.</summary>
     private static async Task<SpawnFailedException> FailAsync(
         SpawnFixture fixture, Node parent, NodeProcessOptions options)
