@@ -12,7 +12,7 @@ public static class NodeChannelExtensions
     /// <param name="receiver">Receives the messages of the other members.</param>
     /// <param name="cancellationToken">Cancels the call and closes the channel.</param>
     /// <returns>The channel. Every member in view that has answered within three seconds knows this one.</returns>
-    /// <exception cref="ArgumentException">The name or an option is not valid.</exception>
+    /// <exception cref="ArgumentException">The name is not valid.</exception>
     /// <exception cref="InvalidOperationException">This node has a channel of that name open.</exception>
     /// <exception cref="NotSupportedException">The node is a fake.</exception>
     /// <exception cref="OperationCanceledException"><paramref name="cancellationToken"/> was cancelled.</exception>
@@ -21,12 +21,18 @@ public static class NodeChannelExtensions
         this INode node, string name, IChannelReceiver receiver, CancellationToken cancellationToken = default) =>
         node.OpenChannelAsync(name, receiver, new NodeChannelOptions(), cancellationToken);
 
-    /// <inheritdoc cref="OpenChannelAsync(INode, string, IChannelReceiver, CancellationToken)"/>
+    /// <summary>Opens a channel with options.</summary>
     /// <param name="node">The node. If it is a container's, this waits for its start.</param>
     /// <param name="name">The channel's name. See <see cref="NameRules"/>.</param>
     /// <param name="receiver">Receives the messages of the other members.</param>
     /// <param name="options">How this node sends in the channel.</param>
     /// <param name="cancellationToken">Cancels the call and closes the channel.</param>
+    /// <returns>The channel. Every member in view that has answered within three seconds knows this one.</returns>
+    /// <exception cref="ArgumentException">The name or an option is not valid.</exception>
+    /// <exception cref="InvalidOperationException">This node has a channel of that name open.</exception>
+    /// <exception cref="NotSupportedException">The node is a fake.</exception>
+    /// <exception cref="OperationCanceledException"><paramref name="cancellationToken"/> was cancelled.</exception>
+    /// <exception cref="ObjectDisposedException">The node is stopping or has stopped.</exception>
     public static async ValueTask<INodeChannel> OpenChannelAsync(
         this INode node,
         string name,
