@@ -42,6 +42,15 @@ public sealed partial class TestCluster
         }
     }
 
+    /// <summary>Gets or sets whether a cut that lasts 30 seconds ends the connections across it, as with TCP. The
+    /// frames that wait in them are then lost.</summary>
+    /// <value>False by default: frames wait for as long as the cut lasts. Set it before you cut.</value>
+    public bool CutsEndConnections
+    {
+        get => _world.Network.CutsEndConnections;
+        set => _world.Network.CutsEndConnections = value;
+    }
+
     /// <summary>Cuts the network between two hosts, in both directions. Each still reaches all other hosts.</summary>
     /// <param name="one">A host.</param>
     /// <param name="other">Another host.</param>

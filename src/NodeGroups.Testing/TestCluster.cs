@@ -91,9 +91,28 @@ public sealed partial class TestCluster : IAsyncDisposable
     /// transport.</remarks>
     /// <exception cref="ArgumentException">The name is not valid, or another host has it.</exception>
     /// <exception cref="OperationCanceledException">The host was crashed, killed or stopped meanwhile.</exception>
-    public async Task<TestHost> StartAsync(string name, Action<IHostApplicationBuilder>? configure = null)
+    public Task<TestHost> StartAsync(string name, Action<IHostApplicationBuilder>? configure = null) =>
+        StartAsync(name, configure, new TestHostSetup());
+
+    /// <summary>Starts a host at an address of your choice, or with the application's own seed nodes.</summary>
+    /// <param name="name">The name of the host and of its node.</param>
+    /// <param name="configure">Adds your application to the host. It runs again for each restart. Null for a node
+    /// alone.</param>
+    /// <param name="setup">The host's address, and whether it keeps its seed nodes.</param>
+    /// <returns>The host, once its node has joined and its hosted services have started.</returns>
+    /// <exception cref="ArgumentException">The name or the address is not valid, or another host has the
+    /// name.</exception>
+    /// <exception cref="InvalidOperationException">The process of another host has the address.</exception>
+    /// <exception cref="OperationCanceledException">The host was crashed, killed or stopped meanwhile.</exception>
+    public async Task<TestHost> StartAsync(string name, Action<IHostApplicationBuilder>? configure, TestHostSetup setup)
     {
         ArgumentNullException.ThrowIfNull(name);
+        ArgumentNullException.ThrowIfNull(setup);
+        if (setup.Address is { } address && !NodeOptionsValidator.IsSeed(address))
+        {
+            throw new ArgumentException("The address needs a host and a port, as in 10.0.0.1:7400.", nameof(setup));
+        }
+
         if (!NameRules.IsValid(name))
         {
             throw new ArgumentException($"A host's name must have {NodeOptionsValidator.NameRule}.", nameof(name));
@@ -109,7 +128,8 @@ public sealed partial class TestCluster : IAsyncDisposable
                     $"There is a host {name} already. Choose another name, or call RestartAsync.", nameof(name));
             }
 
-            host = new TestHost(_world, name, configure);
+            ThrowIfInUse(setup.Address);
+            host = new TestHost(_world, name, configure, setup);
             _hosts = [.. _hosts, host];
         }
 
@@ -247,12 +267,22 @@ public sealed partial class TestCluster : IAsyncDisposable
                 throw new InvalidOperationException($"The host {host} is being restarted already.");
             }
 
+            ThrowIfInUse(host.Address);
+
             // A node is its own seed, too, so that it starts alone if no other answers.
             IEnumerable<TestHost> others = _hosts.Where(other => other != host)
                 .OrderBy(static other => !other.IsRunning).Take(SeedLimit);
             HostProcess process = host.CreateProcess([host.Address, .. others.Select(static other => other.Address)]);
             _processes?.Add(process);
             return process.StartAsync();
+        }
+    }
+
+    private void ThrowIfInUse(NodeAddress? address)
+    {
+        if (Array.Find(_hosts, host => host.Address == address && host.Process is { HasEnded: false }) is { } user)
+        {
+            throw new InvalidOperationException($"The host {user} has the address {address}. Stop it first.");
         }
     }
 

@@ -12,15 +12,17 @@ public sealed class TestHost
 
     private readonly Action<IHostApplicationBuilder>? _configure;
     private readonly HostDisk _disk = new();
+    private readonly bool _keepsSeeds;
     private ulong _starts;
     private long _clockOffset;
 
-    internal TestHost(World world, string name, Action<IHostApplicationBuilder>? configure)
+    internal TestHost(World world, string name, Action<IHostApplicationBuilder>? configure, TestHostSetup setup)
     {
         World = world;
         Name = name;
         _configure = configure;
-        Endpoint = world.Network.AddEndpoint();
+        _keepsSeeds = setup.KeepsSeeds;
+        Endpoint = world.Network.AddEndpoint(setup.Address);
     }
 
     /// <summary>Gets the name of the host and of its node.</summary>
@@ -57,6 +59,45 @@ public sealed class TestHost
         }
     }
 
+    /// <summary>Gets or sets the bytes that the host can send in a second. Its connections share them evenly.</summary>
+    /// <value>Null by default, for no limit.</value>
+    /// <exception cref="ArgumentOutOfRangeException">The value is not above zero.</exception>
+    public long? UploadLimit
+    {
+        get => Endpoint.Uplink.Limit;
+        set
+        {
+            ArgumentOutOfRangeException.ThrowIfNegativeOrZero(value ?? 1, nameof(value));
+            lock (World.Network.Lock)
+            {
+                Endpoint.Uplink.Limit = value;
+            }
+
+            World.Log(value is null
+                ? $"end the upload limit of {Name}"
+                : $"limit the upload of {Name} to {value} bytes a second");
+        }
+    }
+
+    /// <summary>Gets or sets how slow the host is: it receives each frame, and each of its timers fires, this much
+    /// later, as in a process that waits for a processor.</summary>
+    /// <value>Zero by default; at most one hour.</value>
+    /// <exception cref="ArgumentOutOfRangeException">The value is negative or above one hour.</exception>
+    public TimeSpan Lag
+    {
+        get => Endpoint.Lag;
+        set
+        {
+            ArgumentOutOfRangeException.ThrowIfLessThan(value, TimeSpan.Zero);
+            ArgumentOutOfRangeException.ThrowIfGreaterThan(value, TimeSpan.FromHours(1));
+            Endpoint.Lag = value;
+            World.Log($"set the lag of {Name} to {Transcript.Format(value)}");
+        }
+    }
+
+    /// <summary>Gets the bytes of all frames that the host's processes have sent.</summary>
+    public long BytesSent => Endpoint.Uplink.BytesSent;
+
     internal World World { get; }
 
     internal Endpoint Endpoint { get; }
@@ -92,8 +133,9 @@ public sealed class TestHost
     {
         DeterministicRandom random = World.Random.Split("hosts").Split(Name).Split(_starts++);
         Process = new HostProcess(
-            World, new HostPlan(Name, Endpoint, _configure, seeds, random, () => ClockOffset, _disk));
-        World.Network.SetSilent(Endpoint, false);
+            World,
+            new HostPlan(Name, Endpoint, _configure, _keepsSeeds ? null : seeds, random, () => ClockOffset, _disk));
+        World.Network.Activate(Endpoint);
         return Process;
     }
 }

@@ -7,7 +7,7 @@ namespace NodeGroups.Testing;
 /// <param name="Name">The host's name.</param>
 /// <param name="Endpoint">The host's place in the network.</param>
 /// <param name="Configure">Adds the application; null for a node alone.</param>
-/// <param name="Seeds">The seed nodes.</param>
+/// <param name="Seeds">The seed nodes; null for the application's own.</param>
 /// <param name="Random">The generator of this process.</param>
 /// <param name="ClockOffset">Returns how far the host's date and time are ahead.</param>
 /// <param name="Disk">The host's files.</param>
@@ -15,7 +15,7 @@ internal sealed record HostPlan(
     string Name,
     Endpoint Endpoint,
     Action<IHostApplicationBuilder>? Configure,
-    IReadOnlyList<NodeAddress> Seeds,
+    IReadOnlyList<NodeAddress>? Seeds,
     DeterministicRandom Random,
     Func<TimeSpan> ClockOffset,
     HostDisk Disk);

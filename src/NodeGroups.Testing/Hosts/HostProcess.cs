@@ -45,7 +45,7 @@ internal sealed class HostProcess
     public HostProcess(World world, HostPlan plan)
     {
         (_world, _name) = (world, plan.Name);
-        _clock = new HostClock(world.Clock, plan.ClockOffset);
+        _clock = new HostClock(world.Clock, plan.ClockOffset, () => plan.Endpoint.Lag);
         _sleep = new ProcessSleep(world, plan, _clock);
         _network = new ProcessNetwork(world.Network, plan.Endpoint);
         _disk = new DiskAccess(plan.Disk, _clock, plan.Random.Split("disk"));
@@ -157,7 +157,13 @@ internal sealed class HostProcess
             options.TimeProvider = _clock;
             options.TransportFactory = _network;
             (options.Listen, options.Advertise) = (plan.Endpoint.Address, null);
-            (options.SeedsFile, options.ReadyFile) = (null, null);
+            options.ReadyFile = null;
+            if (plan.Seeds is null)
+            {
+                return;
+            }
+
+            options.SeedsFile = null;
             options.SeedSources.Clear();
 
             // One text replaces the application's seed nodes, also those of a configuration that cannot be read.

@@ -10,7 +10,12 @@ internal sealed class TestNetwork(TimeProvider clock, DeterministicRandom random
 {
     private const int Port = 7400;
 
-    private readonly Dictionary<NodeAddress, Endpoint> _endpoints = [];
+    /// <summary>The time after which the system ends a connection that gets no answer, as <c>TcpOptions</c> sets
+    /// it.</summary>
+    private static readonly TimeSpan s_connectionTimeout = TimeSpan.FromSeconds(30);
+
+    private readonly List<Endpoint> _endpoints = [];
+    private readonly Dictionary<NodeAddress, Endpoint> _byAddress = [];
     private readonly List<Wire> _blocked = [];
 
     /// <summary>Gets the one lock of all endpoints, transports and connections.</summary>
@@ -24,22 +29,40 @@ internal sealed class TestNetwork(TimeProvider clock, DeterministicRandom random
 
     public TimeSpan Latency { get; set; } = TimeSpan.FromMicroseconds(500);
 
-    public Endpoint AddEndpoint()
+    public bool CutsEndConnections { get; set; }
+
+    public TimeSpan Now => clock.GetElapsedTime(0);
+
+    /// <summary>Adds an endpoint at an address, or at one that no endpoint has had.</summary>
+    public Endpoint AddEndpoint(NodeAddress? address)
     {
         lock (Lock)
         {
-            int number = _endpoints.Count;
-            Endpoint endpoint = new(new NodeAddress($"10.0.{number / 250}.{(number % 250) + 1}", Port));
-            _endpoints.Add(endpoint.Address, endpoint);
+            Endpoint endpoint = new(address ?? FindUnusedAddress(), new Uplink(this));
+            _endpoints.Add(endpoint);
+            _byAddress.TryAdd(endpoint.Address, endpoint);
             return endpoint;
         }
     }
+
+    /// <summary>Lets an endpoint answer at its address, as a process starts there.</summary>
+    public void Activate(Endpoint endpoint) => Open(() =>
+    {
+        // What still waits for a crashed machine at this address now gets a reset.
+        _byAddress[endpoint.Address].IsSilent = false;
+        _byAddress[endpoint.Address] = endpoint;
+        endpoint.IsSilent = false;
+    });
 
     public void Cut(Endpoint from, Endpoint to)
     {
         lock (Lock)
         {
-            from.Cuts.Add(to);
+            TimeSpan started = Now;
+            if (from.Cuts.TryAdd(to, started) && CutsEndConnections)
+            {
+                _ = EndConnectionAsync(from, to, started);
+            }
         }
     }
 
@@ -51,7 +74,7 @@ internal sealed class TestNetwork(TimeProvider clock, DeterministicRandom random
 
     public void HealAll() => Open(() =>
     {
-        foreach (Endpoint endpoint in _endpoints.Values)
+        foreach (Endpoint endpoint in _endpoints)
         {
             endpoint.Cuts.Clear();
         }
@@ -60,7 +83,7 @@ internal sealed class TestNetwork(TimeProvider clock, DeterministicRandom random
     public void SetSilent(Endpoint endpoint, bool isSilent) => Open(() => endpoint.IsSilent = isSilent);
 
     /// <summary>Returns the endpoint at an address. The caller holds the lock.</summary>
-    public Endpoint? Find(NodeAddress address) => _endpoints.GetValueOrDefault(address);
+    public Endpoint? Find(NodeAddress address) => _byAddress.GetValueOrDefault(address);
 
     /// <summary>Draws whether a frame is lost. The caller holds the lock.</summary>
     public bool DrawLoss() => Loss > 0 && random.NextDouble() < Loss;
@@ -71,6 +94,51 @@ internal sealed class TestNetwork(TimeProvider clock, DeterministicRandom random
 
     /// <summary>Keeps a wire that cannot deliver until a route opens. The caller holds the lock.</summary>
     public void Block(Wire wire) => _blocked.Add(wire);
+
+    /// <summary>Creates a timer that is not set yet, and runs its action under the lock.</summary>
+    public ITimer CreateTimer(Action action)
+    {
+        // The timer serves all later frames, so it must not keep the context of the first one's sender.
+        using AsyncFlowControl flow = ExecutionContext.SuppressFlow();
+        return clock.CreateTimer(
+            _ =>
+            {
+                lock (Lock)
+                {
+                    action();
+                }
+            },
+            null,
+            Timeout.InfiniteTimeSpan,
+            Timeout.InfiniteTimeSpan);
+    }
+
+    private NodeAddress FindUnusedAddress()
+    {
+        for (int number = _endpoints.Count; ; number++)
+        {
+            NodeAddress address = new($"10.0.{number / 250}.{(number % 250) + 1}", Port);
+            if (!_byAddress.ContainsKey(address))
+            {
+                return address;
+            }
+        }
+    }
+
+    /// <summary>Ends the connection across a cut that lasts. One direction suffices, because the acknowledgements
+    /// of the other one do not arrive.</summary>
+    private async Task EndConnectionAsync(Endpoint from, Endpoint to, TimeSpan started)
+    {
+        await Task.Delay(s_connectionTimeout, clock).ConfigureAwait(false);
+        lock (Lock)
+        {
+            if (from.Cuts.TryGetValue(to, out TimeSpan latest) && latest == started)
+            {
+                from.Listener?.GetPeer(to.Address).TimeOut(to);
+                to.Listener?.GetPeer(from.Address).TimeOut(from);
+            }
+        }
+    }
 
     /// <summary>Makes a change that may open routes, and lets the wires try again.</summary>
     private void Open(Action change)

@@ -12,6 +12,7 @@ internal sealed class TransportPeer(TestTransport owner, NodeAddress address)
 
     private ITimer? _dial;
     private ITimer? _stall;
+    private ITimer? _timeout;
     private NodeId _lastId;
 
     public TestTransport Owner => owner;
@@ -66,6 +67,15 @@ internal sealed class TransportPeer(TestTransport owner, NodeAddress address)
         }
     }
 
+    /// <summary>Breaks the connection to an endpoint as soon as the process runs.</summary>
+    public void TimeOut(Endpoint other)
+    {
+        if (Connection?.Other.Owner.Endpoint == other)
+        {
+            _timeout ??= After(TimeSpan.Zero, () => Lose(PeerSignal.TimedOut));
+        }
+    }
+
     /// <inheritdoc cref="IInspectableTransport.Abandon"/>
     public void Abandon(NodeId dead)
     {
@@ -96,6 +106,7 @@ internal sealed class TransportPeer(TestTransport owner, NodeAddress address)
     private void Disconnect(PeerSignal signal, bool dropsFrames)
     {
         Stop(ref _stall);
+        Stop(ref _timeout);
         Connection?.Close(signal, dropsFrames);
         Connection = null;
     }
@@ -177,8 +188,8 @@ internal sealed class TransportPeer(TestTransport owner, NodeAddress address)
         Flush();
     }
 
-    /// <summary>Sets the timer of the dial or of a stalled write. It runs on the node's clock, so that it waits while
-    /// the process is paused.</summary>
+    /// <summary>Sets one of the timers. It runs on the node's clock, so that it waits while the process is
+    /// paused.</summary>
     private ITimer After(TimeSpan time, Action action)
     {
         ITimer? timer = null;
@@ -188,7 +199,7 @@ internal sealed class TransportPeer(TestTransport owner, NodeAddress address)
                 lock (owner.Network.Lock)
                 {
                     // A real timer can fire while it is stopped.
-                    if (timer == _dial || timer == _stall)
+                    if (timer == _dial || timer == _stall || timer == _timeout)
                     {
                         action();
                     }

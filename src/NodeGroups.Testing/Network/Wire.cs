@@ -12,35 +12,61 @@ internal sealed class Wire(TestNetwork network, ConnectionEnd sender)
     /// <summary>The bytes that may be on their way, as in the buffers of two sockets.</summary>
     private const int WindowBytes = 2 * 1024 * 1024;
 
+    /// <summary>The bytes that may wait for a limited upload. The system keeps a socket's buffer small on a slow
+    /// link.</summary>
+    private const int UnsentLimit = 256 * 1024;
+
+    private readonly Queue<Segment> _unsent = new();
     private readonly Queue<Segment> _segments = new();
     private ITimer? _timer;
     private int _bytes;
 
+    /// <summary>The bytes of the first unsent segment that have been uploaded.</summary>
+    private int _uploaded;
+
     /// <summary>Whether the timer is set for the first segment, or the network keeps this wire as blocked.</summary>
     private bool _isWaiting;
 
-    public bool IsEmpty => _segments.Count == 0;
+    public bool IsEmpty => _segments.Count == 0 && _unsent.Count == 0;
 
-    public bool HasRoom => _bytes < WindowBytes;
+    public bool HasRoom => _bytes < WindowBytes && UnsentBytes < UnsentLimit;
+
+    /// <summary>Gets the bytes that wait for the sender's <see cref="Uplink"/>.</summary>
+    public int UnsentBytes { get; private set; }
 
     private bool IsOpen => sender.Owner.Endpoint.Reaches(sender.Other.Owner.Endpoint);
 
-    private TimeSpan Now => network.Clock.GetElapsedTime(0);
+    private TimeSpan Now => network.Now;
 
     public void Send(SendChunk frames)
     {
         network.Transcript.Record(frames.Memory.Span);
         _bytes += frames.Length;
-        Add(new Segment(Now + network.DrawLatency(), frames, PeerSignal.None));
+        Upload(new Segment(frames, PeerSignal.None));
     }
 
     /// <summary>Sends the end of the connection, behind the frames.</summary>
-    public void Send(PeerSignal end) => Add(new Segment(Now + network.DrawLatency(), default, end));
+    public void Send(PeerSignal end) => Upload(new Segment(default, end));
+
+    /// <summary>Puts the segments on their way whose last byte has left the sender.</summary>
+    public void OnUploaded(int bytes)
+    {
+        bytes = Math.Min(bytes, UnsentBytes);
+        UnsentBytes -= bytes;
+        _uploaded += bytes;
+        while (_unsent.TryPeek(out Segment segment) && segment.Frames.Length <= _uploaded)
+        {
+            _uploaded -= segment.Frames.Length;
+            Add(_unsent.Dequeue());
+        }
+
+        sender.OnArrived();
+    }
 
     /// <summary>Drops all that has not arrived.</summary>
     public void Clear()
     {
-        while (_segments.TryDequeue(out Segment segment))
+        while (_segments.TryDequeue(out Segment segment) || _unsent.TryDequeue(out segment))
         {
             if (segment.End == PeerSignal.None)
             {
@@ -48,14 +74,14 @@ internal sealed class Wire(TestNetwork network, ConnectionEnd sender)
             }
         }
 
-        _bytes = 0;
+        (_bytes, _uploaded, UnsentBytes) = (0, 0, 0);
     }
 
     /// <summary>Continues after a block, if the route is open again.</summary>
     /// <returns>Whether the wire is no longer blocked.</returns>
     public bool TryResume()
     {
-        if (IsEmpty)
+        if (_segments.Count == 0)
         {
             _isWaiting = false;
             return true;
@@ -69,57 +95,63 @@ internal sealed class Wire(TestNetwork network, ConnectionEnd sender)
         return IsOpen;
     }
 
+    private void Upload(Segment segment)
+    {
+        Uplink uplink = sender.Owner.Endpoint.Uplink;
+        uplink.BytesSent += segment.Frames.Length;
+        if (_unsent.Count == 0 && (uplink.Limit is null || segment.End != PeerSignal.None))
+        {
+            Add(segment);
+            return;
+        }
+
+        _unsent.Enqueue(segment);
+        UnsentBytes += segment.Frames.Length;
+        uplink.Add(this);
+    }
+
     private void Add(Segment segment)
     {
-        _segments.Enqueue(segment);
+        TimeSpan time = network.DrawLatency() + sender.Other.Owner.Endpoint.Lag;
+        _segments.Enqueue(segment with { Due = Now + time });
         if (!_isWaiting)
         {
-            Wait(segment.Due - Now);
+            Wait(time);
         }
     }
 
     private void Wait(TimeSpan time)
     {
         _isWaiting = true;
-        if (_timer is null)
-        {
-            // The timer serves all later frames, so it must not keep the context of the first one's sender.
-            using AsyncFlowControl flow = ExecutionContext.SuppressFlow();
-            _timer = network.Clock.CreateTimer(
-                static wire => ((Wire)wire!).Arrive(), this, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
-        }
-
+        _timer ??= network.CreateTimer(Arrive);
         _timer.Change(time > TimeSpan.Zero ? time : TimeSpan.Zero, Timeout.InfiniteTimeSpan);
     }
 
     private void Arrive()
     {
-        lock (network.Lock)
+        if (!IsOpen && _segments.Count > 0)
         {
-            if (!IsOpen && !IsEmpty)
-            {
-                network.Block(this);
-                return;
-            }
-
-            TimeSpan now = Now;
-            while (_segments.TryPeek(out Segment segment) && segment.Due <= now)
-            {
-                _segments.Dequeue();
-                _bytes -= segment.Frames.Length;
-                sender.Other.Receive(segment.Frames, segment.End);
-            }
-
-            _isWaiting = false;
-            if (_segments.TryPeek(out Segment next))
-            {
-                Wait(next.Due - now);
-            }
-
-            sender.OnArrived();
+            network.Block(this);
+            return;
         }
+
+        TimeSpan now = Now;
+        while (_segments.TryPeek(out Segment segment) && segment.Due <= now)
+        {
+            _segments.Dequeue();
+            _bytes -= segment.Frames.Length;
+            sender.Other.Receive(segment.Frames, segment.End);
+        }
+
+        _isWaiting = false;
+        if (_segments.TryPeek(out Segment next))
+        {
+            Wait(next.Due - now);
+        }
+
+        sender.OnArrived();
     }
 
     /// <summary>Frames, or the end of the connection.</summary>
-    private readonly record struct Segment(TimeSpan Due, SendChunk Frames, PeerSignal End);
+    private readonly record struct Segment(SendChunk Frames, PeerSignal End, TimeSpan Due = default);
 }

@@ -3,7 +3,8 @@ namespace NodeGroups.Testing;
 /// <summary>The clock of a host's process. While the process is frozen, its timers wait. Thread-safe.</summary>
 /// <param name="cluster">The cluster's clock.</param>
 /// <param name="offset">Returns how far the host's date and time are ahead of the cluster's.</param>
-internal sealed class HostClock(TimeProvider cluster, Func<TimeSpan> offset) : TimeProvider
+/// <param name="lag">Returns how late a timer fires.</param>
+internal sealed class HostClock(TimeProvider cluster, Func<TimeSpan> offset, Func<TimeSpan> lag) : TimeProvider
 {
     private readonly Lock _lock = new();
     private readonly List<HostTimer> _overdue = [];
@@ -12,6 +13,8 @@ internal sealed class HostClock(TimeProvider cluster, Func<TimeSpan> offset) : T
     public override TimeZoneInfo LocalTimeZone => cluster.LocalTimeZone;
 
     public override long TimestampFrequency { get; } = cluster.TimestampFrequency;
+
+    private TimeSpan Lag => lag();
 
     public override long GetTimestamp() => cluster.GetTimestamp();
 
@@ -52,6 +55,7 @@ internal sealed class HostClock(TimeProvider cluster, Func<TimeSpan> offset) : T
         private readonly ITimer _inner;
         private TimeSpan _period;
         private bool _isOverdue;
+        private bool _isLagging;
 
         public HostTimer(HostClock clock, TimeProvider cluster, TimerCallback callback, object? state)
         {
@@ -64,6 +68,13 @@ internal sealed class HostClock(TimeProvider cluster, Func<TimeSpan> offset) : T
         {
             lock (_clock._lock)
             {
+                if (_isLagging && dueTime == TimeSpan.Zero && period == _period)
+                {
+                    // Otherwise a timer that is often set to a time that has passed would never fire.
+                    return true;
+                }
+
+                _isLagging = false;
                 (_period, _isOverdue) = (period, false);
                 return _inner.Change(dueTime, period);
             }
@@ -89,7 +100,15 @@ internal sealed class HostClock(TimeProvider cluster, Func<TimeSpan> offset) : T
                 {
                     _inner.Change(Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
                     _isOverdue = true;
+                    _isLagging = false;
                     _clock._overdue.Add(this);
+                    return;
+                }
+
+                _isLagging = !_isLagging && _clock.Lag > TimeSpan.Zero;
+                if (_isLagging)
+                {
+                    _inner.Change(_clock.Lag, _period);
                     return;
                 }
             }

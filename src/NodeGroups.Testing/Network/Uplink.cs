@@ -1,0 +1,75 @@
+namespace NodeGroups.Testing;
+
+/// <summary>The link by which a host sends. If it has a limit, the host's connections take turns, so that a full one
+/// does not hold up the others. The network's lock guards it.</summary>
+internal sealed class Uplink(TestNetwork network)
+{
+    /// <summary>The bytes that a connection sends before the next one may.</summary>
+    private const int BurstBytes = 8 * 1024;
+
+    private readonly Queue<Wire> _waiting = new();
+    private ITimer? _timer;
+    private int _burst;
+    private TimeSpan _burstEnd;
+
+    /// <summary>Gets or sets the bytes a second; null for no limit.</summary>
+    public long? Limit { get; set; }
+
+    public long BytesSent { get; set; }
+
+    /// <summary>Lets a wire take turns until it has nothing unsent.</summary>
+    public void Add(Wire wire)
+    {
+        if (_waiting.Contains(wire))
+        {
+            return;
+        }
+
+        _waiting.Enqueue(wire);
+        if (_waiting.Count == 1)
+        {
+            _burstEnd = network.Now;
+            StartBurst();
+            Wait();
+        }
+    }
+
+    private void StartBurst()
+    {
+        _burst = Math.Min(BurstBytes, _waiting.Peek().UnsentBytes);
+        if (Limit is { } limit)
+        {
+            _burstEnd += TimeSpan.FromTicks(_burst * TimeSpan.TicksPerSecond / limit);
+        }
+    }
+
+    private void Wait()
+    {
+        _timer ??= network.CreateTimer(EndBursts);
+        _timer.Change(TimeSpan.FromTicks(Math.Max(0, (_burstEnd - network.Now).Ticks)), Timeout.InfiniteTimeSpan);
+    }
+
+    /// <summary>Ends all bursts that are due. A real timer is too coarse to end one at a time.</summary>
+    private void EndBursts()
+    {
+        while (_burstEnd <= network.Now)
+        {
+            // The wire stays in the queue meanwhile, since it may send more.
+            _waiting.Peek().OnUploaded(_burst);
+            Wire wire = _waiting.Dequeue();
+            if (wire.UnsentBytes > 0)
+            {
+                _waiting.Enqueue(wire);
+            }
+
+            if (_waiting.Count == 0)
+            {
+                return;
+            }
+
+            StartBurst();
+        }
+
+        Wait();
+    }
+}
