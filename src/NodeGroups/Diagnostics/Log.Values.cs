@@ -45,4 +45,10 @@ internal static partial class ValueLog
         "This node leaves group {Group}, and no other member has confirmed that it has all its values. Unless a data "
         + "folder has them, the latest may be lost.")]
     public static partial void NotHandedOver(ILogger logger, GroupName group);
+
+    [LoggerMessage(1709, LogLevel.Warning,
+        "This node leaves group {Group} with the last copy of its values, {Count} in all. No node that stays has taken "
+        + "them. To keep values, join the group and await GetValuesAsync before an instance is ready, or use a data "
+        + "folder.")]
+    public static partial void LastCopyDropped(ILogger logger, GroupName group, int count);
 }

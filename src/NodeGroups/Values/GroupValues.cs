@@ -123,8 +123,7 @@ internal sealed class GroupValues : IDisposable
         return outcome;
     }
 
-    /// <summary>Makes sure that a member that stays has all entries: the last one that was complete may be replaced by
-    /// a node that has only just joined.</summary>
+    /// <summary>Makes sure that a member that stays has all entries, or warns.</summary>
     /// <param name="limit">How long to try.</param>
     public async Task HandOverAsync(TimeSpan limit)
     {
@@ -134,12 +133,11 @@ internal sealed class GroupValues : IDisposable
             return;
         }
 
-        Task<bool> handing = HandOverAsync();
-        await ((Task)handing).WaitAsync(limit, _context.Options.TimeProvider)
-            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        if (!_hasStore && !(handing.IsCompleted && await handing.ConfigureAwait(false)))
+        // The store takes no entries before the first copy.
+        ValueHandOver handOver = new(_peers, Copy, _intake);
+        if (!await handOver.RunAsync(limit).ConfigureAwait(false) && !(_hasStore && Copy.HasFirstCopy))
         {
-            ValueLog.NotHandedOver(Copy.Report.Logger, Copy.Group);
+            handOver.WarnOfLoss();
         }
     }
 
@@ -148,25 +146,6 @@ internal sealed class GroupValues : IDisposable
         _peers.Group.Changed = null;
         Copy.Close();
         Background.Cancel(_closed);
-    }
-
-    /// <returns>False if a member that may stay has not confirmed.</returns>
-    private async Task<bool> HandOverAsync()
-    {
-        bool isAnySilent = false;
-        foreach (Member member in _peers.Choose(prefersConnected: true))
-        {
-            ValueComparison comparison = new(_peers, Copy, _intake, member);
-            CompareReply? reply = await comparison.RunAsync(ComparisonPurpose.HandOver).ConfigureAwait(false);
-            if (reply is { Answer: ComparisonAnswer.Compared } && comparison.IsKept)
-            {
-                return true;
-            }
-
-            isAnySilent |= reply is null && _peers.KeepsValues(member) && _peers.Group.View.Contains(member.Id);
-        }
-
-        return !isAnySilent;
     }
 
     private void ThrowIfInvalid(string key, byte[]? value)

@@ -15,6 +15,9 @@ internal sealed class ValueComparison(ValuePeers peers, ValueCopy copy, ValueInt
 
     private bool _hasRefused;
 
+    /// <summary>Gets whether the member has sent its first page.</summary>
+    public bool HasAnswered { get; private set; }
+
     /// <summary>Gets whether either side has taken an entry.</summary>
     public bool HasChanged { get; private set; }
 
@@ -45,6 +48,7 @@ internal sealed class ValueComparison(ValuePeers peers, ValueCopy copy, ValueInt
                 continue;
             }
 
+            HasAnswered = true;
             copy.Forget(page.Forgotten);
             EntryKey? last = page is { HasMore: true, Summaries: [.., var final] } ? final.Key : null;
             if (page.Buckets != 0 && !await ExchangeAsync(page, after, last, purpose).ConfigureAwait(false))
@@ -59,7 +63,9 @@ internal sealed class ValueComparison(ValuePeers peers, ValueCopy copy, ValueInt
                     copy.OnCaughtUp();
                 }
 
-                return page;
+                // A member of 0.1.1443 compares although it leaves. Only its reply to a merge tells whether it stays.
+                return purpose != ComparisonPurpose.HandOver
+                    || await SendAsync(new MergeRequest(copy.Group, [])).ConfigureAwait(false) ? page : null;
             }
 
             after = last;
@@ -109,20 +115,24 @@ internal sealed class ValueComparison(ValuePeers peers, ValueCopy copy, ValueInt
         {
             List<ValueEntry> batch =
                 EntryWire.TakeFitting(entries.Skip(sent), EntryWire.SizeOf, peers.BatchBytes, out _);
-            MergeReply? reply = await peers
-                .CallAsync(member, ValueMethods.Merge, new MergeRequest(copy.Group, batch), s_patientOptions)
-                .ConfigureAwait(false);
-            if (reply is null)
+            if (!await SendAsync(new MergeRequest(copy.Group, batch)).ConfigureAwait(false))
             {
                 return false;
             }
 
-            HasChanged |= reply.HasChanged;
-            IsKept &= reply.IsKept;
             sent += batch.Count;
         }
 
         return true;
+    }
+
+    private async Task<bool> SendAsync(MergeRequest request)
+    {
+        MergeReply? reply =
+            await peers.CallAsync(member, ValueMethods.Merge, request, s_patientOptions).ConfigureAwait(false);
+        HasChanged |= reply is { HasChanged: true };
+        IsKept &= reply is { IsKept: true };
+        return reply is not null;
     }
 
     private async Task<bool> FetchAsync(List<EntryKey> keys)

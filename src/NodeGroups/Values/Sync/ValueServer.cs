@@ -18,6 +18,8 @@ internal sealed class ValueServer(ValuePeers peers, ValueCopy copy, ValueIntake 
     private Dictionary<NodeId, long>? _joining;
     private volatile bool _isLeaving;
 
+    private bool Stays => !_isLeaving && !_context.IsStopping;
+
     /// <summary>Confirms nothing from now on, because this copy will be gone.</summary>
     public void OnLeaving(bool isLeaving) => _isLeaving = isLeaving;
 
@@ -27,7 +29,7 @@ internal sealed class ValueServer(ValuePeers peers, ValueCopy copy, ValueIntake 
         bool isStored = !isGossip && counts.Refused == 0 && await copy.FlushAsync().ConfigureAwait(false);
 
         // Read after the merge: what came before the node began to leave is part of its hand-over.
-        bool isKept = counts.Refused == 0 && !_isLeaving && !_context.IsStopping;
+        bool isKept = counts.Refused == 0 && Stays;
         return new MergeReply(isKept, isStored, HasChanged: counts.Taken > 0);
     }
 
@@ -36,6 +38,12 @@ internal sealed class ValueServer(ValuePeers peers, ValueCopy copy, ValueIntake 
         if (request.Purpose is ComparisonPurpose.Repair or ComparisonPurpose.FirstCopy && !copy.HasFirstCopy)
         {
             return Decline(ComparisonAnswer.Incomplete);
+        }
+
+        // A caller of 0.1.1443 takes equal copies for a confirmation.
+        if (request.Purpose == ComparisonPurpose.HandOver && !Stays)
+        {
+            return Decline(ComparisonAnswer.Busy);
         }
 
         if (request.Purpose == ComparisonPurpose.Founding)

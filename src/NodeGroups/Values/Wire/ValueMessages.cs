@@ -12,7 +12,7 @@ internal enum ComparisonPurpose
     /// <summary>No member is complete, and the caller collects the entries of all.</summary>
     Founding = 2,
 
-    /// <summary>The caller leaves, and gives its entries to any member.</summary>
+    /// <summary>The caller leaves, and gives its entries to any member that stays.</summary>
     HandOver = 3,
 }
 
@@ -24,7 +24,7 @@ internal enum ComparisonAnswer
     /// <summary>The caller needs a complete member, and this one is not.</summary>
     Incomplete = 1,
 
-    /// <summary>The member is complete, but serves enough joining nodes already.</summary>
+    /// <summary>The member serves enough joining nodes already, or takes no hand-over because it leaves.</summary>
     Busy = 2,
 }
 
