@@ -371,6 +371,9 @@ public sealed class NodeMachine
             case Introduce introduce when !_membership.HasLeft:
                 _membership.Introduce(introduce);
                 break;
+            case ContactSeed contact when !_membership.HasLeft:
+                _membership.Discover(contact.Address);
+                break;
             case SetSeeds set when !_membership.HasLeft:
                 _membership.SetSeeds(set.Seeds);
                 break;

@@ -64,4 +64,7 @@ public sealed record MachineSettings
     /// same moments, so that their threads wake less often.</summary>
     /// <value>Null by default: there is no such clock.</value>
     public TimeSpan? SharedClockOffset { get; init; }
+
+    /// <summary>Gets how long running members have to find a seed node before it starts a cluster.</summary>
+    internal TimeSpan ListeningTime { get; init; }
 }

@@ -137,6 +137,9 @@ public sealed record Introduce(IReadOnlyList<NodeId> Newcomers, IReadOnlyList<No
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record SetSeeds(IReadOnlyList<NodeAddress> Seeds) : NodeCommand;
 
+/// <summary>Contacts a seed node's address at once, and compares tables if an unknown node answers.</summary>
+internal sealed record ContactSeed(NodeAddress Address) : NodeCommand;
+
 /// <summary>Ends this node's wait for its introduction (<see cref="MachineSettings.QuietLimit"/>), as others know it
 /// now.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]

@@ -6,9 +6,6 @@ namespace NodeGroups.Protocol.Membership;
 /// </summary>
 internal sealed class Joiner
 {
-    /// <summary>The number of members that share the search for a lost seed node.</summary>
-    private const int SearchersPerInterval = 8;
-
     /// <summary>The longest pause while the node joins, in multiples of the first. The node has little time, and its
     /// seed nodes may have just started.</summary>
     private const int JoiningPauses = 5;
@@ -33,7 +30,10 @@ internal sealed class Joiner
         _self = settings.Address;
         _lost = new LostAddresses(random);
         _seeds = new SeedNodes(settings);
-        HasJoined = _seeds.Others.Count == 0 && !settings.AwaitsSeeds;
+        Search = new SeedSearch(settings, _seeds, random.Split("search"));
+        Listening = new ListeningPhase(settings.ListeningTime);
+        bool listens = settings.ListeningTime > TimeSpan.Zero && settings.Seeds.Contains(_self);
+        HasJoined = _seeds.Others.Count == 0 && !settings.AwaitsSeeds && !listens;
         _pause = HasJoined ? _settings.RejoinInterval : _settings.JoinRetryInterval;
     }
 
@@ -44,16 +44,29 @@ internal sealed class Joiner
     public MonotonicTime NextAttempt { get; private set; } = MonotonicTime.Zero;
 
     /// <summary>When this node starts a cluster alone, unless it has joined by then.</summary>
-    public MonotonicTime LoneStart => HasJoined ? MonotonicTime.Never : _seeds.LoneStart;
+    public MonotonicTime LoneStart => HasJoined || Listening.IsActive ? MonotonicTime.Never : _seeds.LoneStart;
 
     /// <summary>The seed nodes.</summary>
     public SeedNodes Seeds => _seeds;
+
+    /// <summary>The frequent attempts at absent seed nodes, beside those of <see cref="TakeTargets"/>.</summary>
+    public SeedSearch Search { get; }
+
+    /// <summary>The time in which running members can find this node.</summary>
+    public ListeningPhase Listening { get; }
 
     /// <summary>The number of addresses of lost members.</summary>
     public int LostCount => _lost.Count;
 
     /// <summary>Starts to join.</summary>
-    public void Start(MonotonicTime now) => _seeds.Start(now);
+    public void Start(MonotonicTime now)
+    {
+        _seeds.Start(now);
+        if (!HasJoined)
+        {
+            Listening.Start(now);
+        }
+    }
 
     /// <summary>Replaces the seed nodes. While this node joins, it contacts them at once.</summary>
     public void SetSeeds(IReadOnlyList<NodeAddress> seeds, MonotonicTime now)
@@ -84,17 +97,12 @@ internal sealed class Joiner
         }
     }
 
-    /// <summary>
-    /// Handles the end of a member. At a seed node's address a new process usually starts soon, and may know no other
-    /// node: this one contacts it soon, then ever more rarely. The more members there are, the more rarely each does
-    /// so.
-    /// </summary>
-    public void OnGone(NodeAddress address, int members, MonotonicTime now)
+    /// <inheritdoc cref="SeedSearch.OnGone"/>
+    public void OnGone(Member member, MemberTable table, MonotonicTime now)
     {
-        if (HasJoined && _seeds.Others.Contains(address))
+        if (HasJoined)
         {
-            _pause = Shorter(_settings.JoinRetryInterval * Math.Max(1, members / SearchersPerInterval));
-            NextAttempt = MonotonicTime.Min(NextAttempt, now + Jitter(_pause));
+            Search.OnGone(member, table, now);
         }
     }
 
@@ -126,6 +134,11 @@ internal sealed class Joiner
         if (now < NextAttempt)
         {
             return [];
+        }
+
+        if (HasJoined)
+        {
+            Search.Resume(table, now);
         }
 
         List<NodeAddress> targets = _seeds.Take(table);

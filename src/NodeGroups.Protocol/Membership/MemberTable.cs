@@ -44,6 +44,9 @@ internal sealed class MemberTable(int limit)
     /// <summary>The alive and suspect members in the order of their ids, this node included. Immutable.</summary>
     public Member[] Present => _present ??= [.. _sorted];
 
+    /// <summary>Returns whether a node has the smallest id of the present members.</summary>
+    public bool IsFirst(NodeId id) => _sorted is [var first, ..] && first.Id == id;
+
     /// <summary>Finds a record.</summary>
     public Member? Find(NodeId id) => _entries.GetValueOrDefault(id)?.Member;
 

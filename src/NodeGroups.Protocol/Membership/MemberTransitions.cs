@@ -182,7 +182,7 @@ internal sealed class MemberTransitions(MembershipState state, UpdateSpread upda
             }
 
             _lost.Enqueue((member, deathCause == DeathCause.Replaced));
-            joiner.OnGone(member.Address, state.Table.PresentCount, Now);
+            joiner.OnGone(member, state.Table, Now);
             if (isDead && deathCause is DeathCause.Silence or DeathCause.Hearsay)
             {
                 joiner.AddLost(member.Address, TimeSpan.Zero, Now);

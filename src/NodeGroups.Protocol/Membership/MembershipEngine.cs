@@ -63,6 +63,8 @@ internal sealed class MembershipEngine
                 next = MonotonicTime.Min(next, MonotonicTime.Min(_sync.NextDeadline, _conflicts.NextDeadline));
                 next = MonotonicTime.Min(next, MonotonicTime.Min(_prober.NextDeadline, _transitions.NextDeadline));
                 next = MonotonicTime.Min(next, MonotonicTime.Min(_startup.Deadline, _state.Crowd.End));
+                next = MonotonicTime.Min(next, _joiner.Search.NextAttempt);
+                next = MonotonicTime.Min(next, _joiner.Listening.Deadline);
             }
 
             return next;
@@ -123,6 +125,11 @@ internal sealed class MembershipEngine
             _updates.Add(Self);
         }
 
+        if (_joiner.Listening.Deadline <= _state.Now)
+        {
+            EndListening();
+        }
+
         _sync.Advance();
         if (_nextForget <= _state.Now)
         {
@@ -137,7 +144,7 @@ internal sealed class MembershipEngine
     /// <summary>Handles a membership message.</summary>
     public void Receive(in Peer from, MembershipMessage message)
     {
-        if (HasLeft)
+        if (HasLeft || _joiner.Listening.TryHold(from, message, _state.Now))
         {
             return;
         }
@@ -172,6 +179,11 @@ internal sealed class MembershipEngine
             case Sync { IsLast: true }:
                 _sync.OnRequest(from);
                 break;
+        }
+
+        if (_joiner is { HasJoined: true, Listening.IsActive: true })
+        {
+            EndListening();
         }
     }
 
@@ -209,6 +221,10 @@ internal sealed class MembershipEngine
         {
             Table.Meet(peer.Id);
         }
+        else
+        {
+            _joiner.Listening.Forget(peer.Id);
+        }
 
         Member? member = peer.Id.IsNone ? Table.FindPresent(peer.Address) : Table.Find(peer.Id);
         if (member is not { IsPresent: true } || member.Id == Self.Id)
@@ -238,6 +254,9 @@ internal sealed class MembershipEngine
 
     /// <summary>Replaces the seed nodes.</summary>
     public void SetSeeds(IReadOnlyList<NodeAddress> seeds) => _joiner.SetSeeds(seeds, _state.Now);
+
+    /// <inheritdoc cref="TableSync.Discover"/>
+    public void Discover(NodeAddress address) => _sync.Discover(address);
 
     /// <summary>Changes the groups of this node.</summary>
     public void SetGroups(IReadOnlyList<GroupName> groups) => _transitions.Announce(
@@ -301,6 +320,14 @@ internal sealed class MembershipEngine
         sizes["changes to spread"] = _updates.Count;
         sizes["displaced members"] = _conflicts.Count;
         sizes["lost addresses"] = _joiner.LostCount;
+    }
+
+    private void EndListening()
+    {
+        foreach ((Peer from, Sync request) in _joiner.Listening.End())
+        {
+            Receive(from, request);
+        }
     }
 
     private IEnumerable<Member> FindSeeds() => _joiner.Seeds.Others.Select(Table.FindPresent)

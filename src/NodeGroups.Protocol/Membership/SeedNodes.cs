@@ -24,6 +24,7 @@ internal sealed class SeedNodes(MachineSettings settings)
     private readonly Dictionary<NodeAddress, NodeId> _answers = [];
     private readonly List<NodeAddress> _others = OthersIn(settings.Seeds, settings.Address);
     private readonly HashSet<NodeAddress> _refusing = [];
+    private readonly HashSet<NodeAddress> _own = [];
     private readonly TimeSpan _wait = TimeSpan.Min(settings.JoinTimeout / 2, LongestWait);
     private bool _isSeed = settings.Seeds.Contains(settings.Address);
     private bool _areFound;
@@ -37,7 +38,7 @@ internal sealed class SeedNodes(MachineSettings settings)
     public MonotonicTime LoneStart => _isSeed && _refusing.Count == 0 ? _due : MonotonicTime.Never;
 
     /// <summary>Starts to wait for an answer.</summary>
-    public void Start(MonotonicTime now) => _due = now + _wait;
+    public void Start(MonotonicTime now) => _due = _others.Count == 0 && !settings.AwaitsSeeds ? now : now + _wait;
 
     /// <summary>Replaces the seed nodes by those that the shell has found.</summary>
     public void Set(IReadOnlyList<NodeAddress> seeds, DeterministicRandom random, MonotonicTime now)
@@ -47,6 +48,7 @@ internal sealed class SeedNodes(MachineSettings settings)
         _others.Clear();
         _others.AddRange(others);
         _refusing.IntersectWith(others);
+        _own.IntersectWith(others);
         foreach (NodeAddress former in _answers.Keys.Except(others).ToArray())
         {
             _answers.Remove(former);
@@ -78,6 +80,15 @@ internal sealed class SeedNodes(MachineSettings settings)
     public List<NodeAddress> Take(MemberTable table)
     {
         List<NodeAddress> missing = _others.FindAll(seed => table.FindPresent(seed) is null && !IsLeftToOthers(seed));
+        return TakeFew(missing);
+
+        bool IsLeftToOthers(NodeAddress seed) =>
+            table.IsLarge && table.Present[Watchers - 1].Id < settings.Id && IsPresent(seed, table);
+    }
+
+    /// <summary>Returns the given seed nodes, or the next few of them if they are found ones.</summary>
+    public List<NodeAddress> TakeFew(List<NodeAddress> missing)
+    {
         if (!_areFound || missing.Count <= ContactLimit)
         {
             return missing;
@@ -86,10 +97,17 @@ internal sealed class SeedNodes(MachineSettings settings)
         int start = _contacted % missing.Count;
         _contacted += ContactLimit;
         return [.. missing[start..].Concat(missing).Take(ContactLimit)];
-
-        bool IsLeftToOthers(NodeAddress seed) => table.IsLarge && table.Present[Watchers - 1].Id < settings.Id
-            && _answers.TryGetValue(seed, out NodeId node) && table.Find(node) is { IsPresent: true };
     }
+
+    /// <summary>Returns whether a member has a seed node's address, or has answered at one.</summary>
+    public bool Contains(Member member) => _others.Contains(member.Address) || _answers.ContainsValue(member.Id);
+
+    /// <summary>Returns whether this node or another present member is a seed node.</summary>
+    public bool IsAnyPresent(MemberTable table) => _isSeed || _others.Exists(seed => IsPresent(seed, table));
+
+    /// <summary>Finds the addresses at which neither a member is known, nor a node that refuses this one.</summary>
+    public List<NodeAddress> FindAbsent(MemberTable table) =>
+        _others.FindAll(seed => !IsPresent(seed, table) && !_refusing.Contains(seed) && !_own.Contains(seed));
 
     /// <summary>Handles what the transport noticed at an address.</summary>
     public void OnSignal(NodeAddress address, PeerSignal signal, MonotonicTime now)
@@ -116,12 +134,16 @@ internal sealed class SeedNodes(MachineSettings settings)
             }
 
             _isSeed = true;
+            _own.Add(address);
             if (isUnique && _others.Remove(address) && _others.Count == 0 && !_areFound && !settings.AwaitsSeeds)
             {
                 _due = now;
             }
         }
     }
+
+    private bool IsPresent(NodeAddress seed, MemberTable table) => table.FindPresent(seed) is not null
+        || (_answers.TryGetValue(seed, out NodeId node) && table.Find(node) is { IsPresent: true });
 
     private static List<NodeAddress> OthersIn(IReadOnlyList<NodeAddress> seeds, NodeAddress own)
     {

@@ -39,6 +39,11 @@ internal sealed class TableSync(MembershipState state, Joiner joiner, StartupPha
     public void Advance()
     {
         ContactMissing();
+        foreach (NodeAddress seed in joiner.Search.TakeTargets(state.Table, state.Now))
+        {
+            Discover(seed);
+        }
+
         if (joiner.LoneStart <= state.Now)
         {
             OnJoined(joiner.StartAlone() ? ProtocolNoticeKind.StartedAlone : ProtocolNoticeKind.Began);
@@ -144,7 +149,7 @@ internal sealed class TableSync(MembershipState state, Joiner joiner, StartupPha
     /// <summary>Finds out who listens at an address: that node may know others that none here knows.</summary>
     public void Discover(NodeAddress address)
     {
-        int seed = state.Table.IsLarge ? joiner.Seeds.IndexOf(address) : -1;
+        int seed = joiner.Seeds.IndexOf(address);
         uint sequence = seed is >= 0 and < (int)SeedSequences ? Discovery - 1 - (uint)seed : Discovery;
         state.Send(new Peer(NodeId.None, address), new Ping(sequence, []));
     }

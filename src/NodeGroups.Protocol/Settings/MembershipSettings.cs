@@ -53,6 +53,8 @@ public sealed record MembershipSettings
     /// <summary>Gets the first pause between two attempts to join. It doubles up to five times its length, and after
     /// the node has joined up to <see cref="RejoinInterval"/>.</summary>
     /// <value>200 milliseconds; at most <see cref="RejoinInterval"/>.</value>
+    /// <remarks>Members contact a seed node that has just ended at twice this pause. A seed node waits 7.5 times as
+    /// long for them before it starts a cluster.</remarks>
     public TimeSpan JoinRetryInterval { get; init; } = TimeSpan.FromMilliseconds(200);
 
     /// <summary>Gets the longest pause between attempts to reach seed nodes and dead members again.</summary>

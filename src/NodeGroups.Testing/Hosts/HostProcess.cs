@@ -142,7 +142,8 @@ internal sealed class HostProcess
         builder.Logging.AddProvider(_loggers);
         builder.Services.RemoveAll<TimeProvider>().AddSingleton<TimeProvider>(_clock);
         builder.Services.RemoveAll<IHostLifetime>().AddSingleton<IHostLifetime, NoLifetime>();
-        builder.Services.AddSingleton(new StartPlan { Platform = platform });
+        builder.Services.AddSingleton(
+            new StartPlan { Platform = platform, KnowsRunningMembers = plan.Seeds is not null });
         builder.Services.PostConfigure<HostOptions>(options =>
         {
             // The host would measure these with real timers.

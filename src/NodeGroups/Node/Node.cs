@@ -106,6 +106,9 @@ public sealed class Node : INode, INodeParts
 
     internal MeasuredNode Measured { get; }
 
+    /// <summary>Gets or sets the last search for seed nodes before the node leaves; null for none.</summary>
+    internal SeedContact? SeedContact { get; set; }
+
     /// <summary>Gets or sets whether the node has joined and found the members that its start waits for.</summary>
     internal bool HasStarted
     {

@@ -28,6 +28,11 @@ internal sealed class NodeShutdown(Node node, EndBudget budget, CancellationToke
             await StopOwnedWorkAsync(work).ConfigureAwait(false);
         }
 
+        if (node.SeedContact is { } seeds && node.Values.Groups.Any(static group => !group.Copy.IsEmpty))
+        {
+            await seeds.RunAsync(_budget.Left(EndPart.Payloads) ?? TimeSpan.Zero).ConfigureAwait(false);
+        }
+
         Task channelsClosed = node.Channels.CloseAsync(_budget.Left(EndPart.Receipts) ?? TimeSpan.Zero);
         await Handover.WaitAsync(node.Context, node.Values, [.. node.Context.Groups.Present], _budget)
             .ConfigureAwait(false);

@@ -10,6 +10,10 @@ namespace NodeGroups;
 /// joined.</summary>
 internal static class NodeStart
 {
+    /// <summary>How long a seed node waits to be found, in multiples of the first pause between attempts to join. It
+    /// covers the members' pause, or the second after which the system repeats a dial, and then a handshake.</summary>
+    private const double ListeningPauses = 7.5;
+
     private static readonly TimeSpan s_answerLimit = TimeSpan.FromSeconds(1);
 
     /// <inheritdoc cref="Node.StartAsync"/>
@@ -82,6 +86,7 @@ internal static class NodeStart
             MachineSettings settings = CreateSettings(options, plan, time, id, transport.LocalAddress);
             node = new Node(options, time, loggers, transport, settings, store);
             seeds = new SeedFinder(options, transport is TcpTransport ? plan.Resolver : null, node.Context.Logger);
+            node.SeedContact = settings.ListeningTime > TimeSpan.Zero ? new SeedContact(node.Context, seeds) : null;
             await JoinAsync(node, options, plan, seeds, cancellationToken).ConfigureAwait(false);
             await loggers.FlushAsync().ConfigureAwait(false);
             if (!plan.IsHosted)
@@ -164,6 +169,10 @@ internal static class NodeStart
             Seeds = [.. options.Seeds],
             AwaitsSeeds = options.SeedSources.Count > 0,
             JoinTimeout = options.JoinTimeout,
+
+            // Another clock may stand still.
+            ListeningTime = plan.KnowsRunningMembers || !time.FollowsPlatformClock ? TimeSpan.Zero
+                : TimeSpan.Min(options.Membership.JoinRetryInterval * ListeningPauses, options.JoinTimeout / 4),
             QuietLimit = plan.QuietLimit,
             Membership = options.Membership,
             Gossip = options.Gossip,

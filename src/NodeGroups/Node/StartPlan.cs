@@ -19,6 +19,10 @@ internal sealed record StartPlan
     /// <summary>Gets whether a host program decides when the node is ready.</summary>
     public bool IsHosted { get; init; }
 
+    /// <summary>Gets whether each node gets running members as its seed nodes, as in a test cluster. No node then has
+    /// to wait until it is found.</summary>
+    public bool KnowsRunningMembers { get; init; }
+
     /// <summary>Gets how long a child node awaits its introduction by its parent; see
     /// <see cref="MachineSettings.QuietLimit"/>.</summary>
     public TimeSpan QuietLimit { get; init; }

@@ -122,7 +122,7 @@ internal sealed class SeedStartTests
         node.Effects.Sent.Clear();
         node.AdvanceTo(TimeSpan.FromSeconds(13));
         Ping question = node.Effects.Sent.Where(sent => sent.To.Address == name)
-            .Select(sent => sent.Message).OfType<Ping>().Single();
+            .Select(sent => sent.Message).Cast<Ping>().Last();
         node.HearItself(LoneMachine.Record(2, incarnation: 9));
         node.Effects.Sent.Clear();
         node.Receive(member, new Ack(question.Sequence, []));

@@ -82,11 +82,11 @@ internal sealed class MembershipEffectTests
 
     [TestCase(2)]
     [TestCase(60)]
-    public void Missing_seed_node_should_be_contacted_at_the_rejoin_interval(int seconds)
+    public void Missing_seed_node_should_be_contacted_at_the_rejoin_interval_while_another_runs(int seconds)
     {
-        LoneMachine node = new(
-            NoProbes with { RejoinInterval = TimeSpan.FromSeconds(seconds) }, NodeAddress.Loopback(9));
         Member other = LoneMachine.Record(2);
+        LoneMachine node = new(
+            NoProbes with { RejoinInterval = TimeSpan.FromSeconds(seconds) }, NodeAddress.Loopback(9), other.Address);
         node.Receive(other.ToPeer(), new Sync(IsRequest: true, IsLast: true, [other]));
 
         List<double> sent = TimesOf(node, message => message is Ping, 10 * seconds);
