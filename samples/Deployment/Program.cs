@@ -44,7 +44,7 @@ try
 }
 catch (OperationCanceledException) when (stopping.IsCancellationRequested)
 {
-    return NodeExitCode.Success; // stopped while the node joined
+    return NodeExitCode.Success; // stopped while the web server started
 }
 catch (Exception exception)
     when (exception is NodeOptionsException or TransportException or DataFolderException or JoinFailedException)

@@ -180,7 +180,7 @@ internal sealed class HostProcess
         IHostApplicationLifetime lifetime = Services.GetRequiredService<IHostApplicationLifetime>();
         CancellationTokenRegistration following = lifetime.ApplicationStopping.Register(OnStopping);
         Task stopping = SignalStopAsync(lifetime);
-        ExceptionDispatchInfo? startFailure = await TryAsync(_host.StartAsync, _startLimit).ConfigureAwait(false);
+        ExceptionDispatchInfo? startFailure = await TryAsync(StartHostAsync, _startLimit).ConfigureAwait(false);
         ExceptionDispatchInfo? failure = null;
         if (startFailure is null)
         {
@@ -213,6 +213,15 @@ internal sealed class HostProcess
         if (startFailure is not null)
         {
             _started.SetException(startFailure.SourceException);
+        }
+    }
+
+    private async Task StartHostAsync(CancellationToken cancellationToken)
+    {
+        await _host.StartAsync(cancellationToken).ConfigureAwait(false);
+        if (Services.GetRequiredService<AbandonedStart>().HasHappened)
+        {
+            throw new OperationCanceledException("It waited for the cluster.");
         }
     }
 

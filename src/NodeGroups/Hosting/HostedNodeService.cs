@@ -3,10 +3,10 @@ using Microsoft.Extensions.Hosting;
 namespace NodeGroups;
 
 /// <summary>Starts the container's node before all hosted services, and stops it after them.</summary>
-internal sealed class HostedNodeService(NodeStarter starter, IHostApplicationLifetime? lifetime = null)
-    : IHostedLifecycleService
+internal sealed class HostedNodeService(
+    NodeStarter starter, AbandonedStart start, IHostApplicationLifetime? lifetime = null) : IHostedLifecycleService
 {
-    /// <summary>Starts the node. If the host stops meanwhile, this throws no exception.</summary>
+    /// <summary>Starts the node. If the host stops meanwhile, its start ends here.</summary>
     public async Task StartingAsync(CancellationToken cancellationToken)
     {
         try
@@ -15,6 +15,7 @@ internal sealed class HostedNodeService(NodeStarter starter, IHostApplicationLif
         }
         catch (OperationCanceledException) when (lifetime?.ApplicationStopping.IsCancellationRequested == true)
         {
+            await start.AbandonAsync().ConfigureAwait(false);
         }
     }
 

@@ -43,6 +43,7 @@ public static class NodeGroupsServiceCollectionExtensions
             new NodeStarter(Configure(provider), provider.GetService<StartPlan>() ?? new StartPlan()));
         services.TryAddSingleton(static provider => provider.GetRequiredService<NodeStarter>().Node);
         services.TryAddEnumerable(ServiceDescriptor.Singleton<IHostedService, HostedNodeService>());
+        AbandonedStart.AddTo(services);
         return services;
     }
 

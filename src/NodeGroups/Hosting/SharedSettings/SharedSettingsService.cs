@@ -15,7 +15,7 @@ internal sealed class SharedSettingsService(
     private KeyWatcher[] _watchers = [];
     private Task _following = Task.CompletedTask;
 
-    /// <summary>Waits for the node and its first copy. If the host stops meanwhile, this throws no exception.</summary>
+    /// <summary>Waits for the node and its first copy. If the host stops meanwhile, its start ends here.</summary>
     /// <exception cref="InvalidOperationException">The application has no node.</exception>
     public async Task StartingAsync(CancellationToken cancellationToken)
     {
@@ -31,6 +31,7 @@ internal sealed class SharedSettingsService(
         }
         catch (OperationCanceledException) when (lifetime?.ApplicationStopping.IsCancellationRequested == true)
         {
+            await services.GetRequiredService<AbandonedStart>().AbandonAsync().ConfigureAwait(false);
         }
     }
 
