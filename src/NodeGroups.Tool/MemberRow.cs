@@ -95,6 +95,11 @@ internal sealed class MemberRow(JsonElement json)
     public int RejectedSettings =>
         json.TryGetProperty("rejectedSettings", out JsonElement count) ? count.GetInt32() : 0;
 
+    /// <summary>Gets the groups in which its work keeps failing. Nodes of 0.1.1443 or older report none.</summary>
+    public string FailingWork => json.TryGetProperty("failingWork", out JsonElement groups)
+        ? string.Join(", ", groups.EnumerateArray())
+        : string.Empty;
+
     /// <summary>Reads the members of a report or a view, or the changes of a report.</summary>
     public static List<MemberRow> ReadAll(JsonDocument document, string property = "members")
     {

@@ -30,6 +30,11 @@ internal static class ReportCommands
                 + member.Reason);
         }
 
+        foreach (MemberRow member in members.FindAll(static member => member.FailingWork.Length > 0))
+        {
+            session.Output.Line($"Work keeps failing on {member.Label}: {member.FailingWork}; see its log.");
+        }
+
         WriteRefusals(report, session.Output);
         if (report.GetProperty("versions").GetString() is { Length: > 0 } versions)
         {

@@ -109,6 +109,7 @@ public sealed class ClusterPageTests : BrowserFixture
                     Name = "web",
                     Tags = new Dictionary<string, string> { ["zone"] = markup, ["role"] = "worker" },
                     RejectedSettings = 2,
+                    FailingWork = ["mail", "report"],
                 },
             ],
             Groups =
@@ -123,6 +124,7 @@ public sealed class ClusterPageTests : BrowserFixture
         await Expect(page.Locator("#value-problems li")).ToContainTextAsync(
             [$"disk cannot write to its data folder{markup}", "web rejects 2 shared settings"]);
         await Expect(page.Locator("#value-problems")).ToBeVisibleAsync();
+        await Expect(page.Locator("#failing-work li:visible")).ToContainTextAsync(["web mail, report"]);
         await Expect(page.Locator("#members .tags").Last).ToBeVisibleAsync();
         await Expect(page.Locator("#members .tags")).ToHaveTextAsync(["", "", $"role=worker zone={markup}"]);
         Assert.That(await page.Locator("img").CountAsync(), Is.Zero);

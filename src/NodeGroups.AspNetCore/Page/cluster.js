@@ -331,7 +331,18 @@ function showValues(report) {
     setText(storing, count(values.storingCount)
       + (failing === 0 ? '' : failing === 1 ? ' (1 disk fails)' : ` (${count(failing)} disks fail)`));
   });
-  update(find('value-problems'), problems, problem => problem.key, () => {
+  showProblems(find('value-problems'), problems);
+}
+
+function showFailingWork(members) {
+  const problems = members.filter(member => member.failingWork?.length > 0).map(member => (
+    { key: member.id, texts: [label(member), member.failingWork.join(', '), 'Its log says why.'] }));
+  find('work').hidden = problems.length === 0;
+  showProblems(find('failing-work'), problems);
+}
+
+function showProblems(list, problems) {
+  update(list, problems, problem => problem.key, () => {
     const item = create('li');
     item.append(create('strong'), ' ', create('span', 'Dead'), create('p', 'quiet'));
     return item;
@@ -570,6 +581,7 @@ function show(report) {
   showHead(report);
   showSource();
   showMissing(report.members);
+  showFailingWork(report.members);
   showRefusals(report.refusals);
   showChanges(report.changes);
   showMembers(report);

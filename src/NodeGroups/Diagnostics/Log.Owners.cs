@@ -27,13 +27,14 @@ internal static partial class OwnerLog
     public static partial void FailedToStop(ILogger logger, string key, GroupName group, Exception exception);
 
     [LoggerMessage(1755, LogLevel.Warning,
-        "The work on {Key} in group {Group} still runs 30 seconds after it was cancelled, so another member may work "
-        + "on it, too. Make it end when its token is cancelled.")]
-    public static partial void NotStopping(ILogger logger, string key, GroupName group);
+        "The work on {Key} in group {Group} still runs {Seconds} seconds after it was cancelled, so another member "
+        + "may work on it, too. Make it end when its token is cancelled, or raise OwnerOptions.HandOverTimeout.")]
+    public static partial void NotStopping(ILogger logger, string key, GroupName group, double seconds);
 
     [LoggerMessage(1756, LogLevel.Warning,
         "The work on {Key} in group {Group} starts although {Member} has not confirmed that it does not work on it. "
-        + "Check that member's log and the connection to it.")]
+        + "Check that member's log and the connection to it. If the work needs longer to end, raise "
+        + "OwnerOptions.HandOverTimeout.")]
     public static partial void Unconfirmed(ILogger logger, string key, GroupName group, Member member);
 
     [LoggerMessage(1757, LogLevel.Warning,
@@ -44,4 +45,9 @@ internal static partial class OwnerLog
     [LoggerMessage(1758, LogLevel.Warning,
         "Left out {Count} log lines about the work in group {Group}. Look at the lines before this one.")]
     public static partial void Suppressed(ILogger logger, long count, GroupName group);
+
+    [LoggerMessage(1759, LogLevel.Warning,
+        "All work of this node in group {Group} keeps failing, so it leaves the work to the other members, and tries "
+        + "again later. Correct the cause in the exceptions before this line.")]
+    public static partial void Resigned(ILogger logger, GroupName group);
 }

@@ -16,6 +16,20 @@ internal sealed class OnOneService(
     /// <summary>Completes when the host's time to stop is over.</summary>
     private readonly TaskCompletionSource _hostHurries = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
+    /// <summary>Gets whether the container seems to have all that the service needs.</summary>
+    public required bool SeemsCreatable { get; init; }
+
+    public override async Task StartAsync(CancellationToken cancellationToken)
+    {
+        if (!SeemsCreatable)
+        {
+            // The container has the last word, and its exception names what is missing.
+            await UseInScopeAsync(static _ => Task.CompletedTask).ConfigureAwait(false);
+        }
+
+        await base.StartAsync(cancellationToken).ConfigureAwait(false);
+    }
+
     public override async Task StopAsync(CancellationToken cancellationToken)
     {
         await base.StopAsync(cancellationToken).ConfigureAwait(false);
@@ -23,9 +37,9 @@ internal sealed class OnOneService(
     }
 
     protected override Task ExecuteAsync(CancellationToken stoppingToken) =>
-        _node.RunOnOneAsync(name, RunInScopeAsync, options, stoppingToken);
+        _node.RunOnOneAsync(name, stop => UseInScopeAsync(service => RunAsync(service, stop)), options, stoppingToken);
 
-    private async Task RunInScopeAsync(CancellationToken stop)
+    private async Task UseInScopeAsync(Func<IHostedService, Task> use)
     {
         AsyncServiceScope scope = services.CreateAsyncScope();
         await using (scope.ConfigureAwait(false))
@@ -33,7 +47,7 @@ internal sealed class OnOneService(
             IHostedService service = create(scope.ServiceProvider);
             try
             {
-                await RunAsync(service, stop).ConfigureAwait(false);
+                await use(service).ConfigureAwait(false);
             }
             finally
             {
@@ -88,7 +102,7 @@ internal sealed class OnOneService(
     private async Task StopInTimeAsync(IHostedService service)
     {
         TimeProvider time = (_node as INodeParts)?.Context.Options.TimeProvider ?? ProcessPlatform.Instance.Clock;
-        using CancellationTokenSource limit = new(OwnerTimes.Stopping, time);
+        using CancellationTokenSource limit = new((options ?? new OwnerOptions()).HandOverTimeout, time);
         Task stopping = StopStepsAsync(service, limit.Token);
         if (await Task.WhenAny(stopping, _hostHurries.Task).ConfigureAwait(false) != stopping)
         {

@@ -19,8 +19,8 @@ public static class OnOneServiceCollectionExtensions
     /// <remarks>
     /// Each time this node becomes the owner, it creates a new <typeparamref name="T"/> in a new scope and starts it.
     /// At the end, it stops and disposes it. If the service throws, a new one starts after a pause, and the host
-    /// continues. The rules of <see cref="OwnerExtensions.RunOwnedAsync"/> apply: during a network split, the service
-    /// can run twice.
+    /// continues. If its constructor needs a service that is not registered, the host does not start. The rules of
+    /// <see cref="OwnerExtensions.RunOnOneAsync"/> apply: during a network split, the service can run twice.
     /// </remarks>
     /// <exception cref="ArgumentException">The name is reserved or missing, or an option is out of range.</exception>
     /// <exception cref="InvalidOperationException">Another service has the name.</exception>
@@ -40,7 +40,10 @@ public static class OnOneServiceCollectionExtensions
         }
 
         return services.AddSingleton(taken).AddSingleton<IHostedService>(provider => new OnOneService(
-            provider, name, options, static scope => ActivatorUtilities.CreateInstance<T>(scope)));
+            provider, name, options, static scope => ActivatorUtilities.CreateInstance<T>(scope))
+        {
+            SeemsCreatable = new ConstructorCheck(services, provider).CanCreate(typeof(T)),
+        });
     }
 
     private sealed record OnOneName(GroupName Name);

@@ -43,6 +43,7 @@ internal static class StatusReader
             Refusals = (node.Context.Transport as IInspectableTransport)?.Refusals ?? [],
             DataFolderProblem = node.Values.Store?.Problem,
             RejectedSettings = node.Values.Report.RejectedSettings,
+            FailingWork = node.Context.OwnedWork.FindFailing(),
             Totals = node.Measured.ReadTotals(used, total),
         };
     }

@@ -22,6 +22,16 @@ internal sealed class OwnedKey(
 
     public bool IsWorking => _isWorking;
 
+    public bool IsClaimed => _claim is not null;
+
+    /// <summary>Gets whether the work has failed since the key was claimed, and not only before.</summary>
+    public bool HasFailedInClaim => _claim is { HasFailed: true };
+
+    public FailureStreak Failures { get; } = new(time);
+
+    /// <summary>Gets what to call after each run that has failed.</summary>
+    public required Action<FailureStreak> OnFailed { get; init; }
+
     /// <summary>Gets a task that completes when the work of all claims so far has ended. It never fails.</summary>
     public Task Ended { get; private set; } = Task.CompletedTask;
 
@@ -67,29 +77,35 @@ internal sealed class OwnedKey(
 
         // There is no limit: within one node, work on a key never overlaps.
         await previous.ConfigureAwait(false);
-        TimeSpan pause = OwnerTimes.FirstRetry;
-        while (!stop.IsCancellationRequested)
+        while (true)
         {
-            long started = time.GetTimestamp();
+            await Task.Delay(Failures.PauseLeft, time, stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            if (stop.IsCancellationRequested)
+            {
+                break;
+            }
+
+            Failures.OnStarted();
             _isWorking = true;
             Exception? failure = await TryWorkAsync(stop).ConfigureAwait(false);
             _isWorking = false;
             if (failure is null)
             {
+                Failures.OnEnded(stop.IsCancellationRequested);
                 claim.HasReturned = true;
                 break;
             }
 
             if (stop.IsCancellationRequested)
             {
+                Failures.OnEnded(wasCancelled: true);
                 report.OnStopped(key, failure);
                 break;
             }
 
-            pause = time.GetElapsedTime(started) > OwnerTimes.LongestRetry ? OwnerTimes.FirstRetry : pause;
-            report.OnFailed(key, pause, failure);
-            await Task.Delay(pause, time, stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            pause = pause * 2 < OwnerTimes.LongestRetry ? pause * 2 : OwnerTimes.LongestRetry;
+            report.OnFailed(key, Failures.OnFailed(), failure);
+            claim.HasFailed = true;
+            OnFailed(Failures);
         }
 
         Interlocked.Decrement(ref _runningClaims);
@@ -100,11 +116,11 @@ internal sealed class OwnedKey(
     {
         Task running = Background.Run(() => work(key, stop));
         await running.WaitAsync(stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        await running.WaitAsync(OwnerTimes.Stopping, time, CancellationToken.None)
+        await running.WaitAsync(takeOver.Limit, time, CancellationToken.None)
             .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         if (!running.IsCompleted)
         {
-            report.OnNotStopping(key);
+            report.OnNotStopping(key, takeOver.Limit);
         }
 
         try
@@ -122,6 +138,12 @@ internal sealed class OwnedKey(
     private sealed class KeyClaim
     {
         public CancellationTokenSource Stop { get; } = new();
+
+        public bool HasFailed
+        {
+            get => Volatile.Read(ref field);
+            set => Volatile.Write(ref field, value);
+        }
 
         public bool HasReturned
         {

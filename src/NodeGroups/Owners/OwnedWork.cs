@@ -3,8 +3,8 @@ using NodeGroups.Runtime;
 
 namespace NodeGroups.Owners;
 
-/// <summary>One call of <see cref="OwnerExtensions.RunOwnedAsync"/>: follows the group's view, and claims and releases
-/// keys.</summary>
+/// <summary>One call of <see cref="OwnerExtensions.RunOwnedAsync"/>: joins and leaves the group, follows its view, and
+/// claims and releases keys.</summary>
 internal sealed class OwnedWork : IOwnedWork, IDisposable
 {
     private readonly Lock _lock = new();
@@ -14,16 +14,28 @@ internal sealed class OwnedWork : IOwnedWork, IDisposable
     private readonly TimeProvider _time;
     private readonly OwnerReport _report;
     private readonly OwnerPeers? _peers;
+    private readonly Standby? _standby;
+    private readonly Probation _probation;
+    private readonly TimeSpan _handOverTimeout;
     private readonly OwnedKey[] _keys;
     private readonly ILookup<ulong, OwnedKey> _keysByHash;
     private readonly CancellationTokenSource _stop = new();
     private readonly TaskCompletionSource _ended = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
-    /// <summary>The last view that was applied; null before the first, and when the work ends.</summary>
+    /// <summary>The last view that was applied; null while this node follows none.</summary>
     private GroupView? _view;
 
     /// <summary>The members that answer this node, while they are too few.</summary>
     private int? _inContact;
+
+    /// <summary>The handle whose disposal leaves the group; null while this node is outside.</summary>
+    private IGroup? _membership;
+
+    /// <summary>The length of the last run, while this node is outside because its work kept failing.</summary>
+    private TimeSpan? _failedRun;
+
+    /// <summary>Ends <see cref="FollowViewAsync"/>.</summary>
+    private Action? _resign;
 
     private OwnedWork(
         NodeId self,
@@ -37,12 +49,30 @@ internal sealed class OwnedWork : IOwnedWork, IDisposable
         _time = context?.Options.TimeProvider ?? ProcessPlatform.Instance.Clock;
         _report = new OwnerReport(context?.Options.LoggerFactory, _time, group.Name);
         _peers = context is null ? null : new OwnerPeers(context, group, _report, _stop.Token);
-        TakeOver takeOver = new(self, group, _peers, _time, _report);
-        _keys = [.. keys.Select(key => new OwnedKey(key, work, takeOver, _time, _report))];
+        _probation = new Probation(_time);
+        _handOverTimeout = options.HandOverTimeout;
+        TakeOver takeOver = new(self, group, _peers, _time, _report, _handOverTimeout);
+        _keys = [.. keys.Select(key => new OwnedKey(key, work, takeOver, _time, _report) { OnFailed = OnFailed })];
         _keysByHash = _keys.ToLookup(static key => key.Hash);
+        _standby = context is null ? null
+            : new Standby(context, group, _peers!, Array.ConvertAll(_keys, static key => key.Hash), _minimum);
     }
 
     public GroupName Group => _group.Name;
+
+    public bool KeepsFailing
+    {
+        get
+        {
+            lock (_lock)
+            {
+                return _failedRun is not null || _keys.Any(static key => key.IsClaimed && key.Failures.IsPersistent);
+            }
+        }
+    }
+
+    private bool FailsOnAllKeys => _keys.Any(static key => key.IsClaimed)
+        && _keys.All(static key => !key.IsClaimed || (key.HasFailedInClaim && key.Failures.IsPersistent));
 
     public static async Task RunAsync(
         INode node,
@@ -50,34 +80,46 @@ internal sealed class OwnedWork : IOwnedWork, IDisposable
         string[] keys,
         Func<string, CancellationToken, Task> work,
         OwnerOptions options,
+        bool hasProbation,
         CancellationToken cancellationToken)
     {
         cancellationToken.ThrowIfCancellationRequested();
-        IGroup group = await node.JoinAsync(name, null, cancellationToken).ConfigureAwait(false);
+        NodeContext? context = (node as INodeParts)?.Context;
+        context?.ThrowIfStopping();
+        IGroup? group = hasProbation && context?.Groups.Find(name) is { IsHeld: false } ? node.Groups.Find(name) : null;
+        IGroup? membership = null;
+        if (group is null)
+        {
+            membership = await node.JoinAsync(name, null, cancellationToken).ConfigureAwait(false);
 
-        // An application's wrapper of a real node still returns real groups. Only a fake has no context.
-        NodeContext? context = (node as INodeParts)?.Context ?? (group as Group)?.Context;
-        using OwnedWork owned = new(node.Id, context, group, keys, work, options);
-        IDisposable? registration = null;
-        IDisposable? handler = null;
+            // An application's wrapper of a real node still returns real groups. Only a fake has no context.
+            context ??= (membership as Group)?.Context;
+            group = context?.Node.Groups.Find(name) ?? membership;
+        }
+
+        using OwnedWork owned = new(node.Id, context, group, keys, work, options) { _membership = membership };
+        List<IDisposable?> registrations = [];
         try
         {
-            registration = context?.OwnedWork.Add(owned);
-            handler = owned._peers?.Serve(owned.IsHeld);
-            await owned.FollowViewAsync(cancellationToken).ConfigureAwait(false);
+            registrations.Add(context?.OwnedWork.Add(owned));
+            registrations.Add(owned._peers?.Serve(owned.IsHeld));
+            registrations.Add(owned._peers?.ServeProbation(owned.ReadProbation));
+            await owned.TakePartAsync(node, cancellationToken).ConfigureAwait(false);
+        }
+        catch (ObjectDisposedException) when (registrations.Count > 0 && context is { IsStopping: true })
+        {
+            // The node has stopped while it was outside the group.
         }
         finally
         {
-            // The work stops first: once this node has left, the next owner no longer asks it.
-            await owned.ReleaseAllAsync().ConfigureAwait(false);
             try
             {
-                await group.DisposeAsync().ConfigureAwait(false);
+                await owned.LeaveAsync().ConfigureAwait(false);
             }
             finally
             {
-                handler?.Dispose();
-                registration?.Dispose();
+                registrations.Reverse();
+                registrations.ForEach(static registration => registration?.Dispose());
             }
         }
 
@@ -101,8 +143,16 @@ internal sealed class OwnedWork : IOwnedWork, IDisposable
 
     private bool IsHeld(ulong hash) => _keysByHash[hash].Any(static key => key.IsHeld);
 
-    /// <summary>Applies each view, until the work is to stop or the node has stopped.</summary>
-    private async Task FollowViewAsync(CancellationToken cancellationToken)
+    private TimeSpan ReadProbation()
+    {
+        lock (_lock)
+        {
+            return FailsOnAllKeys || _inContact is not null ? TimeSpan.Zero : _probation.Length;
+        }
+    }
+
+    /// <summary>Is a member whenever this node can work, until the work is to stop or the node has stopped.</summary>
+    private async Task TakePartAsync(INode node, CancellationToken cancellationToken)
     {
         using CancellationTokenSource either =
             CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, _stop.Token);
@@ -115,17 +165,74 @@ internal sealed class OwnedWork : IOwnedWork, IDisposable
 
         try
         {
-            await foreach (GroupViewChange change in _group.WatchAsync(either.Token).ConfigureAwait(false))
+            if (_membership is null)
+            {
+                await _standby!.WaitAsNewNodeAsync(either.Token).ConfigureAwait(false);
+                _membership = await node.JoinAsync(Group, null, either.Token).ConfigureAwait(false);
+            }
+
+            while (await FollowViewAsync(either.Token).ConfigureAwait(false) is { } failedRun)
+            {
+                await LeaveAsync().ConfigureAwait(false);
+                await _standby!.WaitAfterFailuresAsync(failedRun, either.Token).ConfigureAwait(false);
+                _membership = await node.JoinAsync(Group, null, either.Token).ConfigureAwait(false);
+            }
+        }
+        catch (OperationCanceledException) when (either.IsCancellationRequested)
+        {
+            // The caller throws with the application's token, if that was the cause.
+        }
+    }
+
+    /// <summary>Applies each view, until this node resigns or has stopped.</summary>
+    /// <returns>The length of the failed run after which it has resigned; null if it has stopped.</returns>
+    private async Task<TimeSpan?> FollowViewAsync(CancellationToken cancellationToken)
+    {
+        using CancellationTokenSource resigned = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        lock (_lock)
+        {
+            _failedRun = null;
+            _resign = () => Background.Cancel(resigned);
+        }
+
+        try
+        {
+            await foreach (GroupViewChange change in _group.WatchAsync(resigned.Token).ConfigureAwait(false))
             {
                 lock (_lock)
                 {
                     Apply(_view = change.Current);
                 }
             }
+
+            return null;
         }
-        catch (OperationCanceledException) when (either.IsCancellationRequested)
+        catch (OperationCanceledException) when (resigned.IsCancellationRequested)
         {
-            // The caller throws with the application's token, if that was the cause.
+            cancellationToken.ThrowIfCancellationRequested();
+            return _failedRun;
+        }
+        finally
+        {
+            lock (_lock)
+            {
+                _view = null;
+            }
+        }
+    }
+
+    /// <summary>Resigns if all work here keeps failing, and the other members can take it.</summary>
+    private void OnFailed(FailureStreak failures)
+    {
+        lock (_lock)
+        {
+            if (_view is not null && _failedRun is null && failures.IsPersistent && _standby?.MayLeave(_view) == true
+                && FailsOnAllKeys)
+            {
+                _failedRun = failures.LastRun;
+                _report.OnResigned();
+                _resign?.Invoke();
+            }
         }
     }
 
@@ -150,6 +257,11 @@ internal sealed class OwnedWork : IOwnedWork, IDisposable
             Member? owner = OwnerHash.FindOwner(key.Hash, view.AsSpan());
             if (owner?.Id != _self)
             {
+                if (key.IsWorking)
+                {
+                    _probation.OnDisplaced();
+                }
+
                 if (key.Release() && owner is not null)
                 {
                     _peers?.Check(owner);
@@ -162,6 +274,7 @@ internal sealed class OwnedWork : IOwnedWork, IDisposable
             else
             {
                 key.Claim();
+                _probation.OnOwning();
                 owned++;
             }
         }
@@ -169,18 +282,28 @@ internal sealed class OwnedWork : IOwnedWork, IDisposable
         _report.OnView(present, _minimum, owned, _keys.Length);
     }
 
+    private async Task LeaveAsync()
+    {
+        // The work stops first: once this node has left, the next owner no longer asks it.
+        await ReleaseAllAsync().ConfigureAwait(false);
+        if (_membership is { } membership)
+        {
+            _membership = null;
+            await membership.DisposeAsync().ConfigureAwait(false);
+        }
+    }
+
     private async Task ReleaseAllAsync()
     {
         lock (_lock)
         {
-            _view = null;
             foreach (OwnedKey key in _keys)
             {
                 key.Release();
             }
         }
 
-        await Task.WhenAll(_keys.Select(static key => key.Ended)).WaitAsync(OwnerTimes.Stopping, _time)
+        await Task.WhenAll(_keys.Select(static key => key.Ended)).WaitAsync(_handOverTimeout, _time)
             .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
 }

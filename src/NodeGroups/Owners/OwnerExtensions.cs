@@ -32,10 +32,11 @@ public static class OwnerExtensions
     /// <param name="options">The options. If null, the defaults apply.</param>
     /// <param name="cancellationToken">Stops the work, and then leaves the group.</param>
     /// <returns>A task that runs until it is cancelled or the node stops. It ends after the work, for which it waits at
-    /// most 30 seconds.</returns>
+    /// most <see cref="OwnerOptions.HandOverTimeout"/>.</returns>
     /// <remarks>Work starts when this node has owned the key for two seconds, and the other members have reported that
-    /// they do not work on it. It waits at most 30 seconds for a member that still works, and 5 for one that does not
-    /// answer.</remarks>
+    /// they do not work on it. It waits at most that time for a member that still works, and 5 seconds for one that
+    /// does not answer. If the work on all its keys keeps failing, the node leaves the group for a while, unless too
+    /// few members would remain.</remarks>
     /// <exception cref="ArgumentException">The group's name is reserved or missing, a key is null, or an option is out
     /// of range.</exception>
     /// <exception cref="InvalidOperationException">This node already runs work in the group, or the group is defined by
@@ -48,19 +49,8 @@ public static class OwnerExtensions
         IEnumerable<string> keys,
         Func<string, CancellationToken, Task> work,
         OwnerOptions? options = null,
-        CancellationToken cancellationToken = default)
-    {
-        ArgumentNullException.ThrowIfNull(node);
-        ArgumentNullException.ThrowIfNull(keys);
-        ArgumentNullException.ThrowIfNull(work);
-        GroupArguments.ThrowIfNotDefinable(group);
-        options ??= new OwnerOptions();
-        options.Validate();
-        string[] distinct = [.. keys.Distinct(StringComparer.Ordinal)];
-        return Array.Exists(distinct, static key => key is null)
-            ? throw new ArgumentException("A key is null.", nameof(keys))
-            : OwnedWork.RunAsync(node, group, distinct, work, options, cancellationToken);
-    }
+        CancellationToken cancellationToken = default) =>
+        RunAsync(node, group, keys, work, options, hasProbation: false, cancellationToken);
 
     /// <summary>Runs work on one of the nodes that call this method with the same name, and moves it when that node
     /// leaves or fails.</summary>
@@ -70,7 +60,8 @@ public static class OwnerExtensions
     /// <param name="options">The options. If null, the defaults apply.</param>
     /// <param name="cancellationToken">Stops the work, and then leaves the group.</param>
     /// <returns>A task that runs until it is cancelled or the node stops.</returns>
-    /// <remarks>The rules and exceptions of <see cref="RunOwnedAsync"/> apply.</remarks>
+    /// <remarks>The rules and exceptions of <see cref="RunOwnedAsync"/> apply. But a node that would take the work from
+    /// another joins only after 30 seconds or more, or when the group has too few members.</remarks>
     public static Task RunOnOneAsync(
         this INode node,
         GroupName name,
@@ -79,7 +70,8 @@ public static class OwnerExtensions
         CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(work);
-        return node.RunOwnedAsync(name, [name.Value], (_, stop) => work(stop), options, cancellationToken);
+        return RunAsync(
+            node, name, [name.Value], (_, stop) => work(stop), options, hasProbation: true, cancellationToken);
     }
 
     /// <summary>Calls the member that owns a key in this node's view, and no other.</summary>
@@ -114,5 +106,26 @@ public static class OwnerExtensions
         IGroup members = node.Groups.Find(group) ?? throw new UnknownGroupException(group);
         Member owner = members.View.FindOwner(key) ?? throw new CallFailedException(group);
         return await members.CallAsync(owner, method, request, options, cancellationToken).ConfigureAwait(false);
+    }
+
+    private static Task RunAsync(
+        INode node,
+        GroupName group,
+        IEnumerable<string> keys,
+        Func<string, CancellationToken, Task> work,
+        OwnerOptions? options,
+        bool hasProbation,
+        CancellationToken cancellationToken)
+    {
+        ArgumentNullException.ThrowIfNull(node);
+        ArgumentNullException.ThrowIfNull(keys);
+        ArgumentNullException.ThrowIfNull(work);
+        GroupArguments.ThrowIfNotDefinable(group);
+        options ??= new OwnerOptions();
+        options.Validate();
+        string[] distinct = [.. keys.Distinct(StringComparer.Ordinal)];
+        return Array.Exists(distinct, static key => key is null)
+            ? throw new ArgumentException("A key is null.", nameof(keys))
+            : OwnedWork.RunAsync(node, group, distinct, work, options, hasProbation, cancellationToken);
     }
 }

@@ -10,8 +10,20 @@ public sealed record OwnerOptions
     /// continues.</remarks>
     public int MinimumMembers { get; init; } = 1;
 
+    /// <summary>Gets how long cancelled work may take to end. A new owner waits so long for a member that answers that
+    /// it still works, and a node that stops for its own work. After that, the work can run twice.</summary>
+    /// <value>30 seconds by default. Above zero, and at most a day.</value>
+    /// <remarks>Set it above the longest step of the work that takes no token, on all members.</remarks>
+    public TimeSpan HandOverTimeout { get; init; } = TimeSpan.FromSeconds(30);
+
     internal void Validate()
     {
+        if (HandOverTimeout <= TimeSpan.Zero || HandOverTimeout > TimeSpan.FromDays(1))
+        {
+            throw new ArgumentOutOfRangeException(
+                nameof(HandOverTimeout), HandOverTimeout, "HandOverTimeout must be above zero and at most a day.");
+        }
+
         if (MinimumMembers < 1)
         {
             throw new ArgumentOutOfRangeException(

@@ -10,6 +10,10 @@ internal sealed class OwnerPeers(NodeContext context, IGroup group, OwnerReport 
     private static readonly RpcMethod<ulong[], ulong[]> s_held =
         new("nodegroups.owners.held", KeyHashFormat.Instance, KeyHashFormat.Instance);
 
+    /// <summary>Takes an empty list, and returns one with the seconds of the <see cref="Probation"/>.</summary>
+    private static readonly RpcMethod<ulong[], ulong[]> s_probation =
+        new("nodegroups.owners.probation", KeyHashFormat.Instance, KeyHashFormat.Instance);
+
     private static readonly CallOptions s_call = new() { Timeout = TimeSpan.FromSeconds(1.5) };
 
     /// <summary>The time that a member has from joining the group until it runs the work.</summary>
@@ -25,10 +29,24 @@ internal sealed class OwnerPeers(NodeContext context, IGroup group, OwnerReport 
         new Handler<ulong[], ulong[]>(s_held, (keys, _, _) => ValueTask.FromResult(keys.Where(isHeld).ToArray())),
         group.Name);
 
+    /// <summary>Answers the nodes that wait outside the group until the result is disposed.</summary>
+    public IDisposable ServeProbation(Func<TimeSpan> read) => context.Dispatcher.Handlers.Add(
+        new Handler<ulong[], ulong[]>(
+            s_probation,
+            (_, _, _) => ValueTask.FromResult<ulong[]>([(ulong)read().TotalSeconds]),
+            permission: context.MembersAndTools),
+        group.Name);
+
+    /// <returns>Zero if a join disturbs no work of the member. Null if it has not answered, or runs 0.1.1443.</returns>
+    public async Task<TimeSpan?> FindProbationAsync(Member member) =>
+        (await CallAsync(member, s_probation, []).ConfigureAwait(false)).Reply is [var seconds, ..]
+            ? TimeSpan.FromSeconds(Math.Min(seconds, OwnerTimes.Stable.TotalSeconds))
+            : null;
+
     /// <returns>Those of the keys that the member holds; null if it has not answered.</returns>
     public async Task<ulong[]?> FindHeldAsync(Member member, ulong[] keys)
     {
-        (ulong[]? held, CallResult result) = await CallAsync(member, keys).ConfigureAwait(false);
+        (ulong[]? held, CallResult result) = await CallAsync(member, s_held, keys).ConfigureAwait(false);
         if (LacksWork(result))
         {
             Check(member);
@@ -70,19 +88,20 @@ internal sealed class OwnerPeers(NodeContext context, IGroup group, OwnerReport 
         await Task.Delay(s_startLimit, context.Options.TimeProvider, stop)
             .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         if (!stop.IsCancellationRequested && group.View.Contains(member.Id)
-            && LacksWork((await CallAsync(member, []).ConfigureAwait(false)).Result))
+            && LacksWork((await CallAsync(member, s_held, []).ConfigureAwait(false)).Result))
         {
             report.OnIdleMember(member);
         }
     }
 
-    private async Task<(ulong[]? Held, CallResult Result)> CallAsync(Member member, ulong[] keys)
+    private async Task<(ulong[]? Reply, CallResult Result)> CallAsync(
+        Member member, RpcMethod<ulong[], ulong[]> method, ulong[] keys)
     {
         try
         {
-            ulong[] held = await group.CallAsync(member, s_held, keys, s_call, CancellationToken.None)
+            ulong[] reply = await group.CallAsync(member, method, keys, s_call, CancellationToken.None)
                 .ConfigureAwait(false);
-            return (held, CallResult.Replied);
+            return (reply, CallResult.Replied);
         }
         catch (CallFailedException exception)
         {

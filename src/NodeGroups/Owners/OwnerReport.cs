@@ -6,7 +6,7 @@ using NodeGroups.Transport;
 namespace NodeGroups.Owners;
 
 /// <summary>Logs what happens to the work in one group. Lines about single keys are limited, as thousands can fail
-/// together. Thread-safe, except for <see cref="OnView"/>.</summary>
+/// together. Thread-safe, except for <see cref="OnView"/> and <see cref="OnResigned"/>.</summary>
 internal sealed class OwnerReport
 {
     private readonly ILogger _logger;
@@ -62,11 +62,11 @@ internal sealed class OwnerReport
         }
     }
 
-    public void OnNotStopping(string key)
+    public void OnNotStopping(string key, TimeSpan limit)
     {
         if (_lines.TryAcquire())
         {
-            OwnerLog.NotStopping(_logger, PrintableText.From(key), _group);
+            OwnerLog.NotStopping(_logger, PrintableText.From(key), _group, limit.TotalSeconds);
         }
     }
 
@@ -76,6 +76,12 @@ internal sealed class OwnerReport
         {
             OwnerLog.Unconfirmed(_logger, PrintableText.From(key), _group, member);
         }
+    }
+
+    public void OnResigned()
+    {
+        _last = null;
+        OwnerLog.Resigned(_logger, _group);
     }
 
     public void OnIdleMember(Member member) => OwnerLog.IdleMember(_logger, member, _group);

@@ -7,15 +7,25 @@ internal static class OwnerTimes
     /// nothing.</summary>
     public static TimeSpan Settling => TimeSpan.FromSeconds(2);
 
-    /// <summary>Gets how long cancelled work is waited for, here and by its next owner.</summary>
-    public static TimeSpan Stopping => TimeSpan.FromSeconds(30);
-
     /// <summary>Gets how long a new owner waits for a member that does not answer.</summary>
-    /// <remarks>It is shorter than <see cref="Stopping"/>, as a member that only this node cannot reach stays in view,
-    /// and would delay every key.</remarks>
+    /// <remarks>It is short, as a member that only this node cannot reach stays in view, and would delay every
+    /// key.</remarks>
     public static TimeSpan Silence => TimeSpan.FromSeconds(5);
 
     public static TimeSpan FirstRetry => TimeSpan.FromSeconds(1);
 
     public static TimeSpan LongestRetry => TimeSpan.FromMinutes(1);
+
+    /// <summary>Gets how long work fails before it moves, so that a brief outage moves nothing.</summary>
+    public static TimeSpan Failing => TimeSpan.FromSeconds(10);
+
+    /// <summary>Gets how long a node stays out of the group at least, after its work has kept failing.</summary>
+    public static TimeSpan FirstAbsence => TimeSpan.FromMinutes(1);
+
+    public static TimeSpan LongestAbsence => TimeSpan.FromMinutes(16);
+
+    public static TimeSpan FirstProbation => TimeSpan.FromSeconds(30);
+
+    /// <summary>Gets the time after which a member counts as one that stays. No probation is longer.</summary>
+    public static TimeSpan Stable => TimeSpan.FromHours(1);
 }

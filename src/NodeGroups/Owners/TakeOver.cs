@@ -11,7 +11,9 @@ namespace NodeGroups.Owners;
 /// <param name="peers">The other members; null on a fake node, which asks none.</param>
 /// <param name="time">The clock.</param>
 /// <param name="report">The log.</param>
-internal sealed class TakeOver(NodeId self, IGroup group, OwnerPeers? peers, TimeProvider time, OwnerReport report)
+/// <param name="limit">The longest wait for a member that still works.</param>
+internal sealed class TakeOver(
+    NodeId self, IGroup group, OwnerPeers? peers, TimeProvider time, OwnerReport report, TimeSpan limit)
 {
     private static readonly TimeSpan s_interval = TimeSpan.FromMilliseconds(100);
 
@@ -21,6 +23,8 @@ internal sealed class TakeOver(NodeId self, IGroup group, OwnerPeers? peers, Tim
     /// <summary>The members with an open call.</summary>
     private readonly HashSet<NodeId> _asked = [];
     private bool _isPolling;
+
+    public TimeSpan Limit => limit;
 
     /// <summary>Waits until work on a key may start.</summary>
     public Task WaitAsync(string key, ulong hash, CancellationToken cancellationToken)
@@ -81,7 +85,7 @@ internal sealed class TakeOver(NodeId self, IGroup group, OwnerPeers? peers, Tim
         {
             unconfirmed = member;
             waiter.LastHeard.TryAdd(member.Id, time.GetTimestamp());
-            mayStart &= waited >= OwnerTimes.Stopping
+            mayStart &= waited >= limit
                 || time.GetElapsedTime(waiter.LastHeard[member.Id]) >= OwnerTimes.Silence;
         }
 

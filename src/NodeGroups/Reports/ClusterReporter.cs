@@ -140,5 +140,6 @@ internal sealed class ClusterReporter(NodeContext context, Func<NodeTotals> read
         DropsPerSecond = sample?.RateOf(static totals => totals.MessagesDropped + totals.RumorsDropped),
         DataFolderProblem = sample?.Status.DataFolderProblem,
         RejectedSettings = sample?.Status.RejectedSettings ?? 0,
+        FailingWork = sample?.Status.FailingWork ?? [],
     };
 }

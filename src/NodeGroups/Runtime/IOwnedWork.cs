@@ -5,6 +5,9 @@ internal interface IOwnedWork
 {
     GroupName Group { get; }
 
+    /// <summary>Gets whether the work on a key keeps failing, or the node has left the group for that reason.</summary>
+    bool KeepsFailing { get; }
+
     /// <summary>Returns the number of keys whose work runs.</summary>
     int CountWorking();
 

@@ -29,6 +29,10 @@ internal sealed class OwnedWorkTable
     /// <summary>Returns the number of keys whose work runs, in all groups.</summary>
     public long CountWorking() => Volatile.Read(ref _running).Sum(static work => work.CountWorking());
 
+    /// <summary>Returns the groups whose work keeps failing, by name.</summary>
+    public GroupName[] FindFailing() =>
+        [.. from work in Volatile.Read(ref _running) where work.KeepsFailing orderby work.Group select work.Group];
+
     /// <summary>Refuses further work, and returns what runs.</summary>
     public IOwnedWork[] Close()
     {

@@ -45,6 +45,9 @@ internal sealed class OwnerExtensionsTests
             Assert.That(() => node.RunOnOneAsync("one", WaitAsync, none), Throws.TypeOf<ArgumentOutOfRangeException>());
             Assert.That(
                 () => node.RunOwnedAsync("one", [null!], (_, stop) => WaitAsync(stop)), Throws.ArgumentException);
+            Assert.That(
+                () => node.RunOnOneAsync("one", WaitAsync, new OwnerOptions { HandOverTimeout = TimeSpan.Zero }),
+                Throws.TypeOf<ArgumentOutOfRangeException>());
             Assert.That(node.Groups.Find("one"), Is.Null);
         }
     }

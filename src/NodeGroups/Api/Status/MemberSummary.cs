@@ -59,4 +59,7 @@ public sealed record MemberSummary
 
     /// <summary>Gets the number of shared settings that its application rejects.</summary>
     public int RejectedSettings { get; init; }
+
+    /// <summary>Gets the groups in which its work keeps failing; see <see cref="NodeStatus.FailingWork"/>.</summary>
+    public IReadOnlyList<GroupName> FailingWork { get => field ?? []; init; }
 }

@@ -87,6 +87,10 @@ public sealed record NodeStatus
     /// not accept them.</summary>
     public int RejectedSettings { get; init; }
 
+    /// <summary>Gets the groups in which its work on a key, or on one instance, keeps failing. That includes those that
+    /// it has left for this reason.</summary>
+    public IReadOnlyList<GroupName> FailingWork { get => field ?? []; init; }
+
     /// <summary>Gets its totals.</summary>
     public required NodeTotals Totals { get; init; }
 

@@ -1,0 +1,92 @@
+using NodeGroups.Protocol;
+
+namespace NodeGroups.Owners;
+
+/// <summary>The runs of the work on one key that have failed in a row on this node. Thread-safe.</summary>
+/// <remarks>It outlasts claims, so that work which moves away and back is not tried more often.</remarks>
+internal sealed class FailureStreak(TimeProvider time)
+{
+    private const int PersistentCount = 3;
+
+    private readonly Lock _lock = new();
+    private long? _runningSince;
+    private long _first;
+    private long _last;
+    private int _count;
+    private TimeSpan _pause;
+
+    /// <summary>Gets how long the last run that has failed had lasted.</summary>
+    public TimeSpan LastRun { get; private set; }
+
+    /// <summary>Gets the rest of the pause after the last failure.</summary>
+    public TimeSpan PauseLeft
+    {
+        get
+        {
+            lock (_lock)
+            {
+                return _count == 0 ? TimeSpan.Zero : TimeSpan.Max(TimeSpan.Zero, _pause - time.GetElapsedTime(_last));
+            }
+        }
+    }
+
+    /// <summary>Gets whether the work keeps failing.</summary>
+    public bool IsPersistent
+    {
+        get
+        {
+            lock (_lock)
+            {
+                return _count >= PersistentCount && time.GetElapsedTime(_first, _last) >= OwnerTimes.Failing
+                    && !HasRecovered;
+            }
+        }
+    }
+
+    /// <summary>Gets whether the present run is well past the point at which the last one failed. A job with a timer
+    /// fails only at its first tick.</summary>
+    private bool HasRecovered => _runningSince is { } since
+        && time.GetElapsedTime(since) > TimeSpan.Max(OwnerTimes.LongestRetry, 1.5 * LastRun);
+
+    public void OnStarted()
+    {
+        lock (_lock)
+        {
+            _runningSince = time.GetTimestamp();
+        }
+    }
+
+    /// <summary>Records a run that has not failed. One that was cancelled early proves nothing.</summary>
+    public void OnEnded(bool wasCancelled)
+    {
+        lock (_lock)
+        {
+            if (!wasCancelled || HasRecovered)
+            {
+                _count = 0;
+            }
+
+            _runningSince = null;
+        }
+    }
+
+    /// <returns>The pause before the next run.</returns>
+    public TimeSpan OnFailed()
+    {
+        lock (_lock)
+        {
+            _last = time.GetTimestamp();
+            _count = HasRecovered ? 1 : _count + 1;
+            if (_count == 1)
+            {
+                _first = _last;
+            }
+
+            LastRun = time.GetElapsedTime(_runningSince ?? _last, _last);
+            _runningSince = null;
+            return _pause = _count == 1 || LastRun > OwnerTimes.LongestRetry
+                ? OwnerTimes.FirstRetry
+                : TimeSpan.Min(2 * _pause, OwnerTimes.LongestRetry);
+        }
+    }
+}
