@@ -1,0 +1,77 @@
+namespace NodeGroups.Campaign;
+
+/// <summary>The rule for one kind of message at one receiver: each that is sent while the receiver is ready arrives
+/// once and in its sender's order. Only after a fault may it be reported as lost instead.</summary>
+/// <param name="shop">The application.</param>
+/// <param name="receiver">The receiver's node.</param>
+/// <param name="kind">The kind of message, for the text of a violation.</param>
+internal sealed class DeliveryRule(Shop shop, INode receiver, string kind)
+{
+    /// <summary>The time in which a message can still be on its way when its sender is killed.</summary>
+    private static readonly TimeSpan s_underWay = TimeSpan.FromSeconds(3);
+
+    private readonly Dictionary<long, Owed> _owed = [];
+    private readonly Dictionary<NodeId, long> _latest = [];
+    private long _countedLosses;
+
+    public void OnSent(INode sender, long number) => _owed.Add(number, new Owed(sender.Id, sender.Name, shop.Now));
+
+    public void OnReceived(NodeId sender, long number)
+    {
+        long latest = _latest.GetValueOrDefault(sender);
+        if (number <= latest)
+        {
+            shop.Referee.Report($"{receiver.Name} has got {kind} {number} after {latest} of the same sender.");
+        }
+
+        _latest[sender] = number;
+        _owed.Remove(number);
+    }
+
+    public void OnKilled(NodeId sender)
+    {
+        foreach (Owed owed in _owed.Values.Where(owed => owed.Sender == sender))
+        {
+            owed.WasSenderKilled = shop.Now - owed.Sent < s_underWay;
+        }
+    }
+
+    public void OnLossCounted(long count) => _countedLosses += count;
+
+    /// <summary>Records a report that an unknown number of messages may be missing.</summary>
+    public void OnGap(Func<NodeId, bool> concernsSender)
+    {
+        foreach (Owed owed in _owed.Values.Where(owed => concernsSender(owed.Sender)))
+        {
+            owed.IsReported = true;
+        }
+    }
+
+    /// <summary>Checks the messages that were sent before a time.</summary>
+    public void Check(TimeSpan sentBefore)
+    {
+        foreach ((long number, Owed owed) in _owed.Where(pair => pair.Value.Sent < sentBefore))
+        {
+            string loss = $"{receiver.Name} lacks {kind} {number}, which {owed.SenderName} sent at {owed.Sent}";
+            if (!owed.WasSenderKilled && !shop.HadFaultSince(owed.Sent))
+            {
+                shop.Referee.Report($"{loss}, without a fault.");
+            }
+            else if (!owed.IsReported && --_countedLosses < 0)
+            {
+                shop.Referee.Report($"{loss}, and no loss is reported.");
+            }
+
+            _owed.Remove(number);
+        }
+
+        _countedLosses = 0;
+    }
+
+    private sealed record Owed(NodeId Sender, string SenderName, TimeSpan Sent)
+    {
+        public bool WasSenderKilled { get; set; }
+
+        public bool IsReported { get; set; }
+    }
+}

@@ -1,0 +1,83 @@
+using NodeGroups.Testing;
+
+namespace NodeGroups.Campaign;
+
+/// <summary>An ordinary day of one application that uses messages, a channel, values, a job, a hub and a cache. In
+/// each round, the platform deploys or scales it, runs short jobs, or has an incident. Nothing may be lost.</summary>
+internal sealed class DeploymentScenario
+{
+    /// <summary>Each seed that this divides also checks the <see cref="AgeRule"/>, which takes long.</summary>
+    private const int AgeingSeeds = 100;
+
+    /// <summary>The time after a fault in which each message must arrive or be reported, and a second more.</summary>
+    private static readonly TimeSpan s_rest = TimeSpan.FromSeconds(21);
+
+    private readonly TestCluster _cluster;
+    private readonly Referee _referee;
+    private readonly Shop _shop;
+    private readonly Fleet _fleet;
+    private readonly Rollouts _rollouts;
+
+    private DeploymentScenario(TestCluster cluster, FaultPlan plan)
+    {
+        _cluster = cluster;
+        _referee = new Referee(cluster, plan.WorkPace);
+        _shop = new Shop(_referee, ShopSettings.Draw(_referee));
+        _fleet = new Fleet(_shop);
+        _rollouts = new Rollouts(_shop, _fleet);
+    }
+
+    public static Task RunAsync(TestCluster cluster, FaultPlan plan) =>
+        new DeploymentScenario(cluster, plan).RunAsync(plan);
+
+    private async Task RunAsync(FaultPlan plan)
+    {
+        _cluster.TimeLimit = plan.Duration + TimeSpan.FromHours(3);
+        _cluster.CutsEndConnections = true;
+        _cluster.Always(_referee.AllRulesHold);
+        _cluster.Log($"{_shop.Settings}");
+        _shop.HasLoad = true;
+        await _fleet.StartClusterAsync(
+            Math.Max(_shop.Settings.FewestInstances, plan.Hosts ?? _referee.Choose([1, 2, 2, 2, 3, 3, 4, 5, 8])));
+        while (_cluster.Elapsed < plan.Duration)
+        {
+            _shop.HasLoad = true;
+            await _cluster.DelayAsync(_referee.Draw(1, 15));
+            await (_referee.Random.Next(10) switch
+            {
+                0 => RunShortJobsAsync(),
+                < 5 when _fleet.Instances.Count > 1 => new Incidents(_shop, _fleet, _rollouts).RunOneAsync(),
+                _ => _rollouts.RunOneAsync(),
+            });
+            await CheckAtRestAsync();
+        }
+
+        if (_cluster.Seed % AgeingSeeds == 0)
+        {
+            await new AgeRule(_shop, _fleet).CheckAsync();
+            await CheckAtRestAsync();
+        }
+    }
+
+    private async Task RunShortJobsAsync()
+    {
+        _cluster.Log("== short jobs");
+        for (int i = 0; i < 5; i++)
+        {
+            int size = _referee.Choose([NumberedBytes.Smallest, 60_000, 100_000]);
+            await _fleet.RunShortJobAsync([.. Enumerable.Repeat(size, _referee.Random.Next(1, 4))]);
+            await _cluster.DelayAsync(_referee.Draw(0, 2));
+        }
+    }
+
+    private async Task CheckAtRestAsync()
+    {
+        _shop.HasLoad = false;
+        await _cluster.DelayAsync(s_rest);
+        _shop.Ready.ForEach(static instance => instance.CheckAtRest());
+        _referee.AllRulesHold();
+
+        // The job may be moving just now.
+        await _cluster.UntilAsync(() => _shop.Workers.Count == 1, TimeSpan.FromSeconds(15));
+    }
+}

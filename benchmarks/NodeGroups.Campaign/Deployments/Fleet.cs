@@ -1,0 +1,167 @@
+using Microsoft.Extensions.Hosting;
+using NodeGroups.Testing;
+
+namespace NodeGroups.Campaign;
+
+/// <summary>Starts and ends the application's processes, and gives them addresses, as a platform does. It waits for
+/// "ready" and for nothing else. It is also the DNS name of all instances.</summary>
+internal sealed class Fleet(Shop shop) : ISeedSource
+{
+    private const int LastCopyEvent = 1709;
+
+    private readonly TestCluster _cluster = shop.Referee.Cluster;
+    private readonly NodeAddress[] _seeds = shop.Settings.Seeds switch
+    {
+        SeedChoice.Name => [],
+        SeedChoice.List => [AddressOf(1), AddressOf(2), AddressOf(3)],
+        _ => [AddressOf(1)],
+    };
+
+    /// <summary>The addresses of the instances, from their start until their process has ended.</summary>
+    private readonly List<NodeAddress> _addresses = [];
+
+    /// <summary>The hosts without a process, which may return with their data folders.</summary>
+    private readonly List<TestHost> _retired = [];
+    private TestHost? _jobHost;
+
+    /// <summary>Gets the hosts of the instances that are ready.</summary>
+    public List<TestHost> Instances { get; } = [];
+
+    /// <summary>Gets the seed node that has no application; null if there is none.</summary>
+    public TestHost? StandaloneHost { get; private set; }
+
+    private IEnumerable<NodeAddress> VacantSeeds => StandaloneHost is null ? _seeds.Except(_addresses) : [];
+
+    public ValueTask<IReadOnlyList<NodeAddress>> FindAsync(CancellationToken cancellationToken) =>
+        new([.. _addresses]);
+
+    public bool IsSeed(TestHost host) => _seeds.Contains(host.Address);
+
+    public async Task StartClusterAsync(int instances)
+    {
+        if (shop.Settings.Seeds == SeedChoice.StandaloneHost)
+        {
+            StandaloneHost = await _cluster.StartAsync("seed", AddNode, At(_seeds[0]));
+        }
+
+        await StartAsync(instances);
+    }
+
+    /// <summary>Starts instances at about the same time.</summary>
+    public Task StartAsync(int count) => Task.WhenAll(Enumerable.Range(0, count).Select(async _ =>
+    {
+        await _cluster.DelayAsync(shop.Referee.Draw(0, shop.Referee.Choose([0.002, 2])));
+        await StartAsync();
+    }));
+
+    public async Task StartAsync()
+    {
+        // There are few addresses, so many a new instance gets that of an earlier one.
+        NodeAddress[] free = [.. Enumerable.Range(10, 24).Select(AddressOf).Except(_addresses)];
+        NodeAddress address = VacantSeeds.FirstOrDefault(shop.Referee.Choose(free));
+        if (_retired.Find(host => host.Address == address) is { } earlier && shop.Referee.Random.Next(2) == 0)
+        {
+            await RestartAsync(earlier);
+            return;
+        }
+
+        _addresses.Add(address);
+        Instances.Add(await _cluster.StartAsync($"web{_cluster.Hosts.Count}", AddInstance, At(address)));
+    }
+
+    /// <summary>Starts an instance on a host whose process has ended.</summary>
+    public async Task RestartAsync(TestHost host)
+    {
+        _retired.Remove(host);
+        _addresses.Add(host.Address);
+        await _cluster.RestartAsync(host);
+        Instances.Add(host);
+    }
+
+    public async Task StopAsync(TestHost host)
+    {
+        Instances.Remove(host);
+        await _cluster.StopAsync(host);
+        Retire(host);
+
+        // The address of a deleted container does not even refuse connections.
+        if (shop.Referee.Random.Next(3) == 0)
+        {
+            _cluster.Crash(host);
+        }
+    }
+
+    /// <summary>Stops the only instance. Its values end with it, unless a folder or another node keeps them.</summary>
+    public async Task StopLastAsync(TestHost host)
+    {
+        bool hasWarned = false;
+        host.Get<WarningLog>().Warned += (id, _) => hasWarned |= id == LastCopyEvent;
+        ShopInstance instance = host.Get<ShopInstance>();
+        await StopAsync(host);
+        if (shop.Settings.HasDataFolder || (StandaloneHost is not null && shop.Settings.Group is null))
+        {
+            return;
+        }
+
+        shop.Values.OnLastCopyDropped();
+        if (StandaloneHost is not null && instance.HasValues && !hasWarned)
+        {
+            shop.Referee.Report($"{host} has dropped the last copy of the values without a warning.");
+        }
+    }
+
+    public void Kill(TestHost host)
+    {
+        Instances.Remove(host);
+        _cluster.Kill(host);
+        host.Get<ShopInstance>().OnKilled();
+        Retire(host);
+    }
+
+    /// <summary>Runs a process that joins, publishes messages of these sizes, and stops.</summary>
+    public async Task RunShortJobAsync(params int[] sizes)
+    {
+        if (_jobHost is null)
+        {
+            _jobHost = await _cluster.StartAsync("job", AddNode, At(AddressOf(100)));
+        }
+        else
+        {
+            await _cluster.RestartAsync(_jobHost);
+        }
+
+        IGroup group = await shop.JoinAsync(_jobHost.Node);
+        ShopMessages messages = new(shop, _jobHost.Node);
+        foreach (int size in sizes)
+        {
+            await messages.PublishAsync(group, size);
+        }
+
+        await _cluster.StopAsync(_jobHost);
+    }
+
+    private static NodeAddress AddressOf(int number) => new($"10.1.0.{number}", 7400);
+
+    private static TestHostSetup At(NodeAddress address) => new() { Address = address, KeepsSeeds = true };
+
+    private void Retire(TestHost host)
+    {
+        _addresses.Remove(host.Address);
+        _retired.Add(host);
+    }
+
+    private void AddInstance(IHostApplicationBuilder host)
+    {
+        AddNode(host);
+        shop.AddInstance(host);
+    }
+
+    private void AddNode(IHostApplicationBuilder host) => shop.AddNode(host, options =>
+    {
+        Array.ForEach(_seeds, options.Seeds.Add);
+        if (_seeds.Length == 0)
+        {
+            options.SeedSources.Add(this);
+        }
+    });
+}

@@ -1,0 +1,79 @@
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
+using Microsoft.Extensions.Logging;
+using NodeGroups.Caching;
+
+namespace NodeGroups.Campaign;
+
+/// <summary>The application of the campaign, and what an observer knows of all its processes.</summary>
+internal sealed class Shop(Referee referee, ShopSettings settings)
+{
+    /// <summary>The time after a cut or a pause in which the cluster may still be divided.</summary>
+    private static readonly TimeSpan s_recovery = TimeSpan.FromSeconds(20);
+
+    private TimeSpan _faultEnd = TimeSpan.MinValue;
+
+    public Referee Referee => referee;
+
+    public ShopSettings Settings => settings;
+
+    public TimeSpan Now => referee.Cluster.Elapsed;
+
+    /// <summary>Gets the instances that are ready, and have been neither stopped nor killed.</summary>
+    public List<ShopInstance> Ready { get; } = [];
+
+    public ValueRule Values { get; } = new(referee);
+
+    /// <summary>Gets the current version of each row that the instances cache.</summary>
+    public Dictionary<string, long> Database { get; } = [];
+
+    /// <summary>Gets or sets whether the instances get requests.</summary>
+    public bool HasLoad { get; set; }
+
+    /// <summary>Gets or sets the address from which the database cannot be reached.</summary>
+    public NodeAddress SickAddress { get; set; }
+
+    /// <summary>Gets the instances on which the job runs.</summary>
+    public List<ShopInstance> Workers { get; } = [];
+
+    public int CompletedJobs { get; set; }
+
+    /// <summary>Records a cut or a pause that starts now.</summary>
+    public void OnFault(TimeSpan duration) => _faultEnd = Now + duration + s_recovery;
+
+    public bool HadFaultSince(TimeSpan time) => _faultEnd >= time;
+
+    /// <summary>Adds what every node has, also one without the application.</summary>
+    public void AddNode(IHostApplicationBuilder host, Action<NodeOptions> setSeeds)
+    {
+        WarningLog warnings = new();
+        host.Logging.AddProvider(warnings);
+        host.Services.AddSingleton(this).AddSingleton(referee).AddSingleton(warnings).AddNodeGroups(setSeeds);
+    }
+
+    public void AddInstance(IHostApplicationBuilder host)
+    {
+        host.Services.AddNodeGroups(options =>
+        {
+            options.DataFolder = settings.HasDataFolder ? "/var/lib/shop" : null;
+            options.MinimumMembers = settings.MinimumMembers;
+        });
+        host.Services.AddSignalR().AddNodeGroups();
+        if (settings.HasFusionCache)
+        {
+            CheckedFusionCache.AddTo(host.Services, new NodeGroupsBackplaneOptions());
+        }
+        else
+        {
+            CheckedHybridCache.AddTo(host.Services);
+        }
+
+        host.Services.AddSingleton<ShopMessages>().AddSingleton<ShopChannel>().AddSingleton<ShopHub>();
+        host.Services.AddSingleton<ShopCache>().AddSingleton<ShopInstance>();
+        host.Services.AddHostedService(static services => services.GetRequiredService<ShopInstance>());
+        host.Services.AddHostedServiceOnOne<ShopJob>("report");
+    }
+
+    public async Task<IGroup> JoinAsync(INode node) =>
+        settings.Group is { } name ? await node.JoinAsync(name) : node.All;
+}
