@@ -16,6 +16,8 @@ internal static class ChannelDecoders
                 new ChannelRequest("chat", ChannelRequestKind.Goodbye, 1, 2, 8, default),
             ]),
         PayloadDecoders.Of(
-            "channels-sent", ChannelMethods.Send.ReplyFormat, [new ChannelReply(ChannelAnswer.Open, 2, 8, 100)]),
+            "channels-sent",
+            ChannelMethods.Send.ReplyFormat,
+            [new(ChannelAnswer.Open, 2, 8, 100), new(ChannelAnswer.Open, 2, NewMembers: [new NodeId(1, 2)])]),
     ];
 }

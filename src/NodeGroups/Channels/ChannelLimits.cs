@@ -23,6 +23,9 @@ internal static class ChannelLimits
     /// <summary>The most links to nodes outside the view that greetings can cause.</summary>
     public const int UnknownNodes = 1024;
 
+    /// <summary>The most members that the answer to a greeting names.</summary>
+    public const int NewMembers = 32;
+
     public static TimeSpan Call => TimeSpan.FromSeconds(1);
 
     /// <summary>Gets the time without progress after which senders no longer wait for a member.</summary>

@@ -29,7 +29,7 @@ internal sealed class ChannelLink
     private readonly ChannelReport _report;
     private readonly ChannelRequest _greeting;
     private readonly int _requestBytes;
-    private readonly TaskCompletionSource _greeted = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly TaskCompletionSource<NodeId[]> _greeted = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly TaskCompletionSource _ended = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
     /// <summary>The member's last report of progress.</summary>
@@ -66,8 +66,9 @@ internal sealed class ChannelLink
     /// <summary>Gets or sets whether the member was declared dead, so that no sender waits for it.</summary>
     public bool HasFailed { get; set; }
 
-    /// <summary>Gets a task that completes when the member knows this end, or the link has ended.</summary>
-    public Task Greeted => _greeted.Task;
+    /// <summary>Gets a task that completes when the member knows this end, or the link has ended. It has the
+    /// <see cref="ChannelReply.NewMembers"/> of the member's answer.</summary>
+    public Task<NodeId[]> Greeted => _greeted.Task;
 
     /// <summary>Gets a task that completes after the goodbye, or when the link is ended.</summary>
     public Task Ended => _ended.Task;
@@ -79,7 +80,7 @@ internal sealed class ChannelLink
     public int End()
     {
         _ended.TrySetResult();
-        _greeted.TrySetResult();
+        _greeted.TrySetResult([]);
         return Outbox.Discard();
     }
 
@@ -133,7 +134,7 @@ internal sealed class ChannelLink
         }
 
         _ended.TrySetResult();
-        _greeted.TrySetResult();
+        _greeted.TrySetResult([]);
         _report.OnDropped(Member, Outbox.TakeOverflow());
     }
 
@@ -169,7 +170,7 @@ internal sealed class ChannelLink
         else if (reply is { Token: > 0 })
         {
             _owner.OnMet(this, reply.Token);
-            _greeted.TrySetResult();
+            _greeted.TrySetResult(reply.NewMembers ?? []);
             Outbox.Confirm(reply);
             if ((reply.Token, reply.Progress) != _reported || Outbox.Messages == 0)
             {

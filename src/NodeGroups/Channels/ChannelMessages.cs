@@ -47,4 +47,6 @@ internal sealed record ChannelRequest(
 /// <param name="Token">The token of its end; 0 if it has no link.</param>
 /// <param name="Expected">The number of the batch that it needs next.</param>
 /// <param name="Progress">The parts that its receiver has read, which shows that a slow one is not stuck.</param>
-internal sealed record ChannelReply(ChannelAnswer Answer, ulong Token = 0, ulong Expected = 0, ulong Progress = 0);
+/// <param name="NewMembers">After a greeting, the members that the node has met only just now; otherwise null.</param>
+internal sealed record ChannelReply(
+    ChannelAnswer Answer, ulong Token = 0, ulong Expected = 0, ulong Progress = 0, NodeId[]? NewMembers = null);

@@ -61,12 +61,22 @@ internal static class ChannelMethods
     {
         public override byte[] Write(ChannelReply value)
         {
-            Span<byte> buffer = stackalloc byte[32];
+            NodeId[] newMembers = value.NewMembers ?? [];
+            Span<byte> buffer = stackalloc byte[33 + (newMembers.Length * NodeId.SizeInBytes)];
             WireWriter writer = new(buffer);
             writer.WriteByte((byte)value.Answer);
             writer.WriteVarint(value.Token);
             writer.WriteVarint(value.Expected);
             writer.WriteVarint(value.Progress);
+            if (newMembers.Length > 0)
+            {
+                writer.WriteByte((byte)newMembers.Length);
+                foreach (NodeId member in newMembers)
+                {
+                    writer.WriteId(member);
+                }
+            }
+
             return buffer[..writer.Position].ToArray();
         }
 
@@ -76,9 +86,28 @@ internal static class ChannelMethods
             value = reader.TryReadByte(out byte answer) && answer <= (byte)ChannelAnswer.Closed
                 && reader.TryReadVarint(out ulong token) && reader.TryReadVarint(out ulong expected)
                 && reader.TryReadVarint(out ulong progress)
-                    ? new ChannelReply((ChannelAnswer)answer, token, expected, progress)
+                    ? new ChannelReply((ChannelAnswer)answer, token, expected, progress, ReadNewMembers(ref reader))
                     : null;
             return value is not null;
+        }
+
+        private static NodeId[]? ReadNewMembers(ref WireReader reader)
+        {
+            if (!reader.TryReadByte(out byte count) || count is 0 or > ChannelLimits.NewMembers)
+            {
+                return null;
+            }
+
+            NodeId[] members = new NodeId[count];
+            for (int i = 0; i < count; i++)
+            {
+                if (!reader.TryReadNode(out members[i]))
+                {
+                    return null;
+                }
+            }
+
+            return members;
         }
     }
 }

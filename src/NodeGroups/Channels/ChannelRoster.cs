@@ -32,6 +32,10 @@ internal sealed class ChannelRoster(
     private ITimer? _absenceTimer;
     private bool _isClosing;
 
+    /// <summary>The nodes that have to come into view before the channel counts as open.</summary>
+    private HashSet<NodeId> _awaited = [];
+    private TaskCompletionSource? _seenAll;
+
     public LinkSnapshot Snapshot => _snapshot;
 
     /// <summary>Follows a change of the view of all nodes.</summary>
@@ -79,6 +83,35 @@ internal sealed class ChannelRoster(
 
             OnMet(entry.Link, greeting.SenderToken);
             return entry.Link;
+        }
+    }
+
+    /// <summary>Returns the members whose links are so new that other nodes may not have them in view yet.</summary>
+    public NodeId[] FindNewMembers()
+    {
+        TimeProvider time = context.Options.TimeProvider;
+        lock (_lock)
+        {
+            return
+            [
+                .. _entries.Values
+                    .Where(entry => entry.IsMember && time.GetElapsedTime(entry.Started) < ChannelLimits.Arrival)
+                    .OrderByDescending(static entry => entry.Started)
+                    .Take(ChannelLimits.NewMembers)
+                    .Select(static entry => entry.Link.Member.Id),
+            ];
+        }
+    }
+
+    /// <summary>Waits until each of these nodes has had a link or a place in the view. For the opening alone.</summary>
+    public Task WhenSeenAsync(IEnumerable<NodeId> nodes)
+    {
+        lock (_lock)
+        {
+            _awaited = [.. nodes];
+            _seenAll = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+            Review();
+            return _seenAll.Task;
         }
     }
 
@@ -156,7 +189,7 @@ internal sealed class ChannelRoster(
         if (!_entries.TryGetValue(member.Id, out Entry? entry))
         {
             ChannelLink link = new(context, options, this, report, member, nextToken());
-            _entries[member.Id] = entry = new Entry(link);
+            _entries[member.Id] = entry = new Entry(link, context.Options.TimeProvider.GetTimestamp());
             entry.Link.Start();
         }
 
@@ -228,6 +261,12 @@ internal sealed class ChannelRoster(
             [.. kept.Select(static one => one.Entry.Link.Member)]);
         ended.ForEach(End);
         kept.ForEach(static one => SetMember(one.Entry, one.IsMember));
+        _awaited.RemoveWhere(id => _entries.ContainsKey(id) || _view?.Contains(id) == true);
+        if (_awaited.Count == 0)
+        {
+            _seenAll?.TrySetResult();
+        }
+
         if (kept.Exists(static one => one.Entry.AbsentSince is not null))
         {
             _absenceTimer ??= time.CreateTimer(ReviewAbsent, null, s_absenceInterval, s_absenceInterval);
@@ -249,9 +288,11 @@ internal sealed class ChannelRoster(
         }
     }
 
-    private sealed class Entry(ChannelLink link)
+    private sealed class Entry(ChannelLink link, long started)
     {
         public ChannelLink Link => link;
+
+        public long Started => started;
 
         public bool IsMember { get; set; }
 

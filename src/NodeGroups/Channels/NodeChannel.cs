@@ -33,8 +33,7 @@ internal sealed class NodeChannel(NodeContext context, ChannelReport report, Cha
         TaskCompletionSource hasLinks = new(TaskCreationOptions.RunContinuationsAsynchronously);
         _ = Background.Run(() => FollowViewAsync(hasLinks));
         await hasLinks.Task.ConfigureAwait(false);
-        await Task.WhenAll(roster.Snapshot.Links.Values.Select(static link => link.Greeted))
-            .WaitAsync(ChannelLimits.Greeting, context.Options.TimeProvider, cancellationToken)
+        await GreetAsync().WaitAsync(ChannelLimits.Greeting, context.Options.TimeProvider, cancellationToken)
             .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         cancellationToken.ThrowIfCancellationRequested();
     }
@@ -52,7 +51,9 @@ internal sealed class NodeChannel(NodeContext context, ChannelReport report, Cha
     {
         if (request.Kind == ChannelRequestKind.Greeting)
         {
-            return roster.OnGreeting(request, call)?.Inbox.Receive(request) ?? s_closed;
+            return roster.OnGreeting(request, call) is { } greeted
+                ? greeted.Inbox.Receive(request) with { NewMembers = roster.FindNewMembers() }
+                : s_closed;
         }
 
         if (!roster.Snapshot.Links.TryGetValue(call.Caller, out ChannelLink? link))
@@ -102,6 +103,18 @@ internal sealed class NodeChannel(NodeContext context, ChannelReport report, Cha
             : roster.Snapshot.Links.TryGetValue(member.Id, out ChannelLink? link)
                 ? link.Outbox.SendAsync(message, isExpendable, cancellationToken)
                 : new ValueTask<bool>(false);
+    }
+
+    /// <summary>Waits until all members know this one. Nodes that join together see each other only a moment later,
+    /// but each member tells the one that greets it second of the first.</summary>
+    private async Task GreetAsync()
+    {
+        NodeId[][] newMembers = await WhenGreetedAsync().ConfigureAwait(false);
+        await roster.WhenSeenAsync(newMembers.SelectMany(static members => members)).ConfigureAwait(false);
+        await WhenGreetedAsync().ConfigureAwait(false);
+
+        Task<NodeId[][]> WhenGreetedAsync() =>
+            Task.WhenAll(roster.Snapshot.Links.Values.Select(static link => link.Greeted));
     }
 
     private async Task CloseOnceAsync(TimeSpan limit)
