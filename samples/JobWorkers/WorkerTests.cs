@@ -35,6 +35,7 @@ public sealed class WorkerTests
         await cluster.UntilAsync(() => RunningJobs(cluster).SequenceEqual(all));
 
         // Each side of a cut runs all jobs, until the cut heals.
+        cluster.CutsEndConnections = true;
         cluster.Cut([one], [two, three]);
         await cluster.UntilAsync(() => RunningJobs(cluster).Length == 2 * JobList.Total);
         cluster.Heal();

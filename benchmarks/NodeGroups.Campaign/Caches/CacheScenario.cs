@@ -64,6 +64,7 @@ internal sealed class CacheScenario
     private async Task StartAsync(FaultPlan plan)
     {
         _cluster.TimeLimit = plan.Duration + TimeSpan.FromHours(1);
+        _cluster.CutsEndConnections = true;
         _cluster.Always(_referee.AllRulesHold);
         for (int i = plan.Hosts ?? _referee.Random.Next(3, 5); i > 0; i--)
         {

@@ -30,6 +30,7 @@ internal sealed class HubScenario(TestCluster cluster, FaultPlan plan)
     {
         RandomFaults faults = new(_referee);
         cluster.TimeLimit = plan.Duration + TimeSpan.FromHours(1);
+        cluster.CutsEndConnections = true;
         cluster.Always(_referee.AllRulesHold);
         for (int i = _referee.Random.Next(3, 6); i > 0; i--)
         {

@@ -45,6 +45,7 @@ internal sealed class OwnerScenario(TestCluster cluster)
     private async Task RunAsync(FaultPlan plan)
     {
         cluster.TimeLimit = plan.Duration + TimeSpan.FromHours(1);
+        cluster.CutsEndConnections = true;
         cluster.Always(_referee.AllRulesHold);
         WorkerWatch watch = new(_referee, CountWorkers, () => HasMajority);
         _ = watch.RunAsync();

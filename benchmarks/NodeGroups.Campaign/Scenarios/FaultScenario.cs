@@ -48,6 +48,7 @@ internal sealed class FaultScenario
     public async Task StartAsync()
     {
         _cluster.TimeLimit = _plan.Duration + _plan.Round + TimeSpan.FromHours(1);
+        _cluster.CutsEndConnections = true;
         _cluster.Always(_referee.AllRulesHold);
         string strategy = _plan.Strategy
             ?? (_referee.Random.Next(2) == 0 ? "auto" : _referee.Choose(GossipStrategies.Names));

@@ -17,6 +17,7 @@ internal static class ValueScenario
         ValueRun run = new(referee);
         RandomFaults faults = new(referee);
         cluster.TimeLimit = plan.Duration + TimeSpan.FromHours(1);
+        cluster.CutsEndConnections = true;
         cluster.Always(referee.AllRulesHold);
 
         bool triesOutdatedFolder = cluster.Seed % OutdatedFolderPeriod == OutdatedFolderPeriod - 1;
