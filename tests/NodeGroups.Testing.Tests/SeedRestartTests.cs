@@ -13,6 +13,7 @@ public sealed class SeedRestartTests
     [TestCase(1, 3, 40, true)]
     [TestCase(3, 1, 15, false)]
     [TestCase(3, 2, 1000, false)]
+    [Sweep]
     public Task Seed_node_should_have_the_settings_when_it_is_ready(int seeds, int others, int away, bool crashes) =>
         TestCluster.RunManyAsync([1, 2, 3], (seeds, others, away, crashes), static async (cluster, input) =>
         {
@@ -36,6 +37,7 @@ public sealed class SeedRestartTests
         });
 
     [Test]
+    [Sweep]
     public Task Nodes_that_start_together_should_not_form_a_cluster_of_their_own([Values(1, 2)] int seeds) =>
         TestCluster.RunManyAsync([1, 2, 3, 4], seeds, static async (cluster, seeds) =>
         {

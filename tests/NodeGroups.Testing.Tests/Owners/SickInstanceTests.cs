@@ -9,6 +9,7 @@ public sealed class SickInstanceTests
 {
     [TestCase(1, 6)]
     [TestCase(100, 5)]
+    [Sweep]
     public Task Job_should_run_beside_a_crash_loop(int life, int runs) =>
         TestCluster.RunAsync(seed: 1, (life, runs), static async (cluster, input) =>
         {
@@ -29,6 +30,7 @@ public sealed class SickInstanceTests
     [TestCase(3, 1, 2, 1, 1150)]
     [TestCase(3, 1, 1, 90, 10)]
     [TestCase(8, 7, 1, 1, 900)]
+    [Sweep]
     public Task Job_should_leave_sick_instances(int count, int sick, int minimum, int period, int runs) =>
         TestCluster.RunAsync(seed: 1, (count, sick, minimum, period, runs), static async (cluster, input) =>
         {
@@ -50,6 +52,7 @@ public sealed class SickInstanceTests
         });
 
     [Test]
+    [Sweep]
     public Task Job_that_fails_everywhere_should_move_slowly_and_find_who_recovers([Values(1, 4)] int count) =>
         TestCluster.RunAsync(seed: 1, count, static async (cluster, count) =>
         {

@@ -1,8 +1,25 @@
+using Microsoft.Extensions.Time.Testing;
+
 namespace NodeGroups.Tests;
 
 /// <summary>All nodes have the same list of seed nodes, their own addresses included.</summary>
 internal sealed class SharedSeedListTests
 {
+    [Test]
+    public async Task Only_seed_node_should_start_although_its_clock_stands_still()
+    {
+        NodeAddress own = new("seed", 1);
+        await using Node seed = await Node.StartAsync(new NodeOptions
+        {
+            Listen = own,
+            Seeds = { own },
+            TransportFactory = new InMemoryNetwork(),
+            TimeProvider = new FakeTimeProvider(),
+        });
+
+        Assert.That(seed.GetHealth().IsReady);
+    }
+
     [Test]
     public async Task Node_that_advertises_the_address_of_its_seed_node_should_not_start_alone()
     {
