@@ -30,9 +30,9 @@ stage() {
 
   # timeout makes a process group, which Ctrl+C does not reach by itself.
   # shellcheck disable=SC2016 # the stage's shell expands it
-  timeout --kill-after=30s "$limit" bash -euo pipefail -c 'source "$0"; "$@"' "$work/functions.sh" "$@" \
-    </dev/null >"$log" 2>&1 &
-  trap 'kill $!; wait; exit 130' INT TERM
+  timeout --kill-after=30s "$limit" bash -Eeuo pipefail -O inherit_errexit \
+    -c 'source "$0"; trap name_failed_command ERR; "$@"' "$work/functions.sh" "$@" </dev/null >"$log" 2>&1 &
+  trap 'end_group $!; exit 130' HUP INT TERM
   wait $! || code=$?
 
   if [ "$code" -eq 0 ]; then
@@ -42,9 +42,12 @@ stage() {
     skipped_stages=$((skipped_stages + 1))
   else
     printf 'FAILED  %-16s %4d s  (exit code %d, limit %s)\n' "$name" $((SECONDS - start)) "$code" "$limit"
+    [ "$code" -ne 124 ] || echo 'The time limit was reached.' | quote
+    end_group $!
     failed_stages+=("$name")
     if grep -q '^Failed! ' "$log"; then
       grep -A 8 '^  Failed ' "$log" | quote
+      grep -A 2 -E '^(The active test run was aborted|TearDown failed)' "$log" | quote
     else
       failed_outside_tests=$((failed_outside_tests + 1))
       quote <"$log"
@@ -52,6 +55,20 @@ stage() {
     return 1
   fi
 }
+
+name_failed_command() {
+  echo "Exit code $? in ${FUNCNAME[1]-the stage}, at or before: $BASH_COMMAND" >&2
+}
+
+# end_group ID: ends what a stage has left running. It has ten seconds to clean up.
+end_group() {
+  kill -- "-$1" || return 0
+  for _ in {1..50}; do
+    kill -0 -- "-$1" || return 0
+    sleep 0.2
+  done
+  kill -KILL -- "-$1"
+} 2>/dev/null
 
 quote() {
   tail -n 80 | cut -c 1-300 | sed 's/^/        | /'
