@@ -10,10 +10,10 @@ failed_stages=()
 failed_outside_tests=0
 skipped_stages=0
 
-# start_check FOLDER: empties the folder for the logs, and makes the folder $work, which is outside the tree.
+# start_check FOLDER: makes the folder for the logs, and makes the folder $work, which is outside the tree.
 start_check() {
   logs=$1
-  rm -rf "$logs" artifacts/test-results
+  rm -rf artifacts/test-results
   mkdir -p "$logs" artifacts/test-results
   work=$(mktemp -d) || exit 1
   trap 'rm -rf "$work"' EXIT

@@ -2,7 +2,7 @@
 # What the stages of .ci/run do. eng/check-release.sh builds on these steps, too. Source eng/stages.sh first.
 
 releases=$(awk '!/^#/ && NF { print $2 }' eng/releases.txt)
-newest_release=$(tail -n 1 <<<"$releases")
+newest_release=$(tail -n 1 <<<"${releases:?eng/releases.txt names no release}")
 upgrade_node=artifacts/bin/UpgradeNode/release/nodegroups-upgradenode.dll
 export releases upgrade_node
 
