@@ -56,7 +56,7 @@ public sealed class WebNode : IAsyncDisposable
         options.Name = name;
         options.Listen = new NodeAddress("memory", 0);
         options.TransportFactory = network;
-        options.Membership = NodeOptions.Local().Membership;
+        options.Membership = TolerantOptions.Local().Membership;
         if (seed is not null)
         {
             options.Seeds.Add(seed.Address);

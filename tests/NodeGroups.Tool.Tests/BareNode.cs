@@ -19,7 +19,7 @@ internal static class BareNode
     /// <summary>Starts a node named <c>bare</c> that has joined, but does not ask for its first copy.</summary>
     public static async Task<Node> StartIncompleteAsync(IValueStore? store = null, params NodeAddress[] seeds)
     {
-        NodeOptions options = NodeOptions.Local();
+        NodeOptions options = TolerantOptions.Local();
         NodeId id = new(0, 1);
         NodeTime time = NodeTime.Of(options.TimeProvider, ProcessPlatform.Instance);
         NodeLoggerFactory loggers = new(options.LoggerFactory, "bare", time, time.Platform.Clock);

@@ -118,7 +118,7 @@ public sealed class ReportTests
         await output.Lines.ReadAsync();
         await cluster[0].DisposeAsync();
         string lost = await errors.Lines.ReadAsync();
-        NodeOptions options = NodeOptions.Local();
+        NodeOptions options = TolerantOptions.Local();
         options.Name = "web-1";
         options.Listen = cluster[0].Address;
         options.Seeds.Add(cluster[1].Address);

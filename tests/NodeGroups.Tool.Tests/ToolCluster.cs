@@ -15,7 +15,7 @@ internal sealed class ToolCluster : IAsyncDisposable
         ToolCluster cluster = new();
         for (int i = 1; i <= count; i++)
         {
-            NodeOptions options = NodeOptions.Local();
+            NodeOptions options = TolerantOptions.Local();
             options.Name = $"web-{i}";
             options.ApplicationVersion = "2.4.0";
             if (i > 1)

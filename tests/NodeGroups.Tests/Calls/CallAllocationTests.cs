@@ -27,7 +27,7 @@ internal sealed class CallAllocationTests
     public async Task Call_should_give_its_value_whenever_it_is_awaited()
     {
         using CancellationTokenSource safety = new(TimeSpan.FromSeconds(60));
-        await using Node node = await Node.StartAsync(NodeOptions.Local(), safety.Token);
+        await using Node node = await Node.StartAsync(TolerantOptions.Local(), safety.Token);
         TaskCompletionSource<int> answer = new();
         RpcMethod<int, int> method = RpcMethod.Create<int, int>("test.answer");
         node.Handle(method, (_, _, _) => new ValueTask<int>(answer.Task));
@@ -51,8 +51,8 @@ internal sealed class CallAllocationTests
         int limit = LimitBytes + (contentBytes == 0 ? 0 : 4 * (contentBytes + 24));
         byte[] content = new byte[contentBytes];
         using CancellationTokenSource safety = new(TimeSpan.FromSeconds(60));
-        await using Node server = await Node.StartAsync(NodeOptions.Local(), safety.Token);
-        NodeOptions options = NodeOptions.Local();
+        await using Node server = await Node.StartAsync(TolerantOptions.Local(), safety.Token);
+        NodeOptions options = TolerantOptions.Local();
         options.Seeds.Add(server.Address);
         await using Node caller = await Node.StartAsync(options, safety.Token);
         server.Handle(s_method, static (argument, _, _) => ValueTask.FromResult(argument));

@@ -11,7 +11,7 @@ internal sealed class MessageTests
     [Test]
     public async Task Call_to_an_address_without_a_node_should_report_why_it_failed()
     {
-        await using Node node = await Node.StartAsync(NodeOptions.Local());
+        await using Node node = await Node.StartAsync(TolerantOptions.Local());
         NodeAddress nobody = NodeAddress.Loopback(1);
         CallFailedException? failure = Assert.ThrowsAsync<CallFailedException>(
             async () => await node.CallAsync(nobody, s_echo, ""));

@@ -13,7 +13,7 @@ internal sealed class UnreachableAddressTests
     [Test]
     public async Task Call_to_an_unknown_host_should_end_as_unreachable()
     {
-        await using Node node = await Node.StartAsync(NodeOptions.Local());
+        await using Node node = await Node.StartAsync(TolerantOptions.Local());
         CallError error = await FailAsync(node, new NodeAddress("nohost.invalid", 7400));
         Assert.That(error.Status, Is.EqualTo(ReplyStatus.Unreachable));
         Assert.That(error.Message, Is.Not.Empty);
@@ -35,7 +35,7 @@ internal sealed class UnreachableAddressTests
     [Test]
     public async Task Call_to_a_port_of_another_program_should_report_that_no_node_answers()
     {
-        await using Node node = await Node.StartAsync(NodeOptions.Local());
+        await using Node node = await Node.StartAsync(TolerantOptions.Local());
         using Socket listener = RawPeer.Listen(out NodeAddress address);
         Task<CallError> failing = FailAsync(node, address);
         using Socket accepted = await listener.AcceptAsync();
@@ -48,7 +48,7 @@ internal sealed class UnreachableAddressTests
     [Test]
     public async Task Call_to_any_member_should_pass_over_one_that_cannot_be_reached()
     {
-        await using Node node = await Node.StartAsync(NodeOptions.Local());
+        await using Node node = await Node.StartAsync(TolerantOptions.Local());
         await using Node stranger = await Node.StartAsync(new NodeOptions { ClusterId = "blue" });
         using IDisposable served = node.Handle(Methods.Echo, (value, _, _) => ValueTask.FromResult(value));
         IGroup group = node.Groups.Put("pair", [stranger.Address, node.Address]);

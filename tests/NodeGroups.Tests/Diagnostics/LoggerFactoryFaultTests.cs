@@ -9,7 +9,7 @@ internal sealed class LoggerFactoryFaultTests
     public async Task Node_should_start_and_end_without_the_loggers_that_its_factory_fails_to_create()
     {
         using FailingFactory factory = new();
-        NodeOptions options = NodeOptions.Local();
+        NodeOptions options = TolerantOptions.Local();
         options.LoggerFactory = factory;
         await using Node node = await Node.StartAsync(options);
         Assert.That(node.All.View.Members, Has.Count.EqualTo(1));

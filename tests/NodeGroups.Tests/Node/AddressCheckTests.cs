@@ -39,7 +39,7 @@ internal sealed class AddressCheckTests
     [Test]
     public async Task Node_that_others_cannot_reach_should_warn_once_with_its_address_and_the_remedy()
     {
-        await using Node seed = await Node.StartAsync(NodeOptions.Local(), _safety.Token);
+        await using Node seed = await Node.StartAsync(TolerantOptions.Local(), _safety.Token);
         await using Node node = await StartAsync(WrongAddress, seed.Address);
         await new AddressCheck(node.Context).RunAsync(s_pauses);
         await node.FlushLogAsync();
@@ -52,7 +52,7 @@ internal sealed class AddressCheckTests
     [Test]
     public async Task Node_that_others_reach_should_not_warn()
     {
-        await using Node seed = await Node.StartAsync(NodeOptions.Local(), _safety.Token);
+        await using Node seed = await Node.StartAsync(TolerantOptions.Local(), _safety.Token);
         await using Node node = await StartAsync(new NodeAddress("localhost", 0), seed.Address);
         await new AddressCheck(node.Context).RunAsync(s_pauses);
         await node.FlushLogAsync();
@@ -98,7 +98,7 @@ internal sealed class AddressCheckTests
 
     private ValueTask<Node> StartAsync(NodeAddress advertise, params NodeAddress[] seeds)
     {
-        NodeOptions options = NodeOptions.Local();
+        NodeOptions options = TolerantOptions.Local();
         options.Advertise = advertise;
         options.LoggerFactory = _logs;
 

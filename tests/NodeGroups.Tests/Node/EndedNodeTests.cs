@@ -9,7 +9,7 @@ internal sealed class EndedNodeTests
     {
         const int lives = 40;
         using CancellationTokenSource safety = new(TimeSpan.FromSeconds(60));
-        await using Node stays = await Node.StartAsync(NodeOptions.Local(), safety.Token);
+        await using Node stays = await Node.StartAsync(TolerantOptions.Local(), safety.Token);
         List<WeakReference> ended = [];
         for (int i = 0; i < lives; i++)
         {
@@ -25,7 +25,7 @@ internal sealed class EndedNodeTests
     /// <summary>Starts a node that does a little of everything, and ends it.</summary>
     private static async Task<WeakReference> LiveAsync(Node seed, CancellationToken cancellationToken)
     {
-        NodeOptions options = NodeOptions.Local();
+        NodeOptions options = TolerantOptions.Local();
         options.Seeds.Add(seed.Address);
         Node node = await Node.StartAsync(options, cancellationToken);
         await using (node)

@@ -12,7 +12,7 @@ internal sealed class NodeOverTcpTests
     {
         using CancellationTokenSource safety = new(TimeSpan.FromSeconds(60));
         await using Node first = await Node.StartAsync(new NodeOptions { Name = "first" }, safety.Token);
-        NodeOptions options = NodeOptions.Local();
+        NodeOptions options = TolerantOptions.Local();
         options.Seeds.Add(first.Address);
         await using Node second = await Node.StartAsync(options, safety.Token);
         await first.All.WaitForMembersAsync(2, safety.Token);
@@ -34,8 +34,8 @@ internal sealed class NodeOverTcpTests
     public async Task Callbacks_services_and_schedules_should_work_over_tcp()
     {
         using CancellationTokenSource safety = new(TimeSpan.FromSeconds(60));
-        await using Node first = await Node.StartAsync(NodeOptions.Local(), safety.Token);
-        NodeOptions options = NodeOptions.Local();
+        await using Node first = await Node.StartAsync(TolerantOptions.Local(), safety.Token);
+        NodeOptions options = TolerantOptions.Local();
         options.Seeds.Add(first.Address);
         await using Node second = await Node.StartAsync(options, safety.Token);
         TaskCompletionSource<int> ran = new(TaskCreationOptions.RunContinuationsAsynchronously);

@@ -246,7 +246,7 @@ internal sealed class SpawnFailureTests
         [Values] bool isProved)
     {
         await using SpawnFixture fixture = new();
-        await using Node child = await Node.StartAsync(NodeOptions.Local());
+        await using Node child = await Node.StartAsync(TolerantOptions.Local());
         ScriptedLauncher launcher = new(child, isProved);
         Node parent = await fixture.StartWithAsync(launcher);
         Task<SpawnFailedException> failing = FailAsync(fixture, parent, SpawnFixture.Child());
@@ -275,7 +275,7 @@ internal sealed class SpawnFailureTests
     public async Task Question_for_the_proof_should_be_repeated_if_no_answer_comes()
     {
         await using SpawnFixture fixture = new();
-        await using Node child = await Node.StartAsync(NodeOptions.Local());
+        await using Node child = await Node.StartAsync(TolerantOptions.Local());
         ScriptedLauncher launcher = new(child, proves: false);
         Task failing = FailAsync(fixture, await fixture.StartWithAsync(launcher), SpawnFixture.Child());
 

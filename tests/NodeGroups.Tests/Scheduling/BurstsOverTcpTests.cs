@@ -58,8 +58,8 @@ internal sealed class BurstsOverTcpTests
 
     private static async Task<(Node Caller, Node Server)> StartAsync(CancellationToken cancellationToken)
     {
-        Node server = await Node.StartAsync(NodeOptions.Local(), cancellationToken);
-        NodeOptions options = NodeOptions.Local();
+        Node server = await Node.StartAsync(TolerantOptions.Local(), cancellationToken);
+        NodeOptions options = TolerantOptions.Local();
         options.Seeds.Add(server.Address);
         Node caller = await Node.StartAsync(options, cancellationToken);
         await caller.All.WaitForMembersAsync(2, cancellationToken);

@@ -63,7 +63,7 @@ internal sealed class SharedNameTests
     private ValueTask<Node> StartAsync(
         string host, HostResolver resolver, TimeSpan? joinTimeout, CancellationToken cancellationToken)
     {
-        NodeOptions options = NodeOptions.Local();
+        NodeOptions options = TolerantOptions.Local();
         options.Listen = new NodeAddress(host, _port);
         options.Seeds.Add(new NodeAddress(Name, _port));
         options.JoinTimeout = joinTimeout ?? options.JoinTimeout;

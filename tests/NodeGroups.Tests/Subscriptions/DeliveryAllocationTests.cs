@@ -20,8 +20,8 @@ internal sealed class DeliveryAllocationTests
     public async Task Stream_should_allocate_little_besides_its_payloads()
     {
         using CancellationTokenSource safety = new(TimeSpan.FromSeconds(60));
-        await using Node publisher = await Node.StartAsync(NodeOptions.Local(), safety.Token);
-        NodeOptions options = NodeOptions.Local();
+        await using Node publisher = await Node.StartAsync(TolerantOptions.Local(), safety.Token);
+        NodeOptions options = TolerantOptions.Local();
         options.Seeds.Add(publisher.Address);
         await using Node other = await Node.StartAsync(options, safety.Token);
         await publisher.All.WaitForMembersAsync(2, safety.Token);

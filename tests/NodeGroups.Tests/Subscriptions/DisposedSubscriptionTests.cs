@@ -167,7 +167,7 @@ internal sealed class DisposedSubscriptionTests
     {
         using CancellationTokenSource safety = new(TimeSpan.FromSeconds(60));
         Topic<ReadOnlyMemory<byte>> topic = Topic.CreateBytes("test.last");
-        await using Node node = await Node.StartAsync(NodeOptions.Local(), safety.Token);
+        await using Node node = await Node.StartAsync(TolerantOptions.Local(), safety.Token);
         ISubscription<ReadOnlyMemory<byte>> subscription = node.All.Subscribe(topic);
         IAsyncEnumerator<Rumor<ReadOnlyMemory<byte>>> reader = subscription.GetAsyncEnumerator(safety.Token);
         await node.All.GossipAsync(topic, new byte[1], safety.Token);

@@ -124,7 +124,7 @@ internal sealed class LargePayloadTests
             Nodes nodes = new();
             for (int i = 0; i < count; i++)
             {
-                NodeOptions options = NodeOptions.Local();
+                NodeOptions options = TolerantOptions.Local();
                 if (i > 0)
                 {
                     options.Seeds.Add(nodes.All[0].Address);

@@ -13,7 +13,7 @@ internal sealed class MemoryCluster : IAsyncDisposable
 
     public NodeOptions Options(string name)
     {
-        NodeOptions options = NodeOptions.Local();
+        NodeOptions options = TolerantOptions.Local();
         options.Name = name;
         options.Listen = new NodeAddress(name, 7400);
         options.TransportFactory = Network;

@@ -70,7 +70,7 @@ internal sealed class RunningRenewalTests
 
         async Task<Node> StartAsync(string name, Node? seed)
         {
-            NodeOptions options = NodeOptions.Local();
+            NodeOptions options = TolerantOptions.Local();
             options.Security = old.Issue(name, "orders.svc");
             options.LoggerFactory = logs;
             options.Membership = new NodeOptions().Membership;
@@ -94,7 +94,7 @@ internal sealed class RunningRenewalTests
         using CancellationTokenSource safety = new(TimeSpan.FromSeconds(60));
         using TestAuthority old = new("Old");
         using TestAuthority next = new("Next");
-        NodeOptions[] options = [NodeOptions.Local(), NodeOptions.Local()];
+        NodeOptions[] options = [TolerantOptions.Local(), TolerantOptions.Local()];
         (options[0].Security, options[1].Security) = (next.Issue("a", "orders"), old.Issue("b", "orders"));
         Array.ForEach(options, one => one.Transport = new() { IdleTimeout = TimeSpan.FromMilliseconds(400) });
         old.Trust(old, next);
@@ -133,7 +133,7 @@ internal sealed class RunningRenewalTests
     {
         using TestAuthority authority = new();
         AdjustableTimeProvider clock = new();
-        NodeOptions options = NodeOptions.Local();
+        NodeOptions options = TolerantOptions.Local();
         options.Security = authority.Issue("a", "nodes.example");
         options.TimeProvider = clock;
         await using Node node = await Node.StartAsync(options);

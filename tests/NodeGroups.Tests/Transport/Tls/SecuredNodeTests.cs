@@ -49,7 +49,7 @@ internal sealed class SecuredNodeTests
     public async Task Node_should_warn_if_it_allows_insecure_peers_without_a_key(string? variable, bool hasKey)
     {
         using FakeLoggers logs = new();
-        NodeOptions options = NodeOptions.Local();
+        NodeOptions options = TolerantOptions.Local();
         options.LoggerFactory = logs;
         options.Security = hasKey ? ClusterSecurity.FromKey(ClusterSecurity.CreateKey()) : null;
         options.AllowsInsecurePeers = variable is null;
@@ -73,7 +73,7 @@ internal sealed class SecuredNodeTests
     public async Task Node_should_warn_if_its_own_transport_does_not_use_the_key()
     {
         using FakeLoggers logs = new();
-        NodeOptions options = NodeOptions.Local();
+        NodeOptions options = TolerantOptions.Local();
         options.LoggerFactory = logs;
         options.TransportFactory = new CuttableTcp();
         Environment.SetEnvironmentVariable("NODEGROUPS_KEY", ClusterSecurity.CreateKey());
@@ -159,7 +159,7 @@ internal sealed class SecuredNodeTests
     private static async Task<Node> StartAsync(
         string name, ClusterSecurity? security, Node? seed, CancellationToken cancellationToken)
     {
-        NodeOptions options = NodeOptions.Local();
+        NodeOptions options = TolerantOptions.Local();
         options.Name = name;
         options.Security = security;
         options.JoinTimeout = TimeSpan.FromSeconds(3);
