@@ -259,8 +259,22 @@ internal sealed class MembershipEngine
     public void Discover(NodeAddress address) => _sync.Discover(address);
 
     /// <summary>Changes the groups of this node.</summary>
-    public void SetGroups(IReadOnlyList<GroupName> groups) => _transitions.Announce(
-        new Member(Self.Id, Self.Name, Self.Address, MemberStatus.Alive, Self.Incarnation + 1, groups));
+    public void SetGroups(IReadOnlyList<GroupName> groups)
+    {
+        GroupName[] joined = [.. groups.Except(Self.Groups)];
+        _transitions.Announce(
+            new Member(Self.Id, Self.Name, Self.Address, MemberStatus.Alive, Self.Incarnation + 1, groups));
+        if (Table.IsLarge || IsAwaitingIntroduction)
+        {
+            return;
+        }
+
+        // The members must not wait for gossip: they may publish and stop as soon as this node is ready.
+        foreach (Member member in Table.Present.Where(one => one.Id != Self.Id && one.Groups.Any(joined.Contains)))
+        {
+            _state.SendUpdates(member.ToPeer(), [Self]);
+        }
+    }
 
     /// <summary>Ends <see cref="IsAwaitingIntroduction"/>.</summary>
     public void OnIntroduced()
