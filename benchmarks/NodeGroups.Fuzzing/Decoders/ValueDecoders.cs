@@ -106,6 +106,8 @@ internal static class ValueDecoders
     {
         public long Length => bytes.Length;
 
+        public long? FindLengthAtPath() => Length;
+
         public int Read(Span<byte> buffer, long offset)
         {
             int count = Math.Min(buffer.Length, bytes.Length - (int)offset);

@@ -91,6 +91,9 @@ internal sealed class DiskAccess(HostDisk disk, TimeProvider clock, Deterministi
     {
         public long Length => access.Use(() => file.Length);
 
+        // Only the node has access to a host's files.
+        public long? FindLengthAtPath() => Length;
+
         public int Read(Span<byte> buffer, long offset)
         {
             Memory<byte> rest = access.Use(() => file.GetBuffer().AsMemory((int)offset..(int)file.Length));

@@ -2,7 +2,7 @@ namespace NodeGroups.Runtime;
 
 /// <summary>The files of a machine, as far as a data folder needs them. Thread-safe.</summary>
 /// <remarks>Paths are absolute. Members may block, and throw what the system's file operations throw. Nothing renames a
-/// file: .NET cannot flush a folder, so a power failure could take the new name back.</remarks>
+/// file: not every system can flush a folder, so a power failure could take the new name back.</remarks>
 internal interface IDisk
 {
     /// <summary>Creates a folder for its owner only, unless it exists.</summary>
@@ -25,6 +25,9 @@ internal interface IDisk
 internal interface IDiskFile : IDisposable
 {
     long Length { get; }
+
+    /// <summary>Returns the size of the file that has this one's path now; null if there is none.</summary>
+    long? FindLengthAtPath();
 
     /// <returns>The number of bytes read; 0 at the end.</returns>
     int Read(Span<byte> buffer, long offset);

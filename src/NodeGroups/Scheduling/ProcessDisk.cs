@@ -1,3 +1,6 @@
+using System.Runtime.InteropServices;
+using System.Text;
+
 namespace NodeGroups.Runtime;
 
 /// <summary>The real files of this machine.</summary>
@@ -15,9 +18,19 @@ internal sealed class ProcessDisk : IDisk
     private static int LockedCode =>
         OperatingSystem.IsWindows() ? unchecked((int)0x80070020) : OperatingSystem.IsLinux() ? 11 : 35;
 
-    public void CreateFolder(string path) => _ = OperatingSystem.IsWindows()
-        ? Directory.CreateDirectory(path)
-        : Directory.CreateDirectory(path, OwnerOnly | UnixFileMode.UserExecute);
+    public void CreateFolder(string path)
+    {
+        List<string> parents = [];
+        for (DirectoryInfo folder = new(path); folder is { Exists: false, Parent: { } parent }; folder = parent)
+        {
+            parents.Add(parent.FullName);
+        }
+
+        _ = OperatingSystem.IsWindows()
+            ? Directory.CreateDirectory(path)
+            : Directory.CreateDirectory(path, OwnerOnly | UnixFileMode.UserExecute);
+        parents.ForEach(FlushFolder);
+    }
 
     public IReadOnlyList<string> ListFiles(string folder) =>
         [.. new DirectoryInfo(folder).EnumerateFiles().Select(static file => file.Name)];
@@ -34,9 +47,37 @@ internal sealed class ProcessDisk : IDisk
         }
     }
 
-    public IDiskFile Open(string path) => new OpenFile(OpenStream(path, FileShare.Read));
+    public IDiskFile Open(string path)
+    {
+        OpenFile file = new(OpenStream(path, FileShare.Read));
+        FlushFolder(Path.GetDirectoryName(path)!);
+        return file;
+    }
 
     public void Delete(string path) => File.Delete(path);
+
+    /// <summary>Makes the names in a folder survive a power failure, for which .NET has no method. Errors are ignored,
+    /// because some file systems cannot do it, and a parent may be unreadable.</summary>
+    private static void FlushFolder(string path)
+    {
+        if (!OperatingSystem.IsWindows() && OpenDirectory(Encoding.UTF8.GetBytes(path + '\0')) is not 0 and nint folder)
+        {
+            _ = Flush(DescriptorOf(folder));
+            _ = CloseDirectory(folder);
+        }
+    }
+
+    [DllImport("libc", EntryPoint = "opendir")]
+    private static extern nint OpenDirectory(byte[] path);
+
+    [DllImport("libc", EntryPoint = "dirfd")]
+    private static extern int DescriptorOf(nint directory);
+
+    [DllImport("libc", EntryPoint = "fsync")]
+    private static extern int Flush(int descriptor);
+
+    [DllImport("libc", EntryPoint = "closedir")]
+    private static extern int CloseDirectory(nint directory);
 
     private static FileStream OpenStream(string path, FileShare share)
     {
@@ -61,6 +102,17 @@ internal sealed class ProcessDisk : IDisk
     private sealed class OpenFile(FileStream stream) : IDiskFile
     {
         public long Length => RandomAccess.GetLength(stream.SafeFileHandle);
+
+        public long? FindLengthAtPath()
+        {
+            FileSystemInfo file = new FileInfo(stream.Name);
+            if (file.Exists && file.Attributes.HasFlag(FileAttributes.ReparsePoint))
+            {
+                file = file.ResolveLinkTarget(returnFinalTarget: true) ?? file;
+            }
+
+            return file is FileInfo { Exists: true } found ? found.Length : null;
+        }
 
         public int Read(Span<byte> buffer, long offset) => RandomAccess.Read(stream.SafeFileHandle, buffer, offset);
 

@@ -20,6 +20,12 @@ internal sealed class FilePair
     /// <summary>Gets whether a switch was interrupted.</summary>
     public bool IsSwitching => _spare.HasContent;
 
+    /// <summary>Gets whether a file has more than a header.</summary>
+    public bool HasContent => _active.HasContent || _spare.HasContent;
+
+    /// <inheritdoc cref="ValueFile.IsDisturbed"/>
+    public bool IsDisturbed => _active.IsDisturbed || _spare.IsDisturbed;
+
     /// <summary>Adds lines. At first, this also gives new files their headers and removes a line that is cut
     /// off.</summary>
     public async Task AppendAsync(IReadOnlyList<StoredLine> lines)

@@ -13,11 +13,11 @@ internal sealed class FolderStore : IValueStore
     private static readonly Task<bool> s_notStored = Task.FromResult(false);
 
     private readonly Lock _lock = new();
-    private readonly OpenFolder _folder;
     private readonly StoredState _state;
     private readonly StoreLimits _limits;
     private readonly ILogger _logger;
     private readonly ITimer _retry;
+    private OpenFolder _folder;
 
     /// <summary>Those who wait for a batch that has not started.</summary>
     private TaskCompletionSource<bool>? _waiting;
@@ -30,6 +30,9 @@ internal sealed class FolderStore : IValueStore
     private long _switchedLength;
     private bool _needsCopy;
     private bool _needsSwitch;
+
+    /// <summary>Whether the files were disturbed, and have not been written since.</summary>
+    private bool _lacksAll;
     private volatile string? _problem;
 
     private FolderStore(OpenFolder folder, StoredState state, StoreLimits limits, TimeProvider time, ILogger logger)
@@ -47,7 +50,7 @@ internal sealed class FolderStore : IValueStore
         {
             lock (_lock)
             {
-                return _state.UnwrittenCount;
+                return _lacksAll ? _state.Count : _state.UnwrittenCount;
             }
         }
     }
@@ -113,26 +116,29 @@ internal sealed class FolderStore : IValueStore
             if (_closing is null)
             {
                 _retry.Dispose();
-                if (_problem is not null || !_state.IsWritten)
-                {
-                    _ = RequestBatch();
-                }
-
-                Task writing = _writing ?? Task.CompletedTask;
-                _closing = Background.Run(() => CloseAsync(writing));
+                _closing = Background.Run(CloseAsync);
             }
 
             return new ValueTask(_closing);
         }
     }
 
-    private async Task CloseAsync(Task writing)
+    private async Task CloseAsync()
     {
-        using (_folder)
+        // Even a batch without lines finds out whether the files are still there.
+        if (!await RequestBatch().ConfigureAwait(false) && _folder.Files.IsDisturbed)
         {
-            await writing.ConfigureAwait(false);
+            await RequestBatch().ConfigureAwait(false);
         }
 
+        Task writing;
+        lock (_lock)
+        {
+            writing = _writing ?? Task.CompletedTask;
+        }
+
+        await writing.ConfigureAwait(false);
+        _folder.Dispose();
         if (Unstored is > 0 and int count)
         {
             StorageLog.ClosedBehind(_logger, _folder.Name, count);
@@ -212,6 +218,13 @@ internal sealed class FolderStore : IValueStore
                 $"The values of all groups need more than {_limits.StateBytes >> 20} MiB. Remove some.");
         }
 
+        if (_folder.Files.IsDisturbed)
+        {
+            // The files that are there now may be someone's only backup.
+            _folder = _folder.Reopen();
+            work.NeedsCopy = _folder.Files.HasContent;
+        }
+
         if (work.NeedsCopy)
         {
             string copies = await _folder.Aside.CopyAsync().ConfigureAwait(false);
@@ -229,6 +242,7 @@ internal sealed class FolderStore : IValueStore
         {
             _state.OnWritten(work.Batch!);
             _needsSwitch = false;
+            _lacksAll = false;
             _switchedLength = work.IsSwitch ? _folder.Files.Length : _switchedLength;
             if (_problem is not null)
             {
@@ -256,6 +270,7 @@ internal sealed class FolderStore : IValueStore
             // After a failed write, the system may have dropped more than it, so all is written anew.
             (_problem, _needsSwitch) = (reason, true);
             _needsCopy |= work.NeedsCopy;
+            _lacksAll |= _folder.Files.IsDisturbed;
             if (_closing is null)
             {
                 _retry.Change(s_retryInterval, Timeout.InfiniteTimeSpan);

@@ -11,6 +11,7 @@ internal sealed class OpenFolder : IDisposable
 
     private readonly IDisk _disk;
     private readonly string _path;
+    private readonly string _cluster;
     private readonly ILogger _logger;
     private readonly Stack<IDisposable> _handles = [];
     private HeaderLine? _header;
@@ -24,7 +25,7 @@ internal sealed class OpenFolder : IDisposable
     /// <exception cref="DataFolderException">The node cannot use the folder.</exception>
     public OpenFolder(IDisk disk, string path, string cluster, Action<StoredLine> take, ILogger logger)
     {
-        (_disk, _path, _logger) = (disk, path, logger);
+        (_disk, _path, _cluster, _logger) = (disk, path, cluster, logger);
         try
         {
             _path = Path.GetFullPath(path);
@@ -61,6 +62,14 @@ internal sealed class OpenFolder : IDisposable
 
     /// <summary>Gets whether a file had a damaged line.</summary>
     public bool IsDamaged { get; }
+
+    /// <summary>Releases this folder, and opens the one that has its path now, without taking its lines.</summary>
+    /// <exception cref="DataFolderException">The node cannot use that folder.</exception>
+    public OpenFolder Reopen()
+    {
+        Dispose();
+        return new OpenFolder(_disk, _path, _cluster, static _ => { }, _logger);
+    }
 
     /// <summary>Closes the files, and last the lock.</summary>
     public void Dispose()

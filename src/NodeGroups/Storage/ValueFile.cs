@@ -22,9 +22,14 @@ internal sealed class ValueFile(IDiskFile file, FileScan scan, HeaderLine header
     /// <summary>Gets whether more than a header counts.</summary>
     public bool HasContent { get; private set; } = scan.HasContent;
 
+    /// <summary>Gets whether another program has deleted, replaced or resized the file. It is of no use then.</summary>
+    public bool IsDisturbed { get; private set; }
+
     /// <summary>Adds lines, all or none. Even without any, the file ends with a whole line afterwards.</summary>
     public async Task AppendAsync(IReadOnlyList<StoredLine> lines)
     {
+        // A write behind the end of a shortened file would give it the expected size.
+        ThrowIfDisturbed(_needsTruncation ? file.Length < Length : file.Length != Length);
         await TruncateAsync().ConfigureAwait(false);
         try
         {
@@ -39,6 +44,8 @@ internal sealed class ValueFile(IDiskFile file, FileScan scan, HeaderLine header
             await TruncateAsync().ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             throw;
         }
+
+        ThrowIfDisturbed(file.FindLengthAtPath() != Length);
     }
 
     /// <summary>Leaves only a header. Even if this fails, the old lines no longer count.</summary>
@@ -46,6 +53,15 @@ internal sealed class ValueFile(IDiskFile file, FileScan scan, HeaderLine header
     {
         (Length, HasContent, _lacksLineFeed, _needsTruncation) = (0, false, false, true);
         return AppendAsync([]);
+    }
+
+    private void ThrowIfDisturbed(bool isDisturbed)
+    {
+        if (isDisturbed)
+        {
+            IsDisturbed = true;
+            throw new IOException("Another program has deleted, replaced or changed its files.");
+        }
     }
 
     private async Task TruncateAsync()

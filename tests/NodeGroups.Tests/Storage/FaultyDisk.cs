@@ -84,6 +84,8 @@ internal sealed class FaultyDisk : IDisk
 
         private byte[] Bytes => disk.Files[name];
 
+        public long? FindLengthAtPath() => Length;
+
         public int Read(Span<byte> buffer, long offset)
         {
             int count = Math.Min(buffer.Length, Bytes.Length - (int)offset);
