@@ -26,6 +26,9 @@ internal sealed class FileScan
     /// <summary>Gets whether the first <see cref="Length"/> bytes end within a line.</summary>
     public bool LacksLineFeed { get; private set; }
 
+    /// <summary>Gets whether no line can be read because a program has converted the whole file.</summary>
+    public bool IsConverted { get; private set; }
+
     /// <summary>Gets whether the file has more than a header.</summary>
     public bool HasContent { get; private set; }
 
@@ -64,6 +67,13 @@ internal sealed class FileScan
         && " {\""u8.StartsWith(bytes[Math.Min(bytes.Length, 8)..Math.Min(bytes.Length, 11)])
         && !bytes.Contains((byte)0) && bytes.IndexOf("}\r"u8) < 0;
 
+    /// <summary>Recognizes UTF-16 with and without a byte order mark, gzip, zip, and carriage returns in place of line
+    /// feeds.</summary>
+    private static bool StartsAsConverted(ReadOnlySpan<byte> line) =>
+        line is [0xFF, 0xFE, ..] or [0xFE, 0xFF, ..] or [> 0, 0, > 0, 0, ..] or [0, > 0, 0, > 0, ..]
+            or [0x1F, 0x8B, ..] or [0x50, 0x4B, 3, 4, ..]
+        || (line.IndexOf((byte)'\r') is > 0 and int end && LineParser.Parse(line[..end]) is HeaderLine);
+
     private void Read(IDiskFile file)
     {
         byte[] buffer = new byte[Math.Min(file.Length + 1, LineBytes)];
@@ -98,6 +108,7 @@ internal sealed class FileScan
         }
         else if (isTooLong || !Trim(bytes).IsEmpty)
         {
+            IsConverted |= _lines == 1 && StartsAsConverted(bytes);
             OnDamaged();
         }
     }
@@ -125,6 +136,7 @@ internal sealed class FileScan
 
     private void Take(StoredLine line)
     {
+        IsConverted = false;
         _hasHeader |= line is HeaderLine;
         HasContent |= line is not HeaderLine;
         _take(line);

@@ -8,6 +8,7 @@ namespace NodeGroups.Storage;
 internal sealed class OpenFolder : IDisposable
 {
     private static readonly string[] s_names = ["values-a", "values-b"];
+    private static readonly string[] s_compressed = [".gz", ".zip", ".bz2", ".xz", ".zst"];
 
     private readonly IDisk _disk;
     private readonly string _path;
@@ -100,13 +101,14 @@ internal sealed class OpenFolder : IDisposable
         // A missing file is created only when the other has shown that the folder is this node's to change.
         IReadOnlyList<string> present = _disk.ListFiles(_path);
         List<(string Name, IDiskFile File, FileScan Scan)> files = [];
-        foreach (string name in s_names.OrderBy(name => !present.Contains(name)))
+        files.AddRange(s_names.Intersect(present).Select(Open));
+        if (FindUnreadable(files, present) is { } unreadable)
         {
-            IDiskFile file = _disk.Open(Path.Combine(_path, name));
-            _handles.Push(file);
-            files.Add((name, file, FileScan.Run(file, Take)));
+            throw Refuse($"has no readable header in {unreadable}. Restore both files as a node wrote them: not "
+                + "compressed, in UTF-8, with line feeds. Or use an empty folder, which the other members fill.");
         }
 
+        files.AddRange(s_names.Except(present).Select(Open));
         foreach ((int i, (string name, IDiskFile file, FileScan scan)) in files.Index())
         {
             // A switch leaves a file without a header for a moment, but then the other has the entries.
@@ -116,6 +118,13 @@ internal sealed class OpenFolder : IDisposable
         }
 
         return [.. files];
+
+        (string, IDiskFile, FileScan) Open(string name)
+        {
+            IDiskFile file = _disk.Open(Path.Combine(_path, name));
+            _handles.Push(file);
+            return (name, file, FileScan.Run(file, Take));
+        }
 
         void Take(StoredLine line)
         {
@@ -129,6 +138,14 @@ internal sealed class OpenFolder : IDisposable
             }
         }
     }
+
+    /// <summary>Finds a file that was restored in another form. As mere damage, it would leave the node ready without
+    /// its values.</summary>
+    private string? FindUnreadable(
+        List<(string Name, IDiskFile File, FileScan Scan)> files, IReadOnlyList<string> present) =>
+        files.Find(file => file.Scan.IsConverted || (_header is null && file.Scan.HasContent)).Name
+        ?? s_names.Except(present).SelectMany(static name => s_compressed.Select(ending => name + ending))
+            .FirstOrDefault(present.Contains);
 
     private void Check(HeaderLine header, string cluster)
     {

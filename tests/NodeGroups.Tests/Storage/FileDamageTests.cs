@@ -1,5 +1,7 @@
+using System.IO.Compression;
 using System.Text;
 using NodeGroups.Storage;
+using NodeGroups.Values;
 using static NodeGroups.Tests.Storage.StoreRig;
 
 namespace NodeGroups.Tests.Storage;
@@ -75,6 +77,32 @@ internal sealed class FileDamageTests
         Assert.That((await rig.ReadAsync(), rig.Events.Length), Is.EqualTo(("a@1 b@2 c@3 d@4", 0)));
     }
 
+    [TestCase("utf-16", "values-a", true)]
+    [TestCase("utf-16BE", "values-a", true)]
+    [TestCase("utf-32BE", "values-a", false)]
+    [TestCase("carriage returns", "values-a", true)]
+    [TestCase("gzip", "values-a", true)]
+    [TestCase("gzip", "values-a.gz", false)]
+    public async Task File_in_another_form_should_be_refused_unchanged(string form, string name, bool hasOther)
+    {
+        StoreRig rig = new(await CreateAsync());
+        rig.Disk.Files.Remove("values-a", out byte[]? file);
+        if (!hasOther)
+        {
+            rig.Disk.Files.Clear();
+        }
+
+        rig.Disk.Files[name] = form switch
+        {
+            "gzip" => Compress(file!),
+            "carriage returns" => [.. file!.Select(static one => one == '\n' ? (byte)'\r' : one)],
+            _ => Encoding.Convert(Encoding.UTF8, Encoding.GetEncoding(form), file!),
+        };
+
+        Assert.That(Assert.ThrowsAsync<DataFolderException>(() => rig.OpenAsync()), Has.Message.Contains(name));
+        Assert.That((rig.Disk.Changes, rig.Disk.Files.Count), Is.EqualTo((0, hasOther ? 2 : 1)));
+    }
+
     [TestCase(0, 40)]
     [TestCase('x', FileScan.LineBytes + 1)]
     public async Task End_that_no_write_has_left_should_count_as_damage(int filler, int count)
@@ -125,4 +153,15 @@ internal sealed class FileDamageTests
 
     private static Task<FaultyDisk> CreateAsync() =>
         CreateDiskAsync(Entry("a", 1, "\"ü\""), Entry("b", 2, value: null), Entry("c", 3, "{}"));
+
+    private static byte[] Compress(byte[] file)
+    {
+        using MemoryStream packed = new();
+        using (GZipStream stream = new(packed, CompressionMode.Compress))
+        {
+            stream.Write(file);
+        }
+
+        return packed.ToArray();
+    }
 }
