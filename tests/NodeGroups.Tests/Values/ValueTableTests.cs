@@ -115,6 +115,26 @@ internal sealed class ValueTableTests
             results, Is.EqualTo([MergeResult.Refused, MergeResult.Taken, MergeResult.Taken, MergeResult.Taken]));
     }
 
+    [TestCase("m", "other", true, 901)]
+    [TestCase("m", "other", false, 1)]
+    [TestCase("m", "Shop:Limits:Max", false, 1)]
+    [TestCase("configuration", "shop:limits:Max", false, 501)]
+    [TestCase("configuration", "SHOP:LIMITS", false, 501)]
+    [TestCase("configuration", "Shop", false, 501)]
+    [TestCase("configuration", "Shop:LimitsOfUsers", false, 1)]
+    public void Stamp_should_follow_other_keys_only_for_removals_and_overlapping_settings(
+        string map, string key, bool isRemoval, int stamp)
+    {
+        ValueTable table = TableOf(
+        [
+            Entry("fast", 900, "1"),
+            new(new EntryKey("configuration", "Shop:Limits"), 500, s_low, "{}"u8.ToArray()),
+            new(new EntryKey("configuration", "Shop:UsedUp"), ulong.MaxValue, s_low, "1"u8.ToArray()),
+        ]);
+
+        Assert.That(table.NextStamp(new EntryKey(map, key), DateTimeOffset.UnixEpoch, isRemoval), Is.EqualTo(stamp));
+    }
+
     [TestCase("""{"expires":5}""", true)]
     [TestCase("""{"stamp":"1"}""", false)]
     [TestCase("""{"a":1}{"b":2}""", false)]

@@ -4,7 +4,7 @@ namespace NodeGroups.Values;
 internal interface ISettingJudge
 {
     /// <summary>The map of <c>all</c> that has the shared settings.</summary>
-    const string Map = "configuration";
+    const string Map = EntryKey.SettingsMap;
 
     SettingSummary Summarize();
 

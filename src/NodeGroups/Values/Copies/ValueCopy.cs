@@ -106,7 +106,7 @@ internal sealed class ValueCopy(GroupName group, IValueStore? store, ValueReport
                     $"This node has left the group '{group}'. Join it, and get its values again.");
             }
 
-            ValueEntry entry = new(key, _table.NextStamp(key, now), writer, value);
+            ValueEntry entry = new(key, _table.NextStamp(key, now, isRemoval: value is null), writer, value);
             if (!_table.HasRoomFor(entry, factor: 1))
             {
                 report.OnRefused(ValueRefusal.Full);

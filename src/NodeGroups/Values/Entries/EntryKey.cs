@@ -14,6 +14,9 @@ internal readonly struct EntryKey(string map, string key) : IEquatable<EntryKey>
     /// <summary>The map of <c>all</c> that has each member's tags, by its id.</summary>
     public const string TagsMap = "nodegroups.tags";
 
+    /// <summary>The map of <c>all</c> whose keys are paths of the configuration.</summary>
+    public const string SettingsMap = "configuration";
+
     public string Map { get; } = map;
 
     public string Key { get; } = key;

@@ -19,11 +19,16 @@ internal enum MergeResult
 /// <remarks>Tags are entries, too, but count for none of the totals and limits.</remarks>
 internal sealed class ValueTable
 {
+    /// <summary>Beyond the stamp of any clock. A key that followed a greater one could run out of stamps.</summary>
+    private const ulong FollowedLimit = 0xF000_0000_0000_0000;
+
     private readonly ulong[] _sums = new ulong[EntryKey.Buckets];
 
     // Most nodes never have an entry, so the collections are created with the first.
     private volatile ConcurrentDictionary<EntryKey, ValueEntry>[]? _buckets;
     private SortedSet<ValueEntry>? _marks;
+    private HashSet<ValueEntry>? _settings;
+    private ulong _newestFollowed;
 
     /// <summary>Gets the number of entries: values, marks and tags.</summary>
     public int Count { get; private set; }
@@ -62,11 +67,22 @@ internal sealed class ValueTable
 
     /// <summary>Returns the stamp for a write, which beats all that this table has seen of the key.</summary>
     /// <exception cref="InvalidOperationException">A member has used up the key's stamps.</exception>
-    public ulong NextStamp(in EntryKey key, DateTimeOffset now)
+    public ulong NextStamp(in EntryKey key, DateTimeOffset now, bool isRemoval = false)
     {
         // A key that is not here may have had a mark that is forgotten.
         ulong seen = Math.Max(Find(key)?.Stamp ?? 0, Forgotten);
         ulong clock = (ulong)Math.Max(0, now.ToUnixTimeMilliseconds()) * ValueEntry.StampsPerMillisecond;
+        if (isRemoval)
+        {
+            // Marks are dropped in the order of their stamps, which no wrong clock may disturb. Values do not follow
+            // other keys, or one fast clock would disorder them all.
+            seen = Math.Max(seen, _newestFollowed);
+        }
+        else if (key.Map == EntryKey.SettingsMap && _newestFollowed >= clock)
+        {
+            seen = RaiseToOverlapping(key.Key, Math.Max(seen, Math.Max(clock, 1) - 1));
+        }
+
         return seen < ulong.MaxValue
             ? Math.Max(seen + 1, clock)
             : throw new InvalidOperationException("A member has given this key the greatest stamp that there is.");
@@ -143,6 +159,21 @@ internal sealed class ValueTable
 
     private IEnumerable<ValueEntry> InBucket(int bucket) => _buckets?[bucket].Values ?? [];
 
+    /// <summary>Raises a stamp to those of the settings above and below a path, which apply in that order.</summary>
+    private ulong RaiseToOverlapping(string path, ulong stamp)
+    {
+        foreach (ValueEntry other in _settings ?? [])
+        {
+            if (other.Stamp > stamp && other.Stamp < FollowedLimit
+                && (SettingPath.IsWithin(path, other.Key.Key) || SettingPath.IsWithin(other.Key.Key, path)))
+            {
+                stamp = other.Stamp;
+            }
+        }
+
+        return stamp;
+    }
+
     private void Add(ValueEntry entry)
     {
         Count++;
@@ -154,6 +185,16 @@ internal sealed class ValueTable
 
         Digest += entry.Hash;
         Newest = Math.Max(Newest, entry.Stamp);
+        if (entry.Stamp < FollowedLimit)
+        {
+            _newestFollowed = Math.Max(_newestFollowed, entry.Stamp);
+        }
+
+        if (entry.Key.Map == EntryKey.SettingsMap)
+        {
+            (_settings ??= []).Add(entry);
+        }
+
         if (entry.IsMark)
         {
             (_marks ??= new SortedSet<ValueEntry>(Comparer<ValueEntry>.Create(ByAge))).Add(entry);
@@ -175,6 +216,7 @@ internal sealed class ValueTable
         }
 
         Digest -= entry.Hash;
+        _settings?.Remove(entry);
         if (entry.IsMark)
         {
             _marks!.Remove(entry);
