@@ -11,10 +11,12 @@ internal sealed class FakeStore : IValueStore
 
     public StoredValues Read(GroupName group) => new([], 0, 0);
 
-    public Task<bool> AppendAsync(GroupName group, IReadOnlyList<ValueEntry> entries, ulong forgotten) =>
+    public Task<bool> AppendAsync(
+        GroupName group, IReadOnlyList<ValueEntry> entries, ulong forgotten, ValueLineage? lineage) =>
         Task.FromResult(Problem is null);
 
-    public void Discard(GroupName group) => throw new InvalidOperationException("An empty store is never outdated.");
+    public void Discard(GroupName group, ulong upTo) =>
+        throw new InvalidOperationException("An empty store is never outdated.");
 
     public ValueTask DisposeAsync() => ValueTask.CompletedTask;
 }

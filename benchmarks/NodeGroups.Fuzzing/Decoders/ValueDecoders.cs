@@ -22,6 +22,7 @@ internal static class ValueDecoders
         HeaderLine.Of("default"),
         .. s_entries.Select(static entry => new EntryLine("orders", entry)),
         new ForgottenLine("orders", 5),
+        new LineageLine("orders", 2, ValueLineage.FromWords([7, 9])),
         new LaterLine("""{"later":true}"""),
     ];
 
@@ -38,6 +39,7 @@ internal static class ValueDecoders
             ValueMethods.Compare.RequestFormat,
             [
                 new CompareRequest("orders", ComparisonPurpose.FirstCopy, 5, [], null),
+                new CompareRequest("all", ComparisonPurpose.Founding, 5, [], null, 1, ValueLineage.FromWords([7, 9])),
                 new CompareRequest("orders", ComparisonPurpose.Repair, 5, new ulong[EntryKey.Buckets], s_key),
             ]),
         Of(

@@ -33,8 +33,8 @@ internal static partial class ValueLog
     public static partial void GossipFailed(ILogger logger, GroupName group, string reason);
 
     [LoggerMessage(1706, LogLevel.Warning,
-        "The data folder has missed removals in group {Group} that no member remembers. Its entries of that group, "
-        + "{Count} in all, move to its subfolder aside, and the members' values replace them.")]
+        "The data folder has missed removals in group {Group} that no member remembers. Its older entries of that "
+        + "group, {Count} in all, move to its subfolder aside, and the members' values replace them.")]
     public static partial void FolderOutdated(ILogger logger, GroupName group, int count);
 
     [LoggerMessage(1707, LogLevel.Warning,
@@ -51,4 +51,9 @@ internal static partial class ValueLog
         + "them. To keep values, join the group and await GetValuesAsync before an instance is ready, or use a data "
         + "folder.")]
     public static partial void LastCopyDropped(ILogger logger, GroupName group, int count);
+
+    [LoggerMessage(1710, LogLevel.Warning,
+        "This node has missed removals in group {Group} that no member remembers. It cannot tell whether they concern "
+        + "its older values, {Count} in all, and keeps these. Check the group for values that were removed.")]
+    public static partial void MissedRemovals(ILogger logger, GroupName group, int count);
 }

@@ -82,7 +82,8 @@ internal sealed class FolderStore : IValueStore
         }
     }
 
-    public Task<bool> AppendAsync(GroupName group, IReadOnlyList<ValueEntry> entries, ulong forgotten)
+    public Task<bool> AppendAsync(
+        GroupName group, IReadOnlyList<ValueEntry> entries, ulong forgotten, ValueLineage? lineage = null)
     {
         lock (_lock)
         {
@@ -91,16 +92,16 @@ internal sealed class FolderStore : IValueStore
                 return s_notStored;
             }
 
-            _state.Add(group, entries, forgotten);
+            _state.Add(group, entries, forgotten, lineage);
             return _problem is not null ? s_notStored : _state.IsWritten ? s_stored : RequestBatch();
         }
     }
 
-    public void Discard(GroupName group)
+    public void Discard(GroupName group, ulong upTo = ulong.MaxValue)
     {
         lock (_lock)
         {
-            _needsCopy |= _state.Discard(group);
+            _needsCopy |= _state.Discard(group, upTo);
             if (_closing is null && _problem is null)
             {
                 _ = RequestBatch();

@@ -16,6 +16,8 @@ internal enum LineField
     Format,
     Version,
     Cluster,
+    Lineage,
+    Revision,
     Unknown,
 }
 
@@ -25,7 +27,7 @@ internal ref struct LineFields
     private static readonly byte[][] s_names =
     [
         [.. "group"u8], [.. "map"u8], [.. "key"u8], [.. "stamp"u8], [.. "writer"u8], [.. "value"u8],
-        [.. "forgotten"u8], [.. "format"u8], [.. "version"u8], [.. "cluster"u8],
+        [.. "forgotten"u8], [.. "format"u8], [.. "version"u8], [.. "cluster"u8], [.. "lineage"u8], [.. "revision"u8],
     ];
 
     private readonly ReadOnlySpan<byte> _json;

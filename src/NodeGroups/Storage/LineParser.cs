@@ -41,7 +41,7 @@ internal static class LineParser
         return fields.Has(LineField.Key) ? ParseEntry(fields)
             : fields.Has(LineField.Format) ? new HeaderLine(ReadCluster(fields), Encoding.UTF8.GetString(json))
             : fields.Has(LineField.Forgotten) ? ParseForgotten(fields, json)
-            : new LaterLine(Encoding.UTF8.GetString(json));
+            : (StoredLine?)ParseLineage(fields) ?? new LaterLine(Encoding.UTF8.GetString(json));
     }
 
     private static EntryLine? ParseEntry(in LineFields fields)
@@ -64,6 +64,19 @@ internal static class LineParser
             ? new ForgottenLine(group, stamp, fields.Count > 2 ? new LaterLine(Encoding.UTF8.GetString(json)) : null)
             : null;
 
+    private static LineageLine? ParseLineage(in LineFields fields)
+    {
+        if (fields.Count != 3 || fields.ReadText(LineField.Lineage) is not { } text
+            || ReadGroup(fields) is not { } group || ReadStamp(fields, LineField.Revision) is not { } revision)
+        {
+            return null;
+        }
+
+        string[] parts = text.Split(' ', StringSplitOptions.RemoveEmptyEntries);
+        ulong[] words = [.. parts.Select(ParseWord).OfType<ulong>()];
+        return words.Length == parts.Length ? new LineageLine(group, revision, ValueLineage.FromWords(words)) : null;
+    }
+
     private static string? ReadCluster(in LineFields fields) =>
         fields.ReadText(LineField.Format) == HeaderLine.Format
         && int.TryParse(fields.Raw(LineField.Version), CultureInfo.InvariantCulture, out int version)
@@ -76,8 +89,10 @@ internal static class LineParser
             ? new GroupName(name)
             : default(GroupName?);
 
-    private static ulong? ReadStamp(in LineFields fields, LineField field) =>
-        fields.ReadText(field) is { Length: StampDigits } text
+    private static ulong? ReadStamp(in LineFields fields, LineField field) => ParseWord(fields.ReadText(field));
+
+    private static ulong? ParseWord(string? text) =>
+        text is { Length: StampDigits }
         && ulong.TryParse(text, NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture, out ulong stamp)
             ? stamp
             : null;

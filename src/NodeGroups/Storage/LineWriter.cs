@@ -44,6 +44,10 @@ internal static class LineWriter
             case ForgottenLine(GroupName group, ulong stamp, _):
                 WriteRaw(output, $$"""{"group":"{{group.Value}}","forgotten":"{{stamp:x16}}"}""");
                 break;
+            case LineageLine(GroupName group, ulong revision, ValueLineage lineage):
+                string words = string.Join(' ', lineage.Words.Select(static word => $"{word:x16}"));
+                WriteRaw(output, $$"""{"group":"{{group}}","lineage":"{{words}}","revision":"{{revision:x16}}"}""");
+                break;
             case HeaderLine header:
                 WriteRaw(output, header.Json);
                 break;

@@ -12,6 +12,8 @@ internal sealed class StoredGroup(GroupName name)
     private readonly SortedSet<ValueEntry> _marks = new(Comparer<ValueEntry>.Create(ByAge));
     private ulong _forgotten;
     private ulong _writtenForgotten;
+    private LineageLine? _lineage;
+    private ulong _writtenRevision;
 
     public int Count => _entries.Count;
 
@@ -20,7 +22,8 @@ internal sealed class StoredGroup(GroupName name)
 
     public int UnwrittenCount => _unwritten.Count;
 
-    public bool IsWritten => _unwritten.Count == 0 && _writtenForgotten == _forgotten && !HasOutdatedLines;
+    public bool IsWritten =>
+        _unwritten.Count == 0 && _writtenForgotten == _forgotten && IsLineageWritten && !HasOutdatedLines;
 
     /// <summary>Gets or sets whether the files still have discarded lines of the group. No new one may stand beside
     /// them: after a crash, its stamp would make them pass for current.</summary>
@@ -28,6 +31,12 @@ internal sealed class StoredGroup(GroupName name)
 
     /// <summary>Gets or sets whether the latest copy of the files has all entries.</summary>
     public bool IsAside { get; set; }
+
+    /// <summary>Gets or sets the lines that were not discarded, which the files keep while they lose the
+    /// others.</summary>
+    public List<StoredLine> Spared { get; set; } = [];
+
+    private bool IsLineageWritten => _lineage is null || _lineage.Revision == _writtenRevision;
 
     /// <param name="entry">An entry, which is ignored unless it is the newest of its key.</param>
     /// <param name="isWritten">Whether it comes from the files.</param>
@@ -60,10 +69,51 @@ internal sealed class StoredGroup(GroupName name)
     /// <summary>Raises <see cref="ValueTable.Forgotten"/>.</summary>
     public void Forget(ulong stamp) => _forgotten = Math.Max(_forgotten, stamp);
 
-    public StoredValues Read() => new(
-        [.. _entries.Values.OrderBy(static entry => entry.Key)],
-        _entries.Values.Select(static entry => entry.Stamp).DefaultIfEmpty().Max(),
-        _forgotten);
+    public void SetLineage(ValueLineage lineage)
+    {
+        if (lineage.Hash != (_lineage?.Lineage ?? ValueLineage.Empty).Hash)
+        {
+            _lineage = new LineageLine(name, (_lineage?.Revision ?? 0) + 1, lineage);
+        }
+    }
+
+    /// <summary>Takes a lineage of the files.</summary>
+    public void Load(LineageLine line)
+    {
+        if (line.Revision > _writtenRevision)
+        {
+            (_lineage, _writtenRevision) = (line, line.Revision);
+        }
+    }
+
+    public StoredValues Read()
+    {
+        ulong newest = _entries.Values.Select(static entry => entry.Stamp).DefaultIfEmpty().Max();
+        return new(
+            [.. _entries.Values.OrderBy(static entry => entry.Key)],
+            newest,
+            _forgotten,
+            _lineage?.Lineage.EndAt(newest));
+    }
+
+    /// <summary>Returns the group without the entries up to a stamp.</summary>
+    public StoredGroup Discard(ulong upTo)
+    {
+        StoredGroup rest = new(name) { HasOutdatedLines = true };
+        foreach (ValueEntry entry in _entries.Values.Where(entry => entry.Stamp > upTo))
+        {
+            rest.Merge(entry, isWritten: false);
+        }
+
+        if (rest.Count > 0)
+        {
+            // They are no whole era. Without any lineage, they would be judged by their stamps alone.
+            rest._lineage = new LineageLine(name, Revision: 1, ValueLineage.Empty);
+            rest.Spared = rest.ToLines(isWhole: true);
+        }
+
+        return rest;
+    }
 
     /// <summary>Returns the lines to write, the oldest first: a folder is judged by its newest stamp, so an interrupted
     /// write must not leave that without the marks before it.</summary>
@@ -75,6 +125,11 @@ internal sealed class StoredGroup(GroupName name)
         if (_forgotten > (isWhole ? 0 : _writtenForgotten))
         {
             lines.Add(new ForgottenLine(name, _forgotten));
+        }
+
+        if (_lineage is not null && (isWhole || !IsLineageWritten))
+        {
+            lines.Add(_lineage);
         }
 
         return lines;
@@ -90,6 +145,10 @@ internal sealed class StoredGroup(GroupName name)
         else if (line is ForgottenLine forgotten)
         {
             _writtenForgotten = Math.Max(_writtenForgotten, forgotten.Stamp);
+        }
+        else if (line is LineageLine lineage)
+        {
+            _writtenRevision = lineage.Revision;
         }
     }
 

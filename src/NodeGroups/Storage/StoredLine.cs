@@ -14,6 +14,9 @@ internal sealed record EntryLine(GroupName Group, ValueEntry Entry) : StoredLine
 /// <param name="Later">The whole line if it has unknown fields; otherwise null.</param>
 internal sealed record ForgottenLine(GroupName Group, ulong Stamp, LaterLine? Later = null) : StoredLine;
 
+/// <summary>A group's lineage. The line with the greatest revision counts.</summary>
+internal sealed record LineageLine(GroupName Group, ulong Revision, ValueLineage Lineage) : StoredLine;
+
 /// <summary>The first line of a file.</summary>
 /// <param name="Cluster">The cluster's id; null if this version cannot read the file's format.</param>
 /// <param name="Json">The line's JSON, with the fields that this version does not know.</param>

@@ -24,7 +24,7 @@ internal sealed class StoredState(StoreLimits limits)
 
     public int Count => _groups.Values.Sum(static group => group.Count);
 
-    /// <summary>Gets the size of the lines, without headers and forgotten stamps.</summary>
+    /// <summary>Gets the size of the lines, without headers, lineages and forgotten stamps.</summary>
     public long Bytes => _laterBytes + _groups.Values.Sum(static group => group.Bytes);
 
     public int UnwrittenCount => _groups.Values.Sum(static group => group.UnwrittenCount);
@@ -45,6 +45,10 @@ internal sealed class StoredState(StoreLimits limits)
             GetOrAdd(forgotten.Group).Forget(forgotten.Stamp);
             GetOrAdd(forgotten.Group).OnWritten(line);
         }
+        else if (line is LineageLine lineage)
+        {
+            GetOrAdd(lineage.Group).Load(lineage);
+        }
 
         if ((line as LaterLine ?? (line as ForgottenLine)?.Later) is { } later && _laterLines.Add(later.Json))
         {
@@ -56,9 +60,9 @@ internal sealed class StoredState(StoreLimits limits)
         _groups.GetValueOrDefault(group)?.Read() ?? new StoredValues([], Newest: 0, Forgotten: 0);
 
     /// <summary>Takes entries that the files are to get.</summary>
-    public void Add(GroupName name, IReadOnlyList<ValueEntry> entries, ulong forgotten)
+    public void Add(GroupName name, IReadOnlyList<ValueEntry> entries, ulong forgotten, ValueLineage? lineage)
     {
-        if (entries.Count == 0 && forgotten == 0)
+        if (entries.Count == 0 && forgotten == 0 && !_groups.ContainsKey(name))
         {
             return;
         }
@@ -69,16 +73,21 @@ internal sealed class StoredState(StoreLimits limits)
             group.Merge(entry, isWritten: false);
         }
 
+        if (lineage is not null)
+        {
+            group.SetLineage(lineage);
+        }
+
         group.Forget(forgotten);
         group.DropMarks(UnwrittenMarksFactor * limits.Marks, keepsUnwritten: false);
     }
 
-    /// <summary>Drops a group's entries.</summary>
+    /// <summary>Drops a group's entries up to a stamp.</summary>
     /// <returns>Whether there were some that no copy of the files has.</returns>
-    public bool Discard(GroupName name)
+    public bool Discard(GroupName name, ulong upTo)
     {
         bool needsCopy = _groups.GetValueOrDefault(name) is { IsAside: false };
-        _groups[name] = new StoredGroup(name) { HasOutdatedLines = true };
+        _groups[name] = GetOrAdd(name).Discard(upTo);
         return needsCopy;
     }
 
@@ -101,10 +110,9 @@ internal sealed class StoredState(StoreLimits limits)
                 .Select(group => (group, group.ToLines(isWhole))),
         ];
         IEnumerable<StoredLine> later = isWhole ? _laterLines.Select(static json => new LaterLine(json)) : [];
-        return new Batch(
-            [.. groups.SelectMany(static part => part.Lines), .. later],
-            groups,
-            [.. _groups.Values.Where(static group => group.HasOutdatedLines)]);
+        StoredGroup[] omitted = [.. _groups.Values.Where(static group => group.HasOutdatedLines)];
+        IEnumerable<StoredLine> spared = omitted.SelectMany(static group => group.Spared);
+        return new Batch([.. groups.SelectMany(static part => part.Lines), .. spared, .. later], groups, omitted);
     }
 
     public void OnWritten(Batch batch)
@@ -117,6 +125,7 @@ internal sealed class StoredState(StoreLimits limits)
         foreach (StoredGroup group in batch.Omitted)
         {
             group.HasOutdatedLines = false;
+            group.Spared = [];
         }
 
         // Only now does one file have both the marks and their values, so that a switch drops them together.

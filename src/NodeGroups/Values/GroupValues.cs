@@ -13,12 +13,14 @@ internal sealed class GroupValues : IDisposable
     private readonly ValueRepair _repair;
     private readonly CancellationTokenSource _closed = new();
     private readonly bool _hasStore;
+    private readonly ulong _era;
     private volatile EarlyTags? _earlyTags;
 
-    public GroupValues(NodeContext context, GroupState group, IValueStore? store, ValueReport report)
+    public GroupValues(NodeContext context, GroupState group, IValueStore? store, ValueReport report, ulong era)
     {
         _context = context;
         _hasStore = store is not null;
+        _era = era;
         Copy = new ValueCopy(group.Name, store, report);
         Tags = group.Name == GroupName.All ? new TagBoard(context, Copy) : null;
         _peers = new ValuePeers(context, group, report);
@@ -53,7 +55,7 @@ internal sealed class GroupValues : IDisposable
                 _earlyTags = new EarlyTags(_peers, Copy, _intake, source);
             }
 
-            Copy.OnFirstCopy();
+            Copy.OnFirstCopy(_era);
             await _repair.RunAsync(first.Source, closed).ConfigureAwait(false);
         });
     }

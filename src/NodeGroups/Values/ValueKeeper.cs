@@ -10,6 +10,7 @@ internal sealed class ValueKeeper
     private readonly NodeContext _context;
     private readonly Lock _lock = new();
     private readonly SortedDictionary<string, GroupValues> _groups = new(StringComparer.Ordinal);
+    private ulong _eras;
     private bool _isClosed;
 
     /// <param name="context">The node.</param>
@@ -20,7 +21,7 @@ internal sealed class ValueKeeper
         Store = store;
         Report = new ValueReport(
             context.Options.LoggerFactory.CreateLogger(LogCategories.Values), context.Options.TimeProvider);
-        All = new GroupValues(context, context.Groups.GetOrAdd(GroupName.All), store, Report);
+        All = new GroupValues(context, context.Groups.GetOrAdd(GroupName.All), store, Report, NextEra());
         _groups.Add(GroupName.All.Value, All);
 
         // Entries travel through any member, so the application can only decide about callers outside the view.
@@ -88,7 +89,7 @@ internal sealed class ValueKeeper
     /// <summary>Creates an empty copy of a group that the node is about to join. It has to be started.</summary>
     public GroupValues Open(GroupState group)
     {
-        GroupValues values = new(_context, group, Store, Report);
+        GroupValues values = new(_context, group, Store, Report, NextEra());
         lock (_lock)
         {
             if (_isClosed)
@@ -153,6 +154,10 @@ internal sealed class ValueKeeper
 
         return Store?.DisposeAsync().AsTask() ?? Task.CompletedTask;
     }
+
+    /// <summary>Returns an id for <see cref="ValueLineage"/>. It is random because the node's id is.</summary>
+    private ulong NextEra() =>
+        DeterministicRandom.Mix(_context.Id.High ^ _context.Id.Low) + Interlocked.Increment(ref _eras);
 
     private GroupValues Serve(GroupName group) => Find(group) ?? throw new CallRefusedException(
         CallResult.UnknownGroup, $"This node has not joined a group named '{group}'.");

@@ -26,6 +26,7 @@ internal sealed class ValueCopy(GroupName group, IValueStore? store, ValueReport
 
     /// <summary>What the store had at the start; null without a store, and after <see cref="AdmitStored"/>.</summary>
     private StoredValues? _loaded = store?.Read(group);
+    private volatile ValueLineage _lineage = ValueLineage.Empty;
     private long _version;
     private volatile bool _hasFirstCopy;
     private volatile bool _isOverfull;
@@ -64,6 +65,22 @@ internal sealed class ValueCopy(GroupName group, IValueStore? store, ValueReport
             lock (_lock)
             {
                 return Math.Max(_table.Forgotten, _loaded?.Forgotten ?? 0);
+            }
+        }
+    }
+
+    /// <summary>Gets the writes that this copy has had.</summary>
+    public ValueLineage Lineage => _lineage;
+
+    /// <summary>Gets the lineage that goes with <see cref="Forgotten"/>: also that of stored entries which wait for
+    /// <see cref="AdmitStored"/>. It is null if these have none.</summary>
+    public ValueLineage? LineageWithStored
+    {
+        get
+        {
+            lock (_lock)
+            {
+                return _loaded is { Entries.Count: > 0 } loaded ? loaded.Lineage?.Merge(_lineage) : _lineage;
             }
         }
     }
@@ -165,16 +182,29 @@ internal sealed class ValueCopy(GroupName group, IValueStore? store, ValueReport
         }
     }
 
-    /// <summary>Adopts another member's <see cref="ValueTable.Forgotten"/>.</summary>
+    /// <summary>Adopts the <see cref="ValueTable.Forgotten"/> of a member with which this copy is compared.</summary>
     public void Forget(ulong stamp)
     {
         lock (_lock)
         {
-            if (stamp > _table.Forgotten)
+            if (_hasFirstCopy && stamp > _table.Forgotten && !_table.HasMark(stamp))
             {
-                _table.Forget(stamp);
-                _ = Store([]);
+                WarnOfMissedRemovals(_table.Entries, stamp);
             }
+
+            // Also without a change: the member may come to share an era that is not stored yet.
+            _table.Forget(stamp);
+            _ = Store([]);
+        }
+    }
+
+    /// <summary>Adopts the lineage of a member all of whose entries this copy has got.</summary>
+    public void Inherit(ValueLineage lineage)
+    {
+        lock (_lock)
+        {
+            _lineage = _lineage.Merge(lineage);
+            _ = Store([]);
         }
     }
 
@@ -188,11 +218,12 @@ internal sealed class ValueCopy(GroupName group, IValueStore? store, ValueReport
         }
     }
 
-    /// <summary>Takes the entries that the store had at the start, unless they have missed a removal that is forgotten:
-    /// they would bring its value back.</summary>
+    /// <summary>Takes the entries that the store had at the start, but for outdated ones: they would bring removed
+    /// values back.</summary>
     /// <param name="forgotten">The greatest stamp of a mark that the other members have dropped.</param>
+    /// <param name="members">Their lineage; null for 0.1.1443.</param>
     /// <returns>Whether there were entries to decide about.</returns>
-    public bool AdmitStored(ulong forgotten)
+    public bool AdmitStored(ulong forgotten, ValueLineage? members)
     {
         lock (_lock)
         {
@@ -204,14 +235,22 @@ internal sealed class ValueCopy(GroupName group, IValueStore? store, ValueReport
             // What came meanwhile was not stored: its stamps would have made an outdated store look new.
             List<ValueEntry> unstored =
                 [.. _table.Read(ulong.MaxValue, after: null).Where(static entry => !entry.Key.IsTags)];
-            if (loaded.Entries.Count > 0 && loaded.Newest < forgotten)
+            ulong outdated = loaded.FindOutdated(forgotten, members);
+            List<ValueEntry> kept = [.. loaded.Entries.Where(entry => entry.Stamp > outdated)];
+            if (kept.Count < loaded.Entries.Count)
             {
-                ValueLog.FolderOutdated(report.Logger, group, loaded.Entries.Count);
-                store.Discard(group);
+                ValueLog.FolderOutdated(report.Logger, group, loaded.Entries.Count - kept.Count);
+                store.Discard(group, outdated);
             }
-            else
+
+            if (loaded.HasMissed(forgotten))
             {
-                Merge(loaded.Entries);
+                WarnOfMissedRemovals(kept, forgotten);
+            }
+
+            if (Merge(kept).Refused == 0 && kept.Count == loaded.Entries.Count && loaded.Lineage is { } stored)
+            {
+                _lineage = _lineage.Merge(stored);
             }
 
             _loaded = null;
@@ -221,8 +260,15 @@ internal sealed class ValueCopy(GroupName group, IValueStore? store, ValueReport
         }
     }
 
-    public void OnFirstCopy()
+    /// <param name="era">A random id, in case no member has given this copy an open era.</param>
+    public void OnFirstCopy(ulong era)
     {
+        lock (_lock)
+        {
+            // Not stored yet: a start without writes or members must not make the folder look unknown to them.
+            _lineage = _lineage.EnsureOpen(era);
+        }
+
         _hasFirstCopy = true;
         _settled.TrySetResult();
     }
@@ -282,6 +328,14 @@ internal sealed class ValueCopy(GroupName group, IValueStore? store, ValueReport
         }
     }
 
+    private void WarnOfMissedRemovals(IEnumerable<ValueEntry> entries, ulong forgotten)
+    {
+        if (entries.Count(entry => !entry.IsMark && !entry.Key.IsTags && entry.Stamp <= forgotten) is > 0 and int count)
+        {
+            report.OnMissedRemovals(group, count);
+        }
+    }
+
     private void Announce(List<ValueEntry> changes)
     {
         if (changes.Count == 0)
@@ -299,5 +353,7 @@ internal sealed class ValueCopy(GroupName group, IValueStore? store, ValueReport
     }
 
     private Task<bool> Store(IReadOnlyList<ValueEntry> entries) =>
-        store is not null && _loaded is null ? store.AppendAsync(group, entries, _table.Forgotten) : s_notStored;
+        store is not null && _loaded is null
+            ? store.AppendAsync(group, entries, _table.Forgotten, _lineage)
+            : s_notStored;
 }

@@ -66,6 +66,14 @@ internal sealed class ValueReport(ILogger logger, TimeProvider time)
         }
     }
 
+    public void OnMissedRemovals(GroupName group, int count)
+    {
+        if (Lines.TryAcquire())
+        {
+            ValueLog.MissedRemovals(logger, group, count);
+        }
+    }
+
     public void OnUnreadable(GroupName group, EntryKey key, Type type, string reason)
     {
         OnRefused(ValueRefusal.Unreadable);

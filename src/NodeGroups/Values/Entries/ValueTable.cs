@@ -143,6 +143,9 @@ internal sealed class ValueTable
         }
     }
 
+    /// <summary>Returns whether the table has a mark with a stamp. It is fast for the oldest.</summary>
+    public bool HasMark(ulong stamp) => _marks?.FirstOrDefault(mark => mark.Stamp >= stamp)?.Stamp == stamp;
+
     /// <summary>Raises <see cref="Forgotten"/>.</summary>
     public void Forget(ulong stamp) => Forgotten = Math.Max(Forgotten, stamp);
 

@@ -43,7 +43,7 @@ internal sealed class FirstCopy(ValuePeers peers, ValueCopy copy, ValueIntake in
     private async Task<bool> TryAsync(TimeSpan pause)
     {
         List<Member> incomplete = [];
-        ulong forgotten = copy.Forgotten;
+        (ulong Forgotten, ValueLineage? Lineage) witness = (copy.Forgotten, copy.LineageWithStored);
         bool mayFound = true;
         int queries = 0;
         foreach (Member member in peers.Choose(prefersConnected: pause == s_firstPause))
@@ -63,7 +63,11 @@ internal sealed class FirstCopy(ValuePeers peers, ValueCopy copy, ValueIntake in
                     return true;
                 case ComparisonAnswer.Incomplete:
                     incomplete.Add(member);
-                    forgotten = Math.Max(forgotten, reply.Forgotten);
+                    if (reply.Forgotten > witness.Forgotten)
+                    {
+                        witness = (reply.Forgotten, reply.Lineage);
+                    }
+
                     mayFound &= pause >= s_foundingPause && Outranks(member, reply.NewestStored);
                     break;
                 case null or ComparisonAnswer.Busy when IsInCrowd && peers.KeepsValues(member):
@@ -76,13 +80,13 @@ internal sealed class FirstCopy(ValuePeers peers, ValueCopy copy, ValueIntake in
             }
         }
 
-        return mayFound && await FoundAsync(incomplete, forgotten).ConfigureAwait(false);
+        return mayFound && await FoundAsync(incomplete, witness.Forgotten, witness.Lineage).ConfigureAwait(false);
     }
 
     private bool Outranks(Member member, ulong newestStored) =>
         copy.NewestStored != newestStored ? copy.NewestStored > newestStored : peers.Context.Id < member.Id;
 
-    private async Task<bool> FoundAsync(List<Member> incomplete, ulong forgotten)
+    private async Task<bool> FoundAsync(List<Member> incomplete, ulong forgotten, ValueLineage? lineage)
     {
         HashSet<NodeId> answered = [.. incomplete.Select(static member => member.Id)];
         if (peers.Group.View.Members.Any(member => peers.KeepsValues(member) && !answered.Contains(member.Id)))
@@ -90,11 +94,11 @@ internal sealed class FirstCopy(ValuePeers peers, ValueCopy copy, ValueIntake in
             return false;
         }
 
-        copy.AdmitStored(forgotten);
+        copy.AdmitStored(forgotten, lineage);
         foreach (Member member in incomplete)
         {
             if (await new ValueComparison(peers, copy, intake, member)
-                .RunAsync(ComparisonPurpose.Founding, forgotten).ConfigureAwait(false) is null)
+                .RunAsync(ComparisonPurpose.Founding, forgotten, lineage).ConfigureAwait(false) is null)
             {
                 return false;
             }

@@ -27,14 +27,21 @@ internal sealed class ValueComparison(ValuePeers peers, ValueCopy copy, ValueInt
     /// <summary>Compares.</summary>
     /// <param name="purpose">Why.</param>
     /// <param name="forgotten">The greatest stamp of a dropped mark that other members have reported.</param>
+    /// <param name="witness">The lineage of the member that has reported it.</param>
     /// <returns>The member's last reply; null if it has failed to answer.</returns>
-    public async Task<CompareReply?> RunAsync(ComparisonPurpose purpose, ulong forgotten = 0)
+    public async Task<CompareReply?> RunAsync(
+        ComparisonPurpose purpose, ulong forgotten = 0, ValueLineage? witness = null)
     {
+        // As they are at the first page: entries that come to either side later may be passed over.
+        ValueLineage own = ValueLineage.Empty;
+        ValueLineage? theirs = null;
         EntryKey? after = null;
         for (int summaries = 0; summaries < SummaryLimit && !copy.IsClosed;)
         {
+            ValueLineage lineage = copy.Lineage;
             ulong[] sums = copy.IsEmpty ? [] : copy.Read(static table => table.Sums.ToArray());
-            CompareRequest request = new(copy.Group, purpose, Math.Max(forgotten, copy.Forgotten), sums, after);
+            CompareRequest request =
+                new(copy.Group, purpose, Math.Max(forgotten, copy.Forgotten), sums, after, lineage.Hash, witness);
             CompareReply? page = await peers.CallAsync(member, ValueMethods.Compare, request, PageOptionsFor(purpose))
                 .ConfigureAwait(false);
             if (page is not { Answer: ComparisonAnswer.Compared })
@@ -42,10 +49,15 @@ internal sealed class ValueComparison(ValuePeers peers, ValueCopy copy, ValueInt
                 return page;
             }
 
-            if (purpose == ComparisonPurpose.FirstCopy && copy.AdmitStored(page.Forgotten))
+            if (purpose == ComparisonPurpose.FirstCopy && copy.AdmitStored(page.Forgotten, page.Lineage))
             {
                 // The page answers sums without the stored entries.
                 continue;
+            }
+
+            if (after is null)
+            {
+                (own, theirs) = (lineage, page.Lineage);
             }
 
             HasAnswered = true;
@@ -58,14 +70,7 @@ internal sealed class ValueComparison(ValuePeers peers, ValueCopy copy, ValueInt
 
             if (last is null)
             {
-                if (!_hasRefused)
-                {
-                    copy.OnCaughtUp();
-                }
-
-                // A member of 0.1.1443 compares although it leaves. Only its reply to a merge tells whether it stays.
-                return purpose != ComparisonPurpose.HandOver
-                    || await SendAsync(new MergeRequest(copy.Group, [])).ConfigureAwait(false) ? page : null;
+                return await FinishAsync(purpose, own, theirs).ConfigureAwait(false) ? page : null;
             }
 
             after = last;
@@ -73,6 +78,24 @@ internal sealed class ValueComparison(ValuePeers peers, ValueCopy copy, ValueInt
         }
 
         return null;
+    }
+
+    /// <summary>Gives each side that has got all the other's entries its lineage, too.</summary>
+    private async Task<bool> FinishAsync(ComparisonPurpose purpose, ValueLineage own, ValueLineage? theirs)
+    {
+        bool isHandOver = purpose == ComparisonPurpose.HandOver;
+        if (!_hasRefused && !isHandOver)
+        {
+            copy.OnCaughtUp();
+            if (theirs is not null)
+            {
+                copy.Inherit(theirs);
+            }
+        }
+
+        // A member of 0.1.1443 takes a hand-over although it leaves. Only its reply to a merge tells whether it stays.
+        bool needsMerge = IsKept && (isHandOver || theirs?.Merge(own) != theirs);
+        return !needsMerge || await SendAsync(new MergeRequest(copy.Group, [], Lineage: own)).ConfigureAwait(false);
     }
 
     /// <summary>After a crowd, hundreds of members repair at once, and a page that comes too late has cost both sides

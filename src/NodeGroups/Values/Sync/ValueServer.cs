@@ -26,6 +26,11 @@ internal sealed class ValueServer(ValuePeers peers, ValueCopy copy, ValueIntake 
     public async ValueTask<MergeReply> MergeAsync(MergeRequest request, bool isGossip)
     {
         MergeCounts counts = intake.Merge(request.Entries);
+        if (request.Lineage is { } lineage)
+        {
+            copy.Inherit(lineage);
+        }
+
         bool isStored = !isGossip && counts.Refused == 0 && await copy.FlushAsync().ConfigureAwait(false);
 
         // Read after the merge: what came before the node began to leave is part of its hand-over.
@@ -48,10 +53,11 @@ internal sealed class ValueServer(ValuePeers peers, ValueCopy copy, ValueIntake 
 
         if (request.Purpose == ComparisonPurpose.Founding)
         {
-            copy.AdmitStored(request.Forgotten);
+            copy.AdmitStored(request.Forgotten, request.Witness);
         }
 
         copy.Forget(request.Forgotten);
+        ValueLineage lineage = copy.Lineage;
         ulong buckets = copy.Read(table => FindDifferences(table.Sums, request.Sums));
         bool needsPlace = request.Purpose == ComparisonPurpose.FirstCopy && !copy.IsEmpty;
         if (needsPlace && !TakePlace(caller, isFirstPage: request.After is null))
@@ -70,8 +76,12 @@ internal sealed class ValueServer(ValuePeers peers, ValueCopy copy, ValueIntake 
             ReleasePlace(caller);
         }
 
+        bool sendsLineage = request.Purpose == ComparisonPurpose.FirstCopy || request.LineageHash != lineage.Hash;
         return new CompareReply(
-            ComparisonAnswer.Compared, copy.NewestStored, copy.Forgotten, buckets, summaries, hasMore);
+            ComparisonAnswer.Compared, copy.NewestStored, copy.Forgotten, buckets, summaries, hasMore)
+        {
+            Lineage = sendsLineage ? lineage : null,
+        };
     }
 
     public GetReply Get(GetRequest request)
@@ -95,8 +105,8 @@ internal sealed class ValueServer(ValuePeers peers, ValueCopy copy, ValueIntake 
         return buckets;
     }
 
-    private CompareReply Decline(ComparisonAnswer answer) =>
-        new(answer, copy.NewestStored, copy.Forgotten, Buckets: 0, Summaries: [], HasMore: false);
+    private CompareReply Decline(ComparisonAnswer answer) => new(
+        answer, copy.NewestStored, copy.Forgotten, Buckets: 0, Summaries: [], HasMore: false, copy.LineageWithStored);
 
     /// <summary>Limits the first copies at a time. Each one that ends is another source for the nodes that
     /// wait.</summary>

@@ -19,6 +19,8 @@ internal static class EntryWire
     public static int SizeOf(ValueEntry entry) =>
         entry.Key.Map.Length + entry.Size + entry.LaterFields.Length + NumberBytes;
 
+    public static int SizeOf(ValueLineage? lineage) => sizeof(ulong) * (lineage?.Words.Length ?? 0);
+
     /// <summary>Returns the first items, as many as fit and at least one.</summary>
     public static List<T> TakeFitting<T>(IEnumerable<T> items, Func<T, int> sizeOf, int room, out bool hasMore)
     {
@@ -58,6 +60,18 @@ internal static class EntryWire
             writer.WriteBytes(entry.LaterFields);
         }
     }
+
+    /// <summary>Writes a lineage as a message's last field, which null omits.</summary>
+    public static void WriteLineage(ref WireWriter writer, ValueLineage? lineage)
+    {
+        if (lineage is not null)
+        {
+            writer.WriteWords(lineage.Words);
+        }
+    }
+
+    public static ValueLineage? ReadLineage(ref WireReader reader) =>
+        reader.TryReadWords(2 * ValueLineage.EraLimit, out ulong[] words) ? ValueLineage.FromWords(words) : null;
 
     public static bool TryRead(ref WireReader reader, out EntryKey key)
     {

@@ -32,7 +32,9 @@ internal enum ComparisonAnswer
 /// <param name="Group">The group.</param>
 /// <param name="Entries">The entries.</param>
 /// <param name="IsForAll">Whether they are the tags of a new node, which the member is to gossip.</param>
-internal sealed record MergeRequest(GroupName Group, IReadOnlyList<ValueEntry> Entries, bool IsForAll = false);
+/// <param name="Lineage">The sender's lineage, after the member has got all its entries; otherwise null.</param>
+internal sealed record MergeRequest(
+    GroupName Group, IReadOnlyList<ValueEntry> Entries, bool IsForAll = false, ValueLineage? Lineage = null);
 
 /// <param name="IsKept">Whether the member has all the entries or newer ones, and stays.</param>
 /// <param name="IsStored">Whether they are in its data folder, too.</param>
@@ -45,8 +47,16 @@ internal sealed record MergeReply(bool IsKept, bool IsStored, bool HasChanged);
 /// <param name="Forgotten">The greatest stamp of a dropped mark that the caller knows of.</param>
 /// <param name="Sums">The caller's <see cref="ValueTable.Sums"/>; none if it has no entry.</param>
 /// <param name="After">The last key of the page before; null for the first page.</param>
+/// <param name="LineageHash">The hash of the caller's lineage.</param>
+/// <param name="Witness">In a founding, the lineage that goes with <paramref name="Forgotten"/>, if any.</param>
 internal sealed record CompareRequest(
-    GroupName Group, ComparisonPurpose Purpose, ulong Forgotten, ulong[] Sums, EntryKey? After);
+    GroupName Group,
+    ComparisonPurpose Purpose,
+    ulong Forgotten,
+    ulong[] Sums,
+    EntryKey? After,
+    ulong LineageHash = 0,
+    ValueLineage? Witness = null);
 
 /// <summary>A page of a comparison.</summary>
 /// <param name="Answer">Whether the member takes part.</param>
@@ -55,13 +65,15 @@ internal sealed record CompareRequest(
 /// <param name="Buckets">A bit for each bucket whose sums differ.</param>
 /// <param name="Summaries">The member's entries in these buckets, in the order of their keys.</param>
 /// <param name="HasMore">Whether another page follows.</param>
+/// <param name="Lineage">The member's lineage; null if the caller has the same, and from 0.1.1443.</param>
 internal sealed record CompareReply(
     ComparisonAnswer Answer,
     ulong NewestStored,
     ulong Forgotten,
     ulong Buckets,
     IReadOnlyList<EntrySummary> Summaries,
-    bool HasMore);
+    bool HasMore,
+    ValueLineage? Lineage = null);
 
 /// <summary>An entry without its value.</summary>
 internal sealed record EntrySummary(EntryKey Key, ulong Stamp, NodeId Writer, ulong Hash)

@@ -23,16 +23,21 @@ internal static class ValueMethods
         {
             writer.WriteGroup(value.Group);
             EntryWire.Write(ref writer, value.Entries);
-            if (value.IsForAll)
+            if (value.IsForAll || value.Lineage is not null)
             {
-                writer.WriteBoolean(true);
+                writer.WriteBoolean(value.IsForAll);
+                EntryWire.WriteLineage(ref writer, value.Lineage);
             }
         }
 
         protected override MergeRequest? Read(ref WireReader reader) =>
             reader.TryReadName(optional: false, out GroupName group)
             && EntryWire.TryRead(ref reader, out ValueEntry[] entries)
-                ? new MergeRequest(group, entries, reader.TryReadBoolean(out bool isForAll) && isForAll)
+                ? new MergeRequest(
+                    group,
+                    entries,
+                    reader.TryReadBoolean(out bool isForAll) && isForAll,
+                    EntryWire.ReadLineage(ref reader))
                 : null;
     }
 
@@ -56,7 +61,7 @@ internal static class ValueMethods
 
     private sealed class CompareRequestFormat : BinaryFormat<CompareRequest>
     {
-        protected override int SizeOfList(CompareRequest value) => 0;
+        protected override int SizeOfList(CompareRequest value) => EntryWire.SizeOf(value.Witness);
 
         protected override void Write(ref WireWriter writer, CompareRequest value)
         {
@@ -69,6 +74,9 @@ internal static class ValueMethods
             {
                 EntryWire.Write(ref writer, after);
             }
+
+            writer.WriteWord(value.LineageHash);
+            EntryWire.WriteLineage(ref writer, value.Witness);
         }
 
         protected override CompareRequest? Read(ref WireReader reader)
@@ -80,6 +88,10 @@ internal static class ValueMethods
                 && reader.TryReadWords(EntryKey.Buckets, out ulong[] sums) && sums.Length is 0 or EntryKey.Buckets
                 && reader.TryReadBoolean(out bool hasAfter) && (!hasAfter || EntryWire.TryRead(ref reader, out after))
                     ? new CompareRequest(group, (ComparisonPurpose)purpose, forgotten, sums, hasAfter ? after : null)
+                    {
+                        LineageHash = reader.TryReadWord(out ulong hash) ? hash : 0,
+                        Witness = EntryWire.ReadLineage(ref reader),
+                    }
                     : null;
         }
     }
@@ -104,6 +116,8 @@ internal static class ValueMethods
                 writer.WriteId(summary.Writer);
                 writer.WriteWord(summary.Hash);
             }
+
+            EntryWire.WriteLineage(ref writer, value.Lineage);
         }
 
         protected override CompareReply? Read(ref WireReader reader) =>
@@ -112,6 +126,9 @@ internal static class ValueMethods
             && reader.TryReadWord(out ulong buckets) && reader.TryReadBoolean(out bool hasMore)
             && reader.TryReadList(int.MaxValue, elementBytes: 35, TryReadSummary, out EntrySummary[] summaries)
                 ? new CompareReply((ComparisonAnswer)answer, newest, forgotten, buckets, summaries, hasMore)
+                {
+                    Lineage = EntryWire.ReadLineage(ref reader),
+                }
                 : null;
 
         private static bool TryReadSummary(ref WireReader reader, out EntrySummary summary)

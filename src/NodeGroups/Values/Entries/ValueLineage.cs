@@ -1,0 +1,92 @@
+using NodeGroups.Protocol;
+
+namespace NodeGroups.Values;
+
+/// <summary>Tells which writes a copy has had, so that it can be known whether a value that it lacks was removed or
+/// never arrived. Immutable.</summary>
+/// <remarks>A node that founds a group starts an <i>era</i> with a random id. Members that get all its entries take
+/// part in the era, which is open for them. In a data folder, it ends with the folder's newest stamp.</remarks>
+internal sealed class ValueLineage
+{
+    /// <summary>The number of eras that are kept, those that end last.</summary>
+    public const int EraLimit = 16;
+
+    private const ulong Open = ulong.MaxValue;
+
+    private readonly List<Era> _eras = [];
+
+    private ValueLineage(List<Era> eras)
+    {
+        // Not LINQ, which each node would have to compile for these types at its start.
+        eras.Sort(static (x, y) => x.End != y.End ? y.End.CompareTo(x.End) : x.Id.CompareTo(y.Id));
+        foreach (Era era in eras)
+        {
+            if (_eras.Count < EraLimit && Find(era.Id) is null)
+            {
+                _eras.Add(era);
+            }
+        }
+
+        Words = new ulong[2 * _eras.Count];
+        for (int i = 0; i < _eras.Count; i++)
+        {
+            (Words[2 * i], Words[(2 * i) + 1]) = _eras[i];
+            Hash = DeterministicRandom.Mix(DeterministicRandom.Mix(Hash ^ _eras[i].Id) ^ _eras[i].End);
+        }
+    }
+
+    public static ValueLineage Empty { get; } = new([]);
+
+    /// <summary>Gets the id and the end of each era, as they are sent and stored.</summary>
+    public ulong[] Words { get; }
+
+    public ulong Hash { get; }
+
+    public static ValueLineage FromWords(ulong[] words)
+    {
+        List<Era> eras = [];
+        for (int i = 0; i + 1 < words.Length; i += 2)
+        {
+            eras.Add(new Era(words[i], words[i + 1]));
+        }
+
+        return new ValueLineage(eras);
+    }
+
+    /// <summary>Starts an era, unless one is open.</summary>
+    public ValueLineage EnsureOpen(ulong id) => _eras is [{ End: Open }, ..] ? this : new([.. _eras, new(id, Open)]);
+
+    /// <summary>Ends the open eras with a stamp.</summary>
+    public ValueLineage EndAt(ulong stamp) =>
+        new(_eras.ConvertAll(era => era.End == Open ? era with { End = Math.Min(stamp, Open - 1) } : era));
+
+    /// <returns>The lineage of a copy that has the entries of both; this instance if that is no change.</returns>
+    public ValueLineage Merge(ValueLineage other)
+    {
+        ValueLineage merged = new([.. _eras, .. other._eras]);
+        return merged.Hash == Hash ? this : merged;
+    }
+
+    /// <summary>Returns the stamp up to which this copy has had all writes of another.</summary>
+    public ulong FindCovered(ValueLineage other)
+    {
+        ulong covered = ulong.MaxValue;
+        bool isRelated = false;
+        foreach (Era era in other._eras)
+        {
+            ulong end = Find(era.Id)?.End ?? 0;
+            bool mayBeDisplaced = end == 0 && _eras.Count == EraLimit && era.End <= _eras[^1].End;
+            isRelated |= end > 0;
+            if (end < era.End && !mayBeDisplaced)
+            {
+                covered = Math.Min(covered, end);
+            }
+        }
+
+        return isRelated ? covered : 0;
+    }
+
+    private Era? Find(ulong id) => _eras.Find(era => era.Id == id);
+
+    private sealed record Era(ulong Id, ulong End);
+}
