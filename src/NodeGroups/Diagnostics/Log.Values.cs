@@ -56,4 +56,16 @@ internal static partial class ValueLog
         "This node has missed removals in group {Group} that no member remembers. It cannot tell whether they concern "
         + "its older values, {Count} in all, and keeps these. Check the group for values that were removed.")]
     public static partial void MissedRemovals(ILogger logger, GroupName group, int count);
+
+    [LoggerMessage(1711, LogLevel.Warning,
+        "The value of {Key} in map {Map} of group {Group} lacks {Parameters}, for which readers get zero or null. Set "
+        + "it again, or give each new constructor parameter a default.")]
+    public static partial void LacksParameters(
+        ILogger logger, string key, string map, GroupName group, string parameters);
+
+    [LoggerMessage(1712, LogLevel.Warning,
+        "The value of {Key} in map {Map} of group {Group} was written, but cannot be read back as the same {Type}. "
+        + "Change the type: {Reason}")]
+    public static partial void NotReadBack(
+        ILogger logger, string key, string map, GroupName group, string type, string reason);
 }

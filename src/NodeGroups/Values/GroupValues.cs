@@ -31,6 +31,8 @@ internal sealed class GroupValues : IDisposable
 
     public ValueCopy Copy { get; }
 
+    public TimeProvider Time => _context.Options.TimeProvider;
+
     public ValueServer Server { get; }
 
     /// <summary>Gets the members' tags; null for any group but <c>all</c>.</summary>

@@ -1,7 +1,9 @@
 using System.Collections.ObjectModel;
 using System.Diagnostics.CodeAnalysis;
 using System.Runtime.CompilerServices;
+using System.Text.Json;
 using NodeGroups.Runtime;
+using NodeGroups.Transport;
 
 namespace NodeGroups.Values;
 
@@ -36,6 +38,10 @@ internal sealed class SharedValues<T>(GroupValues group, ValueMap<T> map) : ISha
         }
     }
 
+    /// <summary>Gets the limit for reading writes back. Of a fast stream, samples show what is wrong with a
+    /// type.</summary>
+    private RateLimit ReadBacks => field ??= new RateLimit(group.Time, limit: 100, TimeSpan.FromSeconds(1));
+
     public bool TryGetValue(string key, [MaybeNullWhen(false)] out T value)
     {
         ArgumentNullException.ThrowIfNull(key);
@@ -46,7 +52,16 @@ internal sealed class SharedValues<T>(GroupValues group, ValueMap<T> map) : ISha
     {
         ArgumentNullException.ThrowIfNull(value);
         byte[] json = map.Format.Write(value);
-        return (await group.WriteAsync(map.Name, key, json, cancellationToken).ConfigureAwait(false)).Result;
+        Task<WriteOutcome> writing = group.WriteAsync(map.Name, key, json, cancellationToken);
+
+        // While the write travels, so that it takes no longer.
+        if (writing is { IsFaulted: false, IsCanceled: false } && ReadBacks.TryAcquire()
+            && JsonRoundTrip.FindProblem(map.Format, value, json) is { } problem)
+        {
+            _copy.Report.OnNotReadBack(_copy.Group, new EntryKey(map.Name, key), typeof(T), problem);
+        }
+
+        return (await writing.ConfigureAwait(false)).Result;
     }
 
     public async ValueTask<WriteResult> RemoveAsync(string key, CancellationToken cancellationToken = default) =>
@@ -99,6 +114,16 @@ internal sealed class SharedValues<T>(GroupValues group, ValueMap<T> map) : ISha
     private Parsed Parse(ValueEntry entry, byte[] json, Parsed? others)
     {
         Exception? cause = map.Format.Read(json, out T? value);
+        switch (cause is null ? JsonShape.Compare(json, map.Format.Type) : null)
+        {
+            case { IsForeign: true } foreign:
+                cause = new JsonException($"The type knows none of its properties, and needs {foreign.Parameters}.");
+                break;
+            case { } mismatch:
+                _copy.Report.OnLacking(_copy.Group, entry.Key, mismatch.Parameters);
+                break;
+        }
+
         Parsed? kept = others is { Depth: < Parsed.DepthLimit } ? others : null;
         Parsed parsed = cause is null && value is not null
             ? new Parsed<T>(map.Format, kept, value)

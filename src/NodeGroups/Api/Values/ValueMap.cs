@@ -48,7 +48,7 @@ public static class ValueMap
 /// <typeparam name="T">The values' type.</typeparam>
 public sealed class ValueMap<T>
 {
-    internal ValueMap(string name, ValueFormat<T> format)
+    internal ValueMap(string name, JsonFormat<T> format)
     {
         ValueMap.ThrowIfInvalidName(name);
         Name = name;
@@ -58,7 +58,7 @@ public sealed class ValueMap<T>
     /// <summary>Gets the map's name within its group.</summary>
     public string Name { get; }
 
-    internal ValueFormat<T> Format { get; }
+    internal JsonFormat<T> Format { get; }
 
     /// <summary>Returns the name.</summary>
     /// <returns>The map's name.</returns>

@@ -26,6 +26,10 @@ internal enum ValueRefusal
 /// <summary>Counts and logs what happens to the shared values of a node. Thread-safe.</summary>
 internal sealed class ValueReport(ILogger logger, TimeProvider time)
 {
+    private readonly Lock _lock = new();
+
+    /// <summary>The hashes of the warnings that are given only once.</summary>
+    private readonly HashSet<int> _warned = [];
     private readonly long[] _refused = new long[(int)ValueRefusal.Setting + 1];
     private readonly long[] _writes = new long[4];
 
@@ -89,5 +93,35 @@ internal sealed class ValueReport(ILogger logger, TimeProvider time)
         }
     }
 
+    public void OnLacking(GroupName group, EntryKey key, string parameters)
+    {
+        if (IsNew(HashCode.Combine(group, key, parameters)))
+        {
+            ValueLog.LacksParameters(logger, PrintableText.From(key.Key), key.Map, group, parameters);
+        }
+    }
+
+    public void OnNotReadBack(GroupName group, EntryKey key, Type type, string reason)
+    {
+        if (IsNew(HashCode.Combine(group, key, type)))
+        {
+            string name = ExceptionText.NameOf(type);
+            ValueLog.NotReadBack(logger, PrintableText.From(key.Key), key.Map, group, name, PrintableText.From(reason));
+        }
+    }
+
     private static int IndexOf(WriteResult result) => (result.IsCopied ? 1 : 0) + (result.IsStored ? 2 : 0);
+
+    private bool IsNew(int warning)
+    {
+        lock (_lock)
+        {
+            if (_warned.Count >= ValueLimits.Values)
+            {
+                _warned.Clear();
+            }
+
+            return !_warned.Contains(warning) && Lines.TryAcquire() && _warned.Add(warning);
+        }
+    }
 }

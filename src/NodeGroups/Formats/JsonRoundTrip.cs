@@ -1,0 +1,53 @@
+using System.Text.Json;
+using NodeGroups.Runtime;
+
+namespace NodeGroups;
+
+/// <summary>Finds out whether a value comes back from its JSON.</summary>
+internal static class JsonRoundTrip
+{
+    /// <summary>Returns why readers will not get a value as it was written; null if they will. Never throws.</summary>
+    public static string? FindProblem<T>(JsonFormat<T> format, T value, byte[] json)
+    {
+        Exception? cause = format.Read(json, out T? read);
+        if (cause is not null || read is null)
+        {
+            return cause is null ? "It is null." : ExceptionText.Describe(cause);
+        }
+
+        try
+        {
+            // A property that is computed, as from the time, also differs between two writes of the original.
+            byte[] again = format.Write(read);
+            return again.AsSpan().SequenceEqual(json) || HaveSameBytes(again, json)
+                || !format.Write(value).AsSpan().SequenceEqual(json)
+                    ? null
+                    : $"{NameDifference(json, again)} comes back changed. Each property needs a public setter or a "
+                        + "constructor parameter.";
+        }
+        catch (Exception exception)
+        {
+            return ExceptionText.Describe(exception);
+        }
+    }
+
+    /// <summary>Compares in any order, because sets and dictionaries need not keep theirs.</summary>
+    private static bool HaveSameBytes(byte[] one, byte[] other) =>
+        one.Length == other.Length && one.Order().SequenceEqual(other.Order());
+
+    private static string NameDifference(byte[] json, byte[] again)
+    {
+        int equal = json.AsSpan().CommonPrefixLength(again);
+        string name = "It";
+        Utf8JsonReader reader = new(json, new JsonReaderOptions { MaxDepth = JsonPayload.DepthLimit });
+        while (reader.Read() && reader.TokenStartIndex <= equal)
+        {
+            if (reader.TokenType == JsonTokenType.PropertyName)
+            {
+                name = $"'{reader.GetString()}'";
+            }
+        }
+
+        return name;
+    }
+}
