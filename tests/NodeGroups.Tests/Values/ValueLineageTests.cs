@@ -1,3 +1,4 @@
+using Microsoft.Extensions.Logging.Abstractions;
 using NodeGroups.Storage;
 using NodeGroups.Tests.Storage;
 using NodeGroups.Values;
@@ -57,5 +58,19 @@ internal sealed class ValueLineageTests
         }
 
         Assert.That(await rig.ReadAsync(), Is.EqualTo("spared@3"));
+    }
+
+    [Test]
+    public void Gossip_should_bring_no_value_whose_removal_may_be_forgotten()
+    {
+        ValueCopy copy = new(GroupName.All, store: null, new ValueReport(NullLogger.Instance, TimeProvider.System));
+        copy.Merge([Entry("handed", 1)]);
+        copy.MergeGossip([Entry("early", 2), Entry("new", 9)]);
+
+        copy.AdmitStored(5, s_first);
+        copy.Forget(5);
+        copy.MergeGossip([Entry("late", 3), Entry("handed", 4)]);
+
+        Assert.That(copy.ReadMap("m").Select(static entry => entry.Stamp), Is.EqualTo((ulong[])[4, 9]));
     }
 }

@@ -26,6 +26,9 @@ internal sealed class ValueCopy(GroupName group, IValueStore? store, ValueReport
 
     /// <summary>What the store had at the start; null without a store, and after <see cref="AdmitStored"/>.</summary>
     private StoredValues? _loaded = store?.Read(group);
+
+    /// <summary>The keys that gossip has brought before <see cref="AdmitStored"/>; null afterwards.</summary>
+    private List<EntryKey>? _earlyGossip = [];
     private volatile ValueLineage _lineage = ValueLineage.Empty;
     private long _version;
     private volatile bool _hasFirstCopy;
@@ -173,6 +176,25 @@ internal sealed class ValueCopy(GroupName group, IValueStore? store, ValueReport
         }
     }
 
+    /// <summary>Takes gossiped entries, but no value whose removal may be forgotten: members send old messages to a
+    /// node that joins. If such a value still exists, a comparison brings it.</summary>
+    /// <param name="entries">The entries. Those that are not taken may be removed from the list.</param>
+    public MergeCounts MergeGossip(List<ValueEntry> entries)
+    {
+        lock (_lock)
+        {
+            entries.RemoveAll(entry => entry.Stamp <= _table.Forgotten && IsNewValue(entry));
+            if (_earlyGossip is { Count: < ValueLimits.Values })
+            {
+                _earlyGossip.AddRange(entries.FindAll(IsNewValue).ConvertAll(static entry => entry.Key));
+            }
+
+            return Merge(entries);
+        }
+
+        bool IsNewValue(ValueEntry entry) => !entry.IsMark && _table.Find(entry.Key) is null;
+    }
+
     /// <summary>Deletes the tags of a member that is gone.</summary>
     public void RemoveTags(in EntryKey key)
     {
@@ -219,7 +241,7 @@ internal sealed class ValueCopy(GroupName group, IValueStore? store, ValueReport
     }
 
     /// <summary>Takes the entries that the store had at the start, but for outdated ones: they would bring removed
-    /// values back.</summary>
+    /// values back. So would early gossip, which <see cref="MergeGossip"/> could not judge yet.</summary>
     /// <param name="forgotten">The greatest stamp of a mark that the other members have dropped.</param>
     /// <param name="members">Their lineage; null for 0.1.1443.</param>
     /// <returns>Whether there were entries to decide about.</returns>
@@ -227,9 +249,11 @@ internal sealed class ValueCopy(GroupName group, IValueStore? store, ValueReport
     {
         lock (_lock)
         {
+            bool hasDropped = _earlyGossip is { Count: > 0 } early && DropValues(early, forgotten);
+            _earlyGossip = null;
             if (store is null || _loaded is not { } loaded || _isClosed)
             {
-                return false;
+                return hasDropped;
             }
 
             // What came meanwhile was not stored: its stamps would have made an outdated store look new.
@@ -256,7 +280,7 @@ internal sealed class ValueCopy(GroupName group, IValueStore? store, ValueReport
             _loaded = null;
             _table.Forget(Math.Max(forgotten, loaded.Forgotten));
             _ = Store(unstored);
-            return loaded.Entries.Count > 0;
+            return hasDropped || loaded.Entries.Count > 0;
         }
     }
 
@@ -326,6 +350,17 @@ internal sealed class ValueCopy(GroupName group, IValueStore? store, ValueReport
         {
             _watchers.Remove(watcher);
         }
+    }
+
+    private bool DropValues(List<EntryKey> keys, ulong upTo)
+    {
+        List<ValueEntry> dropped =
+            [.. keys.Select(key => Find(key)).OfType<ValueEntry>().Where(one => !one.IsMark && one.Stamp <= upTo)];
+        dropped.ForEach(entry => _table.Remove(entry.Key));
+
+        // This stores nothing, as the store's own entries are not admitted yet.
+        Announce(dropped);
+        return dropped.Count > 0;
     }
 
     private void WarnOfMissedRemovals(IEnumerable<ValueEntry> entries, ulong forgotten)

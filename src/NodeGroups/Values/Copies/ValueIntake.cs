@@ -5,7 +5,7 @@ namespace NodeGroups.Values;
 /// <param name="tags">The members' tags; null for any group but <c>all</c>.</param>
 internal sealed class ValueIntake(ValueCopy copy, TagBoard? tags)
 {
-    public MergeCounts Merge(IReadOnlyList<ValueEntry> entries)
+    public MergeCounts Merge(IReadOnlyList<ValueEntry> entries, bool isGossip = false)
     {
         List<ValueEntry> values = new(entries.Count);
         List<ValueEntry> tagged = [];
@@ -23,6 +23,7 @@ internal sealed class ValueIntake(ValueCopy copy, TagBoard? tags)
             copy.Report.OnInvalid(copy.Group, invalid);
         }
 
-        return copy.Merge(values).Add(new MergeCounts(tagged.Count > 0 ? tags!.Merge(tagged) : 0, invalid));
+        MergeCounts counts = isGossip ? copy.MergeGossip(values) : copy.Merge(values);
+        return counts.Add(new MergeCounts(tagged.Count > 0 ? tags!.Merge(tagged) : 0, invalid));
     }
 }

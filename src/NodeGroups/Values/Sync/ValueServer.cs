@@ -25,7 +25,7 @@ internal sealed class ValueServer(ValuePeers peers, ValueCopy copy, ValueIntake 
 
     public async ValueTask<MergeReply> MergeAsync(MergeRequest request, bool isGossip)
     {
-        MergeCounts counts = intake.Merge(request.Entries);
+        MergeCounts counts = intake.Merge(request.Entries, isGossip);
         if (request.Lineage is { } lineage)
         {
             copy.Inherit(lineage);
