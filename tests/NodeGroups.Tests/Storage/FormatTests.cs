@@ -40,6 +40,32 @@ internal sealed class FormatTests
         }
     }
 
+    /// <summary>The released library has written this fixture.</summary>
+    [Test]
+    public async Task Folder_of_0_1_1443_should_open_whole_and_only_gain_lines()
+    {
+        using TemporaryFolder folder = new();
+        string fixture = Path.Combine(s_fixture, "../0.1.1443");
+        Array.ForEach(Directory.GetFiles(fixture), file => File.Copy(file, folder.Path(Path.GetFileName(file))));
+        await using (MemoryCluster cluster = new())
+        {
+            Node node = await cluster.StartAsync("node", options => options.DataFolder = folder.Path(string.Empty));
+            IGroup orders = await node.JoinAsync("orders");
+            ISharedValues<Limit> limits = await node.All.GetValuesAsync(ValueMap.Create<Limit>("limits"));
+            ISharedValues<string> texts = await orders.GetValuesAsync(ValueMap.Create<string>("texts"));
+
+            Assert.That(limits.Entries, Is.EquivalentTo(new Dictionary<string, Limit> { ["eu"] = new(100) }));
+            Assert.That(texts.Entries["größe \"😀\""], Is.EqualTo("Zürich"));
+            await limits.SetAsync("new", new Limit(1));
+        }
+
+        // That release keeps a line without "key", "format" and "forgotten" as it is.
+        Assert.That(
+            await File.ReadAllTextAsync(folder.Path("values-a")),
+            Does.StartWith(await File.ReadAllTextAsync(Path.Combine(fixture, "values-a")))
+                .And.Match("""{"group":"all","lineage":"[0-9a-f]{16} f{16}","revision":"0{15}1"}"""));
+    }
+
     [Test]
     public void Lines_should_be_written_as_in_the_fixture()
     {
