@@ -60,7 +60,8 @@ public sealed record PublishRumor(
 }
 
 /// <summary>Asks the members of a group to confirm all that this node has published, as it is about to leave.
-/// <see cref="IEffects.Published"/> reports, without a rumor, when all but the silent ones have.</summary>
+/// <see cref="IEffects.Published"/> reports without a rumor when all but the silent ones have, and with the last rumor
+/// when they have stopped to advance.</summary>
 /// <param name="Token">Identifies the command in the report.</param>
 /// <param name="Group">The group.</param>
 internal sealed record AwaitReceipts(long Token, GroupName Group) : NodeCommand;

@@ -17,6 +17,8 @@ internal sealed class GossipGroup : ITransferGroup
     private readonly TransferEngine _transfers;
     private readonly RumorIntake _intake;
     private readonly GroupPublisher _publisher;
+    private readonly LastReceipts _lastReceipts;
+    private EarlyRequests? _earlyRequests;
 
     /// <summary>Creates a group that is not active yet.</summary>
     public GossipGroup(GroupName name, ulong published, GossipNode node, DeterministicRandom random)
@@ -33,6 +35,7 @@ internal sealed class GossipGroup : ITransferGroup
         _receiverFlow = new ReceiverFlow(group, _publisherFlow, _repair.Missing);
         _intake = new RumorIntake(group, _repair, _strategy, _delivery, _transfers, _receiverFlow);
         _publisher = new GroupPublisher(group, _publisherFlow, _repair, _transfers, _strategy);
+        _lastReceipts = new LastReceipts(group, _publisherFlow, _transfers);
     }
 
     /// <summary>Gets the name.</summary>
@@ -55,7 +58,7 @@ internal sealed class GossipGroup : ITransferGroup
         MonotonicTime.Min(MonotonicTime.Min(_repair.Next, _strategy.Next), _store.NextForgetting),
         MonotonicTime.Min(
             MonotonicTime.Min(_publisherFlow.Next, _receiverFlow.Next),
-            MonotonicTime.Min(_transfers.Next, _delivery.Next)));
+            MonotonicTime.Min(MonotonicTime.Min(_transfers.Next, _delivery.Next), _lastReceipts.Next)));
 
     /// <summary>Replaces the view.</summary>
     /// <param name="change">The change.</param>
@@ -80,7 +83,9 @@ internal sealed class GossipGroup : ITransferGroup
         if (!isFirst)
         {
             _strategy.OnViewChanged(change, now);
-            _publisher.ReportIfConfirmed(now);
+            _transfers.OnViewChanged(change, now);
+            _earlyRequests?.Take(_peers, now).ForEach(early => Receive(early.From, early.Request, default, now));
+            _lastReceipts.Check(now);
         }
     }
 
@@ -112,6 +117,7 @@ internal sealed class GossipGroup : ITransferGroup
     {
         FinishDelivery();
         _publisher.RefuseWaiting();
+        _lastReceipts.End();
         IsActive = false;
         _receiverFlow.Stop();
         _transfers.Clear();
@@ -127,8 +133,8 @@ internal sealed class GossipGroup : ITransferGroup
     public RumorId? TryPublish(RumorKind kind, string topic, ReadOnlyMemory<byte> payload, MonotonicTime now) =>
         _publisher.TryPublish(kind, topic, payload, now);
 
-    /// <inheritdoc cref="GroupPublisher.AwaitReceipts"/>
-    public void AwaitReceipts(long token, MonotonicTime now) => _publisher.AwaitReceipts(token, now);
+    /// <inheritdoc cref="LastReceipts.Await"/>
+    public void AwaitReceipts(long token, MonotonicTime now) => _lastReceipts.Await(token, now);
 
     /// <summary>Holds publications back while this node's readers are slow.</summary>
     public void SetPressure(bool isSlow, MonotonicTime now)
@@ -161,6 +167,11 @@ internal sealed class GossipGroup : ITransferGroup
             case Receipt receipt when _peers.Find(from.Id) is >= 0 and int member:
                 _publisherFlow.Receive(member, receipt, now);
                 _publisher.PublishWaiting(now);
+                _lastReceipts.Check(now);
+                break;
+            case ReceiptRequest or GossipChunkPull when _peers.Find(from.Id) < 0:
+                (_earlyRequests ??= new EarlyRequests()).Add(from, message, now);
+                _effects.Drop();
                 break;
             case GossipControl control when control.Kind.IsControl():
                 _repair.Receive(from.Id, control, now);
@@ -180,6 +191,7 @@ internal sealed class GossipGroup : ITransferGroup
                 break;
             case GossipChunkPull pull:
                 _transfers.Receive(from, pull, now);
+                _lastReceipts.Check(now);
                 break;
             case GossipChunkDigest digest:
                 _transfers.Receive(from.Id, digest, now);
@@ -229,6 +241,8 @@ internal sealed class GossipGroup : ITransferGroup
         {
             _transfers.Advance(now);
         }
+
+        _lastReceipts.Check(now);
     }
 
     /// <summary>Adds the number of entries of each table to that of other groups.</summary>

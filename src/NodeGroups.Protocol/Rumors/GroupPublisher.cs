@@ -10,9 +10,6 @@ internal sealed class GroupPublisher(
     private readonly RumorStore _store = group.Store;
     private readonly IEffects _shell = group.Node.Effects;
 
-    /// <summary>The tokens of those who wait until members have confirmed everything.</summary>
-    private readonly List<long> _awaitingReceipts = [];
-
     /// <summary>Publishes a rumor, or queues it while something holds this node back.</summary>
     public void Publish(PublishRumor command, MonotonicTime now)
     {
@@ -52,34 +49,10 @@ internal sealed class GroupPublisher(
         {
             PublishNow(command, now);
         }
-
-        ReportIfConfirmed(now);
-    }
-
-    /// <summary>Reports a token when members have confirmed all rumors of this node. Only the origin keeps a rumor
-    /// until each member has it, so it has to stay that long.</summary>
-    public void AwaitReceipts(long token, MonotonicTime now)
-    {
-        _store.Expire(now);
-        _awaitingReceipts.Add(token);
-        ReportIfConfirmed(now);
-    }
-
-    /// <summary>Ends the waits for receipts if none is owed any more.</summary>
-    public void ReportIfConfirmed(MonotonicTime now)
-    {
-        if (_awaitingReceipts.Count > 0 && flow.TryConfirmAll(now))
-        {
-            EndWaitsForReceipts();
-        }
     }
 
     /// <summary>Reports all waiting publications as failed.</summary>
-    public void RefuseWaiting()
-    {
-        Array.ForEach(flow.Stop(), command => _shell.Published(command.Token, default));
-        EndWaitsForReceipts();
-    }
+    public void RefuseWaiting() => Array.ForEach(flow.Stop(), command => _shell.Published(command.Token, default));
 
     /// <summary>Publishes a rumor that has passed flow control.</summary>
     /// <param name="command">The publication.</param>
@@ -93,12 +66,6 @@ internal sealed class GroupPublisher(
         // Members fetch a large payload at their own pace, so it counts like the largest small one.
         Send(rumor, Math.Min(command.Payload.Length, group.Settings.Large.ThresholdBytes), now);
         return rumor;
-    }
-
-    private void EndWaitsForReceipts()
-    {
-        _awaitingReceipts.ForEach(token => _shell.Published(token, default));
-        _awaitingReceipts.Clear();
     }
 
     private bool IsLarge(ReadOnlyMemory<byte> payload) => payload.Length > group.Settings.Large.ThresholdBytes;

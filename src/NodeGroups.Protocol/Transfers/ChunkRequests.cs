@@ -107,17 +107,8 @@ internal sealed class ChunkRequests(Transfer transfer)
     /// <summary>Replaces the parents that are absent, and ends the requests to them.</summary>
     public void ReplaceParents(GossipMembers members, Predicate<NodeId> isAbsent)
     {
-        Peer[] before = ParentsIn(members);
-        _parents = StripePlan.Compute(
-            members, transfer.Rumor.Origin, transfer.Rumor.Sequence, transfer.Announcer, isAbsent);
-        for (int i = 0; i < Count; i++)
-        {
-            NodeId last = before[i % before.Length].Id;
-            if (_parents[i % before.Length].Id != last && _requests[i].IsTo(last))
-            {
-                Release(i);
-            }
-        }
+        ParentsIn(members);
+        Plan(members, isAbsent);
     }
 
     /// <summary>Replaces a parent that does not keep the payload by its origin, and ends the requests to it.</summary>
@@ -145,11 +136,27 @@ internal sealed class ChunkRequests(Transfer transfer)
         if (_plannedFor != members)
         {
             _plannedFor = members;
-            _parents =
-                StripePlan.Compute(members, transfer.Rumor.Origin, transfer.Rumor.Sequence, transfer.Announcer);
+            Plan(members, isAbsent: null);
             _strays.Clear();
         }
 
         return _parents;
+    }
+
+    /// <summary>Computes the parents, and ends the requests to former ones: in the new trees, those may wait for this
+    /// node.</summary>
+    private void Plan(GossipMembers members, Predicate<NodeId>? isAbsent)
+    {
+        Peer[] before = _parents;
+        _parents = StripePlan.Compute(
+            members, transfer.Rumor.Origin, transfer.Rumor.Sequence, transfer.Announcer, isAbsent);
+        for (int i = 0; i < Count && before.Length > 0; i++)
+        {
+            NodeId last = before[i % before.Length].Id;
+            if (_parents[i % _parents.Length].Id != last && _requests[i].IsTo(last))
+            {
+                Release(i);
+            }
+        }
     }
 }

@@ -3,20 +3,15 @@ using NodeGroups.Protocol;
 namespace NodeGroups.Gossip;
 
 /// <summary>Sends chunks to the members of a group that request them: at once, or as soon as they arrive.</summary>
-internal sealed class ChunkServer(
-    ITransferGroup group, NodeId self, NodeCounters counters, IEffects effects)
+internal sealed class ChunkServer(ITransferGroup group, NodeCounters counters, IEffects effects)
 {
     private const int EarlyPullLimit = 1024;
     private readonly List<(NodeId From, GossipChunkPull Pull)> _earlyPulls = [];
 
-    /// <summary>Receives a request for chunks of a payload, which may be unknown here.</summary>
+    /// <summary>Receives a member's request for chunks of a payload, which may be unknown here.</summary>
     public void Receive(in Peer from, GossipChunkPull pull, Transfer? transfer, MonotonicTime now)
     {
-        if (from.Id == self || group.Members.IndexOf(from.Id) < 0)
-        {
-            counters.MessagesDropped++;
-        }
-        else if (transfer is { IsAdmitted: true })
+        if (transfer is { IsAdmitted: true })
         {
             Serve(transfer, from.Id, pull, now);
         }

@@ -3,7 +3,7 @@ using NodeGroups.Protocol;
 namespace NodeGroups.Gossip;
 
 /// <summary>Tells the origin of a large payload which members have all of it, so that it can use the memory for the
-/// next one without waiting for a timer.</summary>
+/// next one, or leave, without waiting for a timer.</summary>
 /// <remarks>The receipt is a request that waits for no chunk, which released nodes ignore. They send none, so beside
 /// them, as after a lost receipt, the origin waits until nobody has asked for a while.</remarks>
 internal sealed class PayloadReceipts(ITransferGroup group, NodeCounters counters, IEffects effects)
@@ -16,10 +16,11 @@ internal sealed class PayloadReceipts(ITransferGroup group, NodeCounters counter
     {
         GossipMembers members = group.Members;
         (NodeId origin, ulong sequence) = transfer.Key;
-        if (members.Count <= GossipMembers.MostWithReceipts && members.IndexOf(origin) is >= 0 and int index)
+        Peer to = members.IndexOf(origin) is >= 0 and int index ? members[index] : transfer.Announcer;
+        if (members.Count <= GossipMembers.MostWithReceipts && to.Id == origin)
         {
             counters.GossipControlsSent++;
-            effects.Send(members[index], new GossipChunkPull(group.Name, origin, sequence, Waits: true, []));
+            effects.Send(to, new GossipChunkPull(group.Name, origin, sequence, Waits: true, []));
         }
     }
 
@@ -32,9 +33,10 @@ internal sealed class PayloadReceipts(ITransferGroup group, NodeCounters counter
         }
     }
 
-    /// <summary>Returns whether all members have confirmed an own payload, except the silent ones that its origin has
-    /// left behind.</summary>
-    public bool AreComplete(Transfer transfer)
+    /// <summary>Returns whether all members have confirmed an own payload.</summary>
+    /// <param name="transfer">The payload.</param>
+    /// <param name="excusesSilent">Whether to pass over the members that its origin has left behind.</param>
+    public bool AreComplete(Transfer transfer, bool excusesSilent)
     {
         if (transfer.ConfirmedBy is not { } confirming)
         {
@@ -45,7 +47,7 @@ internal sealed class PayloadReceipts(ITransferGroup group, NodeCounters counter
         for (int member = 0; member < members.Count; member++)
         {
             bool isExcused = member == members.SelfIndex
-                || members.StreamOf(member) is { HasAnswered: true, IsLeftBehind: true };
+                || (excusesSilent && members.StreamOf(member) is { HasAnswered: true, IsLeftBehind: true });
             if (!isExcused && !confirming.Contains(members[member].Id))
             {
                 return false;

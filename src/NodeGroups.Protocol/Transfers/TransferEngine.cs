@@ -20,7 +20,7 @@ internal sealed class TransferEngine(
     private const int WaitingLimit = 1024;
     private readonly GossipSettings _settings = settings.Gossip;
     private readonly ChunkRequester _requester = new(group, settings, counters, effects, random);
-    private readonly ChunkServer _server = new(group, settings.Id, counters, effects);
+    private readonly ChunkServer _server = new(group, counters, effects);
     private readonly PayloadReceipts _receipts = new(group, counters, effects);
     private readonly Dictionary<(NodeId Origin, ulong Sequence), Transfer> _transfers = [];
     private readonly TransferQueue _waiting = new();
@@ -123,6 +123,24 @@ internal sealed class TransferEngine(
         }
 
         _requester.Refill(from, now);
+    }
+
+    /// <summary>Turns to the parents in the new view, and confirms payloads to origins that were not in the old
+    /// one.</summary>
+    public void OnViewChanged(GroupViewChange change, MonotonicTime now)
+    {
+        if (Active.Count > 0)
+        {
+            Wake(now);
+        }
+
+        foreach (Transfer transfer in _complete)
+        {
+            if (!transfer.IsOwn && change.Joined.Any(member => member.Id == transfer.Rumor.Origin))
+            {
+                _receipts.Send(transfer);
+            }
+        }
     }
 
     /// <summary>Does what is due.</summary>
@@ -241,7 +259,29 @@ internal sealed class TransferEngine(
         || now - transfer.LastProgress >= _settings.Large.StallTimeout;
 
     /// <summary>Returns whether all members have an own payload.</summary>
-    public bool IsConfirmed(Transfer transfer) => _receipts.AreComplete(transfer);
+    public bool IsConfirmed(Transfer transfer) => _receipts.AreComplete(transfer, excusesSilent: true);
+
+    /// <summary>Returns whether this node has the only copy of a chunk that members should get.</summary>
+    public bool HasUnsentChunks(MonotonicTime now) => _complete.Exists(transfer => !IsDispensable(transfer, now));
+
+    /// <summary>Returns until when members may still need the own payloads up to a number, unless they request more.
+    /// Each member counts, because those that have confirmed may leave together with this node.</summary>
+    public MonotonicTime FindNeededUntil(ulong last)
+    {
+        MonotonicTime needed = MonotonicTime.Zero;
+        MonotonicTime latest = MonotonicTime.Zero;
+        foreach (Transfer transfer in _complete.Where(one => one.IsOwn && one.Rumor.Sequence <= last))
+        {
+            // On a slow link, a description waits behind the chunks of earlier payloads.
+            latest = MonotonicTime.Max(latest, transfer.NeededUntil);
+            if (group.Members.PeerCount > 0 && !_receipts.AreComplete(transfer, excusesSilent: false))
+            {
+                needed = latest;
+            }
+        }
+
+        return needed;
+    }
 
     /// <summary>Returns whether members can still fetch a payload from its origin.</summary>
     public bool IsOriginMember(Transfer transfer) => group.Members.IndexOf(transfer.Rumor.Origin) >= 0;

@@ -13,36 +13,41 @@ internal static class Handover
     /// <param name="values">The node's shared values.</param>
     /// <param name="groups">The groups that it leaves.</param>
     /// <param name="budget">The time limits.</param>
-    public static async Task WaitAsync(NodeContext context, ValueKeeper values, GroupState[] groups, EndBudget budget)
+    /// <param name="hurry">Cancels waiting beyond the usual time.</param>
+    public static async Task WaitAsync(
+        NodeContext context,
+        ValueKeeper values,
+        GroupState[] groups,
+        EndBudget budget,
+        CancellationToken hurry = default)
     {
         NodeRuntime runtime = context.Runtime;
         TimeSpan valuesLimit = budget.Left(EndPart.Payloads) ?? TimeSpan.Zero;
         Task valuesHanded = Task.WhenAll(
             groups.Select(group => values.Find(group.Name)?.HandOverAsync(valuesLimit) ?? Task.CompletedTask));
-        Task[] receipts = [.. groups.Select(group => AwaitReceipts(runtime, group.Name))];
+        Task<RumorId>[] receipts = [.. groups.Select(group => AwaitReceipts(runtime, group.Name))];
 
         // A publication is among the transfers only after the loop has processed it.
         runtime.CatchUp();
-        await WaitAsync(groups.Select(static group => group.Transfers.WaitForOutgoingAsync()), budget, EndPart.Payloads)
+        Task received = Task.WhenAll(receipts);
+        await received.WaitAsync(budget.Left(EndPart.Receipts) ?? TimeSpan.Zero, budget.Time, CancellationToken.None)
             .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        await WaitAsync(receipts, budget, EndPart.Receipts).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await received.WaitAsync(budget.Overtime, budget.Time, hurry)
+            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         await valuesHanded.ConfigureAwait(false);
-        foreach ((GroupState group, Task confirmed) in groups.Zip(receipts))
+        foreach ((GroupState group, Task<RumorId> confirmed) in groups.Zip(receipts))
         {
             foreach (TransferProgress abandoned in group.Transfers.Outgoing)
             {
                 NodeLog.PayloadGivenUp(context.Logger, abandoned);
             }
 
-            if (!confirmed.IsCompleted)
+            if (confirmed is { IsCompleted: false } or { IsCompletedSuccessfully: true, Result.Sequence: > 0 })
             {
                 NodeLog.ReceiptsGivenUp(context.Logger, group.Name);
             }
         }
     }
-
-    private static Task WaitAsync(IEnumerable<Task> tasks, EndBudget budget, EndPart part) =>
-        Task.WhenAll(tasks).WaitAsync(budget.Left(part) ?? TimeSpan.Zero, budget.Time);
 
     private static Task<RumorId> AwaitReceipts(NodeRuntime runtime, GroupName group)
     {

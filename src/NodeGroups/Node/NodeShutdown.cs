@@ -34,7 +34,7 @@ internal sealed class NodeShutdown(Node node, EndBudget budget, CancellationToke
         }
 
         Task channelsClosed = node.Channels.CloseAsync(_budget.Left(EndPart.Receipts) ?? TimeSpan.Zero);
-        await Handover.WaitAsync(node.Context, node.Values, [.. node.Context.Groups.Present], _budget)
+        await Handover.WaitAsync(node.Context, node.Values, [.. node.Context.Groups.Present], _budget, hurry)
             .ConfigureAwait(false);
         await channelsClosed.ConfigureAwait(false);
         _runtime.Post(new AnnounceLeave());

@@ -10,6 +10,10 @@ internal sealed class EndBudget(TimeSpan? grace, bool hasChildren, TimeProvider 
 
     public TimeProvider Time => time;
 
+    /// <summary>Gets how much longer <see cref="EndPart.Receipts"/> may take while members still advance, as on a slow
+    /// link.</summary>
+    public TimeSpan Overtime => grace is null ? TimeSpan.FromMinutes(5) : TimeSpan.Zero;
+
     /// <summary>Returns how long a part may take from now on; null for child nodes without a grace for the whole, as
     /// each has its own.</summary>
     public TimeSpan? Left(EndPart part)

@@ -3,7 +3,7 @@ namespace NodeGroups.Runtime;
 /// <summary>The parts of a node's shutdown, in their order.</summary>
 internal enum EndPart
 {
-    /// <summary>Other members fetch the large messages that this node published last.</summary>
+    /// <summary>Another member takes over this node's shared values.</summary>
     Payloads,
 
     /// <summary>Other members confirm the messages that this node published last.</summary>

@@ -6,7 +6,6 @@ internal sealed class TransferTable
     private readonly LoopLock _lock = new();
     private readonly Dictionary<RumorId, TransferProgress> _running = [];
     private readonly List<TransferWatcher> _watchers = [];
-    private TaskCompletionSource? _published;
     private bool _ended;
 
     public void Publish(TransferProgress progress)
@@ -26,12 +25,6 @@ internal sealed class TransferTable
             {
                 watcher.Offer(progress);
             }
-
-            if (_published is not null && !HasOutgoing())
-            {
-                _published.SetResult();
-                _published = null;
-            }
         }
     }
 
@@ -44,21 +37,6 @@ internal sealed class TransferTable
             {
                 return [.. _running.Values.Where(static progress => progress.IsOutgoing)];
             }
-        }
-    }
-
-    /// <summary>Waits until <see cref="Outgoing"/> is empty.</summary>
-    public Task WaitForOutgoingAsync()
-    {
-        using (_lock.EnterScope())
-        {
-            if (_ended || !HasOutgoing())
-            {
-                return Task.CompletedTask;
-            }
-
-            _published ??= new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-            return _published.Task;
         }
     }
 
@@ -98,8 +76,6 @@ internal sealed class TransferTable
         using (_lock.EnterScope())
         {
             _ended = true;
-            _published?.SetResult();
-            _published = null;
             foreach (TransferWatcher watcher in _watchers)
             {
                 watcher.End();
@@ -108,6 +84,4 @@ internal sealed class TransferTable
             _watchers.Clear();
         }
     }
-
-    private bool HasOutgoing() => _running.Values.Any(static progress => progress.IsOutgoing);
 }

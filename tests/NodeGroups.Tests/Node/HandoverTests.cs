@@ -52,6 +52,21 @@ internal sealed class HandoverTests
     }
 
     [Test]
+    public async Task Handover_should_be_given_up_when_its_share_of_a_grace_is_over()
+    {
+        WaitingTimes time = new();
+        EndBudget budget = new(TimeSpan.FromSeconds(10), hasChildren: false, time);
+        Task handing =
+            Handover.WaitAsync(_publisher.Context, _publisher.Values, [.. _publisher.Context.Groups.Present], budget);
+
+        TimeSpan wait = await time.Waits.ReadAsync(_cluster.Token);
+        time.Advance(wait);
+
+        await handing.WaitAsync(_cluster.Token);
+        Assert.That((wait, budget.Overtime), Is.EqualTo((TimeSpan.FromSeconds(3), TimeSpan.Zero)));
+    }
+
+    [Test]
     public async Task Handover_without_time_for_the_receipts_should_warn()
     {
         EndBudget noTime = new(TimeSpan.Zero, hasChildren: false, TimeProvider.System);

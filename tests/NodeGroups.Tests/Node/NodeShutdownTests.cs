@@ -17,7 +17,7 @@ internal sealed class NodeShutdownTests
         Task leaving = new NodeShutdown(node, budget, CancellationToken.None).LeaveAsync();
 
         List<double> waits = [];
-        foreach (EndPart _ in new[] { EndPart.Payloads, EndPart.Handlers, EndPart.Services })
+        foreach (EndPart _ in new[] { EndPart.Handlers, EndPart.Services })
         {
             TimeSpan wait = await time.Waits.ReadAsync(cluster.Token);
             waits.Add(Math.Round(wait.TotalSeconds, 3));
@@ -26,15 +26,12 @@ internal sealed class NodeShutdownTests
 
         mayEnd.SetResult();
         await leaving.WaitAsync(cluster.Token);
-        Assert.That(waits, Is.EqualTo(new[] { 3, 4, 0.5 }));
+        Assert.That(waits, Is.EqualTo(new[] { 7, 0.5 }));
     }
 
-    /// <summary>Gives a node a payload that nobody fetches, a handler and a service that do not end.</summary>
+    /// <summary>Gives a node a handler and a service that do not end.</summary>
     private static async Task HangAsync(Node node, Task mayEnd, CancellationToken cancellationToken)
     {
-        RumorId rumor = new(GroupName.All, node.Id, 1);
-        node.Context.Groups.GetOrAdd(GroupName.All).Transfers.Publish(
-            new TransferProgress(rumor, "blobs", 2, 1, TransferState.Running, IsOutgoing: true));
         node.Catalogue.Offer("test", (context, _) =>
         {
             context.OnRemoved(() => new ValueTask(mayEnd));

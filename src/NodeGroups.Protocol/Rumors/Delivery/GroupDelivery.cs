@@ -159,7 +159,7 @@ internal sealed class GroupDelivery(GroupScope group)
         }
     }
 
-    private OriginOrder OrderOf(OriginLog log) => log.Order ??= new OriginOrder(group, Waiting);
+    private OriginOrder OrderOf(OriginLog log) => log.Order ??= new OriginOrder(group, log, Waiting);
 
     /// <summary>Reports each lost range in its place among the rumors that have waited.</summary>
     private void ReportLost(OriginLog log)

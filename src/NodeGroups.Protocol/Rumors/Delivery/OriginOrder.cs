@@ -5,7 +5,7 @@ namespace NodeGroups.Gossip;
 /// <summary>The rumors of one origin that wait for earlier ones, and its incomplete large payloads.</summary>
 /// <remarks>Behind a gap in the numbers all topics wait, as a missing rumor's topic is unknown. Behind an incomplete
 /// large payload only its topic waits.</remarks>
-internal sealed class OriginOrder(GroupScope group, WaitingRumors total)
+internal sealed class OriginOrder(GroupScope group, OriginLog log, WaitingRumors total)
 {
     private readonly PriorityQueue<Entry, ulong> _behindGap = new();
     private readonly Dictionary<string, Queue<Entry>> _behindLarge = [];
@@ -149,13 +149,13 @@ internal sealed class OriginOrder(GroupScope group, WaitingRumors total)
 
     private void DeliverOrLose(RumorMessage description, RumorMessage? whole)
     {
-        if (whole is null)
-        {
-            group.Effects.Lose(description.Origin, new SequenceRange(description.Sequence, description.Sequence));
-        }
-        else
+        if (whole is not null)
         {
             group.Effects.Deliver(new RumorSlice(whole));
+        }
+        else if (description.Sequence > log.History)
+        {
+            group.Effects.Lose(description.Origin, new SequenceRange(description.Sequence, description.Sequence));
         }
     }
 

@@ -1,0 +1,87 @@
+using NodeGroups.Protocol;
+
+namespace NodeGroups.Gossip;
+
+/// <summary>Decides when a node that is about to leave a group is no longer needed for what it has published. Only the
+/// origin keeps a rumor until each member has it, so it has to stay that long.</summary>
+/// <remarks>No fixed time suits every size and link, so the wait lasts as long as members advance.</remarks>
+internal sealed class LastReceipts(GroupScope group, PublisherFlow flow, TransferEngine transfers)
+{
+    private static readonly TimeSpan s_stallTimeout = TimeSpan.FromSeconds(4);
+
+    private readonly List<long> _tokens = [];
+
+    /// <summary>The last rumor before the wait. Later ones do not extend it, as they may never end.</summary>
+    private ulong _last;
+    private MonotonicTime _end;
+
+    /// <summary>Gets when <see cref="Check"/> is due even if nothing arrives.</summary>
+    public MonotonicTime Next { get; private set; } = MonotonicTime.Never;
+
+    /// <inheritdoc cref="AwaitReceipts"/>
+    public void Await(long token, MonotonicTime now)
+    {
+        group.Store.Expire(now);
+        _tokens.Add(token);
+        _last = group.Store.Published;
+        _end = now + s_stallTimeout;
+        Check(now);
+    }
+
+    /// <summary>Ends the wait if no member needs this node any more, or none advances.</summary>
+    public void Check(MonotonicTime now)
+    {
+        if (_tokens.Count == 0)
+        {
+            return;
+        }
+
+        bool isConfirmed = flow.TryConfirmAll(now) && !transfers.HasUnsentChunks(now);
+        isConfirmed &= !ReviewMembers();
+        bool isFetched = group.Node.Settings.AwaitsReceipts && now < transfers.FindNeededUntil(_last);
+        if (isFetched || (now < _end && !isConfirmed))
+        {
+            Next = now + group.Settings.RepairInterval;
+        }
+        else
+        {
+            End(isConfirmed ? default : new RumorId(group.Peers.Group, group.Peers.Self, group.Store.Published));
+        }
+    }
+
+    /// <summary>Ends the wait.</summary>
+    /// <param name="unconfirmed">The last rumor, if members still lack some.</param>
+    public void End(RumorId unconfirmed = default)
+    {
+        _tokens.ForEach(token => group.Node.Effects.Published(token, unconfirmed));
+        _tokens.Clear();
+        Next = MonotonicTime.Never;
+    }
+
+    /// <summary>Extends the wait for members that advance.</summary>
+    /// <returns>Whether a member lacks rumors that no other has confirmed either. Then its silence does not excuse it:
+    /// behind a slow upload, all members seem silent, and may be suspected.</returns>
+    private bool ReviewMembers()
+    {
+        if (group.Store.FindOrigin(group.Peers.Self) is not { RetainedCount: > 0 })
+        {
+            return false;
+        }
+
+        GossipMembers members = group.Peers.Members;
+        bool isLacked = false;
+        bool isCopied = false;
+        for (int member = 0; member < members.Count; member++)
+        {
+            ref StreamPeer peer = ref members.StreamOf(member);
+            isCopied |= peer.Reached >= _last;
+            if (peer.Confirmed < _last)
+            {
+                isLacked = true;
+                _end = MonotonicTime.Max(_end, peer.AdvancedAt + s_stallTimeout);
+            }
+        }
+
+        return isLacked && !isCopied;
+    }
+}
