@@ -71,7 +71,11 @@ internal sealed record AwaitReceipts(long Token, GroupName Group) : NodeCommand;
 /// <param name="Group">The group.</param>
 /// <param name="IsSlow">Whether they are slow.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record SetReaderPressure(GroupName Group, bool IsSlow) : NodeCommand;
+public sealed record SetReaderPressure(GroupName Group, bool IsSlow) : NodeCommand
+{
+    /// <summary>Gets the time since a slow reader last advanced or fell behind; null if that is unknown.</summary>
+    internal TimeSpan? Idle { get; init; }
+}
 
 /// <summary>Calls a method of one node, which may be this one. <see cref="IEffects.CallCompleted"/> reports the result,
 /// after the timeout at the latest.</summary>

@@ -127,7 +127,7 @@ internal sealed class GossipEngine(
     {
         if (FindActive(command.Group) is { } group)
         {
-            group.SetPressure(command.IsSlow, now);
+            group.SetPressure(command, now);
             UpdateDeadline(group);
         }
     }

@@ -137,9 +137,9 @@ internal sealed class GossipGroup : ITransferGroup
     public void AwaitReceipts(long token, MonotonicTime now) => _lastReceipts.Await(token, now);
 
     /// <summary>Holds publications back while this node's readers are slow.</summary>
-    public void SetPressure(bool isSlow, MonotonicTime now)
+    public void SetPressure(SetReaderPressure pressure, MonotonicTime now)
     {
-        _receiverFlow.SetPressure(isSlow, now);
+        _receiverFlow.SetPressure(pressure, now);
         _publisher.PublishWaiting(now);
     }
 
@@ -260,6 +260,8 @@ internal sealed class GossipGroup : ITransferGroup
     /// <summary>Measures what waits for its turn of one origin.</summary>
     public (int Count, long Bytes) MeasureWaiting(NodeId origin) =>
         _store.FindOrigin(origin)?.Order?.Measure() ?? default;
+
+    bool ITransferGroup.IsHeld(MonotonicTime now) => _publisherFlow.FindHold(now) is not null;
 
     void ITransferGroup.RecordStriped(long payloadBytes) => _routes.RecordStriped(payloadBytes, _strategy.Options);
 

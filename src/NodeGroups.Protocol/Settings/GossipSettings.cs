@@ -37,10 +37,8 @@ public sealed record GossipSettings
     /// about 160,000 small rumors or 330 MB a second while a member confirms nothing.</value>
     public TimeSpan MinimumRetention { get; init; } = TimeSpan.FromMilliseconds(100);
 
-    /// <summary>Gets how long a member with slow subscribers may delay the publications of others without a
-    /// break.</summary>
-    /// <value>30 seconds. Others then ignore its requests for as long, and it counts what its subscribers
-    /// miss.</value>
+    /// <summary>Gets how long a subscriber that reads nothing may delay publications.</summary>
+    /// <value>30 seconds. Publishers then continue until it reads again, and it counts what it misses.</value>
     public TimeSpan HoldLimit { get; init; } = TimeSpan.FromSeconds(30);
 
     /// <summary>Gets the one-way latency that a node assumes until its first probe is answered. After that it measures

@@ -11,6 +11,9 @@ internal interface ITransferGroup
     /// <summary>Gets the members in the present view.</summary>
     GossipMembers Members { get; }
 
+    /// <summary>Returns whether a member holds this node's publications back.</summary>
+    bool IsHeld(MonotonicTime now);
+
     /// <summary>Counts the publication of a large payload, and reports if the route of publications changes.</summary>
     void RecordStriped(long payloadBytes);
 

@@ -295,7 +295,7 @@ internal sealed class TransferEngine(
 
     private void PublishWaiting(MonotonicTime now)
     {
-        while (_publications.TryPeek(out PublishRumor? command) && TryPublish(command, now))
+        while (_publications.TryPeek(out PublishRumor? command) && !group.IsHeld(now) && TryPublish(command, now))
         {
             _publications.Dequeue();
         }

@@ -109,7 +109,7 @@ internal sealed class Group(GroupRegistry groups, GroupState state, bool leavesO
         ArgumentOutOfRangeException.ThrowIfGreaterThan(options.BufferLimit, 1_048_576, nameof(options));
         ArgumentOutOfRangeException.ThrowIfLessThan(options.BufferBytesLimit, 1, nameof(options));
         ReaderPressure? pressure = state.Options.SlowReceivers == SlowReceiverPolicy.HoldPublishers
-            ? state.GetPressure(_context.Runtime)
+            ? state.GetPressure(_context.Runtime, _context.Options.Gossip, _context.Options.TimeProvider)
             : null;
         Subscription<T> subscription = new(_context.Subscriptions, Name, topic, options, pressure);
         _context.Subscriptions.Add(subscription);

@@ -31,11 +31,11 @@ internal sealed class GroupState(GroupName name, GroupOptions options)
     public bool IsKnown { get; private set; }
 
     /// <summary>Returns the pressure of all subscriptions in this group.</summary>
-    public ReaderPressure GetPressure(INodeLoop loop)
+    public ReaderPressure GetPressure(INodeLoop loop, GossipSettings settings, TimeProvider time)
     {
         using (_lock.EnterScope())
         {
-            return _pressure ??= new ReaderPressure(this, loop);
+            return _pressure ??= new ReaderPressure(this, loop, settings, time);
         }
     }
 

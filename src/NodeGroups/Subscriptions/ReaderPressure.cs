@@ -2,50 +2,111 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups.Runtime;
 
-/// <summary>Counts the slow subscriptions of a group, and notifies the machine of the first and after the last.
-/// Thread-safe.</summary>
+/// <summary>Watches the slow subscriptions of a group. It notifies the machine whether there are any, and when one of
+/// them last advanced. Thread-safe.</summary>
 /// <remarks>It references the group's state, so that subscriptions from before and after the node left the group are
-/// counted together.</remarks>
-internal sealed class ReaderPressure(GroupState group, INodeLoop loop)
+/// watched together. A timer looks at them, so that reading a message needs neither a clock nor a post.</remarks>
+internal sealed class ReaderPressure(GroupState group, INodeLoop loop, GossipSettings settings, TimeProvider time)
 {
-    private int _behind;
+    private static readonly TimeSpan s_interval = TimeSpan.FromMilliseconds(100);
 
-    /// <summary>Adds a subscription that has fallen behind. Posts to the loop.</summary>
-    public void Add()
+    private readonly LoopLock _lock = new();
+
+    /// <summary>The subscriptions that are behind, and when each last advanced or fell behind.</summary>
+    private readonly Dictionary<Subscription, long> _behind = [];
+    private bool _isWatching;
+
+    /// <summary>Gets how many bytes may still arrive after publishers have been stopped: the retention, and what each
+    /// member may have of its own large payloads.</summary>
+    public double UnderwayBytes =>
+        settings.RetainedBytesLimit + (Math.Max(1, group.View.Members.Count) * (settings.Large.BytesLimit / 2.0));
+
+    /// <summary>Records that a subscription has fallen behind, caught up or ended. Posts to the loop.</summary>
+    public void Update(Subscription subscription)
     {
-        if (Interlocked.Increment(ref _behind) == 1)
+        long now = time.GetTimestamp();
+        using (_lock.EnterScope())
         {
-            Report(isSlow: true);
+            subscription.AllowUnderway(UnderwayBytes);
+            if (!subscription.IsBehind)
+            {
+                _behind.Remove(subscription);
+            }
+            else if (_behind.TryAdd(subscription, now) && !_isWatching)
+            {
+                _isWatching = true;
+                _ = Background.Run(WatchAsync);
+            }
         }
+
+        Report();
     }
 
-    /// <summary>Removes a subscription that has caught up or ended. Posts to the loop.</summary>
-    public void Remove()
-    {
-        if (Interlocked.Decrement(ref _behind) == 0)
-        {
-            Report(isSlow: false);
-        }
-    }
-
-    /// <summary>Notifies the machine again after the node has joined the group. Posts to the loop.</summary>
+    /// <summary>Notifies the machine again, as after a join, if any is behind. Posts to the loop.</summary>
     public void Renew()
     {
-        if (Volatile.Read(ref _behind) > 0)
+        if (FindLastAdvance() is not null)
         {
-            Report(isSlow: true);
+            Report();
         }
     }
 
-    /// <summary>Notifies the machine. Two threads may post in another order than they counted, so each checks again
-    /// after its post: the last post is right.</summary>
-    private void Report(bool isSlow)
+    private async Task WatchAsync()
     {
-        loop.Post(new SetReaderPressure(group.Name, isSlow));
-        while (Volatile.Read(ref _behind) > 0 != isSlow)
+        bool isWatching = true;
+        while (isWatching)
         {
-            isSlow = !isSlow;
-            loop.Post(new SetReaderPressure(group.Name, isSlow));
+            await Task.Delay(s_interval, time).ConfigureAwait(false);
+            long now = time.GetTimestamp();
+            Subscription[] advanced;
+            using (_lock.EnterScope())
+            {
+                _isWatching = isWatching = _behind.Count > 0;
+                advanced = Array.FindAll([.. _behind.Keys], subscription => Review(subscription, now));
+            }
+
+            if (advanced.Length > 0)
+            {
+                Array.ForEach(advanced, static subscription => subscription.UpdatePressure(endsBelowMark: true));
+                Renew();
+            }
         }
+    }
+
+    /// <returns>Whether its reader has advanced.</returns>
+    private bool Review(Subscription subscription, long now)
+    {
+        bool hasRead = subscription.TakeHasRead();
+        if (hasRead)
+        {
+            _behind[subscription] = now;
+        }
+
+        // Publishers do not wait for a reader that has stopped, and would fill any room.
+        bool hasStopped = time.GetElapsedTime(_behind[subscription], now) >= settings.HoldLimit;
+        subscription.AllowUnderway(hasStopped ? 0 : UnderwayBytes);
+        return hasRead;
+    }
+
+    private long? FindLastAdvance()
+    {
+        using (_lock.EnterScope())
+        {
+            return _behind.Count == 0 ? null : _behind.Values.Max();
+        }
+    }
+
+    /// <summary>Notifies the machine. Two threads may post in another order than they looked, so each checks again
+    /// after its post: the last post is right.</summary>
+    private void Report()
+    {
+        long? advanced;
+        do
+        {
+            advanced = FindLastAdvance();
+            TimeSpan? idle = advanced is { } at ? time.GetElapsedTime(at) : null;
+            loop.Post(new SetReaderPressure(group.Name, IsSlow: idle is not null) { Idle = idle });
+        }
+        while (FindLastAdvance() != advanced);
     }
 }

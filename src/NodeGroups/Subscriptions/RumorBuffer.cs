@@ -19,6 +19,7 @@ internal sealed class RumorBuffer(int limit, long bytesLimit)
     private TaskCompletionSource? _arrival;
     private int _count;
     private long _bytes;
+    private long _bytesLimit = bytesLimit;
     private long _dropped;
     private bool _hasEnded;
     private volatile bool _isDiscarded;
@@ -31,6 +32,9 @@ internal sealed class RumorBuffer(int limit, long bytesLimit)
 
     /// <summary>Gets whether nothing may be read any more.</summary>
     public bool IsDiscarded => _isDiscarded;
+
+    /// <summary>Changes the most bytes, from the next rumor on.</summary>
+    public void SetBytesLimit(long bytes) => Volatile.Write(ref _bytesLimit, bytes);
 
     /// <summary>Adds a rumor.</summary>
     /// <returns>The number of rumors dropped for it.</returns>
@@ -145,7 +149,7 @@ internal sealed class RumorBuffer(int limit, long bytesLimit)
 
             _count += run.Count;
             _bytes += run.Bytes;
-            for (; _count > limit || (_bytes > bytesLimit && _count > 1); dropped++)
+            for (; _count > limit || (_bytes > _bytesLimit && _count > 1); dropped++)
             {
                 RemoveOldest(_first.Next.Length);
             }

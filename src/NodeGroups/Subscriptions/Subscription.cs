@@ -17,6 +17,7 @@ internal abstract class Subscription
     private readonly long _bytesLimit;
     private long _reported;
     private int _isBehind;
+    private volatile bool _hasRead;
     private volatile bool _hasEnded;
 
     protected Subscription(
@@ -29,6 +30,7 @@ internal abstract class Subscription
         _bytesLimit = options.BufferBytesLimit;
         int mostWaiting = pressure is null ? _limit : _limit + UnderwayLimit;
         _buffer = new RumorBuffer(mostWaiting, _bytesLimit);
+        AllowUnderway(pressure?.UnderwayBytes ?? 0);
     }
 
     public TopicKey Key { get; }
@@ -42,6 +44,9 @@ internal abstract class Subscription
     public long Unreadable => _missed.Unreadable;
 
     public int Unread => _buffer.Count;
+
+    /// <summary>Whether it holds publishers back.</summary>
+    public bool IsBehind => Volatile.Read(ref _isBehind) == 1;
 
     /// <summary>Whether the buffer is three quarters full, by number or bytes.</summary>
     private bool IsFilling =>
@@ -78,11 +83,20 @@ internal abstract class Subscription
     public IAsyncEnumerable<LossReport> WatchLossAsync(CancellationToken cancellationToken = default) =>
         _missed.WatchAsync(cancellationToken);
 
+    /// <summary>Sets the room beyond the limit of bytes, for rumors that were under way at the start of a
+    /// hold.</summary>
+    public void AllowUnderway(double bytes) => _buffer.SetBytesLimit(long.CreateSaturating(_bytesLimit + bytes));
+
+    /// <summary>Returns whether a reader has taken a rumor since the last call.</summary>
+    public bool TakeHasRead() => Interlocked.Exchange(ref _hasRead, false);
+
     /// <summary>Notifies the group if this subscription has fallen behind, caught up or ended. Posts to the
     /// loop.</summary>
     /// <remarks>The loop and readers call this at the same time, after each change of the buffer. So it checks again
     /// after a notification: the other thread may have seen the state before.</remarks>
-    public void UpdatePressure()
+    /// <param name="endsBelowMark">Whether a hold ends just below the mark at which it began, which keeps waits short.
+    /// After each rumor, that would cost a fast reader two messages to each publisher.</param>
+    public void UpdatePressure(bool endsBelowMark = false)
     {
         if (_pressure is null)
         {
@@ -91,7 +105,7 @@ internal abstract class Subscription
 
         while (true)
         {
-            if (Volatile.Read(ref _isBehind) == 0)
+            if (!IsBehind)
             {
                 if (_hasEnded || !IsFilling)
                 {
@@ -100,19 +114,19 @@ internal abstract class Subscription
 
                 if (Interlocked.Exchange(ref _isBehind, 1) == 0)
                 {
-                    _pressure.Add();
+                    _pressure.Update(this);
                 }
             }
             else
             {
-                if (!_hasEnded && !IsRoomy)
+                if (!_hasEnded && (endsBelowMark ? IsFilling : !IsRoomy))
                 {
                     return;
                 }
 
                 if (Interlocked.Exchange(ref _isBehind, 0) == 1)
                 {
-                    _pressure.Remove();
+                    _pressure.Update(this);
                 }
             }
         }
@@ -177,6 +191,7 @@ internal abstract class Subscription
             return false;
         }
 
+        RecordRead();
         UpdatePressure();
         return true;
     }
@@ -187,6 +202,15 @@ internal abstract class Subscription
         _buffer.End(discards: true);
         Table.Remove(this);
         End();
+    }
+
+    private void RecordRead()
+    {
+        // A write for each rumor would take the cache line from the loop.
+        if (!_hasRead)
+        {
+            _hasRead = true;
+        }
     }
 
     private void ReportDropped(long rumors)
@@ -205,6 +229,7 @@ internal abstract class Subscription
             while (run.Count > 0 && !_buffer.IsDiscarded && !cancellationToken.IsCancellationRequested)
             {
                 ReadOnlySpan<byte> payload = run.Next;
+                RecordRead();
                 try
                 {
                     handler(payload, run.NextId);

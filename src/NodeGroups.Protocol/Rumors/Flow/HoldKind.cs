@@ -11,4 +11,8 @@ internal enum HoldKind : ulong
 
     /// <summary>The member still fetches rumors that new ones would displace.</summary>
     Fetching = 2,
+
+    /// <summary>The member's readers are behind. The milliseconds since one of them last advanced are added to this
+    /// value. Nodes of 0.1.1443 or older send <see cref="Full"/> instead.</summary>
+    Reading = 3,
 }

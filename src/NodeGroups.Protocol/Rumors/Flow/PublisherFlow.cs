@@ -7,7 +7,7 @@ namespace NodeGroups.Gossip;
 /// <remarks>
 /// A hold lasts a second, and its member renews it twice in that time. After <see cref="GossipSettings.HoldLimit"/>, it
 /// is ignored until the member releases it or is silent for as long, so that one blocked reader does not stop a group
-/// for ever.
+/// for ever. A hold for readers says when they last advanced, and the limit counts from then.
 /// <para>
 /// Without receipts, what has waited continues in parts of an eighth of what is retained, with pauses. All at once, it
 /// would displace every rumor that a member has just started to fetch.
@@ -22,8 +22,9 @@ internal sealed class PublisherFlow(GroupScope group)
     private readonly RumorStore _store = group.Store;
     private readonly UnconfirmedSteps _steps = new(group);
     private readonly Queue<PublishRumor> _waiting = new();
-    private readonly Dictionary<NodeId, (MonotonicTime Since, MonotonicTime Until)> _holders = [];
+    private readonly Dictionary<NodeId, Hold> _holders = [];
     private MonotonicTime _waitEnd = MonotonicTime.Never;
+    private MonotonicTime _waitStart;
     private double _partStart;
     private MonotonicTime _nextPart = MonotonicTime.Zero;
 
@@ -50,17 +51,28 @@ internal sealed class PublisherFlow(GroupScope group)
             return new PublicationWait(WaitReason.TooYoung, oldEnough);
         }
 
-        foreach ((MonotonicTime since, MonotonicTime until) in _holders.Values)
+        if (_holders.Count > 0 && FindHold(now) is { } until)
         {
-            if (until > now && now - since < _settings.HoldLimit)
-            {
-                return new PublicationWait(WaitReason.Held, until);
-            }
+            return new PublicationWait(WaitReason.Held, until);
         }
 
         return _waiting.Count > 0 && _nextPart > now
             ? new PublicationWait(WaitReason.Resuming, _nextPart)
             : new PublicationWait(WaitReason.None, now);
+    }
+
+    /// <summary>Returns the end of a hold that this node heeds; null if there is none.</summary>
+    public MonotonicTime? FindHold(MonotonicTime now)
+    {
+        foreach (Hold hold in _holders.Values)
+        {
+            if (hold.Until > now && now - hold.Since < _settings.HoldLimit - hold.Idle)
+            {
+                return hold.Until;
+            }
+        }
+
+        return null;
     }
 
     /// <summary>Returns whether a new publication must be queued.</summary>
@@ -94,13 +106,20 @@ internal sealed class PublisherFlow(GroupScope group)
             return;
         }
 
-        if (!_holders.TryGetValue(member, out (MonotonicTime Since, MonotonicTime Until) hold)
-            || now - hold.Until > _settings.HoldLimit)
+        if (kind < HoldKind.Reading)
         {
-            hold.Since = now;
+            bool isRenewed = _holders.TryGetValue(member, out Hold hold) && now - hold.Until <= _settings.HoldLimit;
+            _holders[member] = new Hold(isRenewed ? hold.Since : now, TimeSpan.Zero, now + HoldTime);
+            return;
         }
 
-        _holders[member] = (hold.Since, now + HoldTime);
+        TimeSpan idle = TimeSpan.FromMilliseconds((long)Math.Min(kind - HoldKind.Reading, uint.MaxValue));
+        _holders[member] = new Hold(now, idle, now + HoldTime);
+        if (_waiting.Count > 0 && now - _waitStart >= HoldTime / 2 && idle < _settings.HoldLimit)
+        {
+            // A window passes between a release and the next hold. Readers need this long for it, so it is too large.
+            _steps.ShrinkWindow();
+        }
     }
 
     /// <summary>Stops to wait for nodes that are no members any more.</summary>
@@ -136,7 +155,12 @@ internal sealed class PublisherFlow(GroupScope group)
             return false;
         }
 
-        _partStart = _waiting.Count == 0 ? _store.Stored : _partStart;
+        if (_waiting.Count == 0)
+        {
+            _partStart = _store.Stored;
+            _waitStart = now;
+        }
+
         _waiting.Enqueue(command);
         _waitEnd = FindWait(now).Until;
         return true;
@@ -163,6 +187,7 @@ internal sealed class PublisherFlow(GroupScope group)
             _nextPart = now + (Turnover / Parts);
         }
 
+        _waitStart = now;
         return _waiting.Dequeue();
     }
 
@@ -179,4 +204,10 @@ internal sealed class PublisherFlow(GroupScope group)
     }
 
     private void LookAgain(MonotonicTime now) => _waitEnd = _waiting.Count > 0 ? now : MonotonicTime.Never;
+
+    /// <summary>A member's request for a pause.</summary>
+    /// <param name="Since">From when its limit counts.</param>
+    /// <param name="Idle">How long the member's readers had not advanced by then.</param>
+    /// <param name="Until">When it ends unless it is renewed.</param>
+    private readonly record struct Hold(MonotonicTime Since, TimeSpan Idle, MonotonicTime Until);
 }

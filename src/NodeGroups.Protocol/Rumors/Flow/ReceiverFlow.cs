@@ -33,6 +33,8 @@ internal sealed class ReceiverFlow(GroupScope group, PublisherFlow publisher, Mi
         group.Store.FindOrigin(origin)?.Receipts?.RequestedAt is not null
         && group.Peers.Members.Count <= GossipMembers.MostWithReceipts;
 
+    private HoldKind _holdOfReaders;
+    private (TimeSpan Idle, MonotonicTime At)? _reading;
     private bool _isSlow;
     private bool _isLate;
     private int _renewals;
@@ -42,7 +44,7 @@ internal sealed class ReceiverFlow(GroupScope group, PublisherFlow publisher, Mi
     /// <summary>Gets when to renew the holds.</summary>
     public MonotonicTime Next { get; private set; } = MonotonicTime.Never;
 
-    private HoldKind HoldOfAll => _isSlow ? HoldKind.Full : _isLate ? HoldKind.Fetching : HoldKind.None;
+    private HoldKind HoldOfAll => _isSlow ? _holdOfReaders : _isLate ? HoldKind.Fetching : HoldKind.None;
 
     /// <summary>Answers a member's request for a receipt, now or when its rumors have arrived.</summary>
     public void Receive(int member, ReceiptRequest request, MonotonicTime now)
@@ -93,9 +95,10 @@ internal sealed class ReceiverFlow(GroupScope group, PublisherFlow publisher, Mi
     }
 
     /// <summary>Starts or ends to hold because readers are slow.</summary>
-    public void SetPressure(bool isSlow, MonotonicTime now)
+    public void SetPressure(SetReaderPressure pressure, MonotonicTime now)
     {
-        _isSlow = isSlow;
+        _isSlow = pressure.IsSlow;
+        _reading = pressure.Idle is { } idle ? (idle, now) : null;
         Update(now);
     }
 
@@ -121,7 +124,7 @@ internal sealed class ReceiverFlow(GroupScope group, PublisherFlow publisher, Mi
     }
 
     private HoldKind HoldOf(OriginLog origin) =>
-        origin.Order?.BlockedShare >= BlockedShareWithoutHold ? HoldKind.Full : HoldOfAll;
+        !_isSlow && origin.Order?.BlockedShare >= BlockedShareWithoutHold ? HoldKind.Full : HoldOfAll;
 
     private bool IsAnyLate(MonotonicTime now)
     {
@@ -138,6 +141,9 @@ internal sealed class ReceiverFlow(GroupScope group, PublisherFlow publisher, Mi
     /// <summary>Renews each hold, or ends it if its reasons are gone.</summary>
     private void Update(MonotonicTime now)
     {
+        _holdOfReaders = _reading is ({ } idle, { } at)
+            ? HoldKind.Reading + (ulong)(idle + (now - at)).TotalMilliseconds
+            : HoldKind.Full;
         _isLate = IsAnyLate(now);
         _renewals = _isLate ? _renewals : 0;
         bool isHolding = HoldOfAll != HoldKind.None;

@@ -51,6 +51,9 @@ internal sealed class SendWindow(double smallest)
         Size = Size == 0 ? size : Math.Min(Size, size);
     }
 
+    /// <summary>Returns to the smallest window.</summary>
+    public void Shrink() => Size = smallest;
+
     /// <summary>Records that the publisher waits for receipts. That proves the size unless they are late.</summary>
     public void OnFilled(MonotonicTime now) => _filled = (StepTime <= Target ? Size : 0, now);
 

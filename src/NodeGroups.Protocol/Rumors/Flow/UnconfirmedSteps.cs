@@ -155,6 +155,9 @@ internal sealed class UnconfirmedSteps(GroupScope group)
         return true;
     }
 
+    /// <inheritdoc cref="SendWindow.Shrink"/>
+    public void ShrinkWindow() => _window.Shrink();
+
     /// <summary>Looks for silent members, and repeats overdue requests.</summary>
     public void Check(MonotonicTime now)
     {

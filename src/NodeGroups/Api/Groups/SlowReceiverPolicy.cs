@@ -8,9 +8,8 @@ public enum SlowReceiverPolicy
     DropOldest = 0,
 
     /// <summary>When the buffer is three-quarters full, <see cref="IGroup.GossipAsync"/> waits on all members until it
-    /// is down to a quarter.</summary>
-    /// <remarks>Messages already on their way have room for 65,536 more; beyond that, they are dropped. A member that
-    /// holds publishers back for longer than <see cref="Protocol.GossipSettings.HoldLimit"/> is ignored for a
-    /// while.</remarks>
+    /// is below that mark again. A reader that advances loses nothing.</summary>
+    /// <remarks>Messages already on their way have room beyond the buffer's limits, up to 65,536 of them. A reader that
+    /// takes no message for <see cref="Protocol.GossipSettings.HoldLimit"/> is ignored until it reads again.</remarks>
     HoldPublishers = 1,
 }
