@@ -11,6 +11,7 @@ source eng/steps.sh
 stages='upgrades     rolling upgrades from every release
 rotation     a change of the cluster key under load
 recipes      the recipes for flags and workers as processes, after an upgrade from every release
+deployments  20 deployments of a web application under load, from the packages and with the settings of the tutorial
 tool         the installed command, against a node of today and of every release
 twins        2,000 seeds of the tests that compare each integration with its framework alone
 redis        those tests with Redis as the second level, and beside its backplanes
@@ -47,6 +48,20 @@ check_recipes() {
     build_release "$release"
     experiment recipes --from "$released_node"
   done
+}
+
+check_deployments() {
+  local package client=Microsoft.AspNetCore.SignalR.Client app=$work/DeployedApp
+  pack_as_readme_says
+  as_new_user dotnet new web --no-restore -o "$app"
+  cp tests/Hosts/DeployedApp/*.cs "$app/"
+  for package in AspNetCore HybridCache SignalR; do
+    as_new_user dotnet add "$app" package "NodeGroups.$package" --no-restore
+  done
+  as_new_user dotnet add "$app" package "$client" --no-restore \
+    --version "$(grep -F "\"$client\"" Directory.Packages.props | cut -d '"' -f 4)"
+  as_new_user dotnet build "$app" -c Release -o "$app/out"
+  experiment deployments --program "$app/out/DeployedApp.dll" --out artifacts/release-check/deployments
 }
 
 check_tool() {

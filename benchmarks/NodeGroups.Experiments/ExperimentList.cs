@@ -34,6 +34,7 @@ internal static class ExperimentList
         UpgradeCommand.Command,
         RotateCommand.Command,
         RecipesCommand.Command,
+        DeploymentsCommand.Command,
         LongRunCommand.Command,
         StressCommand.Command,
     };

@@ -75,11 +75,21 @@ internal sealed class RecipeInstance : IAsyncDisposable
         ProcessSignals.Continue(_process.Id);
     }
 
+    /// <inheritdoc cref="ProcessSignals.ThrottleAsync"/>
+    public Task ThrottleAsync(Task until) => ProcessSignals.ThrottleAsync(_process.Id, until);
+
     /// <summary>Sends SIGTERM, and waits for its end.</summary>
     /// <exception cref="RecipeFailedException">Its exit code is not 0.</exception>
     public async Task StopAsync(CancellationToken cancellationToken)
     {
         using Process signal = Process.Start("kill", $"-TERM {_process.Id.ToString(CultureInfo.InvariantCulture)}");
+        await WaitForEndAsync(cancellationToken);
+    }
+
+    /// <summary>Waits for its end.</summary>
+    /// <exception cref="RecipeFailedException">Its exit code is not 0.</exception>
+    public async Task WaitForEndAsync(CancellationToken cancellationToken)
+    {
         await Task.WhenAll(_process.WaitForExitAsync(cancellationToken), _reading.WaitAsync(cancellationToken));
         EndedAt = DateTimeOffset.UtcNow;
         if (_process.ExitCode != 0)
