@@ -105,11 +105,8 @@ internal sealed class ChunkRequests(Transfer transfer)
     }
 
     /// <summary>Replaces the parents that are absent, and ends the requests to them.</summary>
-    public void ReplaceParents(GossipMembers members, Predicate<NodeId> isAbsent)
-    {
-        ParentsIn(members);
-        Plan(members, isAbsent);
-    }
+    public void ReplaceParents(GossipMembers members, Predicate<NodeId> isAbsent) =>
+        Plan(members, ParentsIn(members), isAbsent);
 
     /// <summary>Replaces a parent that does not keep the payload by its origin, and ends the requests to it.</summary>
     public void FetchFromOrigin(GossipMembers members, NodeId parent, in Peer origin)
@@ -135,8 +132,9 @@ internal sealed class ChunkRequests(Transfer transfer)
     {
         if (_plannedFor != members)
         {
+            // A suspicion leaves the trees as they are. Moving requests then would only add to a congestion.
+            Plan(members, _plannedFor?.Rings == members.Rings ? [] : _parents, isAbsent: null);
             _plannedFor = members;
-            Plan(members, isAbsent: null);
             _strays.Clear();
         }
 
@@ -145,9 +143,8 @@ internal sealed class ChunkRequests(Transfer transfer)
 
     /// <summary>Computes the parents, and ends the requests to former ones: in the new trees, those may wait for this
     /// node.</summary>
-    private void Plan(GossipMembers members, Predicate<NodeId>? isAbsent)
+    private void Plan(GossipMembers members, Peer[] before, Predicate<NodeId>? isAbsent)
     {
-        Peer[] before = _parents;
         _parents = StripePlan.Compute(
             members, transfer.Rumor.Origin, transfer.Rumor.Sequence, transfer.Announcer, isAbsent);
         for (int i = 0; i < Count && before.Length > 0; i++)

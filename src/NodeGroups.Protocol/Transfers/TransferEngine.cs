@@ -129,7 +129,7 @@ internal sealed class TransferEngine(
     /// one.</summary>
     public void OnViewChanged(GroupViewChange change, MonotonicTime now)
     {
-        if (Active.Count > 0)
+        if (Active.Count > 0 && change.Joined.Count + change.Left.Count + change.Failed.Count > 0)
         {
             Wake(now);
         }

@@ -17,7 +17,11 @@ internal sealed class StoppingPublisherTests
             for (int jobs = 1; jobs <= 10; jobs++)
             {
                 Listener job = await Listener.StartAsync(cluster);
-                await job.Group.WaitForMembersAsync(load.Members + 1);
+                if (jobs % 2 == 0)
+                {
+                    await job.Group.WaitForMembersAsync(load.Members + 1);
+                }
+
                 await job.PublishAsync(load.Count, load.Bytes);
                 TimeSpan stop = await cluster.MeasureAsync(() => cluster.StopAsync(job.Host));
 
