@@ -1,4 +1,5 @@
 using System.ComponentModel;
+using NodeGroups.Gossip;
 using NodeGroups.Protocol.Membership;
 
 namespace NodeGroups.Protocol;
@@ -18,6 +19,7 @@ public sealed class NodeMachine
     private readonly GroupViews _groups;
     private readonly CallTable _calls;
     private readonly LostPeers _lost;
+    private readonly PeerLinks _links;
 
     /// <summary>When something else than calls is due.</summary>
     private MonotonicTime _nextBesidesCalls;
@@ -35,7 +37,9 @@ public sealed class NodeMachine
         _membership = new MembershipEngine(settings, Counters, _effects);
         DeterministicRandom random = new DeterministicRandom(settings.RandomSeed).Split("gossip");
         _gossip = new GossipEngine(
-            settings, Counters, _effects, id => _membership.Table.Find(id) is not null, _membership.Connected, random);
+            settings, Counters, _effects, id => _membership.Table.Find(id) is not null, _membership.Connected, random,
+            id => _membership.Table.Find(id) is { IsPresent: true });
+        _links = new PeerLinks(settings.Gossip, settings.Membership.ProbeInterval, _membership.Table, _effects);
         _groups = new GroupViews(settings, _membership, _gossip, Counters, _effects);
         _calls = new CallTable(settings, Counters, _effects);
         _lost = new LostPeers(_membership, _calls);
@@ -203,6 +207,12 @@ public sealed class NodeMachine
             _gossip.Advance(now);
         }
 
+        if (!_membership.HasLeft && _links.TryStartCheck(now))
+        {
+            _gossip.Check(_links, now);
+            _links.EndCheck();
+        }
+
         Settle(now);
     }
 
@@ -259,7 +269,7 @@ public sealed class NodeMachine
 
         _nextBesidesCalls = _left ? MonotonicTime.Never : MonotonicTime.Min(
             MonotonicTime.Min(_membership.NextDeadline, _gossip.NextDeadline),
-            _membership.HasLeft ? MonotonicTime.Never : _groups.Next);
+            _membership.HasLeft ? MonotonicTime.Never : MonotonicTime.Min(_groups.Next, _links.Deadline));
         NextDeadline = MonotonicTime.Min(_nextBesidesCalls, _calls.NextDeadline);
     }
 
@@ -307,6 +317,7 @@ public sealed class NodeMachine
         {
             case MembershipMessage membership:
                 _membership.Receive(from, membership);
+                _links.OnReceived(from.Id, isAnswer: membership is Ack, now);
                 break;
             case LostMembers lost:
                 _membership.Receive(lost);

@@ -30,6 +30,14 @@ internal sealed class FaultTests
                 await cluster.StartAsync("without-cache");
                 await cluster.StopAsync(await StartAsync("visitor"));
             });
+            await ExpectAsync("one broken link", isCleared: false, async () =>
+            {
+                cluster.CutsEndConnections = true;
+                cluster.Cut(_reader, _writer);
+                await RemoveAsync(_writer);
+                await cluster.DelayAsync(s_beyondRetention);
+                cluster.CutsEndConnections = false;
+            });
             await ExpectAsync("a short cut", isCleared: false, () => CutAsync(TimeSpan.FromMilliseconds(300)));
             await ExpectAsync("a long cut", isCleared: true, () => CutAsync(s_beyondRetention));
             await ExpectAsync("a pause", isCleared: true, async () =>

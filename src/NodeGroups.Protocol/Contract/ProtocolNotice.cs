@@ -20,6 +20,9 @@ public sealed record ProtocolNotice(ProtocolNoticeKind Kind, Member? Member, str
     /// <summary>Gets the number of members after an event of membership, this node included.</summary>
     /// <value>0 for every other kind.</value>
     public int MembersInView { get; init; }
+
+    /// <summary>Gets the group of <see cref="ProtocolNoticeKind.GroupCutOff"/>.</summary>
+    internal GroupName Group { get; init; }
 }
 
 /// <summary>The kinds of <see cref="ProtocolNotice"/>.</summary>
@@ -71,4 +74,7 @@ public enum ProtocolNoticeKind
     /// <summary>This node is a seed node, and started a cluster alone because no other seed node answered. It continues
     /// to query them.</summary>
     StartedAlone = 15,
+
+    /// <summary>This node may have missed rumors of a group, as it could not reach members that are not dead.</summary>
+    GroupCutOff = 16,
 }

@@ -8,9 +8,9 @@ namespace NodeGroups.Gossip;
 /// Both sides pull: each one requests what it lacks, and the receiver of a digest replies once with its own if it has
 /// more. If not all origins fit into a digest, the next one continues with the others.
 /// <para>
-/// A digest omits origins of which nothing is retained, with three exceptions: after a network split, to show peers
-/// what this node has had; while this node lacks some of a member's rumors; and in the reply to a peer that has missed
-/// rumors for good, so that it counts them as lost.
+/// A digest names an origin of which nothing is retained only if this node or the receiver lacks some of its rumors, so
+/// that they are counted as lost. Such a floor does not prolong the memory of the origin: members would remind each
+/// other for ever.
 /// </para>
 /// <para>
 /// An entry offers only as many rumors as every member tracks: a joining node would otherwise start further back than
@@ -21,9 +21,6 @@ internal sealed class DigestExchange(GroupScope scope, MissingRumors missing, Gr
 {
     private const int WordLimit = 32_768;
     private const int SequencesPerDigest = 4 * ProtocolLimits.SequencesPerPull;
-
-    /// <summary>The largest number of origins in a digest of which nothing is retained.</summary>
-    private const int FloorsPerDigest = 256;
 
     private readonly RumorStore _store = scope.Store;
     private readonly HashSet<NodeId> _mentioned = [];
@@ -37,26 +34,28 @@ internal sealed class DigestExchange(GroupScope scope, MissingRumors missing, Gr
     /// here.</summary>
     public bool FoundMissing { get; private set; }
 
+    /// <summary>Gets a value indicating whether the last <see cref="Compare"/> found missing rumors of an origin of
+    /// which the peer retains nothing.</summary>
+    public bool FoundExpired { get; private set; }
+
     /// <summary>Gets a value indicating whether the last <see cref="Compare"/> found rumors that the peer lacks,
     /// retained or not.</summary>
     public bool HasMore { get; private set; }
 
     /// <summary>Writes a digest of what is retained.</summary>
     /// <param name="wantsReply">Whether it opens an exchange. If not, it answers the digest compared last.</param>
-    /// <param name="isAfterCut">Whether to include origins of which nothing is retained.</param>
-    public GossipDigest Write(bool wantsReply, bool isAfterCut = false)
+    /// <param name="mayLack">Selects the origins whose floors an opening digest has to show.</param>
+    public GossipDigest Write(bool wantsReply, Predicate<OriginLog>? mayLack = null)
     {
         IReadOnlyList<OriginLog> origins = _store.Origins;
         List<DigestEntry> entries = [];
         int words = 0;
-        int floors = FloorsPerDigest;
         int start = origins.Count == 0 ? 0 : _next % origins.Count;
         for (int i = 0; i < origins.Count; i++)
         {
             OriginLog log = origins[(start + i) % origins.Count];
-            bool isFloor = log.RetainedCount == 0;
-            bool isShown = log.Window.Top > 0 && (isAfterCut || (!wantsReply && _lacking.Contains(log.Origin)));
-            if (isFloor && (floors == 0 || !(isShown || _store.LacksOfMember(log))))
+            if (log.RetainedCount == 0 && !log.IsLacking
+                && !(wantsReply ? mayLack?.Invoke(log) == true : _lacking.Contains(log.Origin)))
             {
                 continue;
             }
@@ -66,8 +65,6 @@ internal sealed class DigestExchange(GroupScope scope, MissingRumors missing, Gr
                 _next = start + i;
                 break;
             }
-
-            floors -= isFloor ? 1 : 0;
         }
 
         return new GossipDigest(scope.Peers.Group, wantsReply, entries);
@@ -88,7 +85,7 @@ internal sealed class DigestExchange(GroupScope scope, MissingRumors missing, Gr
         List<DigestEntry> entries = [];
         int words = 0;
         bool hasAll = _store.Origins.Where(static log => log.Window.Top > 0).All(log => TryAdd(entries, log, ref words));
-        entries.AddRange(_store.FormerFloors.All
+        entries.InsertRange(0, _store.FormerFloors.FindShared(scope.Node.IsPresent)
             .Select(static former => new DigestEntry(former.Key, 0, former.Value, []))
             .Take(ProtocolLimits.EntriesPerDigest - entries.Count));
         return new Floors(scope.Peers.Group, hasAll && _store.AreStartsKnown, entries)
@@ -104,7 +101,7 @@ internal sealed class DigestExchange(GroupScope scope, MissingRumors missing, Gr
     /// <param name="now">The time.</param>
     public void Compare(NodeId from, IReadOnlyList<DigestEntry> entries, bool isOffer, MonotonicTime now)
     {
-        (FoundLost, FoundMissing, HasMore) = (false, false, false);
+        (FoundLost, FoundMissing, FoundExpired, HasMore) = (false, false, false, false);
         _mentioned.Clear();
         _lacking.Clear();
         int budget = isOffer ? SequencesPerDigest : 0;
@@ -123,7 +120,7 @@ internal sealed class DigestExchange(GroupScope scope, MissingRumors missing, Gr
                 continue;
             }
 
-            if (entry.Origin != scope.Peers.Self && !IsForgotten(entry) && _store.GetOrigin(entry.Origin, now) is { } log)
+            if (entry.Origin != scope.Peers.Self && FindLog(entry, now) is { } log)
             {
                 _store.FixStart(log, TopOf(entry) + 1);
                 FindGone(from, entry, log, now, ref budget);
@@ -154,7 +151,7 @@ internal sealed class DigestExchange(GroupScope scope, MissingRumors missing, Gr
         foreach (DigestEntry entry in floors.Entries)
         {
             if (_store.FindOrigin(entry.Origin) is null && entry.Floor <= long.MaxValue
-                && (entry.Oldest == 0 || (entry.Oldest > TopOf(entry) && !scope.Peers.View.Contains(entry.Origin))))
+                && (entry.Oldest == 0 || IsFormer(entry)))
             {
                 _store.FormerFloors.Add(entry.Origin, TopOf(entry));
             }
@@ -216,8 +213,27 @@ internal sealed class DigestExchange(GroupScope scope, MissingRumors missing, Gr
         return false;
     }
 
-    private bool IsForgotten(DigestEntry entry) =>
-        _store.FormerFloors.Of(entry.Origin) is > 0 and ulong floor && TopOf(entry) <= floor;
+    private static bool IsOnlyFloor(DigestEntry entry) => entry.Oldest > TopOf(entry);
+
+    /// <summary>Returns whether an origin has left before this node's time, and nothing of it is offered.</summary>
+    private bool IsFormer(DigestEntry entry) =>
+        IsOnlyFloor(entry) && !scope.Peers.View.Contains(entry.Origin) && !_store.CountsLossesOf(entry.Origin);
+
+    /// <summary>Finds or adds the log of an entry's origin; null if it needs none, or there is no room.</summary>
+    private OriginLog? FindLog(DigestEntry entry, MonotonicTime now)
+    {
+        if (_store.FindOrigin(entry.Origin) is { } log)
+        {
+            return IsOnlyFloor(entry) ? log : _store.GetOrigin(entry.Origin, now);
+        }
+
+        if (_store.FormerFloors.Of(entry.Origin) == 0 && IsFormer(entry))
+        {
+            _store.FormerFloors.Add(entry.Origin, TopOf(entry));
+        }
+
+        return TopOf(entry) > _store.FormerFloors.Of(entry.Origin) ? _store.GetOrigin(entry.Origin, now) : null;
+    }
 
     /// <summary>Gives up the missing rumors that peers no longer retain.</summary>
     private void FindGone(NodeId from, DigestEntry entry, OriginLog log, MonotonicTime now, ref int budget)
@@ -243,6 +259,7 @@ internal sealed class DigestExchange(GroupScope scope, MissingRumors missing, Gr
             log.Highest = Math.Max(log.Highest, gone);
             delivery.GiveUp(log, log.RecordGone(gone));
             (FoundMissing, FoundLost) = (true, FoundLost || log.Window.Floor > floor);
+            FoundExpired |= IsOnlyFloor(entry);
         }
     }
 

@@ -27,33 +27,39 @@ internal sealed class FloorQueries(GroupScope group, RepairPartners partners)
 
     private readonly HashSet<NodeId> _answered = [];
     private MonotonicTime _firstStart = MonotonicTime.Never;
-    private (int Count, MonotonicTime Until) _unseen;
-    private bool _isMerging;
+    private GroupView _view = group.Peers.View;
+    private (int Count, GroupView Before, MonotonicTime Until) _unseen = (0, group.Peers.View, default);
     private NodeId[] _asked = [];
     private int _attempts;
 
     /// <summary>Gets when <see cref="Ask"/> is due.</summary>
     public MonotonicTime Next { get; private set; } = MonotonicTime.Never;
 
+    private bool IsMerging => group.Store.BeforeMerge is not null;
+
     /// <summary>Asks again after a merge, and stops to wait for answers if this node may be cut off.</summary>
     public void OnViewChanged(GroupViewChange change, MonotonicTime now)
     {
         if (now >= _unseen.Until)
         {
-            _unseen = (0, now + group.Settings.IdleRepairInterval);
+            _unseen = (0, _view, now + group.Settings.IdleRepairInterval);
         }
 
+        // Short-lived members that come one after the other are no other cluster.
+        _view = change.Current;
+        int passed = change.Left.Count(member => !_unseen.Before.Contains(member.Id));
         int unseen = change.Joined.Count(member => !group.Peers.HasFailed(member.Id));
-        _unseen.Count += unseen;
+        _unseen.Count = Math.Max(0, _unseen.Count - passed) + unseen;
         IReadOnlyList<Member> members = change.Current.Members;
         if (group.Store.AreStartsKnown && !_firstStart.IsNever)
         {
             // A young group without rumors that gains members is only growing.
-            _isMerging = unseen > 0 && _unseen.Count > 1 && 4 * _unseen.Count >= members.Count
+            bool isMerging = unseen > 0 && _unseen.Count > 1 && 4 * _unseen.Count >= members.Count
                 && (group.Store.Origins.Count > 0 || now - _firstStart >= group.Settings.IdleRepairInterval);
-            group.Store.AreStartsKnown = !_isMerging;
+            group.Store.AreStartsKnown = !isMerging;
+            group.Store.BeforeMerge = isMerging ? _unseen.Before : null;
         }
-        else if ((_answered.Count > 0 || _isMerging)
+        else if ((_answered.Count > 0 || IsMerging)
             && members.Any(static member => member.Status == MemberStatus.Suspect))
         {
             // Floors from after a cut would make history of what was lost in it.
@@ -101,7 +107,7 @@ internal sealed class FloorQueries(GroupScope group, RepairPartners partners)
 
         // A node that joins two clusters at once must hear from both. The answer may not count this node yet.
         bool speaksForAll = 4L * (floors.Members + 1L) > 3L * group.Peers.View.Members.Count;
-        if ((floors.IsComplete && speaksForAll && !_isMerging)
+        if ((floors.IsComplete && speaksForAll && !IsMerging)
             || group.Peers.View.Members.All(one => one.Id == group.Peers.Self || _answered.Contains(one.Id)))
         {
             Settle();
@@ -112,7 +118,8 @@ internal sealed class FloorQueries(GroupScope group, RepairPartners partners)
     public void Stop()
     {
         _answered.Clear();
-        (_asked, _attempts, _isMerging, Next) = ([], 0, false, MonotonicTime.Never);
+        group.Store.BeforeMerge = null;
+        (_asked, _attempts, Next) = ([], 0, MonotonicTime.Never);
     }
 
     private void Settle()

@@ -10,11 +10,14 @@ internal sealed class GossipEngine(
     IEffects effects,
     Predicate<NodeId> isClusterMember,
     ConnectedPeers connected,
-    DeterministicRandom random)
+    DeterministicRandom random,
+    Predicate<NodeId>? isPresent = null)
 {
     private readonly Dictionary<GroupName, GossipGroup> _byName = [];
     private readonly List<GossipGroup> _groups = [];
-    private readonly GossipNode _node = new(settings, counters, effects, isClusterMember, connected);
+    private readonly GossipNode _node =
+        new(settings, counters, effects, isClusterMember, connected) { IsPresent = isPresent ?? isClusterMember };
+
     private readonly RemovedGroups _removed = new(settings.Gossip);
     private GossipGroup? _latest;
     private TimeSpan _pause;
@@ -189,6 +192,20 @@ internal sealed class GossipEngine(
         }
 
         NextDeadline = next;
+    }
+
+    /// <summary>Checks the witnesses of all groups, unless this node is to open no connections.</summary>
+    public void Check(PeerLinks links, MonotonicTime now)
+    {
+        if (!_isIntroduced || _node.Connected.AvoidsDials)
+        {
+            return;
+        }
+
+        foreach (GossipGroup group in _groups.Where(static group => group.IsActive))
+        {
+            group.Check(links, now);
+        }
     }
 
     /// <summary>Adds the number of entries of each table, for all groups together.</summary>

@@ -70,6 +70,7 @@ internal sealed class GossipGroup : ITransferGroup
         _store.ForgetOrigins(now);
         _peers.SetView(change.Current);
         _peers.AddFailed(change.Failed);
+        _store.AddLeft(change.Left, now);
         _store.ForgetOrigins(now);
         _publisherFlow.OnViewChanged(change, now);
         bool isFirst = !IsActive;
@@ -243,6 +244,13 @@ internal sealed class GossipGroup : ITransferGroup
         }
 
         _lastReceipts.Check(now);
+    }
+
+    /// <inheritdoc cref="GroupWitnesses.Check"/>
+    public void Check(PeerLinks links, MonotonicTime now)
+    {
+        _store.Expire(now);
+        _repair.Check(links, now);
     }
 
     /// <summary>Adds the number of entries of each table to that of other groups.</summary>

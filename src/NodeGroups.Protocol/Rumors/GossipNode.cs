@@ -11,6 +11,9 @@ internal sealed record GossipNode(
     Predicate<NodeId> IsClusterMember,
     ConnectedPeers Connected)
 {
+    /// <summary>Gets the test for a member of the cluster that has neither left nor died.</summary>
+    public Predicate<NodeId> IsPresent { get; init; } = IsClusterMember;
+
     /// <summary>Gets the messages that have gathered.</summary>
     public Outbox Outbox { get; } = new(Settings.RunBytes, Effects);
 

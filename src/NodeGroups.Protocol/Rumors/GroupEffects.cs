@@ -126,6 +126,10 @@ internal sealed class GroupEffects(
         }
     }
 
+    /// <summary>Reports that rumors may be missing which nobody can count.</summary>
+    public void WarnOfCut(string reason) =>
+        effects.Notify(new ProtocolNotice(ProtocolNoticeKind.GroupCutOff, null, reason) { Group = peers.Group });
+
     /// <summary>Counts rumors received by repair.</summary>
     public void CountRepaired(int rumors)
     {

@@ -9,7 +9,6 @@ namespace NodeGroups.Gossip;
 internal sealed class GroupRepair
 {
     private const long BytesPerInterval = 4 * 1024 * 1024;
-    private const int RoundsAfterCut = 8;
     private const ulong GapLimit = 1024;
 
     /// <summary>The limit before the first rumor of an origin: most of those were published before this node took part,
@@ -29,16 +28,19 @@ internal sealed class GroupRepair
     private readonly RepairPartners _partners;
     private readonly MissingRequests _requests;
     private readonly FloorQueries _floors;
+    private readonly GroupWitnesses _witnesses;
     private readonly List<RunPart> _answer = [];
     private (NodeId Origin, ulong Sequence) _latest;
     private MonotonicTime _budgetEnd;
     private long _bytesSent;
     private MonotonicTime _joinedUntil;
     private int _joined;
-    private int _roundsAfterCut;
     private long _refutations;
-    private bool _hasRefuted;
     private bool _hasCompared;
+
+    /// <summary>The member that has last shown expired rumors to be missing here. It may be the only one that knows of
+    /// them, so it is part of the next round, until its answers add up to a loss.</summary>
+    private NodeId _informant;
 
     public GroupRepair(GroupScope group, GroupDelivery delivery, DeterministicRandom random)
     {
@@ -53,6 +55,7 @@ internal sealed class GroupRepair
         _partners = new RepairPartners(_peers, group.Node.Connected, random.Split("partners"));
         _requests = new MissingRequests(_peers, _store, Missing, _effects, group.Node.Connected);
         _floors = new FloorQueries(group, new RepairPartners(_peers, group.Node.Connected, random.Split("floors")));
+        _witnesses = new GroupWitnesses(group, _exchange);
     }
 
     /// <summary>Gets the rumors that other members have and this node lacks.</summary>
@@ -72,6 +75,7 @@ internal sealed class GroupRepair
     {
         _hasCompared &= !isFirst;
         _floors.OnViewChanged(change, now);
+        _witnesses.OnViewChanged(change, isFirst, now);
         if (!_peers.HasOthers)
         {
             return;
@@ -82,6 +86,7 @@ internal sealed class GroupRepair
             _floors.Start(now);
         }
 
+        // These guesses only save time. The witnesses find what they overlook.
         bool hasRefuted = HasRefuted(isFirst);
         if (IsAfterCut(change.Joined.Count, now) || hasRefuted || (isIntroduced && !_hasCompared))
         {
@@ -180,6 +185,9 @@ internal sealed class GroupRepair
         }
     }
 
+    /// <inheritdoc cref="GroupWitnesses.Check"/>
+    public void Check(PeerLinks links, MonotonicTime now) => _witnesses.Check(links, now);
+
     /// <summary>Answers a request of a member's strategy, and records what it announces.</summary>
     public void Receive(NodeId from, GossipControl control, MonotonicTime now)
     {
@@ -224,6 +232,7 @@ internal sealed class GroupRepair
 
         Compare(from, floors.Entries, isOffer: false, now);
         _floors.OnAnswer(_peers.Members[from].Id, floors);
+        _witnesses.OnAnswer(_peers.Members[from].Id, floors, now);
     }
 
     /// <summary>Sends the requested rumors that are retained, up to a number of bytes in each interval, and a digest if
@@ -293,6 +302,7 @@ internal sealed class GroupRepair
         }
 
         _answer.Clear();
+        _witnesses.HandOver(own, now);
     }
 
     /// <summary>Stops, and forgets which rumors are missing.</summary>
@@ -301,30 +311,35 @@ internal sealed class GroupRepair
         Missing.Clear();
         _schedule.Stop();
         _floors.Stop();
+        _witnesses.Stop();
         _latest = default;
     }
 
     private void Compare(int from, IReadOnlyList<DigestEntry> entries, bool isOffer, MonotonicTime now)
     {
-        _exchange.Compare(_peers.Members[from].Id, entries, isOffer, now);
+        NodeId peer = _peers.Members[from].Id;
+        _exchange.Compare(peer, entries, isOffer, now);
         if (_exchange.FoundMissing)
         {
             CompareSoon(now);
         }
 
-        // Others may have lost the same rumors, and only floors can tell them.
-        _roundsAfterCut = _exchange.FoundLost ? RoundsAfterCut : _roundsAfterCut;
+        if (_exchange.FoundExpired)
+        {
+            _informant = peer;
+        }
+
+        _witnesses.OnCompared(peer, entries);
     }
 
-    /// <summary>Returns whether this node has just objected to being suspected. It may have been cut off, and have
-    /// missed origins of which nothing is retained any more, so its next rounds request floors.</summary>
+    /// <summary>Returns whether this node has just objected to being suspected, and so may have been cut off.</summary>
     private bool HasRefuted(bool isFirst)
     {
         bool isNew = !isFirst && _refutations != _counters.Refutations;
         _refutations = _counters.Refutations;
         if (isNew)
         {
-            (_hasRefuted, _roundsAfterCut) = (true, RoundsAfterCut);
+            _witnesses.OnCutOff();
         }
 
         return isNew;
@@ -336,16 +351,15 @@ internal sealed class GroupRepair
         int partner = _partners.Choose(Latest, _schedule.Round, isRetaining);
         if (partner >= 0)
         {
-            bool isAfterCut = _roundsAfterCut > 0;
-            _roundsAfterCut -= isAfterCut ? 1 : 0;
-            _effects.Send(partner, _exchange.Write(wantsReply: true, isAfterCut));
-            _hasRefuted &= isAfterCut;
-            if (_hasRefuted)
-            {
-                _effects.Send(partner, new FloorsRequest(_peers.Group));
-            }
+            SendDigest(partner);
         }
 
+        if (!_informant.IsNone && _peers.Find(_informant) is >= 0 and int informant && informant != partner)
+        {
+            SendDigest(informant);
+        }
+
+        _informant = default;
         _schedule.Complete(now, _peers.Members.PeerCount > 0, isRetaining);
     }
 
@@ -368,7 +382,6 @@ internal sealed class GroupRepair
         }
 
         _joined = 0;
-        _roundsAfterCut = RoundsAfterCut;
         return true;
     }
 }

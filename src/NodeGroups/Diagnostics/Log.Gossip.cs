@@ -11,6 +11,11 @@ internal static partial class GossipLog
         + "Gossip.RetainedBytesLimit on all members.")]
     public static partial void RumorLost(ILogger logger, string detail);
 
+    [LoggerMessage(1210, LogLevel.Warning,
+        "This node may have missed messages of group {Group}: {Reason}. Check the network and the firewalls between "
+        + "the group's members.")]
+    public static partial void GroupCutOff(ILogger logger, string group, string reason);
+
     [LoggerMessage(1201, LogLevel.Error, "A gossip strategy failed, and its decision was skipped: {Detail}")]
     public static partial void StrategyFailed(ILogger logger, string detail);
 

@@ -77,6 +77,7 @@ internal sealed class NoticeLog
         Action? write = notice.Kind switch
         {
             ProtocolNoticeKind.RumorLost => () => GossipLog.RumorLost(_logger, notice.Detail),
+            ProtocolNoticeKind.GroupCutOff => () => GossipLog.GroupCutOff(_logger, notice.Group.Value, notice.Detail),
             ProtocolNoticeKind.StrategyFailed => () => GossipLog.StrategyFailed(_logger, notice.Detail),
             ProtocolNoticeKind.MessageDropped => () => GossipLog.MessageDropped(_logger, notice.Detail),
             ProtocolNoticeKind.RouteChosen =>
@@ -97,7 +98,8 @@ internal sealed class NoticeLog
     private static LogLevel LevelOf(ProtocolNoticeKind kind) => kind switch
     {
         ProtocolNoticeKind.StrategyFailed or ProtocolNoticeKind.AddressConflict => LogLevel.Error,
-        ProtocolNoticeKind.RumorLost or ProtocolNoticeKind.SelfRefuted => LogLevel.Warning,
+        ProtocolNoticeKind.RumorLost or ProtocolNoticeKind.SelfRefuted or ProtocolNoticeKind.GroupCutOff =>
+            LogLevel.Warning,
         ProtocolNoticeKind.MessageDropped or ProtocolNoticeKind.RouteChosen => LogLevel.Debug,
         _ => LogLevel.Information,
     };

@@ -126,6 +126,10 @@ internal sealed class RuntimeEffects(
         {
             subscriptions.WarnOfLoss(group: default);
         }
+        else if (notice.Kind == ProtocolNoticeKind.GroupCutOff)
+        {
+            subscriptions.WarnOfLoss(notice.Group);
+        }
 
         notices.Write(notice);
     }

@@ -5,13 +5,16 @@ namespace NodeGroups.Gossip;
 internal sealed class FormerFloors
 {
     private const int Limit = 1024;
+    private const int LatestShared = 64;
     private readonly OrderedDictionary<NodeId, ulong> _floors = [];
 
     /// <summary>The origins whose losses this node has counted itself. Of the others it has only been told.</summary>
     private readonly HashSet<NodeId> _counted = [];
 
-    /// <summary>Gets the origins and their floors, the oldest first.</summary>
-    public IEnumerable<KeyValuePair<NodeId, ulong>> All => _floors;
+    /// <summary>Gets the floors that a joining node needs, the oldest first: of the origins that are still in the
+    /// cluster, and of the latest others, which may only be cut off. With all, a join would cost ever more.</summary>
+    public IEnumerable<KeyValuePair<NodeId, ulong>> FindShared(Predicate<NodeId> isPresent) =>
+        _floors.Where((former, index) => index >= _floors.Count - LatestShared || isPresent(former.Key));
 
     /// <summary>Gets an origin's floor; 0 if it is unknown.</summary>
     public ulong Of(NodeId origin) => _floors.GetValueOrDefault(origin);

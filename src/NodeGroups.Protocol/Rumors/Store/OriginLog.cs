@@ -9,6 +9,7 @@ internal sealed class OriginLog(NodeId origin, int windowSize)
     private readonly RetainedRumors _retained = new();
     private int _goneVotes;
     private ulong _goneFloor;
+    private WitnessFloors _shown;
 
     /// <summary>Gets the origin.</summary>
     public NodeId Origin { get; } = origin;
@@ -39,7 +40,7 @@ internal sealed class OriginLog(NodeId origin, int windowSize)
     /// <summary>Gets or sets what waits for its turn; null if nothing ever had to.</summary>
     public OriginOrder? Order { get; set; }
 
-    /// <summary>Gets or sets when the origin was last a member, or named by a rumor or a digest.</summary>
+    /// <summary>Gets or sets when the origin was last a member, or one of its rumors arrived or was offered.</summary>
     public MonotonicTime Mentioned { get; set; }
 
     /// <summary>Gets or sets when this node last made the origin hold back; null if it does not.</summary>
@@ -50,6 +51,15 @@ internal sealed class OriginLog(NodeId origin, int windowSize)
 
     /// <summary>Gets or sets the receipts that the origin has requested; null if it never has.</summary>
     public OwedReceipts? Receipts { get; set; }
+
+    /// <summary>Gets the floors that the witnesses have shown.</summary>
+    public Span<ulong> Shown => _shown;
+
+    /// <summary>Gets or sets the floor at the last check, which the witnesses should have by the next.</summary>
+    public ulong CheckedFloor { get; set; }
+
+    /// <summary>Gets a value indicating whether rumors are known to be missing.</summary>
+    public bool IsLacking => Math.Max(Window.Top, Highest) > Window.Floor;
 
     /// <summary>Gets the number of retained rumors.</summary>
     public int RetainedCount => _retained.Count;

@@ -7,7 +7,7 @@ namespace NodeGroups.Gossip;
 /// <remarks>
 /// Payloads are limited by number, bytes and age, and the oldest is removed first. The age counts from the publication.
 /// If it counted from the arrival, each starting node would keep a rumor alive for the next one. Names are kept longer:
-/// those of members always, those of other origins until no message has named the origin for
+/// those of members always, those of other origins until none of their rumors was received or offered for
 /// <see cref="GossipSettings.OriginMemory"/>.
 /// </remarks>
 internal sealed class RumorStore(GossipSettings settings, GroupPeers peers, Predicate<NodeId> isClusterMember)
@@ -28,6 +28,9 @@ internal sealed class RumorStore(GossipSettings settings, GroupPeers peers, Pred
     /// <summary>Rumors of this node that were not displaced in their turn; see <see cref="NeededAfter"/>. They are
     /// stored one by one.</summary>
     private readonly Queue<StoredRun> _needed = new();
+
+    /// <summary>The members that have left the group lately, with the time, the earliest first.</summary>
+    private readonly OrderedDictionary<NodeId, MonotonicTime> _left = [];
     private double _neededShare;
     private int _latestBytes;
 
@@ -50,6 +53,9 @@ internal sealed class RumorStore(GossipSettings settings, GroupPeers peers, Pred
     /// <summary>Gets or sets a value indicating whether this node has learned how far each origin had counted when it
     /// joined; see <see cref="FloorQueries"/>.</summary>
     public bool AreStartsKnown { get; set; }
+
+    /// <summary>Gets or sets the view from before a merge, while the starts of only the new members are open.</summary>
+    public GroupView? BeforeMerge { get; set; }
 
     /// <summary>Gets how many rumors are retained.</summary>
     public int Count { get; private set; }
@@ -101,6 +107,27 @@ internal sealed class RumorStore(GossipSettings settings, GroupPeers peers, Pred
         return log;
     }
 
+    /// <summary>Remembers members that have left, for as long as others remember their rumors.</summary>
+    public void AddLeft(IReadOnlyList<Member> members, MonotonicTime now)
+    {
+        foreach (Member member in members)
+        {
+            _left.Remove(member.Id);
+            _left.Add(member.Id, now);
+        }
+
+        while (_left.Count > settings.StrangersLimit
+            || (_left.Count > 0 && now - _left.GetAt(0).Value > settings.OriginMemory))
+        {
+            _left.RemoveAt(0);
+        }
+    }
+
+    /// <summary>Returns whether all that an origin without a start has published was meant for this node. One that was
+    /// never a member here may come from another cluster, with a history of its own.</summary>
+    public bool CountsLossesOf(NodeId origin) => (AreStartsKnown ? peers.View : BeforeMerge) is { } view
+        && (view.Contains(origin) || peers.HasFailed(origin) || _left.ContainsKey(origin));
+
     /// <summary>Decides at the first contact with an origin from which number on its losses count.</summary>
     /// <param name="log">The origin.</param>
     /// <param name="next">The number after those that the contact shows to be older.</param>
@@ -111,10 +138,7 @@ internal sealed class RumorStore(GossipSettings settings, GroupPeers peers, Pred
             return;
         }
 
-        // An origin that was never a member here may come from another cluster, with a history of its own. One that
-        // returns after a long cut has none, even if its return looks like a merge.
-        bool isKnown = log.WasCounted || (AreStartsKnown
-            && (peers.View.Contains(log.Origin) || peers.HasFailed(log.Origin) || log.Window.Floor > 0));
+        bool isKnown = log.WasCounted || CountsLossesOf(log.Origin) || (AreStartsKnown && log.Window.Floor > 0);
         log.IsFresh = false;
         if (isKnown)
         {
@@ -132,10 +156,6 @@ internal sealed class RumorStore(GossipSettings settings, GroupPeers peers, Pred
     /// <summary>Returns whether a rumor can exist and has not been here.</summary>
     public bool IsMissing(NodeId origin, ulong sequence) =>
         sequence is > 0 and <= long.MaxValue && !origin.IsNone && origin != peers.Self && !Knows(origin, sequence);
-
-    /// <summary>Returns whether an origin is a member of which rumors are known to be missing.</summary>
-    public bool LacksOfMember(OriginLog log) =>
-        Math.Max(log.Window.Top, log.Highest) > log.Window.Floor && peers.View.Contains(log.Origin);
 
     /// <summary>Finds a retained rumor.</summary>
     public RunPart? Find(NodeId origin, ulong sequence) => FindOrigin(origin)?.Find(sequence);

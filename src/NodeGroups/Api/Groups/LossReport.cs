@@ -14,11 +14,12 @@ public sealed record LossReport
     public long Unreadable { get; init; }
 
     /// <summary>Gets a value indicating whether messages may be missing that nobody can count.</summary>
-    /// <value>True if a member of the group was declared dead, if such a member has returned, or if others had declared
-    /// this node dead.</value>
+    /// <value>True if a member of the group was declared dead, if such a member has returned, if others had declared
+    /// this node dead, if no other member has answered for the retention time, or if one has left while it was out of
+    /// reach.</value>
     public bool MayHaveLostMore { get; init; }
 
     /// <summary>Gets a value indicating whether others had declared this node dead, as after a long pause.</summary>
-    /// <value>True for the one cause of <see cref="MayHaveLostMore"/> that the group's views do not show.</value>
+    /// <value>True for that cause of <see cref="MayHaveLostMore"/>, which the group's views do not show.</value>
     public bool WasDeclaredDead { get; init; }
 }

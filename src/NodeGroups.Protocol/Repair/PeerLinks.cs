@@ -1,0 +1,161 @@
+using NodeGroups.Protocol;
+using NodeGroups.Protocol.Membership;
+
+namespace NodeGroups.Gossip;
+
+/// <summary>Knows which members this node reaches directly, and times the checks of all groups.</summary>
+/// <remarks>
+/// A member that answers only through helpers stays alive, but gossip has no helpers. The probes of membership show
+/// most links to work at no cost. The others are queried with the same ping, which every release answers: once for all
+/// groups, and without a sign of a fault only one link for every ten probes.
+/// </remarks>
+internal sealed class PeerLinks(GossipSettings settings, TimeSpan probeInterval, MemberTable table, IEffects effects)
+{
+    private const int ProbesPerQuery = 10;
+
+    /// <summary>Far from the sequences of probes and of discovery, so that membership ignores the answer.</summary>
+    private static readonly Ping s_query = new(1u << 31, []);
+
+    private readonly Dictionary<NodeId, Link> _links = [];
+    private (NodeId Peer, MonotonicTime AnsweredAt)? _quietest;
+    private MonotonicTime _lastRoutine;
+    private MonotonicTime? _largeAt;
+    private MonotonicTime _now;
+
+    /// <summary>Gets the shortest time between checks.</summary>
+    public TimeSpan Interval { get; } = TimeSpan.Max(settings.IdleRepairInterval / 4, settings.RepairInterval);
+
+    /// <summary>Gets the latest time for the next check. Usually a probe wakes the node before that.</summary>
+    public MonotonicTime Deadline { get; private set; } = MonotonicTime.Never;
+
+    private TimeSpan QuietLimit => TimeSpan.Max(settings.Retention / 2, settings.IdleRepairInterval);
+
+    /// <summary>Records a message of membership. Any counts as an answer while no query is open: a link that fails only
+    /// in the other direction is noticed at its other end.</summary>
+    public void OnReceived(NodeId from, bool isAnswer, MonotonicTime now)
+    {
+        if (table.Find(from) is not { } member)
+        {
+            return;
+        }
+
+        Link link = Get(from);
+        link.ReceivedAt = now;
+        link.HasLeft = member.Status == MemberStatus.Left;
+
+        // A member that leaves answers no more queries.
+        if (isAnswer || !link.IsQueried || link.HasLeft)
+        {
+            link.AnsweredAt = now;
+            link.IsQueried = false;
+            link.Misses = 0;
+        }
+    }
+
+    /// <summary>Starts a check if one is due. Unanswered queries of the last one count as missed.</summary>
+    public bool TryStartCheck(MonotonicTime now)
+    {
+        if (now - _now < Interval)
+        {
+            return false;
+        }
+
+        _now = now;
+        if (table.PresentCount >= Neighbours.AllUpTo)
+        {
+            _largeAt = now;
+        }
+
+        foreach ((NodeId peer, Link link) in _links)
+        {
+            link.Misses = link.IsQueried ? link.Misses + 1 : 0;
+            link.IsQueried = false;
+            if (link.Misses > 0)
+            {
+                link.MissedAt = now;
+            }
+            else if (!((now - link.ReceivedAt) / 2 < QuietLimit || now - link.MissedAt < QuietLimit))
+            {
+                _links.Remove(peer);
+            }
+        }
+
+        return true;
+    }
+
+    /// <summary>Ends a check, and queries the watched link that has been quiet for longest if it is time.</summary>
+    public void EndCheck()
+    {
+        if (_quietest is { } quietest && _now - quietest.AnsweredAt >= QuietLimit
+            && (_now - _lastRoutine) / ProbesPerQuery >= probeInterval)
+        {
+            _lastRoutine = _now;
+            Query(quietest.Peer);
+        }
+
+        _quietest = null;
+        Deadline = table.PresentCount > 1 || _links.Count > 0 ? _now + Interval + Interval : MonotonicTime.Never;
+    }
+
+    /// <summary>Records that a group relies on a link, and when that was last known to work.</summary>
+    public void Watch(NodeId peer, MonotonicTime answeredAt)
+    {
+        if (_quietest is not { } quietest || answeredAt < quietest.AnsweredAt)
+        {
+            _quietest = (peer, answeredAt);
+        }
+    }
+
+    /// <summary>Pings a peer, at most once in a check.</summary>
+    public void Query(NodeId peer)
+    {
+        if (table.Find(peer) is { IsPresent: true } member && Get(peer) is { IsQueried: false } link)
+        {
+            link.IsQueried = true;
+            effects.Send(member.ToPeer(), s_query);
+        }
+    }
+
+    /// <summary>Gets how many queries in a row a peer has not answered.</summary>
+    public int MissesOf(NodeId peer) => _links.GetValueOrDefault(peer)?.Misses ?? 0;
+
+    /// <summary>Gets when a peer last answered; zero if that was long ago.</summary>
+    public MonotonicTime AnsweredAt(NodeId peer) => _links.GetValueOrDefault(peer)?.AnsweredAt ?? default;
+
+    /// <summary>Returns whether a peer has missed a query within the last idle interval.</summary>
+    public bool HasMissedLately(NodeId peer) =>
+        _now - _links.GetValueOrDefault(peer)?.MissedAt < settings.IdleRepairInterval;
+
+    /// <summary>Returns whether a message of a peer has arrived since a time, or since it left the cluster.</summary>
+    public bool HasReceivedSince(NodeId peer, MonotonicTime time) => _links.GetValueOrDefault(peer) is { } link
+        && (link.HasLeft || link.ReceivedAt >= time);
+
+    /// <summary>Returns whether a peer notifies this node itself when it leaves the cluster. In a large cluster, it
+    /// notifies only those with which it talks.</summary>
+    public bool IsNotifiedBy(NodeId peer) => _links.ContainsKey(peer) || !(_now - _largeAt < QuietLimit);
+
+    private Link Get(NodeId peer)
+    {
+        if (!_links.TryGetValue(peer, out Link? link))
+        {
+            _links.Add(peer, link = new Link());
+        }
+
+        return link;
+    }
+
+    private sealed class Link
+    {
+        public MonotonicTime? ReceivedAt { get; set; }
+
+        public MonotonicTime AnsweredAt { get; set; }
+
+        public MonotonicTime? MissedAt { get; set; }
+
+        public bool HasLeft { get; set; }
+
+        public bool IsQueried { get; set; }
+
+        public int Misses { get; set; }
+    }
+}

@@ -1,0 +1,86 @@
+using NodeGroups.Protocol;
+
+namespace NodeGroups.Gossip;
+
+/// <summary>Warns when a broken link may cost rumors that no member can report: while none answers, and when one has
+/// left without having reached this node. The view shows neither, as nobody is declared dead.</summary>
+internal sealed class CutWarnings(GroupScope group)
+{
+    /// <summary>With fewer unanswered queries, this node may itself have been paused, or not have queried.</summary>
+    private const int MissesForSilence = 3;
+
+    private readonly List<(NodeId Member, MonotonicTime At, bool IsQueried)> _departures = [];
+    private MonotonicTime _joinedAt;
+    private MonotonicTime? _hasOthersSince;
+    private MonotonicTime? _warnedAt;
+
+    /// <summary>Records the members that have left.</summary>
+    public void OnViewChanged(GroupViewChange change, bool isFirst, MonotonicTime now)
+    {
+        if (isFirst)
+        {
+            _joinedAt = now;
+            _hasOthersSince = null;
+            _warnedAt = null;
+            _departures.Clear();
+        }
+
+        _hasOthersSince = group.Peers.HasOthers ? _hasOthersSince ?? now : null;
+
+        // In "all", a member that passes a departure on has the rumors, too. In a large group, few hear of one
+        // first-hand. And a member that leaves while this node starts may never have known it.
+        if (change.Left.Count > 0 && group.Peers.IsMember && !group.Peers.Group.IsReserved
+            && change.Current.Members.Count < Neighbours.AllUpTo
+            && now - _joinedAt >= group.Node.Settings.Membership.ProbeInterval)
+        {
+            _departures.AddRange(change.Left
+                .Where(member => group.Node.IsClusterMember(member.Id))
+                .Select(member => (member.Id, now, false)));
+        }
+    }
+
+    /// <summary>Warns once in each retention time while no member answers, and once more at the end.</summary>
+    /// <param name="misses">The most queries in a row that a witness has missed.</param>
+    /// <param name="answeredAt">When a member last answered.</param>
+    /// <param name="now">The time.</param>
+    public void CheckSilence(int misses, MonotonicTime answeredAt, MonotonicTime now)
+    {
+        // A member that stands in for a witness is queried once in an idle interval.
+        TimeSpan silence = now - MonotonicTime.Max(answeredAt, _hasOthersSince ?? now);
+        bool isSilent = misses >= MissesForSilence
+            && silence >= group.Settings.Retention && silence / 2 >= group.Settings.IdleRepairInterval;
+        if (isSilent && !(now - _warnedAt < group.Settings.Retention))
+        {
+            _warnedAt = now;
+            group.Effects.WarnOfCut("no other member has answered for as long as messages are kept");
+        }
+        else if (!isSilent && _warnedAt is not null)
+        {
+            _warnedAt = null;
+            group.Effects.WarnOfCut("no other member had answered until now");
+        }
+    }
+
+    /// <summary>Warns of members that were out of reach when they left.</summary>
+    public void CheckDepartures(PeerLinks links)
+    {
+        for (int i = _departures.Count - 1; i >= 0; i--)
+        {
+            (NodeId member, MonotonicTime at, bool isQueried) = _departures[i];
+            bool isReached = links.HasReceivedSince(member, at);
+            if (!isReached && !isQueried)
+            {
+                // Its own notice may be on its way. If it has left only the group, it sends none, but answers.
+                links.Query(member);
+                _departures[i] = (member, at, true);
+                continue;
+            }
+
+            _departures.RemoveAt(i);
+            if (isReached ? links.HasMissedLately(member) : links.IsNotifiedBy(member))
+            {
+                group.Effects.WarnOfCut($"member {member.ToShortString()} has left while it was out of reach");
+            }
+        }
+    }
+}

@@ -1,0 +1,121 @@
+using NodeGroups.Protocol;
+
+namespace NodeGroups.Gossip;
+
+/// <summary>Makes sure that every member learns of every rumor, also if that has expired before it could arrive; see
+/// <see cref="Witness"/>.</summary>
+/// <remarks>While a witness is out of reach, this node compares with the member that has answered last. Rounds of
+/// repair would find that member only by chance, and they end when nothing is retained.</remarks>
+internal sealed class GroupWitnesses(GroupScope group, DigestExchange exchange)
+{
+    private readonly Witness[] _witnesses =
+        [.. Enumerable.Range(0, WitnessFloors.Count).Select(ring => new Witness(group, exchange, ring))];
+
+    private readonly CutWarnings _warnings = new(group);
+    private bool _hasViewChanged;
+    private bool _mayDiffer;
+    private double _stored;
+    private MonotonicTime _nextSubstitute;
+    private int _searched;
+
+    /// <summary>Records a change of the view, which the next check applies.</summary>
+    public void OnViewChanged(GroupViewChange change, bool isFirst, MonotonicTime now)
+    {
+        _hasViewChanged = true;
+        _warnings.OnViewChanged(change, isFirst, now);
+    }
+
+    /// <inheritdoc cref="Witness.OnCutOff"/>
+    public void OnCutOff() => Array.ForEach(_witnesses, static witness => witness.OnCutOff());
+
+    /// <summary>Records the entries of a member that have just been compared.</summary>
+    public void OnCompared(NodeId from, IReadOnlyList<DigestEntry> entries)
+    {
+        _mayDiffer = true;
+        Find(from)?.OnShown(entries);
+        if (exchange.FoundExpired && exchange.FoundLost)
+        {
+            // They may have lost the same rumors. If each waited for its check, a large group would take minutes.
+            Array.ForEach(_witnesses, static witness => witness.SendFloors());
+        }
+    }
+
+    /// <summary>Records a member's floors, after <see cref="OnCompared"/>.</summary>
+    public void OnAnswer(NodeId from, Floors floors, MonotonicTime now) => Find(from)?.OnAnswer(floors, now);
+
+    /// <summary>Checks that the witnesses answer, and have shown what this node had at the last check.</summary>
+    public void Check(PeerLinks links, MonotonicTime now)
+    {
+        if (_hasViewChanged)
+        {
+            _witnesses[0].Choose(taken: default, now);
+            _witnesses[1].Choose(taken: _witnesses[0].Peer.Id, now);
+        }
+
+        if (_hasViewChanged || _mayDiffer || _stored < group.Store.Stored)
+        {
+            CompareFloors();
+        }
+
+        _hasViewChanged = false;
+        int misses = 0;
+        foreach (Witness witness in _witnesses)
+        {
+            misses = Math.Max(misses, links.MissesOf(witness.Peer.Id));
+            witness.Check(links, now);
+        }
+
+        _warnings.CheckSilence(misses, misses > 0 ? UseSubstitute(links, now) : now, now);
+        _warnings.CheckDepartures(links);
+    }
+
+    /// <inheritdoc cref="Witness.HandOver"/>
+    public void HandOver(OriginLog own, MonotonicTime now) =>
+        Array.ForEach(_witnesses, witness => witness.HandOver(own, now));
+
+    /// <summary>Forgets the witnesses.</summary>
+    public void Stop() => Array.ForEach(_witnesses, static witness => witness.Stop());
+
+    private Witness? Find(NodeId peer) =>
+        _witnesses[0].Peer.Id == peer ? _witnesses[0] : _witnesses[1].Peer.Id == peer ? _witnesses[1] : null;
+
+    private void CompareFloors()
+    {
+        _stored = group.Store.Stored;
+        _mayDiffer = false;
+        Array.ForEach(_witnesses, static witness => witness.IsBehind = false);
+        foreach (OriginLog log in group.Store.Origins)
+        {
+            foreach (Witness witness in _witnesses)
+            {
+                witness.IsBehind |= witness.Lacks(log, log.CheckedFloor);
+                _mayDiffer |= witness.Lacks(log, Math.Max(log.Window.Top, log.GapsUpTo));
+            }
+
+            log.CheckedFloor = log.Window.Floor;
+        }
+    }
+
+    /// <summary>Compares with the member that has answered last, or queries the next one if none answers.</summary>
+    /// <returns>When a member last answered.</returns>
+    private MonotonicTime UseSubstitute(PeerLinks links, MonotonicTime now)
+    {
+        Member[] others = [.. group.Peers.View.Members.Where(member => member.Id != group.Peers.Self)];
+        Member latest = others.MaxBy(member => links.AnsweredAt(member.Id))!;
+        MonotonicTime answeredAt = links.AnsweredAt(latest.Id);
+        if (answeredAt == default || links.HasMissedLately(latest.Id))
+        {
+            _searched = (_searched + 1) % others.Length;
+            links.Query(others[_searched].Id);
+        }
+        else if (now >= _nextSubstitute)
+        {
+            _nextSubstitute = now + group.Settings.IdleRepairInterval;
+            group.Effects.Send(latest.ToPeer(), exchange.Write(wantsReply: true));
+            group.Effects.Send(latest.ToPeer(), new FloorsRequest(group.Peers.Group));
+            links.Query(latest.Id);
+        }
+
+        return answeredAt;
+    }
+}
