@@ -25,8 +25,8 @@ internal static class DeploymentsCommand
         RunAsync)
     {
         Details = """
-            Ten kinds take turns, from a rolling deployment to short jobs. It needs Linux or macOS. The exit code is 1 if
-            a message, an invalidation or a value was lost, or if the job ran twice or not at all.
+            Ten kinds take turns, from a rolling deployment to short jobs. It needs Linux or macOS. The exit code is 1
+            if a message, an invalidation or a value was lost, or if the job ran twice or not at all.
             """,
     };
 

@@ -5,7 +5,8 @@ namespace NodeGroups.DeployedApp;
 /// <summary>Stands for the application's database: a folder with a number for each instance.</summary>
 internal sealed class Database(IConfiguration configuration, INode node)
 {
-    private readonly string _folder = configuration["Database"] ?? throw new ArgumentException("--Database is missing.");
+    private readonly string _folder =
+        configuration["Database"] ?? throw new ArgumentException("--Database is missing.");
 
     public IEnumerable<string> Keys =>
         Directory.GetFiles(_folder, "*.row").Select(file => Path.GetFileNameWithoutExtension(file));

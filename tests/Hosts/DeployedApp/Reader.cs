@@ -21,9 +21,6 @@ internal sealed class Reader(INode node, HybridCache cache, Database database) :
 
     public async Task ConnectAsync(string url)
     {
-        // From here on the platform takes the instance for ready. The node keeps messages for the first subscription.
-        Journal.Write("listens", "message");
-        Journal.Write("listens", "cache");
         Values = await node.All.GetValuesAsync(ValueMap.Create<int>("orders"));
         RecordValues();
         Channel = await node.OpenChannelAsync("news", this);
@@ -46,6 +43,9 @@ internal sealed class Reader(INode node, HybridCache cache, Database database) :
     public async Task RunAsync(CancellationToken stopping)
     {
         await using ISubscription<News> news = node.All.Subscribe(News.Topic);
+        Journal.Write("listens", "message");
+        Journal.Write("listens", "cache");
+        await Task.Yield();
         try
         {
             await Task.WhenAll(ReadAsync(news, stopping), WatchLossAsync(news, stopping), PollAsync(stopping));
@@ -107,7 +107,7 @@ internal sealed class Reader(INode node, HybridCache cache, Database database) :
 
     private void RecordValues()
     {
-        if (Values.IsComplete)
+        if (Values is { IsComplete: true })
         {
             Journal.Write("has", string.Join(',', Values.Entries.Keys));
         }

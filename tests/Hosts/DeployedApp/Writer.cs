@@ -8,8 +8,8 @@ namespace NodeGroups.DeployedApp;
 internal sealed class Writer(INode node, Reader reader, IHubContext<NewsHub> hub, HybridCache cache, Database database)
 {
     private const int LargeBytes = 100_000;
-    private const int RoundsPerValue = 20;
-    private static readonly TimeSpan s_pause = TimeSpan.FromMilliseconds(50);
+    private const int RoundsPerValue = 10;
+    private static readonly TimeSpan s_pause = TimeSpan.FromMilliseconds(100);
 
     public async Task RunAsync(int rounds, CancellationToken stopping)
     {
