@@ -1,5 +1,6 @@
 using System.Runtime.InteropServices;
 using System.Text;
+using Microsoft.Win32.SafeHandles;
 
 namespace NodeGroups.Runtime;
 
@@ -101,7 +102,10 @@ internal sealed class ProcessDisk : IDisk
 
     private sealed class OpenFile(FileStream stream) : IDiskFile
     {
-        public long Length => RandomAccess.GetLength(stream.SafeFileHandle);
+        // Each use of the stream's property costs a system call.
+        private readonly SafeFileHandle _handle = stream.SafeFileHandle;
+
+        public long Length => RandomAccess.GetLength(_handle);
 
         public long? FindLengthAtPath()
         {
@@ -114,15 +118,15 @@ internal sealed class ProcessDisk : IDisk
             return file is FileInfo { Exists: true } found ? found.Length : null;
         }
 
-        public int Read(Span<byte> buffer, long offset) => RandomAccess.Read(stream.SafeFileHandle, buffer, offset);
+        public int Read(Span<byte> buffer, long offset) => RandomAccess.Read(_handle, buffer, offset);
 
         public ValueTask WriteAsync(ReadOnlyMemory<byte> bytes, long offset) =>
-            RandomAccess.WriteAsync(stream.SafeFileHandle, bytes, offset);
+            RandomAccess.WriteAsync(_handle, bytes, offset);
 
         public ValueTask TruncateAsync(long length)
         {
-            RandomAccess.SetLength(stream.SafeFileHandle, length);
-            RandomAccess.FlushToDisk(stream.SafeFileHandle);
+            RandomAccess.SetLength(_handle, length);
+            RandomAccess.FlushToDisk(_handle);
             return ValueTask.CompletedTask;
         }
 

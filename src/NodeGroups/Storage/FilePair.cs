@@ -8,6 +8,7 @@ internal sealed class FilePair
 {
     private ValueFile _active;
     private ValueFile _spare;
+    private bool _isPrepared;
 
     public FilePair(ValueFile first, ValueFile second) =>
         (_active, _spare) = second.HasContent && (!first.HasContent || second.Length > first.Length)
@@ -28,10 +29,22 @@ internal sealed class FilePair
 
     /// <summary>Adds lines. At first, this also gives new files their headers and removes a line that is cut
     /// off.</summary>
-    public async Task AppendAsync(IReadOnlyList<StoredLine> lines)
+    /// <param name="lines">The lines.</param>
+    /// <param name="checksBoth">Whether to check also a file that gets no line, which would slow writes down.</param>
+    public async Task AppendAsync(IReadOnlyList<StoredLine> lines, bool checksBoth)
     {
-        await _spare.AppendAsync([]).ConfigureAwait(false);
-        await _active.AppendAsync(lines).ConfigureAwait(false);
+        checksBoth |= !_isPrepared;
+        if (checksBoth)
+        {
+            await _spare.AppendAsync([]).ConfigureAwait(false);
+        }
+
+        if (checksBoth || lines.Count > 0)
+        {
+            await _active.AppendAsync(lines).ConfigureAwait(false);
+        }
+
+        _isPrepared = true;
     }
 
     /// <summary>Replaces all lines of both files.</summary>

@@ -24,7 +24,7 @@ internal sealed class FolderStore : IValueStore
 
     /// <summary>The loop that writes, which alone uses the files; null while there is nothing to write.</summary>
     private Task? _writing;
-    private Task? _closing;
+    private volatile Task? _closing;
 
     /// <summary>The file's size after the last switch. Another one cannot help before the file has grown.</summary>
     private long _switchedLength;
@@ -233,7 +233,7 @@ internal sealed class FolderStore : IValueStore
             StorageLog.CopiedAside(_logger, PrintableText.From(copies));
         }
 
-        await (work.IsSwitch ? _folder.Files.SwitchAsync(lines) : _folder.Files.AppendAsync(lines))
+        await (work.IsSwitch ? _folder.Files.SwitchAsync(lines) : _folder.Files.AppendAsync(lines, _closing is not null))
             .ConfigureAwait(false);
     }
 

@@ -20,7 +20,7 @@ internal sealed class DisturbedFolderTests
         ["extend in place"] = static data => Resize($"{data}/values-a", 250),
     };
 
-    private static IEnumerable<string> Changes => s_changes.Keys;
+    private static IEnumerable<string> Changes => s_changes.Keys.Except(["delete the spare file"]);
 
     [TestCaseSource(nameof(Changes))]
     public async Task Write_should_not_be_confirmed_until_the_files_are_written_anew(string change)
@@ -43,6 +43,7 @@ internal sealed class DisturbedFolderTests
     }
 
     [TestCaseSource(nameof(Changes))]
+    [TestCase("delete the spare file")]
     public async Task Stop_should_restore_the_files_without_a_further_write(string change)
     {
         using TemporaryFolder folder = new();
