@@ -21,11 +21,13 @@ internal sealed class AgeRule(Shop shop, Fleet fleet)
     public async Task CheckAsync()
     {
         _cluster.Log("== ageing");
+
+        // The tables of former members and publishers first have to reach their limits.
+        await RunPeriodAsync();
         await RunPeriodAsync();
         (long youngTraffic, long youngMemory) = await RunPeriodAsync();
-        await RunPeriodAsync();
         (long oldTraffic, long oldMemory) = await RunPeriodAsync();
-        long growth = (oldMemory - youngMemory) / (2 * JobsInPeriod);
+        long growth = (oldMemory - youngMemory) / JobsInPeriod;
         if (oldTraffic > youngTraffic * TrafficTolerance)
         {
             shop.Referee.Report($"The traffic for a short job has grown from {youngTraffic} to {oldTraffic} bytes.");
