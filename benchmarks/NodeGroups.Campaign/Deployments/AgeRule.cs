@@ -8,8 +8,10 @@ internal sealed class AgeRule(Shop shop, Fleet fleet)
     private const int JobsInPeriod = 150;
     private const double TrafficTolerance = 1.15;
 
-    /// <summary>What the transcript and the rules themselves keep of a job.</summary>
-    private const int BytesOfObserver = 1500;
+    /// <summary>The bytes that an instance may keep of a job. The rules keep its last number, and so does the node
+    /// for 1,024 former publishers, which are more than a run has.</summary>
+    private const int MemoryTolerance = 500;
+    private const int BytesOfEmptyLine = 64;
 
     /// <summary>With this pause, a period is longer than the time for which nodes remember a publisher.</summary>
     private static readonly TimeSpan s_pause = TimeSpan.FromSeconds(4.5);
@@ -18,23 +20,30 @@ internal sealed class AgeRule(Shop shop, Fleet fleet)
 
     private long BytesSent => fleet.Instances.Sum(static host => host.BytesSent);
 
+    /// <summary>Returns whether a seed checks this rule, which takes long.</summary>
+    public static bool AppliesTo(int seed) => seed % 100 == 10;
+
+    /// <summary>Shortens the day for which a node remembers former members, so that a run outlasts it.</summary>
+    public static void Prepare(NodeOptions options) =>
+        options.Membership = options.Membership with { TombstoneRetention = JobsInPeriod * s_pause };
+
     public async Task CheckAsync()
     {
         _cluster.Log("== ageing");
 
         // The tables of former members and publishers first have to reach their limits.
         await RunPeriodAsync();
-        await RunPeriodAsync();
         (long youngTraffic, long youngMemory) = await RunPeriodAsync();
+        await RunPeriodAsync();
         (long oldTraffic, long oldMemory) = await RunPeriodAsync();
-        long growth = (oldMemory - youngMemory) / JobsInPeriod;
+        long growth = (oldMemory - youngMemory) / (2 * JobsInPeriod) / fleet.Instances.Count;
         if (oldTraffic > youngTraffic * TrafficTolerance)
         {
             shop.Referee.Report($"The traffic for a short job has grown from {youngTraffic} to {oldTraffic} bytes.");
         }
-        else if (growth > BytesOfObserver)
+        else if (growth > MemoryTolerance)
         {
-            shop.Referee.Report($"Memory has grown by {growth} bytes for each short job.");
+            shop.Referee.Report($"Memory has grown by {growth} bytes for each short job and instance.");
         }
     }
 
@@ -47,6 +56,7 @@ internal sealed class AgeRule(Shop shop, Fleet fleet)
             await _cluster.DelayAsync(s_pause);
         }
 
-        return ((BytesSent - before) / JobsInPeriod, GC.GetTotalMemory(forceFullCollection: true));
+        long transcript = _cluster.Transcript.Sum(static line => BytesOfEmptyLine + (sizeof(char) * line.Length));
+        return ((BytesSent - before) / JobsInPeriod, GC.GetTotalMemory(forceFullCollection: true) - transcript);
     }
 }

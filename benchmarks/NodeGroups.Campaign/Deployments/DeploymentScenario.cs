@@ -6,9 +6,6 @@ namespace NodeGroups.Campaign;
 /// each round, the platform deploys or scales it, runs short jobs, or has an incident. Nothing may be lost.</summary>
 internal sealed class DeploymentScenario
 {
-    /// <summary>Each seed that this divides also checks the <see cref="AgeRule"/>, which takes long.</summary>
-    private const int AgeingSeeds = 100;
-
     /// <summary>The time after a fault in which each message must arrive or be reported, and a second more.</summary>
     private static readonly TimeSpan s_rest = TimeSpan.FromSeconds(21);
 
@@ -52,7 +49,7 @@ internal sealed class DeploymentScenario
             await CheckAtRestAsync();
         }
 
-        if (_cluster.Seed % AgeingSeeds == 0)
+        if (AgeRule.AppliesTo(_cluster.Seed))
         {
             await new AgeRule(_shop, _fleet).CheckAsync();
             await CheckAtRestAsync();

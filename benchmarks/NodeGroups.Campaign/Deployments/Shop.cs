@@ -49,6 +49,10 @@ internal sealed class Shop(Referee referee, ShopSettings settings)
         WarningLog warnings = new();
         host.Logging.AddProvider(warnings);
         host.Services.AddSingleton(this).AddSingleton(referee).AddSingleton(warnings).AddNodeGroups(setSeeds);
+        if (AgeRule.AppliesTo(referee.Cluster.Seed))
+        {
+            host.Services.AddNodeGroups(AgeRule.Prepare);
+        }
     }
 
     public void AddInstance(IHostApplicationBuilder host)
