@@ -67,7 +67,12 @@ public sealed class TestHost
         get => Endpoint.Uplink.Limit;
         set
         {
-            ArgumentOutOfRangeException.ThrowIfNegativeOrZero(value ?? 1, nameof(value));
+            if (value <= 0)
+            {
+                throw new ArgumentOutOfRangeException(
+                    nameof(value), value, "UploadLimit must be above zero, or null for no limit.");
+            }
+
             lock (World.Network.Lock)
             {
                 Endpoint.Uplink.Limit = value;
