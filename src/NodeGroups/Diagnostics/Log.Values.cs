@@ -42,9 +42,9 @@ internal static partial class ValueLog
     public static partial void Suppressed(ILogger logger, long count);
 
     [LoggerMessage(1708, LogLevel.Warning,
-        "This node leaves group {Group}, and no other member has confirmed that it has all its values. Unless a data "
-        + "folder has them, the latest may be lost.")]
-    public static partial void NotHandedOver(ILogger logger, GroupName group);
+        "This node leaves group {Group}, and no other member has confirmed that it has all its values, {Count} in "
+        + "all. Unless a data folder has them, some may be lost.")]
+    public static partial void NotHandedOver(ILogger logger, GroupName group, int count);
 
     [LoggerMessage(1709, LogLevel.Warning,
         "This node leaves group {Group} with the last copy of its values, {Count} in all. No node that stays has taken "

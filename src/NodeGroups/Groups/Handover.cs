@@ -22,9 +22,8 @@ internal static class Handover
         CancellationToken hurry = default)
     {
         NodeRuntime runtime = context.Runtime;
-        TimeSpan valuesLimit = budget.Left(EndPart.Payloads) ?? TimeSpan.Zero;
         Task valuesHanded = Task.WhenAll(
-            groups.Select(group => values.Find(group.Name)?.HandOverAsync(valuesLimit) ?? Task.CompletedTask));
+            groups.Select(group => values.Find(group.Name)?.HandOverAsync(budget, hurry) ?? Task.CompletedTask));
         Task<RumorId>[] receipts = [.. groups.Select(group => AwaitReceipts(runtime, group.Name))];
 
         // A publication is among the transfers only after the loop has processed it.

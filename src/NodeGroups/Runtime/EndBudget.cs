@@ -10,7 +10,7 @@ internal sealed class EndBudget(TimeSpan? grace, bool hasChildren, TimeProvider 
 
     public TimeProvider Time => time;
 
-    /// <summary>Gets how much longer <see cref="EndPart.Receipts"/> may take while members still advance, as on a slow
+    /// <summary>Gets how much longer values and receipts may take while members still advance, as on a slow
     /// link.</summary>
     public TimeSpan Overtime => grace is null ? TimeSpan.FromMinutes(5) : TimeSpan.Zero;
 

@@ -6,6 +6,7 @@ namespace NodeGroups.Values;
 internal sealed class GroupValues : IDisposable
 {
     private static readonly TimeSpan s_firstCopyLimit = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan s_advancingCopyLimit = TimeSpan.FromMinutes(5);
 
     private readonly NodeContext _context;
     private readonly ValuePeers _peers;
@@ -74,19 +75,9 @@ internal sealed class GroupValues : IDisposable
         return reply;
     }
 
-    /// <summary>Waits for the first copy, and warns if it takes too long.</summary>
-    public async Task WaitForFirstCopyAsync(CancellationToken cancellationToken)
-    {
-        try
-        {
-            await Copy.Settled.WaitAsync(s_firstCopyLimit, _context.Options.TimeProvider, cancellationToken)
-                .ConfigureAwait(false);
-        }
-        catch (TimeoutException)
-        {
-            ValueLog.CopyIsSlow(Copy.Report.Logger, Copy.Group);
-        }
-    }
+    /// <summary>Waits for the first copy for as long as it advances, and warns if it has not arrived.</summary>
+    public Task WaitForFirstCopyAsync(CancellationToken cancellationToken) =>
+        WaitForFirstCopyAsync(s_advancingCopyLimit, cancellationToken);
 
     /// <summary>Waits for the first copy, which has the members' tags. If a node that has started among many still
     /// lacks the ones that it needs, it fetches those that have come since.</summary>
@@ -94,7 +85,7 @@ internal sealed class GroupValues : IDisposable
     {
         TimeProvider time = _context.Options.TimeProvider;
         long started = time.GetTimestamp();
-        await WaitForFirstCopyAsync(cancellationToken).ConfigureAwait(false);
+        await WaitForFirstCopyAsync(TimeSpan.Zero, cancellationToken).ConfigureAwait(false);
         TimeSpan left = s_firstCopyLimit - time.GetElapsedTime(started);
         if (_earlyTags is { IsUseful: true } early && left > TimeSpan.Zero && !hasTags())
         {
@@ -128,8 +119,9 @@ internal sealed class GroupValues : IDisposable
     }
 
     /// <summary>Makes sure that a member that stays has all entries, or warns.</summary>
-    /// <param name="limit">How long to try.</param>
-    public async Task HandOverAsync(TimeSpan limit)
+    /// <param name="budget">The time limits.</param>
+    /// <param name="hurry">Cancels waiting beyond the usual time.</param>
+    public async Task HandOverAsync(EndBudget budget, CancellationToken hurry)
     {
         Server.OnLeaving(true);
         if (Copy.Read(static table => table.Newest) == 0)
@@ -139,7 +131,9 @@ internal sealed class GroupValues : IDisposable
 
         // The store takes no entries before the first copy.
         ValueHandOver handOver = new(_peers, Copy, _intake);
-        if (!await handOver.RunAsync(limit).ConfigureAwait(false) && !(_hasStore && Copy.HasFirstCopy))
+        TimeSpan limit = budget.Left(EndPart.Payloads) ?? TimeSpan.Zero;
+        if (!await handOver.RunAsync(limit, budget.Overtime, hurry).ConfigureAwait(false)
+            && !(_hasStore && Copy.HasFirstCopy))
         {
             handOver.WarnOfLoss();
         }
@@ -150,6 +144,26 @@ internal sealed class GroupValues : IDisposable
         _peers.Group.Changed = null;
         Copy.Close();
         Background.Cancel(_closed);
+    }
+
+    private async Task WaitForFirstCopyAsync(TimeSpan whileAdvancing, CancellationToken cancellationToken)
+    {
+        long started = Time.GetTimestamp();
+        do
+        {
+            try
+            {
+                await Copy.Settled.WaitAsync(s_firstCopyLimit, Time, cancellationToken).ConfigureAwait(false);
+                return;
+            }
+            catch (TimeoutException)
+            {
+                // The copy may still advance.
+            }
+        }
+        while (_peers.IsCopying && Time.GetElapsedTime(started) < whileAdvancing);
+
+        ValueLog.CopyIsSlow(Copy.Report.Logger, Copy.Group);
     }
 
     private void ThrowIfInvalid(string key, byte[]? value)

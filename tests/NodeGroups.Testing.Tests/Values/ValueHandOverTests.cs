@@ -23,6 +23,35 @@ internal sealed class ValueHandOverTests
             Assert.That((await next[0].Node.All.GetValuesAsync(s_numbers)).Entries, Has.Count.EqualTo(10));
         });
 
+    [TestCase(300_000, false, 70)]
+    [TestCase(100_000, true, 70)]
+    [TestCase(300_000, false, 1)]
+    [TestCase(300_000, true, 1)]
+    [Sweep]
+    public Task Values_should_survive_a_deployment_on_a_slow_link(int upload, bool awaitsValues, int rest) =>
+        TestCluster.RunManyAsync([1, 2], (upload, awaitsValues, rest), static async (cluster, given) =>
+        {
+            ValueMap<string> map = ValueMap.Create<string>("texts");
+            TestHost[] old = await StartAsync(cluster, 2);
+            ISharedValues<string> texts = await old[0].Node.All.GetValuesAsync(map);
+            for (int i = 0; i < 200; i++)
+            {
+                await texts.SetAsync($"{i}", new string('x', 10_000));
+            }
+
+            await cluster.DelayAsync(Seconds(given.rest));
+            Array.ForEach(old, host => host.UploadLimit = given.upload);
+            TestHost next = await cluster.StartAsync("next");
+            if (given.awaitsValues)
+            {
+                Assert.That((await next.Node.All.GetValuesAsync(map)).IsComplete);
+            }
+
+            await Task.WhenAll(old.Select(cluster.StopAsync));
+
+            Assert.That((await next.Node.All.GetValuesAsync(map)).Entries.Count, Is.EqualTo(200));
+        });
+
     [Test]
     public Task Silent_member_should_not_keep_the_values_from_one_that_joins_meanwhile() =>
         TestCluster.RunAsync(1, static async cluster =>

@@ -13,8 +13,9 @@ public partial interface IGroup
     /// <typeparam name="T">The values' type.</typeparam>
     /// <param name="map">The map.</param>
     /// <param name="cancellationToken">Cancels waiting.</param>
-    /// <returns>The map, once this node has a full copy. After 5 seconds without one, the call returns anyway, and
-    /// <see cref="ISharedValues{T}.IsComplete"/> is false until the copy has arrived.</returns>
+    /// <returns>The map, once this node has a full copy. The call waits for 5 seconds, and up to 5 minutes while the
+    /// copy advances. Then it returns anyway, and <see cref="ISharedValues{T}.IsComplete"/> is false until the copy has
+    /// arrived.</returns>
     /// <exception cref="InvalidOperationException">The group is neither <c>all</c> nor a live group that this node has
     /// joined.</exception>
     /// <exception cref="OperationCanceledException"><paramref name="cancellationToken"/> was cancelled.</exception>

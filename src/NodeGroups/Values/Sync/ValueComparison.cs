@@ -99,9 +99,11 @@ internal sealed class ValueComparison(ValuePeers peers, ValueCopy copy, ValueInt
     }
 
     /// <summary>After a crowd, hundreds of members repair at once, and a page that comes too late has cost both sides
-    /// as much as one that is used.</summary>
+    /// as much as one that is used. A hand-over's request may stand behind the entries that the member
+    /// fetches.</summary>
     private CallOptions PageOptionsFor(ComparisonPurpose purpose) =>
-        purpose == ComparisonPurpose.Repair && peers.Group.View.Members.Count > Crowd.SmallCluster
+        purpose == ComparisonPurpose.HandOver
+        || (purpose == ComparisonPurpose.Repair && peers.Group.View.Members.Count > Crowd.SmallCluster)
             ? s_patientOptions
             : s_promptOptions;
 
@@ -136,6 +138,7 @@ internal sealed class ValueComparison(ValuePeers peers, ValueCopy copy, ValueInt
     {
         for (int sent = 0; sent < entries.Count;)
         {
+            peers.OnCopying();
             List<ValueEntry> batch =
                 EntryWire.TakeFitting(entries.Skip(sent), EntryWire.SizeOf, peers.BatchBytes, out _);
             if (!await SendAsync(new MergeRequest(copy.Group, batch)).ConfigureAwait(false))
@@ -162,6 +165,7 @@ internal sealed class ValueComparison(ValuePeers peers, ValueCopy copy, ValueInt
     {
         for (int answered = 0; answered < keys.Count;)
         {
+            peers.OnCopying();
             List<EntryKey> batch =
                 EntryWire.TakeFitting(keys.Skip(answered), EntryWire.SizeOf, peers.BatchBytes, out _);
             GetReply? reply = await peers

@@ -15,8 +15,11 @@ internal sealed class ValueHandOver(ValuePeers peers, ValueCopy copy, ValueIntak
     private readonly NodeContext _context = peers.Context;
     private readonly OrderedDictionary<NodeId, Attempt> _attempts = [];
 
+    /// <param name="limit">How long to try.</param>
+    /// <param name="overtime">How much longer to continue while entries are being copied.</param>
+    /// <param name="hurry">Ends the overtime.</param>
     /// <returns>Whether a member that stays has all entries.</returns>
-    public async Task<bool> RunAsync(TimeSpan limit)
+    public async Task<bool> RunAsync(TimeSpan limit, TimeSpan overtime, CancellationToken hurry)
     {
         TimeProvider time = _context.Options.TimeProvider;
         long started = time.GetTimestamp();
@@ -29,17 +32,28 @@ internal sealed class ValueHandOver(ValuePeers peers, ValueCopy copy, ValueIntak
                 running.Add(next);
             }
 
+            bool isExtended = peers.IsCopying && !hurry.IsCancellationRequested;
+
             // A wait of less than a millisecond would return at once.
-            TimeSpan left = limit - time.GetElapsedTime(started);
+            TimeSpan left = (isExtended ? limit + overtime : limit) - time.GetElapsedTime(started);
             if (running.Count == 0 || left.TotalMilliseconds < 1)
             {
                 return false;
             }
 
             Task any = Task.WhenAny(running.Select(static attempt => attempt.Reply));
-            await any.WaitAsync(left < s_answerTime ? left : s_answerTime, time)
+            await any.WaitAsync(left < s_answerTime ? left : s_answerTime, time, CancellationToken.None)
                 .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            running.RemoveAll(static attempt => attempt.Reply.IsCompleted);
+            foreach (Attempt ended in running.FindAll(static attempt => attempt.Reply.IsCompleted))
+            {
+                running.Remove(ended);
+                if (ended.IsConfirmed is null && time.GetElapsedTime(ended.Started) >= limit)
+                {
+                    // A call has timed out on a full link. The next attempt continues where this one has ended.
+                    _attempts.Remove(ended.Member);
+                }
+            }
+
             if (_attempts.Values.Any(static attempt => attempt.IsConfirmed == true))
             {
                 return true;
@@ -53,7 +67,7 @@ internal sealed class ValueHandOver(ValuePeers peers, ValueCopy copy, ValueIntak
         int count = copy.Read(static table => table.ValueCount);
         if (peers.Group.View.Members.Any(member => peers.KeepsValues(member) && !HasDeclined(member)))
         {
-            ValueLog.NotHandedOver(copy.Report.Logger, copy.Group);
+            ValueLog.NotHandedOver(copy.Report.Logger, copy.Group, count);
         }
         else if (count > 0 && _context.Node.All.View.Members.Any(Continues))
         {
@@ -74,10 +88,12 @@ internal sealed class ValueHandOver(ValuePeers peers, ValueCopy copy, ValueIntak
         }
 
         ValueComparison comparison = new(peers, copy, intake, next);
-        return _attempts[next.Id] = new Attempt(comparison, comparison.RunAsync(ComparisonPurpose.HandOver));
+        long now = _context.Options.TimeProvider.GetTimestamp();
+        return _attempts[next.Id] =
+            new Attempt(next.Id, now, comparison, comparison.RunAsync(ComparisonPurpose.HandOver));
     }
 
-    private sealed record Attempt(ValueComparison Comparison, Task<CompareReply?> Reply)
+    private sealed record Attempt(NodeId Member, long Started, ValueComparison Comparison, Task<CompareReply?> Reply)
     {
         /// <summary>Gets whether the member has the entries and stays; null without its answer.</summary>
         public bool? IsConfirmed => Reply is { IsCompletedSuccessfully: true, Result: { } reply }

@@ -10,11 +10,15 @@ internal sealed class ValuePeers(NodeContext context, GroupState group, ValueRep
 {
     private const int BatchLimit = 64 * 1024;
 
+    /// <summary>The longest time between two steps of a copy, which is the limit of a call with entries.</summary>
+    private static readonly TimeSpan s_copyStep = TimeSpan.FromSeconds(10);
+
     private readonly Lock _lock = new();
 
     /// <summary>The members whose version keeps no values.</summary>
     private readonly HashSet<NodeId> _older = [];
     private volatile Neighbourhood? _neighbourhood;
+    private long? _copiedAt;
 
     public NodeContext Context => context;
 
@@ -22,6 +26,28 @@ internal sealed class ValuePeers(NodeContext context, GroupState group, ValueRep
 
     /// <summary>Gets the room for a list of entries or summaries in a message.</summary>
     public int BatchBytes => Math.Min(BatchLimit, context.Runtime.PayloadLimit - EntryWire.MessageBytes);
+
+    /// <summary>Gets whether entries are being copied to or from a member. No fixed time suits every size and link, so
+    /// a start and a stop wait for as long as this holds.</summary>
+    public bool IsCopying
+    {
+        get
+        {
+            lock (_lock)
+            {
+                return _copiedAt is { } at && context.Options.TimeProvider.GetElapsedTime(at) < s_copyStep;
+            }
+        }
+    }
+
+    /// <summary>Records a step of a copy.</summary>
+    public void OnCopying()
+    {
+        lock (_lock)
+        {
+            _copiedAt = context.Options.TimeProvider.GetTimestamp();
+        }
+    }
 
     public bool KeepsValues(Member member)
     {

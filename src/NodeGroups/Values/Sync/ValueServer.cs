@@ -25,6 +25,12 @@ internal sealed class ValueServer(ValuePeers peers, ValueCopy copy, ValueIntake 
 
     public async ValueTask<MergeReply> MergeAsync(MergeRequest request, bool isGossip)
     {
+        if (!copy.HasFirstCopy)
+        {
+            // The last minute's writes come by gossip, and on a slow link the first copy stands behind them.
+            peers.OnCopying();
+        }
+
         MergeCounts counts = intake.Merge(request.Entries, isGossip);
         if (request.Lineage is { } lineage)
         {
@@ -65,6 +71,11 @@ internal sealed class ValueServer(ValuePeers peers, ValueCopy copy, ValueIntake 
             return Decline(ComparisonAnswer.Busy);
         }
 
+        if (needsPlace)
+        {
+            peers.OnCopying();
+        }
+
         bool hasMore = false;
         List<EntrySummary> summaries = buckets == 0 ? [] : copy.Read(table => EntryWire.TakeFitting(
             table.Read(buckets, request.After).Select(EntrySummary.Of),
@@ -86,6 +97,7 @@ internal sealed class ValueServer(ValuePeers peers, ValueCopy copy, ValueIntake 
 
     public GetReply Get(GetRequest request)
     {
+        peers.OnCopying();
         List<ValueEntry?> found = EntryWire.TakeFitting(
             request.Keys.Select(key => copy.Find(key)),
             static entry => entry is null ? 0 : EntryWire.SizeOf(entry),
