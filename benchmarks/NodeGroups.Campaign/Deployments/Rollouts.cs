@@ -51,7 +51,8 @@ internal sealed class Rollouts(Shop shop, Fleet fleet)
     {
         foreach (TestHost[] batch in Shuffle().Chunk(_referee.Random.Next(1, 3)))
         {
-            await ReplaceAsync(batch);
+            // One may have made room for a seed node already.
+            await ReplaceAsync(Array.FindAll(batch, fleet.Instances.Contains));
         }
     }
 
