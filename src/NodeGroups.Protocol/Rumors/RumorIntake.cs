@@ -41,6 +41,12 @@ internal sealed class RumorIntake(
             (RumorSlice rumors, rest) = next.Split(arrived.Count);
             RumorMessage first = rumors.First;
             RumorHeader header = new(first.Id, sender.Id, first.Hops, 0, arrived.IsRepair, first.Route);
+            if (first.Sequence <= log.History && IsPushedPayload(first, arrived) && !log.Window.Knows(first.Sequence))
+            {
+                // A later rumor has overtaken it and was taken for the start, but it is meant for this node.
+                log.Window.CountLossesFrom(first.Sequence);
+            }
+
             ulong top = log.Window.Top;
             switch (delivery.Mark(log, rumors, now))
             {
@@ -75,6 +81,9 @@ internal sealed class RumorIntake(
 
         flow.OnArrived(log, _store.ShareOf(received.Bytes, received.Count), now);
     }
+
+    private static bool IsPushedPayload(RumorMessage rumor, ArrivedRumors arrived) =>
+        LargeKind.IsLarge(rumor.Kind) && !arrived.IsRepair && arrived.Age == TimeSpan.Zero;
 
     /// <summary>Finds or adds the origin of rumors; null, and counted, if they are refused.</summary>
     private OriginLog? FindOrigin(in RumorSlice rumors, MonotonicTime now)
