@@ -34,9 +34,12 @@ internal sealed class AgeRule(Shop shop, Fleet fleet)
         // The tables of former members and publishers first have to reach their limits.
         await RunPeriodAsync();
         (long youngTraffic, long youngMemory) = await RunPeriodAsync();
-        await RunPeriodAsync();
+        (_, long middleMemory) = await RunPeriodAsync();
         (long oldTraffic, long oldMemory) = await RunPeriodAsync();
-        long growth = (oldMemory - youngMemory) / (2 * JobsInPeriod) / fleet.Instances.Count;
+
+        // A leak shows in each period. The pools and tables of the process grow in single steps.
+        long growth = Math.Min(middleMemory - youngMemory, oldMemory - middleMemory)
+            / JobsInPeriod / fleet.Instances.Count;
         if (oldTraffic > youngTraffic * TrafficTolerance)
         {
             shop.Referee.Report($"The traffic for a short job has grown from {youngTraffic} to {oldTraffic} bytes.");
