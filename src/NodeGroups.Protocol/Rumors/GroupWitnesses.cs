@@ -81,14 +81,19 @@ internal sealed class GroupWitnesses(GroupScope group, DigestExchange exchange)
 
     private void CompareFloors()
     {
+        bool isActive = _stored < group.Store.Stored;
         _stored = group.Store.Stored;
         _mayDiffer = false;
         Array.ForEach(_witnesses, static witness => witness.IsBehind = false);
         foreach (OriginLog log in group.Store.Origins)
         {
+            // New rumors start rounds, which repair what is retained. Floors would only burden a witness that lags.
+            ulong owed = isActive && log.RetainedCount > 0
+                ? Math.Min(log.CheckedFloor, log.Oldest - 1)
+                : log.CheckedFloor;
             foreach (Witness witness in _witnesses)
             {
-                witness.IsBehind |= witness.Lacks(log, log.CheckedFloor);
+                witness.IsBehind |= witness.Lacks(log, owed);
                 _mayDiffer |= witness.Lacks(log, Math.Max(log.Window.Top, log.GapsUpTo));
             }
 
