@@ -5,8 +5,11 @@ namespace NodeGroups.Campaign;
 /// <summary>The rule that a cluster's traffic and memory do not grow with its age. Short jobs make it age.</summary>
 internal sealed class AgeRule(Shop shop, Fleet fleet)
 {
+    /// <summary>Among more instances, their steady traffic would hide the growth.</summary>
+    public const int Instances = 3;
+
     private const int JobsInPeriod = 150;
-    private const double TrafficTolerance = 1.15;
+    private const double TrafficTolerance = 1.08;
 
     /// <summary>The bytes that an instance may keep of a job. The rules keep its last number, and so does the node
     /// for 1,024 former publishers, which are more than a run has.</summary>

@@ -51,6 +51,7 @@ internal sealed class DeploymentScenario
 
         if (AgeRule.AppliesTo(_cluster.Seed))
         {
+            await _rollouts.ScaleAsync(AgeRule.Instances);
             await new AgeRule(_shop, _fleet).CheckAsync();
             await CheckAtRestAsync();
         }

@@ -20,6 +20,9 @@ internal sealed class Rollouts(Shop shop, Fleet fleet)
         return run();
     }
 
+    public Task ScaleAsync(int size) =>
+        size > fleet.Instances.Count ? fleet.StartAsync(size - fleet.Instances.Count) : ShrinkAsync(size);
+
     private async Task RollAsync()
     {
         if (fleet.StandaloneHost is { } seed)
@@ -72,11 +75,8 @@ internal sealed class Rollouts(Shop shop, Fleet fleet)
         await ShrinkAsync(size);
     }
 
-    private Task ScaleAsync()
-    {
-        int size = _referee.Random.Next(shop.Settings.FewestInstances, ShopSettings.MostInstances + 1);
-        return size > fleet.Instances.Count ? fleet.StartAsync(size - fleet.Instances.Count) : ShrinkAsync(size);
-    }
+    private Task ScaleAsync() =>
+        ScaleAsync(_referee.Random.Next(shop.Settings.FewestInstances, ShopSettings.MostInstances + 1));
 
     private Task ShrinkAsync(int size) =>
         Task.WhenAll(Shuffle().OrderByDescending(fleet.IsSeed).Skip(size).Select(fleet.StopAsync));
