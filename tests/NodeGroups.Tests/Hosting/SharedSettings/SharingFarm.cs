@@ -11,7 +11,9 @@ internal sealed class SharingFarm(Action<HostApplicationBuilder> configure) : IA
 {
     private readonly InMemoryNetwork _network = new();
     private readonly List<IHost> _hosts = [];
-    private DateTimeOffset _clock = DateTimeOffset.UnixEpoch;
+
+    /// <summary>Is ahead of the nodes' clocks, because a removal is stamped above their own writes, too.</summary>
+    private DateTimeOffset _clock = new(3000, 1, 1, 0, 0, 0, TimeSpan.Zero);
 
     public IReadOnlyList<IServiceProvider> Instances => _hosts.ConvertAll(host => host.Services);
 
