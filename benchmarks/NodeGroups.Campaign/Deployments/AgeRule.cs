@@ -9,6 +9,7 @@ internal sealed class AgeRule(Shop shop, Fleet fleet)
     public const int Instances = 3;
 
     private const int JobsInPeriod = 150;
+    private const int JobsBetweenSamples = 19;
     private const double TrafficTolerance = 1.08;
 
     /// <summary>The bytes that an instance may keep of a job. The rules keep its last number, and so does the node
@@ -56,13 +57,24 @@ internal sealed class AgeRule(Shop shop, Fleet fleet)
     private async Task<(long TrafficOfJob, long Memory)> RunPeriodAsync()
     {
         long before = BytesSent;
+        long memory = long.MaxValue;
         for (int i = 0; i < JobsInPeriod; i++)
         {
             await fleet.RunShortJobAsync(NumberedBytes.Smallest);
             await _cluster.DelayAsync(s_pause);
+            if (i % JobsBetweenSamples == 0)
+            {
+                // Buffers come and go, so only the least shows what stays.
+                memory = Math.Min(memory, MeasureMemory());
+            }
         }
 
+        return ((BytesSent - before) / JobsInPeriod, memory);
+    }
+
+    private long MeasureMemory()
+    {
         long transcript = _cluster.Transcript.Sum(static line => BytesOfEmptyLine + (sizeof(char) * line.Length));
-        return ((BytesSent - before) / JobsInPeriod, GC.GetTotalMemory(forceFullCollection: true) - transcript);
+        return GC.GetTotalMemory(forceFullCollection: true) - transcript;
     }
 }
