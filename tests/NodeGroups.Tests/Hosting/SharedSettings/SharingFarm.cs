@@ -12,8 +12,8 @@ internal sealed class SharingFarm(Action<HostApplicationBuilder> configure) : IA
     private readonly InMemoryNetwork _network = new();
     private readonly List<IHost> _hosts = [];
 
-    /// <summary>Is ahead of the nodes' clocks, because a removal is stamped above their own writes, too.</summary>
-    private DateTimeOffset _clock = new(3000, 1, 1, 0, 0, 0, TimeSpan.Zero);
+    /// <summary>Gets or sets the time of the test's last write.</summary>
+    public DateTimeOffset Clock { get; set; } = DateTimeOffset.UnixEpoch;
 
     public IReadOnlyList<IServiceProvider> Instances => _hosts.ConvertAll(host => host.Services);
 
@@ -49,9 +49,9 @@ internal sealed class SharingFarm(Action<HostApplicationBuilder> configure) : IA
     /// <summary>Makes a write that is later than all before it, and lets only one instance deal with it.</summary>
     public Task WriteAtAsync(IServiceProvider instance, string key, string? json)
     {
-        _clock = _clock.AddSeconds(1);
+        Clock = Clock.AddSeconds(1);
         byte[]? value = json is null ? null : Encoding.UTF8.GetBytes(json);
-        CopyOf(instance).Write(new EntryKey(SharedConfiguration.Map.Name, key), value, NodeOf(instance).Id, _clock);
+        CopyOf(instance).Write(new EntryKey(SharedConfiguration.Map.Name, key), value, NodeOf(instance).Id, Clock);
         return CatchUpAsync(CopyOf(instance));
     }
 

@@ -21,6 +21,9 @@ internal sealed class SettingTwinTests
 {
     private const int Steps = 6;
 
+    /// <summary>Is ahead of the nodes' clocks, because a removal is stamped above their own writes, too.</summary>
+    private static readonly DateTimeOffset s_future = new(3000, 1, 1, 0, 0, 0, TimeSpan.Zero);
+
     [Test]
     public Task Instances_should_agree_with_the_framework_alone_for_one_seed() => RunAsync(TwinRuns.FirstSeed);
 
@@ -41,8 +44,8 @@ internal sealed class SettingTwinTests
         SettingGenerator generator = new(random, mergesById);
         string[] files = [.. Enumerable.Range(0, random.Next(1, 4)).Select(_ => generator.NextFile())];
         SettingControl control = new(files, mergesById);
-        await using SharingFarm one = new(AddShop);
-        await using SharingFarm three = new(AddShop);
+        await using SharingFarm one = new(AddShop) { Clock = s_future };
+        await using SharingFarm three = new(AddShop) { Clock = s_future };
         await control.StartAsync();
         await one.StartAsync();
         await three.StartAsync();
