@@ -40,8 +40,11 @@ internal struct MissingRumor
     /// <summary>Whether the strategy requests it, so that repair waits.</summary>
     public bool IsLeftToStrategy;
 
-    /// <summary>Whether it was published before this node took part, and a peer has offered it.</summary>
+    /// <summary>Whether it was published before this node took part.</summary>
     public bool IsHistory;
+
+    /// <summary>Whether it is history that a peer has offered, and that later rumors wait for.</summary>
+    public bool BlocksLater;
 
     /// <summary>Whether the next request goes to the origin, without a wait.</summary>
     public bool IsUrgent;

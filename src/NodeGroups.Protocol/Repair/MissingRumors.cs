@@ -20,6 +20,9 @@ internal sealed class MissingRumors(GossipSettings settings, GossipDelays delays
     private readonly Dictionary<(NodeId Origin, ulong Sequence), MissingRumor> _missing = [];
     private readonly PriorityQueue<(NodeId Origin, ulong Sequence), long> _queue = new();
 
+    /// <summary>The history has its own queue, since it is requested in batches, and the oldest first.</summary>
+    private readonly PriorityQueue<NodeId, (long Ticks, ulong Sequence)> _history = new();
+
     /// <summary>Gets the number of missing rumors.</summary>
     public int Count => _missing.Count;
 
@@ -28,6 +31,11 @@ internal sealed class MissingRumors(GossipSettings settings, GossipDelays delays
 
     /// <summary>Gets when to call <see cref="TryTake"/> next.</summary>
     public MonotonicTime Next { get; private set; } = MonotonicTime.Never;
+
+    /// <summary>Gets when to call <see cref="TryTakeHistory"/> next.</summary>
+    public MonotonicTime NextHistory => _history.TryPeek(out _, out (long Ticks, ulong) due)
+        ? MonotonicTime.FromOrigin(new TimeSpan(due.Ticks))
+        : MonotonicTime.Never;
 
     /// <summary>Gets how long the node waits for rumors and answers.</summary>
     public RequestWaits Waits { get; } = new(settings, delays);
@@ -50,7 +58,7 @@ internal sealed class MissingRumors(GossipSettings settings, GossipDelays delays
     public bool Add(NodeId origin, ulong sequence, NodeId holder, MonotonicTime now, bool isHistory = false)
     {
         Waits.LimitLags(now);
-        bool isNew = Add(origin, sequence, holder, Waits.Arrival, now);
+        bool isNew = Add(origin, sequence, holder, Waits.Arrival, now, isHistory);
         if (isNew && !isHistory)
         {
             Late.Add(origin, sequence);
@@ -64,11 +72,11 @@ internal sealed class MissingRumors(GossipSettings settings, GossipDelays delays
     /// <returns>True if the rumor was not known as missing.</returns>
     public bool AddHistory(NodeId origin, ulong sequence, NodeId holder, MonotonicTime now)
     {
-        bool isNew = Add(origin, sequence, holder, TimeSpan.Zero, now);
+        bool isNew = Add(origin, sequence, holder, TimeSpan.Zero, now, isHistory: true);
         ref MissingRumor entry = ref Find(origin, sequence);
-        if (!Unsafe.IsNullRef(ref entry) && entry is { Requests: 0, IsHistory: false })
+        if (!Unsafe.IsNullRef(ref entry) && entry is { Requests: 0, BlocksLater: false })
         {
-            (entry.IsHistory, entry.Due) = (true, now);
+            (entry.IsHistory, entry.BlocksLater, entry.Due) = (true, true, now);
             Enqueue((origin, sequence), ref entry);
         }
 
@@ -146,43 +154,40 @@ internal sealed class MissingRumors(GossipSettings settings, GossipDelays delays
         while (_queue.TryPeek(out (NodeId Origin, ulong Sequence) name, out long ticks) && ticks <= now.Ticks)
         {
             _queue.Dequeue();
-            ref MissingRumor entry = ref Find(name.Origin, name.Sequence);
-            if (Unsafe.IsNullRef(ref entry) || entry.Queued != ticks)
+            if (TryRequest(name, ticks, now, out holder))
             {
-                continue;
+                (origin, sequence) = name;
+                SetNext();
+                return true;
             }
-
-            if (entry is { Requests: 0, HasArrived: false, IsHistory: false, IsUrgent: false })
-            {
-                entry.Due = MonotonicTime.Max(entry.Due, entry.FirstMentioned + Waits.Arrival);
-            }
-
-            if (entry.Due > now)
-            {
-                Enqueue(name, ref entry);
-                continue;
-            }
-
-            if (entry.HasArrived || now - entry.LastMentioned > settings.Retention)
-            {
-                _missing.Remove(name);
-                continue;
-            }
-
-            (origin, sequence) = name;
-            entry.IsLeftToStrategy = false;
-            holder = entry.ChooseSource(origin);
-            entry.AddRequest(holder, now);
-            TimeSpan patience = AnswerTime * (1 << Math.Min(entry.Requests++ / entry.Sources, DoublingsLimit));
-            entry.Due = now + TimeSpan.Min(patience, settings.IdleRepairInterval);
-            Enqueue(name, ref entry);
-            SetNext();
-            return true;
         }
 
         (origin, sequence, holder) = (default, 0, default);
         SetNext();
         SpareMemory.Release(_missing, _queue);
+        return false;
+    }
+
+    /// <summary>Does what <see cref="TryTake"/> does, for the rumors from before this node took part.</summary>
+    public bool TryTakeHistory(MonotonicTime now, out NodeId origin, out ulong sequence, out NodeId holder)
+    {
+        while (_history.TryPeek(out origin, out (long Ticks, ulong Sequence) due) && due.Ticks <= now.Ticks)
+        {
+            _history.Dequeue();
+            sequence = due.Sequence;
+            if (TryRequest((origin, sequence), due.Ticks, now, out holder))
+            {
+                return true;
+            }
+        }
+
+        if (_history.Count == 0)
+        {
+            _history.TrimExcess();
+            SpareMemory.Release(_missing, _queue);
+        }
+
+        (origin, sequence, holder) = (default, 0, default);
         return false;
     }
 
@@ -290,11 +295,49 @@ internal sealed class MissingRumors(GossipSettings settings, GossipDelays delays
     {
         _missing.Clear();
         _queue.Clear();
+        _history.Clear();
         Late.Clear();
         Next = MonotonicTime.Never;
     }
 
-    private bool Add(NodeId origin, ulong sequence, NodeId holder, TimeSpan delay, MonotonicTime now)
+    /// <summary>Records a request for a rumor that has come out of a queue, if one is due.</summary>
+    private bool TryRequest((NodeId Origin, ulong Sequence) name, long ticks, MonotonicTime now, out NodeId holder)
+    {
+        holder = default;
+        ref MissingRumor entry = ref Find(name.Origin, name.Sequence);
+        if (Unsafe.IsNullRef(ref entry) || entry.Queued != ticks)
+        {
+            return false;
+        }
+
+        if (entry is { Requests: 0, HasArrived: false, BlocksLater: false, IsUrgent: false })
+        {
+            entry.Due = MonotonicTime.Max(entry.Due, entry.FirstMentioned + Waits.Arrival);
+        }
+
+        if (entry.Due > now)
+        {
+            Enqueue(name, ref entry);
+            return false;
+        }
+
+        if (entry.HasArrived || now - entry.LastMentioned > settings.Retention)
+        {
+            _missing.Remove(name);
+            return false;
+        }
+
+        entry.IsLeftToStrategy = false;
+        holder = entry.ChooseSource(name.Origin);
+        entry.AddRequest(holder, now);
+        TimeSpan patience = AnswerTime * (1 << Math.Min(entry.Requests++ / entry.Sources, DoublingsLimit));
+        entry.Due = now + TimeSpan.Min(patience, settings.IdleRepairInterval);
+        Enqueue(name, ref entry);
+        return true;
+    }
+
+    private bool Add(
+        NodeId origin, ulong sequence, NodeId holder, TimeSpan delay, MonotonicTime now, bool isHistory = false)
     {
         if (_missing.Count >= Limit)
         {
@@ -318,6 +361,7 @@ internal sealed class MissingRumors(GossipSettings settings, GossipDelays delays
             return false;
         }
 
+        entry.IsHistory = isHistory;
         entry.FirstMentioned = now;
         entry.Due = now + delay;
         Enqueue((origin, sequence), ref entry);
@@ -335,6 +379,12 @@ internal sealed class MissingRumors(GossipSettings settings, GossipDelays delays
     private void Enqueue((NodeId Origin, ulong Sequence) name, ref MissingRumor entry)
     {
         entry.Queued = entry.Due.Ticks;
+        if (entry is { IsHistory: true, IsUrgent: false })
+        {
+            _history.Enqueue(name.Origin, (entry.Queued, name.Sequence));
+            return;
+        }
+
         _queue.Enqueue(name, entry.Queued);
         Next = MonotonicTime.Min(Next, entry.Due);
     }

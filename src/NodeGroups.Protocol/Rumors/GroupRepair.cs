@@ -26,6 +26,7 @@ internal sealed class GroupRepair
     private readonly RepairSchedule _schedule;
     private readonly DigestExchange _exchange;
     private readonly RepairPartners _partners;
+    private readonly HistoryBatch _history;
     private readonly MissingRequests _requests;
     private readonly FloorQueries _floors;
     private readonly GroupWitnesses _witnesses;
@@ -53,7 +54,8 @@ internal sealed class GroupRepair
         _schedule = new RepairSchedule(_settings, group.Delays, Missing, random.Split("repair"));
         _exchange = new DigestExchange(group, Missing, delivery);
         _partners = new RepairPartners(_peers, group.Node.Connected, random.Split("partners"));
-        _requests = new MissingRequests(_peers, _store, Missing, _effects, group.Node.Connected);
+        _history = new HistoryBatch(group.Delays);
+        _requests = new MissingRequests(_peers, _store, Missing, _history, _effects, group.Node.Connected);
         _floors = new FloorQueries(group, new RepairPartners(_peers, group.Node.Connected, random.Split("floors")));
         _witnesses = new GroupWitnesses(group, _exchange);
     }
@@ -62,7 +64,7 @@ internal sealed class GroupRepair
     public MissingRumors Missing { get; }
 
     /// <summary>Gets when <see cref="Advance"/> is due.</summary>
-    public MonotonicTime Next => MonotonicTime.Min(MonotonicTime.Min(_schedule.Next, Missing.Next), _floors.Next);
+    public MonotonicTime Next => MonotonicTime.Min(MonotonicTime.Min(_schedule.Next, _requests.Next), _floors.Next);
 
     private RumorId Latest => new(_peers.Group, _latest.Origin, _latest.Sequence);
 
@@ -146,6 +148,7 @@ internal sealed class GroupRepair
     /// <summary>Counts new rumors, and schedules comparisons.</summary>
     public void OnStored(in RunPart rumors, bool isRepair, MonotonicTime now)
     {
+        _history.Update(_store, now);
         bool isOld = _effects.IsOld(rumors, now);
         Missing.Late.OnStored(isOld ? 0 : _store.ShareOf(rumors.Bytes, rumors.Count));
         _latest = isRepair ? _latest : (rumors.Run.Origin.Origin, rumors.Last);
@@ -174,7 +177,7 @@ internal sealed class GroupRepair
             _floors.Ask(now);
         }
 
-        if (Missing.Next <= now)
+        if (_requests.Next <= now)
         {
             _requests.Send(now);
         }
@@ -319,6 +322,7 @@ internal sealed class GroupRepair
     {
         NodeId peer = _peers.Members[from].Id;
         _exchange.Compare(peer, entries, isOffer, now);
+        _history.Update(_store, now);
         if (_exchange.FoundMissing)
         {
             CompareSoon(now);

@@ -5,29 +5,39 @@ namespace NodeGroups.Gossip;
 
 /// <summary>Requests the rumors that are overdue: one message for each holder and origin.</summary>
 internal sealed class MissingRequests(
-    GroupPeers peers, RumorStore store, MissingRumors missing, GroupEffects effects, ConnectedPeers connected)
+    GroupPeers peers,
+    RumorStore store,
+    MissingRumors missing,
+    HistoryBatch history,
+    GroupEffects effects,
+    ConnectedPeers connected)
 {
     private const int Limit = 4096;
     private readonly List<(int Holder, NodeId Origin, ulong Sequence)> _due = [];
     private readonly List<ulong> _sequences = [];
+
+    /// <summary>Gets when <see cref="Send"/> is due.</summary>
+    public MonotonicTime Next => MonotonicTime.Min(missing.Next, NextHistory);
+
+    private MonotonicTime NextHistory => MonotonicTime.Max(missing.NextHistory, history.End);
 
     /// <summary>Sends the requests that are due.</summary>
     public void Send(MonotonicTime now)
     {
         while (_due.Count < Limit && missing.TryTake(now, out NodeId origin, out ulong sequence, out NodeId holder))
         {
-            int index = peers.Find(holder);
-            if (!store.IsMissing(origin, sequence))
+            TryAdd(origin, sequence, holder, now);
+        }
+
+        if (NextHistory <= now)
+        {
+            history.Start(now);
+            while (history.HasRoom && missing.TryTakeHistory(now, out NodeId origin, out ulong sequence, out NodeId holder))
             {
-                missing.Forget(origin, sequence);
-            }
-            else if (index < 0 && holder != origin)
-            {
-                missing.OnHolderGone(origin, sequence, holder, now);
-            }
-            else if (index >= 0 && !IsNeedlessDial(holder, origin, sequence))
-            {
-                _due.Add((index, origin, sequence));
+                if (TryAdd(origin, sequence, holder, now))
+                {
+                    history.Add(origin, sequence);
+                }
             }
         }
 
@@ -45,6 +55,26 @@ internal sealed class MissingRequests(
         }
 
         _due.Clear();
+    }
+
+    private bool TryAdd(NodeId origin, ulong sequence, NodeId holder, MonotonicTime now)
+    {
+        int index = peers.Find(holder);
+        if (!store.IsMissing(origin, sequence))
+        {
+            missing.Forget(origin, sequence);
+        }
+        else if (index < 0 && holder != origin)
+        {
+            missing.OnHolderGone(origin, sequence, holder, now);
+        }
+        else if (index >= 0 && !IsNeedlessDial(holder, origin, sequence))
+        {
+            _due.Add((index, origin, sequence));
+            return true;
+        }
+
+        return false;
     }
 
     /// <summary>All new members of a large group would dial the origins for history that others are only slow to

@@ -25,8 +25,9 @@ internal sealed class ValueHandOverTests
 
     [TestCase(300_000, false, 70)]
     [TestCase(100_000, true, 70)]
-    [TestCase(300_000, false, 1)]
-    [TestCase(300_000, true, 1)]
+    [TestCase(100_000, false, 1)]
+    [TestCase(100_000, true, 1)]
+    [TestCase(50_000, true, 1)]
     [Sweep]
     public Task Values_should_survive_a_deployment_on_a_slow_link(int upload, bool awaitsValues, int rest) =>
         TestCluster.RunManyAsync([1, 2], (upload, awaitsValues, rest), static async (cluster, given) =>

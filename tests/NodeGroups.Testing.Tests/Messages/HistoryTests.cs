@@ -1,0 +1,47 @@
+namespace NodeGroups.Testing.Tests;
+
+/// <summary>The messages that a new member fetches from before its join.</summary>
+internal sealed class HistoryTests
+{
+    [TestCase(1, 200, 10_000, 100_000)]
+    [TestCase(3, 200, 10_000, 100_000)]
+    [TestCase(2, 10_000, 200, 200_000)]
+    [TestCase(2, 300, 60_000, 1_000_000)]
+    [Sweep]
+    public Task History_should_cross_a_slow_link_once_and_raise_no_suspicion(
+        int members, int count, int bytes, int upload) =>
+        TestCluster.RunManyAsync([1, 2], (members, count, bytes, upload), static async (cluster, given) =>
+        {
+            Listener[] old = await Listener.StartManyAsync(cluster, given.members);
+            await old[0].PublishAsync(given.count, given.bytes);
+            await cluster.DelayAsync(Seconds(1));
+            Array.ForEach(old, one => one.Host.UploadLimit = given.upload);
+            long before = old.Sum(static one => one.Host.BytesSent);
+
+            Listener next = await Listener.StartAsync(cluster);
+            _ = next.ReadAsync(cluster);
+
+            await cluster.UntilAsync(() => next.Received == given.count, Seconds(30));
+            await cluster.DelayAsync(Seconds(20));
+            long sent = old.Sum(static one => one.Host.BytesSent) - before;
+            Assert.That(sent, Is.LessThan(1.25 * given.count * given.bytes));
+            Assert.That(cluster.Transcript.Where(static line => line.Contains("is suspected")), Is.Empty);
+        });
+
+    [TestCase(16_000, 16, 0.1)]
+    [TestCase(2000, 10_000, 3)]
+    [Sweep]
+    public Task History_should_come_quickly_on_a_fast_link(int count, int bytes, double seconds) =>
+        TestCluster.RunAsync(1, (count, bytes, seconds), static async (cluster, given) =>
+        {
+            Listener[] old = await Listener.StartManyAsync(cluster, 2);
+            await old[0].PublishAsync(given.count, given.bytes);
+            await cluster.DelayAsync(Seconds(1));
+
+            Listener next = await Listener.StartAsync(cluster);
+            _ = next.ReadAsync(cluster);
+
+            TimeSpan time = await cluster.MeasureAsync(() => cluster.UntilAsync(() => next.Received == given.count));
+            Assert.That(time, Is.LessThan(Seconds(given.seconds)));
+        });
+}
