@@ -12,8 +12,8 @@ internal sealed class ReaderPressure(GroupState group, INodeLoop loop, GossipSet
 
     private readonly LoopLock _lock = new();
 
-    /// <summary>The subscriptions that are behind, and when each last advanced or fell behind.</summary>
-    private readonly Dictionary<Subscription, long> _behind = [];
+    /// <summary>The subscriptions that are behind, since when, and when each last advanced or fell behind.</summary>
+    private readonly Dictionary<Subscription, (long Since, long Advanced)> _behind = [];
     private bool _isWatching;
 
     /// <summary>Gets how many bytes may still arrive after publishers have been stopped: the retention, and what each
@@ -32,7 +32,7 @@ internal sealed class ReaderPressure(GroupState group, INodeLoop loop, GossipSet
             {
                 _behind.Remove(subscription);
             }
-            else if (_behind.TryAdd(subscription, now) && !_isWatching)
+            else if (_behind.TryAdd(subscription, (now, now)) && !_isWatching)
             {
                 _isWatching = true;
                 _ = Background.Run(WatchAsync);
@@ -79,11 +79,13 @@ internal sealed class ReaderPressure(GroupState group, INodeLoop loop, GossipSet
         bool hasRead = subscription.TakeHasRead();
         if (hasRead)
         {
-            _behind[subscription] = now;
+            long since = _behind[subscription].Since;
+            _behind[subscription] = (since, now);
+            subscription.FollowReader(time.GetElapsedTime(since, now), UnderwayBytes);
         }
 
         // Publishers do not wait for a reader that has stopped, and would fill any room.
-        bool hasStopped = time.GetElapsedTime(_behind[subscription], now) >= settings.HoldLimit;
+        bool hasStopped = time.GetElapsedTime(_behind[subscription].Advanced, now) >= settings.HoldLimit;
         subscription.AllowUnderway(hasStopped ? 0 : UnderwayBytes);
         return hasRead;
     }
@@ -92,7 +94,7 @@ internal sealed class ReaderPressure(GroupState group, INodeLoop loop, GossipSet
     {
         using (_lock.EnterScope())
         {
-            return _behind.Count == 0 ? null : _behind.Values.Max();
+            return _behind.Count == 0 ? null : _behind.Values.Max(static times => times.Advanced);
         }
     }
 

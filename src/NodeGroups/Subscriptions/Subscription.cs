@@ -12,6 +12,7 @@ internal abstract class Subscription
     private readonly RumorBuffer _buffer;
     private readonly LossLedger _gaps = new();
     private readonly LossTotals _missed = new();
+    private readonly HoldMark _mark = new();
     private readonly ReaderPressure? _pressure;
     private readonly int _limit;
     private readonly long _bytesLimit;
@@ -48,9 +49,10 @@ internal abstract class Subscription
     /// <summary>Whether it holds publishers back.</summary>
     public bool IsBehind => Volatile.Read(ref _isBehind) == 1;
 
-    /// <summary>Whether the buffer is three quarters full, by number or bytes.</summary>
-    private bool IsFilling =>
-        _buffer.Count >= _limit * 0.75 || _buffer.Bytes >= _bytesLimit * 0.75;
+    /// <summary>Gets how full the buffer is, by number or bytes.</summary>
+    private double Fill => Math.Max((double)_buffer.Count / _limit, (double)_buffer.Bytes / _bytesLimit);
+
+    private bool IsFilling => Fill >= _mark.Level;
 
     /// <summary>Whether the buffer is at most a quarter full.</summary>
     private bool IsRoomy =>
@@ -90,6 +92,16 @@ internal abstract class Subscription
     /// <summary>Returns whether a reader has taken a rumor since the last call.</summary>
     public bool TakeHasRead() => Interlocked.Exchange(ref _hasRead, false);
 
+    /// <summary>Moves the <see cref="HoldMark"/>, after the reader has advanced during a hold.</summary>
+    /// <param name="held">How long the hold has lasted.</param>
+    /// <param name="underwayBytes">The room beyond the limit of bytes.</param>
+    public void FollowReader(TimeSpan held, double underwayBytes)
+    {
+        bool hasRoom = _buffer.Count <= (_limit * HoldMark.Usual) + (UnderwayLimit / 3)
+            && _buffer.Bytes <= (_bytesLimit * HoldMark.Usual) + (underwayBytes / 3);
+        _mark.Follow(Fill, held, hasRoom);
+    }
+
     /// <summary>Notifies the group if this subscription has fallen behind, caught up or ended. Posts to the
     /// loop.</summary>
     /// <remarks>The loop and readers call this at the same time, after each change of the buffer. So it checks again
@@ -109,6 +121,7 @@ internal abstract class Subscription
             {
                 if (_hasEnded || !IsFilling)
                 {
+                    _mark.ResetBelowUsual(Fill);
                     return;
                 }
 

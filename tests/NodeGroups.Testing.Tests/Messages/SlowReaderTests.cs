@@ -21,6 +21,26 @@ internal sealed class SlowReaderTests
             Assert.That(reader.Subscription.Dropped, Is.Zero);
         });
 
+    [TestCase(65_536, 1 << 28, 66_000, 16, 100)]
+    [TestCase(10_000, 1 << 28, 20_000, 16, 100)]
+    [TestCase(65_536, 20_000_000, 3000, 10_000, 30)]
+    [Sweep]
+    public Task Waits_should_be_short_after_a_burst(int limit, int bytesLimit, int count, int bytes, int perSecond) =>
+        TestCluster.RunAsync(1, new Load(limit, bytesLimit, count, bytes, perSecond, 1, 1), static async (cluster, load) =>
+        {
+            SubscriptionOptions buffer = new() { BufferLimit = load.Limit, BufferBytesLimit = load.BytesLimit };
+            (Listener[] publishers, Listener reader) = await StartAsync(cluster, 1, buffer);
+            _ = reader.ReadAsync(cluster, load.PerSecond);
+            List<TimeSpan> waits = [];
+            for (int sent = 0; sent < load.Count; sent += 10)
+            {
+                waits.Add(await cluster.MeasureAsync(() => publishers[0].PublishAsync(10, load.Bytes)));
+            }
+
+            Assert.That(waits.Max(), Is.InRange(Seconds(0.1), Seconds(3)));
+            Assert.That(reader.Subscription.Dropped, Is.Zero);
+        });
+
     [TestCase(1, 1, 100, 16, 0.1, 1, 1)]
     [TestCase(100, 1 << 28, 70_000, 16, 5, 1, 1)]
     [TestCase(65_536, 100_000, 2000, 10_000, 20, 3, 1)]
