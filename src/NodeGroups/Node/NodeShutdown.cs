@@ -30,7 +30,7 @@ internal sealed class NodeShutdown(Node node, EndBudget budget, CancellationToke
 
         if (node.SeedContact is { } seeds && node.Values.Groups.Any(static group => !group.Copy.IsEmpty))
         {
-            await seeds.RunAsync(_budget.Left(EndPart.Payloads) ?? TimeSpan.Zero).ConfigureAwait(false);
+            await seeds.RunAsync(_budget.Left(EndPart.Values) ?? TimeSpan.Zero).ConfigureAwait(false);
         }
 
         Task channelsClosed = node.Channels.CloseAsync(_budget.Left(EndPart.Receipts) ?? TimeSpan.Zero);

@@ -26,13 +26,13 @@ internal sealed class EndBudget(TimeSpan? grace, bool hasChildren, TimeProvider 
 
         TimeSpan left = (whole * ShareUntilEndOf(part)) - time.GetElapsedTime(_started);
         left = left > TimeSpan.Zero ? left : TimeSpan.Zero;
-        bool takesWholeShare = part is EndPart.Payloads or EndPart.Receipts or EndPart.Handlers or EndPart.Children;
+        bool takesWholeShare = part is EndPart.Values or EndPart.Receipts or EndPart.Handlers or EndPart.Children;
         return takesWholeShare || left < usual ? left : usual;
     }
 
     private TimeSpan? Usual(EndPart part) => part switch
     {
-        EndPart.Payloads => TimeSpan.FromSeconds(1.5),
+        EndPart.Values => TimeSpan.FromSeconds(1.5),
         EndPart.Receipts => WithUnused(0, endsAt: 4),
         EndPart.Handlers => TimeSpan.FromSeconds(2),
         EndPart.Services => TimeSpan.FromSeconds(1),
@@ -50,7 +50,7 @@ internal sealed class EndBudget(TimeSpan? grace, bool hasChildren, TimeProvider 
     /// <summary>Returns the share of the grace by the end of which a part has to be over.</summary>
     private double ShareUntilEndOf(EndPart part) => part switch
     {
-        EndPart.Payloads or EndPart.Receipts => hasChildren ? 0.1 : 0.3,
+        EndPart.Values or EndPart.Receipts => hasChildren ? 0.1 : 0.3,
         EndPart.Handlers => hasChildren ? 0.2 : 0.7,
         EndPart.Services => hasChildren ? 0.25 : 0.75,
         EndPart.Children => hasChildren ? 0.5 : 0.75,

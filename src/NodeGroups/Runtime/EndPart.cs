@@ -4,7 +4,7 @@ namespace NodeGroups.Runtime;
 internal enum EndPart
 {
     /// <summary>Another member takes over this node's shared values.</summary>
-    Payloads,
+    Values,
 
     /// <summary>Other members confirm the messages that this node published last.</summary>
     Receipts,

@@ -131,7 +131,7 @@ internal sealed class GroupValues : IDisposable
 
         // The store takes no entries before the first copy.
         ValueHandOver handOver = new(_peers, Copy, _intake);
-        TimeSpan limit = budget.Left(EndPart.Payloads) ?? TimeSpan.Zero;
+        TimeSpan limit = budget.Left(EndPart.Values) ?? TimeSpan.Zero;
         if (!await handOver.RunAsync(limit, budget.Overtime, hurry).ConfigureAwait(false)
             && !(_hasStore && Copy.HasFirstCopy))
         {

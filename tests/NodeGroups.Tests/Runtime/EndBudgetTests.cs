@@ -6,7 +6,7 @@ namespace NodeGroups.Tests.Runtime;
 /// <summary>The parts of a node's end share one grace.</summary>
 internal sealed class EndBudgetTests
 {
-    [TestCase(EndPart.Payloads, 1.5)]
+    [TestCase(EndPart.Values, 1.5)]
     [TestCase(EndPart.Receipts, 4)]
     [TestCase(EndPart.Handlers, 2)]
     [TestCase(EndPart.Services, 1)]
