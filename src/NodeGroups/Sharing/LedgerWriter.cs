@@ -77,12 +77,13 @@ internal sealed class LedgerWriter(NodeContext context, LedgerKeeper ledgers)
         IGroup group, ScheduleId schedule, CancellationToken cancellationToken) =>
         WriteAsync(group, new LedgerEntry { Key = LedgerEntry.KeyOf(schedule) }, cancellationToken);
 
-    private static GroupReply<bool> ToOutcomes(GroupReply<LedgerAnswer> answers)
+    private static GroupReply<bool> ToOutcomes(GroupReply<LedgerAnswer> answers, HashSet<NodeId> changed)
     {
         CallError overtaken = new(
             ReplyStatus.Faulted, CallResult.Refused, "Others change the same at the same time; theirs came later.");
         return new GroupReply<bool>([.. answers.Select(answer => answer.TryGetValue(out LedgerAnswer? value)
-            ? new MemberReply<bool>(answer.Member, value.HasChanged, value.IsStale ? overtaken : null, answer.Latency)
+            ? new MemberReply<bool>(
+                answer.Member, changed.Contains(answer.Member.Id), value.IsStale ? overtaken : null, answer.Latency)
             : new MemberReply<bool>(answer.Member, false, answer.Error, answer.Latency))]);
     }
 
@@ -156,12 +157,18 @@ internal sealed class LedgerWriter(NodeContext context, LedgerKeeper ledgers)
         CallOptions options = isService ? s_serviceOptions : CallOptions.Default;
         IReadOnlyList<string> waiting = isService ? ServiceCode.Waiting : [];
         long version = ledgers.NextVersion(ledgers.Find(group.Name)?.Version ?? 0);
+
+        // A member that has taken an earlier attempt finds nothing to change in a later one.
+        HashSet<NodeId> changed = [];
         for (int attempt = 1; ; attempt++)
         {
             LedgerChange change = new(group.Name, [entry with { Version = version, Writer = context.Id }]);
             LedgerChange request = waiting.Count > 0 ? change with { Waiting = waiting } : change;
             GroupReply<LedgerAnswer> answers = await group
                 .CallAllAsync(LedgerMethods.Change, request, options, cancellationToken).ConfigureAwait(false);
+            changed.UnionWith(answers
+                .Where(static answer => answer.TryGetValue(out LedgerAnswer? value) && value.HasChanged)
+                .Select(static answer => answer.Member.Id));
             version = answers.Results.Select(answer => answer.Version)
                 .Where(known => GroupLedger.IsPlausible(known, version)).Append(version).Max();
             if (answers.Results.Any(answer => answer.IsStale) && attempt < AttemptLimit)
@@ -180,7 +187,7 @@ internal sealed class LedgerWriter(NodeContext context, LedgerKeeper ledgers)
                 await group.GossipCallAsync(LedgerMethods.Merge, change, cancellationToken).ConfigureAwait(false);
             }
 
-            return ToOutcomes(answers);
+            return ToOutcomes(answers, changed);
         }
     }
 }

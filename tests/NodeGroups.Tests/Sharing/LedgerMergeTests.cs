@@ -68,6 +68,26 @@ internal sealed class LedgerMergeTests
         Assert.That((first.HasChanged, second.Results.Single()), Is.EqualTo((true, false)));
     }
 
+    [Test]
+    public async Task Change_that_is_repeated_for_one_member_should_still_count_on_the_others()
+    {
+        await using MemoryCluster cluster = new();
+        Node writer = await cluster.StartAsync("writer");
+        Node ahead = await cluster.StartAsync("ahead");
+        IGroup orders = await writer.JoinAsync("orders", null, cluster.Token);
+        await ahead.JoinAsync("orders", null, cluster.Token);
+        await orders.WaitForMembersAsync(2, cluster.Token);
+        writer.Catalogue.Offer("test", static (_, _) => ValueTask.CompletedTask);
+        ahead.Catalogue.Offer("test", static (_, _) => ValueTask.CompletedTask);
+        LedgerChange removal =
+            new("orders", [new LedgerEntry { Key = LedgerEntry.KeyOf("test"), Version = 50, Writer = ahead.Id }]);
+        await ahead.CallAsync(ahead.Address, LedgerMethods.Change, removal, null, cluster.Token);
+
+        GroupReply<bool> replies = await orders.ActivateServiceAsync("test", default, cluster.Token);
+
+        Assert.That(replies.Results, Is.EqualTo([true, true]));
+    }
+
     private static LedgerChange ActivationBy(Node writer) => new("orders",
     [
         new LedgerEntry
