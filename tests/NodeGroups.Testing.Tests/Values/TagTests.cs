@@ -105,14 +105,19 @@ internal sealed class TagTests
         });
 
     [Test]
-    public Task Selection_should_find_a_member_of_its_large_start_before_the_tags_have_spread() =>
-        TestCluster.RunAsync(1, static async cluster =>
+    [Sweep]
+    public Task Selection_should_find_a_member_of_its_large_start_before_the_tags_have_spread([Range(1, 3)] int seed) =>
+        TestCluster.RunAsync(seed, static async cluster =>
         {
             const int Members = 40;
-            await StartAsync(cluster, "seed", "seed");
-            TestHost caller = await StartAsync(cluster, "caller", "caller");
-            await Task.WhenAll(Enumerable.Range(2, Members - 3).Select(i => StartAsync(cluster, $"h{i}", "other")));
-            await StartAsync(cluster, "last", "wanted");
+            TestHost seedNode = await StartAsync(cluster, "seed", "seed");
+            TestHost caller = await StartAsync(cluster, "caller", "caller", seedNode);
+            await Task.WhenAll(
+                Enumerable.Range(2, Members - 3).Select(i => StartAsync(cluster, $"h{i}", "other", seedNode)));
+
+            // The exchanges of those joins must have ended, or one of them could bring the last tags by chance.
+            await cluster.DelayAsync(Seconds(0.5));
+            await StartAsync(cluster, "last", "wanted", seedNode);
             await cluster.UntilAsync(() => caller.Node.All.View.Members.Count == Members);
             await cluster.DelayAsync(TimeSpan.FromMilliseconds(20));
             GroupSelection wanted = caller.Node.All.Where("role", "wanted");
@@ -143,10 +148,17 @@ internal sealed class TagTests
             }
         });
 
-    private static Task<TestHost> StartAsync(TestCluster cluster, string name, string role) =>
-        cluster.StartAsync(name, host => host.Services.AddNodeGroups(options =>
-        {
-            options.Tags["role"] = role;
-            options.Handle(s_name, (_, _, _) => ValueTask.FromResult(name));
-        }));
+    private static Task<TestHost> StartAsync(TestCluster cluster, string name, string role, TestHost? seedNode = null) =>
+        cluster.StartAsync(
+            name,
+            host => host.Services.AddNodeGroups(options =>
+            {
+                options.Tags["role"] = role;
+                options.Handle(s_name, (_, _, _) => ValueTask.FromResult(name));
+                if (seedNode is not null)
+                {
+                    options.Seeds.Add(seedNode.Address);
+                }
+            }),
+            new TestHostSetup { KeepsSeeds = seedNode is not null });
 }
