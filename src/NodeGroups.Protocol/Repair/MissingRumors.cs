@@ -287,6 +287,9 @@ internal sealed class MissingRumors(GossipSettings settings, GossipDelays delays
         return !Unsafe.IsNullRef(ref entry) && !entry.HasArrived;
     }
 
+    /// <summary>Returns when a peer first mentioned a rumor that is in the table.</summary>
+    public MonotonicTime MissingSince(NodeId origin, ulong sequence) => _missing[(origin, sequence)].FirstMentioned;
+
     /// <summary>Forgets a rumor that has arrived or is lost.</summary>
     public void Forget(NodeId origin, ulong sequence) => _missing.Remove((origin, sequence));
 

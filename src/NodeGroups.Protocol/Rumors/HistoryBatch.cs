@@ -17,13 +17,15 @@ internal sealed class HistoryBatch(GossipDelays delays)
     private readonly Queue<(NodeId Origin, ulong Sequence)> _awaited = new();
     private TimeSpan _timePerRumor = s_queueTime / FirstSize;
     private MonotonicTime _started;
-    private MonotonicTime _advanced;
     private int _size;
 
     /// <summary>Gets when the next batch may start: at once, or when this one has stood still for twice its
     /// time.</summary>
-    public MonotonicTime End =>
-        _awaited.Count == 0 ? _advanced : _advanced + delays.Answer + (2 * _size * _timePerRumor);
+    public MonotonicTime End => MonotonicTime.Max(_started, LastArrival)
+        + (_awaited.Count == 0 ? TimeSpan.Zero : delays.Answer + (2 * _size * _timePerRumor));
+
+    /// <summary>Gets when any batch last advanced.</summary>
+    public MonotonicTime LastArrival { get; private set; }
 
     public bool HasRoom => _size < SizeLimit && _size * _timePerRumor < Target;
 
@@ -38,7 +40,7 @@ internal sealed class HistoryBatch(GossipDelays delays)
             _awaited.Clear();
         }
 
-        (_started, _advanced, _size) = (now, now, 0);
+        (_started, _size) = (now, 0);
     }
 
     /// <summary>Records a request.</summary>
@@ -54,7 +56,7 @@ internal sealed class HistoryBatch(GossipDelays delays)
         while (_awaited.TryPeek(out (NodeId Origin, ulong Sequence) next) && !store.IsMissing(next.Origin, next.Sequence))
         {
             _awaited.Dequeue();
-            _advanced = now;
+            LastArrival = now;
             if (_awaited.Count == 0)
             {
                 TimeSpan least = TimeSpan.Max(_timePerRumor / Growth, s_queueTime / SizeLimit);

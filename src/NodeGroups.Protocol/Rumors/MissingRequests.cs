@@ -9,10 +9,12 @@ internal sealed class MissingRequests(
     RumorStore store,
     MissingRumors missing,
     HistoryBatch history,
+    GroupDelivery delivery,
     GroupEffects effects,
     ConnectedPeers connected)
 {
     private const int Limit = 4096;
+    private static readonly TimeSpan s_stallTimeout = TimeSpan.FromSeconds(3);
     private readonly List<(int Holder, NodeId Origin, ulong Sequence)> _due = [];
     private readonly List<ulong> _sequences = [];
 
@@ -34,6 +36,7 @@ internal sealed class MissingRequests(
             history.Start(now);
             while (history.HasRoom && missing.TryTakeHistory(now, out NodeId origin, out ulong sequence, out NodeId holder))
             {
+                GiveUpIfOrphaned(origin, sequence, now);
                 if (TryAdd(origin, sequence, holder, now))
                 {
                     history.Add(origin, sequence);
@@ -55,6 +58,18 @@ internal sealed class MissingRequests(
         }
 
         _due.Clear();
+    }
+
+    /// <summary>History can leave with the members that had it, and then nobody reports it as gone. The origin's later
+    /// rumors would wait for it as long as rumors are retained.</summary>
+    private void GiveUpIfOrphaned(NodeId origin, ulong sequence, MonotonicTime now)
+    {
+        TimeSpan stalled = now - MonotonicTime.Max(history.LastArrival, missing.MissingSince(origin, sequence));
+        if (stalled >= s_stallTimeout && peers.Find(origin) < 0 && store.IsMissing(origin, sequence)
+            && store.FindOrigin(origin) is { } log)
+        {
+            delivery.GiveUp(log, log.History);
+        }
     }
 
     private bool TryAdd(NodeId origin, ulong sequence, NodeId holder, MonotonicTime now)

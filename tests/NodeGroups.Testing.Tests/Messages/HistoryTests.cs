@@ -28,6 +28,26 @@ internal sealed class HistoryTests
             Assert.That(cluster.Transcript.Where(static line => line.Contains("is suspected")), Is.Empty);
         });
 
+    [TestCase(1)]
+    [TestCase(2)]
+    [Sweep]
+    public Task History_that_has_left_with_its_holders_should_not_hold_up_a_later_message(int members) =>
+        TestCluster.RunManyAsync([1, 2], members, static async (cluster, members) =>
+        {
+            Topic<int> topic = Topic.Create<int>("news");
+            Listener[] old = await Listener.StartManyAsync(cluster, members);
+            await old[0].PublishAsync(200, 10_000);
+            await cluster.DelayAsync(Seconds(1));
+            Array.ForEach(old, static one => one.Host.UploadLimit = 200_000);
+            Listener[] next = [await Listener.StartAsync(cluster), await Listener.StartAsync(cluster)];
+            await using IAsyncEnumerator<Rumor<int>> news = next[0].Group.Subscribe(topic).GetAsyncEnumerator();
+
+            await old[0].Group.GossipAsync(topic, 7);
+            await Task.WhenAll(old.Select(one => cluster.StopAsync(one.Host)));
+
+            Assert.That(await cluster.MeasureAsync(() => news.MoveNextAsync().AsTask()), Is.LessThan(Seconds(6)));
+        });
+
     [TestCase(16_000, 16, 0.1)]
     [TestCase(2000, 10_000, 3)]
     [Sweep]
