@@ -9,11 +9,12 @@ internal sealed class AgeRule(Shop shop, Fleet fleet)
     public const int Instances = 3;
 
     private const int JobsInPeriod = 150;
+    private const int PeriodsOfTrend = 8;
     private const int JobsBetweenSamples = 19;
     private const double TrafficTolerance = 1.08;
 
     /// <summary>The bytes that an instance may keep of a job. The rules keep its last number, and so does the node
-    /// for 1,024 former publishers, which are more than a run has.</summary>
+    /// for 1,024 former publishers.</summary>
     private const int MemoryTolerance = 500;
     private const int BytesOfEmptyLine = 64;
 
@@ -49,6 +50,22 @@ internal sealed class AgeRule(Shop shop, Fleet fleet)
             shop.Referee.Report($"The traffic for a short job has grown from {youngTraffic} to {oldTraffic} bytes.");
         }
         else if (growth > MemoryTolerance)
+        {
+            await CheckLongTrendAsync(oldMemory);
+        }
+    }
+
+    /// <summary>Tells a leak from steps that have fallen into two periods in a row: only the leak continues.</summary>
+    private async Task CheckLongTrendAsync(long before)
+    {
+        long memory = before;
+        for (int i = 0; i < PeriodsOfTrend; i++)
+        {
+            (_, memory) = await RunPeriodAsync();
+        }
+
+        long growth = (memory - before) / (PeriodsOfTrend * JobsInPeriod) / fleet.Instances.Count;
+        if (growth > MemoryTolerance)
         {
             shop.Referee.Report($"Memory has grown by {growth} bytes for each short job and instance.");
         }
