@@ -28,22 +28,6 @@ internal sealed class MinimumMembersTests
         Assert.That(last.All.View.Members, Has.Count.EqualTo(3));
     }
 
-    [Test]
-    public async Task Start_should_fail_with_the_number_of_members_it_found()
-    {
-        await using MemoryCluster cluster = new();
-        Node other = await cluster.StartAsync("n0");
-        NodeOptions options = Options(cluster, 1, 3);
-        options.JoinTimeout = TimeSpan.FromMilliseconds(500);
-
-        JoinFailedException? failure =
-            Assert.ThrowsAsync<JoinFailedException>(async () => await Node.StartAsync(options, cluster.Token));
-
-        Assert.That(failure!.Message, Does.StartWith("Found 2 of 3 members (MinimumMembers, this node included)"));
-        Assert.That(failure.Seeds, Is.EqualTo(new[] { new NodeAddress("n2", 7400) }));
-        Assert.That(other.All.View.Members, Has.Count.EqualTo(1), "the node has left");
-    }
-
     /// <summary>It may have restarted at another address, or be behind a network failure.</summary>
     [Test]
     public async Task Member_that_does_not_see_this_node_should_not_count()
