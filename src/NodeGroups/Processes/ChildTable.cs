@@ -208,6 +208,10 @@ internal sealed class ChildTable(NodeContext node) : IDisposable
             Spawn spawn = new(node, requested, name, group, Logger);
             NodeProcess child = await spawn.RunAsync(all.Token).ConfigureAwait(false);
             await KeepOrKillAsync(child).ConfigureAwait(false);
+
+            // Only now, because a stop of this node kills a child that is not yet in the table.
+            double milliseconds = Math.Round(child.StartDuration.TotalMilliseconds, 1);
+            ProcessLog.Spawned(Logger, name, child.Id.ToShortString(), child.Address, child.ProcessId, milliseconds);
             _ = Background.Run(() => RemoveWhenEndedAsync(child));
             return child;
         }

@@ -40,9 +40,6 @@ internal sealed class Spawn(
             Member member = await WaitUntilReadyAsync(link, bound.Token).ConfigureAwait(false);
             TimeSpan took = Stopwatch.GetElapsedTime(started);
             RuntimeDiagnostics.SpawnEnded(node.Runtime.MetricTag, took, "Up");
-            double milliseconds = Math.Round(took.TotalMilliseconds, 1);
-            ProcessLog.Spawned(
-                logger, name, member.Id.ToShortString(), member.Address, link.ProcessId, milliseconds);
             return new NodeProcess(member, link, options.StopGrace, took);
         }
         catch (Exception exception)

@@ -38,7 +38,7 @@ internal sealed class BulkEndTests
     public async Task Failure_of_one_child_should_be_reported_without_waiting_for_the_others_to_stop()
     {
         await using SpawnFixture fixture = new();
-        Bulk bulk = new("throw");
+        Bulk bulk = new("throw", ignoresStop: true);
         Node parent = await fixture.StartAsync(configure: bulk.Configure);
         Task spawning = parent.SpawnManyAsync(bulk.Children, fixture.Token).AsTask();
         await bulk.FirstIsUp.WaitAsync(fixture.Token);
@@ -51,17 +51,17 @@ internal sealed class BulkEndTests
     public async Task End_of_a_node_should_give_children_of_an_unfinished_bulk_no_more_than_its_own_limit()
     {
         await using SpawnFixture fixture = new();
-        Bulk bulk = new("hang");
+        Bulk bulk = new("hang", ignoresStop: false);
         Node parent = await fixture.StartAsync(configure: bulk.Configure);
         Task spawning = parent.SpawnManyAsync(bulk.Children, fixture.Token).AsTask();
         await bulk.FirstIsUp.WaitAsync(fixture.Token);
-        bulk.LetSecondContinue();
-        await parent.StopAsync(TimeSpan.FromSeconds(1)).WaitAsync(fixture.Token);
+        Assert.That(parent.Children, Has.Count.EqualTo(1));
+        await parent.StopAsync(Long / 10).WaitAsync(fixture.Token);
         Assert.That(async () => await spawning, Throws.InstanceOf<ObjectDisposedException>());
         Assert.That(
             bulk.Received.Select(line => ParentMessageFormat.Instance.FromLine(line.TrimEnd('\n'))?.Grace)
                 .OfType<TimeSpan>(),
-            Has.Some.InRange(TimeSpan.Zero, TimeSpan.FromSeconds(0.5)));
+            Has.Some.InRange(TimeSpan.Zero, Long / 20));
     }
 
     private static NodeHostOptions CreateHost(TaskCompletionSource hangs) => new()
@@ -76,9 +76,8 @@ internal sealed class BulkEndTests
         },
     };
 
-    /// <summary>Two children: one comes up, and never stops by itself; the other one waits, then does as
-    /// wanted.</summary>
-    private sealed class Bulk(string second)
+    /// <summary>Two children: one comes up; the other one waits, then does as wanted.</summary>
+    private sealed class Bulk(string second, bool ignoresStop)
     {
         private readonly TaskCompletionSource _secondMayContinue =
             new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -104,7 +103,8 @@ internal sealed class BulkEndTests
             };
             host.StartActions["hang"] = async (_, _, cancellationToken) =>
                 await Task.Delay(Timeout.Infinite, cancellationToken);
-            options.Processes.Launcher = new RecordingLauncher(Received, NodeLaunchers.InProcess(host), WithoutStop);
+            options.Processes.Launcher =
+                new RecordingLauncher(Received, NodeLaunchers.InProcess(host), ignoresStop ? WithoutStop : null);
             options.LoggerFactory = new FakeLoggers(line =>
             {
                 if (line.Contains("started at", StringComparison.Ordinal))
