@@ -15,6 +15,9 @@ internal interface IProbeContext
     /// <summary>Suspects a member: its probe failed, or there is hard evidence against it.</summary>
     void Suspect(NodeId target, int confirmations, int refusals, bool hard);
 
+    /// <summary>Records that a member that was reported dead has refused this node's connection.</summary>
+    void OnDeathConfirmed(NodeId target);
+
     /// <summary>Records that a probed member answered, this node or a helper.</summary>
     void OnAnswered(NodeId target);
 

@@ -19,9 +19,6 @@ internal sealed class MemberEntry(Member member, MonotonicTime since)
     /// <summary>Whether the member was ever in this node's view.</summary>
     public bool WasPresent { get; set; }
 
-    /// <summary>When it was last listed or reported as dead; never if it was not.</summary>
-    public MonotonicTime DeadAt { get; set; } = MonotonicTime.Never;
-
     /// <summary>When another node may be corrected about the member again.</summary>
     public MonotonicTime CorrectAfter { get; set; } = MonotonicTime.Zero;
 

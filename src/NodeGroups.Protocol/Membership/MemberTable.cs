@@ -32,9 +32,6 @@ internal sealed class MemberTable(int limit)
     /// <summary>Whether there are so many present members that this node talks only to its neighbours.</summary>
     public bool IsLarge => PresentCount > Neighbours.AllUpTo;
 
-    /// <summary>Whether <see cref="IsLarge"/> was ever true. A cut can leave two small parts.</summary>
-    public bool HasBeenLarge { get; private set; }
-
     /// <summary>A hash of the id, incarnation and status of all present members.</summary>
     public ulong Hash { get; private set; }
 
@@ -103,7 +100,6 @@ internal sealed class MemberTable(int limit)
         {
             // Tags are no part of the records that members exchange.
             member = member.With(entry.Member.Tags);
-            entry.DeadAt = entry.Member.Status == MemberStatus.Dead ? now : entry.DeadAt;
             Replace(entry.Member, member);
             entry.Member = member;
             entry.Since = now;
@@ -149,14 +145,6 @@ internal sealed class MemberTable(int limit)
             Rank(entry);
         }
     }
-
-    /// <summary>Records that another node has reported a member dead.</summary>
-    public void NoteDeath(NodeId id, MonotonicTime now) => _entries.GetValueOrDefault(id)?.DeadAt = now;
-
-    /// <summary>Returns whether a member is dead, or was listed or reported so a short time ago.</summary>
-    public bool WasDeadWithin(NodeId id, TimeSpan span, MonotonicTime now) =>
-        _entries.TryGetValue(id, out MemberEntry? entry)
-        && (entry.Member.Status == MemberStatus.Dead || (!entry.DeadAt.IsNever && now - entry.DeadAt <= span));
 
     /// <summary>Allows one correction in each time span.</summary>
     /// <returns>Whether a node may be corrected now.</returns>
@@ -249,7 +237,6 @@ internal sealed class MemberTable(int limit)
         _sorted.Insert(~_sorted.BinarySearch(member, ById), member);
         _byAddress.Add(member.Address, member.Id);
         Hash += HashOf(member);
-        HasBeenLarge |= IsLarge;
         _neighbours = null;
     }
 

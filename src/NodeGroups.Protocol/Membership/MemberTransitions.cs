@@ -14,9 +14,6 @@ internal sealed class MemberTransitions(MembershipState state, UpdateSpread upda
     private readonly Queue<(Member Member, bool IsReplaced)> _lost = [];
     private bool _isRecovering;
 
-    /// <summary>Knows whose reports of deaths to doubt.</summary>
-    public StaleDeaths StaleDeaths { get; } = new(state);
-
     /// <inheritdoc/>
     public MonotonicTime Now => state.Now;
 
@@ -88,13 +85,16 @@ internal sealed class MemberTransitions(MembershipState state, UpdateSpread upda
     public void DeclareDead(Member member, DeathCause cause) =>
         Apply(member.With(MemberStatus.Dead), spread: true, cause);
 
-    /// <summary>Turns a received death into a suspicion when the member is connected to this node, or the report may be
-    /// stale: the member has time to object. After a network cut, each side reports the other's members dead.</summary>
-    public Member Weigh(Member received, Member? current, NodeId sender) =>
+    /// <summary>Returns whether a received record reports a death that is only a suspicion here.</summary>
+    /// <remarks>
+    /// When a network cut ends, each side reports running members of the other as dead, and a report does not show
+    /// where it comes from. So it counts only if this node has seen the member suspected without an objection, or knows
+    /// a successor at its address. A higher incarnation comes from a parent that saw the process end.
+    /// </remarks>
+    public bool IsDoubtedDeath(Member received, Member? current) =>
         received.Status == MemberStatus.Dead && current is { IsPresent: true }
-        && received.Incarnation == current.Incarnation && IsDoubted(received.Id, sender)
-            ? received.With(MemberStatus.Suspect)
-            : received;
+        && received.Incarnation == current.Incarnation && state.Table.FindPresent(current.Address)?.Id == current.Id
+        && !_suspicions.IsHalfOver(received.Id, state.Table.PresentCount, Now);
 
     /// <summary>Pauses all suspicions until the prober has recovered: this process was suspended, and did not receive
     /// objections.</summary>
@@ -116,7 +116,16 @@ internal sealed class MemberTransitions(MembershipState state, UpdateSpread upda
 
         foreach (NodeId id in _suspicions.TakeExpired(Now))
         {
-            if (state.Table.Find(id) is { Status: MemberStatus.Suspect } member)
+            if (state.Table.Find(id) is not { Status: MemberStatus.Suspect } member)
+            {
+                _suspicions.Remove(id);
+            }
+            else if (_suspicions.IsHearsay(id))
+            {
+                // No node has reported a death, so this one may only have missed the objection.
+                prober.VerifyUnlessBusy(member, this);
+            }
+            else
             {
                 DeclareDead(member, DeathCause.Silence);
             }
@@ -150,6 +159,15 @@ internal sealed class MemberTransitions(MembershipState state, UpdateSpread upda
     }
 
     /// <inheritdoc/>
+    public void OnDeathConfirmed(NodeId target)
+    {
+        if (state.Table.Find(target) is { Status: MemberStatus.Suspect } member)
+        {
+            DeclareDead(member, DeathCause.Hearsay);
+        }
+    }
+
+    /// <inheritdoc/>
     public void OnAnswered(NodeId target) => _suspicions.Restart(target, Now, state.Table.PresentCount);
 
     /// <inheritdoc/>
@@ -165,10 +183,6 @@ internal sealed class MemberTransitions(MembershipState state, UpdateSpread upda
 
     private Member? FindPredecessor(NodeAddress address) =>
         state.Table.FindRecentlyLeft(Now).FirstOrDefault(left => left.Member.Address == address)?.Member;
-
-    private bool IsDoubted(NodeId dead, NodeId sender) =>
-        (state.Connected.IsConnected(dead) && !_suspicions.HasLasted(dead, state.Settings.ProbeInterval, Now))
-        || StaleDeaths.AreLikelyFrom(sender, _suspicions.Timeout(state.Table.PresentCount, confirmations: 0));
 
     private void OnGone(Member member, bool wasPresent, DeathCause deathCause)
     {

@@ -37,6 +37,9 @@ internal sealed class Probe(
     /// <summary>Whether the target refused a connection from this node meanwhile.</summary>
     public bool IsRefused { get; set; }
 
+    /// <summary>Whether another node has reported the target dead meanwhile.</summary>
+    public bool IsReportedDead { get; set; }
+
     /// <summary>Whether the ping was repeated because its connection had ended.</summary>
     public bool IsRepeated { get; set; }
 

@@ -59,6 +59,8 @@ internal sealed class Prober(
 
     private int Patience => 1 + LocalHealth;
 
+    private bool IsBusy => _probes.Count * Patience >= VerificationLimit;
+
     /// <summary>Starts to probe at a random moment of the first interval, so that nodes do not probe in step.</summary>
     public void Start(MonotonicTime now) =>
         _nextProbe = now + random.NextTimeSpan(TimeSpan.Zero, settings.ProbeInterval * Patience);
@@ -214,6 +216,12 @@ internal sealed class Prober(
         if (isRefused && probe is { IsRefused: false })
         {
             probe.IsRefused = true;
+            if (probe.IsReportedDead)
+            {
+                context.OnDeathConfirmed(member.Id);
+                return;
+            }
+
             RequestHelp(probe, context);
             SuspectIfRefused(probe, context);
         }
@@ -224,10 +232,31 @@ internal sealed class Prober(
     /// member nor the cluster.</remarks>
     public void Verify(Member member, IProbeContext context)
     {
-        if (_probes.Count * Patience < VerificationLimit && IsVerifierOf(member)
-            && table.MayProbe(member.Id, context.Now) && Start(member, context) is not null)
+        if (!IsBusy && IsVerifierOf(member))
+        {
+            VerifyUnlessBusy(member, context);
+        }
+    }
+
+    /// <summary>Like <see cref="Verify"/>, but also if this node is none of those sixteen.</summary>
+    public void VerifyUnlessBusy(Member member, IProbeContext context)
+    {
+        if (!IsBusy && table.MayProbe(member.Id, context.Now) && Start(member, context) is not null)
         {
             table.HoldProbes(member.Id, context.Now + (settings.ProbeTimeout / 2));
+        }
+    }
+
+    /// <summary>Probes a member that another node has reported dead. A running one learns of that and objects, and the
+    /// machine of a killed one refuses the connection, which confirms the report.</summary>
+    public void VerifyDeath(Member member, IProbeContext context)
+    {
+        Probe? probe = _probes.Find(one => one.Target.Id == member.Id)
+            ?? (table.MayProbe(member.Id, context.Now) ? Start(member, context) : null);
+        probe?.IsReportedDead = true;
+        if (probe is { IsRefused: true })
+        {
+            context.OnDeathConfirmed(member.Id);
         }
     }
 

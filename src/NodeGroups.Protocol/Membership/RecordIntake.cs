@@ -14,7 +14,6 @@ internal sealed class RecordIntake(
     /// <param name="spread">Whether to send changes on to other nodes.</param>
     public void Merge(in Peer from, MembershipMessage message, bool spread)
     {
-        transitions.StaleDeaths.Note(message);
         List<Member> corrections = [];
         foreach (Member sent in message.Updates)
         {
@@ -25,7 +24,8 @@ internal sealed class RecordIntake(
             }
 
             Member? current = state.Table.Find(sent.Id);
-            Member received = transitions.Weigh(sent, current, from.Id);
+            bool isDoubtedDeath = transitions.IsDoubtedDeath(sent, current);
+            Member received = isDoubtedDeath ? sent.With(MemberStatus.Suspect) : sent;
             switch (RecordMerge.Decide(received, current, message, isFirstHand: from.Id == received.Id))
             {
                 case MergeDecision.Adopt:
@@ -53,6 +53,11 @@ internal sealed class RecordIntake(
                 case MergeDecision.Reject:
                     state.Counters.MessagesDropped++;
                     break;
+            }
+
+            if (isDoubtedDeath && state.Table.Find(sent.Id) is { Status: MemberStatus.Suspect } suspected)
+            {
+                prober.VerifyDeath(suspected, transitions);
             }
         }
 
@@ -84,8 +89,8 @@ internal sealed class RecordIntake(
         state.Table.IsLarge && member?.Status == MemberStatus.Left;
 
     /// <summary>Returns whether a probe in a large cluster repeats a suspicion that the member has refuted. Only its
-    /// neighbours verify a suspicion there, so any other node that has missed the objection would declare it
-    /// dead.</summary>
+    /// neighbours verify a suspicion there, so any other node that has missed the objection would suspect it
+    /// for long.</summary>
     private bool HasMissedObjection(Member received, Member? current, MembershipMessage message) =>
         state.Table.IsLarge && message is Ping or Ack
         && received.Status == MemberStatus.Suspect && current?.Status == MemberStatus.Alive;

@@ -12,6 +12,8 @@ namespace NodeGroups.Protocol.Membership;
 /// </remarks>
 internal sealed class SuspicionTracker(MembershipSettings settings)
 {
+    private const int EnoughConfirmations = 3;
+
     private readonly Dictionary<NodeId, Suspicion> _suspicions = [];
     private readonly DeadlineHeap<Suspicion> _deadlines = new();
     private long _order;
@@ -29,7 +31,7 @@ internal sealed class SuspicionTracker(MembershipSettings settings)
     {
         double periods = settings.SuspicionMultiplier * Math.Max(1, Math.Log10(Math.Max(1, members)));
         TimeSpan configured = settings.ProbeInterval * periods;
-        int expected = Math.Min(3, members - 2);
+        int expected = Math.Min(EnoughConfirmations, members - 2);
         return expected <= 0
             ? configured
             : configured * (2 - Math.Min(1, Math.Log(confirmations + 1) / Math.Log(expected + 1)));
@@ -51,9 +53,10 @@ internal sealed class SuspicionTracker(MembershipSettings settings)
         }
     }
 
-    /// <summary>Returns whether a member has been under suspicion for some time.</summary>
-    public bool HasLasted(NodeId id, TimeSpan time, MonotonicTime now) =>
-        Find(id) is { } suspicion && now - suspicion.Started >= time;
+    /// <summary>Returns whether a member has been under suspicion for half of the configured time. The whole time
+    /// would not do, because the node that ends a suspicion first has also started it first.</summary>
+    public bool IsHalfOver(NodeId id, int members, MonotonicTime now) =>
+        Find(id) is { } suspicion && now - suspicion.Started >= Timeout(members, EnoughConfirmations) / 2;
 
     /// <summary>Shortens a suspicion by what probes have shown so far. Never lengthens it.</summary>
     public void Confirm(NodeId id, int confirmations, int refusals, bool hard, int members, MonotonicTime now)
@@ -63,6 +66,7 @@ internal sealed class SuspicionTracker(MembershipSettings settings)
             return;
         }
 
+        suspicion.IsHearsay = false;
         MonotonicTime deadline = suspicion.Started + Timeout(members, confirmations);
         // Other suspected members may have crashed, too, and then none of them can confirm.
         if (hard && refusals >= RefusalsNeeded(members - (Count - 1)))
@@ -101,13 +105,18 @@ internal sealed class SuspicionTracker(MembershipSettings settings)
         }
     }
 
-    /// <summary>Removes the suspicions that have ended, in the order of their start.</summary>
+    /// <summary>Returns whether a member is under suspicion, although no probe of this node has failed.</summary>
+    public bool IsHearsay(NodeId id) => Find(id) is { IsHearsay: true };
+
+    /// <summary>Takes the suspicions whose time is over, in the order of their start. One that is not removed is due
+    /// again after a probe interval.</summary>
     public IEnumerable<NodeId> TakeExpired(MonotonicTime now)
     {
         List<Suspicion> expired = [];
         while (_deadlines.TakeDue(now) is { } suspicion)
         {
-            _suspicions.Remove(suspicion.Id);
+            suspicion.Deadline = now + settings.ProbeInterval;
+            _deadlines.Add(suspicion);
             expired.Add(suspicion);
         }
 
@@ -131,5 +140,7 @@ internal sealed class SuspicionTracker(MembershipSettings settings)
         public long Order { get; } = order;
 
         public MonotonicTime Started { get; set; }
+
+        public bool IsHearsay { get; set; } = true;
     }
 }

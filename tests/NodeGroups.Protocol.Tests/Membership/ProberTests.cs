@@ -223,6 +223,8 @@ internal sealed class ProberTests : IProbeContext
     void IProbeContext.Suspect(NodeId target, int confirmations, int refusals, bool hard) =>
         _suspicions.Add((target, confirmations, refusals, hard));
 
+    void IProbeContext.OnDeathConfirmed(NodeId target) => Assert.Fail("No death was reported.");
+
     void IProbeContext.OnAnswered(NodeId target) => _answered.Add(target);
 
     void IProbeContext.OnMeasured(NodeId target, TimeSpan roundTrip) => _measured.Add((target, roundTrip));
