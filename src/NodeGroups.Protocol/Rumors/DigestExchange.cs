@@ -276,13 +276,7 @@ internal sealed class DigestExchange(GroupScope scope, MissingRumors missing, Gr
                 continue;
             }
 
-            // All of a crowd would fetch the same history from the seed node. It can wait, unless a later rumor does.
             bool isHistory = s <= log.History;
-            if (isHistory && s > log.Window.Top && scope.Node.Connected.AvoidsDials)
-            {
-                continue;
-            }
-
             log.RecordOffer(s);
             budget -= isHistory ? 0 : 1;
             FoundMissing |= isHistory && s < log.Window.Top

@@ -55,7 +55,7 @@ internal sealed class GroupRepair
         _exchange = new DigestExchange(group, Missing, delivery);
         _partners = new RepairPartners(_peers, group.Node.Connected, random.Split("partners"));
         _history = new HistoryBatch(group.Delays);
-        _requests = new MissingRequests(_peers, _store, Missing, _history, delivery, _effects, group.Node.Connected);
+        _requests = new MissingRequests(_peers, _store, Missing, _history, delivery, _effects);
         _floors = new FloorQueries(group, new RepairPartners(_peers, group.Node.Connected, random.Split("floors")));
         _witnesses = new GroupWitnesses(group, _exchange);
     }

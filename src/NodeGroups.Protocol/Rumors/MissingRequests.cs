@@ -1,5 +1,4 @@
 using NodeGroups.Protocol;
-using NodeGroups.Protocol.Membership;
 
 namespace NodeGroups.Gossip;
 
@@ -10,8 +9,7 @@ internal sealed class MissingRequests(
     MissingRumors missing,
     HistoryBatch history,
     GroupDelivery delivery,
-    GroupEffects effects,
-    ConnectedPeers connected)
+    GroupEffects effects)
 {
     private const int Limit = 4096;
     private static readonly TimeSpan s_stallTimeout = TimeSpan.FromSeconds(3);
@@ -83,7 +81,7 @@ internal sealed class MissingRequests(
         {
             missing.OnHolderGone(origin, sequence, holder, now);
         }
-        else if (index >= 0 && !IsNeedlessDial(holder, origin, sequence))
+        else if (index >= 0)
         {
             _due.Add((index, origin, sequence));
             return true;
@@ -91,10 +89,4 @@ internal sealed class MissingRequests(
 
         return false;
     }
-
-    /// <summary>All new members of a large group would dial the origins for history that others are only slow to
-    /// send.</summary>
-    private bool IsNeedlessDial(NodeId holder, NodeId origin, ulong sequence) =>
-        peers.Members.Count > Crowd.SmallCluster && holder == origin
-        && !connected.IsConnected(holder) && sequence <= store.FindOrigin(origin)?.History;
 }
