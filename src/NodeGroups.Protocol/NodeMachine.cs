@@ -322,6 +322,9 @@ public sealed class NodeMachine
             case LostMembers lost:
                 _membership.Receive(lost);
                 break;
+            case ClusterSample sample:
+                _membership.Receive(from, sample);
+                break;
             case TableHash hash:
                 _membership.Receive(from, hash);
                 break;

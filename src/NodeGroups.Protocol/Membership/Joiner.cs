@@ -58,6 +58,9 @@ internal sealed class Joiner
     /// <summary>The number of addresses of lost members.</summary>
     public int LostCount => _lost.Count;
 
+    /// <inheritdoc cref="LostAddresses.Ids"/>
+    public IEnumerable<NodeId> LostIds => _lost.Ids;
+
     /// <summary>Starts to join.</summary>
     public void Start(MonotonicTime now)
     {
@@ -89,11 +92,11 @@ internal sealed class Joiner
 
     /// <summary>Adds the address of a member that was lost by silence, to contact it until a node answers
     /// there.</summary>
-    public void AddLost(NodeAddress address, TimeSpan age, MonotonicTime now)
+    public void AddLost(NodeAddress address, TimeSpan age, MonotonicTime now, NodeId id = default)
     {
         if (address != _self)
         {
-            _lost.Add(address, age, now);
+            _lost.Add(address, id, age, now);
         }
     }
 

@@ -14,21 +14,25 @@ internal sealed class LostAddresses(DeterministicRandom random)
     public const int Limit = 256;
 
     private static readonly TimeSpan s_memory = TimeSpan.FromDays(7);
-    private readonly List<(NodeAddress Address, MonotonicTime End)> _lost = [];
+    private readonly List<(NodeAddress Address, NodeId Id, MonotonicTime End)> _lost = [];
 
     /// <summary>The number of addresses.</summary>
     public int Count => _lost.Count;
 
-    /// <summary>Adds the address of a member that was lost some time ago.</summary>
-    public void Add(NodeAddress address, TimeSpan age, MonotonicTime now)
+    /// <summary>The ids of those lost members that this node has known itself.</summary>
+    public IEnumerable<NodeId> Ids => _lost.Select(static lost => lost.Id).Where(static id => !id.IsNone);
+
+    /// <summary>Adds a member that was lost some time ago. It has no id if another node has reported it.</summary>
+    public void Add(NodeAddress address, NodeId id, TimeSpan age, MonotonicTime now)
     {
         if (age < TimeSpan.Zero || age >= s_memory)
         {
             return;
         }
 
-        (NodeAddress, MonotonicTime) entry = (address, now + (s_memory - age));
         int place = _lost.FindIndex(lost => lost.Address == address);
+        NodeId knownId = id.IsNone && place >= 0 ? _lost[place].Id : id;
+        (NodeAddress, NodeId, MonotonicTime) entry = (address, knownId, now + (s_memory - age));
         if (place >= 0 || _lost.Count >= Limit)
         {
             _lost[place >= 0 ? place : random.NextInt32(Limit)] = entry;

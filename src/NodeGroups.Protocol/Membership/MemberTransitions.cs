@@ -199,7 +199,7 @@ internal sealed class MemberTransitions(MembershipState state, UpdateSpread upda
             joiner.OnGone(member, state.Table, Now);
             if (isDead && deathCause is DeathCause.Silence or DeathCause.Hearsay)
             {
-                joiner.AddLost(member.Address, TimeSpan.Zero, Now);
+                joiner.AddLost(member.Address, TimeSpan.Zero, Now, member.Id);
             }
 
             state.Notify(

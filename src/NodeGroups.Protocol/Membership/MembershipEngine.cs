@@ -20,6 +20,7 @@ internal sealed class MembershipEngine
     private readonly MemberTransitions _transitions;
     private readonly AddressConflicts _conflicts;
     private readonly RecordIntake _records;
+    private readonly ForeignNodes _foreign;
     private readonly TableSync _sync;
     private MonotonicTime _nextForget = MonotonicTime.Never;
 
@@ -37,7 +38,8 @@ internal sealed class MembershipEngine
         _transitions = new MemberTransitions(_state, _updates, _prober, _joiner);
         _conflicts = new AddressConflicts(_state, _transitions, _prober);
         _records = new RecordIntake(_state, _transitions, _conflicts, _prober);
-        _sync = new TableSync(_state, _joiner, _startup);
+        _foreign = new ForeignNodes(_state, _joiner, random.Split("foreign"));
+        _sync = new TableSync(_state, _joiner, _startup, _foreign);
     }
 
     /// <summary>All known members.</summary>
@@ -144,7 +146,7 @@ internal sealed class MembershipEngine
     /// <summary>Handles a membership message.</summary>
     public void Receive(in Peer from, MembershipMessage message)
     {
-        if (HasLeft || _joiner.Listening.TryHold(from, message, _state.Now))
+        if (HasLeft || _sync.IsForeignSearch(from.Id, message) || _joiner.Listening.TryHold(from, message, _state.Now))
         {
             return;
         }
@@ -189,6 +191,9 @@ internal sealed class MembershipEngine
 
     /// <summary>Handles another node's list of lost members.</summary>
     public void Receive(LostMembers message) => _sync.Receive(message);
+
+    /// <inheritdoc cref="ForeignNodes.Receive"/>
+    public void Receive(in Peer from, ClusterSample message) => _foreign.Receive(from.Id, message);
 
     /// <summary>Handles the hash of another node's table.</summary>
     public void Receive(in Peer from, TableHash message)
@@ -240,7 +245,7 @@ internal sealed class MembershipEngine
         switch (signal)
         {
             case PeerSignal.Replaced when !peer.Id.IsNone && _conflicts.Displace(member.Id, isProven: true):
-                _sync.Discover(peer.Address);
+                _sync.Search(peer.Address);
                 break;
             case PeerSignal.Ended when !peer.Id.IsNone:
                 // The next incarnation: no node needs to query the member first.

@@ -3,7 +3,7 @@ namespace NodeGroups.Protocol.Membership;
 /// <summary>Compares whole member tables with other nodes: to join, to find lost members, and regularly.</summary>
 /// <remarks>In a large cluster, a regular comparison starts with a hash, and ends there if the tables are
 /// equal.</remarks>
-internal sealed class TableSync(MembershipState state, Joiner joiner, StartupPhase startup)
+internal sealed class TableSync(MembershipState state, Joiner joiner, StartupPhase startup, ForeignNodes foreign)
 {
     /// <summary>The sequence of a ping that finds out who listens at an address; probes count up from 1.</summary>
     private const uint Discovery = uint.MaxValue;
@@ -154,6 +154,22 @@ internal sealed class TableSync(MembershipState state, Joiner joiner, StartupPha
         state.Send(new Peer(NodeId.None, address), new Ping(sequence, []));
     }
 
+    /// <summary>Like <see cref="Discover"/>, for an address that may have been a member's. Unless it is a seed
+    /// node's, another cluster may have it now.</summary>
+    public void Search(NodeAddress address)
+    {
+        if (joiner.Seeds.IndexOf(address) < 0)
+        {
+            state.Send(new Peer(NodeId.None, address), foreign.DrawSample());
+        }
+
+        Discover(address);
+    }
+
+    /// <summary>Returns whether a message is the ping of another cluster's <see cref="Search"/>.</summary>
+    public bool IsForeignSearch(NodeId sender, MembershipMessage message) =>
+        message is Ping { Sequence: Discovery } && foreign.TakeSearcher(sender);
+
     /// <summary>Returns whether an answer is one to <see cref="Discover"/>; if so, compares tables with an unknown
     /// node.</summary>
     public bool OnDiscovered(in Peer node, Ack message)
@@ -245,6 +261,7 @@ internal sealed class TableSync(MembershipState state, Joiner joiner, StartupPha
         if (lost.Length > 0)
         {
             state.Send(to, new LostMembers(lost));
+            state.Send(to, foreign.DrawSample());
         }
     }
 
@@ -255,7 +272,7 @@ internal sealed class TableSync(MembershipState state, Joiner joiner, StartupPha
             if (joiner.HasJoined)
             {
                 // A member may listen there, as seed nodes are often given by name: it needs no table again and again.
-                Discover(address);
+                Search(address);
                 continue;
             }
 

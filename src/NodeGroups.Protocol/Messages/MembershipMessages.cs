@@ -61,6 +61,16 @@ internal sealed record TableHash(ulong Hash, int Members) : ProtocolMessage
     public override bool IsMembership => true;
 }
 
+/// <summary>Shows to which cluster the sender belongs. Precedes a ping to the address of a lost member, and follows
+/// <see cref="LostMembers"/>.</summary>
+/// <param name="Members">The sender, and some present and former members.</param>
+/// <param name="Seeds">The sender's address, and those of its first seed nodes.</param>
+internal sealed record ClusterSample(IReadOnlyList<NodeId> Members, IReadOnlyList<NodeAddress> Seeds) : ProtocolMessage
+{
+    /// <inheritdoc/>
+    public override bool IsMembership => true;
+}
+
 /// <summary>Lists dead members that may be running, so that a joining node looks for them, too. Follows the answer to a
 /// <see cref="Sync"/>.</summary>
 /// <param name="Members">Some of them, at most <see cref="ProtocolLimits.LostMembersPerMessage"/>.</param>

@@ -19,6 +19,9 @@ public static class ProtocolLimits
     /// <summary>The most lost members in one message.</summary>
     public const int LostMembersPerMessage = 64;
 
+    /// <summary>The most members, and the most seed nodes, in the sample of a cluster.</summary>
+    internal const int EntriesPerSample = 32;
+
     /// <summary>The most groups of one node.</summary>
     public const int GroupsPerMember = 1024;
 

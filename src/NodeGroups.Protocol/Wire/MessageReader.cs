@@ -4,13 +4,13 @@ namespace NodeGroups.Protocol;
 internal static class MessageReader
 {
     /// <summary>Returns whether this build knows a message number.</summary>
-    public static bool IsKnown(MessageTag tag) => tag is (>= MessageTag.Ping and <= MessageTag.TableHash)
+    public static bool IsKnown(MessageTag tag) => tag is (>= MessageTag.Ping and <= MessageTag.ClusterSample)
         or (>= MessageTag.Rumor and <= MessageTag.RumorRun)
         or (>= MessageTag.GossipChunk and <= MessageTag.Floors)
         or (>= MessageTag.CallRequest and <= MessageTag.CallCancel);
 
     /// <summary>Returns whether messages with a number travel in the membership lane.</summary>
-    public static bool IsMembership(MessageTag tag) => tag <= MessageTag.TableHash;
+    public static bool IsMembership(MessageTag tag) => tag <= MessageTag.ClusterSample;
 
     /// <summary>Reads a body. The caller refuses bytes after it.</summary>
     public static ProtocolMessage? Read(ref WireReader reader, MessageTag tag) => tag switch
@@ -32,6 +32,7 @@ internal static class MessageReader
         MessageTag.RumorRun or MessageTag.ReceiptRequest or MessageTag.Receipt =>
             StreamMessageFormat.Read(ref reader, tag),
         MessageTag.LostMembers => ReadLost(ref reader),
+        MessageTag.ClusterSample => ClusterSampleFormat.Read(ref reader),
         MessageTag.TableHash => reader.TryReadWord(out ulong hash)
             && reader.TryReadVarint(int.MaxValue, out ulong members) ? new TableHash(hash, (int)members) : null,
         _ => ReadMembership(ref reader, tag),

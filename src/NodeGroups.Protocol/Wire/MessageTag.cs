@@ -11,6 +11,7 @@ internal enum MessageTag : byte
     Sync = 6,
     LostMembers = 7,
     TableHash = 8,
+    ClusterSample = 9,
     Rumor = 16,
     GossipControl = 17,
     GossipDigest = 18,

@@ -22,6 +22,7 @@ internal static class MessageWriter
         RumorRun or ReceiptRequest or Receipt => StreamMessageFormat.Bound((GossipEnvelope)message),
         MembershipMessage m => Bound(m.Updates),
         TableHash => 16,
+        ClusterSample m => ClusterSampleFormat.Bound(m),
         LostMembers m => 8L + m.Members.Sum(lost => 16L + lost.Address.Host.Length),
         _ => throw new ArgumentException("The message has no number.", nameof(message)),
     };
@@ -62,6 +63,9 @@ internal static class MessageWriter
             case LostMembers m:
                 WriteLost(ref writer, m);
                 return MessageTag.LostMembers;
+            case ClusterSample m:
+                ClusterSampleFormat.Write(ref writer, m);
+                return MessageTag.ClusterSample;
             case TableHash m:
                 WireLimits.Require(m.Members >= 0);
                 writer.WriteWord(m.Hash);
