@@ -34,7 +34,8 @@ internal sealed record ClusterArguments
 
         Three messages before the measured ones open connections. Of these, only the time of the first is reported
         (firstMs). Above 100 nodes, one node makes all broadcasts and calls, because they need a connection to every
-        other. Idle nodes are measured when the connections of the launch have closed.
+        other. Idle nodes are measured when the connections of the launch have closed. Above 300 nodes in one process,
+        they probe every 5 seconds instead of every second, and allow 20 seconds for a connection.
 
         """;
 
@@ -77,6 +78,9 @@ internal sealed record ClusterArguments
 
     /// <summary>Gets whether the nodes are too many to connect each with every other.</summary>
     public bool IsLarge => Nodes + Join > 100;
+
+    /// <summary>Gets whether the nodes of this process are too many to answer within the default times.</summary>
+    public bool HasSlowerTimes => Mode == ClusterMode.InProcess && Nodes + Join > 300;
 
     public int RestSeconds => Rest ?? (IsLarge ? 30 : 0);
 

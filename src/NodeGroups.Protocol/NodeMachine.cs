@@ -60,8 +60,12 @@ public sealed class NodeMachine
     /// <summary>Gets a value indicating whether messages wait for <see cref="Flush"/>.</summary>
     public bool HasUnsent => !_gossip.Outbox.IsEmpty;
 
-    /// <summary>Gets a value indicating whether many nodes join at once. Any thread may read it.</summary>
-    internal bool IsInCrowd => _membership.Connected.AvoidsDials;
+    /// <summary>Gets how long this node has waited for its admission. Any thread may read it.</summary>
+    internal TimeSpan TimeInQueue => _membership.TimeInQueue;
+
+    /// <summary>Gets the seed node that has admitted this node, or none. Any thread may read it after
+    /// <see cref="IEffects.Joined"/>.</summary>
+    internal NodeId SeedNodeId => _membership.SeedNodeId;
 
     /// <summary>Gets the number of entries of each table that could grow with time.</summary>
     internal IReadOnlyDictionary<string, int> TableSizes
@@ -324,6 +328,9 @@ public sealed class NodeMachine
                 break;
             case ClusterSample sample:
                 _membership.Receive(from, sample);
+                break;
+            case JoinQueued queued:
+                _membership.Receive(from, queued);
                 break;
             case TableHash hash:
                 _membership.Receive(from, hash);

@@ -13,6 +13,7 @@ namespace Cluster.Phases;
 internal static class LaunchPhase
 {
     private static readonly TimeSpan Slack = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan SlowConnection = TimeSpan.FromSeconds(20);
 
     public static async Task<LaunchReport> RunAsync(RunContext context, CancellationToken cancellationToken)
     {
@@ -44,9 +45,16 @@ internal static class LaunchPhase
             Security = context.Security,
             RandomSeed = SeedOf(context, index),
         };
+        if (context.Arguments.HasSlowerTimes)
+        {
+            options.Membership = new() { ProbeInterval = TimeSpan.FromSeconds(5) };
+            options.Transport = new() { DialTimeout = SlowConnection, HandshakeTimeout = SlowConnection };
+        }
+
         if (seed is { } address)
         {
-            options.Seeds.Add(address);
+            // By name, as in most deployments.
+            options.Seeds.Add(new NodeAddress("localhost", address.Port));
         }
 
         if (context.Arguments.Tags)

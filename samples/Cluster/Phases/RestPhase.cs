@@ -8,7 +8,7 @@ namespace Cluster.Phases;
 internal static class RestPhase
 {
     /// <summary>The time in which the nodes find their neighbours, and then close the other connections.</summary>
-    private const int SettleSeconds = 45;
+    private const int SettleSeconds = 40;
 
     public static async Task<RestReport?> RunAsync(RunContext context, CancellationToken cancellationToken)
     {

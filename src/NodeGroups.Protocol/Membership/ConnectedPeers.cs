@@ -3,8 +3,7 @@ namespace NodeGroups.Protocol.Membership;
 /// <summary>The peers with an open connection, as the transport reports them. A message to them needs no
 /// dial.</summary>
 /// <remarks>Remembers present members whose connection has closed, too.</remarks>
-/// <param name="crowd">Knows whether many nodes join at once; null if they never do.</param>
-internal sealed class ConnectedPeers(Crowd? crowd = null)
+internal sealed class ConnectedPeers
 {
     /// <summary>The maximum number of peers stored.</summary>
     public const int Limit = ProtocolLimits.Members;
@@ -31,9 +30,6 @@ internal sealed class ConnectedPeers(Crowd? crowd = null)
 
     /// <summary>The connected peers, in no order.</summary>
     public IReadOnlyList<NodeId> Ids => _ids;
-
-    /// <summary>Whether to open no connection that can be avoided, because many nodes join at once.</summary>
-    public bool AvoidsDials => crowd is { IsActive: true };
 
     /// <summary>The peers that draws prefer in a large cluster.</summary>
     public NearPeers Near { get; } = new();
@@ -93,6 +89,20 @@ internal sealed class ConnectedPeers(Crowd? crowd = null)
         return drawn.Count > 0 ? drawn : table.Draw(count, self, except, random);
     }
 
+    /// <summary>Draws distinct members: near ones if there are enough, otherwise connected ones, however few. Only a
+    /// node without any draws neighbours.</summary>
+    public List<Member> DrawWithoutDial(
+        int count, MemberTable table, NodeId self, NodeId except, DeterministicRandom random)
+    {
+        List<Member> drawn = [];
+        if (!Near.AreEnough)
+        {
+            AddConnected(drawn, count, table, self, except, random);
+        }
+
+        return drawn.Count > 0 ? drawn : Draw(count, table, self, except, random);
+    }
+
     /// <summary>Draws the receivers of a message with member changes: connected members, and any neighbour while few
     /// are connected.</summary>
     /// <remarks>
@@ -113,7 +123,7 @@ internal sealed class ConnectedPeers(Crowd? crowd = null)
         {
             _openingDraws--;
         }
-        else if (!AvoidsDials && (isFree || _ids.Count < Enough))
+        else if (isFree || _ids.Count < Enough)
         {
             drawn = table.Draw(1, self, self, random);
             _opening = drawn.Count > 0 ? drawn[0].Id : NodeId.None;

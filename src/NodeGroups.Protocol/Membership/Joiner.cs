@@ -21,6 +21,7 @@ internal sealed class Joiner
     private readonly SeedNodes _seeds;
     private readonly LostAddresses _lost;
     private TimeSpan _pause;
+    private MonotonicTime? _queuedAt;
 
     /// <summary>Creates a joiner. This node's own address is no seed.</summary>
     public Joiner(MachineSettings settings, DeterministicRandom random)
@@ -45,6 +46,10 @@ internal sealed class Joiner
 
     /// <summary>When this node starts a cluster alone, unless it has joined by then.</summary>
     public MonotonicTime LoneStart => HasJoined || Listening.IsActive ? MonotonicTime.Never : _seeds.LoneStart;
+
+    /// <summary>How long seed nodes let this node wait for its <see cref="Admission"/>, up to its next
+    /// attempt.</summary>
+    public TimeSpan TimeInQueue { get; private set; }
 
     /// <summary>The seed nodes.</summary>
     public SeedNodes Seeds => _seeds;
@@ -81,6 +86,16 @@ internal sealed class Joiner
     /// <summary>Handles what the transport noticed at an address.</summary>
     public void OnSignal(NodeAddress address, PeerSignal signal, MonotonicTime now) =>
         _seeds.OnSignal(address, signal, now);
+
+    /// <summary>Records that a seed node has answered an attempt by letting this node wait. The seed node keeps the
+    /// request, so further attempts only check that it still runs.</summary>
+    public void OnQueued(MonotonicTime now)
+    {
+        _queuedAt ??= now;
+        NextAttempt = now + Jitter(_settings.RejoinInterval / 2);
+        TimeInQueue = NextAttempt - _queuedAt.Value;
+        _seeds.PostponeLoneStart(NextAttempt);
+    }
 
     /// <summary>Starts a cluster alone. This node continues to contact the other seed nodes.</summary>
     /// <returns>Whether there are others.</returns>

@@ -44,13 +44,7 @@ internal sealed class MemberTransitions(MembershipState state, UpdateSpread upda
             return;
         }
 
-        bool isArrival = member.Status == MemberStatus.Alive && before is null or { Status: MemberStatus.Alive };
-        if (isArrival)
-        {
-            state.Crowd.OnArrival(state.Table.PresentCount, Now);
-        }
-
-        if (spread && !(isArrival && state.Crowd.IsActive && !isMet))
+        if (spread)
         {
             updates.Add(member);
 

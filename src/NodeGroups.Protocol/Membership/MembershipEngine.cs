@@ -17,6 +17,7 @@ internal sealed class MembershipEngine
     private readonly UpdateSpread _updates;
     private readonly Prober _prober;
     private readonly Joiner _joiner;
+    private readonly Admission _admission;
     private readonly MemberTransitions _transitions;
     private readonly AddressConflicts _conflicts;
     private readonly RecordIntake _records;
@@ -35,6 +36,7 @@ internal sealed class MembershipEngine
         _prober = new Prober(
             settings.Membership, settings.Id, Table, Connected, counters, random.Split("probe"), beat);
         _joiner = new Joiner(settings, random.Split("join"));
+        _admission = new Admission(_state, _prober, _updates, _joiner.Listening);
         _transitions = new MemberTransitions(_state, _updates, _prober, _joiner);
         _conflicts = new AddressConflicts(_state, _transitions, _prober);
         _records = new RecordIntake(_state, _transitions, _conflicts, _prober);
@@ -54,6 +56,12 @@ internal sealed class MembershipEngine
     /// <summary>Whether this node exchanges member records with its sponsor only.</summary>
     public bool IsAwaitingIntroduction => _startup.IsAwaitingIntroduction;
 
+    /// <inheritdoc cref="Joiner.TimeInQueue"/>
+    public TimeSpan TimeInQueue => _joiner.TimeInQueue;
+
+    /// <inheritdoc cref="MembershipState.EntranceId"/>
+    public NodeId SeedNodeId => _state.EntranceId;
+
     /// <summary>When <see cref="Advance"/> or <see cref="Spread"/> has work next.</summary>
     public MonotonicTime NextDeadline
     {
@@ -64,7 +72,7 @@ internal sealed class MembershipEngine
             {
                 next = MonotonicTime.Min(next, MonotonicTime.Min(_sync.NextDeadline, _conflicts.NextDeadline));
                 next = MonotonicTime.Min(next, MonotonicTime.Min(_prober.NextDeadline, _transitions.NextDeadline));
-                next = MonotonicTime.Min(next, MonotonicTime.Min(_startup.Deadline, _state.Crowd.End));
+                next = MonotonicTime.Min(next, MonotonicTime.Min(_startup.Deadline, _admission.NextDeadline));
                 next = MonotonicTime.Min(next, _joiner.Search.NextAttempt);
                 next = MonotonicTime.Min(next, _joiner.Listening.Deadline);
             }
@@ -112,11 +120,6 @@ internal sealed class MembershipEngine
             return;
         }
 
-        if (_state.Crowd.TryEnd(_state.Now))
-        {
-            _prober.StartAmongMany(_state.Now);
-        }
-
         Connected.Near.Expire(_state.Now);
         _prober.Advance(_transitions);
         _conflicts.Advance();
@@ -129,9 +132,10 @@ internal sealed class MembershipEngine
 
         if (_joiner.Listening.Deadline <= _state.Now)
         {
-            EndListening();
+            _joiner.Listening.End();
         }
 
+        Admit();
         _sync.Advance();
         if (_nextForget <= _state.Now)
         {
@@ -146,46 +150,23 @@ internal sealed class MembershipEngine
     /// <summary>Handles a membership message.</summary>
     public void Receive(in Peer from, MembershipMessage message)
     {
-        if (HasLeft || _sync.IsForeignSearch(from.Id, message) || _joiner.Listening.TryHold(from, message, _state.Now))
+        if (!HasLeft && !_sync.IsForeignSearch(from.Id, message) && !_admission.TryHold(from, message))
         {
-            return;
+            Handle(from, message);
         }
+    }
 
-        _sync.OnMessage();
-        long changes = Table.Changes;
-        _records.Merge(from, message, spread: _startup.Sponsor is { } sponsor
-            ? sponsor != from
-            : _joiner.HasJoined || message is not Sync { IsRequest: false });
-        if (message is Ping or Ack && Table.IsLarge)
+    /// <summary>Handles a seed node's report that this node has to wait, or the reply of a node that waits.</summary>
+    public void Receive(in Peer from, JoinQueued message)
+    {
+        if (message.IsReply)
         {
-            Connected.Near.Add(from.Id, _state.Now + (_state.Settings.ProbeInterval * NearPeers.Intervals));
+            _admission.OnCanWait(from.Id);
         }
-
-        switch (message)
+        else if (!_joiner.HasJoined)
         {
-            case Ping ping:
-                _state.Send(from, new Ack(ping.Sequence, _updates.Piggyback(from.Id)));
-                break;
-            case Ack ack when !_sync.OnDiscovered(from, ack):
-                _prober.Receive(from, ack, _transitions);
-                break;
-            case PingRequest request:
-                _prober.Receive(from, request, _transitions);
-                break;
-            case Nack nack:
-                _prober.Receive(from, nack, _transitions);
-                break;
-            case Sync { IsRequest: false } reply:
-                _sync.OnReply(from, reply.IsLast, hasChanges: Table.Changes != changes);
-                break;
-            case Sync { IsLast: true }:
-                _sync.OnRequest(from);
-                break;
-        }
-
-        if (_joiner is { HasJoined: true, Listening.IsActive: true })
-        {
-            EndListening();
+            _joiner.OnQueued(_state.Now);
+            _state.Send(from, new JoinQueued(IsReply: true));
         }
     }
 
@@ -198,7 +179,8 @@ internal sealed class MembershipEngine
     /// <summary>Handles the hash of another node's table.</summary>
     public void Receive(in Peer from, TableHash message)
     {
-        if (!HasLeft)
+        // While changes wait to be spread, the tables differ anyway.
+        if (!HasLeft && _updates.NextDeadline.IsNever)
         {
             _sync.Receive(from, message);
         }
@@ -228,7 +210,7 @@ internal sealed class MembershipEngine
         }
         else
         {
-            _joiner.Listening.Forget(peer.Id);
+            _admission.Forget(peer.Id);
         }
 
         Member? member = peer.Id.IsNone ? Table.FindPresent(peer.Address) : Table.Find(peer.Id);
@@ -339,13 +321,66 @@ internal sealed class MembershipEngine
         sizes["changes to spread"] = _updates.Count;
         sizes["displaced members"] = _conflicts.Count;
         sizes["lost addresses"] = _joiner.LostCount;
+        sizes["nodes that wait to join"] = _admission.Count;
     }
 
-    private void EndListening()
+    private void Handle(in Peer from, MembershipMessage message)
     {
-        foreach ((Peer from, Sync request) in _joiner.Listening.End())
+        _sync.OnMessage();
+        long changes = Table.Changes;
+        _records.Merge(from, message, spread: _startup.Sponsor is { } sponsor
+            ? sponsor != from
+            : _joiner.HasJoined || message is not Sync { IsRequest: false });
+        if (Table.IsLarge && message is Ping or Ack && !TableSync.IsDiscovery(message))
         {
-            Receive(from, request);
+            Connected.Near.Add(from.Id, _state.Now + (_state.Settings.ProbeInterval * NearPeers.Intervals));
+        }
+
+        switch (message)
+        {
+            case Ping ping:
+                _joiner.Listening.OnPing(from.Id, _state.Now);
+                _state.Send(from, new Ack(ping.Sequence, _updates.Piggyback(from.Id)));
+                break;
+            case Ack ack when !_sync.OnDiscovered(from, ack):
+                _prober.Receive(from, ack, _transitions);
+                break;
+            case PingRequest request:
+                _prober.Receive(from, request, _transitions);
+                break;
+            case Nack when Announcement.Is(message):
+                _updates.OnAnnounced(from.Id, message.Updates);
+                _sync.Schedule(isSoon: true);
+                _prober.ExpectLoad(message.Updates.Count, _state.Now);
+                break;
+            case Nack nack:
+                _prober.Receive(from, nack, _transitions);
+                break;
+            case Sync { IsRequest: false } reply:
+                _sync.OnReply(from, reply.IsLast, hasChanges: Table.Changes != changes);
+                break;
+            case Sync { IsLast: true }:
+                _sync.OnRequest(from);
+                break;
+        }
+
+        if (_joiner is { HasJoined: true, Listening.IsActive: true })
+        {
+            _joiner.Listening.End();
+            Admit();
+        }
+    }
+
+    private void Admit()
+    {
+        if (_admission.NextDeadline > _state.Now)
+        {
+            return;
+        }
+
+        foreach ((Peer from, Sync request) in _admission.TakeBatch())
+        {
+            Handle(from, request);
         }
     }
 

@@ -20,10 +20,7 @@ internal sealed class MembershipState(MachineSettings settings, NodeCounters cou
     public MemberTable Table { get; } = new(ProtocolLimits.Members);
 
     /// <summary>The peers with an open connection.</summary>
-    public ConnectedPeers Connected => field ??= new ConnectedPeers(Crowd);
-
-    /// <summary>Whether many members join at once.</summary>
-    public Crowd Crowd { get; } = new(settings.Membership);
+    public ConnectedPeers Connected { get; } = new();
 
     /// <summary>This node's own record.</summary>
     public Member Self { get; private set; } =

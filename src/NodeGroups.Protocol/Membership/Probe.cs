@@ -17,13 +17,7 @@ internal sealed class Probe(
     public MonotonicTime DirectDeadline { get; } = started + (settings.ProbeTimeout * patience);
 
     /// <summary>When it fails.</summary>
-    public MonotonicTime EndDeadline { get; } = started + (settings.ProbeInterval * patience);
-
-    /// <summary>Whether it repeats a failed probe, with more time.</summary>
-    public bool IsSecondChance { get; init; }
-
-    /// <summary>The sequence of the pings that check whether other members answer; null if there were none.</summary>
-    public uint? Control { get; set; }
+    public MonotonicTime EndDeadline { get; private set; } = started + (settings.ProbeInterval * patience);
 
     /// <summary>The helpers that have not answered yet.</summary>
     public List<NodeId> Helpers { get; } = [];
@@ -50,5 +44,13 @@ internal sealed class Probe(
     public int Refusals { get; set; }
 
     /// <summary>When the next step is due.</summary>
-    public MonotonicTime Deadline => IsIndirect || Control is not null ? EndDeadline : DirectDeadline;
+    public MonotonicTime Deadline => IsIndirect ? EndDeadline : DirectDeadline;
+
+    /// <summary>Lets the probe last a number of intervals, if that is longer than it has.</summary>
+    public bool TryExtend(int intervals)
+    {
+        MonotonicTime before = EndDeadline;
+        EndDeadline = MonotonicTime.Max(before, Started + (settings.ProbeInterval * intervals));
+        return EndDeadline > before;
+    }
 }

@@ -25,10 +25,6 @@ internal sealed class Prober(
     private const int VerificationLimit = 8;
     private const int Verifiers = 16;
 
-    /// <summary>The further intervals for a probe in a large cluster that may be overloaded: for the first of a member,
-    /// as thousands of dials and handshakes may run at once, and for a second chance.</summary>
-    private const int OverloadIntervals = 8;
-
     private readonly List<Probe> _probes = [];
     private readonly ProbeRelays _relays = new();
     private readonly ProbeRound _round = new(self, table, random);
@@ -41,6 +37,9 @@ internal sealed class Prober(
 
     /// <summary>Lifeguard's multiplier, from 0, the best, to 8.</summary>
     public int LocalHealth { get; private set; }
+
+    /// <summary>When the last probe started that its member has answered in time.</summary>
+    public MonotonicTime LastPromptProbe { get; private set; }
 
     /// <summary>When <see cref="Advance"/> has work next.</summary>
     public MonotonicTime NextDeadline
@@ -75,6 +74,17 @@ internal sealed class Prober(
         Start(now);
     }
 
+    /// <summary>Lowers the local health by log2 of a number of changes that all members have to handle.</summary>
+    public void ExpectLoad(int changes, MonotonicTime now)
+    {
+        int expected = Math.Min(LocalHealthLimit, BitOperations.Log2((uint)changes));
+        if (expected > LocalHealth)
+        {
+            LocalHealth = expected;
+            Start(now);
+        }
+    }
+
     /// <summary>Drops all probes, because this process was suspended: it may have missed the answers.</summary>
     public void Resume(MonotonicTime now)
     {
@@ -95,7 +105,7 @@ internal sealed class Prober(
         {
             if (probe.DirectDeadline <= now)
             {
-                OnUnanswered(probe, context);
+                RequestHelp(probe, context);
             }
 
             if (probe.EndDeadline <= now)
@@ -108,7 +118,7 @@ internal sealed class Prober(
         if (_nextProbe <= now && table.PresentCount > 1)
         {
             _nextProbe = beat.Nearest(now + (settings.ProbeInterval * Patience));
-            Member? next = connected.AvoidsDials ? null : _round.Next();
+            Member? next = _round.Next();
             IsRecovering &= !_round.IsComplete;
             if (next is not null)
             {
@@ -121,12 +131,6 @@ internal sealed class Prober(
     public void Receive(in Peer from, Ack message, IProbeContext context)
     {
         NodeId sender = from.Id;
-        if (_probes.Find(one => one.Control == message.Sequence) is { } controlled)
-        {
-            RequestHelp(controlled, context);
-            return;
-        }
-
         if (_probes.Find(one => one.Sequence == message.Sequence) is not { } probe
             || (probe.Target.Id != sender && !probe.Helpers.Contains(sender)))
         {
@@ -264,7 +268,7 @@ internal sealed class Prober(
         ? table.NeighboursOf(self).Contains(member.Id)
         : random.NextInt32(table.PresentCount) < Verifiers;
 
-    private Probe? Start(Member member, IProbeContext context, bool isSecondChance = false)
+    private Probe? Start(Member member, IProbeContext context)
     {
         if (_probes.Count >= ProbeLimit || _probes.Exists(one => one.Target.Id == member.Id))
         {
@@ -273,11 +277,7 @@ internal sealed class Prober(
 
         // The first ping to a member waits for a connection, among the many that a new cluster opens.
         bool hasMet = connected.HasMet(member.Id) || connected.Near.Contains(member.Id);
-        int patience = Patience + (hasMet && !isSecondChance ? 0 : table.IsLarge ? OverloadIntervals : 1);
-        Probe probe = new(++_sequence, member.ToPeer(), context.Now, settings, patience)
-        {
-            IsSecondChance = isSecondChance,
-        };
+        Probe probe = new(++_sequence, member.ToPeer(), context.Now, settings, Patience + (hasMet ? 0 : 1));
         _probes.Add(probe);
         counters.ProbesSent++;
         context.Send(probe.Target, new Ping(probe.Sequence, context.Piggyback(member.Id)));
@@ -289,41 +289,30 @@ internal sealed class Prober(
         TimeSpan roundTrip = context.Now - probe.Started;
         counters.Network.RecordAnswer(roundTrip);
         context.OnMeasured(probe.Target.Id, roundTrip);
-        if (LocalHealth > 0 && roundTrip <= settings.ProbeTimeout)
+        if (roundTrip > settings.ProbeTimeout)
+        {
+            return;
+        }
+
+        LastPromptProbe = probe.Started;
+        if (LocalHealth > 0)
         {
             LocalHealth /= 2;
             _nextProbe = MonotonicTime.Min(_nextProbe, probe.Started + (settings.ProbeInterval * Patience));
         }
     }
 
-    /// <summary>Requests help. Among many members it first pings some near peers as a control: each helper must dial
-    /// the member, and in an overload all nodes would do that at once.</summary>
-    private void OnUnanswered(Probe probe, IProbeContext context)
-    {
-        if (!MayBeOverload(probe))
-        {
-            RequestHelp(probe, context);
-        }
-        else if (probe is { IsIndirect: false, Control: null })
-        {
-            probe.Control = ++_sequence;
-            foreach (Member peer in connected.Draw(settings.IndirectProbes, table, self, probe.Target.Id, random))
-            {
-                context.Send(peer.ToPeer(), new Ping(_sequence, context.Piggyback(peer.Id)));
-            }
-        }
-    }
-
-    private bool MayBeOverload(Probe probe) =>
-        table.PresentCount > Crowd.SmallCluster && probe is { IsRefused: false, IsSecondChance: false };
-
     private void RequestHelp(Probe probe, IProbeContext context)
     {
         if (!probe.IsIndirect)
         {
             probe.IsIndirect = true;
-            connected.Draw(settings.IndirectProbes, table, self, probe.Target.Id, random)
-                .ForEach(helper => RequestHelp(helper, probe, context));
+
+            // A late answer can mean overload, which dials would add to. A refusal needs several witnesses.
+            List<Member> helpers = table.IsLarge && !probe.IsRefused
+                ? connected.DrawWithoutDial(settings.IndirectProbes, table, self, probe.Target.Id, random)
+                : connected.Draw(settings.IndirectProbes, table, self, probe.Target.Id, random);
+            helpers.ForEach(helper => RequestHelp(helper, probe, context));
         }
     }
 
@@ -350,23 +339,18 @@ internal sealed class Prober(
 
     private void Fail(Probe probe, IProbeContext context)
     {
-        _probes.Remove(probe);
-        counters.ProbesFailed++;
-        int silentOthers = probe.IsIndirect ? probe.Helpers.Count : settings.IndirectProbes;
-        LocalHealth = Math.Min(LocalHealthLimit, LocalHealth + silentOthers);
+        LocalHealth = Math.Min(LocalHealthLimit, LocalHealth + probe.Helpers.Count);
 
-        // In a crowd, a late answer says little: only a refused connection counts.
-        if (IsRecovering || (connected.AvoidsDials && !probe.IsRefused))
+        // Silent helpers point to an overload. Each suspicion is work for all members, so among many, false ones would
+        // keep it going. There, the worse health already counts for the probe that has shown it.
+        if (table.IsLarge && probe is { IsRefused: false, Helpers.Count: > 0 } && probe.TryExtend(Patience))
         {
             return;
         }
 
-        // Each suspicion is work for all members, so among hundreds, false ones would keep an overload going.
-        if (silentOthers > 0 && MayBeOverload(probe) && table.Find(probe.Target.Id) is { IsPresent: true } member)
-        {
-            Start(member, context, isSecondChance: true);
-        }
-        else
+        _probes.Remove(probe);
+        counters.ProbesFailed++;
+        if (!IsRecovering)
         {
             context.Suspect(probe.Target.Id, probe.Confirmations, probe.Refusals, probe.IsRefused);
         }

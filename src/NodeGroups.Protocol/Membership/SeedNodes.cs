@@ -43,6 +43,9 @@ internal sealed class SeedNodes(MachineSettings settings)
     /// <summary>Starts to wait for an answer.</summary>
     public void Start(MonotonicTime now) => _due = _others.Count == 0 && !settings.AwaitsSeeds ? now : now + _wait;
 
+    /// <summary>Waits anew for an answer, from some time on.</summary>
+    public void PostponeLoneStart(MonotonicTime from) => _due = MonotonicTime.Max(_due, from + _wait);
+
     /// <summary>Replaces the seed nodes by those that the shell has found.</summary>
     public void Set(IReadOnlyList<NodeAddress> seeds, DeterministicRandom random, MonotonicTime now)
     {
@@ -133,7 +136,7 @@ internal sealed class SeedNodes(MachineSettings settings)
             if (!_isSeed && !isUnique)
             {
                 // The name may have been unknown until now, and others may just have found it, too.
-                _due = MonotonicTime.Max(_due, now + _wait);
+                PostponeLoneStart(now);
             }
 
             _isSeed = true;

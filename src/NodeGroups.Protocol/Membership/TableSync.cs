@@ -12,6 +12,9 @@ internal sealed class TableSync(MembershipState state, Joiner joiner, StartupPha
     /// list. An answer does not tell which address it came from.</summary>
     private const uint SeedSequences = 1 << 16;
 
+    /// <summary>The shortest time between two comparisons, for each member: their cost grows with the table.</summary>
+    private static readonly TimeSpan s_pausePerMember = TimeSpan.FromMilliseconds(5);
+
     private readonly SyncServer _server = new(state.Settings);
     private MonotonicTime _next = MonotonicTime.Never;
     private TimeSpan _pause;
@@ -21,6 +24,11 @@ internal sealed class TableSync(MembershipState state, Joiner joiner, StartupPha
     /// <summary>When <see cref="Advance"/> has work next.</summary>
     public MonotonicTime NextDeadline => MonotonicTime.Min(
         MonotonicTime.Min(_next, _server.NextDeadline), MonotonicTime.Min(joiner.NextAttempt, joiner.LoneStart));
+
+    /// <summary>Returns whether a message is the ping of <see cref="Discover"/> or its answer, and so no
+    /// probe.</summary>
+    public static bool IsDiscovery(MembershipMessage message) =>
+        message is Ping { Sequence: >= Discovery - SeedSequences } or Ack { Sequence: >= Discovery - SeedSequences };
 
     /// <summary>Starts to join, or starts a cluster when there is no other seed node.</summary>
     public void Start()
@@ -67,9 +75,8 @@ internal sealed class TableSync(MembershipState state, Joiner joiner, StartupPha
     public void Schedule(bool isSoon)
     {
         MembershipSettings settings = state.Settings;
-        TimeSpan shortest = Crowd.SyncPauseAmong(state.Table.PresentCount);
+        TimeSpan shortest = s_pausePerMember * state.Table.PresentCount;
         TimeSpan pause = startup.IsAwaitingIntroduction ? settings.ProbeInterval
-            : state.Crowd.IsActive && shortest > TimeSpan.Zero ? shortest
             : isSoon ? TimeSpan.Max(settings.JoinRetryInterval, shortest)
             : _pause * 2;
         _pause = pause < settings.SyncInterval ? pause : settings.SyncInterval;
@@ -82,7 +89,7 @@ internal sealed class TableSync(MembershipState state, Joiner joiner, StartupPha
     {
         bool wasSilent = state.Now - _lastMessage > state.Settings.ProbeInterval * 2;
         _lastMessage = state.Now;
-        if (wasSilent && state.Table.PresentCount > 1 && !startup.IsAwaitingIntroduction && !state.Crowd.IsActive)
+        if (wasSilent && state.Table.PresentCount > 1 && !startup.IsAwaitingIntroduction)
         {
             Schedule(isSoon: true);
         }
@@ -107,23 +114,9 @@ internal sealed class TableSync(MembershipState state, Joiner joiner, StartupPha
     /// later.</summary>
     public void Receive(in Peer from, TableHash message)
     {
-        if (message.Hash == state.Table.Hash)
+        if (message.Hash != state.Table.Hash && _server.TryServeAtOnce(state.Now))
         {
-            return;
-        }
-
-        // A table for one member of a growing crowd would be outdated at once, and delay those that still join.
-        bool isEarly = message.Members > Crowd.SmallCluster
-            && state.Crowd.IsGrowing(state.Table.PresentCount, state.Now);
-        if (!isEarly && _server.TryServeAtOnce(state.Now))
-        {
-            // In a crowd, most hashes come to the seed node, which needs no table from a node that knows fewer.
-            SendTable(from, isRequest: !state.Crowd.IsActive || message.Members > state.Table.PresentCount);
-        }
-        else if (state.Crowd.IsActive)
-        {
-            // The start of a table tells the sender that its own is not complete.
-            state.Send(from, new Sync(IsRequest: false, IsLast: false, [state.Self]));
+            SendTable(from, isRequest: true);
         }
     }
 
@@ -133,14 +126,13 @@ internal sealed class TableSync(MembershipState state, Joiner joiner, StartupPha
     /// <param name="hasChanges">Whether the table changed this node's.</param>
     public void OnReply(in Peer from, bool isLast, bool hasChanges)
     {
-        state.Crowd.Prolong(state.Now);
         if (isLast && joiner.Complete(state.Now))
         {
             state.EntranceId = from.Id;
             startup.OnJoined(from);
             OnJoined(ProtocolNoticeKind.Joined);
         }
-        else if (hasChanges && !state.Crowd.IsActive)
+        else if (hasChanges)
         {
             Schedule(isSoon: true);
         }
@@ -174,7 +166,7 @@ internal sealed class TableSync(MembershipState state, Joiner joiner, StartupPha
     /// node.</summary>
     public bool OnDiscovered(in Peer node, Ack message)
     {
-        if (message.Sequence < Discovery - SeedSequences)
+        if (!IsDiscovery(message))
         {
             return false;
         }
@@ -230,16 +222,10 @@ internal sealed class TableSync(MembershipState state, Joiner joiner, StartupPha
     }
 
     /// <summary>Draws a near peer, or else a neighbour; but a connected member while there are few, as after joining.
-    /// That opens no connection while many nodes join. In a crowd, the seed node knows most.</summary>
+    /// That opens no connection while many nodes join.</summary>
     private Peer? DrawPartner()
     {
-        if (state.Crowd.IsActive && state.Entrance is { } seed)
-        {
-            return seed.ToPeer();
-        }
-
         Member? connected = state.Connected is { Count: < ConnectedPeers.Enough } or { Near.AreEnough: true }
-            or { AvoidsDials: true }
             ? state.Table.Find(state.Connected.Draw(state.Random))
             : null;
         return connected is { IsPresent: true }

@@ -58,6 +58,24 @@ internal sealed class UpdateQueue
         return Array.ConvertAll(taken, static item => item.Member);
     }
 
+    /// <summary>Removes and returns all changes, in their order.</summary>
+    public Member[] TakeAll()
+    {
+        Member[] all = [.. _items.Select(static item => item.Member)];
+        Clear();
+        return all;
+    }
+
+    /// <summary>Removes the change of a member, unless it is newer than a record that all members have.</summary>
+    public void RemoveUpTo(Member known)
+    {
+        if (_byId.TryGetValue(known.Id, out Item? item) && !MemberPrecedence.Supersedes(item.Member, known))
+        {
+            _items.Remove(item);
+            _byId.Remove(known.Id);
+        }
+    }
+
     /// <summary>Removes all changes, when there is no other member.</summary>
     public void Clear()
     {

@@ -71,6 +71,14 @@ internal sealed record ClusterSample(IReadOnlyList<NodeId> Members, IReadOnlyLis
     public override bool IsMembership => true;
 }
 
+/// <summary>Answers a request to join that has to wait for its admission.</summary>
+/// <param name="IsReply">Whether it comes from the waiting node, which shows with it that it can wait.</param>
+internal sealed record JoinQueued(bool IsReply) : ProtocolMessage
+{
+    /// <inheritdoc/>
+    public override bool IsMembership => true;
+}
+
 /// <summary>Lists dead members that may be running, so that a joining node looks for them, too. Follows the answer to a
 /// <see cref="Sync"/>.</summary>
 /// <param name="Members">Some of them, at most <see cref="ProtocolLimits.LostMembersPerMessage"/>.</param>

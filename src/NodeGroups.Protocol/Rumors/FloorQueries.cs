@@ -87,7 +87,7 @@ internal sealed class FloorQueries(GroupScope group, RepairPartners partners)
             return;
         }
 
-        List<int> members = partners.DrawSeveral(_attempts == 0 ? 1 : Asked);
+        List<int> members = partners.DrawWithoutDial(_attempts == 0 ? 1 : Asked);
         members.ForEach(member => group.Effects.Send(member, new FloorsRequest(group.Peers.Group)));
         _asked = Array.ConvertAll([.. members], member => group.Peers.Members[member].Id);
         Next = _attempts < AttemptsLimit && members.Count > 0

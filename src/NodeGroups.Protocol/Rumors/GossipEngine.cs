@@ -197,7 +197,7 @@ internal sealed class GossipEngine(
     /// <summary>Checks the witnesses of all groups, unless this node is to open no connections.</summary>
     public void Check(PeerLinks links, MonotonicTime now)
     {
-        if (!_isIntroduced || _node.Connected.AvoidsDials)
+        if (!_isIntroduced)
         {
             return;
         }

@@ -8,6 +8,10 @@ internal sealed class RepairPartners(GroupPeers peers, ConnectedPeers connected,
 {
     private const int Draws = 4;
 
+    /// <summary>Gets whether this node is so new in a large group that probes have connected it with few neighbours.
+    /// Repair then uses the connections that there are, or many new nodes would all dial at once.</summary>
+    private bool LacksNeighbours => peers.View.Members.Count > Neighbours.AllUpTo && !connected.Near.AreEnough;
+
     /// <summary>Chooses the partner of a round.</summary>
     /// <param name="latest">The latest rumor that this node received first-hand.</param>
     /// <param name="round">The rounds since then.</param>
@@ -15,7 +19,7 @@ internal sealed class RepairPartners(GroupPeers peers, ConnectedPeers connected,
     /// <returns>The member's index; negative if there is no other member.</returns>
     public int Choose(in RumorId latest, ulong round, bool isRetaining)
     {
-        if ((connected.AvoidsDials || RepairPartner.IsAnyConnected(round, isRetaining, peers.View.Members.Count))
+        if ((LacksNeighbours || RepairPartner.IsAnyConnected(round, isRetaining, peers.View.Members.Count))
             && DrawConnected() is >= 0 and int drawn)
         {
             return drawn;
@@ -36,21 +40,10 @@ internal sealed class RepairPartners(GroupPeers peers, ConnectedPeers connected,
         return members.Reach(partner.Place(members.Count));
     }
 
-    /// <summary>Draws the indices of distinct members, connected ones if there are some. In a crowd, it then takes no
-    /// others.</summary>
+    /// <summary>Draws the indices of distinct members, connected ones if there are some.</summary>
     public List<int> DrawSeveral(int count)
     {
         List<int> drawn = [];
-        for (int i = 0; i < count && connected.AvoidsDials; i++)
-        {
-            Add(DrawConnected());
-        }
-
-        if (drawn.Count > 0)
-        {
-            return drawn;
-        }
-
         NodeId[] any = new NodeId[count];
         int others = DrawUnconnected(any);
         for (int i = 0; i < count + others && drawn.Count < count; i++)
@@ -67,6 +60,15 @@ internal sealed class RepairPartners(GroupPeers peers, ConnectedPeers connected,
                 drawn.Add(index);
             }
         }
+    }
+
+    /// <summary>Like <see cref="DrawSeveral"/>, for a question that can be repeated, and so may go to fewer.</summary>
+    public List<int> DrawWithoutDial(int count)
+    {
+        List<int> drawn = LacksNeighbours
+            ? [.. Enumerable.Range(0, count).Select(_ => DrawConnected()).Where(static index => index >= 0).Distinct()]
+            : [];
+        return drawn.Count > 0 ? drawn : DrawSeveral(count);
     }
 
     /// <summary>Draws any members, but only neighbours in a large group.</summary>

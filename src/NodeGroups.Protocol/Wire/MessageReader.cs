@@ -4,13 +4,13 @@ namespace NodeGroups.Protocol;
 internal static class MessageReader
 {
     /// <summary>Returns whether this build knows a message number.</summary>
-    public static bool IsKnown(MessageTag tag) => tag is (>= MessageTag.Ping and <= MessageTag.ClusterSample)
+    public static bool IsKnown(MessageTag tag) => tag is (>= MessageTag.Ping and <= MessageTag.JoinQueued)
         or (>= MessageTag.Rumor and <= MessageTag.RumorRun)
         or (>= MessageTag.GossipChunk and <= MessageTag.Floors)
         or (>= MessageTag.CallRequest and <= MessageTag.CallCancel);
 
     /// <summary>Returns whether messages with a number travel in the membership lane.</summary>
-    public static bool IsMembership(MessageTag tag) => tag <= MessageTag.ClusterSample;
+    public static bool IsMembership(MessageTag tag) => tag <= MessageTag.JoinQueued;
 
     /// <summary>Reads a body. The caller refuses bytes after it.</summary>
     public static ProtocolMessage? Read(ref WireReader reader, MessageTag tag) => tag switch
@@ -33,6 +33,7 @@ internal static class MessageReader
             StreamMessageFormat.Read(ref reader, tag),
         MessageTag.LostMembers => ReadLost(ref reader),
         MessageTag.ClusterSample => ClusterSampleFormat.Read(ref reader),
+        MessageTag.JoinQueued => reader.TryReadBoolean(out bool isReply) ? new JoinQueued(isReply) : null,
         MessageTag.TableHash => reader.TryReadWord(out ulong hash)
             && reader.TryReadVarint(int.MaxValue, out ulong members) ? new TableHash(hash, (int)members) : null,
         _ => ReadMembership(ref reader, tag),

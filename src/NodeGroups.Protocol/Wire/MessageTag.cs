@@ -12,6 +12,7 @@ internal enum MessageTag : byte
     LostMembers = 7,
     TableHash = 8,
     ClusterSample = 9,
+    JoinQueued = 10,
     Rumor = 16,
     GossipControl = 17,
     GossipDigest = 18,

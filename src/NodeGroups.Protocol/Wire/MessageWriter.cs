@@ -21,7 +21,7 @@ internal static class MessageWriter
         GossipChunk or GossipChunkPull or GossipChunkDigest => ChunkMessageFormat.Bound((GossipEnvelope)message),
         RumorRun or ReceiptRequest or Receipt => StreamMessageFormat.Bound((GossipEnvelope)message),
         MembershipMessage m => Bound(m.Updates),
-        TableHash => 16,
+        TableHash or JoinQueued => 16,
         ClusterSample m => ClusterSampleFormat.Bound(m),
         LostMembers m => 8L + m.Members.Sum(lost => 16L + lost.Address.Host.Length),
         _ => throw new ArgumentException("The message has no number.", nameof(message)),
@@ -66,6 +66,9 @@ internal static class MessageWriter
             case ClusterSample m:
                 ClusterSampleFormat.Write(ref writer, m);
                 return MessageTag.ClusterSample;
+            case JoinQueued m:
+                writer.WriteBoolean(m.IsReply);
+                return MessageTag.JoinQueued;
             case TableHash m:
                 WireLimits.Require(m.Members >= 0);
                 writer.WriteWord(m.Hash);

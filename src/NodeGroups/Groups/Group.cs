@@ -211,13 +211,11 @@ internal sealed class Group(GroupRegistry groups, GroupState state, bool leavesO
         groups.Values.GetAsync(Name, map, cancellationToken);
 
     /// <summary>Checks that members can be called, and waits until this node has their tags.</summary>
-    /// <param name="hasTags">Returns whether the view shows a member with the tags that the caller needs.</param>
-    /// <param name="cancellationToken">Cancels waiting.</param>
-    public Task WaitForTagsAsync(Func<bool> hasTags, CancellationToken cancellationToken)
+    public Task WaitForTagsAsync(CancellationToken cancellationToken)
     {
         _context.ThrowIfStopped();
         state.ThrowIfUnknown();
-        return groups.Values.All.WaitForTagsAsync(hasTags, cancellationToken);
+        return groups.Values.All.WaitBrieflyForFirstCopyAsync(cancellationToken);
     }
 
     public async ValueTask<IReadOnlyList<NodeProcess>> SpawnManyAsync(

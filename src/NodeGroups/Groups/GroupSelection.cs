@@ -127,7 +127,7 @@ public sealed class GroupSelection
         options.Validate();
         if (_group is Group group)
         {
-            await group.WaitForTagsAsync(() => Select().Length > 0, token).ConfigureAwait(false);
+            await group.WaitForTagsAsync(token).ConfigureAwait(false);
         }
 
         return Select();

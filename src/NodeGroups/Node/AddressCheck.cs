@@ -1,4 +1,3 @@
-using NodeGroups.Gossip;
 using NodeGroups.Protocol;
 using NodeGroups.Runtime;
 using NodeGroups.Transport;
@@ -52,7 +51,6 @@ internal sealed class AddressCheck(NodeContext context, Func<Member, Task<bool?>
             foreach (TimeSpan pause in pauses)
             {
                 await Task.Delay(pause, context.Options.TimeProvider, runtime.Stopped).ConfigureAwait(false);
-                await context.OutlastCrowdAsync(runtime.Stopped).ConfigureAwait(false);
                 if (Choose() is not { } member || await dialBack(member).ConfigureAwait(false) is not { } isReached)
                 {
                     continue;
@@ -83,20 +81,12 @@ internal sealed class AddressCheck(NodeContext context, Func<Member, Task<bool?>
         }
     }
 
-    /// <summary>Returns a random member, of another host if there is one. In a large cluster, neighbours come first,
-    /// because the connection stays.</summary>
+    /// <summary>Returns a member, of another host if there is one.</summary>
     private Member? Choose()
     {
-        IReadOnlyList<Member> members = context.Node.All.View.Members;
-        Member[] others = [.. members.Where(member => member.Id != context.Id && !_near.Contains(member.Id))];
-        context.Runtime.Random.Shuffle(others);
-        if (members.Count > Neighbours.AllUpTo)
-        {
-            NodeId[] neighbours = Neighbours.Find(context.Id, members);
-            others = [.. others.OrderByDescending(member => neighbours.Contains(member.Id))];
-        }
-
-        return Array.Find(others, member => member.Address.Host != context.Address.Host) ?? others.FirstOrDefault();
+        List<Member> others = new GroupPartners(context, context.Groups.GetOrAdd(GroupName.All))
+            .Choose(prefersConnected: false).FindAll(member => !_near.Contains(member.Id));
+        return others.Find(member => member.Address.Host != context.Address.Host) ?? others.FirstOrDefault();
     }
 
     /// <summary>Returns null if the member does not answer, or is too old to know the method.</summary>

@@ -206,8 +206,8 @@ internal static class NodeStart
         using CancellationTokenSource over = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         try
         {
-            await JoinAsync(node, members, over.Token)
-                .WaitAsync(options.JoinTimeout, options.TimeProvider, cancellationToken).ConfigureAwait(false);
+            Task joining = NodeJoin.RunAsync(node, members, over.Token);
+            await NodeJoin.WaitAsync(joining, node.Context, cancellationToken).ConfigureAwait(false);
             node.HasStarted = true;
         }
         catch (TimeoutException)
@@ -224,22 +224,6 @@ internal static class NodeStart
         {
             await over.CancelAsync().ConfigureAwait(false);
         }
-    }
-
-    /// <summary>Waits until the node has joined the cluster, and then for its members.</summary>
-    private static async Task JoinAsync(Node node, MemberWait members, CancellationToken cancellationToken)
-    {
-        await node.Runtime.Joined.Task.WaitAsync(cancellationToken).ConfigureAwait(false);
-        node.Ledgers.Start();
-        if (node.Context.Transport is TcpTransport)
-        {
-            _ = Background.Run(() => new AddressCheck(node.Context).RunAsync(AddressCheck.PausesFor(node.Address)));
-        }
-
-        await members.RunAsync(cancellationToken).ConfigureAwait(false);
-
-        // Not earlier: a node that is alone takes its own values for complete.
-        node.Values.OnJoined();
     }
 
     /// <summary>Returns whether other nodes may know a node that did not start, so that it has to leave. The answer of

@@ -65,10 +65,11 @@ internal sealed class RuntimeEffects(
             }
         }
 
-        groups.Publish(change, runtime.Machine);
+        List<Member> returned = _dead.Record(change, runtime.Machine.Settings.Id);
+        groups.Publish(change, returned, runtime.Machine);
 
         // Nobody knows the last numbers of a dead member, nor all that one has published while it was cut off.
-        if (_dead.Record(change, runtime.Machine.Settings.Id))
+        if (returned.Count > 0 || change.Failed.Count > 0)
         {
             subscriptions.WarnOfLoss(change.Group);
         }

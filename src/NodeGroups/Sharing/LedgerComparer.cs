@@ -1,7 +1,6 @@
 using Microsoft.Extensions.Logging;
 using NodeGroups.Protocol;
 using NodeGroups.Runtime;
-using NodeGroups.Transport;
 
 namespace NodeGroups;
 
@@ -11,7 +10,6 @@ internal sealed class LedgerComparer(NodeContext context, ILogger logger)
     private const int QueryLimit = 8;
     private const int BatchBytes = 256 * 1024;
     private const int RoundLimit = 512;
-    private static readonly CallOptions s_options = CallOptions.Default with { Timeout = TimeSpan.FromSeconds(2) };
 
     private enum Comparison
     {
@@ -44,7 +42,7 @@ internal sealed class LedgerComparer(NodeContext context, ILogger logger)
     /// <returns>False if this node may still lack entries.</returns>
     public async Task<bool> CatchUpAsync(SharedGroup shared, bool takesOptions)
     {
-        Member[] others = [.. Others(shared.Name)];
+        List<Member> others = ChoosePartners(shared.Name);
         int answers = 0;
         foreach (Member other in others.Take(QueryLimit))
         {
@@ -56,40 +54,26 @@ internal sealed class LedgerComparer(NodeContext context, ILogger logger)
                     takesOptions = false;
                     answers++;
                     break;
-                case Comparison.Failed when context.Runtime.Machine.IsInCrowd:
-                    // It is likely to be busy, and connections to the others would add to that.
-                    return false;
             }
         }
 
-        return answers == others.Length;
+        return answers == others.Count;
     }
 
     /// <summary>Compares with one member, and gossips the differences: after a cut, all members of one side lack the
     /// same entries, and each would otherwise have to choose a member of the other side by chance.</summary>
     public async Task CompareWithOneAsync(SharedGroup shared)
     {
-        if (Others(shared.Name).FirstOrDefault() is { } other && context.Node.Groups.Find(shared.Name) is { } group)
+        if (ChoosePartners(shared.Name) is [var other, ..] && context.Node.Groups.Find(shared.Name) is { } group)
         {
             await CompareAsync(shared, other, takesOptions: false, audience: group).ConfigureAwait(false);
         }
     }
 
-    /// <summary>Returns the other members in random order, those with an open connection first: while many nodes join,
-    /// a new connection may take long.</summary>
-    private IEnumerable<Member> Others(GroupName group)
-    {
-        if (group == GroupName.Local || context.Groups.Find(group) is not { } state)
-        {
-            return [];
-        }
+    private GroupPartners? FindPartners(GroupName group) =>
+        group != GroupName.Local && context.Groups.Find(group) is { } state ? new GroupPartners(context, state) : null;
 
-        Member[] others = [.. state.View.Members.Where(member => member.Id != context.Id)];
-        context.Runtime.Random.Shuffle(others);
-        return context.Transport is IInspectableTransport transport
-            ? ConnectedFirst(others, transport)
-            : others;
-    }
+    private List<Member> ChoosePartners(GroupName group) => FindPartners(group)?.Choose(prefersConnected: true) ?? [];
 
     private static async Task GossipAsync(IGroup? audience, IReadOnlyList<LedgerEntry> entries)
     {
@@ -100,34 +84,14 @@ internal sealed class LedgerComparer(NodeContext context, ILogger logger)
         }
     }
 
-    private static IEnumerable<Member> ConnectedFirst(Member[] members, IInspectableTransport transport)
-    {
-        List<Member> rest = [];
-        foreach (Member member in members)
-        {
-            if (transport.IsConnected(member.Address))
-            {
-                yield return member;
-            }
-            else
-            {
-                rest.Add(member);
-            }
-        }
-
-        foreach (Member member in rest)
-        {
-            yield return member;
-        }
-    }
-
     private async Task<Comparison> CompareAsync(
         SharedGroup shared, Member other, bool takesOptions, IGroup? audience = null)
     {
         INode node = context.Node;
+        CallOptions? options = FindPartners(shared.Name)?.QueryOptions;
         try
         {
-            if (!takesOptions && await node.CallAsync(other, LedgerMethods.IsSame, shared.Summarize(), s_options)
+            if (!takesOptions && await node.CallAsync(other, LedgerMethods.IsSame, shared.Summarize(), options)
                 .ConfigureAwait(false))
             {
                 return Comparison.Complete;
@@ -139,7 +103,7 @@ internal sealed class LedgerComparer(NodeContext context, ILogger logger)
             {
                 LedgerQuestion question = new(shared.Name, shared.Read((ledger, _) => ledger.Marks()));
                 LedgerDifference difference =
-                    await node.CallAsync(other, LedgerMethods.Compare, question, s_options).ConfigureAwait(false);
+                    await node.CallAsync(other, LedgerMethods.Compare, question, options).ConfigureAwait(false);
                 if (takesOptions)
                 {
                     AdoptOptions(shared.Name, difference.Options);
@@ -156,7 +120,7 @@ internal sealed class LedgerComparer(NodeContext context, ILogger logger)
                         shared.Read((ledger, now) => ledger.Export(difference.Wanted, now)),
                         context.Runtime.PayloadLimit,
                         out bool wantsMore);
-                    await node.CallAsync(other, LedgerMethods.Merge, new LedgerChange(shared.Name, wanted), s_options)
+                    await node.CallAsync(other, LedgerMethods.Merge, new LedgerChange(shared.Name, wanted), options)
                         .ConfigureAwait(false);
                     await GossipAsync(audience, wanted).ConfigureAwait(false);
                     hasMore |= wantsMore;

@@ -13,14 +13,17 @@ internal sealed class DeadMembers
     /// <summary>Records the change of a view.</summary>
     /// <param name="change">The change.</param>
     /// <param name="self">This node. Its subscriptions outlive its membership.</param>
-    /// <returns>Whether a member was declared dead in it or has returned after that, or this node has.</returns>
-    public bool Record(GroupViewChange change, NodeId self)
+    /// <returns>The members that have returned after they were declared dead, and this node if it has
+    /// returned.</returns>
+    public List<Member> Record(GroupViewChange change, NodeId self)
     {
-        bool hasReturned = false;
+        List<Member> returned = [];
         foreach (Member member in change.Joined)
         {
-            hasReturned |= _newer.Remove((change.Group, member.Id));
-            hasReturned |= _older.Remove((change.Group, member.Id));
+            if (_newer.Remove((change.Group, member.Id)) | _older.Remove((change.Group, member.Id)))
+            {
+                returned.Add(member);
+            }
         }
 
         foreach (Member member in change.Failed.Concat(change.Left.Where(member => member.Id == self)))
@@ -33,6 +36,6 @@ internal sealed class DeadMembers
             _newer.Add((change.Group, member.Id));
         }
 
-        return hasReturned || change.Failed.Count > 0;
+        return returned;
     }
 }

@@ -23,9 +23,9 @@ internal sealed class GroupState(GroupName name, GroupOptions options)
     /// <summary>The running totals of the group; null until the machine knows it.</summary>
     public GroupCounters? Counters { get; set; }
 
-    /// <summary>Gets or sets code of the library that the loop tells of each change of the view. It must not
-    /// wait.</summary>
-    public Action<GroupViewChange>? Changed { get; set; }
+    /// <summary>Gets or sets code of the library that the loop tells of each change of the view, and of the
+    /// members that have returned with it. It must not wait.</summary>
+    public Action<GroupViewChange, IReadOnlyList<Member>>? Changed { get; set; }
 
     /// <summary>Whether the machine knows the group.</summary>
     public bool IsKnown { get; private set; }

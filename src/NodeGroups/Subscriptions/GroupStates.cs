@@ -60,12 +60,12 @@ internal sealed class GroupStates(GroupOptions defaults)
     public IReadOnlyList<GroupName> Names() =>
         [.. _groups.Values.Where(static state => state.IsKnown).Select(static state => state.Name).Order()];
 
-    public void Publish(GroupViewChange change, NodeMachine machine)
+    public void Publish(GroupViewChange change, IReadOnlyList<Member> returned, NodeMachine machine)
     {
         GroupState state = GetOrAdd(change.Group);
         state.Counters = machine.FindCounters(change.Group) ?? state.Counters;
         state.Publish(change.Current, change.Failed, known: machine.FindView(change.Group) is not null);
-        state.Changed?.Invoke(change);
+        state.Changed?.Invoke(change, returned);
         Forget(state);
     }
 

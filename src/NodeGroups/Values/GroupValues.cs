@@ -9,13 +9,10 @@ internal sealed class GroupValues : IDisposable
     private static readonly TimeSpan s_advancingCopyLimit = TimeSpan.FromMinutes(5);
 
     private readonly NodeContext _context;
-    private readonly ValuePeers _peers;
-    private readonly ValueIntake _intake;
     private readonly ValueRepair _repair;
     private readonly CancellationTokenSource _closed = new();
     private readonly bool _hasStore;
     private readonly ulong _era;
-    private volatile EarlyTags? _earlyTags;
 
     public GroupValues(NodeContext context, GroupState group, IValueStore? store, ValueReport report, ulong era)
     {
@@ -23,11 +20,10 @@ internal sealed class GroupValues : IDisposable
         _hasStore = store is not null;
         _era = era;
         Copy = new ValueCopy(group.Name, store, report);
-        Tags = group.Name == GroupName.All ? new TagBoard(context, Copy) : null;
-        _peers = new ValuePeers(context, group, report);
-        _intake = new ValueIntake(Copy, Tags);
-        _repair = new ValueRepair(_peers, Copy, _intake);
-        Server = new ValueServer(_peers, Copy, _intake);
+        Peers = new ValuePeers(context, group, report);
+        Intake = new ValueIntake(Copy, group.Name == GroupName.All ? new TagBoard(context, Copy) : null);
+        _repair = new ValueRepair(Peers, Copy, Intake);
+        Server = new ValueServer(Peers, Copy, Intake);
     }
 
     public ValueCopy Copy { get; }
@@ -36,64 +32,32 @@ internal sealed class GroupValues : IDisposable
 
     public ValueServer Server { get; }
 
-    /// <summary>Gets the members' tags; null for any group but <c>all</c>.</summary>
-    public TagBoard? Tags { get; }
+    public ValuePeers Peers { get; }
 
-    public ValueGossip Gossip => LazyInitializer.EnsureInitialized(ref field, () => new ValueGossip(_peers, Copy));
+    public ValueIntake Intake { get; }
 
-    public TagIntroduction Introduction =>
-        LazyInitializer.EnsureInitialized(ref field, () => new TagIntroduction(_peers, Gossip));
+    public ValueGossip Gossip => LazyInitializer.EnsureInitialized(ref field, () => new ValueGossip(Peers, Copy));
 
     /// <summary>Gets the first copy in the background, and then keeps it in step with the other members.</summary>
     public void Start()
     {
         CancellationToken closed = _closed.Token;
-        _peers.Group.Changed = _repair.OnViewChanged;
+        Peers.Group.Changed = _repair.OnViewChanged;
         _ = Background.Run(async () =>
         {
-            FirstCopy first = new(_peers, Copy, _intake);
-            await first.RunAsync(closed).ConfigureAwait(false);
-            if (Tags is not null && first.Source is { } source)
-            {
-                _earlyTags = new EarlyTags(_peers, Copy, _intake, source);
-            }
-
+            await new FirstCopy(Peers, Copy, Intake).RunAsync(closed).ConfigureAwait(false);
             Copy.OnFirstCopy(_era);
-            await _repair.RunAsync(first.Source, closed).ConfigureAwait(false);
+            await _repair.RunAsync(closed).ConfigureAwait(false);
         });
-    }
-
-    /// <summary>Takes the entries that a member has sent.</summary>
-    public async ValueTask<MergeReply> MergeAsync(MergeRequest request, bool isGossip)
-    {
-        MergeReply reply = await Server.MergeAsync(request, isGossip).ConfigureAwait(false);
-        if (!isGossip && reply.IsKept && request is { IsForAll: true, Entries: [{ Key.IsTags: true } tags] })
-        {
-            _ = Introduction.SpreadAsync(tags);
-        }
-
-        return reply;
     }
 
     /// <summary>Waits for the first copy for as long as it advances, and warns if it has not arrived.</summary>
     public Task WaitForFirstCopyAsync(CancellationToken cancellationToken) =>
         WaitForFirstCopyAsync(s_advancingCopyLimit, cancellationToken);
 
-    /// <summary>Waits for the first copy, which has the members' tags. If a node that has started among many still
-    /// lacks the ones that it needs, it fetches those that have come since.</summary>
-    public async Task WaitForTagsAsync(Func<bool> hasTags, CancellationToken cancellationToken)
-    {
-        TimeProvider time = _context.Options.TimeProvider;
-        long started = time.GetTimestamp();
-        await WaitForFirstCopyAsync(TimeSpan.Zero, cancellationToken).ConfigureAwait(false);
-        TimeSpan left = s_firstCopyLimit - time.GetElapsedTime(started);
-        if (_earlyTags is { IsUseful: true } early && left > TimeSpan.Zero && !hasTags())
-        {
-            await early.FetchAsync().WaitAsync(left, time, cancellationToken)
-                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            cancellationToken.ThrowIfCancellationRequested();
-        }
-    }
+    /// <summary>Waits for the first copy for five seconds, and warns if it has not arrived.</summary>
+    public Task WaitBrieflyForFirstCopyAsync(CancellationToken cancellationToken) =>
+        WaitForFirstCopyAsync(TimeSpan.Zero, cancellationToken);
 
     /// <summary>Writes a key here, sends the write to the members, and waits for its confirmation.</summary>
     /// <param name="map">The map's name, which is valid.</param>
@@ -112,7 +76,7 @@ internal sealed class GroupValues : IDisposable
         ValueEntry entry =
             Copy.Write(new EntryKey(map, key), value, _context.Id, _context.Options.TimeProvider.GetUtcNow());
         Gossip.Send(entry);
-        WriteOutcome outcome = await new WriteConfirmation(_peers, Copy, entry).RunAsync(_hasStore, cancellationToken)
+        WriteOutcome outcome = await new WriteConfirmation(Peers, Copy, entry).RunAsync(_hasStore, cancellationToken)
             .ConfigureAwait(false);
         Copy.Report.OnWritten(outcome.Result);
         return outcome;
@@ -130,7 +94,7 @@ internal sealed class GroupValues : IDisposable
         }
 
         // The store takes no entries before the first copy.
-        ValueHandOver handOver = new(_peers, Copy, _intake);
+        ValueHandOver handOver = new(Peers, Copy, Intake);
         TimeSpan limit = budget.Left(EndPart.Values) ?? TimeSpan.Zero;
         if (!await handOver.RunAsync(limit, budget.Overtime, hurry).ConfigureAwait(false)
             && !(_hasStore && Copy.HasFirstCopy))
@@ -141,7 +105,7 @@ internal sealed class GroupValues : IDisposable
 
     public void Dispose()
     {
-        _peers.Group.Changed = null;
+        Peers.Group.Changed = null;
         Copy.Close();
         Background.Cancel(_closed);
     }
@@ -161,7 +125,7 @@ internal sealed class GroupValues : IDisposable
                 // The copy may still advance.
             }
         }
-        while (_peers.IsCopying && Time.GetElapsedTime(started) < whileAdvancing);
+        while (Peers.IsCopying && Time.GetElapsedTime(started) < whileAdvancing);
 
         ValueLog.CopyIsSlow(Copy.Report.Logger, Copy.Group);
     }

@@ -30,7 +30,7 @@ internal sealed class ValueKeeper
         LibraryHandlers.Add(
             handlers,
             ValueMethods.Merge,
-            (request, call, _) => Serve(request.Group).MergeAsync(request, call.IsGossip),
+            (request, call, _) => MergeAsync(request, call.IsGossip),
             members,
             isGossiped: true);
         LibraryHandlers.Add(
@@ -47,8 +47,8 @@ internal sealed class ValueKeeper
 
     public GroupValues All { get; }
 
-    public OwnTags Tags =>
-        LazyInitializer.EnsureInitialized(ref field, () => new OwnTags(_context, All, hasStore: Store is not null));
+    public NodeTags Tags =>
+        LazyInitializer.EnsureInitialized(ref field, () => new NodeTags(_context, All, hasStore: Store is not null));
 
     /// <summary>Gets the groups, in the order of their names.</summary>
     public GroupValues[] Groups
@@ -153,6 +153,17 @@ internal sealed class ValueKeeper
         }
 
         return Store?.DisposeAsync().AsTask() ?? Task.CompletedTask;
+    }
+
+    private async ValueTask<MergeReply> MergeAsync(MergeRequest request, bool isGossip)
+    {
+        MergeReply reply = await Serve(request.Group).Server.MergeAsync(request, isGossip).ConfigureAwait(false);
+        if (!isGossip && reply.IsKept && request is { IsForAll: true, Entries: [{ Key.IsTags: true } tags] })
+        {
+            Tags.Forward(tags);
+        }
+
+        return reply;
     }
 
     /// <summary>Returns an id for <see cref="ValueLineage"/>. It is random because the node's id is.</summary>

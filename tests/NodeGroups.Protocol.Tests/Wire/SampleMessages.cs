@@ -49,5 +49,6 @@ internal static class SampleMessages
         yield return new Floors("orders", true, [new DigestEntry(new NodeId(3, 4), 5, 9, [2])]);
         yield return new TableHash(0x0102030405060708, 1000);
         yield return new ClusterSample([member.Id, Other], [member.Address, bare.Address]);
+        yield return new JoinQueued(true);
     }
 }

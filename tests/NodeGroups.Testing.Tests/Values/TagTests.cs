@@ -83,22 +83,22 @@ internal sealed class TagTests
 
     [Test]
     [Category("Slow")]
-    public Task Tags_of_a_crowd_should_reach_all_without_gossip_and_those_of_a_later_node_by_it() =>
+    public Task Tags_of_many_new_nodes_should_reach_all_without_a_message_for_each() =>
         TestCluster.RunAsync(1, static async cluster =>
         {
-            const int Crowd = 110;
+            const int Count = 110;
             TestHost seed = await StartAsync(cluster, "seed", "early");
             TestHost[] others =
-                await Task.WhenAll(Enumerable.Range(1, Crowd - 1).Select(i => StartAsync(cluster, $"h{i}", "early")));
+                await Task.WhenAll(Enumerable.Range(1, Count - 1).Select(i => StartAsync(cluster, $"h{i}", "early")));
             TestHost[] hosts = [seed, .. others];
-            await cluster.UntilAsync(() => AllSee("early", Crowd), TimeSpan.FromSeconds(60));
+            await cluster.UntilAsync(() => AllSee("early", Count), TimeSpan.FromSeconds(5));
             long published = hosts.Sum(static host => host.Node.GetStatus().Totals.RumorsPublished);
             await cluster.DelayAsync(TimeSpan.FromSeconds(20));
 
             await StartAsync(cluster, "late", "late");
 
             await cluster.UntilAsync(() => AllSee("late", 1), TimeSpan.FromSeconds(2));
-            Assert.That(published, Is.LessThan(Crowd / 3));
+            Assert.That(published, Is.LessThan(Count / 3));
 
             bool AllSee(string role, int count) =>
                 hosts.All(host => host.Node.All.Where("role", role).Members.Count == count);
@@ -106,22 +106,21 @@ internal sealed class TagTests
 
     [Test]
     [Sweep]
-    public Task Selection_should_find_a_member_of_its_large_start_before_the_tags_have_spread([Range(1, 3)] int seed) =>
+    public Task Selection_should_find_a_member_right_after_its_start_among_many([Range(1, 3)] int seed) =>
         TestCluster.RunAsync(seed, static async cluster =>
         {
             const int Members = 40;
-            TestHost seedNode = await StartAsync(cluster, "seed", "seed");
-            TestHost caller = await StartAsync(cluster, "caller", "caller", seedNode);
+            await StartAsync(cluster, "seed", "seed");
+            TestHost caller = await StartAsync(cluster, "caller", "caller");
             await Task.WhenAll(
-                Enumerable.Range(2, Members - 3).Select(i => StartAsync(cluster, $"h{i}", "other", seedNode)));
+                Enumerable.Range(2, Members - 3).Select(i => StartAsync(cluster, $"h{i}", "other")));
 
             // The exchanges of those joins must have ended, or one of them could bring the last tags by chance.
             await cluster.DelayAsync(Seconds(0.5));
-            await StartAsync(cluster, "last", "wanted", seedNode);
+            await StartAsync(cluster, "last", "wanted");
             await cluster.UntilAsync(() => caller.Node.All.View.Members.Count == Members);
             await cluster.DelayAsync(TimeSpan.FromMilliseconds(20));
             GroupSelection wanted = caller.Node.All.Where("role", "wanted");
-            Assert.That(wanted.Members, Is.Empty);
 
             Assert.That(await wanted.CallAnyAsync(s_name, 0), Is.EqualTo("last"));
         });
@@ -148,17 +147,12 @@ internal sealed class TagTests
             }
         });
 
-    private static Task<TestHost> StartAsync(TestCluster cluster, string name, string role, TestHost? seedNode = null) =>
+    private static Task<TestHost> StartAsync(TestCluster cluster, string name, string role) =>
         cluster.StartAsync(
             name,
             host => host.Services.AddNodeGroups(options =>
             {
                 options.Tags["role"] = role;
                 options.Handle(s_name, (_, _, _) => ValueTask.FromResult(name));
-                if (seedNode is not null)
-                {
-                    options.Seeds.Add(seedNode.Address);
-                }
-            }),
-            new TestHostSetup { KeepsSeeds = seedNode is not null });
+            }));
 }

@@ -10,14 +10,6 @@ internal sealed class TcpDialer(TcpTransport transport)
     /// <summary>The number of dials for the application, and of others, that run at the same time.</summary>
     public const int DialLimit = 4;
 
-    /// <summary>The background dials of all nodes in this process. If hundreds of nodes started theirs at once, each
-    /// would wait for the processor until it times out. A dial that waits here has no time-out yet.</summary>
-    private static readonly SemaphoreSlim s_processSlots = new(64);
-
-    /// <summary>The longest wait for one of those: dials of other nodes to silent addresses may hold them
-    /// all.</summary>
-    private static readonly TimeSpan s_processWait = TimeSpan.FromSeconds(20);
-
     private readonly DialSlots _slots = new(DialLimit);
     private readonly TcpConnector _connector = new(transport);
     private readonly DialFailures _failures = new(transport);
@@ -95,15 +87,9 @@ internal sealed class TcpDialer(TcpTransport transport)
 
     private async Task RunAsync(TcpPeer peer, DialKind kind)
     {
-        bool hasProcessSlot = kind == DialKind.Background && await TakeProcessSlotAsync().ConfigureAwait(false);
         if (peer.State.TryStartDial())
         {
             await DialAsync(peer).ConfigureAwait(false);
-        }
-
-        if (hasProcessSlot)
-        {
-            s_processSlots.Release();
         }
 
         transport.Work.Remove();
@@ -112,13 +98,6 @@ internal sealed class TcpDialer(TcpTransport transport)
         {
             Launch(next, kind);
         }
-    }
-
-    private async Task<bool> TakeProcessSlotAsync()
-    {
-        Task<bool> taking = s_processSlots.WaitAsync(s_processWait, transport.Ended);
-        await ((Task)taking).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        return taking.IsCompletedSuccessfully && await taking.ConfigureAwait(false);
     }
 
     /// <summary>Ends with a connection or a failure of the peer. Never throws.</summary>

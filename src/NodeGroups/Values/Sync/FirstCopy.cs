@@ -19,11 +19,6 @@ internal sealed class FirstCopy(ValuePeers peers, ValueCopy copy, ValueIntake in
     /// be each other's seed nodes, and see the members that were there only a moment later.</summary>
     private static readonly TimeSpan s_foundingPause = TimeSpan.FromMilliseconds(300);
 
-    /// <summary>Gets the member that has given the copy; null if this node has founded the group.</summary>
-    public Member? Source { get; private set; }
-
-    private bool IsInCrowd => peers.Context.Runtime.Machine.IsInCrowd;
-
     public async Task RunAsync(CancellationToken cancellationToken)
     {
         TimeSpan pause = s_firstPause;
@@ -59,7 +54,6 @@ internal sealed class FirstCopy(ValuePeers peers, ValueCopy copy, ValueIntake in
             switch (reply?.Answer)
             {
                 case ComparisonAnswer.Compared:
-                    Source = member;
                     return true;
                 case ComparisonAnswer.Incomplete:
                     incomplete.Add(member);
@@ -70,9 +64,6 @@ internal sealed class FirstCopy(ValuePeers peers, ValueCopy copy, ValueIntake in
 
                     mayFound &= pause >= s_foundingPause && Outranks(member, reply.NewestStored);
                     break;
-                case null or ComparisonAnswer.Busy when IsInCrowd && peers.KeepsValues(member):
-                    // It is likely to be busy, and connections to the others would add to that.
-                    return false;
                 default:
                     // A silent member may have everything. It has to answer, or to leave the view.
                     mayFound &= !peers.KeepsValues(member);

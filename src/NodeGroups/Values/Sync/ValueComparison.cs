@@ -1,5 +1,3 @@
-using NodeGroups.Protocol.Membership;
-
 namespace NodeGroups.Values;
 
 /// <summary>One comparison of this node's entries with another member's, in which each gets what it lacks.</summary>
@@ -10,7 +8,6 @@ internal sealed class ValueComparison(ValuePeers peers, ValueCopy copy, ValueInt
     /// <summary>Far more entries than any member has, so that a wrong one cannot keep a comparison going.</summary>
     private const int SummaryLimit = 1 << 18;
 
-    private static readonly CallOptions s_promptOptions = new() { Timeout = TimeSpan.FromSeconds(2) };
     private static readonly CallOptions s_patientOptions = new() { Timeout = TimeSpan.FromSeconds(10) };
 
     private bool _hasRefused;
@@ -98,14 +95,9 @@ internal sealed class ValueComparison(ValuePeers peers, ValueCopy copy, ValueInt
         return !needsMerge || await SendAsync(new MergeRequest(copy.Group, [], Lineage: own)).ConfigureAwait(false);
     }
 
-    /// <summary>After a crowd, hundreds of members repair at once, and a page that comes too late has cost both sides
-    /// as much as one that is used. A hand-over's request may stand behind the entries that the member
-    /// fetches.</summary>
+    /// <summary>A hand-over's request may stand behind the entries that the member fetches.</summary>
     private CallOptions PageOptionsFor(ComparisonPurpose purpose) =>
-        purpose == ComparisonPurpose.HandOver
-        || (purpose == ComparisonPurpose.Repair && peers.Group.View.Members.Count > Crowd.SmallCluster)
-            ? s_patientOptions
-            : s_promptOptions;
+        purpose == ComparisonPurpose.HandOver ? s_patientOptions : peers.Partners.QueryOptions;
 
     /// <summary>Exchanges the differences among the keys of a page.</summary>
     /// <param name="page">The page.</param>

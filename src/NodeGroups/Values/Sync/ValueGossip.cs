@@ -10,13 +10,16 @@ internal sealed class ValueGossip(ValuePeers peers, ValueCopy copy)
     private readonly OrderedDictionary<EntryKey, ValueEntry> _waiting = [];
     private bool _isSending;
 
-    public void Send(ValueEntry entry)
+    public void Send(params ReadOnlySpan<ValueEntry> entries)
     {
         lock (_lock)
         {
-            if (!_waiting.TryGetValue(entry.Key, out ValueEntry? earlier) || entry.Beats(earlier))
+            foreach (ValueEntry entry in entries)
             {
-                _waiting[entry.Key] = entry;
+                if (!_waiting.TryGetValue(entry.Key, out ValueEntry? earlier) || entry.Beats(earlier))
+                {
+                    _waiting[entry.Key] = entry;
+                }
             }
 
             if (_isSending)

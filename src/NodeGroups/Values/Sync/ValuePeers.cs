@@ -1,7 +1,5 @@
-using NodeGroups.Gossip;
 using NodeGroups.Protocol;
 using NodeGroups.Runtime;
-using NodeGroups.Transport;
 
 namespace NodeGroups.Values;
 
@@ -17,12 +15,13 @@ internal sealed class ValuePeers(NodeContext context, GroupState group, ValueRep
 
     /// <summary>The members whose version keeps no values.</summary>
     private readonly HashSet<NodeId> _older = [];
-    private volatile Neighbourhood? _neighbourhood;
     private long? _copiedAt;
 
     public NodeContext Context => context;
 
     public GroupState Group => group;
+
+    public GroupPartners Partners { get; } = new(context, group);
 
     /// <summary>Gets the room for a list of entries or summaries in a message.</summary>
     public int BatchBytes => Math.Min(BatchLimit, context.Runtime.PayloadLimit - EntryWire.MessageBytes);
@@ -57,45 +56,8 @@ internal sealed class ValuePeers(NodeContext context, GroupState group, ValueRep
         }
     }
 
-    /// <summary>Returns the members in random order, suspected ones last.</summary>
-    /// <param name="prefersConnected">Whether those with an open connection come first, because they answer
-    /// sooner. In a large group they always do.</param>
-    public List<Member> Choose(bool prefersConnected)
-    {
-        Member[] members = [.. group.View.Members.Where(KeepsValues)];
-        context.Runtime.Random.Shuffle(members);
-        IInspectableTransport? transport = prefersConnected || members.Length >= Neighbours.AllUpTo
-            ? context.Transport as IInspectableTransport
-            : null;
-        List<Member> first = [];
-        List<Member> second = [];
-        List<Member> suspected = [];
-        foreach (Member member in members)
-        {
-            (member.Status == MemberStatus.Suspect ? suspected
-                : transport?.IsConnected(member.Address) == false ? second
-                : first).Add(member);
-        }
-
-        return [.. first, .. second, .. suspected];
-    }
-
-    /// <summary>Returns this node's neighbours in a view; in a small group, all members.</summary>
-    public IReadOnlyList<Member> FindNeighbours(GroupView view)
-    {
-        if (view.Members.Count <= Neighbours.AllUpTo)
-        {
-            return view.Members;
-        }
-
-        if (_neighbourhood is not { } known || known.ViewVersion != view.Version)
-        {
-            Member[] members = Array.ConvertAll(Neighbours.Find(context.Id, view.Members), id => view.Find(id)!);
-            _neighbourhood = known = new Neighbourhood(view.Version, members);
-        }
-
-        return known.Members;
-    }
+    /// <inheritdoc cref="GroupPartners.Choose"/>
+    public List<Member> Choose(bool prefersConnected) => Partners.Choose(prefersConnected).FindAll(KeepsValues);
 
     /// <returns>The reply; null if the call has failed.</returns>
     public async Task<TReply?> CallAsync<TRequest, TReply>(
@@ -130,6 +92,4 @@ internal sealed class ValuePeers(NodeContext context, GroupState group, ValueRep
             _older.Add(member.Id);
         }
     }
-
-    private sealed record Neighbourhood(ulong ViewVersion, Member[] Members);
 }

@@ -1,4 +1,4 @@
-using NodeGroups.Gossip;
+using NodeGroups.Protocol;
 using NodeGroups.Runtime;
 
 namespace NodeGroups.Values;
@@ -14,11 +14,6 @@ namespace NodeGroups.Values;
 internal sealed class ValueRepair(ValuePeers peers, ValueCopy copy, ValueIntake intake)
 {
     private const int ArrivalLimit = 4;
-    private const int FailedLimit = 16_384;
-
-    /// <summary>With fewer neighbours that keep values, as during an upgrade, a few members could compare only among
-    /// themselves.</summary>
-    private const int EnoughNeighbours = 5;
 
     private static readonly TimeSpan s_shortestPause = TimeSpan.FromMilliseconds(100);
     private static readonly TimeSpan s_longestPause = TimeSpan.FromSeconds(10);
@@ -29,44 +24,28 @@ internal sealed class ValueRepair(ValuePeers peers, ValueCopy copy, ValueIntake 
 
     private readonly NodeContext _context = peers.Context;
     private readonly LoopLock _lock = new();
-    private readonly HashSet<NodeId> _failed = [];
 
     /// <summary>One member of each of the last changes that brought some, the latest last.</summary>
     private readonly List<Member> _arrivals = [];
     private TaskCompletionSource _reunited = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
-    /// <summary>Whether the last comparison failed. This node may be cut off from its neighbours.</summary>
+    /// <summary>Whether the last comparison failed.</summary>
     private bool _hasFailed;
 
+    /// <summary>Gets the shortest time between comparisons, whose cost grows with the members' tags.</summary>
+    private TimeSpan ShortestPause =>
+        TimeSpan.Max(s_shortestPause, peers.Group.View.Members.Count * s_spreadPerMember);
+
     /// <summary>Follows the group's view. The node's loop calls it.</summary>
-    public void OnViewChanged(GroupViewChange change)
+    public void OnViewChanged(GroupViewChange change, IReadOnlyList<Member> returned)
     {
         using (_lock.EnterScope())
         {
-            if (_failed.Count >= FailedLimit)
-            {
-                _failed.Clear();
-            }
-
-            foreach (Member member in change.Failed)
-            {
-                _failed.Add(member.Id);
-            }
-
-            List<Member> returned = [];
-            foreach (Member member in change.Joined)
-            {
-                if (_failed.Remove(member.Id))
-                {
-                    returned.Add(member);
-                }
-            }
-
             IReadOnlyList<Member> arrived = returned.Count > 0 ? returned : change.Joined;
 
             // A node that was alone took itself for the first of its group, and the others may do so, too.
             bool isReunion = returned.Count > 0 || change.Current.Members.Count == change.Joined.Count + 1;
-            arrived = isReunion ? [.. arrived.Intersect(peers.FindNeighbours(change.Current))] : arrived;
+            arrived = isReunion ? [.. arrived.Intersect(peers.Partners.FindNeighbours(change.Current))] : arrived;
             if (arrived.Count == 0)
             {
                 return;
@@ -85,19 +64,15 @@ internal sealed class ValueRepair(ValuePeers peers, ValueCopy copy, ValueIntake 
         }
     }
 
-    /// <param name="source">The member that has given the first copy, or null. After a crowd it is asked first, because
-    /// most nodes have left their tags there.</param>
-    /// <param name="cancellationToken">Ends the repair.</param>
-    public async Task RunAsync(Member? source, CancellationToken cancellationToken)
+    public async Task RunAsync(CancellationToken cancellationToken)
     {
         TimeProvider time = _context.Options.TimeProvider;
-        TimeSpan pause = s_shortestPause;
+        TimeSpan pause = ShortestPause;
         while (true)
         {
             await _reunited.Task.WaitAsync(copy.IsEmpty ? s_longestPause : pause, time, cancellationToken)
                 .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             cancellationToken.ThrowIfCancellationRequested();
-            bool wasInCrowd = await _context.OutlastCrowdAsync(cancellationToken).ConfigureAwait(false);
             bool isReunited = _reunited.Task.IsCompleted;
             if (isReunited)
             {
@@ -110,9 +85,9 @@ internal sealed class ValueRepair(ValuePeers peers, ValueCopy copy, ValueIntake 
                 }
             }
 
-            Member? member = wasInCrowd && source is not null && !copy.IsEmpty ? source : ChooseMember();
+            Member? member = ChooseMember();
             bool hasChanged = member is not null && await CompareAsync(member).ConfigureAwait(false);
-            pause = isReunited || hasChanged ? s_shortestPause
+            pause = isReunited || hasChanged ? ShortestPause
                 : 4 * pause < s_longestPause ? 4 * pause
                 : s_longestPause;
         }
@@ -121,7 +96,7 @@ internal sealed class ValueRepair(ValuePeers peers, ValueCopy copy, ValueIntake 
     private Member? ChooseMember()
     {
         GroupView view = peers.Group.View;
-        IReadOnlyList<Member> neighbours = peers.FindNeighbours(view);
+        IReadOnlyList<Member> neighbours = peers.Partners.FindNeighbours(view);
         using (_lock.EnterScope())
         {
             while (_arrivals is [.., var latest])
@@ -134,17 +109,7 @@ internal sealed class ValueRepair(ValuePeers peers, ValueCopy copy, ValueIntake 
             }
         }
 
-        if (copy.IsEmpty)
-        {
-            return null;
-        }
-
-        Member[] partners = view.Members.Count <= Neighbours.AllUpTo || _hasFailed
-            ? []
-            : [.. neighbours.Where(member => member.Status == MemberStatus.Alive && peers.KeepsValues(member))];
-        return partners.Length >= EnoughNeighbours
-            ? partners[(int)(_context.Runtime.Random.NextDouble() * partners.Length)]
-            : peers.Choose(prefersConnected: false).FirstOrDefault();
+        return copy.IsEmpty ? null : peers.Partners.ChooseForRepair(peers.KeepsValues, _hasFailed);
     }
 
     private async Task<bool> CompareAsync(Member member)

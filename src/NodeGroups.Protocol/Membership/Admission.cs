@@ -1,0 +1,134 @@
+namespace NodeGroups.Protocol.Membership;
+
+/// <summary>Lets new nodes join through this one in batches, as fast as the cluster can take them.</summary>
+/// <remarks>
+/// Each join is work for every member. So when a batch is full, further nodes wait until a later probe of this node is
+/// answered in time. A node that waits is no member, and costs the others nothing.
+/// </remarks>
+internal sealed class Admission(MembershipState state, Prober prober, UpdateSpread updates, ListeningPhase listening)
+{
+    /// <summary>The size of a batch. The joins of a batch share their messages and views, so small batches would cost
+    /// more in total.</summary>
+    public const int BatchSize = 128;
+
+    /// <summary>The size of a batch that starts although no probe was answered in time. New nodes may be the cure for a
+    /// cluster that is slow or has lost its members.</summary>
+    public const int SmallBatchSize = 16;
+
+    /// <summary>The longest time between two batches.</summary>
+    public static readonly TimeSpan LongestPause = TimeSpan.FromSeconds(10);
+
+    /// <summary>From so many nodes in a batch on, it pays to send their records to every member.</summary>
+    private const int ManyNodes = 32;
+
+    /// <summary>The number of members that get one probe interval to handle a full batch.</summary>
+    private const double MembersPerInterval = 300;
+
+    private readonly OrderedDictionary<NodeId, Applicant> _waiting = [];
+    private MonotonicTime _lastAdmission = MonotonicTime.Zero;
+    private int _room = BatchSize;
+
+    /// <summary>The number of nodes that wait.</summary>
+    public int Count => _waiting.Count;
+
+    /// <summary>When <see cref="TakeBatch"/> has nodes next.</summary>
+    public MonotonicTime NextDeadline => _waiting.Count == 0 || listening.IsActive ? MonotonicTime.Never
+        : _room > 0 || HasClusterKeptUp ? state.Now
+        : _lastAdmission + LongestPause;
+
+    private bool HasClusterKeptUp => prober.LastPromptProbe > _lastAdmission + SettlingTime;
+
+    /// <summary>A probe right after a full batch says nothing, because the batch's work has yet to start.</summary>
+    private TimeSpan SettlingTime => _room > 0 ? TimeSpan.Zero : TimeSpan.Min(
+        state.Settings.ProbeInterval * (state.Table.PresentCount / MembersPerInterval), LongestPause / 2);
+
+    /// <summary>Keeps a message for a later batch if it is a request to join that has to wait.</summary>
+    public bool TryHold(in Peer from, MembershipMessage message)
+    {
+        // The table of a node that joins has only its own record.
+        if (message is not Sync { IsRequest: true, IsLast: true, Updates.Count: 1 } request
+            || listening.IsRunning(from.Id))
+        {
+            return false;
+        }
+
+        if (state.Table.Find(from.Id) is not null)
+        {
+            // A busy seed node reads many repetitions at once, and a large table for each would keep it busy.
+            return state.Table.IsLarge && !state.MayCorrect(from.Id);
+        }
+
+        if (!listening.IsActive && _waiting.Count == 0 && TryTakePlace())
+        {
+            return false;
+        }
+
+        if (_waiting.Count < SyncServer.WaitingLimit)
+        {
+            _waiting.TryAdd(from.Id, new Applicant(from, request));
+        }
+
+        if (!listening.IsActive)
+        {
+            state.Send(from, new JoinQueued(IsReply: false));
+        }
+
+        return true;
+    }
+
+    /// <summary>Records that a node knows of the queue, and so does not run out of time in it.</summary>
+    public void OnCanWait(NodeId node) => _waiting.GetValueOrDefault(node)?.CanWait = true;
+
+    /// <summary>Drops the request of a node whose connection has ended.</summary>
+    public void Forget(NodeId node) => _waiting.Remove(node);
+
+    /// <summary>Takes the requests to answer now.</summary>
+    public List<(Peer From, Sync Request)> TakeBatch()
+    {
+        List<(Peer, Sync)> batch = [];
+
+        // Nodes of 0.1.1443 or older count the wait toward their time to join, so they go first.
+        foreach (Applicant applicant in _waiting.Values.OrderBy(static one => one.CanWait).ToArray())
+        {
+            // Another seed node may have admitted it meanwhile.
+            if (state.Table.Find(applicant.From.Id) is not null || TryTakePlace())
+            {
+                _waiting.Remove(applicant.From.Id);
+                batch.Add((applicant.From, applicant.Request));
+            }
+        }
+
+        return batch;
+    }
+
+    private bool TryTakePlace()
+    {
+        if (HasClusterKeptUp)
+        {
+            _room = BatchSize;
+        }
+        else if (state.Now >= _lastAdmission + LongestPause)
+        {
+            _room = Math.Max(_room, SmallBatchSize);
+        }
+
+        if (_room == 0)
+        {
+            return false;
+        }
+
+        _room--;
+        _lastAdmission = state.Now;
+        if (BatchSize - _room >= ManyNodes)
+        {
+            updates.AnnounceUntil(state.Now + LongestPause);
+        }
+
+        return true;
+    }
+
+    private sealed record Applicant(Peer From, Sync Request)
+    {
+        public bool CanWait { get; set; }
+    }
+}

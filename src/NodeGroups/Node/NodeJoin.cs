@@ -1,0 +1,56 @@
+using NodeGroups.Runtime;
+using NodeGroups.Transport;
+
+namespace NodeGroups;
+
+/// <summary>What a new node fetches, from whom, and in which order. It is the same at every size.</summary>
+/// <remarks>A partner is a member that <see cref="GroupPartners"/> chooses. Right after the admission, that is usually
+/// the seed node, because the connection to it is open.</remarks>
+internal static class NodeJoin
+{
+    /// <summary>Takes a node that runs through its join. It waits for steps 1 and 4, and starts the others.</summary>
+    public static async Task RunAsync(Node node, MemberWait members, CancellationToken cancellationToken)
+    {
+        // 1. The members, from the seed node that admits this one. With its first view, the machine also starts to
+        //    fetch the messages of the last minute from a connected member: see GroupRepair.OnViewChanged.
+        await node.Runtime.Joined.Task.WaitAsync(cancellationToken).ConfigureAwait(false);
+
+        // 2. The services and schedules, from a partner.
+        node.Ledgers.Start();
+
+        // 3. The proof that others can reach this node's address, from a partner that dials back.
+        if (node.Context.Transport is TcpTransport)
+        {
+            _ = Background.Run(() => new AddressCheck(node.Context).RunAsync(AddressCheck.PausesFor(node.Address)));
+        }
+
+        // 4. The confirmation that they see this node, from as many members as MinimumMembers demands.
+        await members.RunAsync(cancellationToken).ConfigureAwait(false);
+
+        // 5. The values and the members' tags, from a partner, while this node's tags go to the seed node. Not earlier:
+        //    a node that is alone takes its own values for complete.
+        node.Values.OnJoined();
+    }
+
+    /// <summary>Waits for a join for <see cref="NodeOptions.JoinTimeout"/>. The time in a seed node's queue does not
+    /// count.</summary>
+    /// <exception cref="TimeoutException">The time is over.</exception>
+    public static async Task WaitAsync(Task joining, NodeContext context, CancellationToken cancellationToken)
+    {
+        TimeSpan limit = context.Options.JoinTimeout;
+        TimeSpan credited = TimeSpan.Zero;
+        while (true)
+        {
+            try
+            {
+                await joining.WaitAsync(limit, context.Options.TimeProvider, cancellationToken).ConfigureAwait(false);
+                return;
+            }
+            catch (TimeoutException) when (context.Runtime.Machine.TimeInQueue > credited)
+            {
+                limit = context.Runtime.Machine.TimeInQueue - credited;
+                credited += limit;
+            }
+        }
+    }
+}

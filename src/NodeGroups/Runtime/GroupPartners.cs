@@ -1,0 +1,96 @@
+using NodeGroups.Gossip;
+using NodeGroups.Protocol;
+using NodeGroups.Transport;
+
+namespace NodeGroups.Runtime;
+
+/// <summary>Chooses the members of a group that this node queries for its own needs. Thread-safe.</summary>
+internal sealed class GroupPartners(NodeContext context, GroupState group)
+{
+    /// <summary>With fewer suitable neighbours, as during an upgrade, a few members could compare only among
+    /// themselves.</summary>
+    private const int EnoughNeighbours = 5;
+
+    private static readonly TimeSpan s_shortestQuery = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan s_queryPerMember = TimeSpan.FromMilliseconds(20);
+
+    private volatile Neighbourhood? _neighbourhood;
+
+    /// <summary>Gets the time for an answer, after which the next partner is queried. It grows with the group, because
+    /// many members may have the same partner, and each further query would add to the load.</summary>
+    public CallOptions QueryOptions =>
+        new() { Timeout = TimeSpan.Max(s_shortestQuery, s_queryPerMember * group.View.Members.Count) };
+
+    /// <summary>Returns the other members in random order, suspected ones last.</summary>
+    /// <param name="prefersConnected">Whether those with an open connection come first, because they answer
+    /// sooner. In a large group they always do, and of these the neighbours, so that other connections can
+    /// close.</param>
+    public List<Member> Choose(bool prefersConnected)
+    {
+        GroupView view = group.View;
+        Member[] members = [.. view.Members.Where(member => member.Id != context.Id)];
+        context.Runtime.Random.Shuffle(members);
+        bool isLarge = view.Members.Count > Neighbours.AllUpTo;
+        IInspectableTransport? transport =
+            prefersConnected || isLarge ? context.Transport as IInspectableTransport : null;
+        HashSet<NodeId> neighbours = isLarge ? [.. FindNeighbours(view).Select(static member => member.Id)] : [];
+        return
+        [
+            .. members.OrderBy(static member => member.Status == MemberStatus.Suspect)
+                .ThenBy(member => transport?.IsConnected(member.Address) == false)
+                .ThenBy(member => !neighbours.Contains(member.Id)),
+        ];
+    }
+
+    /// <summary>Returns the partner of a regular comparison; null if no member suits.</summary>
+    /// <param name="suits">Returns whether a member can compare.</param>
+    /// <param name="hasLastFailed">Whether the last comparison has failed. This node may be cut off from its neighbours
+    /// then, so any member may be the next.</param>
+    public Member? ChooseForRepair(Func<Member, bool> suits, bool hasLastFailed)
+    {
+        GroupView view = group.View;
+        Member[] partners = [.. FindNeighbours(view).Where(IsCandidate)];
+        if (hasLastFailed || partners.Length < EnoughNeighbours)
+        {
+            partners = [.. view.Members.Where(IsCandidate)];
+        }
+
+        return partners.Length == 0 ? null : partners[(int)(context.Runtime.Random.NextDouble() * partners.Length)];
+
+        bool IsCandidate(Member member) =>
+            member.Id != context.Id && member.Status != MemberStatus.Suspect && suits(member);
+    }
+
+    /// <summary>Returns the seed node that has admitted this node; null unless it is an alive member.</summary>
+    public Member? FindSeedNode() =>
+        group.View.Find(context.Runtime.Machine.SeedNodeId) is { Status: MemberStatus.Alive } seed ? seed : null;
+
+    /// <summary>Returns whether this node is connected to nearly all members, as a seed node is that has just
+    /// admitted them. Gossip would make new members open connections, and later ones fetch it as
+    /// history.</summary>
+    public bool AreCallsCheaperThanGossip()
+    {
+        IReadOnlyList<Member> members = group.View.Members;
+        return context.Transport is IInspectableTransport transport
+            && members.Count(member => transport.IsConnected(member.Address)) > 0.9 * (members.Count - 1);
+    }
+
+    /// <summary>Returns this node's neighbours in a view; in a small group, all members.</summary>
+    public IReadOnlyList<Member> FindNeighbours(GroupView view)
+    {
+        if (view.Members.Count <= Neighbours.AllUpTo)
+        {
+            return view.Members;
+        }
+
+        if (_neighbourhood is not { } known || known.ViewVersion != view.Version)
+        {
+            Member[] members = Array.ConvertAll(Neighbours.Find(context.Id, view.Members), id => view.Find(id)!);
+            _neighbourhood = known = new Neighbourhood(view.Version, members);
+        }
+
+        return known.Members;
+    }
+
+    private sealed record Neighbourhood(ulong ViewVersion, Member[] Members);
+}

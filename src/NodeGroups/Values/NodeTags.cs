@@ -1,0 +1,186 @@
+using NodeGroups.Runtime;
+
+namespace NodeGroups.Values;
+
+/// <summary>The tags of this node, and how they reach the members. Thread-safe.</summary>
+/// <remarks>
+/// A node's tags are one entry among the values of <c>all</c>. So a new node gets those of the members with its first
+/// copy, and comparisons repair what gossip misses. It gives its own to its seed node, which forwards those of many new
+/// nodes in one message. It gossips later changes itself, at most once a second, because each makes a new view on every
+/// member. On each node, the <see cref="TagBoard"/> puts the entries into the views.
+/// </remarks>
+internal sealed class NodeTags(NodeContext context, GroupValues all, bool hasStore)
+{
+    private static readonly TimeSpan s_interval = TimeSpan.FromSeconds(1);
+
+    /// <summary>A busy seed node must not make all its new nodes gossip. A call to a dead one ends with it.</summary>
+    private static readonly CallOptions s_options = new() { Timeout = TimeSpan.FromMinutes(2) };
+
+    /// <summary>The pause after a message with the tags of new nodes, for each member that has to handle it.</summary>
+    private static readonly TimeSpan s_pausePerMember = TimeSpan.FromMilliseconds(2);
+
+    private readonly List<ValueEntry> _ofNewNodes = [];
+    private readonly Lock _lock = new();
+    private SortedDictionary<string, string> _tags = new(context.Options.Tags, StringComparer.Ordinal);
+    private ValueEntry? _announced;
+    private bool _isPausing;
+    private bool _isDue;
+    private bool _isForwarding;
+
+    /// <summary>Shows the tags of the options in this node's views.</summary>
+    public void Show()
+    {
+        lock (_lock)
+        {
+            Post();
+        }
+    }
+
+    /// <summary>Sends the tags to the members, after the node has joined.</summary>
+    public void Announce()
+    {
+        if (Volatile.Read(ref _announced) is { } entry)
+        {
+            _ = IntroduceAsync(entry);
+        }
+    }
+
+    /// <summary>Sends the tags that a new node has given to this one to the members.</summary>
+    public void Forward(ValueEntry tags)
+    {
+        lock (_lock)
+        {
+            _ofNewNodes.Add(tags);
+            if (_isForwarding)
+            {
+                return;
+            }
+
+            _isForwarding = true;
+        }
+
+        _ = Background.Run(ForwardAllAsync);
+    }
+
+    /// <inheritdoc cref="INode.SetTag"/>
+    public void Set(string name, string? value)
+    {
+        ArgumentNullException.ThrowIfNull(name);
+        context.ThrowIfStopping();
+        lock (_lock)
+        {
+            SortedDictionary<string, string> changed = new(_tags, StringComparer.Ordinal);
+            if (value is null)
+            {
+                changed.Remove(name);
+            }
+            else
+            {
+                changed[name] = value;
+            }
+
+            if (TagRules.FindProblem(name) is { } wrongName)
+            {
+                throw new ArgumentException(wrongName, nameof(name));
+            }
+
+            if (TagRules.FindProblem(changed) is { } problem)
+            {
+                throw new ArgumentException(problem, nameof(value));
+            }
+
+            if (_tags.GetValueOrDefault(name) == value)
+            {
+                return;
+            }
+
+            (_tags, _isDue) = (changed, true);
+            if (_isPausing)
+            {
+                return;
+            }
+
+            _isPausing = true;
+        }
+
+        _ = Background.Run(AnnounceChangesAsync);
+    }
+
+    private async Task IntroduceAsync(ValueEntry tags)
+    {
+        MergeRequest request = new(GroupName.All, [tags], IsForAll: true);
+        MergeReply? reply = all.Peers.Partners.FindSeedNode() is { } seed
+            ? await all.Peers.CallAsync(seed, ValueMethods.Merge, request, s_options).ConfigureAwait(false)
+            : null;
+        if (reply is not { IsKept: true } && !context.IsStopping)
+        {
+            all.Gossip.Send(tags);
+        }
+    }
+
+    private async Task ForwardAllAsync()
+    {
+        while (TakeOfNewNodes() is { Count: > 0 } entries)
+        {
+            if (all.Peers.Partners.AreCallsCheaperThanGossip())
+            {
+                // A silent member must not delay the next tags. It gets these by a comparison.
+                MergeRequest request = new(GroupName.All, entries);
+                all.Peers.Choose(prefersConnected: false)
+                    .ForEach(member => _ = all.Peers.CallAsync(member, ValueMethods.Merge, request, s_options));
+            }
+            else
+            {
+                all.Gossip.Send([.. entries]);
+            }
+
+            TimeSpan pause = s_pausePerMember * all.Peers.Group.View.Members.Count;
+            await Task.Delay(pause, context.Options.TimeProvider, context.Runtime.Stopped).ConfigureAwait(false);
+        }
+    }
+
+    private List<ValueEntry> TakeOfNewNodes()
+    {
+        lock (_lock)
+        {
+            List<ValueEntry> entries =
+                EntryWire.TakeFitting(_ofNewNodes, EntryWire.SizeOf, all.Peers.BatchBytes, out _);
+            _ofNewNodes.RemoveRange(0, entries.Count);
+            _isForwarding = entries.Count > 0;
+            return entries;
+        }
+    }
+
+    private async Task AnnounceChangesAsync()
+    {
+        while (TakeChange())
+        {
+            all.Gossip.Send(Volatile.Read(ref _announced)!);
+            await Task.Delay(s_interval, context.Options.TimeProvider, context.Runtime.Stopped).ConfigureAwait(false);
+        }
+    }
+
+    private bool TakeChange()
+    {
+        lock (_lock)
+        {
+            (_isPausing, _isDue) = (_isDue, false);
+            if (_isPausing)
+            {
+                Post();
+            }
+
+            return _isPausing;
+        }
+    }
+
+    private void Post()
+    {
+        IEnumerable<KeyValuePair<string, string>> tags = hasStore ? _tags.Append(new(TagRules.Stores, "true")) : _tags;
+
+        // Only this node writes the key, so a count orders its writes.
+        EntryKey key = new(EntryKey.TagsMap, context.Id.ToString());
+        _announced = new ValueEntry(key, (_announced?.Stamp ?? 0) + 1, context.Id, TagFormat.Write(tags));
+        all.Intake.Merge([_announced]);
+    }
+}

@@ -1,0 +1,127 @@
+using NodeGroups.Protocol.Membership;
+using NodeGroups.Protocol.Tests.Support;
+
+namespace NodeGroups.Protocol.Tests.Membership;
+
+/// <summary>More nodes than fit a batch want to join through one seed node.</summary>
+internal sealed class AdmissionTests
+{
+    private const int Applicants = 200;
+    private const int Last = 1 + Applicants;
+
+    private static readonly TimeSpan s_afterLongestPause = Admission.LongestPause + TimeSpan.FromSeconds(0.5);
+
+    [Test]
+    public void Nodes_beyond_a_batch_should_be_told_to_wait_and_be_no_members()
+    {
+        LoneMachine seed = CreateSeedWithQueue();
+
+        seed.AdvanceTo(TimeSpan.FromSeconds(5));
+
+        Assert.That(seed.All.Members, Has.Count.EqualTo(1 + Admission.BatchSize));
+        Assert.That(SentTo(seed, Last), Is.EqualTo([new JoinQueued(IsReply: false)]));
+    }
+
+    [Test]
+    public void Next_batch_should_follow_a_probe_that_is_answered_in_time()
+    {
+        LoneMachine seed = CreateSeedWithQueue();
+
+        for (int step = 1; step <= 20; step++)
+        {
+            seed.Effects.Sent.Clear();
+            seed.AdvanceTo(TimeSpan.FromSeconds(0.1 * step));
+            foreach ((Peer to, ProtocolMessage message) in seed.Effects.Sent.Where(sent => sent.Message is Ping).ToArray())
+            {
+                seed.Receive(to, new Ack(((Ping)message).Sequence, []));
+            }
+        }
+
+        Assert.That(seed.All.Members, Has.Count.EqualTo(1 + Applicants));
+    }
+
+    [Test]
+    public void Queue_should_advance_without_any_answer_and_start_with_nodes_that_cannot_wait()
+    {
+        LoneMachine seed = CreateSeedWithQueue();
+        for (int number = 2; number < Last; number++)
+        {
+            seed.Receive(LoneMachine.Record(number).ToPeer(), new JoinQueued(IsReply: true));
+        }
+
+        seed.AdvanceTo(s_afterLongestPause);
+
+        Assert.That(seed.All.Members, Has.Count.EqualTo(1 + Admission.BatchSize + Admission.SmallBatchSize));
+        Assert.That(seed.All.Contains(LoneMachine.Id(Last)), Is.True);
+    }
+
+    [Test]
+    public void Node_that_ends_while_it_waits_should_not_become_a_member()
+    {
+        const int Next = 2 + Admission.BatchSize;
+        LoneMachine seed = CreateSeedWithQueue();
+
+        seed.Execute(new ReportPeerSignal(LoneMachine.Record(Next).ToPeer(), PeerSignal.Closed));
+        seed.AdvanceTo(s_afterLongestPause);
+
+        Assert.That(seed.All.Contains(LoneMachine.Id(Next)), Is.False);
+        Assert.That(seed.All.Contains(LoneMachine.Id(Next + 1)), Is.True);
+    }
+
+    [Test]
+    public void Seed_node_that_waits_at_another_should_not_start_alone()
+    {
+        LoneMachine node = new(NodeAddress.Loopback(1), NodeAddress.Loopback(2));
+
+        for (int seconds = 4; seconds <= 40; seconds += 4)
+        {
+            node.AdvanceTo(TimeSpan.FromSeconds(seconds));
+            node.Receive(LoneMachine.Record(2).ToPeer(), new JoinQueued(IsReply: false));
+        }
+
+        Assert.That(SentTo(node, 2).OfType<JoinQueued>().Count(), Is.EqualTo(10), "only a node that joins replies");
+        Assert.That(node.Machine.TimeInQueue, Is.AtLeast(TimeSpan.FromSeconds(36)));
+    }
+
+    [Test]
+    public void Seed_node_should_announce_a_large_batch_to_its_first_member()
+    {
+        LoneMachine seed = CreateSeedWithQueue();
+
+        seed.AdvanceTo(TimeSpan.FromSeconds(0.5));
+
+        Assert.That(
+            SentTo(seed, 2).OfType<MembershipMessage>().Where(Announcement.Is).SelectMany(one => one.Updates),
+            Has.One.Property(nameof(Member.Id)).EqualTo(LoneMachine.Id(1 + Admission.BatchSize)));
+    }
+
+    [Test]
+    public void Member_should_forward_only_the_failures_of_an_announcement()
+    {
+        LoneMachine node = new();
+
+        node.Receive(
+            LoneMachine.Record(2).ToPeer(),
+            Announcement.Of([LoneMachine.Record(2), LoneMachine.Record(3), LoneMachine.Record(4, MemberStatus.Left)]));
+
+        Assert.That(node.All.Members, Has.Count.EqualTo(3));
+        Assert.That(
+            node.Effects.Sent.Select(sent => sent.Message).OfType<MemberUpdates>()
+                .SelectMany(one => one.Updates).Select(member => member.Name).Distinct(),
+            Is.EqualTo(["n4"]));
+    }
+
+    private static LoneMachine CreateSeedWithQueue()
+    {
+        LoneMachine seed = new();
+        foreach (Member applicant in Enumerable.Range(2, Applicants).Select(number => LoneMachine.Record(number)))
+        {
+            seed.Receive(applicant.ToPeer(), new Sync(IsRequest: true, IsLast: true, [applicant]));
+        }
+
+        return seed;
+    }
+
+    private static IEnumerable<ProtocolMessage> SentTo(LoneMachine node, int number) =>
+        node.Effects.Sent.Where(sent => sent.To.Id == LoneMachine.Id(number)).Select(sent => sent.Message);
+}
