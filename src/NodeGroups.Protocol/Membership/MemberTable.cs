@@ -30,7 +30,7 @@ internal sealed class MemberTable(int limit)
     public int PresentCount => _sorted.Count;
 
     /// <summary>Whether there are so many present members that this node talks only to its neighbours.</summary>
-    public bool IsLarge => PresentCount > Neighbours.AllUpTo;
+    public bool IsLarge => GroupSize.TalksToNeighbours(PresentCount);
 
     /// <summary>A hash of the id, incarnation and status of all present members.</summary>
     public ulong Hash { get; private set; }

@@ -1,5 +1,3 @@
-using NodeGroups.Gossip;
-
 namespace NodeGroups.Protocol.Membership;
 
 /// <summary>Merges the member records that other nodes send, and corrects nodes that are mistaken.</summary>
@@ -32,7 +30,7 @@ internal sealed class RecordIntake(
                     Adopt(from, received, isNew: current is null, spread);
                     break;
                 case MergeDecision.Ignore when current is null && received.Status == MemberStatus.Left
-                    && message.Updates.Count > Neighbours.AllUpTo:
+                    && GroupSize.TalksToNeighbours(message.Updates.Count):
                     // A recent departure in the table of a large cluster, where others may still list the member.
                     transitions.Apply(received, spread: false);
                     break;

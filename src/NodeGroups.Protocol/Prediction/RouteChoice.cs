@@ -17,9 +17,6 @@ internal static class RouteChoice
     /// <summary>Up to this number of members the origin sends to all: no more than an inner node of a tree.</summary>
     public const int BroadcastMembers = 9;
 
-    /// <summary>Up to this number of members the origin of a stream of light rumors sends to all.</summary>
-    public const int StreamBroadcastMembers = 100;
-
     /// <summary>Payloads up to this size are light: a copy costs little more than its announcement.</summary>
     public const int LightBytes = 1_024;
 
@@ -54,7 +51,7 @@ internal static class RouteChoice
         bool isLossy = conditions.Loss >= UnseenLoss;
         bool isStreamToAll = canSendToAll && isLight && conditions.IsStream;
         if (members <= 2 || (!isLossy && payloadBytes <= HeavyBytes
-            && members <= (isStreamToAll ? StreamBroadcastMembers : BroadcastMembers)))
+            && (isStreamToAll ? !GroupSize.LimitsDials(members) : members <= BroadcastMembers)))
         {
             return ToAll(members);
         }

@@ -6,9 +6,6 @@ namespace NodeGroups.Gossip;
 /// <summary>The members of one view that can get gossip: those with a known id.</summary>
 internal sealed class GossipMembers
 {
-    /// <summary>The largest group in which all members give receipts, which need a connection to each.</summary>
-    public const int MostWithReceipts = 256;
-
     private const int FoundPlaces = 256;
 
     private readonly Peer[] _members;
@@ -73,7 +70,7 @@ internal sealed class GossipMembers
 
     /// <summary>Returns whether this node, which must be a member, asks another one for receipts: all do, but in a very
     /// large group only its neighbours.</summary>
-    public bool GivesReceipts(int index) => index != SelfIndex && (Count <= MostWithReceipts
+    public bool GivesReceipts(int index) => index != SelfIndex && (!GroupSize.HasReceiptsOfNeighboursOnly(Count)
         || (_neighbours ??= Neighbours.Find(_members[SelfIndex].Id, _view.Members)).Contains(_members[index].Id));
 
     /// <summary>Returns whether a member is suspected to have failed.</summary>

@@ -11,9 +11,6 @@ internal static class Neighbours
     /// <summary>The largest number of neighbours.</summary>
     public const int Count = 2 * Rings;
 
-    /// <summary>Up to this number of members, a node talks to all of them.</summary>
-    public const int AllUpTo = 32;
-
     private const int Rings = 4;
 
     /// <summary>Gets the way of one of several copies. The first eight lead to the neighbours, and any four in a row

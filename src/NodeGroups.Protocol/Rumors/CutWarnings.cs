@@ -30,7 +30,7 @@ internal sealed class CutWarnings(GroupScope group)
         // In "all", a member that passes a departure on has the rumors, too. In a large group, few hear of one
         // first-hand. And a member that leaves while this node starts may never have known it.
         if (change.Left.Count > 0 && group.Peers.IsMember && !group.Peers.Group.IsReserved
-            && change.Current.Members.Count < Neighbours.AllUpTo
+            && !GroupSize.TalksToNeighbours(change.Current.Members.Count + 1)
             && now - _joinedAt >= group.Node.Settings.Membership.ProbeInterval)
         {
             _departures.AddRange(change.Left

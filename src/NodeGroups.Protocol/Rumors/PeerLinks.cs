@@ -61,7 +61,7 @@ internal sealed class PeerLinks(GossipSettings settings, TimeSpan probeInterval,
         }
 
         _now = now;
-        if (table.PresentCount >= Neighbours.AllUpTo)
+        if (GroupSize.TalksToNeighbours(table.PresentCount + 1))
         {
             _largeAt = now;
         }

@@ -18,9 +18,6 @@ namespace NodeGroups.Gossip;
 /// <param name="round">The number of rounds since then.</param>
 internal readonly struct RepairPartner(NodeId self, in RumorId latest, ulong round)
 {
-    /// <summary>Up to this number of members, the further connections are few, and worth their better repair.</summary>
-    private const int SmallGroup = 100;
-
     private const ulong FirstFreeRound = 2 * RingTable.RingCount;
 
     private readonly ulong _rumor =
@@ -31,13 +28,13 @@ internal readonly struct RepairPartner(NodeId self, in RumorId latest, ulong rou
     /// <summary>Returns whether the round goes to any connected member, if there is one.</summary>
     /// <remarks>So do all rounds of a node that retains no rumor, and thus has no cycle.</remarks>
     public static bool IsAnyConnected(ulong round, bool isRetaining, int members) => !isRetaining
-        || (round >= RingTable.RingCount && (members > SmallGroup ? round % 2 == 0 : round < FirstFreeRound));
+        || (round >= RingTable.RingCount && (GroupSize.LimitsDials(members) ? round % 2 == 0 : round < FirstFreeRound));
 
     /// <summary>Gets the partner's ring, and its distance from this node on it.</summary>
     /// <param name="members">The number of members, this node included: at least 2.</param>
     public (int Ring, int Offset) Place(int members)
     {
-        if (members > SmallGroup)
+        if (GroupSize.LimitsDials(members))
         {
             return Neighbours.WayOf(_rumor + (round < Neighbours.Count ? round : round / 2), copy: 0, members);
         }

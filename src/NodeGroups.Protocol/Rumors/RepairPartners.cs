@@ -10,7 +10,7 @@ internal sealed class RepairPartners(GroupPeers peers, ConnectedPeers connected,
 
     /// <summary>Gets whether this node is so new in a large group that probes have connected it with few neighbours.
     /// Repair then uses the connections that there are, or many new nodes would all dial at once.</summary>
-    private bool LacksNeighbours => peers.View.Members.Count > Neighbours.AllUpTo && !connected.Near.AreEnough;
+    private bool LacksNeighbours => GroupSize.TalksToNeighbours(peers.View.Members.Count) && !connected.Near.AreEnough;
 
     /// <summary>Chooses the partner of a round.</summary>
     /// <param name="latest">The latest rumor that this node received first-hand.</param>
@@ -75,7 +75,7 @@ internal sealed class RepairPartners(GroupPeers peers, ConnectedPeers connected,
     private int DrawUnconnected(Span<NodeId> destination)
     {
         GossipMembers members = peers.Members;
-        if (members.Count <= Neighbours.AllUpTo || members.SelfIndex < 0)
+        if (!GroupSize.TalksToNeighbours(members.Count) || members.SelfIndex < 0)
         {
             return members.Draw(destination, random);
         }

@@ -17,7 +17,7 @@ internal sealed class PayloadReceipts(ITransferGroup group, NodeCounters counter
         GossipMembers members = group.Members;
         (NodeId origin, ulong sequence) = transfer.Key;
         Peer to = members.IndexOf(origin) is >= 0 and int index ? members[index] : transfer.Announcer;
-        if (members.Count <= GossipMembers.MostWithReceipts && to.Id == origin)
+        if (!GroupSize.HasReceiptsOfNeighboursOnly(members.Count) && to.Id == origin)
         {
             counters.GossipControlsSent++;
             effects.Send(to, new GossipChunkPull(group.Name, origin, sequence, Waits: true, []));

@@ -30,7 +30,7 @@ internal sealed class GroupPartners(NodeContext context, GroupState group)
         GroupView view = group.View;
         Member[] members = [.. view.Members.Where(member => member.Id != context.Id)];
         context.Runtime.Random.Shuffle(members);
-        bool isLarge = view.Members.Count > Neighbours.AllUpTo;
+        bool isLarge = GroupSize.TalksToNeighbours(view.Members.Count);
         IInspectableTransport? transport =
             prefersConnected || isLarge ? context.Transport as IInspectableTransport : null;
         HashSet<NodeId> neighbours = isLarge ? [.. FindNeighbours(view).Select(static member => member.Id)] : [];
@@ -78,7 +78,7 @@ internal sealed class GroupPartners(NodeContext context, GroupState group)
     /// <summary>Returns this node's neighbours in a view; in a small group, all members.</summary>
     public IReadOnlyList<Member> FindNeighbours(GroupView view)
     {
-        if (view.Members.Count <= Neighbours.AllUpTo)
+        if (!GroupSize.TalksToNeighbours(view.Members.Count))
         {
             return view.Members;
         }

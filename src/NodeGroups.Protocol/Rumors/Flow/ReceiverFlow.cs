@@ -31,7 +31,7 @@ internal sealed class ReceiverFlow(GroupScope group, PublisherFlow publisher, Mi
     /// In a very large group it waits for only a few members.</summary>
     private readonly Predicate<NodeId> _isKeptByOrigin = origin =>
         group.Store.FindOrigin(origin)?.Receipts?.RequestedAt is not null
-        && group.Peers.Members.Count <= GossipMembers.MostWithReceipts;
+        && !GroupSize.HasReceiptsOfNeighboursOnly(group.Peers.Members.Count);
 
     private HoldKind _holdOfReaders;
     private (TimeSpan Idle, MonotonicTime At)? _reading;

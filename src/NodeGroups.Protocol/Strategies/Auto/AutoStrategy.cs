@@ -1,3 +1,5 @@
+using NodeGroups.Protocol;
+
 namespace NodeGroups.Gossip;
 
 /// <summary>Chooses the route of each rumor at its origin; all other nodes follow the choice.</summary>
@@ -30,7 +32,7 @@ internal sealed class AutoStrategy(Fanout? fanout) : IRunAware
     {
         bool isStream = _pace.OnRumors(context.RunLength, context.Now);
         bool isOrigin = rumor.From == context.Self;
-        if (isOrigin && context.MemberCount > RouteChoice.StreamBroadcastMembers)
+        if (isOrigin && GroupSize.LimitsDials(context.MemberCount))
         {
             isStream = _ownPace.OnRumors(context.RunLength, context.Now);
         }

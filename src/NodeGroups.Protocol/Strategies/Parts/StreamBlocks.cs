@@ -12,7 +12,6 @@ namespace NodeGroups.Gossip;
 /// </remarks>
 internal sealed class StreamBlocks
 {
-    private const int MembersLimit = 256;
     private const int FewRumors = 4;
 
     /// <summary>The smallest step of flow control: an overloaded origin publishes as many between its waits.</summary>
@@ -64,7 +63,8 @@ internal sealed class StreamBlocks
     private static int SizeOf(ulong route) => (int)((route >> RumorRoute.BlockPosition) & RumorRoute.BlockLimit);
 
     private void Resize(int rumors, IGossipContext context) =>
-        _size = rumors >= FewRumors && context.MemberCount <= MembersLimit && context.DoAllKnowStreams()
+        _size = rumors >= FewRumors && !GroupSize.HasReceiptsOfNeighboursOnly(context.MemberCount)
+            && context.DoAllKnowStreams()
             ? Math.Min((uint)BitOperations.Log2((uint)rumors), RumorRoute.BlockLimit)
             : 0;
 }

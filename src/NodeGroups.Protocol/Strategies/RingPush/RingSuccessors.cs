@@ -47,7 +47,7 @@ internal static class RingSuccessors
         ulong hash = StreamBlocks.HashOf(payload.Rumor, payload.Route);
         for (int i = first; i < end; i++)
         {
-            (int ring, int step) = reach == RingReach.Neighbours && count > Neighbours.AllUpTo
+            (int ring, int step) = reach == RingReach.Neighbours && GroupSize.TalksToNeighbours(count)
                 ? Neighbours.WayOf(hash, i, count)
                 : ((int)((hash + (ulong)i) % (ulong)context.RingCount),
                     StepOf(DeterministicRandom.Mix(hash + (ulong)i), count));
