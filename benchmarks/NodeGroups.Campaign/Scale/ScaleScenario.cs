@@ -103,7 +103,8 @@ internal sealed class ScaleScenario : IDisposable
     private void SendMessages()
     {
         long opened = Counts.ConnectionsOpened;
-        Publish(50, _nodes);
+        Publish(40, _nodes);
+        Publish(10, _nodes, bytes: 4096);
         Wait(30);
 
         // An origin whose first copies are confirmed late sends a few more, to other members than its neighbours.
@@ -189,14 +190,14 @@ internal sealed class ScaleScenario : IDisposable
     }
 
     /// <summary>Publishes messages from random nodes, and waits until every node has them.</summary>
-    private void Publish(int messages, List<SimulatedNode> origins)
+    private void Publish(int messages, List<SimulatedNode> origins, int bytes = 4)
     {
         string topic = $"at-{_simulation.EventCount}";
         int deliveries = 0;
         _nodes.ForEach(node => node.All.OnRumor = rumor => deliveries += rumor.Topic == topic ? 1 : 0);
         for (int i = 0; i < messages; i++)
         {
-            origins[_random.NextInt32(origins.Count)].All.Gossip(topic, "text");
+            origins[_random.NextInt32(origins.Count)].All.Gossip(topic, new string('x', bytes));
             Wait(0.1);
         }
 

@@ -96,7 +96,7 @@ public sealed class GossipPlan
             $"Copies of {PayloadBytes} bytes are expensive: a tree needs only one for each member.",
         PlannedStrategy.Tree =>
             "Rumors follow each other quickly, so gaps are noticed soon: a tree needs only one copy for each member.",
-        _ when Conditions.IsStream || PayloadBytes > RouteChoice.LightBytes => string.Create(
+        _ when Conditions.IsStream || !RouteChoice.IsSmall(Members, PayloadBytes) => string.Create(
             CultureInfo.InvariantCulture,
             $"{Conditions.Loss:P0} of messages are lost: {Fanout} copies for each member on rings are safer."),
         _ => $"A single small rumor: {Fanout} copies for each member on rings, then digests.",

@@ -20,6 +20,10 @@ internal static class RouteChoice
     /// <summary>Payloads up to this size are light: a copy costs little more than its announcement.</summary>
     public const int LightBytes = 1_024;
 
+    /// <summary>Up to this size, two more copies on open connections cost less than a new connection with its
+    /// handshake.</summary>
+    public const int CheaperThanDialBytes = 8 * 1_024;
+
     /// <summary>Payloads above this size are too large for an origin to send to each of a few members.</summary>
     public const int HeavyBytes = 64 * 1_024;
 
@@ -56,13 +60,18 @@ internal static class RouteChoice
             return ToAll(members);
         }
 
+        bool isSmall = IsSmall(members, payloadBytes);
         bool isTree = conditions.Loss < TreeLoss
-            ? !isLight || conditions.IsStream
+            ? !isSmall || conditions.IsStream
             : !isLight && conditions.IsStream && !canSendToAll;
         return isTree
             ? new RumorRoute(PlannedStrategy.Tree, ChildrenFor(members, payloadBytes, conditions))
             : new RumorRoute(PlannedStrategy.Ring, Rings(members, 1 - conditions.Loss, own));
     }
+
+    /// <summary>Returns whether a single rumor is too small to be worth a tree.</summary>
+    public static bool IsSmall(int members, long payloadBytes) =>
+        payloadBytes <= (GroupSize.LimitsDials(members) ? CheaperThanDialBytes : LightBytes);
 
     /// <summary>Gets the route on which the origin sends to every member.</summary>
     public static RumorRoute ToAll(int members) => new(PlannedStrategy.Broadcast, Math.Max(1, members - 1));
