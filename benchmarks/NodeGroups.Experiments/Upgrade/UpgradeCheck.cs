@@ -7,10 +7,8 @@ internal static class UpgradeCheck
     /// <summary>Finds what went wrong.</summary>
     /// <param name="nodes">All nodes there were, in the order in which they started and ended.</param>
     /// <param name="atATime">The number of nodes that ran at the same time.</param>
-    /// <param name="demandsHistory">Whether a new node must also get messages from before its publisher saw it. In a
-    /// large cluster it fetches them late, and lacks those of publishers that have left by then.</param>
     /// <returns>A sentence for each problem.</returns>
-    public static List<string> Find(IReadOnlyList<UpgradeNode> nodes, int atATime, bool demandsHistory = true)
+    public static List<string> Find(IReadOnlyList<UpgradeNode> nodes, int atATime)
     {
         List<string> problems = [];
         for (int i = 0; i < nodes.Count; i++)
@@ -29,9 +27,7 @@ internal static class UpgradeCheck
                 if (other != i && nodes[other].Report is { } theirs)
                 {
                     List<int> heard = report.Heard.GetValueOrDefault(nodes[other].Id, []);
-                    string? gap = demandsHistory || i < other
-                        ? FindGap(heard, theirs.Published, hasMetStart: i < other, hasMetEnd: i > other)
-                        : FindGapAfter(theirs.PublishedBefore.GetValueOrDefault(node.Id, theirs.Published));
+                    string? gap = FindGap(heard, theirs.Published, hasMetStart: i < other, hasMetEnd: i > other);
 
                     // A node may end before the one that replaces it publishes.
                     int met = heard.Count == 0 && i < other ? atATime - 1 : atATime;
@@ -39,12 +35,6 @@ internal static class UpgradeCheck
                     {
                         problems.Add($"{node.Name} of {nodes[other].Name}: {gap}");
                     }
-
-                    string? FindGapAfter(int history) => FindGap(
-                        [.. heard.Select(number => number - history).Where(number => number > 0)],
-                        theirs.Published - history,
-                        hasMetStart: true,
-                        hasMetEnd: true);
                 }
             }
         }

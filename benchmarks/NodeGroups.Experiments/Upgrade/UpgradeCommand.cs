@@ -25,7 +25,7 @@ internal static class UpgradeCommand
         Declare.Text("--to", "The nodegroups-upgradenode.dll of the other version.", isRequired: true);
 
     private static readonly Option<int> s_nodes =
-        Declare.Number("--nodes", "The number of nodes at a time.", 3, 2, 100);
+        Declare.Number("--nodes", "The number of nodes at a time.", 3, 2, 150);
 
     private static readonly Option<double> s_pause =
         Declare.Number("--pause", "The least seconds between two replacements.", 1.0);
@@ -117,7 +117,7 @@ internal static class UpgradeCommand
                 await last.StopAsync(limit.Token);
             }
 
-            List<string> problems = UpgradeCheck.Find(all, atATime: count, demandsHistory: count <= FewNodes);
+            List<string> problems = UpgradeCheck.Find(all, atATime: count);
             foreach (string capability in capabilities?.Capabilities ?? [])
             {
                 CrossVersionTraffic traffic = CrossVersionTraffic.Count(capability, all, atATime: count);

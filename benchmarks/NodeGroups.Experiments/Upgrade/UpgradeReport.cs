@@ -3,14 +3,12 @@ namespace NodeGroups.Experiments;
 /// <summary>The counts of one node of a mixed cluster.</summary>
 /// <param name="Calls">The calls that it made.</param>
 /// <param name="Published">The messages that it published: 1, 2, 3...</param>
-/// <param name="PublishedBefore">How many of them it had published when it first saw a member, by its id.</param>
 /// <param name="Failures">The calls without an answer, by their error.</param>
 /// <param name="Failed">The members that were declared dead.</param>
 /// <param name="Heard">The received messages in order, by the id of their publisher.</param>
 internal sealed record UpgradeReport(
     int Calls,
     int Published,
-    Dictionary<string, int> PublishedBefore,
     Dictionary<string, int> Failures,
     List<string> Failed,
     Dictionary<string, List<int>> Heard);

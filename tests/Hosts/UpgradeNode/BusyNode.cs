@@ -22,7 +22,6 @@ internal sealed class BusyNode : IAsyncDisposable
     private readonly Dictionary<string, List<int>> _heard = [];
     private readonly TaskCompletionSource _hasAll = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly List<string> _failed = [];
-    private readonly Dictionary<string, int> _publishedBefore = [];
     private readonly Task _listening;
     private readonly Task _watching;
     private readonly Task _working;
@@ -88,7 +87,6 @@ internal sealed class BusyNode : IAsyncDisposable
         {
             calls = _calls,
             published = _published,
-            publishedBefore = _publishedBefore,
             failures = _failures,
             failed = _failed,
             heard,
@@ -225,10 +223,6 @@ internal sealed class BusyNode : IAsyncDisposable
         await foreach (GroupViewChange change in _node.All.WatchAsync())
         {
             _failed.AddRange(change.Failed.Select(member => member.Name));
-            foreach (Member member in change.Joined)
-            {
-                _publishedBefore.TryAdd(member.Id.ToString(), Volatile.Read(ref _published));
-            }
         }
     }
 }
