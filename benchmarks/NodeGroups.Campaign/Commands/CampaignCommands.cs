@@ -19,7 +19,8 @@ internal static class CampaignCommands
         FaultsCommand.Create("hubs", "Sends through a channel and a hub under random faults.", HubScenario.RunAsync),
         FaultsCommand.Create("caches", "Invalidates both kinds of cache under random faults.", CacheScenario.RunAsync),
         FaultsCommand.Create(
-            "deployments", "Deploys and scales one application that uses everything.", DeploymentScenario.RunAsync),
+            "deployments", "Deploys and scales one application that uses everything.", DeploymentScenario.RunAsync,
+            hasAnySize: true),
         ScaleCommand.Create(),
         YearCommand.Create(),
         LossCommand.Create(),

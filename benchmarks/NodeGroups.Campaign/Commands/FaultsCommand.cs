@@ -11,19 +11,29 @@ internal static class FaultsCommand
     /// <summary>The seeds of one process. A failure ends its process, and its other seeds get a new one.</summary>
     private const int BatchSeeds = 250;
 
-    public static Command Create(string name, string description, Func<TestCluster, FaultPlan, Task> scenario)
+    public static Command Create(
+        string name, string description, Func<TestCluster, FaultPlan, Task> scenario, bool hasAnySize = false)
     {
         Option<int[]> seeds = SeedRange.CreateOption();
         Option<double> minutes = Declare.Positive("--minutes", "The virtual minutes of each seed.", 10, 1440);
         Option<bool> twice = Declare.Flag("--twice", "Runs each seed in two processes, and compares the hashes.");
         Option<int> failures = Declare.Number("--failures", "The failures after which to stop.", 1, 1, 10_000);
         Option<int> processes = Declare.Number("--processes", "The processes that run at a time.", 2, 1, 256);
+        Option<int> hosts = Declare.Number("--hosts", "The hosts at the start. With 0, the seed chooses.", 0, 0, 300);
         Command command = new(name, description) { seeds, minutes, twice, failures, processes };
+        if (hasAnySize)
+        {
+            command.Add(hosts);
+        }
+
         command.SetAction(arguments => RunAsync(
             arguments.GetValue(seeds) ?? SeedRange.Default,
             new Settings(
                 scenario,
-                FaultPlan.Dense(arguments.GetValue(minutes)),
+                FaultPlan.Dense(arguments.GetValue(minutes)) with
+                {
+                    Hosts = hasAnySize && arguments.GetValue(hosts) is > 0 and int count ? count : null,
+                },
                 arguments.GetValue(twice),
                 arguments.GetValue(failures),
                 arguments.GetValue(processes))).GetAwaiter().GetResult());

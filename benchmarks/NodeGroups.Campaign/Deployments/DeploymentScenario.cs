@@ -21,7 +21,9 @@ internal sealed class DeploymentScenario
         _referee = new Referee(cluster, plan.WorkPace);
         _shop = new Shop(_referee, ShopSettings.Draw(_referee));
         _fleet = new Fleet(_shop);
-        _rollouts = new Rollouts(_shop, _fleet);
+        _rollouts = plan.Hosts is > ShopSettings.MostInstances and int hosts
+            ? new Rollouts(_shop, _fleet, hosts * 3 / 4, hosts * 5 / 4)
+            : new Rollouts(_shop, _fleet, _shop.Settings.FewestInstances, ShopSettings.MostInstances);
     }
 
     public static Task RunAsync(TestCluster cluster, FaultPlan plan) =>

@@ -3,7 +3,7 @@ using NodeGroups.Testing;
 namespace NodeGroups.Campaign;
 
 /// <summary>The ways in which a platform replaces instances, and changes their number.</summary>
-internal sealed class Rollouts(Shop shop, Fleet fleet)
+internal sealed class Rollouts(Shop shop, Fleet fleet, int fewestInstances, int mostInstances)
 {
     private readonly Referee _referee = shop.Referee;
 
@@ -75,8 +75,7 @@ internal sealed class Rollouts(Shop shop, Fleet fleet)
         await ShrinkAsync(size);
     }
 
-    private Task ScaleAsync() =>
-        ScaleAsync(_referee.Random.Next(shop.Settings.FewestInstances, ShopSettings.MostInstances + 1));
+    private Task ScaleAsync() => ScaleAsync(_referee.Random.Next(fewestInstances, mostInstances + 1));
 
     private Task ShrinkAsync(int size) =>
         Task.WhenAll(Shuffle().OrderByDescending(fleet.IsSeed).Skip(size).Select(fleet.StopAsync));
