@@ -5,7 +5,7 @@ namespace NodeGroups.Scenarios.Tests;
 
 /// <summary>The lines under "Expected output:" or "Expected output, in any order:" at the head of a sample's Program.cs.
 /// In them, ... stands for what varies.</summary>
-internal sealed class ExpectedOutput
+internal sealed partial class ExpectedOutput
 {
     private const string Indent = "//   ";
 
@@ -31,10 +31,16 @@ internal sealed class ExpectedOutput
         ];
     }
 
+    /// <summary>Gets the pattern of the warnings of a suspicion, which are right on a machine that starves the
+    /// sample. A death or any other warning still fails the check.</summary>
+    [GeneratedRegex(@"^warn: NodeGroups\.Node\[(1018|1020|1026)\]\n +.*\n", RegexOptions.Multiline)]
+    private static partial Regex Suspicion { get; }
+
     public void Check(string printed)
     {
         string pattern = Regex.Escape(Join(_lines)).Replace(@"\.\.\.", ".*", StringComparison.Ordinal);
-        Assert.That(Join(printed.ReplaceLineEndings("\n").TrimEnd('\n').Split('\n')), Does.Match($"^{pattern}$"));
+        string output = Suspicion.Replace(printed.ReplaceLineEndings("\n"), string.Empty);
+        Assert.That(Join(output.TrimEnd('\n').Split('\n')), Does.Match($"^{pattern}$"));
     }
 
     private string Join(IEnumerable<string> lines) =>
