@@ -17,7 +17,7 @@ internal sealed class GroupTests
         Assert.That(Ids(node), Is.EqualTo(new[] { 1, 2, 3, 4 }));
         node.Hear(2, LoneMachine.Record(2, incarnation: 1));
         Assert.That(Last(node).Left.Select(member => member.Id), Is.EqualTo(new[] { LoneMachine.Id(2) }));
-        node.Hear(2, LoneMachine.Record(3, MemberStatus.Dead));
+        node.HearOfKill(2, 3);
         Assert.That(Last(node).Failed.Select(member => member.Id), Is.EqualTo(new[] { LoneMachine.Id(3) }));
         node.Execute(new LeaveGroup(Name));
         Assert.That(Ids(node), Is.EqualTo(new[] { 4 }));
@@ -109,7 +109,8 @@ internal sealed class GroupTests
         node.Hear(2, LoneMachine.Record(2));
         Assert.That(Ids(node), Is.EqualTo(new[] { 2, 3 }));
         Assert.That(Last(node).Joined.Select(member => member.Name), Is.EqualTo(new[] { "n2" }));
-        node.Hear(2, LoneMachine.Record(3), LoneMachine.Record(3, MemberStatus.Dead));
+        node.Hear(2, LoneMachine.Record(3));
+        node.HearOfKill(2, 3);
         Assert.That(Ids(node), Is.EqualTo(new[] { 2 }));
         node.HearItself(LoneMachine.Record(9, port: 2));
         Assert.That(Ids(node), Is.EqualTo(new[] { 9 }), "the new life at the address");

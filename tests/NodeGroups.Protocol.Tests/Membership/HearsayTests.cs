@@ -13,7 +13,7 @@ internal sealed class HearsayTests
     {
         LoneMachine node = new();
         node.Hear(2, LoneMachine.Record(2), LoneMachine.Record(3));
-        node.Hear(2, LoneMachine.Record(3, MemberStatus.Dead));
+        node.HearOfKill(2, 3);
         node.Effects.Sent.Clear();
         node.Hear(2, LoneMachine.Record(3, incarnation: Far));
         Assert.That(node.All.Contains(There.Id), Is.False, "hearsay of an absurd step");
@@ -85,7 +85,7 @@ internal sealed class HearsayTests
     {
         LoneMachine node = new();
         node.Hear(2, LoneMachine.Record(2), LoneMachine.Record(3));
-        node.Hear(2, LoneMachine.Record(3, MemberStatus.Dead));
+        node.HearOfKill(2, 3);
         node.AdvanceTo(TimeSpan.FromSeconds(1));
         node.Effects.Sent.Clear();
         node.Receive(LoneMachine.Record(2).ToPeer(), new Sync(true, true, [LoneMachine.Record(2)]));

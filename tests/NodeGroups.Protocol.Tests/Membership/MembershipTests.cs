@@ -98,7 +98,7 @@ internal sealed class MembershipTests
     {
         LoneMachine node = new();
         node.Hear(2, LoneMachine.Record(2), LoneMachine.Record(3));
-        node.Hear(2, LoneMachine.Record(3, MemberStatus.Dead));
+        node.HearOfKill(2, 3);
         node.Effects.Sent.Clear();
         Peer dead = LoneMachine.Record(3).ToPeer();
         node.Receive(dead, new Ping(1, []));

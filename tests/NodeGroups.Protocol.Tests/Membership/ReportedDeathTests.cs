@@ -15,6 +15,7 @@ internal sealed class ReportedDeathTests(int others)
         LoneMachine node = Create();
 
         node.Hear(2, LoneMachine.Record(3, MemberStatus.Dead));
+        AwaitView(node);
 
         Assert.That(node.All.Find(s_reported.Id)?.Status, Is.EqualTo(MemberStatus.Suspect));
         Assert.That(
@@ -29,6 +30,7 @@ internal sealed class ReportedDeathTests(int others)
 
         node.Hear(2, LoneMachine.Record(3, MemberStatus.Dead));
         node.Execute(new ReportPeerSignal(s_reported, PeerSignal.Refused));
+        AwaitView(node);
 
         Assert.That(node.All.Contains(s_reported.Id), Is.False);
     }
@@ -42,14 +44,20 @@ internal sealed class ReportedDeathTests(int others)
         node.AdvanceTo(TimeSpan.FromSeconds(suspectedSeconds));
 
         node.Hear(2, LoneMachine.Record(3, MemberStatus.Dead));
+        AwaitView(node);
 
         Assert.That(node.All.Contains(s_reported.Id), Is.EqualTo(isPresent));
     }
+
+    /// <summary>A large view follows its table a few milliseconds later.</summary>
+    private static void AwaitView(LoneMachine node) =>
+        node.AdvanceTo(node.Now - MonotonicTime.Zero + TimeSpan.FromMilliseconds(10));
 
     private LoneMachine Create()
     {
         LoneMachine node = new();
         node.Hear(2, [.. Enumerable.Range(2, others).Select(number => LoneMachine.Record(number))]);
+        AwaitView(node);
         node.Effects.Sent.Clear();
         return node;
     }

@@ -65,7 +65,7 @@ internal sealed class SuspicionTrackerTests
     }
 
     [Test]
-    public void TakeExpired_should_return_each_once_and_none_that_was_removed()
+    public void TakeExpired_should_return_each_once_an_interval_until_it_is_removed()
     {
         SuspicionTracker tracker = new(_settings);
         tracker.Start(Id, MonotonicTime.Zero, 2);
@@ -74,6 +74,9 @@ internal sealed class SuspicionTrackerTests
         tracker.Remove(LoneMachine.Id(2));
         Assert.That(tracker.TakeExpired(At(3.9)), Is.Empty);
         Assert.That(tracker.TakeExpired(At(4)), Is.EqualTo(new[] { Id }));
+        Assert.That(tracker.TakeExpired(At(4.9)), Is.Empty);
+        Assert.That(tracker.TakeExpired(At(5)), Is.EqualTo(new[] { Id }));
+        tracker.Remove(Id);
         Assert.That(tracker.TakeExpired(At(9)), Is.Empty);
         Assert.That(tracker.NextDeadline.IsNever, Is.True);
     }

@@ -43,6 +43,13 @@ internal sealed class LoneMachine
     public void Hear(int from, params Member[] records) =>
         Machine.Receive(Record(from).ToPeer(), new MemberUpdates(records), Now, Effects);
 
+    /// <summary>A member reports another one dead, whose machine then refuses this node's connection.</summary>
+    public void HearOfKill(int from, int killed)
+    {
+        Hear(from, Record(killed, MemberStatus.Dead));
+        Execute(new ReportPeerSignal(Record(killed).ToPeer(), PeerSignal.Refused));
+    }
+
     /// <summary>A member sends its own record from its address.</summary>
     public void HearItself(Member record) =>
         Machine.Receive(record.ToPeer(), new MemberUpdates([record]), Now, Effects);
