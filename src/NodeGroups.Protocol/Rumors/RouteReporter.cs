@@ -44,7 +44,7 @@ internal sealed class RouteReporter(
             return;
         }
 
-        bool isStream = rumor.Bytes <= RouteChoice.LightBytes && (route.Strategy == PlannedStrategy.Tree
+        bool isStream = RouteChoice.IsSmall(members, rumor.Bytes) && (route.Strategy == PlannedStrategy.Tree
             || (route.Strategy == PlannedStrategy.Broadcast && members > RouteChoice.BroadcastMembers));
         GossipConditions conditions = isStream ? _conditions with { IsStream = true } : _conditions;
         Report(new GossipPlan(members, rumor.Bytes, conditions, route, settings));

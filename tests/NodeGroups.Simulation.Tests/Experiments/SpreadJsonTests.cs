@@ -37,7 +37,7 @@ public sealed class SpreadJsonTests
     [TestCase("auto --payload 100", "ring", 3, "repair")]
     [TestCase("auto --payload 100 --fanout 0.999999", "ring", 3, "repair")]
     [TestCase("auto --payload 100 --fanout 5", "ring", 5, "repair")]
-    [TestCase("auto --payload 5000", "tree", null, "repair")]
+    [TestCase("auto --payload 10000", "tree", null, "repair")]
     public void Line_should_state_what_was_run(string arguments, string? chosen, int? fanout, string? mode)
     {
         JsonElement line = Run($"{arguments} --nodes 120 --trials 3", out string text);
