@@ -8,8 +8,8 @@ internal sealed class RepairPartners(GroupPeers peers, ConnectedPeers connected,
 {
     private const int Draws = 4;
 
-    /// <summary>Gets whether this node is so new in a large group that probes have connected it with few neighbours.
-    /// Repair then uses the connections that there are, or many new nodes would all dial at once.</summary>
+    /// <summary>Gets whether this node is so new in a large group that probes have connected it with few
+    /// neighbours.</summary>
     private bool LacksNeighbours => GroupSize.TalksToNeighbours(peers.View.Members.Count) && !connected.Near.AreEnough;
 
     /// <summary>Chooses the partner of a round.</summary>
@@ -19,7 +19,7 @@ internal sealed class RepairPartners(GroupPeers peers, ConnectedPeers connected,
     /// <returns>The member's index; negative if there is no other member.</returns>
     public int Choose(in RumorId latest, ulong round, bool isRetaining)
     {
-        if ((LacksNeighbours || RepairPartner.IsAnyConnected(round, isRetaining, peers.View.Members.Count))
+        if (RepairPartner.IsAnyConnected(round, isRetaining, peers.View.Members.Count)
             && DrawConnected() is >= 0 and int drawn)
         {
             return drawn;
@@ -62,7 +62,8 @@ internal sealed class RepairPartners(GroupPeers peers, ConnectedPeers connected,
         }
     }
 
-    /// <summary>Like <see cref="DrawSeveral"/>, for a question that can be repeated, and so may go to fewer.</summary>
+    /// <summary>Like <see cref="DrawSeveral"/>, for a question that can be repeated, and so may go to fewer.
+    /// Otherwise, many new nodes would all dial at once.</summary>
     public List<int> DrawWithoutDial(int count)
     {
         List<int> drawn = LacksNeighbours
