@@ -115,6 +115,7 @@ public sealed partial class NodeOptions
     /// <summary>Gets or sets how long <see cref="Node.StartAsync"/> tries to join before it throws
     /// <see cref="JoinFailedException"/>.</summary>
     /// <value>30 seconds by default; at most one day.</value>
+    /// <remarks>When hundreds of nodes start at once, the time in the queue of a seed node does not count.</remarks>
     public TimeSpan JoinTimeout { get; set; } = TimeSpan.FromSeconds(30);
 
     /// <summary>Gets or sets how many members, this node included, <see cref="Node.StartAsync"/> waits for.</summary>
