@@ -54,7 +54,9 @@ internal sealed class ForeignNodes(MembershipState state, Joiner joiner, Determi
     private bool SharesMember(ClusterSample sample) =>
         sample.Members.Any(id => state.Table.Find(id) is not null) || FindFormer().Intersect(sample.Members).Any();
 
-    /// <summary>A restarted node knows no member, so only its seed nodes show where it belongs.</summary>
-    private bool MayHaveRestartedFrom(ClusterSample sample) =>
-        state.Table.PresentCount == 1 && (joiner.Seeds.AreNone || joiner.Seeds.Others.Intersect(sample.Seeds).Any());
+    /// <summary>A restarted node knows no member, so only its seed nodes show where it belongs. If both nodes
+    /// find only themselves, their source of seed nodes may have failed.</summary>
+    private bool MayHaveRestartedFrom(ClusterSample sample) => state.Table.PresentCount == 1
+        && (joiner.Seeds.AreNone || joiner.Seeds.Others.Intersect(sample.Seeds).Any()
+            || (joiner is { HasJoined: true, Seeds.Others.Count: 0 } && sample.Seeds.Count == 1));
 }
