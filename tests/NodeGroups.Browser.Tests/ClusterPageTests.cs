@@ -153,8 +153,12 @@ public sealed class ClusterPageTests : BrowserFixture
         IPage page = await OpenAsync(web);
         ILocator member = page.GetByRole(AriaRole.Button, new() { Name = "worker" });
         await Expect(member).ToBeVisibleAsync();
-        await page.GetByRole(AriaRole.Button, new() { Name = "web" }).FocusAsync();
-        await page.Keyboard.PressAsync("Tab");
+        await Expect(member).ToHaveJSPropertyAsync("tabIndex", 0);
+        await member.FocusAsync();
+
+        // A suspected member moves to the top, as on a busy machine at any time. The focus must move with it.
+        await page.EvaluateAsync(
+            "latest.members.find(member => member.name === 'worker').status = 'Suspect'; showMembers(latest);");
         await page.Keyboard.PressAsync("Enter");
         await Expect(member).ToHaveAttributeAsync("aria-expanded", "true");
         await Expect(page.Locator("#members dl")).ToContainTextAsync(RuntimeInformation.FrameworkDescription);

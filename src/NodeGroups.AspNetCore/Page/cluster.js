@@ -116,6 +116,7 @@ function draw(name, attributes, text) {
 // Keeps the elements of items that stay, so that focus, selection and scroll position survive an update.
 function update(list, items, key, make, fill) {
   const old = new Map([...list.children].map(element => [element.dataset.key, element]));
+  const focused = document.activeElement;
   let next = list.firstElementChild;
   for (const item of items) {
     const id = key(item);
@@ -135,6 +136,11 @@ function update(list, items, key, make, fill) {
   }
 
   old.forEach(element => element.remove());
+
+  // An element loses the focus when it moves.
+  if (focused !== document.activeElement) {
+    focused?.focus({ preventScroll: true });
+  }
 }
 
 // Offers to show all items of a list that begins with a few.
