@@ -2,7 +2,7 @@ using NodeGroups.Simulation;
 
 namespace SimulationTests.Hours;
 
-/// <summary>Two nodes join a cluster that rests. What they get must not depend on its size.</summary>
+/// <summary>Nodes join a running cluster. What they get must not depend on its size.</summary>
 public sealed class LateJoinTests
 {
     [Test]
@@ -23,5 +23,34 @@ public sealed class LateJoinTests
         simulation.Run(TimeSpan.FromSeconds(2));
 
         Assert.That(joining.Select(node => node.All.Received.Count), Is.All.EqualTo(Messages));
+    }
+
+    [Test]
+    [Category("Slow")]
+    public void Replacement_by_quarters_should_delay_neither_a_message_nor_the_news_of_a_silent_crash()
+    {
+        using Simulation simulation = new(1, new SimulationOptions { CheckInvariants = false, UseRuns = true });
+        SimulatedNode seed = simulation.AddNode("seed");
+        SimulatedNode[] old = [.. Enumerable.Range(0, 108).Select(i => simulation.AddNode($"old-{i}"))];
+        simulation.Run(TimeSpan.FromSeconds(30));
+        int published = 0;
+        foreach (SimulatedNode[] quarter in old.Chunk(27))
+        {
+            SimulatedNode[] next = [.. quarter.Select(node => simulation.AddNode($"after-{node.Name}"))];
+            simulation.Run(TimeSpan.FromMilliseconds(10));
+            quarter[0].All.Gossip("news", $"{++published}");
+            simulation.Run(TimeSpan.FromSeconds(2));
+            Assert.That(next.Select(node => node.All.Received.Count), Is.All.EqualTo(published));
+            Array.ForEach(quarter, node => node.LeaveCluster());
+            simulation.Run(TimeSpan.FromSeconds(1));
+        }
+
+        SimulatedNode silent = simulation.Nodes[^1];
+        simulation.Network.Partition([silent], [.. simulation.Nodes.Except([silent])]);
+        silent.Crash();
+        simulation.Run(TimeSpan.FromSeconds(16));
+
+        Assert.That(seed.All.View.Members, Has.Count.EqualTo(108));
+        Assert.That(TestNodes.AreWhole(simulation.Nodes), Is.True);
     }
 }

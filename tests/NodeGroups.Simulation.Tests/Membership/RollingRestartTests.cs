@@ -7,7 +7,7 @@ namespace SimulationTests.Hours;
 /// <summary>Members leave in order and start again at their addresses, one soon after another.</summary>
 public sealed class RollingRestartTests
 {
-    [TestCase(1, 5, Description = "The nodes are still a crowd.")]
+    [TestCase(1, 5, Description = "The nodes have few connections yet.")]
     [TestCase(2, 45, Description = "The nodes have reached their neighbours.")]
     [Category("Slow")]
     public void Members_that_left_should_never_be_reported_as_failed(int seed, int age)
