@@ -20,10 +20,11 @@ internal sealed class DeploymentScenario
         _cluster = cluster;
         _referee = new Referee(cluster, plan.WorkPace);
         _shop = new Shop(_referee, ShopSettings.Draw(_referee));
-        _fleet = new Fleet(_shop);
-        _rollouts = plan.Hosts is > ShopSettings.MostInstances and int hosts
-            ? new Rollouts(_shop, _fleet, hosts * 3 / 4, hosts * 5 / 4)
-            : new Rollouts(_shop, _fleet, _shop.Settings.FewestInstances, ShopSettings.MostInstances);
+        (int fewest, int most) = plan.Hosts is > ShopSettings.MostInstances and int hosts
+            ? (hosts * 3 / 4, hosts * 5 / 4)
+            : (_shop.Settings.FewestInstances, ShopSettings.MostInstances);
+        _fleet = new Fleet(_shop, most);
+        _rollouts = new Rollouts(_shop, _fleet, fewest, most);
     }
 
     public static Task RunAsync(TestCluster cluster, FaultPlan plan) =>

@@ -5,7 +5,7 @@ namespace NodeGroups.Campaign;
 
 /// <summary>Starts and ends the application's processes, and gives them addresses, as a platform does. It waits for
 /// "ready" and for nothing else. It is also the DNS name of all instances.</summary>
-internal sealed class Fleet(Shop shop) : ISeedSource
+internal sealed class Fleet(Shop shop, int mostInstances) : ISeedSource
 {
     private const int LastCopyEvent = 1709;
 
@@ -57,7 +57,7 @@ internal sealed class Fleet(Shop shop) : ISeedSource
     public async Task StartAsync()
     {
         // There are few addresses, so many a new instance gets that of an earlier one.
-        NodeAddress[] free = [.. Enumerable.Range(10, 24).Select(AddressOf).Except(_addresses)];
+        NodeAddress[] free = [.. Enumerable.Range(10, 3 * mostInstances).Select(AddressOf).Except(_addresses)];
         NodeAddress address = VacantSeeds.FirstOrDefault(shop.Referee.Choose(free));
         if (_retired.Find(host => host.Address == address) is { } earlier && shop.Referee.Random.Next(2) == 0)
         {
@@ -123,7 +123,7 @@ internal sealed class Fleet(Shop shop) : ISeedSource
     {
         if (_jobHost is null)
         {
-            _jobHost = await _cluster.StartAsync("job", AddNode, At(AddressOf(100)));
+            _jobHost = await _cluster.StartAsync("job", AddNode, At(AddressOf(9)));
         }
         else
         {
@@ -140,7 +140,7 @@ internal sealed class Fleet(Shop shop) : ISeedSource
         await _cluster.StopAsync(_jobHost);
     }
 
-    private static NodeAddress AddressOf(int number) => new($"10.1.0.{number}", 7400);
+    private static NodeAddress AddressOf(int number) => new($"10.1.{number / 256}.{number % 256}", 7400);
 
     private static TestHostSetup At(NodeAddress address) => new() { Address = address, KeepsSeeds = true };
 
