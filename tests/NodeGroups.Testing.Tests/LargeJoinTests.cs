@@ -12,7 +12,7 @@ internal sealed class LargeJoinTests
     [TestCase(30)]
     [TestCase(90)]
     [TestCase(110)]
-    [TestCase(300, Category = "ReleaseCheck")]
+    [TestCase(300)]
     public Task Late_nodes_should_have_all_messages_values_and_tags_within_two_seconds(int count) =>
         TestCluster.RunAsync(1, count, static async (cluster, count) =>
         {

@@ -46,7 +46,7 @@ internal sealed class LoneMachine
     /// <summary>A member reports another one dead, whose machine then refuses this node's connection.</summary>
     public void HearOfKill(int from, int killed)
     {
-        Hear(from, Record(killed, MemberStatus.Dead));
+        Hear(from, All.Find(Id(killed))!.With(MemberStatus.Dead));
         Execute(new ReportPeerSignal(Record(killed).ToPeer(), PeerSignal.Refused));
     }
 
