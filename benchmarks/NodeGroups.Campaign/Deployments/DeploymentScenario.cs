@@ -18,7 +18,10 @@ internal sealed class DeploymentScenario
     private DeploymentScenario(TestCluster cluster, FaultPlan plan)
     {
         _cluster = cluster;
-        _referee = new Referee(cluster, plan.WorkPace);
+
+        // Each request is work for all instances, so many share the requests that a few would have.
+        double share = Math.Max(1, (plan.Hosts ?? 0) / (double)ShopSettings.MostInstances);
+        _referee = new Referee(cluster, plan.WorkPace * share);
         _shop = new Shop(_referee, ShopSettings.Draw(_referee));
         (int fewest, int most) = plan.Hosts is > ShopSettings.MostInstances and int hosts
             ? (hosts * 3 / 4, hosts * 5 / 4)
