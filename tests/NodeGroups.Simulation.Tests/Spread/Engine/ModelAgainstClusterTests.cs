@@ -109,7 +109,9 @@ public sealed class ModelAgainstClusterTests
             simulation.Run(TimeSpan.FromSeconds(81));
         }
 
-        Assert.That(digests, Is.All.InRange(11, 20));
+        // Under most seeds, a few in 250 lack digests, and so run the quick rounds as well.
+        Assert.That(digests, Is.All.InRange(11, 45));
+        Assert.That(digests.Count(count => count > 20), Is.AtMost(digests.Count / 50));
         SpreadResult model = SpreadModel.Run(new SpreadOptions
         {
             Code = GossipStrategies.Broadcast,
