@@ -26,23 +26,31 @@ internal sealed class Admission(MembershipState state, Prober prober, UpdateSpre
 
     private readonly OrderedDictionary<NodeId, Applicant> _waiting = [];
     private MonotonicTime _lastAdmission = MonotonicTime.Zero;
-    private int _room = BatchSize;
 
     /// <summary>The number of nodes that wait.</summary>
     public int Count => _waiting.Count;
 
     /// <summary>When <see cref="TakeBatch"/> has nodes next.</summary>
     public MonotonicTime NextDeadline => _waiting.Count == 0 || listening.IsActive ? MonotonicTime.Never
-        : _room > 0 || HasClusterKeptUp ? state.Now
+        : Room > 0 || HasClusterKeptUp ? state.Now
         : _lastAdmission + LongestPause;
+
+    /// <summary>The free places of the batch. Nodes that have ended occupy none, or a series of short jobs would fill
+    /// it.</summary>
+    private int Room
+    {
+        get => Math.Max(field, BatchSize - (state.Table.PresentCount - 1));
+        set;
+    }
 
     private bool HasClusterKeptUp => prober.LastPromptProbe > _lastAdmission + SettlingTime;
 
     /// <summary>A probe right after a full batch says nothing, because the batch's work has yet to start.</summary>
-    private TimeSpan SettlingTime => _room > 0 ? TimeSpan.Zero : TimeSpan.Min(
+    private TimeSpan SettlingTime => Room > 0 ? TimeSpan.Zero : TimeSpan.Min(
         state.Settings.ProbeInterval * (state.Table.PresentCount / MembersPerInterval), LongestPause / 2);
 
-    /// <summary>Keeps a message for a later batch if it is a request to join that has to wait.</summary>
+    /// <summary>Returns whether a message is a request to join that is not to be answered now, and keeps that of an
+    /// unknown node for a later batch.</summary>
     public bool TryHold(in Peer from, MembershipMessage message)
     {
         // The table of a node that joins has only its own record.
@@ -82,11 +90,9 @@ internal sealed class Admission(MembershipState state, Prober prober, UpdateSpre
     /// <summary>Drops the request of a node whose connection has ended.</summary>
     public void Forget(NodeId node) => _waiting.Remove(node);
 
-    /// <summary>Takes the requests to answer now.</summary>
-    public List<(Peer From, Sync Request)> TakeBatch()
+    /// <summary>Takes the requests to answer now. Each must be handled before the next is taken.</summary>
+    public IEnumerable<(Peer From, Sync Request)> TakeBatch()
     {
-        List<(Peer, Sync)> batch = [];
-
         // Nodes of 0.1.1443 or older count the wait toward their time to join, so they go first.
         foreach (Applicant applicant in _waiting.Values.OrderBy(static one => one.CanWait).ToArray())
         {
@@ -94,32 +100,30 @@ internal sealed class Admission(MembershipState state, Prober prober, UpdateSpre
             if (state.Table.Find(applicant.From.Id) is not null || TryTakePlace())
             {
                 _waiting.Remove(applicant.From.Id);
-                batch.Add((applicant.From, applicant.Request));
+                yield return (applicant.From, applicant.Request);
             }
         }
-
-        return batch;
     }
 
     private bool TryTakePlace()
     {
         if (HasClusterKeptUp)
         {
-            _room = BatchSize;
+            Room = BatchSize;
         }
         else if (state.Now >= _lastAdmission + LongestPause)
         {
-            _room = Math.Max(_room, SmallBatchSize);
+            Room = Math.Max(Room, SmallBatchSize);
         }
 
-        if (_room == 0)
+        if (Room == 0)
         {
             return false;
         }
 
-        _room--;
+        Room--;
         _lastAdmission = state.Now;
-        if (BatchSize - _room >= ManyNodes)
+        if (BatchSize - Room >= ManyNodes)
         {
             updates.AnnounceUntil(state.Now + LongestPause);
         }

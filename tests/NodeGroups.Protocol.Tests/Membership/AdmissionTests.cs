@@ -69,6 +69,19 @@ internal sealed class AdmissionTests
     }
 
     [Test]
+    public void Jobs_that_end_before_they_are_probed_should_never_wait()
+    {
+        LoneMachine seed = new();
+
+        foreach (Member job in Enumerable.Range(2, Applicants).Select(number => LoneMachine.Record(number)))
+        {
+            seed.Receive(job.ToPeer(), new Sync(IsRequest: true, IsLast: true, [job]));
+            Assert.That(seed.All.Contains(job.Id), Is.True, job.Name);
+            seed.HearItself(job.With(MemberStatus.Left, 1));
+        }
+    }
+
+    [Test]
     public void Seed_node_that_waits_at_another_should_not_start_alone()
     {
         LoneMachine node = new(NodeAddress.Loopback(1), NodeAddress.Loopback(2));
