@@ -58,7 +58,8 @@ if (!arguments.Json)
     Console.Out.WriteLine("Each node stands for one instance of an application.");
     if (arguments.HasSlowerTimes)
     {
-        Console.Out.WriteLine("So many overload one machine, so they probe every 5 s, and allow 20 s for a connection.");
+        Console.Out.WriteLine(
+            "So many overload one machine, so they probe every 5 s, and allow 20 s for a connection.");
     }
 
     Console.Out.WriteLine();

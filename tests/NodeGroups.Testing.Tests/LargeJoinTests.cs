@@ -27,8 +27,8 @@ internal sealed class LargeJoinTests
             }
 
             TestHost[] late = await StartWorkersAsync(cluster, seed, 2);
-            Listener[] listeners =
-                [.. late.Select(static host => new Listener(host, host.Node.All, host.Node.All.Subscribe(Listener.Blobs)))];
+            Listener[] listeners = Array.ConvertAll(
+                late, static host => new Listener(host, host.Node.All, host.Node.All.Subscribe(Listener.Blobs)));
             Array.ForEach(listeners, listener => _ = listener.ReadAsync(cluster));
             Task<ISharedValues<int>>[] copies =
                 [.. late.Select(static host => host.Node.All.GetValuesAsync(s_limits).AsTask())];
@@ -36,7 +36,9 @@ internal sealed class LargeJoinTests
 
             Assert.That(listeners.Select(static listener => listener.Received), Is.All.EqualTo(Messages));
             Assert.That(copies.Select(static copy => copy.IsCompleted), Is.All.True);
-            Assert.That((await Task.WhenAll(copies)).Select(static copy => copy.GetValueOrDefault("most", 0)), Is.All.EqualTo(7));
+            Assert.That(
+                (await Task.WhenAll(copies)).Select(static copy => copy.GetValueOrDefault("most", 0)),
+                Is.All.EqualTo(7));
             Assert.That(
                 cluster.Hosts.Select(static host => host.Node.All.Where("role", "worker").Members.Count),
                 Is.All.EqualTo(count + 1));

@@ -31,7 +31,8 @@ internal sealed class AdmissionTests
         {
             seed.Effects.Sent.Clear();
             seed.AdvanceTo(TimeSpan.FromSeconds(0.1 * step));
-            foreach ((Peer to, ProtocolMessage message) in seed.Effects.Sent.Where(sent => sent.Message is Ping).ToArray())
+            foreach ((Peer to, ProtocolMessage message)
+                in seed.Effects.Sent.Where(sent => sent.Message is Ping).ToArray())
             {
                 seed.Receive(to, new Ack(((Ping)message).Sequence, []));
             }
