@@ -45,6 +45,32 @@ internal sealed class LargeJoinTests
         });
 
     [Test]
+    public Task Tags_should_spread_although_the_seed_node_ends_right_after_the_join([Values] bool isKilled) =>
+        TestCluster.RunAsync(1, isKilled, static async (cluster, isKilled) =>
+        {
+            TestHost seed = await cluster.StartAsync("seed");
+            TestHost[] old = await StartWorkersAsync(cluster, seed, 40);
+            await cluster.DelayAsync(Seconds(30));
+
+            TestHost[] late = await StartWorkersAsync(cluster, seed, 10);
+            await cluster.DelayAsync(Seconds(0.02));
+            if (isKilled)
+            {
+                cluster.Kill(seed);
+            }
+            else
+            {
+                await cluster.StopAsync(seed);
+            }
+
+            await cluster.DelayAsync(Seconds(2));
+
+            Assert.That(
+                old.Concat(late).Select(static host => host.Node.All.Where("role", "worker").Members.Count),
+                Is.All.EqualTo(50));
+        });
+
+    [Test]
     public Task Time_in_the_queue_of_a_seed_node_should_not_count_toward_the_limit() =>
         TestCluster.RunAsync(1, static async cluster =>
         {

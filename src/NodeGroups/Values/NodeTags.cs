@@ -12,6 +12,7 @@ namespace NodeGroups.Values;
 internal sealed class NodeTags(NodeContext context, GroupValues all, bool hasStore)
 {
     private static readonly TimeSpan s_interval = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan s_timeToNoticeKill = TimeSpan.FromSeconds(1);
 
     /// <summary>A busy seed node must not make all its new nodes gossip. A call to a dead one ends with it.</summary>
     private static readonly CallOptions s_options = new() { Timeout = TimeSpan.FromMinutes(2) };
@@ -26,6 +27,8 @@ internal sealed class NodeTags(NodeContext context, GroupValues all, bool hasSto
     private bool _isPausing;
     private bool _isDue;
     private bool _isForwarding;
+
+    private TimeSpan ForwardingPause => s_pausePerMember * all.Peers.Group.View.Members.Count;
 
     /// <summary>Shows the tags of the options in this node's views.</summary>
     public void Show()
@@ -108,14 +111,26 @@ internal sealed class NodeTags(NodeContext context, GroupValues all, bool hasSto
 
     private async Task IntroduceAsync(ValueEntry tags)
     {
-        MergeRequest request = new(GroupName.All, [tags], IsForAll: true);
-        MergeReply? reply = all.Peers.Partners.FindSeedNode() is { } seed
-            ? await all.Peers.CallAsync(seed, ValueMethods.Merge, request, s_options).ConfigureAwait(false)
-            : null;
-        if (reply is not { IsKept: true } && !context.IsStopping)
+        if (!await TryGiveToSeedNodeAsync(tags).ConfigureAwait(false) && !context.IsStopping)
         {
             all.Gossip.Send(tags);
         }
+    }
+
+    /// <returns>Whether the seed node has taken the tags, and has stayed long enough to forward them.</returns>
+    private async Task<bool> TryGiveToSeedNodeAsync(ValueEntry tags)
+    {
+        MergeRequest request = new(GroupName.All, [tags], IsForAll: true);
+        if (all.Peers.Partners.FindSeedNode() is not { } seed
+            || await all.Peers.CallAsync(seed, ValueMethods.Merge, request, s_options).ConfigureAwait(false)
+                is not { IsKept: true })
+        {
+            return false;
+        }
+
+        await Task.Delay(ForwardingPause + s_timeToNoticeKill, context.Options.TimeProvider, context.Runtime.Stopped)
+            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        return all.Peers.Group.View.Contains(seed.Id);
     }
 
     private async Task ForwardAllAsync()
@@ -134,8 +149,8 @@ internal sealed class NodeTags(NodeContext context, GroupValues all, bool hasSto
                 all.Gossip.Send([.. entries]);
             }
 
-            TimeSpan pause = s_pausePerMember * all.Peers.Group.View.Members.Count;
-            await Task.Delay(pause, context.Options.TimeProvider, context.Runtime.Stopped).ConfigureAwait(false);
+            await Task.Delay(ForwardingPause, context.Options.TimeProvider, context.Runtime.Stopped)
+                .ConfigureAwait(false);
         }
     }
 
