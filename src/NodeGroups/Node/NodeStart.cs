@@ -212,7 +212,7 @@ internal static class NodeStart
         }
         catch (TimeoutException)
         {
-            throw Explain(node, options, seeds, members, options.JoinTimeout);
+            throw Explain(node, options, seeds, members, options.JoinTimeout + node.Runtime.Machine.TimeInQueue);
         }
         catch (OperationCanceledException) when (cancellationToken.IsCancellationRequested)
         {
