@@ -3,7 +3,7 @@ using NodeGroups.Transport;
 
 namespace NodeGroups;
 
-/// <summary>What a new node fetches, from whom, and in which order. It is the same at every size.</summary>
+/// <summary>What a new node fetches, from whom, and in which order. The steps are the same at every size.</summary>
 /// <remarks>A partner is a member that <see cref="GroupPartners"/> chooses. Right after the admission, that is usually
 /// the seed node, because the connection to it is open.</remarks>
 internal static class NodeJoin
