@@ -101,6 +101,13 @@ internal sealed class UpdateSpread(MembershipState state, StartupPhase startup)
         _pace.OnSent(state.Now, localHealth);
         int sends = state.Table.IsLarge ? Neighbours.Count : receivers.Count;
         MemberUpdates message = new(_queue.Take(sends, SendLimit, fewerThan: OwnMessagesLimit));
+        if (state.Table.IsLarge && message.Updates.Any(static record => record.Status == MemberStatus.Dead))
+        {
+            // A member that has just joined may be near to nobody yet. Only a death is urgent enough for a dial to it.
+            NodeId[] neighbours = state.Table.NeighboursOf(state.Self.Id);
+            receivers = [.. receivers.Union(neighbours.Select(id => state.Table.Find(id)!))];
+        }
+
         foreach (Member receiver in receivers)
         {
             state.Send(receiver.ToPeer(), message);

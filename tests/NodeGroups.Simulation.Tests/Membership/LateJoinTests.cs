@@ -26,6 +26,25 @@ public sealed class LateJoinTests
     }
 
     [Test]
+    [Sweep]
+    public void Kill_right_after_a_join_should_be_known_to_all_within_half_a_second(
+        [Values(2, 27, 60)] int joining, [Values(0.5, 2, 5, 11)] double seconds)
+    {
+        using Simulation simulation = new(1, new SimulationOptions { CheckInvariants = false, UseRuns = true });
+        SimulatedNode[] old = [.. Enumerable.Range(0, 80).Select(i => simulation.AddNode($"old-{i}"))];
+        simulation.Run(TimeSpan.FromSeconds(30));
+        SimulatedNode[] late = [.. Enumerable.Range(0, joining).Select(i => simulation.AddNode($"late-{i}"))];
+        simulation.Run(TimeSpan.FromSeconds(seconds));
+
+        old[^1].Crash();
+        simulation.Run(TimeSpan.FromSeconds(0.5));
+
+        Assert.That(
+            old[..^1].Concat(late).Where(node => node.All.View.Contains(old[^1].Id)).Select(node => node.Name),
+            Is.Empty);
+    }
+
+    [Test]
     [Category("Slow")]
     public void Replacement_by_quarters_should_delay_neither_a_message_nor_the_news_of_a_silent_crash()
     {
