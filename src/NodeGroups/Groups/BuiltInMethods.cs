@@ -78,7 +78,7 @@ internal static class BuiltInMethods
         context.Transport is IInspectableTransport transport
         && context.Node.All.View.Find(caller) is { } member
             ? await transport.IsReachableAsync(member.ToPeer()).ConfigureAwait(false)
-            : throw new CallRefusedException(CallResult.Refused, "The caller is not a member here.");
+            : throw CallRefusedException.CallerOutOfView("The caller is not a member here.");
 
     private static RpcMethod<GroupRequest, TReply> Create<TReply>(string name, Func<JsonTypeInfo<TReply>> reply) =>
         RpcMethod.Create(name, static () => LibraryJson.Default.GroupRequest, reply);

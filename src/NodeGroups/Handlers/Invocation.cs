@@ -127,7 +127,7 @@ internal sealed class Invocation(HandlerDispatcher dispatcher) : ICallingHandler
         catch (CallRefusedException refused)
         {
             reply = new RawReply(refused.Result, refused.Message, default);
-            if (refused.Result == CallResult.Refused)
+            if (refused is { Result: CallResult.Refused, IsCallerOutOfView: false })
             {
                 dispatcher.Log.Refused(_context, refused.Message);
             }

@@ -68,8 +68,7 @@ internal static class LedgerMethods
 
         if (!call.IsGossip)
         {
-            throw new CallRefusedException(
-                CallResult.Refused, $"Only members of the group '{group}' may pass its entries on.");
+            throw CallRefusedException.CallerOutOfView($"Only members of the group '{group}' may pass its entries on.");
         }
 
         // The maker of a change gossips it, and need not be a member. It needs the permission, as for the change.

@@ -1,5 +1,6 @@
 using NodeGroups.Protocol;
 using NodeGroups.Runtime;
+using NodeGroups.Tests.Transport;
 
 namespace NodeGroups.Tests;
 
@@ -68,6 +69,21 @@ internal sealed class ForeignAddressTests
 
         Task<bool> DialBackAsync(Node caller) =>
             caller.CallAsync(nodes[0].Address, BuiltInMethods.DialBack, "", null, cluster.Token).AsTask();
+    }
+
+    [Test]
+    public async Task Caller_that_is_not_in_view_should_cause_no_warning()
+    {
+        using FakeLoggers logs = new();
+        await using MemoryCluster cluster = new();
+        Node target = await cluster.StartAsync("target", options => options.LoggerFactory = logs);
+        Node caller = await cluster.StartAsync("caller", options => options.Seeds.Clear());
+
+        Assert.ThrowsAsync<CallFailedException>(
+            () => caller.CallAsync(target.Address, BuiltInMethods.DialBack, "", null, cluster.Token).AsTask());
+        await target.FlushLogAsync();
+
+        Assert.That(logs.Warnings, Has.None.Contain("Refused"));
     }
 
     private static async Task<CallResult> PutAsync(Node caller, Node target, string host, CancellationToken token)
