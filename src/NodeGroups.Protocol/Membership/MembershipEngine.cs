@@ -89,6 +89,8 @@ internal sealed class MembershipEngine
     /// <returns>How long the process was suspended; zero if it was not.</returns>
     public TimeSpan Enter(MonotonicTime now, MonotonicTime deadline)
     {
+        // Work can be overdue from the moment it arises, as the first probe of a node that has waited for members.
+        deadline = MonotonicTime.Max(deadline, _state.Now);
         TimeSpan pause = now - _state.Now;
         _state.Now = now;
         if (deadline.IsNever || now <= deadline || now <= deadline + (_state.Settings.ProbeInterval * 2))

@@ -98,6 +98,18 @@ internal sealed class AdmissionTests
     }
 
     [Test]
+    public void Node_whose_seed_node_answers_late_should_suspect_a_silent_member_in_its_first_round()
+    {
+        LoneMachine node = new(NodeAddress.Loopback(2));
+        node.AdvanceTo(TimeSpan.FromSeconds(5));
+
+        ReceiveTableOfSilentMembers(node);
+        node.AdvanceTo(TimeSpan.FromSeconds(9));
+
+        Assert.That(HasSuspect(node), Is.True);
+    }
+
+    [Test]
     public void Seed_node_should_announce_a_large_batch_to_its_first_member()
     {
         LoneMachine seed = CreateSeedWithQueue();
@@ -124,6 +136,18 @@ internal sealed class AdmissionTests
                 .SelectMany(one => one.Updates).Select(member => member.Name).Distinct(),
             Is.EqualTo(["n4"]));
     }
+
+    /// <summary>As on a real node, time passes before the table arrives and before the next input.</summary>
+    private static void ReceiveTableOfSilentMembers(LoneMachine node)
+    {
+        Member[] table = [.. Enumerable.Range(2, 30).Select(number => LoneMachine.Record(number))];
+        node.Now += TimeSpan.FromMilliseconds(1);
+        node.Receive(table[0].ToPeer(), new Sync(IsRequest: false, IsLast: true, table));
+        node.Now += TimeSpan.FromMilliseconds(1);
+    }
+
+    private static bool HasSuspect(LoneMachine node) =>
+        node.All.Members.Any(member => member.Status == MemberStatus.Suspect);
 
     private static LoneMachine CreateSeedWithQueue()
     {
