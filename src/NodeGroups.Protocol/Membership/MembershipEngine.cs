@@ -168,6 +168,7 @@ internal sealed class MembershipEngine
         else if (!_joiner.HasJoined)
         {
             _joiner.OnQueued(_state.Now);
+            _prober.ExpectLoad(Admission.BatchSize, _state.Now);
             _state.Send(from, new JoinQueued(IsReply: true));
         }
     }

@@ -110,6 +110,21 @@ internal sealed class AdmissionTests
     }
 
     [Test]
+    public void Node_that_was_queued_should_give_its_first_probe_the_time_of_a_busy_cluster()
+    {
+        LoneMachine node = new(NodeAddress.Loopback(2));
+        node.Receive(LoneMachine.Record(2).ToPeer(), new JoinQueued(IsReply: false));
+        node.AdvanceTo(TimeSpan.FromSeconds(12));
+
+        ReceiveTableOfSilentMembers(node);
+        node.AdvanceTo(TimeSpan.FromSeconds(20));
+        Assert.That(HasSuspect(node), Is.False);
+
+        node.AdvanceTo(TimeSpan.FromSeconds(22));
+        Assert.That(HasSuspect(node), Is.True);
+    }
+
+    [Test]
     public void Seed_node_should_announce_a_large_batch_to_its_first_member()
     {
         LoneMachine seed = CreateSeedWithQueue();
