@@ -15,14 +15,17 @@ internal sealed class Admission(MembershipState state, Prober prober, UpdateSpre
     /// cluster that is slow or has lost its members.</summary>
     public const int SmallBatchSize = 16;
 
-    /// <summary>The longest time between two batches.</summary>
-    public static readonly TimeSpan LongestPause = TimeSpan.FromSeconds(10);
+    /// <summary>The longest time between two batches, in probe intervals. It outlasts the slowest probe, or small
+    /// batches would keep a cluster so busy that it never shows that it has kept up.</summary>
+    public const int LongestPauseIntervals = 10;
 
     /// <summary>From so many nodes in a batch on, it pays to send their records to every member.</summary>
     private const int ManyNodes = 32;
 
     /// <summary>The number of members that get one probe interval to handle a full batch.</summary>
     private const double MembersPerInterval = 300;
+
+    private static readonly TimeSpan s_longestSettling = TimeSpan.FromSeconds(5);
 
     private readonly OrderedDictionary<NodeId, Applicant> _waiting = [];
     private MonotonicTime _lastAdmission = MonotonicTime.Zero;
@@ -43,11 +46,13 @@ internal sealed class Admission(MembershipState state, Prober prober, UpdateSpre
         set;
     }
 
+    private TimeSpan LongestPause => state.Settings.ProbeInterval * LongestPauseIntervals;
+
     private bool HasClusterKeptUp => prober.LastPromptProbe > _lastAdmission + SettlingTime;
 
     /// <summary>A probe right after a full batch says nothing, because the batch's work has yet to start.</summary>
     private TimeSpan SettlingTime => Room > 0 ? TimeSpan.Zero : TimeSpan.Min(
-        state.Settings.ProbeInterval * (state.Table.PresentCount / MembersPerInterval), LongestPause / 2);
+        state.Settings.ProbeInterval * (state.Table.PresentCount / MembersPerInterval), s_longestSettling);
 
     /// <summary>Returns whether a message is a request to join that is not to be answered now, and keeps that of an
     /// unknown node for a later batch.</summary>

@@ -9,7 +9,7 @@ internal sealed class AdmissionTests
     private const int Applicants = 200;
     private const int Last = 1 + Applicants;
 
-    private static readonly TimeSpan s_afterLongestPause = Admission.LongestPause + TimeSpan.FromSeconds(0.5);
+    private static readonly TimeSpan s_afterLongestPause = TimeSpan.FromSeconds(Admission.LongestPauseIntervals + 0.5);
 
     [Test]
     public void Nodes_beyond_a_batch_should_be_told_to_wait_and_be_no_members()
@@ -125,6 +125,18 @@ internal sealed class AdmissionTests
     }
 
     [Test]
+    public void Small_batch_should_wait_longer_if_probes_are_slower()
+    {
+        LoneMachine seed = CreateSeedWithQueue(new MembershipSettings { ProbeInterval = TimeSpan.FromSeconds(3) });
+
+        seed.AdvanceTo(TimeSpan.FromSeconds(29));
+        Assert.That(seed.All.Members, Has.Count.EqualTo(1 + Admission.BatchSize));
+
+        seed.AdvanceTo(TimeSpan.FromSeconds(31));
+        Assert.That(seed.All.Members, Has.Count.EqualTo(1 + Admission.BatchSize + Admission.SmallBatchSize));
+    }
+
+    [Test]
     public void Seed_node_should_announce_a_large_batch_to_its_first_member()
     {
         LoneMachine seed = CreateSeedWithQueue();
@@ -164,9 +176,9 @@ internal sealed class AdmissionTests
     private static bool HasSuspect(LoneMachine node) =>
         node.All.Members.Any(member => member.Status == MemberStatus.Suspect);
 
-    private static LoneMachine CreateSeedWithQueue()
+    private static LoneMachine CreateSeedWithQueue(MembershipSettings? settings = null)
     {
-        LoneMachine seed = new();
+        LoneMachine seed = new(settings ?? new MembershipSettings());
         foreach (Member applicant in Enumerable.Range(2, Applicants).Select(number => LoneMachine.Record(number)))
         {
             seed.Receive(applicant.ToPeer(), new Sync(IsRequest: true, IsLast: true, [applicant]));
