@@ -15,6 +15,11 @@ internal static class TunedRestart
         // Each collection stops all nodes, so let 256 MiB pass between two. The value is hexadecimal.
         ["DOTNET_GCgen0size"] = "10000000",
 
+        // And let several cores collect, but not so many that their 256 MiB each add up to the machine's memory.
+        ["DOTNET_gcServer"] = "1",
+        ["DOTNET_GCHeapCount"] = "4",
+        ["DOTNET_GCDynamicAdaptationMode"] = "0",
+
         // Optimize hot code at once. The launch alone would keep the processors busy for longer than a node may join.
         ["DOTNET_TC_CallCountingDelayMs"] = "0",
 
