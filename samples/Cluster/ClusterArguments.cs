@@ -36,6 +36,7 @@ internal sealed record ClusterArguments
         (firstMs). Above 100 nodes, one node makes all broadcasts and calls, because they need a connection to every
         other. Idle nodes are measured when the connections of the launch have closed. Above 300 nodes in one process,
         they probe every 5 seconds instead of every second, and allow 20 seconds for a connection.
+        With fewer than 32 file descriptors for each node, they close connections that are idle for 30 seconds.
 
         """;
 

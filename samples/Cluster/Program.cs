@@ -62,6 +62,11 @@ if (!arguments.Json)
             "So many overload one machine, so they probe every 5 s, and allow 20 s for a connection.");
     }
 
+    if (SystemLimits.AreDescriptorsScarce(arguments))
+    {
+        Console.Out.WriteLine("File descriptors are scarce, so they close connections that are idle for 30 s.");
+    }
+
     Console.Out.WriteLine();
 }
 

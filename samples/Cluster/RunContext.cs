@@ -23,6 +23,9 @@ internal sealed class RunContext(ClusterArguments arguments, IRunLog log)
     public ClusterSecurity? Security { get; } =
         arguments.Secure ? ClusterSecurity.FromKey(ClusterSecurity.CreateKey()) : null;
 
+    /// <inheritdoc cref="SystemLimits.AreDescriptorsScarce"/>
+    public bool AreDescriptorsScarce { get; } = SystemLimits.AreDescriptorsScarce(arguments);
+
     /// <summary>Gets or sets the parent of the child processes; null in one process.</summary>
     public Node? Coordinator { get; set; }
 

@@ -35,6 +35,12 @@ internal static class SystemLimits
                 + "Start fewer nodes.";
     }
 
+    /// <summary>Returns whether the descriptors may run out unless idle connections close early. Each batch of new
+    /// nodes changes the neighbours of all, and a node would keep up to 32 connections for five minutes.</summary>
+    public static bool AreDescriptorsScarce(ClusterArguments arguments) =>
+        arguments is { Mode: ClusterMode.InProcess, IsLarge: true }
+        && ReadDescriptorLimit() < 32L * (arguments.Nodes + arguments.Join);
+
     /// <returns>The limit on Linux; null elsewhere, or if there is none.</returns>
     private static long? ReadDescriptorLimit()
     {

@@ -14,6 +14,7 @@ internal static class LaunchPhase
 {
     private static readonly TimeSpan Slack = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan SlowConnection = TimeSpan.FromSeconds(20);
+    private static readonly TimeSpan ShortIdleTime = TimeSpan.FromSeconds(30);
 
     public static async Task<LaunchReport> RunAsync(RunContext context, CancellationToken cancellationToken)
     {
@@ -49,6 +50,11 @@ internal static class LaunchPhase
         {
             options.Membership = new() { ProbeInterval = TimeSpan.FromSeconds(5) };
             options.Transport = new() { DialTimeout = SlowConnection, HandshakeTimeout = SlowConnection };
+        }
+
+        if (context.AreDescriptorsScarce)
+        {
+            options.Transport = options.Transport with { IdleTimeout = ShortIdleTime };
         }
 
         if (seed is { } address)
