@@ -35,7 +35,7 @@ internal sealed record ClusterArguments
         Three messages before the measured ones open connections. Of these, only the time of the first is reported
         (firstMs). Above 100 nodes, one node makes all broadcasts and calls, because they need a connection to every
         other. Idle nodes are measured when the connections of the launch have closed. Above 300 nodes in one process,
-        they probe every 5 seconds instead of every second, and allow 20 seconds for a connection.
+        or 100 with a key, they probe every 5 seconds instead of every second, and allow 20 seconds for a connection.
         With fewer than 32 file descriptors for each node, they close connections that are idle for 30 seconds.
 
         """;
@@ -80,8 +80,9 @@ internal sealed record ClusterArguments
     /// <summary>Gets whether the nodes are too many to connect each with every other.</summary>
     public bool IsLarge => Nodes + Join > 100;
 
-    /// <summary>Gets whether the nodes of this process are too many to answer within the default times.</summary>
-    public bool HasSlowerTimes => Mode == ClusterMode.InProcess && Nodes + Join > 300;
+    /// <summary>Gets whether the nodes of this process are too many to answer within the default times. With a
+    /// key, the handshakes of 300 nodes alone keep two cores busy for longer than a connection may take.</summary>
+    public bool HasSlowerTimes => Mode == ClusterMode.InProcess && Nodes + Join > (Secure ? 100 : 300);
 
     public int RestSeconds => Rest ?? (IsLarge ? 30 : 0);
 

@@ -17,9 +17,7 @@ internal sealed class SpreadPhase(RunContext context)
     private const int BurstRumors = 10;
     private const int BurstPayloadLimit = 4096;
 
-    private static readonly TimeSpan RumorLimit = TimeSpan.FromSeconds(20);
     private static readonly TimeSpan LateLimit = TimeSpan.FromSeconds(2);
-    private static readonly TimeSpan StepLimit = TimeSpan.FromSeconds(40);
     private static readonly TimeSpan SettleLimit = TimeSpan.FromSeconds(1);
 
     /// <summary>Gets the results so far of the strategy under test.</summary>
@@ -27,6 +25,11 @@ internal sealed class SpreadPhase(RunContext context)
 
     /// <summary>Gets the results so far of the broadcast.</summary>
     public SpreadTally Broadcast { get; } = new(context, broadcast: true);
+
+    /// <summary>Gets the time for a rumor. The first one may wait for new connections, one after the other.</summary>
+    private TimeSpan RumorLimit => TimeSpan.FromSeconds(context.Arguments.HasSlowerTimes ? 60 : 20);
+
+    private TimeSpan StepLimit => RumorLimit * 2;
 
     public async Task RunAsync(CancellationToken cancellationToken)
     {
