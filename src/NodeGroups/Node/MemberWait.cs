@@ -59,9 +59,8 @@ internal sealed class MemberWait(
     private async Task<int> CountAsync(GroupView view, CancellationToken cancellationToken)
     {
         int count = 1 + _confirmed.Count(view.Contains);
-        Member[] others =
-            [.. view.Members.Where(member => member.Id != context.Id && !_confirmed.Contains(member.Id))];
-        context.Runtime.Random.Shuffle(others);
+        List<Member> others = new GroupPartners(context, context.Groups.GetOrAdd(GroupName.All))
+            .Choose(prefersConnected: false).FindAll(member => !_confirmed.Contains(member.Id));
         Task<NodeId>[] queries = [.. others.Take(minimum - count + Spares).Select(FindAsync)];
         await foreach (Task<NodeId> ended in Task.WhenEach(queries).ConfigureAwait(false))
         {
