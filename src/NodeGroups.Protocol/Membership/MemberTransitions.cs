@@ -12,7 +12,6 @@ internal sealed class MemberTransitions(MembershipState state, UpdateSpread upda
 
     private readonly SuspicionTracker _suspicions = new(state.Settings);
     private readonly Queue<(Member Member, bool IsReplaced)> _lost = [];
-    private bool _isRecovering;
 
     /// <inheritdoc/>
     public MonotonicTime Now => state.Now;
@@ -21,7 +20,7 @@ internal sealed class MemberTransitions(MembershipState state, UpdateSpread upda
     public int SuspicionCount => _suspicions.Count;
 
     /// <summary>When <see cref="Advance"/> has work next.</summary>
-    public MonotonicTime NextDeadline => _isRecovering ? MonotonicTime.Never : _suspicions.NextDeadline;
+    public MonotonicTime NextDeadline => _suspicions.NextDeadline;
 
     /// <summary>Replaces and spreads this node's own record.</summary>
     public void Announce(Member self)
@@ -90,24 +89,12 @@ internal sealed class MemberTransitions(MembershipState state, UpdateSpread upda
         && received.Incarnation == current.Incarnation && state.Table.FindPresent(current.Address)?.Id == current.Id
         && !_suspicions.IsHalfOver(received.Id, state.Table.PresentCount, Now);
 
-    /// <summary>Pauses all suspicions until the prober has recovered: this process was suspended, and did not receive
-    /// objections.</summary>
-    public void Pause() => _isRecovering = true;
+    /// <inheritdoc cref="SuspicionTracker.OnSuspended"/>
+    public void OnSuspended() => _suspicions.OnSuspended(Now, state.Table.PresentCount);
 
     /// <summary>Declares members dead whose suspicion has ended.</summary>
     public void Advance()
     {
-        if (_isRecovering && !prober.IsRecovering)
-        {
-            _isRecovering = false;
-            _suspicions.Restart(Now, state.Table.PresentCount);
-        }
-
-        if (_isRecovering)
-        {
-            return;
-        }
-
         foreach (NodeId id in _suspicions.TakeExpired(Now))
         {
             if (state.Table.Find(id) is not { Status: MemberStatus.Suspect } member)

@@ -99,7 +99,7 @@ internal sealed class MembershipEngine
         }
 
         _prober.Resume(now);
-        _transitions.Pause();
+        _transitions.OnSuspended();
         return pause;
     }
 

@@ -32,7 +32,8 @@ internal sealed class Prober(
     private MonotonicTime _nextProbe = MonotonicTime.Zero;
     private MonotonicTime _recoveryEnd = MonotonicTime.Zero;
 
-    /// <summary>Whether this process was suspended and has not probed a whole round since: it suspects none.</summary>
+    /// <summary>Whether this process was suspended and has not probed a whole round since. Until then, it
+    /// suspects a member only for a refused connection.</summary>
     public bool IsRecovering { get; private set; }
 
     /// <summary>Lifeguard's multiplier, from 0, the best, to 8.</summary>

@@ -77,12 +77,14 @@ internal sealed class SuspicionTracker(MembershipSettings settings)
         Move(suspicion, MonotonicTime.Min(suspicion.Deadline, deadline));
     }
 
-    /// <summary>Restarts all suspicions: this process was suspended and received no objections.</summary>
-    public void Restart(MonotonicTime now, int members)
+    /// <summary>Restarts all suspicions as hearsay: this process was suspended, and may have missed objections. So only
+    /// a new probe can end one with a death.</summary>
+    public void OnSuspended(MonotonicTime now, int members)
     {
-        foreach (NodeId id in _suspicions.Keys)
+        foreach (Suspicion suspicion in _suspicions.Values)
         {
-            Restart(id, now, members);
+            suspicion.IsHearsay = true;
+            Restart(suspicion.Id, now, members);
         }
     }
 

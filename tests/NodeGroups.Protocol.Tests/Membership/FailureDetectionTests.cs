@@ -124,6 +124,22 @@ internal sealed class FailureDetectionTests
         Assert.That(pump.RunUntil(() => pump.AllSee(1), TimeSpan.FromSeconds(20)), Is.True);
     }
 
+    [Test]
+    public void Kill_should_be_known_at_once_after_all_nodes_were_paused_together([Values(10, 32, 40)] int count)
+    {
+        MachinePump pump = Joined(count, 1);
+        pump.Run(TimeSpan.FromSeconds(20));
+        pump.Paused.UnionWith(Enumerable.Range(0, count));
+        pump.Run(TimeSpan.FromSeconds(4));
+        pump.Paused.Clear();
+        pump.Run(TimeSpan.FromSeconds(1));
+
+        pump.Crash(count - 1);
+
+        Assert.That(pump.RunUntil(() => pump.AllSee(count - 1), TimeSpan.FromSeconds(0.5)), Is.True);
+        Assert.That(FalseDeaths(pump), Is.Zero);
+    }
+
     private static MachinePump Joined(int count, ulong seed)
     {
         MachinePump pump = new(count, seed);
