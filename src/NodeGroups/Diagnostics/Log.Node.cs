@@ -142,6 +142,9 @@ internal static partial class NodeLog
         "{Suppressed} similar messages about {Kind} were suppressed. Earlier ones say what to do.")]
     public static partial void NoticesLeftOut(ILogger logger, long suppressed, string kind);
 
+    [LoggerMessage(1041, LogLevel.Information, "{Suppressed} similar messages about {Kind} were suppressed.")]
+    public static partial void RoutineNoticesLeftOut(ILogger logger, long suppressed, string kind);
+
     [LoggerMessage(1022, LogLevel.Warning,
         "{Count} log lines of this node were not written: {Problem}. Correct the logger, or log less.")]
     public static partial void LinesLost(ILogger logger, long count, string problem);

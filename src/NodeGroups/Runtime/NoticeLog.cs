@@ -25,8 +25,7 @@ internal sealed class NoticeLog
         _joins = new JoinLog(logger, timeProvider, address => inspected?.ProblemAt(address));
         foreach (ProtocolNoticeKind kind in Enum.GetValues<ProtocolNoticeKind>())
         {
-            _limits.Add(kind, new RateLimitedLog(
-                timeProvider, left => NodeLog.NoticesLeftOut(logger, left, kind.ToString())));
+            _limits.Add(kind, new RateLimitedLog(timeProvider, left => WriteLeftOut(kind, left)));
         }
     }
 
@@ -93,6 +92,20 @@ internal sealed class NoticeLog
             _ => null,
         };
         write?.Invoke();
+    }
+
+    /// <summary>Warns only if the suppressed lines would have: many joins at once are no reason to act.</summary>
+    private void WriteLeftOut(ProtocolNoticeKind kind, long count)
+    {
+        string name = kind.ToString();
+        if (LevelOf(kind) >= LogLevel.Warning)
+        {
+            NodeLog.NoticesLeftOut(_logger, count, name);
+        }
+        else
+        {
+            NodeLog.RoutineNoticesLeftOut(_logger, count, name);
+        }
     }
 
     private static LogLevel LevelOf(ProtocolNoticeKind kind) => kind switch

@@ -37,6 +37,18 @@ internal sealed class MemberLossLogTests
     }
 
     [Test]
+    public void Many_joins_at_once_should_be_no_warning()
+    {
+        JoinMembers(30);
+
+        _time.Advance(TimeSpan.FromMinutes(1));
+
+        Assert.That(
+            _logs.Lines.GetSnapshot(clear: true).Select(line => (line.Level, line.Message)),
+            Is.EqualTo([(LogLevel.Information, "20 similar messages about MemberJoined were suppressed.")]));
+    }
+
+    [Test]
     public void Advice_for_several_members_should_follow_all_causes_once()
     {
         const string Advice =
