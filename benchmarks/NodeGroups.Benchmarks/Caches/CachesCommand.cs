@@ -23,8 +23,8 @@ internal static class CachesCommand
         Command command = new("caches", Description) { nodes, removals, keys, redis, alone };
         command.SetAction(async arguments =>
         {
-            await using RedisServer? server =
-                arguments.GetValue(alone) ? null : await RedisServer.StartAsync(arguments.GetValue(redis));
+            await using BrokerServer? server =
+                arguments.GetValue(alone) ? null : await BrokerServer.StartRedisAsync(arguments.GetValue(redis));
             await RemovalTime.RunAsync(arguments.GetValue(nodes), arguments.GetValue(removals), server);
             if (server is not null)
             {

@@ -19,7 +19,7 @@ internal static class RemovalTime
 
     private static readonly FusionCacheEntryOptions s_fill = new() { SkipBackplaneNotifications = true };
 
-    public static async Task RunAsync(int nodes, int removals, RedisServer? redis)
+    public static async Task RunAsync(int nodes, int removals, BrokerServer? redis)
     {
         await using BenchmarkCluster cluster = await BenchmarkCluster.StartAsync(nodes, TransportChoice.Tcp);
         List<Contender> contenders =

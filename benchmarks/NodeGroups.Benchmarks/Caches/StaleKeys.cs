@@ -22,7 +22,7 @@ internal static class StaleKeys
         Set,
     }
 
-    public static async Task RunAsync(int nodes, int keys, RedisServer redis)
+    public static async Task RunAsync(int nodes, int keys, BrokerServer redis)
     {
         await using BenchmarkCluster cluster = await BenchmarkCluster.StartAsync(nodes, TransportChoice.Tcp);
         Contender[] contenders =
@@ -68,7 +68,7 @@ internal static class StaleKeys
     {
         private readonly HybridCache[] _caches;
 
-        public Contender(string name, BenchmarkCluster cluster, RedisServer redis, Action<IServiceCollection> addCache)
+        public Contender(string name, BenchmarkCluster cluster, BrokerServer redis, Action<IServiceCollection> addCache)
         {
             Name = name;
             Instances = [.. cluster.Nodes.Select(node =>

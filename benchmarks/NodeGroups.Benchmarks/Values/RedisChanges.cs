@@ -5,7 +5,7 @@ namespace NodeGroups.Benchmarks.Values;
 
 /// <summary>A Redis server without persistence, and a connection for each instance. A change is a <c>SET</c> and a
 /// <c>PUBLISH</c> of the value, sent together.</summary>
-internal sealed class RedisChanges(RedisServer server) : IAsyncDisposable
+internal sealed class RedisChanges(BrokerServer server) : IAsyncDisposable
 {
     private static readonly RedisChannel s_channel = RedisChannel.Literal("changes");
 
@@ -16,7 +16,7 @@ internal sealed class RedisChanges(RedisServer server) : IAsyncDisposable
 
     public static async Task<RedisChanges> StartAsync(string program, int instances)
     {
-        RedisChanges redis = new(await RedisServer.StartAsync(program));
+        RedisChanges redis = new(await BrokerServer.StartRedisAsync(program));
         try
         {
             await redis.ConnectAsync(instances);

@@ -17,7 +17,7 @@ internal static class SideBySide
         Func<Farm, IReadOnlyList<Figure>> measure,
         CancellationToken cancellationToken)
     {
-        RedisServer? redis = StartRedis(redisProgram);
+        BrokerServer? redis = StartRedis(redisProgram);
         List<Figure> ours = [];
         List<Figure> theirs = [];
         try
@@ -45,11 +45,11 @@ internal static class SideBySide
         }
     }
 
-    private static RedisServer? StartRedis(string? program)
+    private static BrokerServer? StartRedis(string? program)
     {
         try
         {
-            return RedisServer.StartAsync(program).Finish(CancellationToken.None);
+            return BrokerServer.StartRedisAsync(program).Finish(CancellationToken.None);
         }
         catch (UsageException problem) when (program is null)
         {

@@ -6,7 +6,7 @@ using NodeGroups.Experiments;
 namespace NodeGroups.Benchmarks.Peers;
 
 /// <summary>A Redis server without persistence, on a free port of loopback.</summary>
-internal sealed class RedisServer(Process process, int port) : IAsyncDisposable
+internal sealed class BrokerServer(Process process, int port) : IAsyncDisposable
 {
     private const string Program = "redis-server";
 
@@ -16,7 +16,7 @@ internal sealed class RedisServer(Process process, int port) : IAsyncDisposable
     /// <summary>Starts a server, and waits until it accepts connections.</summary>
     /// <param name="program">The value of <c>--redis</c>; null or empty to search the <c>PATH</c>.</param>
     /// <exception cref="UsageException">The program is missing, or has ended.</exception>
-    public static async Task<RedisServer> StartAsync(string? program)
+    public static async Task<BrokerServer> StartAsync(string? program)
     {
         program = string.IsNullOrEmpty(program) ? FindOnPath() : program;
         if (!File.Exists(program))
@@ -29,7 +29,7 @@ internal sealed class RedisServer(Process process, int port) : IAsyncDisposable
         {
             RedirectStandardOutput = true,
         };
-        RedisServer server = new(Process.Start(start)!, port);
+        BrokerServer server = new(Process.Start(start)!, port);
         try
         {
             await server.WaitUntilReadyAsync();
