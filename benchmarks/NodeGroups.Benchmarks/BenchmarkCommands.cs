@@ -1,7 +1,10 @@
 using System.CommandLine;
 using System.CommandLine.Help;
 using NodeGroups.Benchmarks.Backplanes;
+using NodeGroups.Benchmarks.Brokers;
 using NodeGroups.Benchmarks.Caches;
+using NodeGroups.Benchmarks.Carriers;
+using NodeGroups.Benchmarks.Links;
 using NodeGroups.Benchmarks.Peers;
 using NodeGroups.Benchmarks.Values;
 
@@ -13,6 +16,8 @@ internal static class BenchmarkCommands
     public static Command Root { get; } = new("NodeGroups.Benchmarks")
     {
         new HelpOption(),
+        LinksCommand.Create(),
+        BrokersCommand.Create(),
         PeerCommand.Create(),
         ValuesCommand.Create(),
         CachesCommand.Create(),
@@ -22,5 +27,6 @@ internal static class BenchmarkCommands
         FaultsCommand.Create(),
         RoutingCommand.Create(),
         ServerCommand.Create(),
+        ParticipantCommand.Create(),
     };
 }

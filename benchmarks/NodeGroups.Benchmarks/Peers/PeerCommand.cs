@@ -14,10 +14,11 @@ internal static class PeerCommand
         it is. Bytes and processor time are for one delivery or call, on all nodes together.
         """;
 
-    private static readonly Option<NumberList> s_nodes = Numbers("--nodes", "The sizes of the groups.", [10], 2, 200);
+    private static readonly Option<NumberList> s_nodes =
+        NumberList.CreateOption("--nodes", "The sizes of the groups.", [10], 2, 200);
 
     private static readonly Option<NumberList> s_callers =
-        Numbers("--callers", "The numbers of calls at a time.", [1, 64], 1, 10_000);
+        NumberList.CreateOption("--callers", "The numbers of calls at a time.", [1, 64], 1, 10_000);
 
     private static readonly Option<int> s_bytes =
         Declare.Number("--bytes", "The size of a message or an argument.", 64, 1, 65_536);
@@ -59,26 +60,7 @@ internal static class PeerCommand
         return peers;
     }
 
-    private static Option<NumberList> Numbers(
-        string name, string description, int[] defaults, int minimum, int maximum)
-    {
-        Option<NumberList> option = Declare.Parsed(
-            name,
-            $"{description} Give whole numbers from {minimum} to {maximum}, separated by commas, or 'none'.",
-            text => new NumberList(text == "none"
-                ? []
-                : [.. text.Split(',').Select(part => Declare.ParseNumber(name, part, minimum, maximum))]));
-        option.DefaultValueFactory = _ => new NumberList(defaults);
-        return option;
-    }
-
     private static string FindName(string text) =>
         PeerComparison.Names.FirstOrDefault(name => name.Equals(text.Trim(), StringComparison.OrdinalIgnoreCase))
         ?? throw new UsageException($"--only: '{text}' is none of {string.Join(", ", PeerComparison.Names)}.");
-
-    /// <summary>Numbers that the help shows as they are typed. It would show an array as 1|64.</summary>
-    private sealed record NumberList(int[] Values)
-    {
-        public override string ToString() => string.Join(',', Values);
-    }
 }

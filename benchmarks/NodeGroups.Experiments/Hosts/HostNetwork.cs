@@ -113,6 +113,13 @@ internal sealed class HostNetwork : IDisposable
         return socket ?? throw new IOException($"This program may not enter the host {host}.");
     }
 
+    /// <summary>Limits what a host can send. Its packets wait in one queue, for up to 100 ms.</summary>
+    public void LimitUpload(int host, long bytesPerSecond) => Run(
+    [
+        "netns", "exec", NameOf(host), "tc", "qdisc", "add", "dev", "eth0", "root", "tbf",
+        "rate", $"{bytesPerSecond}bps", "burst", $"{Math.Max(8192, bytesPerSecond / 1000)}", "latency", "100ms",
+    ]);
+
     /// <summary>Drops all packets to a host, which has gone.</summary>
     public void Remove(int host) => RunAll(Router, [$"rule add to {AddressOf(host)} blackhole"]);
 

@@ -1,0 +1,133 @@
+using System.CommandLine;
+using NodeGroups.Benchmarks.Backplanes;
+using NodeGroups.Benchmarks.Carriers;
+using NodeGroups.Experiments;
+
+namespace NodeGroups.Benchmarks.Links;
+
+/// <summary>Compares gossip with a broadcast where each node's upload is limited.</summary>
+internal static class LinksCommand
+{
+    private const string Heading = """
+                                            all members run                   one is stopped
+        nodes      bytes  carrier      single  share  traffic  failed      single  share  traffic
+                                           ms                  probes          ms
+        """;
+
+    private static readonly Option<NumberList> s_nodes =
+        NumberList.CreateOption("--nodes", "The sizes of the group.", [16], 3, 200);
+
+    private static readonly Option<NumberList> s_bytes = NumberList.CreateOption(
+        "--bytes", "The sizes of a message.", [1_000, 60_000, 8_000_000], Participant.SmallestMessage, 8_000_000);
+
+    private static readonly Option<double> s_megabits =
+        Declare.Number("--megabits", "The upload of each node, in Mbit/s.", 25.0, 1, 10_000);
+
+    private static readonly Option<double> s_seconds = Declare.Positive("--seconds", "The time of a stream.", 10, 120);
+
+    private static readonly Option<string> s_beside =
+        Declare.Choice("--beside", "What to compare Auto with.", ["broadcast", "channel", "nothing"], "broadcast");
+
+    private static readonly Option<bool> s_virtual =
+        Declare.Flag("--virtual", "Run in the test cluster. Real processes need Linux, root and iproute2.");
+
+    private static readonly Option<double?> s_roundTrip =
+        Declare.OptionalNumber("--round-trip", "With --virtual, the round trip in ms; otherwise 1.", 0.01, 1000);
+
+    private static readonly Option<int> s_seed = Declare.Number("--seed", "The seed for --virtual.", 1);
+    private static readonly Option<string> s_plot = Declare.Text("--plot", "An SVG file for the gain by group size.");
+
+    public static Command Create()
+    {
+        Command command = new("links", "Compares gossip with a broadcast on limited links.")
+        {
+            s_nodes, s_bytes, s_megabits, s_seconds, s_beside, s_virtual, s_roundTrip, s_seed, s_plot,
+        };
+        command.SetInterruptibleAction(static (arguments, token) => RunAsync(arguments, token).GetAwaiter().GetResult());
+        return command;
+    }
+
+    private static async Task<int> RunAsync(ParseResult arguments, CancellationToken cancellationToken)
+    {
+        Check(arguments);
+        Console.WriteLine(Heading);
+        Dictionary<LinkCase, double> shares = [];
+        foreach (LinkCase given in ListCases(arguments))
+        {
+            (LinkFigures running, LinkFigures stopped) = await (arguments.GetValue(s_virtual)
+                ? LinkRuns.RunVirtualAsync(given, arguments.GetValue(s_seed), cancellationToken)
+                : LinkRuns.RunRealAsync(given, cancellationToken));
+            shares[given] = running.Share;
+            Console.WriteLine($"{given.Nodes,5}{given.Bytes,11:N0}  {given.Carrier,-9}"
+                + $"{Format(running)}{running.FailedProbes,8}  {Format(stopped)}");
+        }
+
+        Console.WriteLine();
+        Console.WriteLine("single: until all have one message. share: what a stream gets of the link.");
+        Console.WriteLine("traffic: the bytes sent for that stream, where 1 is a copy for each member.");
+        if (arguments.GetValue(s_plot) is { } file)
+        {
+            Draw(shares, arguments).Save(file);
+        }
+
+        return 0;
+    }
+
+    private static void Check(ParseResult arguments)
+    {
+        if (arguments.GetValue(s_roundTrip) is not null && !arguments.GetValue(s_virtual))
+        {
+            throw new UsageException("--round-trip needs --virtual.");
+        }
+
+        if (arguments.GetValue(s_plot) is { } file)
+        {
+            LinePlot.Check(arguments.GetValue(s_beside) == "broadcast"
+                ? file
+                : throw new UsageException("--plot needs --beside broadcast."));
+        }
+    }
+
+    private static IEnumerable<LinkCase> ListCases(ParseResult arguments)
+    {
+        CarrierKind[] carriers = Enum.TryParse(arguments.GetValue(s_beside), ignoreCase: true, out CarrierKind other)
+            ? [CarrierKind.Auto, other]
+            : [CarrierKind.Auto];
+        return
+            from nodes in arguments.GetRequiredValue(s_nodes).Values
+            from bytes in arguments.GetRequiredValue(s_bytes).Values
+            from carrier in carriers
+            select new LinkCase(
+                nodes,
+                carrier,
+                bytes,
+                (long)(arguments.GetValue(s_megabits) * 1_000_000 / 8),
+                TimeSpan.FromMilliseconds(arguments.GetValue(s_roundTrip) ?? 1),
+                TimeSpan.FromSeconds(arguments.GetValue(s_seconds)));
+    }
+
+    private static string Format(LinkFigures figures) =>
+        $"{figures.SingleMilliseconds,10:N1}{figures.Share,7:N3}{figures.Traffic,9:N2}";
+
+    private static LinePlot Draw(Dictionary<LinkCase, double> shares, ParseResult arguments)
+    {
+        LinePlot plot = new()
+        {
+            Title = "A stream by gossip, beside a broadcast",
+            Note = (arguments.GetValue(s_virtual) ? "nodes in virtual time" : "real processes with a cluster key")
+                + $", each with an upload of {arguments.GetValue(s_megabits)} Mbit/s",
+            X = new PlotAxis("members"),
+            Y = new PlotAxis("times as many messages a second") { Minimum = 0 },
+        };
+        foreach (IGrouping<int, LinkCase> line in
+            shares.Keys.Where(static one => one.Carrier == CarrierKind.Auto).GroupBy(static one => one.Bytes))
+        {
+            plot.Add(
+                $"{line.Key:N0} bytes",
+                line.Select(one =>
+                    ((double)one.Nodes, shares[one] / shares[one with { Carrier = CarrierKind.Broadcast }])));
+        }
+
+        return plot;
+    }
+}
