@@ -40,23 +40,4 @@ internal sealed class LogFlushTests
             Assert.That(hasEndedEarly, Is.False);
         }
     }
-
-    private sealed class PlatformWithClock(TimeProvider clock) : Platform(clock)
-    {
-        private readonly ProcessPlatform _real = ProcessPlatform.Instance;
-
-        public override PoolWatch? PoolWatch => null;
-
-        public override bool WatchesWorkers => false;
-
-        public override IDisk Disk => _real.Disk;
-
-        public override void StartThread(string name, Action code) => _real.StartThread(name, code);
-
-        public override ulong DrawSeed() => _real.DrawSeed();
-
-        public override string DrawSecret(int digits) => _real.DrawSecret(digits);
-
-        public override ProcessFigures ReadFigures() => _real.ReadFigures();
-    }
 }

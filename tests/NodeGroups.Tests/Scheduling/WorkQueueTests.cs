@@ -1,3 +1,4 @@
+using Microsoft.Extensions.Time.Testing;
 using NodeGroups.Runtime;
 
 namespace NodeGroups.Tests.Runtime;
@@ -5,6 +6,10 @@ namespace NodeGroups.Tests.Runtime;
 internal sealed class WorkQueueTests
 {
     private static readonly TimeSpan s_limit = TimeSpan.FromSeconds(60);
+
+    /// <summary>After this time a worker counts as blocked. On the real clock, so does one that has lost the
+    /// processor.</summary>
+    private static readonly TimeSpan s_blockedTime = TimeSpan.FromMilliseconds(2);
 
     [ThreadStatic]
     private static int t_depth;
@@ -101,9 +106,10 @@ internal sealed class WorkQueueTests
         int left = 0;
         using ManualResetEventSlim flushed = new();
         TaskCompletionSource<bool> seen = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        FakeTimeProvider clock = new();
         WorkQueue<int>? queue = null;
         queue = new WorkQueue<int>(
-            ProcessPlatform.Instance,
+            new PlatformWithClock(clock, watchesWorkers: true),
             item =>
             {
                 if (item == 0)
@@ -112,6 +118,7 @@ internal sealed class WorkQueueTests
                 }
                 else
                 {
+                    clock.Advance(s_blockedTime);
                     seen.SetResult(flushed.Wait(s_limit));
                 }
             },
@@ -136,9 +143,10 @@ internal sealed class WorkQueueTests
     {
         using ManualResetEventSlim other = new();
         TaskCompletionSource<(bool Before, bool After)> seen = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        FakeTimeProvider clock = new();
         WorkQueue<int>? queue = null;
         queue = new WorkQueue<int>(
-            ProcessPlatform.Instance,
+            new PlatformWithClock(clock, watchesWorkers: true),
             item =>
             {
                 if (item == 1)
@@ -148,6 +156,7 @@ internal sealed class WorkQueueTests
                 }
 
                 bool before = queue!.Gathers;
+                clock.Advance(s_blockedTime);
                 other.Wait(s_limit);
                 seen.SetResult((before, queue.Gathers));
             },
@@ -169,7 +178,7 @@ internal sealed class WorkQueueTests
         List<int> flushes = [];
         TaskCompletionSource all = new(TaskCreationOptions.RunContinuationsAsynchronously);
         WorkQueue<int> queue = new(
-            ProcessPlatform.Instance,
+            new PlatformWithClock(new FakeTimeProvider(), watchesWorkers: true),
             _ => done++,
             () =>
             {

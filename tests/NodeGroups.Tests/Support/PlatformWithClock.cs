@@ -1,0 +1,23 @@
+using NodeGroups.Runtime;
+
+namespace NodeGroups.Tests;
+
+/// <summary>The real platform with the clock of a test.</summary>
+internal sealed class PlatformWithClock(TimeProvider clock, bool watchesWorkers = false) : Platform(clock)
+{
+    private readonly ProcessPlatform _real = ProcessPlatform.Instance;
+
+    public override PoolWatch? PoolWatch => null;
+
+    public override bool WatchesWorkers => watchesWorkers;
+
+    public override IDisk Disk => _real.Disk;
+
+    public override void StartThread(string name, Action code) => _real.StartThread(name, code);
+
+    public override ulong DrawSeed() => _real.DrawSeed();
+
+    public override string DrawSecret(int digits) => _real.DrawSecret(digits);
+
+    public override ProcessFigures ReadFigures() => _real.ReadFigures();
+}
