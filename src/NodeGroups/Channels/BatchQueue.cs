@@ -12,6 +12,9 @@ internal sealed class BatchQueue(int batchBytes, TimeProvider time)
     /// <summary>The batch that takes further messages. One that was sent never changes: it may be sent again.</summary>
     private Batch? _open;
 
+    /// <summary>The number of batches, from the oldest on, that have been sent.</summary>
+    private int _sealed;
+
     /// <summary>Whether expendable messages were removed, and no number has been skipped for them yet.</summary>
     private bool _owesGap;
 
@@ -34,13 +37,21 @@ internal sealed class BatchQueue(int batchBytes, TimeProvider time)
     public void Add(ReadOnlyMemory<byte> message, bool isExpendable) =>
         Append(new BatchPart(message, IsFirst: true, IsLast: true), isExpendable, queuedAt: null);
 
-    /// <summary>Closes the oldest batch for further messages.</summary>
+    /// <summary>Returns whether a batch is there that may be sent before the earlier ones are confirmed. None may while
+    /// a gap is owed, because skipping a number changes those of all batches.</summary>
+    public bool HasFollowing(ulong sequence, bool mustBeFull) =>
+        !_owesGap && sequence >= FirstSequence && sequence - FirstSequence < (ulong)_batches.Count
+        && !(mustBeFull && _batches[(int)(sequence - FirstSequence)] == _open);
+
+    /// <summary>Closes a batch for further messages.</summary>
     /// <returns>Its bytes, which are valid until it is removed.</returns>
-    public ReadOnlyMemory<byte> SealFirst()
+    public ReadOnlyMemory<byte> Seal(ulong sequence)
     {
-        Batch first = _batches[0];
-        _open = _open == first ? null : _open;
-        return first.Buffer.AsMemory(0, first.Length);
+        int index = (int)(sequence - FirstSequence);
+        _sealed = Math.Max(_sealed, index + 1);
+        Batch batch = _batches[index];
+        _open = _open == batch ? null : _open;
+        return batch.Buffer.AsMemory(0, batch.Length);
     }
 
     /// <returns>The number of messages that ended in the batch.</returns>
@@ -48,6 +59,7 @@ internal sealed class BatchQueue(int batchBytes, TimeProvider time)
     {
         Batch first = _batches[0];
         _batches.RemoveAt(0);
+        _sealed = Math.Max(0, _sealed - 1);
         FirstSequence++;
         Release(first);
         return first.Messages;
@@ -66,19 +78,21 @@ internal sealed class BatchQueue(int batchBytes, TimeProvider time)
             RemoveFirst();
         }
 
-        // Only now has no batch been sent with its number. And a gap within a message would lose that message.
-        if (_owesGap && (IsEmpty || !_batches[0].ContinuesMessage))
+        // A batch that was sent must keep its number. And a gap within a message would lose that message.
+        if (_owesGap && _sealed == 0 && (IsEmpty || !_batches[0].ContinuesMessage))
         {
             SkipNumber();
         }
     }
 
-    /// <summary>Removes the expendable messages, and packs the others anew. The oldest batch may have been sent, and
-    /// stays. A receiver discards the start of a message whose end does not follow.</summary>
+    /// <summary>Removes the expendable messages, and packs the others anew. The oldest batch and all sent ones
+    /// stay. A receiver discards the start of a message whose end does not follow.</summary>
     /// <returns>The number of messages removed.</returns>
     public int RemoveExpendable()
     {
-        int start = _mayHaveExpendable ? _batches.FindIndex(1, static batch => batch.Expendable is not null) : -1;
+        int start = _mayHaveExpendable
+            ? _batches.FindIndex(Math.Max(1, _sealed), static batch => batch.Expendable is not null)
+            : -1;
         _mayHaveExpendable = false;
         if (start < 0)
         {

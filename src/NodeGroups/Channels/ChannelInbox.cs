@@ -6,13 +6,17 @@ namespace NodeGroups.Channels;
 /// <summary>Hands one member's messages to the receiver, once and in order, and tells it of gaps and of the member's
 /// loss. Thread-safe.</summary>
 /// <remarks>One thread at a time <em>reads</em>: it runs the receiver, outside the lock. A request that comes meanwhile
-/// is answered at once, so that a slow receiver holds only one thread, and its sender sees the progress.</remarks>
+/// is answered at once, so that a slow receiver holds only one thread, and its sender sees the progress. Only a
+/// following batch waits, without a thread.</remarks>
 /// <param name="token">The token of this end of the link.</param>
 /// <param name="member">The member.</param>
 /// <param name="receiver">The receiver, which throws no exception.</param>
 internal sealed class ChannelInbox(ulong token, Member member, IChannelReceiver receiver)
 {
     private readonly Lock _lock = new();
+
+    /// <summary>The following batches that wait for their turn, by their numbers.</summary>
+    private readonly Dictionary<ulong, TaskCompletionSource> _early = [];
     private ulong _senderToken;
     private ulong _expected;
     private ulong _progress;
@@ -26,9 +30,46 @@ internal sealed class ChannelInbox(ulong token, Member member, IChannelReceiver 
     /// <summary>Gets or sets the latest record of the member.</summary>
     public Member Member { get; set; } = member;
 
+    /// <summary>Waits until the batch before a following one has been read, or the wait is of no use. Handlers run side
+    /// by side, so batches can overtake each other.</summary>
+    public async ValueTask WaitForTurnAsync(ulong sequence, CancellationToken cancellationToken)
+    {
+        TaskCompletionSource turn = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        lock (_lock)
+        {
+            bool isEarly = sequence > _expected || (sequence == _expected && _isReading);
+            if (!isEarly || _early.Count >= ChannelLimits.BatchesUnderway || !_early.TryAdd(sequence, turn))
+            {
+                return;
+            }
+        }
+
+        await turn.Task.WaitAsync(cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+    }
+
+    /// <summary>Ends the waits of following batches, which hold places of the node's handlers.</summary>
+    public void EndWaits()
+    {
+        lock (_lock)
+        {
+            foreach (TaskCompletionSource turn in _early.Values)
+            {
+                turn.SetResult();
+            }
+
+            _early.Clear();
+        }
+    }
+
     /// <summary>Takes a greeting or a batch.</summary>
     public ChannelReply Receive(ChannelRequest request)
     {
+        if (request.Kind == ChannelRequestKind.Greeting)
+        {
+            // The sender has abandoned its calls.
+            EndWaits();
+        }
+
         lock (_lock)
         {
             if (_isReading)
@@ -41,10 +82,15 @@ internal sealed class ChannelInbox(ulong token, Member member, IChannelReceiver 
                 (_senderToken, _expected, _started) = (request.SenderToken, 0, null);
             }
 
-            if (request.Kind != ChannelRequestKind.Batch || request.SenderToken != _senderToken
+            if (!request.IsBatch || request.SenderToken != _senderToken
                 || request.ReceiverToken != token || request.Sequence < _expected)
             {
                 return Reply(ChannelAnswer.Open, request);
+            }
+
+            if (request.Sequence > _expected && request.Kind == ChannelRequestKind.FollowingBatch)
+            {
+                return Reply(ChannelAnswer.Reading, request);
             }
 
             if (request.Sequence > _expected)
@@ -139,6 +185,11 @@ internal sealed class ChannelInbox(ulong token, Member member, IChannelReceiver 
                 if (!isLost && !hasGap)
                 {
                     _isReading = !endsReading;
+                    if (endsReading && _early.Remove(_expected, out TaskCompletionSource? turn))
+                    {
+                        turn.SetResult();
+                    }
+
                     return;
                 }
             }

@@ -20,6 +20,9 @@ internal static class ChannelLimits
 
     public const int BatchBytes = 64 << 10;
 
+    /// <summary>The most batches that are on their way to a member.</summary>
+    public const int BatchesUnderway = PacingBytes / BatchBytes;
+
     /// <summary>The most links to nodes outside the view that greetings can cause.</summary>
     public const int UnknownNodes = 1024;
 

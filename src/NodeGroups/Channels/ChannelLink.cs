@@ -14,9 +14,9 @@ internal interface ILinkOwner
     void OnClosed(ChannelLink link, ulong token);
 }
 
-/// <summary>This node's end of a channel to one member. It sends one batch at a time, until that is
-/// confirmed.</summary>
-/// <remarks>After a failed call it greets the member, and repeats the batch only if the answer says that it is missing.
+/// <summary>This node's end of a channel to one member. It sends as many batches as <see cref="LinkCalls"/> allows,
+/// and takes the answers in their order.</summary>
+/// <remarks>After a failed call it greets the member, and repeats a batch only if the answer says that it is missing.
 /// So a slow or cut connection does not fill with copies.</remarks>
 internal sealed class ChannelLink
 {
@@ -28,6 +28,7 @@ internal sealed class ChannelLink
     private readonly ILinkOwner _owner;
     private readonly ChannelReport _report;
     private readonly ChannelRequest _greeting;
+    private readonly LinkCalls _calls;
     private readonly int _requestBytes;
     private readonly TaskCompletionSource<NodeId[]> _greeted = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly TaskCompletionSource _ended = new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -39,6 +40,7 @@ internal sealed class ChannelLink
     private long? _waitingSince;
     private long _overflowReportedAt;
     private bool _wasLeftBehind;
+    private volatile bool _isAborted;
 
     public ChannelLink(
         NodeContext context,
@@ -52,6 +54,7 @@ internal sealed class ChannelLink
         _greeting = new ChannelRequest(
             report.Channel, ChannelRequestKind.Greeting, token, 0, 0, Encoding.ASCII.GetBytes(context.Name));
         _requestBytes = Math.Min(ChannelLimits.BatchBytes, context.Runtime.PayloadLimit);
+        _calls = new LinkCalls(context.Options.TimeProvider);
         Inbox = new ChannelInbox(token, member, report);
         Outbox = new ChannelOutbox(
             _requestBytes - ChannelMethods.HeaderBytes, options.LagLimit, context.Options.TimeProvider);
@@ -81,6 +84,7 @@ internal sealed class ChannelLink
     {
         _ended.TrySetResult();
         _greeted.TrySetResult([]);
+        Inbox.EndWaits();
         return Outbox.Discard();
     }
 
@@ -90,40 +94,43 @@ internal sealed class ChannelLink
         bool mustGreet = true;
         while (!Ended.IsCompleted)
         {
-            if (!mustGreet)
+            if (_calls.Count == 0)
             {
-                await Outbox.WhenReadyAsync().ConfigureAwait(false);
-            }
+                if (!mustGreet)
+                {
+                    await Outbox.WhenReadyAsync(following: null).ConfigureAwait(false);
+                }
 
-            byte[] buffer = BufferPool.Shared.Rent(_requestBytes);
-            if (Ended.IsCompleted || WriteNext(mustGreet, buffer) is not (ChannelRequest request, int bytes))
-            {
-                BufferPool.Shared.Return(buffer);
+                Send(mustGreet, following: null);
                 continue;
             }
 
-            _waitingSince ??= _context.Options.TimeProvider.GetTimestamp();
-            ChannelReply? reply;
-            try
+            Task<ChannelReply?> oldest = _calls.OldestReply;
+            if (_calls.Following is { } following
+                && await Task.WhenAny(Outbox.WhenReadyAsync(following), oldest).ConfigureAwait(false) != oldest)
             {
-                OutgoingCall call = new(
-                    Member.ToPeer(), default, ChannelMethods.Send.Name, buffer.AsMemory(0, bytes), ChannelLimits.Call);
-                reply = Read(await _context.Caller.CallAsync(call, CancellationToken.None).ConfigureAwait(false));
-                BufferPool.Shared.Return(buffer);
-            }
-            catch (ObjectDisposedException)
-            {
-                // The node was aborted, and its loop may still read the buffer.
-                break;
+                Send(mustGreet: false, following);
+                continue;
             }
 
-            if (request.Kind == ChannelRequestKind.Goodbye || (reply is null && Outbox.IsDone))
+            ChannelReply? reply = await oldest.ConfigureAwait(false);
+            ChannelRequest request = _calls.RemoveOldest(wasAnswered: reply is not null);
+            if (_isAborted || request.Kind == ChannelRequestKind.Goodbye || (reply is null && Outbox.IsDone))
             {
                 // A member that misses the goodbye learns of it with its next request.
                 break;
             }
 
             mustGreet = !Take(request, reply);
+            if (mustGreet || (_calls.Count == 0 && Outbox.Messages == 0))
+            {
+                _calls.Reset();
+            }
+            else if (_calls.Count > 0)
+            {
+                _waitingSince ??= _context.Options.TimeProvider.GetTimestamp();
+            }
+
             if (mustGreet)
             {
                 await Ended.WaitAsync(pause, _context.Options.TimeProvider)
@@ -148,11 +155,43 @@ internal sealed class ChannelLink
         _ => null,
     };
 
-    private (ChannelRequest Request, int Bytes)? WriteNext(bool mustGreet, byte[] buffer)
+    /// <summary>Starts the next call, if there is something to send.</summary>
+    private void Send(bool mustGreet, FollowingBatch? following)
+    {
+        byte[] buffer = BufferPool.Shared.Rent(_requestBytes);
+        if (Ended.IsCompleted || WriteNext(mustGreet, following, buffer) is not (ChannelRequest request, int bytes))
+        {
+            BufferPool.Shared.Return(buffer);
+            return;
+        }
+
+        _waitingSince ??= _context.Options.TimeProvider.GetTimestamp();
+        _calls.Add(request, bytes, CallAsync(buffer, bytes, _calls.NextTimeout));
+    }
+
+    private async Task<ChannelReply?> CallAsync(byte[] buffer, int bytes, TimeSpan timeout)
+    {
+        try
+        {
+            OutgoingCall call =
+                new(Member.ToPeer(), default, ChannelMethods.Send.Name, buffer.AsMemory(0, bytes), timeout);
+            RawReply reply = await _context.Caller.CallAsync(call, CancellationToken.None).ConfigureAwait(false);
+            BufferPool.Shared.Return(buffer);
+            return Read(reply);
+        }
+        catch (ObjectDisposedException)
+        {
+            // The node was aborted, and its loop may still read the buffer.
+            _isAborted = true;
+            return null;
+        }
+    }
+
+    private (ChannelRequest Request, int Bytes)? WriteNext(bool mustGreet, FollowingBatch? following, byte[] buffer)
     {
         if (!mustGreet)
         {
-            return Outbox.WriteNext(_greeting, buffer);
+            return Outbox.WriteNext(_greeting, following, buffer);
         }
 
         ChannelRequest greeting = _greeting with { ReceiverToken = Outbox.ReceiverToken };
@@ -171,6 +210,7 @@ internal sealed class ChannelLink
         {
             _owner.OnMet(this, reply.Token);
             _greeted.TrySetResult(reply.NewMembers ?? []);
+            _calls.AllowsFollowing |= reply.AllowsFollowing;
             Outbox.Confirm(reply);
             if ((reply.Token, reply.Progress) != _reported || Outbox.Messages == 0)
             {

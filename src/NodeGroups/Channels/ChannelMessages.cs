@@ -10,6 +10,10 @@ internal enum ChannelRequestKind
 
     /// <summary>The sender has closed the channel.</summary>
     Goodbye = 2,
+
+    /// <summary>A batch that is sent before the one ahead of it is confirmed. It waits for its turn, and never shows a
+    /// gap. Release 0.1.1443 does not know it.</summary>
+    FollowingBatch = 3,
 }
 
 /// <summary>How a node answers a request of a channel. The numbers are on the wire.</summary>
@@ -17,7 +21,7 @@ internal enum ChannelAnswer
 {
     Open = 0,
 
-    /// <summary>The receiver still reads an earlier batch, so this request was not taken.</summary>
+    /// <summary>The receiver still reads or lacks an earlier batch, so this request was not taken.</summary>
     Reading = 1,
 
     /// <summary>The node has no link to the sender, which has to greet it.</summary>
@@ -41,7 +45,10 @@ internal sealed record ChannelRequest(
     ulong SenderToken,
     ulong ReceiverToken,
     ulong Sequence,
-    ReadOnlyMemory<byte> Body);
+    ReadOnlyMemory<byte> Body)
+{
+    public bool IsBatch => Kind is ChannelRequestKind.Batch or ChannelRequestKind.FollowingBatch;
+}
 
 /// <param name="Answer">How the node answers.</param>
 /// <param name="Token">The token of its end; 0 if it has no link.</param>
@@ -49,4 +56,8 @@ internal sealed record ChannelRequest(
 /// <param name="Progress">The parts that its receiver has read, which shows that a slow one is not stuck.</param>
 /// <param name="NewMembers">After a greeting, the members that the node has met only just now; otherwise null.</param>
 internal sealed record ChannelReply(
-    ChannelAnswer Answer, ulong Token = 0, ulong Expected = 0, ulong Progress = 0, NodeId[]? NewMembers = null);
+    ChannelAnswer Answer, ulong Token = 0, ulong Expected = 0, ulong Progress = 0, NodeId[]? NewMembers = null)
+{
+    /// <summary>Gets whether the node takes following batches. It says so after a greeting.</summary>
+    public bool AllowsFollowing { get; init; }
+}

@@ -52,7 +52,7 @@ internal static class ChannelMethods
         private static bool IsValid(ChannelRequestKind kind, ReadOnlyMemory<byte> body) => kind switch
         {
             ChannelRequestKind.Greeting => NameRules.IsValid(Encoding.ASCII.GetString(body.Span)),
-            ChannelRequestKind.Batch => BatchPart.AreValid(body),
+            ChannelRequestKind.Batch or ChannelRequestKind.FollowingBatch => BatchPart.AreValid(body),
             _ => kind == ChannelRequestKind.Goodbye,
         };
     }
@@ -68,13 +68,15 @@ internal static class ChannelMethods
             writer.WriteVarint(value.Token);
             writer.WriteVarint(value.Expected);
             writer.WriteVarint(value.Progress);
-            if (newMembers.Length > 0)
+            if (newMembers.Length > 0 || value.AllowsFollowing)
             {
                 writer.WriteByte((byte)newMembers.Length);
                 foreach (NodeId member in newMembers)
                 {
                     writer.WriteId(member);
                 }
+
+                writer.WriteByte(value.AllowsFollowing ? (byte)1 : (byte)0);
             }
 
             return buffer[..writer.Position].ToArray();
@@ -87,6 +89,9 @@ internal static class ChannelMethods
                 && reader.TryReadVarint(out ulong token) && reader.TryReadVarint(out ulong expected)
                 && reader.TryReadVarint(out ulong progress)
                     ? new ChannelReply((ChannelAnswer)answer, token, expected, progress, ReadNewMembers(ref reader))
+                    {
+                        AllowsFollowing = reader.TryReadByte(out byte abilities) && (abilities & 1) != 0,
+                    }
                     : null;
             return value is not null;
         }

@@ -13,6 +13,9 @@ internal sealed class ChannelOutbox(int batchBytes, TimeSpan? lagLimit, TimeProv
     /// <summary>The sends that wait for room, in their order. Their messages are still the senders' memory.</summary>
     private readonly LinkedList<WaitingSend> _waiting = [];
     private TaskCompletionSource? _wakeUp;
+
+    /// <summary>The batch for which the link waits; null if it waits for any.</summary>
+    private FollowingBatch? _awaited;
     private ITimer? _lagTimer;
     private long _waitingBytes;
     private ulong _receiverToken;
@@ -44,7 +47,7 @@ internal sealed class ChannelOutbox(int batchBytes, TimeSpan? lagLimit, TimeProv
     public ValueTask<bool> SendAsync(
         ReadOnlyMemory<byte> message, bool isExpendable, CancellationToken cancellationToken)
     {
-        TaskCompletionSource? wakeUp;
+        TaskCompletionSource? wakeUp = null;
         lock (_lock)
         {
             if (_isComplete)
@@ -61,7 +64,10 @@ internal sealed class ChannelOutbox(int batchBytes, TimeSpan? lagLimit, TimeProv
             }
 
             Add(message, isExpendable);
-            (wakeUp, _wakeUp) = (_wakeUp, null);
+            if (_wakeUp is not null && IsReady(_awaited))
+            {
+                (wakeUp, _wakeUp) = (_wakeUp, null);
+            }
         }
 
         // An idle link sends on this thread, which saves the message a hand-over.
@@ -69,36 +75,41 @@ internal sealed class ChannelOutbox(int batchBytes, TimeSpan? lagLimit, TimeProv
         return new ValueTask<bool>(true);
     }
 
-    /// <summary>Waits until there is a batch, or none will come.</summary>
-    public Task WhenReadyAsync()
+    /// <summary>Waits until <see cref="WriteNext"/> may have a request.</summary>
+    public Task WhenReadyAsync(FollowingBatch? following)
     {
         lock (_lock)
         {
-            return _isComplete || !_queue.IsEmpty ? Task.CompletedTask : (_wakeUp = new TaskCompletionSource()).Task;
+            _awaited = following;
+            return IsReady(following) ? Task.CompletedTask : (_wakeUp ??= new TaskCompletionSource()).Task;
         }
     }
 
-    /// <summary>Writes the request for the oldest batch, or a goodbye if the last has been confirmed.</summary>
+    /// <summary>Writes the request for a batch, or a goodbye if the last has been confirmed.</summary>
     /// <param name="greeting">The link's greeting, which has the other fields.</param>
+    /// <param name="following">The batch behind those under way; null for the oldest.</param>
     /// <param name="destination">Room for the request.</param>
     /// <returns>The request, without its body, and its size; null if there is nothing to send.</returns>
-    public (ChannelRequest Request, int Bytes)? WriteNext(ChannelRequest greeting, Span<byte> destination)
+    public (ChannelRequest Request, int Bytes)? WriteNext(
+        ChannelRequest greeting, FollowingBatch? following, Span<byte> destination)
     {
         lock (_lock)
         {
-            if (_queue.IsEmpty && !_isComplete)
+            if (!IsReady(following))
             {
                 return null;
             }
 
             ChannelRequest request = greeting with
             {
-                Kind = _queue.IsEmpty ? ChannelRequestKind.Goodbye : ChannelRequestKind.Batch,
+                Kind = _queue.IsEmpty ? ChannelRequestKind.Goodbye
+                    : following is null ? ChannelRequestKind.Batch
+                    : ChannelRequestKind.FollowingBatch,
                 ReceiverToken = _receiverToken,
-                Sequence = _queue.FirstSequence,
+                Sequence = following?.Sequence ?? _queue.FirstSequence,
                 Body = default,
             };
-            ReadOnlyMemory<byte> body = _queue.IsEmpty ? default : _queue.SealFirst();
+            ReadOnlyMemory<byte> body = _queue.IsEmpty ? default : _queue.Seal(request.Sequence);
             return (request, ChannelMethods.Write(request with { Body = body }, destination));
         }
     }
@@ -184,6 +195,10 @@ internal sealed class ChannelOutbox(int batchBytes, TimeSpan? lagLimit, TimeProv
             return _queue.Reset();
         }
     }
+
+    private bool IsReady(FollowingBatch? following) => following is { } batch
+        ? batch.ReceiverToken == _receiverToken && _queue.HasFollowing(batch.Sequence, batch.MustBeFull)
+        : _isComplete || !_queue.IsEmpty;
 
     private bool HasRoomFor(ReadOnlyMemory<byte> message) => Fits(message) || _isStalled || _queue.Age >= lagLimit;
 

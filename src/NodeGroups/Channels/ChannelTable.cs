@@ -67,8 +67,8 @@ internal sealed class ChannelTable(NodeContext context)
                 LibraryHandlers.Add(
                     context.Dispatcher.Handlers,
                     ChannelMethods.Send,
-                    (request, call, _) => ValueTask.FromResult(
-                        Find(request.Channel)?.Receive(request, call) ?? new ChannelReply(ChannelAnswer.Closed)),
+                    (request, call, token) => Find(request.Channel)?.ReceiveAsync(request, call, token)
+                        ?? ValueTask.FromResult(new ChannelReply(ChannelAnswer.Closed)),
                     context.MembersAndTools);
             }
 

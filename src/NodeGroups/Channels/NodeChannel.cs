@@ -47,13 +47,21 @@ internal sealed class NodeChannel(NodeContext context, ChannelReport report, Cha
         SendAsync(member, message, isExpendable: true, cancellationToken);
 
     /// <summary>Answers a request of another node.</summary>
-    public ChannelReply Receive(ChannelRequest request, in CallContext call)
+    public async ValueTask<ChannelReply> ReceiveAsync(
+        ChannelRequest request, CallContext call, CancellationToken cancellationToken)
     {
         if (request.Kind == ChannelRequestKind.Greeting)
         {
             return roster.OnGreeting(request, call) is { } greeted
-                ? greeted.Inbox.Receive(request) with { NewMembers = roster.FindNewMembers() }
+                ? greeted.Inbox.Receive(request) with { NewMembers = roster.FindNewMembers(), AllowsFollowing = true }
                 : s_closed;
+        }
+
+        // The link may end meanwhile, so it is looked up again.
+        if (request.Kind == ChannelRequestKind.FollowingBatch
+            && roster.Snapshot.Links.TryGetValue(call.Caller, out ChannelLink? early))
+        {
+            await early.Inbox.WaitForTurnAsync(request.Sequence, cancellationToken).ConfigureAwait(false);
         }
 
         if (!roster.Snapshot.Links.TryGetValue(call.Caller, out ChannelLink? link))

@@ -80,7 +80,7 @@ internal sealed class ChannelFaultTests
         TestCluster.RunAsync(1, static async cluster =>
         {
             Pair pair = await Pair.OpenAsync(cluster);
-            cluster.Latency = TimeSpan.FromMilliseconds(50);
+            pair.Sender.UploadLimit = 650_000;
             Member member = pair.Channel.Members[0];
             using CancellationTokenSource impatient = new();
 
@@ -145,6 +145,76 @@ internal sealed class ChannelFaultTests
             await cluster.UntilAsync(() => pair.Seen.Contains("100") && pair.Seen.Contains("gap"));
             Assert.That(pair.Seen.Where(one => one is not ("0" or "gap" or "lost")), Is.EqualTo(Numbers(1, 100)));
             Assert.That(pair.Sizes[1..101], Is.EqualTo(sizes));
+        });
+
+    [Test]
+    public Task Distant_member_should_get_many_batches_in_a_round_trip() => TestCluster.RunAsync(1, static async cluster =>
+    {
+        cluster.Latency = Seconds(0.015);
+        Pair pair = await Pair.OpenAsync(cluster);
+
+        _ = pair.SendAsync(1, 200, bytes: 100_000);
+
+        await cluster.UntilAsync(() => pair.Seen.Contains("200"), Seconds(1.2));
+        Assert.That(pair.Seen, Is.EqualTo(Numbers(1, 200)));
+    });
+
+    [Test]
+    public Task Message_should_not_wait_for_the_answer_to_an_earlier_one() => TestCluster.RunAsync(1, static async cluster =>
+    {
+        cluster.Latency = Seconds(0.015);
+        Pair pair = await Pair.OpenAsync(cluster);
+
+        await pair.SendAsync(1, 3, bytes: 100, pause: Seconds(0.001));
+
+        await cluster.UntilAsync(() => pair.Seen.Contains("3"), Seconds(0.02));
+    });
+
+    [Test]
+    public Task Batches_behind_a_lost_one_should_arrive_once_and_in_order() =>
+        TestCluster.RunManyAsync([1, 2, 3, 4, 5, 6, 7, 8], static async cluster =>
+        {
+            cluster.Latency = Seconds(0.015);
+            Pair pair = await Pair.OpenAsync(cluster);
+            cluster.Loss = 0.05;
+
+            await pair.SendAsync(1, 200, bytes: 30_000, pause: Seconds(0.002));
+
+            await cluster.UntilAsync(() => pair.Seen.Contains("200"));
+            Assert.That(pair.Seen, Is.EqualTo(Numbers(1, 200)));
+        });
+
+    [Test]
+    public Task Link_that_slows_down_under_a_full_window_should_lose_and_repeat_nothing() =>
+        TestCluster.RunAsync(1, static async cluster =>
+        {
+            cluster.Latency = Seconds(0.015);
+            Pair pair = await Pair.OpenAsync(cluster);
+            _ = pair.SendAsync(1, 200, bytes: 100_000);
+            await cluster.UntilAsync(() => pair.Seen.Contains("50"));
+
+            pair.Sender.UploadLimit = 200_000;
+
+            await cluster.UntilAsync(() => pair.Seen.Contains("200"), Seconds(100));
+            Assert.That(pair.Seen, Is.EqualTo(Numbers(1, 200)));
+            Assert.That(pair.Sender.BytesSent, Is.LessThan(1.02 * 200 * 100_000));
+        });
+
+    [Test]
+    public Task Overflow_behind_batches_under_way_should_drop_only_expendable_messages() =>
+        TestCluster.RunManyAsync([1, 2, 3], static async cluster =>
+        {
+            cluster.Latency = Seconds(0.05);
+            Pair pair = await Pair.OpenAsync(cluster, lagLimit: Seconds(0.01));
+
+            for (int number = 1; number <= 200; number++)
+            {
+                await pair.Channel.SendExpendableAsync(pair.Channel.Members[0], new byte[200_000]);
+                await pair.SendAsync(number, number, bytes: 10_000, pause: Seconds(0.005));
+            }
+
+            await cluster.UntilAsync(() => pair.Seen.Contains("200") && pair.Seen.Contains("gap"));
+            Assert.That(pair.Seen.Where(one => one is not ("0" or "gap")), Is.EqualTo(Numbers(1, 200)));
         });
 
     private static IEnumerable<string> Numbers(int first, int last) =>
