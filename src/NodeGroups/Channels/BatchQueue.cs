@@ -156,7 +156,7 @@ internal sealed class BatchQueue(int batchBytes, TimeProvider time)
         FirstSequence++;
         if (IsEmpty)
         {
-            _batches.Add(_open = new Batch(batchBytes, time.GetTimestamp()));
+            _batches.Add(_open = new Batch(BatchPart.HeaderBytes, time.GetTimestamp()));
         }
     }
 
@@ -168,12 +168,15 @@ internal sealed class BatchQueue(int batchBytes, TimeProvider time)
         {
             if (_open is null || _open.Length + BatchPart.HeaderBytes >= batchBytes)
             {
-                _open = new Batch(batchBytes, queuedAt ?? time.GetTimestamp()) { ContinuesMessage = !isFirst };
+                // Most batches hold one small message, and a node has one for each member.
+                int bytes = _open is null ? Math.Min(batchBytes, BatchPart.HeaderBytes + rest.Length) : batchBytes;
+                _open = new Batch(bytes, queuedAt ?? time.GetTimestamp()) { ContinuesMessage = !isFirst };
                 _batches.Add(_open);
             }
 
             int length = Math.Min(rest.Length, batchBytes - _open.Length - BatchPart.HeaderBytes);
             bool isLast = part.IsLast && length == rest.Length;
+            _open.Reserve(BatchPart.HeaderBytes + length, batchBytes);
             int written = new BatchPart(rest[..length], isFirst, isLast).WriteTo(_open.Buffer.AsSpan(_open.Length));
             _open.Length += written;
             Bytes += written;
@@ -209,7 +212,7 @@ internal sealed class BatchQueue(int batchBytes, TimeProvider time)
 
     private sealed class Batch(int bytes, long queuedAt)
     {
-        public byte[] Buffer { get; } = BufferPool.Shared.Rent(bytes);
+        public byte[] Buffer { get; private set; } = BufferPool.Shared.Rent(bytes);
 
         /// <summary>Gets the timestamp of its oldest message.</summary>
         public long QueuedAt => queuedAt;
@@ -223,5 +226,17 @@ internal sealed class BatchQueue(int batchBytes, TimeProvider time)
 
         /// <summary>Gets or sets the positions at which parts of expendable messages end; null for none.</summary>
         public HashSet<int>? Expendable { get; set; }
+
+        /// <summary>Makes room for further bytes, up to the size of a full batch.</summary>
+        public void Reserve(int further, int fullBytes)
+        {
+            if (Length + further > Buffer.Length)
+            {
+                byte[] larger = BufferPool.Shared.Rent(Math.Min(fullBytes, 4 * (Length + further)));
+                Buffer.AsSpan(0, Length).CopyTo(larger);
+                BufferPool.Shared.Return(Buffer);
+                Buffer = larger;
+            }
+        }
     }
 }

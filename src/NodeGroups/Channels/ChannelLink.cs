@@ -29,7 +29,6 @@ internal sealed class ChannelLink
     private readonly ChannelReport _report;
     private readonly ChannelRequest _greeting;
     private readonly LinkCalls _calls;
-    private readonly int _requestBytes;
     private readonly TaskCompletionSource<NodeId[]> _greeted = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly TaskCompletionSource _ended = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
@@ -53,11 +52,11 @@ internal sealed class ChannelLink
         (_context, _owner, _report) = (context, owner, report);
         _greeting = new ChannelRequest(
             report.Channel, ChannelRequestKind.Greeting, token, 0, 0, Encoding.ASCII.GetBytes(context.Name));
-        _requestBytes = Math.Min(ChannelLimits.BatchBytes, context.Runtime.PayloadLimit);
+        int requestBytes = Math.Min(ChannelLimits.BatchBytes, context.Runtime.PayloadLimit);
         _calls = new LinkCalls(context.Options.TimeProvider);
         Inbox = new ChannelInbox(token, member, report);
         Outbox = new ChannelOutbox(
-            _requestBytes - ChannelMethods.HeaderBytes, options.LagLimit, context.Options.TimeProvider);
+            requestBytes - ChannelMethods.HeaderBytes, options.LagLimit, context.Options.TimeProvider);
     }
 
     public ChannelInbox Inbox { get; }
@@ -158,25 +157,22 @@ internal sealed class ChannelLink
     /// <summary>Starts the next call, if there is something to send.</summary>
     private void Send(bool mustGreet, FollowingBatch? following)
     {
-        byte[] buffer = BufferPool.Shared.Rent(_requestBytes);
-        if (Ended.IsCompleted || WriteNext(mustGreet, following, buffer) is not (ChannelRequest request, int bytes))
+        if (Ended.IsCompleted || WriteNext(mustGreet, following) is not ({ } request, var bytes))
         {
-            BufferPool.Shared.Return(buffer);
             return;
         }
 
         _waitingSince ??= _context.Options.TimeProvider.GetTimestamp();
-        _calls.Add(request, bytes, CallAsync(buffer, bytes, _calls.NextTimeout));
+        _calls.Add(request, bytes.Count, CallAsync(bytes, _calls.NextTimeout));
     }
 
-    private async Task<ChannelReply?> CallAsync(byte[] buffer, int bytes, TimeSpan timeout)
+    private async Task<ChannelReply?> CallAsync(ArraySegment<byte> bytes, TimeSpan timeout)
     {
         try
         {
-            OutgoingCall call =
-                new(Member.ToPeer(), default, ChannelMethods.Send.Name, buffer.AsMemory(0, bytes), timeout);
+            OutgoingCall call = new(Member.ToPeer(), default, ChannelMethods.Send.Name, bytes, timeout);
             RawReply reply = await _context.Caller.CallAsync(call, CancellationToken.None).ConfigureAwait(false);
-            BufferPool.Shared.Return(buffer);
+            BufferPool.Shared.Return(bytes.Array!);
             return Read(reply);
         }
         catch (ObjectDisposedException)
@@ -187,15 +183,15 @@ internal sealed class ChannelLink
         }
     }
 
-    private (ChannelRequest Request, int Bytes)? WriteNext(bool mustGreet, FollowingBatch? following, byte[] buffer)
+    private (ChannelRequest Request, ArraySegment<byte> Bytes)? WriteNext(bool mustGreet, FollowingBatch? following)
     {
         if (!mustGreet)
         {
-            return Outbox.WriteNext(_greeting, following, buffer);
+            return Outbox.WriteNext(_greeting, following);
         }
 
         ChannelRequest greeting = _greeting with { ReceiverToken = Outbox.ReceiverToken };
-        return (greeting, ChannelMethods.Write(greeting, buffer));
+        return (greeting, ChannelMethods.WritePooled(greeting));
     }
 
     /// <summary>Takes the outcome of a request.</summary>

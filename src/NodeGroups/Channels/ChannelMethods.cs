@@ -1,6 +1,7 @@
 using System.Diagnostics.CodeAnalysis;
 using System.Text;
 using NodeGroups.Protocol;
+using NodeGroups.Runtime;
 
 namespace NodeGroups.Channels;
 
@@ -13,8 +14,15 @@ internal static class ChannelMethods
     public static RpcMethod<ChannelRequest, ChannelReply> Send { get; } =
         new("nodegroups.channels.send", new RequestFormat(), new ReplyFormat());
 
+    /// <summary>Writes a request into an array of the pool, which the caller returns.</summary>
+    public static ArraySegment<byte> WritePooled(ChannelRequest request)
+    {
+        byte[] buffer = BufferPool.Shared.Rent(HeaderBytes + request.Body.Length);
+        return new ArraySegment<byte>(buffer, 0, Write(request, buffer));
+    }
+
     /// <returns>The number of bytes written.</returns>
-    public static int Write(ChannelRequest request, Span<byte> destination)
+    private static int Write(ChannelRequest request, Span<byte> destination)
     {
         WireWriter writer = new(destination);
         writer.WriteAscii(request.Channel);

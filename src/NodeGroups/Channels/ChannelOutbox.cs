@@ -88,10 +88,9 @@ internal sealed class ChannelOutbox(int batchBytes, TimeSpan? lagLimit, TimeProv
     /// <summary>Writes the request for a batch, or a goodbye if the last has been confirmed.</summary>
     /// <param name="greeting">The link's greeting, which has the other fields.</param>
     /// <param name="following">The batch behind those under way; null for the oldest.</param>
-    /// <param name="destination">Room for the request.</param>
-    /// <returns>The request, without its body, and its size; null if there is nothing to send.</returns>
-    public (ChannelRequest Request, int Bytes)? WriteNext(
-        ChannelRequest greeting, FollowingBatch? following, Span<byte> destination)
+    /// <returns>The request, without its body, and its pooled bytes; null if there is nothing to send.</returns>
+    public (ChannelRequest Request, ArraySegment<byte> Bytes)? WriteNext(
+        ChannelRequest greeting, FollowingBatch? following)
     {
         lock (_lock)
         {
@@ -110,7 +109,7 @@ internal sealed class ChannelOutbox(int batchBytes, TimeSpan? lagLimit, TimeProv
                 Body = default,
             };
             ReadOnlyMemory<byte> body = _queue.IsEmpty ? default : _queue.Seal(request.Sequence);
-            return (request, ChannelMethods.Write(request with { Body = body }, destination));
+            return (request, ChannelMethods.WritePooled(request with { Body = body }));
         }
     }
 
