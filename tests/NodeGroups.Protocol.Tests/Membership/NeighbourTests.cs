@@ -42,6 +42,24 @@ internal sealed class NeighbourTests
         Assert.That(ProbeFor(node, seconds: 16), Is.EquivalentTo(Neighbours.Find(LoneMachine.Id(1), node.All.Members)));
     }
 
+    [Test]
+    public void Node_without_its_neighbours_should_turn_to_the_members_that_reach_it()
+    {
+        LoneMachine node = Among(200);
+        Member[] all = [.. Enumerable.Range(1, 200).Select(number => LoneMachine.Record(number))];
+        NodeId[] neighbours = Neighbours.Find(all[0].Id, all);
+        Peer[] reaching = [.. all[1..].ExceptBy(neighbours, one => one.Id).Take(6).Select(one => one.ToPeer())];
+        Array.ForEach(reaching, peer => node.Receive(peer, new Ping(7, [])));
+
+        for (int step = 1; step <= 100; step++)
+        {
+            node.AdvanceTo(TimeSpan.FromMilliseconds(100 * step));
+        }
+
+        IEnumerable<Peer> helpers = node.Effects.Sent.Where(sent => sent.Message is PingRequest).Select(sent => sent.To);
+        Assert.That(helpers.Distinct(), Is.Not.Empty.And.SubsetOf(reaching));
+    }
+
     [TestCase(1, true)]
     [TestCase(20, false)]
     public void Only_the_first_members_should_keep_asking_a_name_at_which_a_member_answers(int self, bool keepsAsking)
