@@ -161,7 +161,7 @@ check_campaigns() {
   run_built NodeGroups.Campaign speed --hours 0.2 --seeds 5
   NODEGROUPS_SEED=1 NODEGROUPS_SEEDS=1 NODEGROUPS_CASE=tree/Loss \
     run_tests dotnet test tests/NodeGroups.Simulation.Tests -c Release --no-build \
-    --filter 'Name=StrategyCampaign|Name=Campaign|Name=LossCampaign|Name=OrderCampaign'
+    --filter 'Name=StrategyCampaign|Name=Campaign|Name=LossCampaign|Name=OrderCampaign|Name~HealedCutCampaign'
 }
 
 check_experiments() {

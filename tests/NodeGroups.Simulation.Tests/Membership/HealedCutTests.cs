@@ -44,6 +44,11 @@ public sealed class HealedCutTests
     }
 
     [Test]
+    [Explicit("The release check runs it.")]
+    public void HealedCutCampaign([Values(48, 120)] int count, [Values] CutKind kind) =>
+        Cut_of_any_length_should_remove_no_member_on_its_own_side(count, kind, step: 1);
+
+    [Test]
     [Sweep]
     public void Killed_process_should_be_known_within_half_a_second(
         [Values(12, 48, 120)] int count, [Range(1, 3)] int seed)
