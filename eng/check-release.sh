@@ -16,7 +16,7 @@ tool         the installed command, against a node of today and of every release
 twins        2,000 seeds of the tests that compare each integration with its framework alone
 redis        those tests with Redis as the second level, and beside its backplanes
 frameworks   the integrations with other versions of their frameworks than the gate has
-network      cuts, pods and a flood in network namespaces, which need root on Linux
+network      cuts, pods, limited links and a flood in network namespaces, which need root on Linux
 stress       races among real nodes
 overload     publishers that are faster than their readers, with each kind of strategy
 orphans      the children of a killed parent
@@ -131,6 +131,7 @@ check_network() {
   experiment cut --hosts 6 --seconds 14
   experiment cut --hosts 3 --seconds 14 --link
   experiment pods
+  run_built NodeGroups.Benchmarks links --nodes 6 --bytes 1000 --seconds 3 --plot "$work/links.svg"
   experiment flood --seconds 3
 }
 
@@ -188,6 +189,7 @@ check_benchmarks() {
   local without_redis=()
   (install_programs redis-server) || without_redis=(--without-redis)
   run_built NodeGroups.Benchmarks peers --nodes 4 --callers 2 --rounds 1 --warm-up 0.2
+  run_built NodeGroups.Benchmarks links --virtual --nodes 4 --bytes 100000 --seconds 1 --beside channel
   run_built NodeGroups.Benchmarks values --nodes 3 --changes 10 --entries 16
   run_built NodeGroups.Benchmarks caches --removals 20 --keys 20 "${without_redis[@]}"
   run_built NodeGroups.Benchmarks hubs --rounds 1 --seconds 0.05 --messages 20
@@ -202,6 +204,8 @@ check_benchmarks() {
     return 1
   fi
   has_program redis-server || skip 'All ran, but not beside Redis: redis-server is missing.'
+  install_programs nats-server
+  run_built NodeGroups.Benchmarks brokers --rounds 1 --seconds 0.2
 }
 
 check_native() {

@@ -85,7 +85,7 @@ internal sealed class Participant(ICarrier carrier, INode? node, TimeProvider cl
         }
 
         // A real timer is so coarse that messages would travel in pairs.
-        Thread.Sleep(wait);
+        Waiting.For(wait, CancellationToken.None);
         return Task.CompletedTask;
     }
 
