@@ -19,10 +19,10 @@ public sealed record LargePayloadSettings
     /// 4,094 chunks.</value>
     public int ChunkBytes { get; init; } = 64 * 1024;
 
-    /// <summary>Gets how many requested chunks may be on their way from one peer. More of them delay its other
-    /// messages.</summary>
-    /// <value>8; 1 to 64.</value>
-    public int ChunksInFlightPerPeer { get; init; } = 8;
+    /// <summary>Gets the most requested chunks that may be on their way from one peer. A node requests fewer while they
+    /// wait in queues.</summary>
+    /// <value>64; 1 to 64.</value>
+    public int ChunksInFlightPerPeer { get; init; } = 64;
 
     /// <summary>Gets how many bytes of large payloads this node holds, over all groups: those that it receives, and
     /// those that it keeps for others.</summary>

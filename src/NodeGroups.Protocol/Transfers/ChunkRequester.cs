@@ -24,7 +24,7 @@ internal sealed class ChunkRequester
     private readonly NodeCounters _counters;
     private readonly IEffects _effects;
     private readonly DeterministicRandom _random;
-    private readonly int _window;
+    private readonly ChunkWindow _window;
     private readonly LostChunks _lost;
     private readonly SilentParents _silent;
     private readonly Dictionary<NodeId, PeerPipe> _pipes = [];
@@ -40,7 +40,7 @@ internal sealed class ChunkRequester
         DeterministicRandom random)
     {
         (_group, _settings, _counters, _effects, _random) = (group, settings, counters, effects, random);
-        _window = settings.Gossip.Large.ChunksInFlightPerPeer;
+        _window = new ChunkWindow(settings.Gossip.Large.ChunksInFlightPerPeer);
         _lost = new LostChunks(group, settings, counters, effects);
         _silent = new SilentParents(group, settings, counters, _lost, _pipes);
     }
@@ -56,6 +56,7 @@ internal sealed class ChunkRequester
         _silent.Check(transfer, now);
         transfer.NextCheck = MonotonicTime.Min(transfer.NextCheck, _lost.Check(transfer, now));
         Peer[] parents = transfer.Requests!.ParentsIn(_group.Members);
+        _window.Divide(parents.Length, transfer.Description.ChunkBytes);
         for (int stripe = 0; stripe < parents.Length; stripe++)
         {
             RequestStripe(transfer, parents, stripe, now);
@@ -93,7 +94,7 @@ internal sealed class ChunkRequester
             && transfer.Requests!.Holders.TryGetValue(member, out IReadOnlyList<ulong>? held)
             && FindPeer(transfer, member) is { } peer)
         {
-            ChooseStrays(transfer, _window - pipe.Outstanding, held, now);
+            ChooseStrays(transfer, _window.Chunks - pipe.Outstanding, held, now);
             RequestChosen(transfer, peer, waits: false, now);
         }
     }
@@ -182,6 +183,7 @@ internal sealed class ChunkRequester
         if (isAnswer)
         {
             _patience.AddLag(now - MonotonicTime.Max(request.At, pipe.LastChunk));
+            _window.OnAnswer(chunk.Payload.Length, now - request.At);
             requests.QueriesTo(from).OnChunk(request.Order);
         }
 
@@ -242,7 +244,7 @@ internal sealed class ChunkRequester
     public void ForgetPeers() => _pipes.Clear();
 
     /// <summary>Returns whether half of a pipe is free. Then one pull can request several chunks.</summary>
-    private bool HasRoom(PeerPipe pipe) => pipe.Outstanding <= _window / 2;
+    private bool HasRoom(PeerPipe pipe) => pipe.Outstanding <= _window.Chunks / 2;
 
     /// <summary>Requests the next chunks of a stripe from its parent, as far as there is room.</summary>
     private void RequestStripe(Transfer transfer, Peer[] parents, int stripe, MonotonicTime now)
@@ -254,7 +256,7 @@ internal sealed class ChunkRequester
             return;
         }
 
-        int room = HasRoom(pipe) ? _window - pipe.Outstanding
+        int room = HasRoom(pipe) ? _window.Chunks - pipe.Outstanding
             : Active.IsFirstOfOrigin(transfer) && !requests.IsRequested(stripe, parents.Length) ? 1
             : 0;
         _chosen.Clear();
@@ -276,7 +278,7 @@ internal sealed class ChunkRequester
     {
         ChunkRequests requests = transfer.Requests!;
         _chosen.Clear();
-        for (int i = 0; i < requests.Count && _chosen.Count < _window; i++)
+        for (int i = 0; i < requests.Count && _chosen.Count < _window.Chunks; i++)
         {
             if (requests[i].IsTo(peer.Id) && requests[i].Order <= lastRequest && ChunkMap.Has(held, i))
             {
@@ -298,7 +300,7 @@ internal sealed class ChunkRequester
         ChunkRequests requests = transfer.Requests!;
         while (requests.ProbesLeft > 0)
         {
-            ChooseStrays(transfer, _window, held: null, now);
+            ChooseStrays(transfer, _window.Chunks, held: null, now);
             if (_chosen.Count == 0)
             {
                 return;
@@ -317,7 +319,8 @@ internal sealed class ChunkRequester
             }
 
             // Later payloads keep the pipes full, and must not starve the first one.
-            int room = Math.Max(_window - PipeOf(peer.Id).Outstanding, Active.IsFirstOfOrigin(transfer) ? 1 : 0);
+            int room =
+                Math.Max(_window.Chunks - PipeOf(peer.Id).Outstanding, Active.IsFirstOfOrigin(transfer) ? 1 : 0);
             if (_chosen.Count > room)
             {
                 _chosen.RemoveRange(room, _chosen.Count - room);
@@ -380,7 +383,7 @@ internal sealed class ChunkRequester
             return true;
         }
 
-        return pipe.Answered - request.Order >= Math.Max(OvertakenLimit, 2 * _window)
+        return pipe.Answered - request.Order >= Math.Max(OvertakenLimit, 2 * _window.Chunks)
             || now - request.At >= 4 * Patience;
     }
 
