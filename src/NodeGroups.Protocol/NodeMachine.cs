@@ -381,6 +381,10 @@ public sealed class NodeMachine
                 if (!_left)
                 {
                     _membership.Signal(report.Peer, report.Signal);
+                    if (report.Signal is PeerSignal.Closed or PeerSignal.Reset or PeerSignal.TimedOut)
+                    {
+                        _gossip.OnConnectionBroken(report.Peer.Id, now);
+                    }
                 }
 
                 _lost.Report(report);

@@ -20,6 +20,11 @@ namespace NodeGroups.Gossip;
 /// The distance of a node that retains nothing, such as a new member of an inactive group, grows fourfold each time,
 /// and its rounds soon end: it gets new rumors as all members do.
 /// </para>
+/// <para>
+/// A broadcast depends on no forwarder, and TCP loses nothing while its connection lasts. So unless there has been a
+/// sign of loss, the schedule is <em>relaxed</em> after one: it waits a whole interval, and backs off at once. The
+/// wake-ups for eight rounds would cost several times as much as the rumor.
+/// </para>
 /// </remarks>
 internal sealed class RepairSchedule(
     GossipSettings settings, GossipDelays delays, MissingRumors missing, DeterministicRandom random)
@@ -28,6 +33,12 @@ internal sealed class RepairSchedule(
     private const ulong PromptRounds = 12;
     private const ulong ManyDigests = 1UL << 32;
     private const int QuickShare = 20;
+    private static readonly TimeSpan s_lossMemory = TimeSpan.FromSeconds(3);
+
+    /// <summary>An application that has set the first delay always gets it.</summary>
+    private readonly bool _mayRelax = settings.FirstRepairDelay == GossipSettings.UsualFirstRepairDelay;
+    private MonotonicTime _quickUntil = MonotonicTime.Zero;
+    private bool _isRelaxed;
     private TimeSpan _delay;
     private ulong _digestsReceived;
     private MonotonicTime _lastRound;
@@ -54,14 +65,16 @@ internal sealed class RepairSchedule(
         Empty,
     }
 
-    private TimeSpan FirstDelay =>
-        TimeSpan.Max(delays.FirstRepair, TimeSpan.Min(missing.Waits.LearnedArrival, delays.RepairInterval));
+    private TimeSpan FirstDelay => _isRelaxed
+        ? delays.RepairInterval
+        : TimeSpan.Max(delays.FirstRepair, TimeSpan.Min(missing.Waits.LearnedArrival, delays.RepairInterval));
 
     /// <summary>Schedules a round because this node differs from a peer, or has a first peer. It postpones
     /// none.</summary>
     public void OnDifference(MonotonicTime now)
     {
         MonotonicTime planned = Next;
+        SetRelaxed(false);
         Postpone(now);
         Next = MonotonicTime.Min(planned, Next);
     }
@@ -72,8 +85,16 @@ internal sealed class RepairSchedule(
     /// <param name="members">The number of members.</param>
     /// <param name="now">The time.</param>
     /// <param name="isOld">Whether the others have had it for long, and so send no digests for it.</param>
-    public void OnRumor(int hops, int members, MonotonicTime now, bool isOld = false)
+    /// <param name="isBroadcast">Whether its origin has sent it to every member, and no loss is measured.</param>
+    public void OnRumor(int hops, int members, MonotonicTime now, bool isOld = false, bool isBroadcast = false)
     {
+        if (!isBroadcast)
+        {
+            // A broadcast that follows must not end the rounds of this one.
+            _quickUntil = MonotonicTime.Max(_quickUntil, now + delays.RepairInterval);
+        }
+
+        SetRelaxed(_mayRelax && now >= _quickUntil);
         TimeSpan pause = delays.RepairInterval / 4;
         _streamEnd = now - _lastRumor < pause ? now + pause : _streamEnd;
         _lastRumor = now;
@@ -81,6 +102,16 @@ internal sealed class RepairSchedule(
         _digestsReceived = isOld ? ManyDigests : 0;
         _spreadLeft = delays.SpreadLeft(hops, members);
         Postpone(now);
+    }
+
+    /// <summary>Returns to quick rounds for a while, also for a broadcast that has just passed.</summary>
+    public void OnSignOfLoss(MonotonicTime now)
+    {
+        _quickUntil = now + s_lossMemory;
+        if (_isRelaxed && now - _lastRumor < s_lossMemory)
+        {
+            OnDifference(now);
+        }
     }
 
     /// <summary>Records a digest from a peer that starts an exchange.</summary>
@@ -137,6 +168,7 @@ internal sealed class RepairSchedule(
 
     private Phase PhaseAfterRound(bool isRetaining) =>
         !isRetaining ? Phase.Empty
+        : _isRelaxed ? Phase.BackingOff
         : Round < FirstRounds ? Phase.First
         : FirstRounds > _digestsReceived + 1 && _delay < settings.IdleRepairInterval / QuickShare ? Phase.Quick
         : Phase.BackingOff;
@@ -149,6 +181,15 @@ internal sealed class RepairSchedule(
         Phase.BackingOff => 8,
         _ => 4,
     };
+
+    private void SetRelaxed(bool isRelaxed)
+    {
+        if (isRelaxed != _isRelaxed)
+        {
+            _isRelaxed = isRelaxed;
+            _delay = FirstDelay;
+        }
+    }
 
     private void Postpone(MonotonicTime now)
     {

@@ -155,6 +155,16 @@ internal sealed class GossipEngine(
         _backlogEnd = now + (settings.Membership.ProbeInterval * 2);
     }
 
+    /// <inheritdoc cref="GossipGroup.OnConnectionBroken"/>
+    public void OnConnectionBroken(NodeId peer, MonotonicTime now)
+    {
+        foreach (GossipGroup group in _groups.Where(static group => group.IsActive))
+        {
+            group.OnConnectionBroken(peer, now);
+            UpdateDeadline(group);
+        }
+    }
+
     /// <summary>Starts to compare rumors with other members, as they know this node. Has an effect only once.</summary>
     public void OnIntroduced(MonotonicTime now)
     {

@@ -101,6 +101,15 @@ internal sealed class GossipGroup : ITransferGroup
     /// <summary>Compares rumors with other members, as they know this node from now on.</summary>
     public void OnIntroduced(MonotonicTime now) => _repair.OnIntroduced(now);
 
+    /// <summary>Repairs quickly if frames to or from a member may have been lost.</summary>
+    public void OnConnectionBroken(NodeId peer, MonotonicTime now)
+    {
+        if (_peers.View.Contains(peer))
+        {
+            _repair.OnSignOfLoss(now);
+        }
+    }
+
     /// <summary>Sends the rumors of this node that it has sent to nobody yet, as it leaves.</summary>
     public void HandOver(MonotonicTime now) => _repair.HandOver(now);
 

@@ -37,8 +37,8 @@ internal sealed class GroupPublisher(
             return null;
         }
 
-        RumorMessage rumor = StoreAndDeliver(kind, topic, payload, description: default, now);
-        Send(rumor, payload.Length, now);
+        (RumorMessage rumor, RunPart stored) = StoreAndDeliver(kind, topic, payload, description: default, now);
+        Send(rumor, stored, payload.Length, now);
         return rumor.Id;
     }
 
@@ -60,11 +60,12 @@ internal sealed class GroupPublisher(
     /// <param name="now">The time.</param>
     public RumorMessage Spread(PublishRumor command, ReadOnlyMemory<byte> description, MonotonicTime now)
     {
-        RumorMessage rumor = StoreAndDeliver(command.Kind, command.Topic, command.Payload, description, now);
+        (RumorMessage rumor, RunPart stored) =
+            StoreAndDeliver(command.Kind, command.Topic, command.Payload, description, now);
         _shell.Published(command.Token, rumor.Id);
 
         // Members fetch a large payload at their own pace, so it counts like the largest small one.
-        Send(rumor, Math.Min(command.Payload.Length, group.Settings.Large.ThresholdBytes), now);
+        Send(rumor, stored, Math.Min(command.Payload.Length, group.Settings.Large.ThresholdBytes), now);
         return rumor;
     }
 
@@ -82,8 +83,8 @@ internal sealed class GroupPublisher(
         }
     }
 
-    /// <returns>The rumor to send.</returns>
-    private RumorMessage StoreAndDeliver(
+    /// <returns>The rumor to send, and its place in the store.</returns>
+    private (RumorMessage Rumor, RunPart Stored) StoreAndDeliver(
         RumorKind kind, string topic, ReadOnlyMemory<byte> payload, ReadOnlyMemory<byte> description, MonotonicTime now)
     {
         OriginLog log = _store.GetOrigin(_peers.Self, now)!;
@@ -93,15 +94,18 @@ internal sealed class GroupPublisher(
             : whole with { Kind = LargeKind.Of(kind), Payload = description };
         log.Window.Mark(rumor.Sequence, count: 1, lost: null);
         group.Counters.RumorsPublished++;
-        repair.OnStored(_store.Add(new RumorSlice(rumor), log, age: default, now), isRepair: false, now);
+        RunPart stored = _store.Add(new RumorSlice(rumor), log, age: default, now);
         group.Effects.OnStored(rumor);
         group.Effects.Deliver(new RumorSlice(whole));
-        return rumor;
+        return (rumor, stored);
     }
 
-    private void Send(RumorMessage rumor, int countedBytes, MonotonicTime now)
+    private void Send(RumorMessage rumor, in RunPart stored, int countedBytes, MonotonicTime now)
     {
         strategy.OnRumor(new RumorHeader(rumor.Id, _peers.Self, 0, rumor.Payload.Length, IsRepair: false), now);
+
+        // Repair depends on the route that the strategy has just chosen.
+        repair.OnStored(stored, isRepair: false, now);
         flow.OnPublished(countedBytes, now);
     }
 }

@@ -83,6 +83,12 @@ internal sealed class GroupRepair
             return;
         }
 
+        // A publisher may not know a new member yet, or may not reach a suspected one.
+        if (change.Joined.Count > 0 || change.Current.Members.Any(static one => one.Status == MemberStatus.Suspect))
+        {
+            OnSignOfLoss(now);
+        }
+
         if (isIntroduced && (isFirst || change.Joined.Count + change.Left.Count + change.Failed.Count > 0))
         {
             _floors.Start(now);
@@ -153,9 +159,16 @@ internal sealed class GroupRepair
         Missing.Late.OnStored(isOld ? 0 : _store.ShareOf(rumors.Bytes, rumors.Count));
         _latest = isRepair ? _latest : (rumors.Run.Origin.Origin, rumors.Last);
         Missing.Waits.Limit = _store.IsFull ? (now - _store.OldestArrival) / 8 : TimeSpan.MaxValue;
+        bool hasRoute = RumorRoute.TryRead(rumors.Run.Route, out RumorRoute route);
+        if (isRepair)
+        {
+            OnSignOfLoss(now);
+        }
+
         if (_peers.HasOthers)
         {
-            _schedule.OnRumor(rumors.Run.Hops, _peers.View.Members.Count, now, isOld);
+            bool isBroadcast = hasRoute && route.Strategy == PlannedStrategy.Broadcast && _counters.MessageLoss == 0;
+            _schedule.OnRumor(rumors.Run.Hops, _peers.View.Members.Count, now, isOld, isBroadcast);
         }
         else
         {
@@ -165,6 +178,9 @@ internal sealed class GroupRepair
 
     /// <summary>Schedules a comparison, as this node and another one have different rumors.</summary>
     public void CompareSoon(MonotonicTime now) => _schedule.OnDifference(now);
+
+    /// <inheritdoc cref="RepairSchedule.OnSignOfLoss"/>
+    public void OnSignOfLoss(MonotonicTime now) => _schedule.OnSignOfLoss(now);
 
     /// <summary>Opens a comparison with a member.</summary>
     public void SendDigest(int member) => _effects.Send(member, _exchange.Write(wantsReply: true));
@@ -242,6 +258,7 @@ internal sealed class GroupRepair
     /// some are gone.</summary>
     public void Receive(int from, GossipPull pull, MonotonicTime now)
     {
+        OnSignOfLoss(now);
         CompareSoon(now);
         if (now >= _budgetEnd)
         {

@@ -52,9 +52,12 @@ public sealed record GossipSettings
     /// <remarks>
     /// The delay is at least a quarter of the measured latency, and longer where payloads arrive later than digests.
     /// Seven rounds follow at the same distance. After that each delay is eight times the one before, or 1.25 times
-    /// while fewer peers than expected send digests, until <see cref="IdleRepairInterval"/> is reached.
+    /// while fewer peers than expected send digests, until <see cref="IdleRepairInterval"/> is reached. With the default,
+    /// a rumor that <c>auto</c> has broadcast waits for <see cref="RepairInterval"/>, unless there is a sign of loss.
     /// </remarks>
-    public TimeSpan FirstRepairDelay { get; init; } = TimeSpan.FromMilliseconds(0.5);
+    public TimeSpan FirstRepairDelay { get; init; } = UsualFirstRepairDelay;
+
+    internal static TimeSpan UsualFirstRepairDelay => TimeSpan.FromMilliseconds(0.5);
 
     /// <summary>Gets the longest time between repair rounds of a group while new rumors keep arriving.</summary>
     /// <value>100 milliseconds, or four times the latency if that is more.</value>
