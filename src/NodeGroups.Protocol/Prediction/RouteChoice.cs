@@ -8,8 +8,8 @@ namespace NodeGroups.Gossip;
 /// the least work. But a lost copy then has no second route, so this needs a network without loss. Larger payloads and
 /// other streams travel along a tree, with one copy for each member. Single small rumors travel on rings, with so many
 /// copies that repair is left with about a tenth of a member: ⌈ln(10 n) / −ln(1 − a)⌉ where a copy arrives with
-/// probability a. So do all others where much is lost, but for larger payloads in a stream that exceeds the origin's
-/// upload limit. Payloads above <see cref="LargePayloadSettings.ThresholdBytes"/> are striped under every strategy. The
+/// probability a. So do all others where much is lost, but for larger payloads in a stream that fills the origin's
+/// link. Payloads above <see cref="LargePayloadSettings.ThresholdBytes"/> are striped under every strategy. The
 /// required reliability does not matter here: repair ensures it.
 /// </remarks>
 internal static class RouteChoice
@@ -32,6 +32,9 @@ internal static class RouteChoice
 
     /// <summary>The probability with which rings reach every member: repair is left with a tenth of one.</summary>
     private const double RingReliability = 0.9;
+
+    /// <summary>Among fewer members, a broadcast is no more upload than an inner member of a binary tree has.</summary>
+    private const int TwinMembers = 4;
 
     private const int MostRings = 8;
     private const int MostChildren = 8;
@@ -68,6 +71,11 @@ internal static class RouteChoice
             ? new RumorRoute(PlannedStrategy.Tree, ChildrenFor(members, payloadBytes, conditions))
             : new RumorRoute(PlannedStrategy.Ring, Rings(members, 1 - conditions.Loss, own));
     }
+
+    /// <summary>Returns whether a stream that fills its origin's link may take twin trees. The origin chooses them by
+    /// the receipts of all members.</summary>
+    public static bool AllowsTwinTrees(int members, GossipConditions conditions) =>
+        members >= TwinMembers && !GroupSize.HasReceiptsOfNeighboursOnly(members) && conditions.Loss < TreeLoss;
 
     /// <summary>Returns whether a single rumor is too small to be worth a tree.</summary>
     public static bool IsSmall(int members, long payloadBytes) =>

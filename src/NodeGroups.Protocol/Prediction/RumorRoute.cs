@@ -15,18 +15,37 @@ internal readonly record struct RumorRoute(PlannedStrategy Strategy, int Fanout)
     /// <summary>The largest value of these bits.</summary>
     public const uint BlockLimit = 15;
 
+    /// <summary>The route of the first twin tree. To 0.1.1443 and older it is a broadcast, which they do not
+    /// forward.</summary>
+    private const uint FirstTwin = (uint)PlannedStrategy.Broadcast | (1 << StrategyBits) | (1 << (TwinPosition - 1));
+    private const int TwinPosition = 14;
+    private const uint TwinMask = 31 << TwinPosition;
     private const int StrategyBits = 4;
     private const uint FanoutMask = (1 << (BlockPosition - StrategyBits)) - 1;
 
     /// <summary>Gets the bits of the value that hold the size of the rumor's block; 0 if it is in none.</summary>
     public uint Block { get; init; }
 
+    /// <summary>Gets the number of the twin tree that the rumor takes; null for any other route.</summary>
+    public int? Twin { get; private init; }
+
+    /// <summary>Gets the route along one of the binary trees that share the upload of a saturated stream.</summary>
+    public static RumorRoute OfTwin(int number) => new(PlannedStrategy.Tree, Fanout: 2) { Twin = number };
+
     /// <summary>Converts the route to a number above 0.</summary>
-    public uint ToValue() => (uint)Strategy | ((uint)Math.Clamp(Fanout, 1, FanoutLimit) << StrategyBits) | Block;
+    public uint ToValue() => Twin is { } twin
+        ? FirstTwin | ((uint)twin << TwinPosition)
+        : (uint)Strategy | ((uint)Math.Clamp(Fanout, 1, FanoutLimit) << StrategyBits) | Block;
 
     /// <summary>Reads a route from a peer; returns false if this build does not know it.</summary>
     public static bool TryRead(ulong value, out RumorRoute route)
     {
+        if ((value | TwinMask) == (FirstTwin | TwinMask))
+        {
+            route = OfTwin((int)(value >> TwinPosition));
+            return true;
+        }
+
         PlannedStrategy strategy = (PlannedStrategy)(value & ((1 << StrategyBits) - 1));
         ulong fanout = (value >> StrategyBits) & FanoutMask;
         route = new RumorRoute(strategy, (int)Math.Min(fanout, FanoutLimit))

@@ -23,6 +23,8 @@ internal sealed class MissingRumors(GossipSettings settings, GossipDelays delays
     /// <summary>The history has its own queue, since it is requested in batches, and the oldest first.</summary>
     private readonly PriorityQueue<NodeId, (long Ticks, ulong Sequence)> _history = new();
 
+    private QueuedStreams? _queued;
+
     /// <summary>Gets the number of missing rumors.</summary>
     public int Count => _missing.Count;
 
@@ -42,6 +44,9 @@ internal sealed class MissingRumors(GossipSettings settings, GossipDelays delays
 
     /// <summary>Gets those that members may soon not retain any more.</summary>
     public LateRumors Late { get; } = new();
+
+    /// <summary>Gets the streams whose rumors are not requested while they advance.</summary>
+    public QueuedStreams Queued => _queued ??= new QueuedStreams();
 
     /// <summary>Gets how long a strategy has time to request a rumor before repair does.</summary>
     private TimeSpan StrategyTime => 20 * settings.RepairInterval;
@@ -316,6 +321,11 @@ internal sealed class MissingRumors(GossipSettings settings, GossipDelays delays
         if (entry is { Requests: 0, HasArrived: false, BlocksLater: false, IsUrgent: false })
         {
             entry.Due = MonotonicTime.Max(entry.Due, entry.FirstMentioned + Waits.Arrival);
+        }
+
+        if (_queued is not null && entry is { HasArrived: false, IsHistory: false, IsUrgent: false })
+        {
+            entry.Due = MonotonicTime.Max(entry.Due, _queued.OverdueAt(name.Origin, entry.FirstMentioned));
         }
 
         if (entry.Due > now)

@@ -4,7 +4,8 @@ namespace NodeGroups.Gossip;
 
 /// <summary>A group as its strategy sees it. Checks each request of the strategy before carrying it out.</summary>
 internal sealed class GossipContext(
-    GroupScope group, GroupRepair repair, RouteReporter routes, DeterministicRandom random) : IGossipContext
+    GroupScope group, GroupRepair repair, PublisherFlow flow, RouteReporter routes, DeterministicRandom random)
+    : IGossipContext
 {
     private static readonly Fanout s_none = NodeGroups.Fanout.Constant(0);
     private readonly GroupPeers _peers = group.Peers;
@@ -160,6 +161,14 @@ internal sealed class GossipContext(
         _effects.SendToAll(stored, Now);
         return true;
     }
+
+    // The chunks of a large payload have trees of their own, and its description should come before them.
+    StreamSlice? IGossipContext.FindSlice(in RumorId rumor) =>
+        flow.FindSlice(Now) is { } slice && FindRetained(rumor) is { } own && !LargeKind.IsLarge(own.Run.Kind)
+            ? slice
+            : null;
+
+    bool IGossipContext.KeepsUp(NodeId member) => _peers.Find(member) is >= 0 and int index && flow.KeepsUp(index);
 
     bool IGossipContext.DoAllKnowStreams()
     {

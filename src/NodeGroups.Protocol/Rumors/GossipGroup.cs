@@ -28,10 +28,11 @@ internal sealed class GossipGroup : ITransferGroup
         _delivery = new GroupDelivery(group);
         _repair = new GroupRepair(group, _delivery, random);
         _routes = new RouteReporter(_peers, group.Settings, group.Delays, node.Counters, node.Effects);
-        _strategy = new StrategyHost(new GossipContext(group, _repair, _routes, random.Split("strategy")), _effects);
+        _publisherFlow = new PublisherFlow(group);
+        _strategy = new StrategyHost(
+            new GossipContext(group, _repair, _publisherFlow, _routes, random.Split("strategy")), _effects);
         _transfers = new TransferEngine(
             this, node.Settings, node.Counters, node.Effects, node.TransferBudget, random.Split("large"));
-        _publisherFlow = new PublisherFlow(group);
         _receiverFlow = new ReceiverFlow(group, _publisherFlow, _repair.Missing);
         _intake = new RumorIntake(group, _repair, _strategy, _delivery, _transfers, _receiverFlow);
         _publisher = new GroupPublisher(group, _publisherFlow, _repair, _transfers, _strategy);

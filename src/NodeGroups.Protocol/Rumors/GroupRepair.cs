@@ -164,6 +164,11 @@ internal sealed class GroupRepair
         {
             OnSignOfLoss(now);
         }
+        else if (route.Twin is not null)
+        {
+            OriginLog log = rumors.Run.Origin;
+            Missing.Queued.OnArrived(log.Origin, isInOrder: log.Window.Floor >= rumors.Last, now);
+        }
 
         if (_peers.HasOthers)
         {

@@ -33,6 +33,13 @@ public interface IGossipContext
     /// <summary>Returns whether all members know blocks and runs, and asks those that have not said so.</summary>
     internal bool DoAllKnowStreams() => false;
 
+    /// <summary>Returns the slice to which this node's new rumor belongs; null unless its stream is too much for the
+    /// usual routes. See <see cref="Gossip.Saturation"/>.</summary>
+    internal Gossip.StreamSlice? FindSlice(in RumorId rumor) => null;
+
+    /// <summary>Returns whether a member confirms this node's rumors in time.</summary>
+    internal bool KeepsUp(NodeId member) => false;
+
     /// <summary>Sends a payload to every other member, if there is a faster way than one by one.</summary>
     internal bool TrySendToAll(in GossipMessage payload) => false;
 

@@ -55,7 +55,7 @@ public sealed class AutoTests
 
         origin.Publish(seconds: 1.01);
         origin.Sent.Clear();
-        origin.Publish(seconds: 1.02);
+        origin.Publish(seconds: 1.02, bytes: 2_000);
         RumorMessage third = origin.SentOf<RumorMessage>().First();
         Assert.That(RumorRoute.TryRead(third.Route, out RumorRoute tree), Is.True);
         Assert.That(tree.Strategy, Is.EqualTo(PlannedStrategy.Tree));
@@ -69,7 +69,6 @@ public sealed class AutoTests
         Assert.That(told[0]!.EagerReliability, Is.EqualTo(GossipPlan.For(50, 3).EagerReliability));
         Assert.That(told[0]!.BytesPerNode, Is.EqualTo(GossipPlan.For(50, 3).BytesPerNode));
         Assert.That(origin.Counters.LatestPlan, Is.SameAs(told[1]));
-        Assert.That(told[1]!.Conditions.IsStream, Is.True);
 
         foreach ((Peer to, ProtocolMessage message) in origin.Sent.Where(s => s.Message is RumorMessage).ToArray())
         {
@@ -82,19 +81,14 @@ public sealed class AutoTests
     }
 
     [Test]
-    public void Light_stream_should_go_to_all_until_its_copies_are_too_many()
+    public void Light_stream_should_go_to_all_while_no_receipts_are_late()
     {
         GossipProbe origin = new(0);
         origin.SetView(Auto, Nodes(50));
-        int[] copies = [.. Enumerable.Range(0, 300).Select(_ => Copies(1)), Copies(2), Copies(2.1)];
-        Assert.That(copies[2..300], Is.All.LessThan(9), "all at once: it may be a fast stream");
-        Assert.That(copies[300..], Is.All.EqualTo(49), "it was a short one");
-        int[] fast = [.. Enumerable.Range(0, 1_000).Select(_ => Copies(2.2))];
-        Assert.That(fast.Count(sent => sent == 49), Is.InRange(100, 200), "6.4 MiB");
-        Assert.That(fast[^1], Is.LessThan(9));
-        Assert.That(origin.Counters.LatestPlan!.Strategy, Is.EqualTo(PlannedStrategy.Tree));
-        Copies(9);
-        Assert.That(origin.Counters.LatestPlan.BusiestNodeSends, Is.EqualTo(49));
+        int[] copies = [.. Enumerable.Range(0, 300).Select(_ => Copies(1))];
+        Assert.That(copies[2..], Is.All.EqualTo(49));
+        Assert.That(origin.Counters.LatestPlan!.BusiestNodeSends, Is.EqualTo(49));
+        Assert.That(origin.Counters.LatestPlan.Conditions.IsStream, Is.True);
 
         int Copies(double seconds)
         {
@@ -102,6 +96,39 @@ public sealed class AutoTests
             origin.Publish(seconds, bytes: 1_000);
             return origin.SentOf<RumorMessage>().Count();
         }
+    }
+
+    [Test]
+    public void Twin_trees_should_reach_each_member_once_and_share_no_forwarder([Values(4, 5, 16, 33)] int members)
+    {
+        Assert.That(Spread(tree: 6).Intersect(Spread(tree: 7)), Is.Empty);
+
+        List<int> Spread(int tree)
+        {
+            List<int> forwarders = [];
+            List<int> reached = [];
+            for (int i = 1; i < members; i++)
+            {
+                GossipProbe node = new(i);
+                node.SetView(Auto, Nodes(members));
+                node.Receive(0, GossipProbe.Rumor(0, 1) with { Route = RumorRoute.OfTwin(tree).ToValue() }, 1);
+                int[] children = [.. node.Sent.Where(s => s.Message is RumorMessage).Select(s => Index(s.To.Id))];
+                Assert.That(children, Has.Length.AtMost(2));
+                reached.AddRange(children);
+                forwarders.AddRange(children.Length > 0 ? [i] : []);
+            }
+
+            Assert.That(reached, Is.Unique.And.Count.EqualTo(members - 2).And.No.Member(0), "all but the root");
+            return forwarders;
+        }
+    }
+
+    [Test]
+    public void Twin_route_should_be_a_broadcast_in_the_bits_that_released_nodes_read([Values(0, 1, 31)] int tree)
+    {
+        uint value = RumorRoute.OfTwin(tree).ToValue();
+        Assert.That(value & 0x1FFF, Is.EqualTo(0x11));
+        Assert.That(RumorRoute.TryRead(value, out RumorRoute route) ? route.Twin : null, Is.EqualTo(tree));
     }
 
     [TestCase(0x73U, 7)]

@@ -9,6 +9,8 @@ public sealed class AutoStreamTests
     [TestCase(50, 64, 1_000)]
     [TestCase(100, 64, 200)]
     [TestCase(25, 1_024, 1_000)]
+    [TestCase(100, 1_024, 1_024)]
+    [TestCase(100, 64, 16_384)]
     [Sweep]
     public void Light_stream_should_go_to_all_directly(int members, int bytes, int perSecond)
     {
@@ -17,12 +19,11 @@ public sealed class AutoStreamTests
         Assert.That(publisher.Counters.PayloadsSent, Is.GreaterThan(0.8 * published * (members - 1)));
     }
 
-    [TestCase(100, 1_024, 1_024)]
-    [TestCase(100, 64, 16_384)]
     [TestCase(100, 4_096, 256)]
     [TestCase(101, 64, 200)]
     [Sweep]
-    public void Fast_publisher_should_send_no_more_than_an_inner_node_of_a_tree(int members, int bytes, int perSecond)
+    public void Heavy_or_wide_stream_should_cost_its_publisher_no_more_than_an_inner_node_of_a_tree(
+        int members, int bytes, int perSecond)
     {
         (SimulatedNode publisher, int published) = Stream(members, bytes, perSecond, loss: 0);
         Assert.That(publisher.Counters.RumorsBroadcast, Is.Zero);

@@ -138,6 +138,10 @@ internal sealed class MemberReceipts(GroupScope group)
         }
     }
 
+    /// <summary>Returns whether a member confirms about as soon as the others, so that they can depend on it.</summary>
+    public bool KeepsUp(int member) =>
+        Members.StreamOf(member) is { IsAwaited: true, SilentChecks: < FirstReminder } && !Members.IsSuspected(member);
+
     /// <summary>Returns whether half of the awaited members have confirmed a step, and remembers that.</summary>
     public bool TryPass(ulong last)
     {

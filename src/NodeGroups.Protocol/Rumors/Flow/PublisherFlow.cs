@@ -87,6 +87,12 @@ internal sealed class PublisherFlow(GroupScope group)
     /// <summary>Records a member's receipt.</summary>
     public void Receive(int member, Receipt receipt, MonotonicTime now) => _steps.Receive(member, receipt, now);
 
+    /// <inheritdoc cref="Saturation.FindSlice"/>
+    public StreamSlice? FindSlice(MonotonicTime now) => _steps.FindSlice(now);
+
+    /// <inheritdoc cref="MemberReceipts.KeepsUp"/>
+    public bool KeepsUp(int member) => _steps.KeepsUp(member);
+
     /// <inheritdoc cref="UnconfirmedSteps.OnHeard"/>
     public void OnHeard(NodeId peer) => _steps.OnHeard(peer);
 

@@ -25,6 +25,7 @@ internal sealed class SendWindow(double smallest)
     private (double Size, MonotonicTime At) _filled;
     private TimeSpan? _shortest;
     private MonotonicTime _shortestAt;
+    private TimeSpan _detour;
 
     /// <summary>Gets the size; 0 before the first <see cref="Restart"/>.</summary>
     public double Size { get; private set; }
@@ -37,7 +38,13 @@ internal sealed class SendWindow(double smallest)
 
     /// <summary>Gets the time that a step may take. It includes the shortest time seen, so that slow strategies and
     /// distant members keep their window.</summary>
-    public TimeSpan Target => s_queueTime + (_shortest ?? TimeSpan.Zero);
+    public TimeSpan Target => s_queueTime + (_shortest ?? TimeSpan.Zero) + _detour;
+
+    /// <summary>Allows for a route that is longer than the one with the shortest time.</summary>
+    /// <param name="hops">Its further hops.</param>
+    /// <param name="latency">The time of one, which may include queues.</param>
+    public void SetDetour(int hops, TimeSpan latency) =>
+        _detour = hops * TimeSpan.Min(latency, (_shortest ?? TimeSpan.Zero) / 2);
 
     /// <summary>Sets the size for a publisher that starts, or has not used its window for a while.</summary>
     /// <param name="members">The number of members. All may start together without knowing of each other, and each

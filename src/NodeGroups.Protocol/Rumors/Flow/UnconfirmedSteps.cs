@@ -28,6 +28,7 @@ internal sealed class UnconfirmedSteps(GroupScope group)
     private readonly RumorStore _store = group.Store;
     private readonly MemberReceipts _receipts = new(group);
     private readonly SendWindow _window = new(Math.Min(0.25, RumorsOfSmallestStep * ShareOfRumor(group.Settings)));
+    private readonly Saturation _saturation = new();
     private readonly double _shareOfRumor = ShareOfRumor(group.Settings);
 
     /// <summary>The steps that fewer than half of the members have confirmed.</summary>
@@ -40,6 +41,10 @@ internal sealed class UnconfirmedSteps(GroupScope group)
     private (ulong Before, double Start, MonotonicTime Since)? _open;
     private double _published;
     private double _ceiling = 1;
+
+    /// <summary>The latency before the stream was saturated. Its own queues must not raise the time that it may
+    /// queue.</summary>
+    private TimeSpan _unloadedLatency;
 
     /// <summary>Gets or sets a value indicating whether silent members are awaited for seconds.</summary>
     public bool IsPatient { get; set; }
@@ -67,7 +72,9 @@ internal sealed class UnconfirmedSteps(GroupScope group)
         }
 
         (ulong before, double start, MonotonicTime since) = _open ??= (_store.Published - 1, _published, now);
-        _published += double.MaxNative(_shareOfRumor, _store.ShareOf(payloadBytes));
+        double share = double.MaxNative(_shareOfRumor, _store.ShareOf(payloadBytes));
+        _published += share;
+        _saturation.OnPublished(share, _window.Size, now);
         _store.NeededAfter = Math.Min(_store.NeededAfter, before);
         double amount = _published - start;
 
@@ -151,9 +158,16 @@ internal sealed class UnconfirmedSteps(GroupScope group)
         }
 
         _window.OnFilled(now);
+        _saturation.OnFilled(now);
         ScheduleCheck(now);
         return true;
     }
+
+    /// <inheritdoc cref="Saturation.FindSlice"/>
+    public StreamSlice? FindSlice(MonotonicTime now) => _saturation.FindSlice(now);
+
+    /// <inheritdoc cref="MemberReceipts.KeepsUp"/>
+    public bool KeepsUp(int member) => _receipts.KeepsUp(member);
 
     /// <inheritdoc cref="SendWindow.Shrink"/>
     public void ShrinkWindow() => _window.Shrink();
@@ -187,6 +201,7 @@ internal sealed class UnconfirmedSteps(GroupScope group)
         _underway.Clear();
         _trailing.Clear();
         _receipts.Clear();
+        _saturation.Clear();
         (_open, _published, NextCheck) = (null, 0, MonotonicTime.Never);
     }
 
@@ -199,7 +214,14 @@ internal sealed class UnconfirmedSteps(GroupScope group)
     {
         _open = null;
         _ceiling = FindShareOfRetention(now);
-        _underway.Enqueue(new Step(_store.Published, start, now));
+        if (FindSlice(now) is null)
+        {
+            _unloadedLatency = group.Delays.Mean;
+        }
+
+        _window.SetDetour(FindSlice(now) is null ? 0 : int.Log2(group.Peers.Members.Count), _unloadedLatency);
+        double unconfirmed = _published - (_underway.TryPeek(out Step oldest) ? oldest.Start : start);
+        _underway.Enqueue(new Step(_store.Published, start, unconfirmed, now));
         _receipts.Request(before, now);
         ScheduleCheck(now);
         Update(now);
@@ -230,7 +252,11 @@ internal sealed class UnconfirmedSteps(GroupScope group)
             _trailing.Enqueue(_underway.Dequeue());
             if (_receipts.IsAnyAwaited)
             {
-                _window.OnConfirmed(now - step.Requested, _ceiling, now);
+                TimeSpan time = now - step.Requested;
+                _window.OnConfirmed(time, _ceiling, now);
+                double? lateRate =
+                    time > _window.Target && !DoMostPublishAsMuch(now) ? step.Unconfirmed / time.TotalSeconds : null;
+                _saturation.OnConfirmed(lateRate, confirmed: _trailing.Peek().Start, _published, now);
             }
         }
 
@@ -244,16 +270,24 @@ internal sealed class UnconfirmedSteps(GroupScope group)
 
     /// <summary>Divides the retention among the publishers: one half equally, the other by what each has in it, so that
     /// many slow publishers leave room for a fast one.</summary>
-    private double FindShareOfRetention(MonotonicTime now)
-    {
-        int others = _store.Origins.Count(log => now - log.Receipts?.RequestedAt < s_publisherMemory);
-        double used = (double)_store.FindOrigin(group.Peers.Self)!.RetainedCount / Math.Max(1, _store.Count);
-        return (HasWindow ? SharedRetention : 1) * ((1.0 / (1 + others)) + used) / 2;
-    }
+    private double FindShareOfRetention(MonotonicTime now) =>
+        (HasWindow ? SharedRetention : 1) * ((1.0 / (1 + CountOtherPublishers(now))) + FindOwnPart()) / 2;
+
+    /// <summary>Returns whether the members have no upload to spare for this node's stream.</summary>
+    private bool DoMostPublishAsMuch(MonotonicTime now) =>
+        2 * CountOtherPublishers(now) >= group.Peers.Members.Count && FindOwnPart() * group.Peers.Members.Count < 2;
+
+    private int CountOtherPublishers(MonotonicTime now) =>
+        _store.Origins.Count(log => now - log.Receipts?.RequestedAt < s_publisherMemory);
+
+    /// <summary>Returns the part of the retained rumors that this node has published.</summary>
+    private double FindOwnPart() =>
+        (double)(_store.FindOrigin(group.Peers.Self)?.RetainedCount ?? 0) / Math.Max(1, _store.Count);
 
     /// <summary>Consecutive rumors for which receipts were requested together.</summary>
     /// <param name="Last">The number of the last one.</param>
     /// <param name="Start">How much was published before the first one.</param>
+    /// <param name="Unconfirmed">How much was under way with the last one.</param>
     /// <param name="Requested">When the receipts were requested.</param>
-    private readonly record struct Step(ulong Last, double Start, MonotonicTime Requested);
+    private readonly record struct Step(ulong Last, double Start, double Unconfirmed, MonotonicTime Requested);
 }

@@ -14,9 +14,9 @@ internal sealed class AutoStrategy(Fanout? fanout) : IRunAware
 {
     private readonly StreamBlocks _blocks = new();
     private TreePart? _tree;
+    private TwinChoice? _twins;
     private StreamSense _pace;
     private FastStreamSense _ownPace;
-    private UploadSense _upload;
     private GossipConditions _base = GossipConditions.Default;
     private GossipConditions _stream = GossipConditions.Default with { IsStream = true };
 
@@ -24,6 +24,7 @@ internal sealed class AutoStrategy(Fanout? fanout) : IRunAware
         !RumorRoute.TryRead(first.Route, out RumorRoute route) ? 1 : route.Strategy switch
         {
             PlannedStrategy.Broadcast => count,
+            PlannedStrategy.Tree when route.Twin is not null => count,
             PlannedStrategy.Ring => StreamBlocks.CountInBlock(first, count),
             _ => (_tree ??= NewTree()).CountAlike(first, count, context),
         };
@@ -38,12 +39,18 @@ internal sealed class AutoStrategy(Fanout? fanout) : IRunAware
         }
 
         RumorRoute route = isOrigin
-            ? Choose(
-                rumor.PayloadBytes,
-                isStream,
-                _upload.OnRumor(rumor.PayloadBytes * (context.MemberCount - 1L), context.Now),
-                context)
+            ? ChooseOwn(rumor, isStream, context)
             : Read(rumor.Route, rumor.PayloadBytes, context);
+        if (route.Twin is { } twin)
+        {
+            if (!rumor.IsRepair)
+            {
+                new TwinTree(twin).Forward(GossipMessage.Payload(rumor.Id) with { Route = route.ToValue() }, context);
+            }
+
+            return;
+        }
+
         if (route.Strategy == PlannedStrategy.Tree)
         {
             _tree ??= NewTree();
@@ -60,7 +67,11 @@ internal sealed class AutoStrategy(Fanout? fanout) : IRunAware
     public void OnMessage(NodeId from, in GossipMessage message, IGossipContext context)
     {
         bool isOwn = message.Rumor.Origin == context.Self;
-        if (isOwn && RingStart.RouteOf(message.Rumor, context) is { Strategy: PlannedStrategy.Ring } own)
+        if (message.Kind == GossipMessageKind.Custom)
+        {
+            TwinChoice.OnMessage(from, message, context);
+        }
+        else if (isOwn && RingStart.RouteOf(message.Rumor, context) is { Strategy: PlannedStrategy.Ring } own)
         {
             RingStart.OnMessage(message, FirstCopies(own), RingReach.Neighbours, context);
         }
@@ -116,6 +127,19 @@ internal sealed class AutoStrategy(Fanout? fanout) : IRunAware
         RumorRoute.TryRead(value, out RumorRoute route)
             ? route
             : Choose(payloadBytes, isStream: false, canSendToAll: false, context);
+
+    private RumorRoute ChooseOwn(in RumorHeader rumor, bool isStream, IGossipContext context)
+    {
+        StreamSlice? slice = context.FindSlice(rumor.Id);
+        if (slice is null || !RouteChoice.AllowsTwinTrees(context.MemberCount, context.Conditions))
+        {
+            return Choose(rumor.PayloadBytes, isStream, canSendToAll: slice is null, context);
+        }
+
+        return (_twins ??= new TwinChoice()).Choose(rumor.Id, slice.Value, context) is { } tree
+            ? RumorRoute.OfTwin(tree.Number)
+            : Choose(rumor.PayloadBytes, isStream, canSendToAll: true, context);
+    }
 
     private RumorRoute Choose(int payloadBytes, bool isStream, bool canSendToAll, IGossipContext context)
     {

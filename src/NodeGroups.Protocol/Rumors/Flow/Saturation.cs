@@ -1,0 +1,92 @@
+using NodeGroups.Protocol;
+
+namespace NodeGroups.Gossip;
+
+/// <summary>Knows whether this node's stream is too much for its usual route, and then cuts it into slices.</summary>
+/// <remarks>
+/// Every burst waits for its window, so only a full window whose receipts are late shows a full link. A better route
+/// ends that sign, although it is still needed. So the stream stays saturated while it waits, or has at least half of
+/// the rate that the usual route has carried.
+/// <para>Amounts are shares of what a node retains.</para>
+/// </remarks>
+internal sealed class Saturation
+{
+    /// <summary>A member forwards only whole frames, so each level of a tree needs slices of its own under
+    /// way.</summary>
+    private const int SlicesPerWindow = 32;
+
+    private static readonly TimeSpan s_span = TimeSpan.FromSeconds(1);
+
+    private MonotonicTime _until = MonotonicTime.Zero;
+    private LaneTrial? _trial;
+    private double _usualRate;
+    private bool _hasWaited;
+    private double _inSpan;
+    private double _inSlice;
+    private uint _slice;
+
+    /// <summary>Returns the next rumor's slice; null if it is to take the usual route.</summary>
+    public StreamSlice? FindSlice(MonotonicTime now) => now >= _until ? null : _trial!.Lanes switch
+    {
+        Lanes.Both => new StreamSlice(_slice, Lane: (int)(_slice % 2)),
+        Lanes.First => new StreamSlice(_slice, Lane: 0),
+        Lanes.Second => new StreamSlice(_slice, Lane: 1),
+        _ => null,
+    };
+
+    /// <summary>Records that the publisher waits for receipts.</summary>
+    public void OnFilled(MonotonicTime now)
+    {
+        _hasWaited = true;
+        if (now < _until)
+        {
+            _until = now + s_span;
+        }
+    }
+
+    /// <summary>Records that half of the members have confirmed a step.</summary>
+    /// <param name="lateRate">What the route has carried in a second; null unless the receipts were late.</param>
+    /// <param name="confirmed">How much even the slowest member has confirmed.</param>
+    /// <param name="total">How much has been published in all.</param>
+    /// <param name="now">The time.</param>
+    public void OnConfirmed(double? lateRate, double confirmed, double total, MonotonicTime now)
+    {
+        if (now < _until)
+        {
+            _trial!.OnConfirmed(confirmed, total, _hasWaited, now);
+        }
+        else if (_hasWaited && lateRate is { } rate)
+        {
+            _until = now + s_span;
+            _usualRate = rate;
+            _trial = new LaneTrial(rate, total);
+        }
+
+        _hasWaited = false;
+    }
+
+    public void OnPublished(double amount, double window, MonotonicTime now)
+    {
+        if (now >= _until)
+        {
+            return;
+        }
+
+        _inSpan += amount;
+        if (_inSpan >= _usualRate * s_span.TotalSeconds / 2)
+        {
+            _inSpan = 0;
+            _until = now + s_span;
+        }
+
+        _inSlice += amount;
+        if (_inSlice >= window / SlicesPerWindow)
+        {
+            _inSlice = 0;
+            _slice++;
+        }
+    }
+
+    /// <summary>Ends the stream.</summary>
+    public void Clear() => _until = MonotonicTime.Zero;
+}

@@ -1,0 +1,81 @@
+using NodeGroups.Protocol;
+
+namespace NodeGroups.Gossip;
+
+/// <summary>Chooses a <see cref="TwinTree"/> for each slice of this node's saturated stream.</summary>
+/// <remarks>
+/// A member forwards only if it has agreed to, and confirms in time. So one that is stopped, has another strategy, or
+/// runs 0.1.1443 or older is a leaf, and holds up no other. A member's state is 1 once it has agreed.
+/// </remarks>
+internal sealed class TwinChoice
+{
+    private const ulong Query = 0x7717_0001;
+    private const ulong Consent = 0x7717_0002;
+    private static readonly TimeSpan s_queryInterval = TimeSpan.FromSeconds(1);
+
+    private MonotonicTime _nextQuery = MonotonicTime.Zero;
+    private StreamSlice? _slice;
+    private TwinTree? _tree;
+
+    /// <summary>Answers the query of an origin, or records a member's answer.</summary>
+    public static void OnMessage(NodeId from, in GossipMessage message, IGossipContext context)
+    {
+        if (message.Value == Query)
+        {
+            context.Send(from, message with { Value = Consent });
+        }
+        else if (message.Value == Consent)
+        {
+            context.StateOf(from) = 1;
+        }
+    }
+
+    /// <returns>The tree; null if each has an inner member that cannot forward.</returns>
+    public TwinTree? Choose(in RumorId rumor, StreamSlice slice, IGossipContext context)
+    {
+        if (slice != _slice)
+        {
+            QueryMembers(rumor, context);
+            _slice = slice;
+            _tree = Find(slice, context);
+        }
+
+        return _tree;
+    }
+
+    private static TwinTree? Find(StreamSlice slice, IGossipContext context)
+    {
+        for (int i = 0; i < TwinTree.Count; i++)
+        {
+            TwinTree tree = new(i ^ slice.Lane);
+            if (tree.AllInnerMembers(CanForward, context))
+            {
+                // With equal routes, slices would merge into one frame, which each level has to receive whole.
+                return new TwinTree(tree.Number + (slice.Number % 2 == 0 ? 0 : TwinTree.Count));
+            }
+        }
+
+        return null;
+    }
+
+    private static bool CanForward(NodeId member, IGossipContext context) =>
+        context.StateOf(member) == 1 && context.KeepsUp(member);
+
+    private void QueryMembers(in RumorId rumor, IGossipContext context)
+    {
+        if (context.Now < _nextQuery)
+        {
+            return;
+        }
+
+        for (int i = 0; i < context.MemberCount; i++)
+        {
+            NodeId member = context.MemberAt(i);
+            if (member != context.Self && context.StateOf(member) == 0)
+            {
+                _nextQuery = context.Now + s_queryInterval;
+                context.Send(member, new GossipMessage(GossipMessageKind.Custom, rumor, 0, Query));
+            }
+        }
+    }
+}

@@ -1,0 +1,145 @@
+namespace NodeGroups.Testing.Tests;
+
+/// <summary>Streams and large messages where the links are slow or long.</summary>
+internal sealed class LimitedLinkTests
+{
+    private const int Upload = 1_000_000;
+
+    public enum Trouble
+    {
+        Paused,
+        Killed,
+        Lagging,
+        SlowUpload,
+        CutFromPublisher,
+    }
+
+    [TestCase(5, 1_000)]
+    [TestCase(12, 1_000)]
+    [TestCase(12, 20_000)]
+    [Sweep]
+    public Task Stream_should_get_most_of_its_publishers_link(int members, int bytes) =>
+        TestCluster.RunAsync(1, (members, bytes), static async (cluster, given) =>
+        {
+            Listener[] all = await StartAsync(cluster, given.members, Upload);
+
+            Assert.That(await MeasureShareAsync(cluster, all, 9 * Upload / given.bytes, given.bytes), Is.AtLeast(0.6));
+            Assert.That(all.Max(static one => one.Host.BytesSent), Is.LessThan(1.5 * 9 * Upload));
+        });
+
+    [TestCase(Trouble.Paused)]
+    [TestCase(Trouble.Killed)]
+    [TestCase(Trouble.Lagging)]
+    [TestCase(Trouble.SlowUpload)]
+    [TestCase(Trouble.CutFromPublisher)]
+    [Sweep]
+    public Task Stream_should_stay_ahead_of_a_broadcast_when_a_forwarder_falls_sick(Trouble trouble) =>
+        TestCluster.RunManyAsync([1, 2], trouble, static async (cluster, trouble) =>
+        {
+            Listener[] all = await StartAsync(cluster, 10, Upload);
+            Task<double> share = MeasureShareAsync(cluster, all[..^1], count: 8_000, bytes: 1_000);
+            await cluster.DelayAsync(Seconds(2));
+
+            Cause(trouble, cluster, all[0].Host, all[^1].Host);
+
+            Assert.That(await share, Is.GreaterThan(2.0 / 9));
+        });
+
+    [Test]
+    public Task Member_that_does_not_know_twin_trees_should_get_the_stream_as_a_leaf() =>
+        TestCluster.RunAsync(1, static async cluster =>
+        {
+            Listener[] others = await StartAsync(cluster, 9, Upload);
+            Listener leaf = await Listener.StartAsync(cluster, new() { Strategy = GossipStrategies.FromName("broadcast")! });
+            _ = leaf.ReadAsync(cluster);
+            await cluster.DelayAsync(Seconds(1));
+
+            Assert.That(await MeasureShareAsync(cluster, [.. others, leaf], 4_000, bytes: 1_000), Is.AtLeast(0.35));
+            Assert.That(others.Sum(static one => one.Host.Node.GetStatus().Totals.PayloadsRepaired), Is.LessThan(400));
+        });
+
+    [Test]
+    public Task Single_message_should_take_one_hop_again_after_a_stream() => TestCluster.RunAsync(1, static async cluster =>
+    {
+        Listener[] all = await StartAsync(cluster, 8, Upload);
+        cluster.Latency = Seconds(0.02);
+        await MeasureShareAsync(cluster, all, 2_000, bytes: 1_000);
+        await cluster.DelayAsync(Seconds(1.5));
+
+        await all[0].PublishAsync(1, bytes: 10);
+
+        await cluster.UntilAsync(() => all.All(static one => one.Received == 2_001), Seconds(0.03));
+    });
+
+    [Test]
+    public Task Members_that_all_fill_their_links_should_keep_broadcasting() => TestCluster.RunAsync(1, static async cluster =>
+    {
+        Listener[] all = await StartAsync(cluster, 5, Upload);
+
+        await Task.WhenAll(all.Select(static one => one.PublishAsync(1_000, bytes: 1_000)));
+
+        await cluster.UntilAsync(() => all.All(static one => one.Received == 5_000));
+        IEnumerable<NodeTotals> totals = all.Select(static one => one.Host.Node.GetStatus().Totals);
+        Assert.That(totals.Select(static one => one.PayloadsSent - one.PayloadsRepaired), Is.All.EqualTo(4 * 1_000));
+    });
+
+    [Test]
+    [Category("Slow")]
+    public Task Large_message_should_fail_no_probe_on_slow_links() => TestCluster.RunAsync(1, static async cluster =>
+    {
+        Listener[] all = await StartAsync(cluster, 16, upload: 3_125_000);
+
+        await MeasureShareAsync(cluster, all, count: 2, bytes: 8_000_000);
+
+        Assert.That(all.Sum(static one => one.Host.Node.GetStatus().Totals.ProbesFailed), Is.Zero);
+    });
+
+    [Test]
+    public Task Chunks_should_fill_a_distant_link() => TestCluster.RunAsync(1, static async cluster =>
+    {
+        cluster.Latency = Seconds(0.015);
+        Listener[] all = await StartAsync(cluster, 3, upload: 25_000_000);
+
+        Assert.That(await MeasureShareAsync(cluster, all, count: 400, bytes: 100_000), Is.AtLeast(0.5));
+    });
+
+    private static void Cause(Trouble trouble, TestCluster cluster, TestHost publisher, TestHost sick)
+    {
+        switch (trouble)
+        {
+            case Trouble.Paused:
+                cluster.Pause(sick, Seconds(600));
+                break;
+            case Trouble.Killed:
+                cluster.Kill(sick);
+                break;
+            case Trouble.Lagging:
+                sick.Lag = Seconds(0.3);
+                break;
+            case Trouble.SlowUpload:
+                sick.UploadLimit = Upload / 20;
+                break;
+            default:
+                cluster.Cut(publisher, sick);
+                break;
+        }
+    }
+
+    private static async Task<Listener[]> StartAsync(TestCluster cluster, int count, int upload)
+    {
+        Listener[] all = await Listener.StartManyAsync(cluster, count);
+        Array.ForEach(all, one => one.Host.UploadLimit = upload);
+        return all;
+    }
+
+    /// <summary>Lets the first listener publish, and returns the share of its link that each has received.</summary>
+    private static async Task<double> MeasureShareAsync(TestCluster cluster, Listener[] all, int count, int bytes)
+    {
+        TimeSpan time = await cluster.MeasureAsync(async () =>
+        {
+            await all[0].PublishAsync(count, bytes);
+            await cluster.UntilAsync(() => all.All(one => one.Received == count));
+        });
+        return (double)count * bytes / time.TotalSeconds / all[0].Host.UploadLimit!.Value;
+    }
+}
