@@ -6,7 +6,7 @@ using NodeGroups.Caching;
 namespace NodeGroups.Campaign;
 
 /// <summary>The application of the campaign, and what an observer knows of all its processes.</summary>
-internal sealed class Shop(Referee referee, ShopSettings settings)
+internal sealed class Shop(Referee referee, ShopSettings settings, int valueKeys)
 {
     /// <summary>The time after a cut or a pause in which the cluster may still be divided.</summary>
     private static readonly TimeSpan s_recovery = TimeSpan.FromSeconds(20);
@@ -22,7 +22,7 @@ internal sealed class Shop(Referee referee, ShopSettings settings)
     /// <summary>Gets the instances that are ready, and have been neither stopped nor killed.</summary>
     public List<ShopInstance> Ready { get; } = [];
 
-    public ValueRule Values { get; } = new(referee);
+    public ValueRule Values { get; } = new(referee, valueKeys);
 
     /// <summary>Gets the current version of each row that the instances cache.</summary>
     public Dictionary<string, long> Database { get; } = [];

@@ -4,9 +4,12 @@ namespace NodeGroups.Campaign;
 
 /// <summary>Writes shared values, and holds their rule: an instance has each key as its last write has left it. Only a
 /// write that was not confirmed, by an instance that was then killed, may be lost.</summary>
-internal sealed class ValueRule(Referee referee)
+/// <param name="referee">The referee.</param>
+/// <param name="keys">More keys than instances can write at one moment. Of two such writes of a key, either may
+/// win.</param>
+internal sealed class ValueRule(Referee referee, int keys)
 {
-    private readonly List<Write>[] _writes = [.. Enumerable.Range(0, 64).Select(static _ => new List<Write>())];
+    private readonly List<Write>[] _writes = [.. Enumerable.Range(0, keys).Select(static _ => new List<Write>())];
     private int _next;
 
     public static ValueMap<long> Map { get; } = ValueMap.Create<long>("prices");
