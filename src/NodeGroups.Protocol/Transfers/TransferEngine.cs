@@ -157,7 +157,11 @@ internal sealed class TransferEngine(
         for (int i = 0; i < Active.Count;)
         {
             Transfer transfer = Active[i];
-            if (now - transfer.LastProgress < _settings.Large.StallTimeout)
+
+            // Earlier payloads of its origin get the link first.
+            MonotonicTime progress =
+                MonotonicTime.Max(transfer.LastProgress, Active.FirstOf(transfer.Rumor.Origin)!.LastProgress);
+            if (now - progress < _settings.Large.StallTimeout)
             {
                 _requester.Retry(transfer, now);
                 Wake(transfer.NextCheck);
@@ -394,6 +398,7 @@ internal sealed class TransferEngine(
         group.Deliver(transfer.Rumor, transfer.Chunks.Payload);
         if (Active.FirstOf(transfer.Rumor.Origin) is { } next)
         {
+            next.LastProgress = now;
             _requester.RequestFromParents(next, now);
         }
     }
