@@ -29,7 +29,7 @@ internal sealed class ChunkRequester
     private readonly SilentParents _silent;
     private readonly Dictionary<NodeId, PeerPipe> _pipes = [];
     private readonly List<int> _chosen = [];
-    private LearnedDelay _patience = new(2, LongestPatience);
+    private LearnedDelay _patience = new(3, LongestPatience);
 
     /// <summary>Creates the requester of a group.</summary>
     public ChunkRequester(
@@ -48,7 +48,10 @@ internal sealed class ChunkRequester
     /// <summary>Gets the payloads whose chunks are requested.</summary>
     public TransferQueue Active { get; } = new();
 
-    private TimeSpan Patience => _patience.AtLeast(ShortestPatience);
+    /// <summary>Gets how long a chunk may take. Before the first one, the links may be slow, and asking other members,
+    /// too, would only slow them further.</summary>
+    private TimeSpan Patience =>
+        _patience.Longest == TimeSpan.Zero ? LongestPatience : _patience.AtLeast(ShortestPatience);
 
     /// <summary>Requests the next chunks of each stripe from its parent.</summary>
     public void RequestFromParents(Transfer transfer, MonotonicTime now)

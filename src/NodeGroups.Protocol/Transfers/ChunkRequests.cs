@@ -34,6 +34,10 @@ internal sealed class ChunkRequests(Transfer transfer)
     /// <summary>Gets or sets the number of probes sent.</summary>
     public int Probes { get; set; }
 
+    /// <summary>Gets or sets how many replaced parents had returned when this payload's were last replaced; null if
+    /// none was. See <see cref="SilentParents"/>.</summary>
+    public int? ReturnsAtReplacement { get; set; }
+
     /// <summary>Gets a value indicating whether no member has reported anything of the payload.</summary>
     public bool IsLackedByAllAsked => Holders.Keys.All(IsLackedBy);
 

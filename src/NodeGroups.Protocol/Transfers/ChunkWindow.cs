@@ -8,7 +8,7 @@ namespace NodeGroups.Gossip;
 internal sealed class ChunkWindow(int chunksPerPeer)
 {
     private const int SmallestBytes = 64 << 10;
-    private const int FirstBytes = 1 << 20;
+    private const int FirstBytes = 256 << 10;
     private const int LargestBytes = 8 << 20;
 
     /// <summary>A peer's other messages need room in its send queue, too.</summary>

@@ -24,6 +24,9 @@ internal sealed class SilentParents(
     private LearnedDelay _lateness = new(2, settings.Gossip.RepairInterval);
     private LearnedDelay _answer = new(2, LongestAnswer);
 
+    /// <summary>How often a parent that was replaced has proved to be only slow.</summary>
+    private int _returns;
+
     private TimeSpan Lateness => _lateness.AtLeast(lost.Lateness);
 
     /// <summary>Records a chunk or a digest of a peer.</summary>
@@ -43,6 +46,11 @@ internal sealed class SilentParents(
         if (isChunk && pipe.Outstanding > 0)
         {
             _lateness.AddLag(now - pipe.SilentSince);
+        }
+
+        if (pipe.AbsentUntil != MonotonicTime.Zero)
+        {
+            _returns++;
         }
 
         bool isAnswer = !isChunk && pipe.IsAnswerDue;
@@ -70,8 +78,10 @@ internal sealed class SilentParents(
             }
         }
 
-        if (isOneAbsent)
+        // A slow parent gets its place back. Otherwise the origin would upload its stripe twice until the end.
+        if (isOneAbsent || transfer.Requests.ReturnsAtReplacement < _returns)
         {
+            transfer.Requests.ReturnsAtReplacement = _returns;
             Replace(transfer.Requests, now);
         }
     }

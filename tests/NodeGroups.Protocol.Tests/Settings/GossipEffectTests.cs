@@ -144,7 +144,7 @@ public sealed class GossipEffectTests
     }
 
     [TestCase(2)]
-    [TestCase(20)]
+    [TestCase(12)]
     public void Peer_should_get_requests_for_as_many_chunks_as_may_be_in_flight(int chunks)
     {
         GossipProbe probe = Announce(new() { ChunksInFlightPerPeer = chunks });

@@ -95,6 +95,32 @@ internal sealed class LimitedLinkTests
     });
 
     [Test]
+    public Task Large_message_should_not_be_given_up_while_it_waits_behind_earlier_ones() =>
+        TestCluster.RunAsync(1, static async cluster =>
+        {
+            Listener[] all = await StartAsync(cluster, 2, upload: 250_000);
+
+            await all[0].PublishAsync(10, bytes: 2_000_000);
+
+            await cluster.DelayAsync(Seconds(100));
+            Assert.That(all[1].Received, Is.EqualTo(10));
+        });
+
+    [TestCase(1_000_000)]
+    [TestCase(250_000)]
+    [Sweep]
+    public Task Origin_should_upload_one_copy_although_its_forwarders_are_slow(int upload) =>
+        TestCluster.RunAsync(7, upload, static async (cluster, upload) =>
+        {
+            cluster.Latency = Seconds(0.03);
+            Listener[] all = await StartAsync(cluster, 5, upload);
+
+            await MeasureShareAsync(cluster, all, count: 1, bytes: 8_000_000);
+
+            Assert.That(all[0].Host.BytesSent, Is.LessThan(1.25 * 8_000_000));
+        });
+
+    [Test]
     public Task Chunks_should_fill_a_distant_link() => TestCluster.RunAsync(1, static async cluster =>
     {
         cluster.Latency = Seconds(0.015);
