@@ -37,11 +37,18 @@ internal sealed class BatchQueue(int batchBytes, TimeProvider time)
     public void Add(ReadOnlyMemory<byte> message, bool isExpendable) =>
         Append(new BatchPart(message, IsFirst: true, IsLast: true), isExpendable, queuedAt: null);
 
-    /// <summary>Returns whether a batch is there that may be sent before the earlier ones are confirmed. None may while
-    /// a gap is owed, because skipping a number changes those of all batches.</summary>
-    public bool HasFollowing(ulong sequence, bool mustBeFull) =>
-        !_owesGap && sequence >= FirstSequence && sequence - FirstSequence < (ulong)_batches.Count
-        && !(mustBeFull && _batches[(int)(sequence - FirstSequence)] == _open);
+    /// <summary>Returns whether a batch is there that may be sent before the earlier ones are confirmed.</summary>
+    public bool HasFollowing(ulong sequence, bool mustBeFull)
+    {
+        if (sequence < FirstSequence || sequence - FirstSequence >= (ulong)_batches.Count)
+        {
+            return false;
+        }
+
+        // An owed gap changes the number of the next batch that starts with a whole message.
+        Batch batch = _batches[(int)(sequence - FirstSequence)];
+        return (batch.ContinuesMessage || !_owesGap) && !(mustBeFull && batch == _open);
+    }
 
     /// <summary>Closes a batch for further messages.</summary>
     /// <returns>Its bytes, which are valid until it is removed.</returns>

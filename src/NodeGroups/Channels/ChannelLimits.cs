@@ -23,6 +23,10 @@ internal static class ChannelLimits
     /// <summary>The most batches that are on their way to a member.</summary>
     public const int BatchesUnderway = PacingBytes / BatchBytes;
 
+    /// <summary>The most batches of all senders that wait for their turn. Each holds the place of a handler, and a
+    /// blocked receiver must leave some to other channels.</summary>
+    public const int EarlyBatches = 3 * BatchesUnderway;
+
     /// <summary>The most links to nodes outside the view that greetings can cause.</summary>
     public const int UnknownNodes = 1024;
 

@@ -41,6 +41,10 @@ internal sealed class ChannelLink
     private bool _wasLeftBehind;
     private volatile bool _isAborted;
 
+    /// <summary>Whether the member has taken a batch since the last look. That is progress also if its call was
+    /// abandoned: on a link that has slowed down, greetings wait behind such batches.</summary>
+    private volatile bool _hasTakenBatch;
+
     public ChannelLink(
         NodeContext context,
         NodeChannelOptions options,
@@ -163,17 +167,23 @@ internal sealed class ChannelLink
         }
 
         _waitingSince ??= _context.Options.TimeProvider.GetTimestamp();
-        _calls.Add(request, bytes.Count, CallAsync(bytes, _calls.NextTimeout));
+        _calls.Add(request, bytes.Count, CallAsync(request, bytes, _calls.NextTimeout));
     }
 
-    private async Task<ChannelReply?> CallAsync(ArraySegment<byte> bytes, TimeSpan timeout)
+    private async Task<ChannelReply?> CallAsync(ChannelRequest request, ArraySegment<byte> bytes, TimeSpan timeout)
     {
         try
         {
             OutgoingCall call = new(Member.ToPeer(), default, ChannelMethods.Send.Name, bytes, timeout);
-            RawReply reply = await _context.Caller.CallAsync(call, CancellationToken.None).ConfigureAwait(false);
+            ChannelReply? reply =
+                Read(await _context.Caller.CallAsync(call, CancellationToken.None).ConfigureAwait(false));
             BufferPool.Shared.Return(bytes.Array!);
-            return Read(reply);
+            if (request.IsBatch && reply?.Expected > request.Sequence)
+            {
+                _hasTakenBatch = true;
+            }
+
+            return reply;
         }
         catch (ObjectDisposedException)
         {
@@ -212,6 +222,11 @@ internal sealed class ChannelLink
             {
                 (_reported, _waitingSince) = ((reply.Token, reply.Progress), null);
             }
+        }
+
+        if (Interlocked.Exchange(ref _hasTakenBatch, false))
+        {
+            _waitingSince = null;
         }
 
         TimeProvider time = _context.Options.TimeProvider;

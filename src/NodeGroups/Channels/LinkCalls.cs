@@ -10,6 +10,10 @@ internal sealed class LinkCalls(TimeProvider time)
     /// to let messages gather until the answer comes.</summary>
     private static readonly TimeSpan s_gatherTime = TimeSpan.FromMilliseconds(4);
 
+    /// <summary>The same for full batches. More would gain little, and probes wait behind them if the link slows
+    /// down.</summary>
+    private static readonly TimeSpan s_fullBatchTime = TimeSpan.FromMilliseconds(1);
+
     private readonly Queue<Call> _calls = new();
 
     /// <summary>It starts below the size of a full batch, which is therefore alone on an unknown link.</summary>
@@ -26,7 +30,7 @@ internal sealed class LinkCalls(TimeProvider time)
     public bool AllowsFollowing { get; set; }
 
     /// <summary>Gets the time-out of the next call, which has to wait for those before it.</summary>
-    public TimeSpan NextTimeout => ChannelLimits.Call * (Count + 1);
+    public TimeSpan NextTimeout => Count == 0 ? ChannelLimits.Call : ChannelLimits.Stall * (Count + 1);
 
     /// <summary>Gets the reply to the oldest call; null if none comes in the time of one call.</summary>
     public Task<ChannelReply?> OldestReply => _oldestReply ??=
@@ -37,7 +41,7 @@ internal sealed class LinkCalls(TimeProvider time)
     /// <summary>Gets the batch that may be sent behind the calls; null for none.</summary>
     public FollowingBatch? Following =>
         AllowsFollowing && _latest is { IsBatch: true } && Count is > 0 and < ChannelLimits.BatchesUnderway
-        && _bytes < _window.Bytes
+        && _bytes < _window.Bytes && _window.RoundTrip >= Count * s_fullBatchTime
             ? new(_latest.ReceiverToken, _latest.Sequence + 1, MustBeFull: _window.RoundTrip < Count * s_gatherTime)
             : null;
 

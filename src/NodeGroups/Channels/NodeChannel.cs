@@ -16,6 +16,7 @@ internal sealed class NodeChannel(NodeContext context, ChannelReport report, Cha
     private readonly Lock _lock = new();
     private readonly CancellationTokenSource _closed = new();
     private volatile Task? _closing;
+    private int _earlyBatches;
 
     public string Name => report.Channel;
 
@@ -61,7 +62,12 @@ internal sealed class NodeChannel(NodeContext context, ChannelReport report, Cha
         if (request.Kind == ChannelRequestKind.FollowingBatch
             && roster.Snapshot.Links.TryGetValue(call.Caller, out ChannelLink? early))
         {
-            await early.Inbox.WaitForTurnAsync(request.Sequence, cancellationToken).ConfigureAwait(false);
+            if (Interlocked.Increment(ref _earlyBatches) <= ChannelLimits.EarlyBatches)
+            {
+                await early.Inbox.WaitForTurnAsync(request.Sequence, cancellationToken).ConfigureAwait(false);
+            }
+
+            Interlocked.Decrement(ref _earlyBatches);
         }
 
         if (!roster.Snapshot.Links.TryGetValue(call.Caller, out ChannelLink? link))

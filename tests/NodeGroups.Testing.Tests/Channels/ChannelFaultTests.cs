@@ -160,6 +160,17 @@ internal sealed class ChannelFaultTests
     });
 
     [Test]
+    public Task Window_should_open_again_when_the_way_has_become_longer() => TestCluster.RunAsync(1, static async cluster =>
+    {
+        Pair pair = await Pair.OpenAsync(cluster);
+        cluster.Latency = Seconds(0.1);
+
+        _ = pair.SendAsync(1, 200, bytes: 100_000);
+
+        await cluster.UntilAsync(() => pair.Seen.Contains("200"), Seconds(12));
+    });
+
+    [Test]
     public Task Message_should_not_wait_for_the_answer_to_an_earlier_one() => TestCluster.RunAsync(1, static async cluster =>
     {
         cluster.Latency = Seconds(0.015);
