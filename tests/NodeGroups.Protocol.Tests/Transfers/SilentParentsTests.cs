@@ -6,7 +6,8 @@ namespace NodeGroups.Tests.Gossip.Large;
 /// <summary>One engine whose parents in the stripes' trees send nothing.</summary>
 public sealed class SilentParentsTests
 {
-    private static readonly byte[] Payload = new byte[200_000];
+    /// <summary>Two of its stripes fit the first window of one parent, which never has room again here.</summary>
+    private static readonly byte[] Payload = new byte[100_000];
     private static readonly GossipSettings Settings = new();
     private static readonly ReadOnlyMemory<byte> Described = LargePayload.Describe(Payload, Settings);
     private static readonly int ChunkCount = LargeDescription.Read(Described)!.ChunkCount;
