@@ -4,6 +4,7 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Options;
 using Microsoft.FeatureManagement;
+using NodeGroups.Runtime;
 
 namespace NodeGroups.Tool.Tests;
 
@@ -40,6 +41,7 @@ internal sealed class SharingShop(IHost host) : IAsyncDisposable
             options.Name = "shop";
             options.Listen = NodeAddress.Loopback();
             options.DataFolder = dataFolder;
+            options.TimeProvider = new PatientClock();
             if (seed is not null)
             {
                 options.Seeds.Add(seed.Address);
@@ -51,7 +53,7 @@ internal sealed class SharingShop(IHost host) : IAsyncDisposable
     }
 
     public Task<ToolRun> SetAsync(params string[] arguments) =>
-        ToolRun.OfAsync(Node, ["values", "set", "configuration", .. arguments]);
+        ToolRun.OfAsync(Node, ["values", "set", "configuration", "--timeout", "60", .. arguments]);
 
     public Task<bool> IsOnAsync(string flag) =>
         host.Services.GetRequiredService<IFeatureManager>().IsEnabledAsync(flag);
@@ -60,6 +62,15 @@ internal sealed class SharingShop(IHost host) : IAsyncDisposable
     {
         await host.StopAsync();
         await ((IAsyncDisposable)host).DisposeAsync();
+    }
+
+    /// <summary>A node gives its application two seconds to judge a write. On a busy machine, compiling that code takes
+    /// longer.</summary>
+    private sealed class PatientClock : TimeProvider
+    {
+        public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period) =>
+            base.CreateTimer(
+                callback, state, dueTime == SettingInquiry.StepTimeout ? TimeSpan.FromSeconds(20) : dueTime, period);
     }
 
     internal sealed class Limits
