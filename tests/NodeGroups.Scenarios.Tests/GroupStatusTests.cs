@@ -3,6 +3,7 @@ using NodeGroups.Protocol;
 namespace NodeGroups.Scenarios.Tests;
 
 /// <summary>The status of a group.</summary>
+[NonParallelizable] // It calls a stopped child's port, which a node of another fixture with this cluster id may get.
 internal sealed class GroupStatusTests() : ScenarioFixture(helpers: 5)
 {
     private static readonly RpcMethod<string, int> CountMembers =
