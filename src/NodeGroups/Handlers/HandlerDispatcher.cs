@@ -212,6 +212,8 @@ internal sealed class HandlerDispatcher(
         {
             run.Cancel(Log);
         }
+
+        _poolWatch?.ForgetIdle();
     }
 
     private RawReply Explain(GroupName group, string method) =>

@@ -64,6 +64,16 @@ internal sealed class PoolWatch(Action<Thread> start, TimeProvider time, int idl
         }
     }
 
+    /// <summary>Forgets the users that run no handler. An ended node would otherwise stay in memory until the next
+    /// check.</summary>
+    public void ForgetIdle()
+    {
+        lock (_gate)
+        {
+            _busy.RemoveAll(static user => user.EndsWatch());
+        }
+    }
+
     void IThreadPoolWorkItem.Execute() => _hasRun = true;
 
     private static int ReadMinimum()
@@ -106,7 +116,7 @@ internal sealed class PoolWatch(Action<Thread> start, TimeProvider time, int idl
         {
             _retry?.Dispose();
             _retry = null;
-            _busy.RemoveAll(static user => user.EndsWatch());
+            ForgetIdle();
             if (_busy.Count > 0 && !_hasThread)
             {
                 StartThread();
@@ -142,7 +152,7 @@ internal sealed class PoolWatch(Action<Thread> start, TimeProvider time, int idl
     {
         lock (_gate)
         {
-            _busy.RemoveAll(static user => user.EndsWatch());
+            ForgetIdle();
             bool isBusy = _busy.Count > 0;
             Monitor.Wait(_gate, isBusy ? _pause : idleMilliseconds);
             _hasThread = _busy.Count > 0 || _minimum.IsRaised;
