@@ -70,6 +70,9 @@ internal sealed class LaneTrial(double usualRate, double published)
         }
     }
 
+    /// <summary>Starts the period again, as a pause says nothing about the lanes.</summary>
+    public void OnPaused() => _periodStart = null;
+
     private void Change(Lanes lanes, double total, MonotonicTime retryAt)
     {
         Lanes = lanes;

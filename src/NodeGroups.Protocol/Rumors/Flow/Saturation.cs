@@ -6,7 +6,8 @@ namespace NodeGroups.Gossip;
 /// <remarks>
 /// Every burst waits for its window, so only a full window whose receipts are late shows a full link. A better route
 /// ends that sign, although it is still needed. So the stream stays saturated while it waits, or has at least half of
-/// the rate that the usual route has carried.
+/// the rate that the usual route has carried. After a short pause, that rate alone saturates it again: its window has
+/// grown on the better route, and would block the usual one for seconds.
 /// <para>Amounts are shares of what a node retains.</para>
 /// </remarks>
 internal sealed class Saturation
@@ -16,12 +17,16 @@ internal sealed class Saturation
     private const int SlicesPerWindow = 32;
 
     private static readonly TimeSpan s_span = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan s_memory = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan s_longestBacklog = TimeSpan.FromMilliseconds(200);
 
     private MonotonicTime _until = MonotonicTime.Zero;
     private LaneTrial? _trial;
     private double _usualRate;
     private bool _hasWaited;
-    private double _inSpan;
+
+    /// <summary>When the usual route would have sent all that is published, at half of its rate.</summary>
+    private MonotonicTime _drainedAt = MonotonicTime.Zero;
     private double _inSlice;
     private uint _slice;
 
@@ -65,20 +70,37 @@ internal sealed class Saturation
         _hasWaited = false;
     }
 
+    /// <summary>Forgets the rate of the usual route if the stream has not been saturated for a while.</summary>
+    public bool TryForget(MonotonicTime now)
+    {
+        if (_trial is null || now < _until + s_memory)
+        {
+            return false;
+        }
+
+        _trial = null;
+        return true;
+    }
+
     public void OnPublished(double amount, double window, MonotonicTime now)
     {
-        if (now >= _until)
+        if (_trial is null)
         {
             return;
         }
 
-        _inSpan += amount;
-        if (_inSpan >= _usualRate * s_span.TotalSeconds / 2)
+        if (_drainedAt > now + s_longestBacklog)
         {
-            _inSpan = 0;
+            if (now >= _until)
+            {
+                _trial.OnPaused();
+            }
+
+            _drainedAt = now + s_longestBacklog;
             _until = now + s_span;
         }
 
+        _drainedAt = MonotonicTime.Max(_drainedAt, now) + TimeSpan.FromSeconds(2 * amount / _usualRate);
         _inSlice += amount;
         if (_inSlice >= window / SlicesPerWindow)
         {

@@ -74,6 +74,11 @@ internal sealed class UnconfirmedSteps(GroupScope group)
         (ulong before, double start, MonotonicTime since) = _open ??= (_store.Published - 1, _published, now);
         double share = double.MaxNative(_shareOfRumor, _store.ShareOf(payloadBytes));
         _published += share;
+        if (_saturation.TryForget(now))
+        {
+            _window.Restart(group.Peers.Members.Count, used: 0, now);
+        }
+
         _saturation.OnPublished(share, _window.Size, now);
         _store.NeededAfter = Math.Min(_store.NeededAfter, before);
         double amount = _published - start;
