@@ -30,6 +30,7 @@ internal sealed class GroupRepair
     private readonly MissingRequests _requests;
     private readonly FloorQueries _floors;
     private readonly GroupWitnesses _witnesses;
+    private readonly RepairCopies _copies = new();
     private readonly List<RunPart> _answer = [];
     private (NodeId Origin, ulong Sequence) _latest;
     private MonotonicTime _budgetEnd;
@@ -217,7 +218,8 @@ internal sealed class GroupRepair
     {
         if (control.Kind is GossipMessageKind.Request or GossipMessageKind.Graft)
         {
-            if (_peers.Find(from) is >= 0 and int index && _store.Find(control.Origin, control.Sequence) is { } stored)
+            if (_peers.Find(from) is >= 0 and int index && _store.Find(control.Origin, control.Sequence) is { } stored
+                && _copies.TryAnswerStrategy(stored, from, now))
             {
                 _effects.Send(index, stored, isRepair: true, now);
             }
@@ -274,7 +276,8 @@ internal sealed class GroupRepair
         int count = Math.Min(pull.Sequences.Count, ProtocolLimits.SequencesPerPull);
         for (int i = 0; i < count && _bytesSent < BytesPerInterval; i++)
         {
-            if (_store.Find(pull.Origin, pull.Sequences[i]) is { } stored)
+            if (_store.Find(pull.Origin, pull.Sequences[i]) is { } stored
+                && _copies.TryAnswerPull(stored, _peers.Members[from].Id, now))
             {
                 _bytesSent += stored.Bytes;
                 _answer.Add(stored);
@@ -373,6 +376,7 @@ internal sealed class GroupRepair
 
     private void RunRound(MonotonicTime now)
     {
+        _copies.Expire(now);
         bool isRetaining = _store.Count > 0;
         int partner = _partners.Choose(Latest, _schedule.Round, isRetaining);
         if (partner >= 0)
