@@ -322,8 +322,8 @@ internal sealed class ChunkRequester
             }
 
             // Later payloads keep the pipes full, and must not starve the first one.
-            int room =
-                Math.Max(_window.Chunks - PipeOf(peer.Id).Outstanding, Active.IsFirstOfOrigin(transfer) ? 1 : 0);
+            bool isStarved = Active.IsFirstOfOrigin(transfer) && !requests.IsAnyStrayRequestedFrom(peer.Id);
+            int room = Math.Max(_window.Chunks - PipeOf(peer.Id).Outstanding, isStarved ? 1 : 0);
             if (_chosen.Count > room)
             {
                 _chosen.RemoveRange(room, _chosen.Count - room);

@@ -82,6 +82,10 @@ internal sealed class ChunkRequests(Transfer transfer)
         return false;
     }
 
+    /// <summary>Returns whether a peer owes a chunk that it was not to bring as a parent.</summary>
+    public bool IsAnyStrayRequestedFrom(NodeId peer) => Enumerable.Range(0, Count)
+        .Any(i => _requests[i].IsTo(peer) && (IsStray(i) || _parents[i % _parents.Length].Id != peer));
+
     /// <summary>Returns whether the tree did not bring a chunk, so that other members get the request.</summary>
     public bool IsStray(int chunk) => _strays.Has(chunk);
 
