@@ -13,7 +13,7 @@ public sealed record LargePayloadSettings
     /// <value>64 KiB; at least 1 KiB below the largest frame.</value>
     public int ThresholdBytes { get; init; } = 64 * 1024;
 
-    /// <summary>Gets the largest chunk, in bytes. A payload of less than 64 such chunks is cut into smaller
+    /// <summary>Gets the largest chunk, in bytes. A payload of less than 512 such chunks is cut into smaller
     /// ones.</summary>
     /// <value>64 KiB; 1 KiB to 256 KiB, and at least 1 KiB below the largest frame. The largest payload must fit into
     /// 4,094 chunks.</value>

@@ -12,7 +12,11 @@ internal sealed class LargeDescription
 {
     private const int HeadBytes = 2 * sizeof(ulong);
     private const int SmallestChunkBytes = 16 * 1024;
-    private const int UsualChunks = 64;
+
+    /// <summary>A member sends each chunk to up to 15 others at once, and its probes wait behind those copies. So chunks
+    /// grow only when the description would become long.</summary>
+    private const int UsualChunks = 512;
+
     private readonly ReadOnlyMemory<byte> _hashes;
 
     private LargeDescription(int totalBytes, int chunkBytes, ReadOnlyMemory<byte> hashes)

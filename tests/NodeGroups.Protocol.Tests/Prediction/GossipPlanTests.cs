@@ -77,7 +77,7 @@ public sealed class GossipPlanTests
     [TestCase(10_000, 1.25, 8)]
     public void Large_payload_should_be_planned_as_it_is_striped(int members, double busiest, int hops)
     {
-        GossipPlan plan = GossipPlan.For(members, 16 * 1_024 * 1_024);
+        GossipPlan plan = GossipPlan.For(members, 32 * 1_024 * 1_024);
         Assert.That(plan.Strategy, Is.EqualTo(PlannedStrategy.Striped));
         Assert.That((plan.BusiestNodeSends, plan.Rounds), Is.EqualTo((busiest, (double)hops)));
         Assert.That(plan.BytesPerNode / plan.PayloadBytes, Is.EqualTo((members - 1.0) / members).Within(0.002));

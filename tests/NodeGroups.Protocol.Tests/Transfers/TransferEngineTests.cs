@@ -169,7 +169,7 @@ public sealed class TransferEngineTests
         GossipProbe probe = new(0, Settings);
         probe.SetView(new GroupGossipOptions(GossipStrategies.Push(), Fanout.Constant(1)), 0, 1);
         probe.Receive(1, Announcement(1) with { Payload = LargePayload.Describe(payload, Settings) });
-        Assert.That(probe.SentOf<GossipChunkPull>().Single().Chunks, Has.Count.EqualTo(4), "256 KiB");
+        Assert.That(probe.SentOf<GossipChunkPull>().Single().Chunks, Has.Count.EqualTo(16), "256 KiB");
     }
 
     [Test]

@@ -7,8 +7,8 @@ public sealed class LargeDescriptionTests
 {
     [TestCase(1, 65_536, 1)]
     [TestCase(65_537, 65_536, 5)]
-    [TestCase(16 * 1024 * 1024, 65_536, 256)]
-    [TestCase(3_000_000, 65_536, 64)]
+    [TestCase(16 * 1024 * 1024, 65_536, 512)]
+    [TestCase(3_000_000, 65_536, 184)]
     [TestCase(5_000_000, 1024, 4096)]
     public void Description_should_be_read_as_it_was_written(int bytes, int largestChunk, int chunks)
     {
