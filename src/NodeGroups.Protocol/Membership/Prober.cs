@@ -31,6 +31,7 @@ internal sealed class Prober(
     private uint _sequence;
     private MonotonicTime _nextProbe = MonotonicTime.Zero;
     private MonotonicTime _recoveryEnd = MonotonicTime.Zero;
+    private (long Count, MonotonicTime TravelUntil) _chunks;
 
     /// <summary>Whether this process was suspended and has not probed a whole round since. Until then, it
     /// suspects a member only for a refused connection.</summary>
@@ -102,6 +103,7 @@ internal sealed class Prober(
     {
         MonotonicTime now = context.Now;
         IsRecovering &= now < _recoveryEnd;
+        WatchChunks(now);
         foreach (Probe probe in _probes.ToArray())
         {
             if (probe.DirectDeadline <= now)
@@ -265,6 +267,15 @@ internal sealed class Prober(
         }
     }
 
+    private void WatchChunks(MonotonicTime now)
+    {
+        long count = counters.ChunksSent + counters.ChunksReceived;
+        if (count != _chunks.Count)
+        {
+            _chunks = (count, now + (settings.ProbeInterval * LocalHealthLimit));
+        }
+    }
+
     private bool IsVerifierOf(Member member) => table.IsLarge
         ? table.NeighboursOf(self).Contains(member.Id)
         : random.NextInt32(table.PresentCount) < Verifiers;
@@ -343,8 +354,10 @@ internal sealed class Prober(
         LocalHealth = Math.Min(LocalHealthLimit, LocalHealth + probe.Helpers.Count);
 
         // Silent helpers point to an overload. Each suspicion is work for all members, so among many, false ones would
-        // keep it going. There, the worse health already counts for the probe that has shown it.
-        if (table.IsLarge && probe is { IsRefused: false, Helpers.Count: > 0 } && probe.TryExtend(Patience))
+        // keep it going. There, the worse health already counts for the probe that has shown it. So it does while
+        // chunks travel, behind which answers wait on a slow link.
+        bool expectsLoad = table.IsLarge || context.Now < _chunks.TravelUntil;
+        if (expectsLoad && probe is { IsRefused: false, Helpers.Count: > 0 } && probe.TryExtend(Patience))
         {
             return;
         }
