@@ -45,6 +45,51 @@ internal sealed class LimitedLinkTests
             Assert.That(await share, Is.GreaterThan(2.0 / 9));
         });
 
+    [TestCase(2)]
+    [TestCase(20)]
+    [Sweep]
+    public Task Burst_after_a_pause_should_not_block_the_usual_route(int pause) =>
+        TestCluster.RunAsync(1, pause, static async (cluster, pause) =>
+        {
+            Listener[] all = await StartAsync(cluster, 9, Upload);
+            await MeasureShareAsync(cluster, all, count: 150, bytes: 30_000);
+            await cluster.DelayAsync(Seconds(pause));
+            long before = all[0].Host.BytesSent;
+
+            await MeasureShareAsync(cluster, all, count: 100, bytes: 30_000);
+
+            Assert.That(all[0].Host.BytesSent - before, Is.LessThan(1.7 * 100 * 30_000));
+        });
+
+    [Test]
+    public Task Origin_should_not_repair_for_all_members_while_its_tree_is_only_slow() =>
+        TestCluster.RunAsync(1, static async cluster =>
+        {
+            Listener[] all = await StartAsync(cluster, 16, Upload);
+
+            await MeasureShareAsync(cluster, all, count: 2, bytes: 60_000);
+
+            Assert.That(all[0].Host.Node.GetStatus().Totals.PayloadsRepaired, Is.AtMost(2 * 4));
+        });
+
+    [Test]
+    [Category("Slow")]
+    public Task Members_should_share_the_repair_when_the_root_of_a_twin_tree_stops() =>
+        TestCluster.RunAsync(1, static async cluster =>
+        {
+            Listener[] all = await StartAsync(cluster, 24, Upload);
+            Task publishing = all[0].PublishAsync(2_000, bytes: 4_000);
+            await cluster.UntilAsync(() => all[1].Received > 800 && all.Any(static one => one.LastHops == 1));
+            Listener root = all.First(static one => one.LastHops == 1);
+            long before = all[0].Host.BytesSent;
+
+            cluster.Pause(root.Host, Seconds(600));
+
+            await publishing;
+            await cluster.UntilAsync(() => all.All(one => one == root || one.Received == 2_000));
+            Assert.That(all[0].Host.BytesSent - before, Is.LessThan(1.4 * 1_200 * 4_000));
+        });
+
     [Test]
     public Task Member_that_does_not_know_twin_trees_should_get_the_stream_as_a_leaf() =>
         TestCluster.RunAsync(1, static async cluster =>
@@ -83,16 +128,20 @@ internal sealed class LimitedLinkTests
         Assert.That(totals.Select(static one => one.PayloadsSent - one.PayloadsRepaired), Is.All.EqualTo(4 * 1_000));
     });
 
-    [Test]
+    [TestCase(16, 3_125_000, 8_000_000)]
+    [TestCase(5, 250_000, 4_000_000)]
+    [TestCase(10, 250_000, 4_000_000)]
+    [TestCase(16, 250_000, 4_000_000)]
     [Category("Slow")]
-    public Task Large_message_should_fail_no_probe_on_slow_links() => TestCluster.RunAsync(1, static async cluster =>
-    {
-        Listener[] all = await StartAsync(cluster, 16, upload: 3_125_000);
+    public Task Large_message_should_fail_no_probe_on_slow_links(int members, int upload, int bytes) =>
+        TestCluster.RunAsync(1, (members, upload, bytes), static async (cluster, given) =>
+        {
+            cluster.Latency = Seconds(0.03);
+            Listener[] all = await StartAsync(cluster, given.members, given.upload);
 
-        await MeasureShareAsync(cluster, all, count: 2, bytes: 8_000_000);
-
-        Assert.That(all.Sum(static one => one.Host.Node.GetStatus().Totals.ProbesFailed), Is.Zero);
-    });
+            Assert.That(await MeasureShareAsync(cluster, all, count: 2, given.bytes), Is.AtLeast(0.6));
+            Assert.That(all.Sum(static one => one.Host.Node.GetStatus().Totals.ProbesFailed), Is.Zero);
+        });
 
     [Test]
     public Task Large_message_should_not_be_given_up_while_it_waits_behind_earlier_ones() =>
@@ -161,10 +210,11 @@ internal sealed class LimitedLinkTests
     /// <summary>Lets the first listener publish, and returns the share of its link that each has received.</summary>
     private static async Task<double> MeasureShareAsync(TestCluster cluster, Listener[] all, int count, int bytes)
     {
+        int total = all[0].Received + count;
         TimeSpan time = await cluster.MeasureAsync(async () =>
         {
             await all[0].PublishAsync(count, bytes);
-            await cluster.UntilAsync(() => all.All(one => one.Received == count));
+            await cluster.UntilAsync(() => all.All(one => one.Received == total));
         });
         return (double)count * bytes / time.TotalSeconds / all[0].Host.UploadLimit!.Value;
     }

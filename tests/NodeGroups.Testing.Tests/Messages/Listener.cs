@@ -7,6 +7,8 @@ internal sealed record Listener(TestHost Host, IGroup Group, ISubscription<ReadO
 
     public int Received { get; private set; }
 
+    public int LastHops { get; private set; }
+
     public static async Task<Listener> StartAsync(
         TestCluster cluster, GroupOptions? options = null, SubscriptionOptions? buffer = null)
     {
@@ -33,9 +35,10 @@ internal sealed record Listener(TestHost Host, IGroup Group, ISubscription<ReadO
     public async Task ReadAsync(TestCluster cluster, double perSecond = double.PositiveInfinity)
     {
         double owed = 0;
-        await foreach (Rumor<ReadOnlyMemory<byte>> _ in Subscription)
+        await foreach (Rumor<ReadOnlyMemory<byte>> rumor in Subscription)
         {
             Received++;
+            LastHops = rumor.Hops;
             owed += 1 / perSecond;
             if (owed >= 0.02)
             {
