@@ -23,6 +23,7 @@ internal static class BenchmarkCommands
         CachesCommand.Create(),
         HubsCommand.Create(),
         ClientsCommand.Create(),
+        FootprintCommand.Create(),
         BusyCommand.Create(),
         FaultsCommand.Create(),
         RoutingCommand.Create(),

@@ -17,12 +17,15 @@ internal sealed class Farm : IDisposable
     private readonly string? _redis;
     private readonly HostNetwork? _network;
     private readonly CancellationToken _cancellation;
+    private readonly string[] _options;
 
     /// <param name="redis">The address of Redis; null to use NodeGroups.</param>
     /// <param name="network">A host for each server, and one more for all clients; null to use loopback.</param>
     /// <param name="cancellationToken">Cancels all waiting.</param>
-    public Farm(string? redis, HostNetwork? network, CancellationToken cancellationToken)
+    /// <param name="options">Further options of <see cref="ServerCommand"/>.</param>
+    public Farm(string? redis, HostNetwork? network, CancellationToken cancellationToken, params string[] options)
     {
+        _options = options;
         (_redis, _network, _cancellation) = (redis, network, cancellationToken);
         try
         {
@@ -75,10 +78,13 @@ internal sealed class Farm : IDisposable
     private void Start(int place)
     {
         string[] backplane = _redis is not null ? ["--redis", _redis]
-            : _servers.Count > 0 ? ["--seed", _servers[place == 0 ? 1 : 0].NodeAddress]
+            : _servers is [{ NodeAddress.Length: > 0 }, ..] ? ["--seed", _servers[place == 0 ? 1 : 0].NodeAddress]
             : [];
-        ProcessStartInfo start = SelfStart.Create(
-            ["server", "--host", _network is null ? "127.0.0.1" : HostNetwork.AddressOf(place), .. backplane]);
+        string host = _network is null ? "127.0.0.1" : HostNetwork.AddressOf(place);
+
+        // Redis stands beside the sender, which is the best place for it.
+        string[] options = _redis is not null && place == 0 ? [] : _options;
+        ProcessStartInfo start = SelfStart.Create(["server", "--host", host, .. backplane, .. options]);
         _network?.Place(start, place);
         _servers.Insert(place, new ServerProcess(start, _cancellation));
         _clients.Insert(place, CreateClient(_servers[place]));

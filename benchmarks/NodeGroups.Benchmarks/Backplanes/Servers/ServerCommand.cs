@@ -15,14 +15,52 @@ internal static class ServerCommand
         Option<string> host = Declare.Text("--host", "The IP address to listen at.", isRequired: true);
         Option<string> seed = Declare.Text("--seed", "The address of a node to join.");
         Option<string> redis = Declare.Text("--redis", "The address of Redis, to use it as the backplane.");
-        Command command = new("server", "Runs one server.") { host, seed, redis };
+        Option<bool> alone = Declare.Flag("--alone", "Use no backplane.");
+        Option<int> roundTrip = Declare.Number("--round-trip", "The round trip to Redis or other nodes, in ms.", 0);
+        Command command = new("server", "Runs one server.") { host, seed, redis, alone, roundTrip };
         command.Hidden = true;
         command.SetAction(arguments =>
-            Run(arguments.GetRequiredValue(host), arguments.GetValue(seed), arguments.GetValue(redis)));
+        {
+            TimeSpan distance = TimeSpan.FromMilliseconds(arguments.GetValue(roundTrip));
+            using DistantLink? link = distance > TimeSpan.Zero ? new DistantLink(distance) : null;
+            Run(arguments.GetRequiredValue(host), signalR =>
+            {
+                if (arguments.GetValue(redis) is { } address)
+                {
+                    AddRedis(signalR, address, link);
+                }
+                else if (!arguments.GetValue(alone))
+                {
+                    AddNode(signalR, arguments.GetRequiredValue(host), arguments.GetValue(seed), link);
+                }
+            });
+        });
         return command;
     }
 
-    private static void Run(string host, string? seed, string? redis)
+    private static void AddRedis(ISignalRServerBuilder signalR, string address, DistantLink? link)
+    {
+        link?.LeadTo(NodeAddress.Parse(address));
+        signalR.AddStackExchangeRedis(link?.Address.ToString() ?? address);
+    }
+
+    private static void AddNode(ISignalRServerBuilder signalR, string host, string? seed, DistantLink? link)
+    {
+        // The link must know its target before the node starts. Its own port is free on another loopback address.
+        NodeAddress listen = link is null ? new(host, 0) : new("127.0.0.2", link.Address.Port);
+        link?.LeadTo(listen);
+        signalR.AddNodeGroups().Services.AddNodeGroups(options =>
+        {
+            options.Listen = listen;
+            options.Advertise = link?.Address;
+            if (seed is not null)
+            {
+                options.Seeds.Add(NodeAddress.Parse(seed));
+            }
+        });
+    }
+
+    private static void Run(string host, Action<ISignalRServerBuilder> addBackplane)
     {
         WebApplicationBuilder builder = WebApplication.CreateBuilder(
             new WebApplicationOptions { ContentRootPath = AppContext.BaseDirectory });
@@ -30,22 +68,7 @@ internal static class ServerCommand
             .AddSimpleConsole(static options => options.SingleLine = true)
             .AddConsole(static options => options.LogToStandardErrorThreshold = LogLevel.Trace);
         builder.Services.AddHostedService<LoadService>();
-        ISignalRServerBuilder signalR = builder.Services.AddSignalR();
-        if (redis is not null)
-        {
-            signalR.AddStackExchangeRedis(redis);
-        }
-        else
-        {
-            signalR.AddNodeGroups().Services.AddNodeGroups(options =>
-            {
-                options.Listen = NodeAddress.Parse($"{host}:0");
-                if (seed is not null)
-                {
-                    options.Seeds.Add(NodeAddress.Parse(seed));
-                }
-            });
-        }
+        addBackplane(builder.Services.AddSignalR());
 
         WebApplication app = builder.Build();
         app.Urls.Add($"http://{host}:0");

@@ -52,6 +52,12 @@ internal sealed class ServerProcess : IDisposable
     /// <summary>Returns the processor time since the start, including that in the kernel.</summary>
     public TimeSpan MeasureProcessorTime() => TimeSpan.FromTicks(Query("processor"));
 
+    public long MeasureResidentBytes()
+    {
+        _process.Refresh();
+        return _process.WorkingSet64;
+    }
+
     public void Freeze() => ProcessSignals.Stop(_process.Id);
 
     /// <summary>Sends SIGTERM, and waits for the end.</summary>
