@@ -163,6 +163,7 @@ check_campaigns() {
   NODEGROUPS_SEED=1 NODEGROUPS_SEEDS=1 NODEGROUPS_CASE=tree/Loss \
     run_tests dotnet test tests/NodeGroups.Simulation.Tests -c Release --no-build \
     --filter 'Name=StrategyCampaign|Name=Campaign|Name=LossCampaign|Name=OrderCampaign|Name~HealedCutCampaign'
+  run_tests dotnet test tests/NodeGroups.Simulation.Tests -c Release --no-build --filter 'Name~thousand_rumors&Name~auto'
 }
 
 check_experiments() {
