@@ -77,17 +77,18 @@ internal sealed class LimitedLinkTests
     public Task Members_should_share_the_repair_when_the_root_of_a_twin_tree_stops() =>
         TestCluster.RunAsync(1, static async cluster =>
         {
-            Listener[] all = await StartAsync(cluster, 24, Upload);
+            cluster.Latency = Seconds(0.015);
+            Listener[] all = await StartAsync(cluster, 40, Upload);
             Task publishing = all[0].PublishAsync(2_000, bytes: 4_000);
             await cluster.UntilAsync(() => all[1].Received > 800 && all.Any(static one => one.LastHops == 1));
             Listener root = all.First(static one => one.LastHops == 1);
-            long before = all[0].Host.BytesSent;
 
             cluster.Pause(root.Host, Seconds(600));
 
             await publishing;
             await cluster.UntilAsync(() => all.All(one => one == root || one.Received == 2_000));
-            Assert.That(all[0].Host.BytesSent - before, Is.LessThan(1.4 * 1_200 * 4_000));
+            long[] repaired = [.. all.Select(static one => one.Host.Node.GetStatus().Totals.PayloadsRepaired)];
+            Assert.That((double)repaired[0] / repaired.Sum(), Is.LessThan(0.25));
         });
 
     [Test]
