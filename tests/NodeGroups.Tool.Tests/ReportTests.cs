@@ -33,8 +33,19 @@ public sealed class ReportTests
     [Test]
     public async Task Status_should_show_recently_refused_nodes_with_reasons()
     {
-        await using ToolCluster cluster = await ToolCluster.StartAsync(1);
+        TaskCompletionSource logged = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        using FakeLoggers loggers = new(line =>
+        {
+            if (line.Contains("cluster 'default' expected", StringComparison.Ordinal))
+            {
+                logged.TrySetResult();
+            }
+        });
+        await using ToolCluster cluster = await ToolCluster.StartAsync(1, options => options.LoggerFactory = loggers);
         ToolRun refused = await ToolRun.OfAsync(cluster[0], "status", "--cluster", "test");
+
+        // A node first sends its refusal, then records it, and then logs it.
+        await logged.Task.WaitAsync(TimeSpan.FromSeconds(60));
         ToolRun status = await ToolRun.OfAsync(cluster[0], "status");
 
         Assert.That(refused.ExitCode, Is.EqualTo(4));
