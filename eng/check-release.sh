@@ -193,6 +193,7 @@ check_benchmarks() {
   run_built NodeGroups.Benchmarks links --virtual --nodes 4 --bytes 100000 --seconds 1 --beside channel
   run_built NodeGroups.Benchmarks values --nodes 3 --changes 10 --entries 16
   run_built NodeGroups.Benchmarks caches --removals 20 --keys 20 "${without_redis[@]}"
+  run_built NodeGroups.Benchmarks hubs --rounds 1 --seconds 0.05 --messages 20
   run_built NodeGroups.Benchmarks hubs --rounds 1 --seconds 0.05 --messages 20 --round-trip 4
   run_built NodeGroups.Benchmarks clients --clients 30 --rounds 1 --seconds 0.05
   run_built NodeGroups.Benchmarks busy --rounds 1 --seconds 1
