@@ -1,9 +1,12 @@
+using Microsoft.Extensions.Time.Testing;
+
 namespace NodeGroups.Tests;
 
 /// <summary>Nodes of one test over one in-memory network; ends them all.</summary>
 internal sealed class MemoryCluster : IAsyncDisposable
 {
     private readonly List<Node> _nodes = [];
+    private readonly List<Node> _onFakeClock = [];
 
     public CancellationTokenSource Safety { get; } = new(TimeSpan.FromSeconds(60));
 
@@ -31,6 +34,11 @@ internal sealed class MemoryCluster : IAsyncDisposable
         configure?.Invoke(options);
         Node node = await Node.StartAsync(options, Token);
         _nodes.Add(node);
+        if (options.TimeProvider is FakeTimeProvider)
+        {
+            _onFakeClock.Add(node);
+        }
+
         return node;
     }
 
@@ -52,6 +60,8 @@ internal sealed class MemoryCluster : IAsyncDisposable
 
     public async ValueTask DisposeAsync()
     {
+        // An orderly stop relies on time-outs, and nothing advances a fake clock after its test.
+        _onFakeClock.ForEach(static node => node.Abort());
         await Task.WhenAll(_nodes.Select(node => node.DisposeAsync().AsTask()));
         Safety.Dispose();
     }
