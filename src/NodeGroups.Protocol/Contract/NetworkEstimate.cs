@@ -32,9 +32,15 @@ internal sealed class NetworkEstimate
     /// <summary>Records that a target has answered only through a helper.</summary>
     public void RecordMissed() => Record(1);
 
-    private void Record(double missed)
+    /// <summary>Takes <see cref="RecordMissed"/> back, as the target's own answer has only waited in a queue. More copies,
+    /// which help against loss, would lengthen that queue.</summary>
+    public void RecordLate() => SetMissed(Math.Max(0, _missed - LossWeight));
+
+    private void Record(double missed) => SetMissed(_missed + ((missed - _missed) * LossWeight));
+
+    private void SetMissed(double share)
     {
-        _missed += (missed - _missed) * LossWeight;
+        _missed = share;
         double loss = 1 - Math.Sqrt(1 - _missed);
         double nearest = s_classes.MinBy(one => Math.Abs(one - loss));
 

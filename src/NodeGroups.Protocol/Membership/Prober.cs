@@ -24,8 +24,12 @@ internal sealed class Prober(
     private const int HelpersPerProbe = 9;
     private const int VerificationLimit = 8;
     private const int Verifiers = 16;
+    private const int MissedLimit = 8;
 
     private readonly List<Probe> _probes = [];
+
+    /// <summary>The latest probes that their member has so far answered only through a helper.</summary>
+    private readonly List<(uint Sequence, NodeId Target)> _missed = [];
     private readonly ProbeRelays _relays = new();
     private readonly ProbeRound _round = new(self, table, random);
     private uint _sequence;
@@ -134,6 +138,12 @@ internal sealed class Prober(
     public void Receive(in Peer from, Ack message, IProbeContext context)
     {
         NodeId sender = from.Id;
+        if (_missed.Remove((message.Sequence, sender)))
+        {
+            counters.Network.RecordLate();
+            return;
+        }
+
         if (_probes.Find(one => one.Sequence == message.Sequence) is not { } probe
             || (probe.Target.Id != sender && !probe.Helpers.Contains(sender)))
         {
@@ -149,6 +159,8 @@ internal sealed class Prober(
         else
         {
             counters.Network.RecordMissed();
+            _missed.Add((probe.Sequence, probe.Target.Id));
+            _missed.RemoveRange(0, Math.Max(0, _missed.Count - MissedLimit));
             if (probe.IsRefused)
             {
                 // Only the link from here is broken: its next refusals are not worth a probe.
