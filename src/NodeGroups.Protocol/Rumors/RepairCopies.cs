@@ -3,7 +3,7 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups.Gossip;
 
-/// <summary>Limits how often a node sends the same rumor of a tree on request, where copies can fill its link.</summary>
+/// <summary>Limits how often a node sends the same rumor on request, where copies can fill its link.</summary>
 /// <remarks>All members behind a slow or stopped forwarder miss the same rumors, and repeat their requests while the
 /// answers stand in a queue. A copy for each request would block the link for seconds. Members without an answer turn
 /// to those that got one.</remarks>
@@ -17,7 +17,7 @@ internal sealed class RepairCopies
 
     /// <summary>Counts a copy for a member that also requests it from others, unless enough have been sent.</summary>
     public bool TryAnswerPull(in RunPart rumor, NodeId member, MonotonicTime now) =>
-        TryAdd(rumor, member, CopiesPerPeriod, now);
+        !IsStillQueued(rumor, now) && TryAdd(rumor, member, CopiesPerPeriod, now);
 
     /// <summary>Counts a copy for a member that relies on this node's announcement, unless it has just got
     /// one.</summary>
@@ -33,8 +33,14 @@ internal sealed class RepairCopies
         }
     }
 
+    /// <summary>Returns whether this node has only just published a rumor of a saturated stream. Members that know of the
+    /// stream do not request it yet, but it may be their first, or they may not know twin trees.</summary>
+    private static bool IsStillQueued(in RunPart rumor, MonotonicTime now) =>
+        rumor.Run.Hops == 0 && rumor.Run.AgeAt(now) < QueuedStreams.ShortestStall
+        && RumorRoute.TryRead(rumor.Run.Route, out RumorRoute route) && route.Twin is not null;
+
     private static bool IsLimited(in RunPart rumor) =>
-        RumorRoute.TryRead(rumor.Run.Route, out RumorRoute route) && route.Strategy == PlannedStrategy.Tree
+        RumorRoute.TryRead(rumor.Run.Route, out RumorRoute route)
         && (route.Twin is not null || rumor.Bytes > RouteChoice.CheaperThanDialBytes);
 
     private bool TryAdd(in RunPart rumor, NodeId member, int limit, MonotonicTime now)

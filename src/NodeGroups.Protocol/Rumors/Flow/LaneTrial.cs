@@ -23,6 +23,8 @@ internal sealed class LaneTrial(double usualRate, double published)
     private const double LeastGain = 1.25;
 
     /// <summary>The window needs some round trips to grow into a better route.</summary>
+    private const int StepsPerPeriod = 6;
+
     private static readonly TimeSpan s_period = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan s_retryInterval = TimeSpan.FromSeconds(30);
 
@@ -50,7 +52,7 @@ internal sealed class LaneTrial(double usualRate, double published)
         (MonotonicTime start, double before) = _periodStart ??= (now, confirmed);
         _steps++;
         _stepsWithWait += hasWaited ? 1 : 0;
-        if (now - start < s_period)
+        if (now - start < s_period || _steps < StepsPerPeriod)
         {
             return;
         }
