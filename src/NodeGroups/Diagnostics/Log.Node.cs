@@ -24,8 +24,8 @@ internal static partial class NodeLog
     public static partial void Stopped(ILogger logger, string detail);
 
     [LoggerMessage(1004, LogLevel.Warning,
-        "Stopping took too long at: {What}. The rest is stopped by force. Code of the application should end when its "
-        + "token is cancelled.")]
+        "Stopping took too long at: {What}. The rest is stopped by force. The usual causes are code that does not end "
+        + "when its token is cancelled, and a slow link or disk.")]
     public static partial void StopForced(ILogger logger, string what);
 
     [LoggerMessage(1005, LogLevel.Warning,
