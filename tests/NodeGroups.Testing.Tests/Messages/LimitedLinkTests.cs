@@ -27,6 +27,38 @@ internal sealed class LimitedLinkTests
             Assert.That(all.Max(static one => one.Host.BytesSent), Is.LessThan(1.5 * 9 * Upload));
         });
 
+    [TestCase(2, 250_000, 0)]
+    [TestCase(3, 500_000, 0)]
+    [TestCase(3, 500_000, 5_000)]
+    [TestCase(9, 250_000, 0)]
+    [Sweep]
+    public Task Publisher_should_not_run_ahead_of_its_own_slow_link(int members, int upload, int lightBefore) =>
+        TestCluster.RunAsync(1, (members, upload, lightBefore), static async (cluster, given) =>
+        {
+            Listener[] all = await StartAsync(cluster, given.members, given.upload);
+            await all[0].PublishAsync(given.lightBefore, bytes: 8);
+
+            await all[0].PublishAsync(60, bytes: 60_000);
+
+            Assert.That(all.Min(static one => one.Received), Is.AtLeast(given.lightBefore + 50));
+            await cluster.UntilAsync(() => all.All(one => one.Received == given.lightBefore + 60));
+            Assert.That(cluster.Transcript.Where(static line => line.Contains("is declared dead:")), Is.Empty);
+        });
+
+    [TestCase(9)]
+    [TestCase(12)]
+    [Sweep]
+    public Task Stream_should_need_little_repair_where_each_message_fills_the_link_for_long(int members) =>
+        TestCluster.RunAsync(1, members, static async (cluster, members) =>
+        {
+            cluster.Latency = Seconds(0.015);
+            Listener[] all = await StartAsync(cluster, members, upload: 250_000);
+
+            await MeasureShareAsync(cluster, all, count: 80, bytes: 60_000);
+
+            Assert.That(all[0].Host.BytesSent, Is.LessThan(3 * 80 * 60_000));
+        });
+
     [TestCase(Trouble.Paused)]
     [TestCase(Trouble.Killed)]
     [TestCase(Trouble.Lagging)]

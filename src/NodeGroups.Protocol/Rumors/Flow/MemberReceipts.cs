@@ -185,12 +185,14 @@ internal sealed class MemberReceipts(GroupScope group)
     }
 
     /// <summary>Counts a check for each member that owes a receipt, and repeats overdue requests.</summary>
+    /// <param name="mayBeUploading">Whether the oldest step under way may still stand in this node's own queue.</param>
+    /// <param name="now">The time.</param>
     /// <returns>Whether a member may become silent at a later check.</returns>
-    public bool Check(MonotonicTime now)
+    public bool Check(bool mayBeUploading, MonotonicTime now)
     {
         bool isAnyOpen = false;
         (IsAnySilent, IsAnyOverdue) = (false, false);
-        _congestedChecks += ConfirmedByHalf < _requested ? 1 : 0;
+        _congestedChecks += ConfirmedByHalf < _requested && !mayBeUploading ? 1 : 0;
         for (int member = 0; member < Members.Count; member++)
         {
             ref StreamPeer peer = ref Members.StreamOf(member);
@@ -199,7 +201,8 @@ internal sealed class MemberReceipts(GroupScope group)
                 continue;
             }
 
-            bool isOverdue = peer.Confirmed < ConfirmedByHalf || _awaited <= FewMembers || Members.IsSuspected(member)
+            bool isOverdue = peer.Confirmed < ConfirmedByHalf
+                || (!mayBeUploading && (_awaited <= FewMembers || Members.IsSuspected(member)))
                 || (!peer.HasAnswered && _congestedChecks >= FirstReminderInCongestion)
                 || now - peer.AdvancedAt >= s_longestWait;
             peer.SilentChecks += isOverdue ? 1 : 0;

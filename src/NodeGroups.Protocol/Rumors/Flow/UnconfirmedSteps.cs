@@ -6,8 +6,8 @@ namespace NodeGroups.Gossip;
 /// <remarks>
 /// TCP slows a publisher only when megabytes wait, and not at all for members behind other members. By then probes are
 /// late and missing rumors are gone. So two limits apply. The <see cref="SendWindow"/> limits what half of the members
-/// have not confirmed, and prevents congestion. This node's share of the retention limits what the slowest member has
-/// not confirmed, so that it can still fetch it.
+/// have not confirmed, together with the <see cref="ProvenRate"/>, and prevents congestion. This node's share of the
+/// retention limits what the slowest member has not confirmed, so that it can still fetch it.
 /// </remarks>
 internal sealed class UnconfirmedSteps(GroupScope group)
 {
@@ -17,6 +17,9 @@ internal sealed class UnconfirmedSteps(GroupScope group)
     /// that were left behind, and for publishers that have just started.</summary>
     private const double SharedRetention = 0.8;
 
+    /// <summary>Lets the rate grow, and lets the window see late receipts before the proven rate holds the
+    /// stream.</summary>
+    private static readonly TimeSpan s_headroom = TimeSpan.FromMilliseconds(250);
     private static readonly TimeSpan s_patience = TimeSpan.FromMilliseconds(200);
     private static readonly TimeSpan s_longPatience = TimeSpan.FromSeconds(5);
 
@@ -28,6 +31,7 @@ internal sealed class UnconfirmedSteps(GroupScope group)
     private readonly RumorStore _store = group.Store;
     private readonly MemberReceipts _receipts = new(group);
     private readonly SendWindow _window = new(Math.Min(0.25, RumorsOfSmallestStep * ShareOfRumor(group.Settings)));
+    private readonly ProvenRate _rate = new(group.Peers);
     private readonly Saturation _saturation = new();
     private readonly double _shareOfRumor = ShareOfRumor(group.Settings);
 
@@ -38,8 +42,9 @@ internal sealed class UnconfirmedSteps(GroupScope group)
     private readonly Queue<Step> _trailing = new();
 
     /// <summary>The rumors that belong to no step yet; null if there are none.</summary>
-    private (ulong Before, double Start, MonotonicTime Since)? _open;
+    private Position? _open;
     private double _published;
+    private long _bytes;
     private double _ceiling = 1;
 
     /// <summary>The latency before the stream was saturated. Its own queues must not raise the time that it may
@@ -59,6 +64,8 @@ internal sealed class UnconfirmedSteps(GroupScope group)
     /// work, and their callers expect the ids of a burst at once.</summary>
     private bool HasWindow => group.Node.Settings.RunBytes > 0;
 
+    private double BytesLimit => HasWindow ? _rate.BytesIn(_window.Target + s_headroom) : double.PositiveInfinity;
+
     private TimeSpan CheckInterval =>
         ((IsPatient ? s_longPatience : s_patience) + (2 * TimeSpan.Max(_window.StepTime, 2 * group.Delays.Mean)))
         / MemberReceipts.SilentChecks;
@@ -71,29 +78,30 @@ internal sealed class UnconfirmedSteps(GroupScope group)
             return;
         }
 
-        (ulong before, double start, MonotonicTime since) = _open ??= (_store.Published - 1, _published, now);
+        Position start = _open ??= new Position(_store.Published - 1, _published, _bytes, now);
         double share = double.MaxNative(_shareOfRumor, _store.ShareOf(payloadBytes));
         _published += share;
+        _bytes += payloadBytes;
         if (_saturation.TryForget(now))
         {
             _window.Restart(group.Peers.Members.Count, used: 0, now);
         }
 
         _saturation.OnPublished(share, _window.Size, now);
-        _store.NeededAfter = Math.Min(_store.NeededAfter, before);
-        double amount = _published - start;
+        _store.NeededAfter = Math.Min(_store.NeededAfter, start.Before);
+        double amount = _published - start.Amount;
 
         // A window that the publisher does not fill says nothing about what the group can carry.
-        bool isUnused = HasWindow && now - since > 2 * _window.Target;
+        bool isUnused = HasWindow && now - start.At > 2 * _window.Target;
         if (isUnused || _window.Size == 0)
         {
             _window.Restart(group.Peers.Members.Count, amount, now);
         }
 
         double step = HasWindow ? Math.Min(_window.Size / 2, _ceiling / 4) : _ceiling / 8;
-        if (amount >= _window.Smallest && (amount >= step || isUnused))
+        if (amount >= _window.Smallest && (amount >= step || isUnused || 2 * (_bytes - start.Bytes) >= BytesLimit))
         {
-            EndStep(before, start, now);
+            EndStep(start, now);
         }
     }
 
@@ -108,7 +116,7 @@ internal sealed class UnconfirmedSteps(GroupScope group)
 
         if (_open is { } open)
         {
-            EndStep(open.Before, open.Start, now);
+            EndStep(open, now);
         }
 
         if (_receipts.IsAnySilent)
@@ -180,7 +188,8 @@ internal sealed class UnconfirmedSteps(GroupScope group)
     /// <summary>Looks for silent members, and repeats overdue requests.</summary>
     public void Check(MonotonicTime now)
     {
-        NextCheck = _receipts.Check(now) ? now + CheckInterval : MonotonicTime.Never;
+        bool mayBeUploading = HasWindow && _underway.TryPeek(out Step next) && now < _rate.EndOf(next.Backlog);
+        NextCheck = _receipts.Check(mayBeUploading, now) ? now + CheckInterval : MonotonicTime.Never;
         Update(now);
     }
 
@@ -215,7 +224,7 @@ internal sealed class UnconfirmedSteps(GroupScope group)
     private static double ShareOfRumor(GossipSettings settings) =>
         1.0 / Math.Min(settings.RetainedRumorsLimit, GossipSettings.UsualWindowSize);
 
-    private void EndStep(ulong before, double start, MonotonicTime now)
+    private void EndStep(Position start, MonotonicTime now)
     {
         _open = null;
         _ceiling = FindShareOfRetention(now);
@@ -225,23 +234,25 @@ internal sealed class UnconfirmedSteps(GroupScope group)
         }
 
         _window.SetDetour(FindSlice(now) is null ? 0 : int.Log2(group.Peers.Members.Count), _unloadedLatency);
-        double unconfirmed = _published - (_underway.TryPeek(out Step oldest) ? oldest.Start : start);
-        _underway.Enqueue(new Step(_store.Published, start, unconfirmed, now));
-        _receipts.Request(before, now);
+        Position confirmed = _underway.TryPeek(out Step oldest) ? oldest.Start : start;
+        ProvenRate.Backlog backlog = _rate.Describe(_bytes - confirmed.Bytes, confirmed.At);
+        _underway.Enqueue(new Step(_store.Published, start, _published - confirmed.Amount, backlog, now));
+        _receipts.Request(start.Before, now);
         ScheduleCheck(now);
         Update(now);
     }
 
     private bool IsFull(MonotonicTime now)
     {
-        if (_trailing.TryPeek(out Step oldest) && (_published - oldest.Start >= _ceiling
+        if (_trailing.TryPeek(out Step oldest) && (_published - oldest.Start.Amount >= _ceiling
             || (HasWindow && now - oldest.Requested >= s_longestLag + _window.StepTime)))
         {
             return true;
         }
 
         return _underway.TryPeek(out Step next)
-            && _published - next.Start >= (HasWindow ? Math.Min(_window.Size, _ceiling) : _ceiling);
+            && (_published - next.Start.Amount >= (HasWindow ? Math.Min(_window.Size, _ceiling) : _ceiling)
+                || _bytes - next.Start.Bytes >= BytesLimit);
     }
 
     private void Update(MonotonicTime now)
@@ -259,9 +270,10 @@ internal sealed class UnconfirmedSteps(GroupScope group)
             {
                 TimeSpan time = now - step.Requested;
                 _window.OnConfirmed(time, _ceiling, now);
-                double? lateRate =
-                    time > _window.Target && !DoMostPublishAsMuch(now) ? step.Unconfirmed / time.TotalSeconds : null;
-                _saturation.OnConfirmed(lateRate, confirmed: _trailing.Peek().Start, _published, now);
+                _rate.OnConfirmed(step.Backlog, now);
+                bool isLate = time > TimeSpan.Min(_window.Target, s_longestLag);
+                double? lateRate = isLate && !DoMostPublishAsMuch(now) ? step.Unconfirmed / time.TotalSeconds : null;
+                _saturation.OnConfirmed(lateRate, confirmed: _trailing.Peek().Start.Amount, _published, now);
             }
         }
 
@@ -289,10 +301,19 @@ internal sealed class UnconfirmedSteps(GroupScope group)
     private double FindOwnPart() =>
         (double)(_store.FindOrigin(group.Peers.Self)?.RetainedCount ?? 0) / Math.Max(1, _store.Count);
 
+    /// <summary>The place of a rumor in the stream.</summary>
+    /// <param name="Before">The number of the rumor before it.</param>
+    /// <param name="Amount">How much was published before it.</param>
+    /// <param name="Bytes">The same in bytes.</param>
+    /// <param name="At">When it was published.</param>
+    private readonly record struct Position(ulong Before, double Amount, long Bytes, MonotonicTime At);
+
     /// <summary>Consecutive rumors for which receipts were requested together.</summary>
     /// <param name="Last">The number of the last one.</param>
-    /// <param name="Start">How much was published before the first one.</param>
+    /// <param name="Start">The place of the first one.</param>
     /// <param name="Unconfirmed">How much was under way with the last one.</param>
+    /// <param name="Backlog">The same in bytes.</param>
     /// <param name="Requested">When the receipts were requested.</param>
-    private readonly record struct Step(ulong Last, double Start, double Unconfirmed, MonotonicTime Requested);
+    private readonly record struct Step(
+        ulong Last, Position Start, double Unconfirmed, ProvenRate.Backlog Backlog, MonotonicTime Requested);
 }
