@@ -6,34 +6,28 @@ namespace NodeGroups.Processes;
 /// <summary>Reads the command line of a host. Arguments override the configuration.</summary>
 internal static class HostArguments
 {
-    public const string Usage = """
+    private const string KeyAsArgument =
+        "A cluster key is no argument, as every user of the machine can read it there. Write it to a file for "
+        + "--key-file.";
+
+    private const string CreateKey = "--create-key";
+    private const string Config = "--config";
+    private const string Start = "--start";
+
+    /// <summary>The text before the error of a wrong argument.</summary>
+    public static string ShortUsage =>
+        $"Options: {string.Join(' ', Declared.Select(static one => one.Argument))} {Config} {CreateKey}\n"
+        + "Try --help for what they mean.\n";
+
+    public static string Usage => $$"""
         Runs a node until SIGTERM, Ctrl-C, a closed terminal or an allowed remote stop. It leaves the cluster first.
 
         Options:
-          --ip HOST            the address to listen at                            (default 127.0.0.1)
-          --advertise HOST[:PORT]  the address for other nodes; required with --ip 0.0.0.0 on machines with several
-                               (default the address listened at)
-          --port N             the port; 0 for any free one                        (default 0)
-          --name NAME          the node's name                                     (default node)
-          --cluster ID         the cluster's name                                  (default default)
-          --key-file FILE      the cluster key; nodes without it are refused
-                               (default NODEGROUPS_KEY_FILE or NODEGROUPS_KEY in the environment; for certificates
-                               of your own NodeGroups__Security__CertificateFile, __CertificateKeyFile, __AuthorityFile)
-          --allow-insecure-peers  accepts nodes without a key, while you introduce one
-          --create-key         prints a new cluster key, and nothing else; runs no node
-          --seed HOST:PORT     a seed node to join through; may be repeated        (default none)
-          --group NAME         a live group to join; may be repeated               (default none)
-          --tag NAME=VALUE     a tag that all members see; may be repeated         (default none)
-          --data-folder FOLDER  stores shared values, so that they survive a restart of all nodes (default none)
-          --start ACTION[=TEXT]  a start action of this program, and its argument (default none)
-          --join-timeout S     the time to join, in seconds                        (default 30)
-          --minimum-members N  waits until N nodes see each other                  (default 1)
-          --ready-file FILE    a file that exists while the node is ready          (default none)
-          --allow-remote-stop  lets other members stop this node
-          --stdin watch        stops the node when standard input ends; ignore is the default
-          --config JSON|FILE   these options as JSON, for example
-                               {"port":7400,"seeds":["10.0.0.5:7400"],"groups":["orders"]}
-          --help               prints this text
+        {{string.Join('\n', Declared.SelectMany(Describe))}}
+          --config JSON|FILE       these options as JSON, for example
+                                   {"port":7400,"seeds":["10.0.0.5:7400"],"groups":["orders"]}
+          --create-key             prints a new cluster key, and nothing else; runs no node
+          --help                   prints this text
 
         NODEGROUPS_NAME, _CLUSTER, _LISTEN (HOST:PORT), _ADVERTISE and _SEEDS (HOST:PORT,...) in the environment
         override --config, and so do the variables of an application, such as NodeGroups__Seeds. Other arguments
@@ -46,44 +40,7 @@ internal static class HostArguments
 
         """;
 
-    private const string KeyAsArgument =
-        "A cluster key is no argument, as every user of the machine can read it there. Write it to a file for "
-        + "--key-file.";
-
-    private const string CreateKey = "--create-key";
-    private const string Config = "--config";
-    private const string Seed = "--seed";
-    private const string Group = "--group";
-    private const string Tag = "--tag";
-    private const string Start = "--start";
-
-    /// <summary>The arguments with their settings in the configuration.</summary>
-    private static readonly OrderedDictionary<string, string> s_settings = new()
-    {
-        ["--ip"] = "ip",
-        ["--port"] = "port",
-        ["--advertise"] = "advertise",
-        ["--name"] = "name",
-        ["--cluster"] = "cluster",
-        ["--key-file"] = HostSettings.KeyFile,
-        [Seed] = HostSettings.Seeds,
-        [Group] = HostSettings.Groups,
-        [Tag] = HostSettings.Tags,
-        ["--data-folder"] = HostSettings.DataFolder,
-        [Start] = "startAction",
-        ["--join-timeout"] = "joinTimeoutSeconds",
-        ["--minimum-members"] = "minimumMembers",
-        ["--ready-file"] = "readyFile",
-        ["--stdin"] = "stdin",
-        [Config] = string.Empty, // it has settings itself
-        ["--allow-remote-stop"] = "allowRemoteStop",
-        ["--allow-insecure-peers"] = "allowInsecurePeers",
-    };
-
-    /// <summary>The text before the error of a wrong argument.</summary>
-    public static string ShortUsage { get; } =
-        $"Options: {string.Join(' ', s_settings.Keys)} {CreateKey}\n"
-        + "Try --help for what they mean.\n";
+    private static IEnumerable<HostSetting> Declared => HostSettings.All.Where(static one => one.Argument is not null);
 
     /// <summary>Returns what to print if the arguments request the help or a new cluster key; null if they are for a
     /// node.</summary>
@@ -110,7 +67,10 @@ internal static class HostArguments
         environment ??= Environment.GetEnvironmentVariable;
         NodeVariables variables = new(environment, names);
         string[] typed =
-            [.. given.Where(static one => !string.IsNullOrWhiteSpace(one.Value)).Select(one => s_settings[one.Name])];
+        [
+            .. given.Where(static one => one.Name != Config && !string.IsNullOrWhiteSpace(one.Value))
+                .Select(static one => HostSettings.FindByArgument(one.Name)!.Name),
+        ];
         IConfigurationSection section = HostEnvironment.Read(settings, typed, variables);
         foreach ((string name, string value) in given.Where(static one => one.Name != Config))
         {
@@ -120,7 +80,7 @@ internal static class HostArguments
             }
             else
             {
-                settings.Add(s_settings[name], value, () => name);
+                settings.Add(HostSettings.FindByArgument(name)!.Name, value, () => name);
             }
         }
 
@@ -128,6 +88,9 @@ internal static class HostArguments
         plan.Options.VariableWarnings = HostEnvironment.FindWarnings(variables);
         return plan;
     }
+
+    private static IEnumerable<string> Describe(HostSetting setting) =>
+        setting.Help.Split('\n').Select((line, i) => $"  {(i == 0 ? setting.Syntax : string.Empty),-25}{line}");
 
     /// <summary>Replaces the start action of the configuration together with its argument.</summary>
     private static void AddStartAction(HostSettings settings, string value)
@@ -157,12 +120,13 @@ internal static class HostArguments
         {
             string[] parts = args[i].Split('=', 2);
             string name = parts[0];
-            bool isFlag = name is "--allow-remote-stop" or "--allow-insecure-peers" or "--help" or "-h";
+            HostSettingKind? kind = name == Config ? HostSettingKind.Text : HostSettings.FindByArgument(name)?.Kind;
+            bool isFlag = kind == HostSettingKind.Flag || name is "--help" or "-h";
             string? problem =
-                name is not (Seed or Group or Tag) && given.Exists(one => one.Name == name) ? $"{name} is given twice."
+                kind != HostSettingKind.List && given.Exists(one => one.Name == name) ? $"{name} is given twice."
                 : name == CreateKey ? $"{CreateKey} must be the only argument."
                 : isFlag && parts.Length == 2 ? $"{name} takes no value."
-                : s_settings.ContainsKey(name) ? null
+                : kind is not null ? null
                 : ClusterKey.IsIn(args[i]) || name == "--key" ? KeyAsArgument
                 : $"Unknown argument '{args[i]}'.";
             if (problem is not null)

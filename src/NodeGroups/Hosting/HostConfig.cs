@@ -114,11 +114,13 @@ internal sealed class HostConfig(byte[] text, string? folder)
     }
 
     /// <summary>Lets a relative path start from the file's folder. Other settings stay as they are.</summary>
-    private string ResolvePath(string name, string given) =>
-        string.IsNullOrWhiteSpace(given) ? given
-        : name == HostSettings.KeyFile ? SettingText.ReadPath(given.Trim(), folder)
-        : name == HostSettings.DataFolder ? SettingText.ReadFolder(given.Trim(), folder)
-        : given;
+    private string ResolvePath(string name, string given) => HostSettings.Get(name).Kind switch
+    {
+        _ when string.IsNullOrWhiteSpace(given) => given,
+        HostSettingKind.File => SettingText.ReadPath(given.Trim(), folder),
+        HostSettingKind.Folder => SettingText.ReadFolder(given.Trim(), folder),
+        _ => given,
+    };
 
     private void ReadTags(JsonElement tags, HostSettings settings)
     {

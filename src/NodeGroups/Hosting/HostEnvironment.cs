@@ -8,23 +8,12 @@ namespace NodeGroups.Processes;
 internal static class HostEnvironment
 {
     private const string Listen = "NODEGROUPS_LISTEN";
-    private const string AllowInsecurePeers = "Security:AllowInsecurePeers";
 
     /// <summary>The options that the host has settings of its own for.</summary>
-    private static readonly Dictionary<string, string[]> s_settings = new(StringComparer.OrdinalIgnoreCase)
-    {
-        ["Name"] = ["name"],
-        ["ClusterId"] = ["cluster"],
-        ["Listen"] = ["ip", "port"],
-        ["Advertise"] = ["advertise"],
-        ["Seeds"] = [HostSettings.Seeds],
-        ["JoinTimeout"] = ["joinTimeoutSeconds"],
-        ["MinimumMembers"] = ["minimumMembers"],
-        ["ReadyFile"] = ["readyFile"],
-        ["DataFolder"] = [HostSettings.DataFolder],
-        ["Processes:AllowRemoteStop"] = ["allowRemoteStop"],
-        [AllowInsecurePeers] = ["allowInsecurePeers"],
-    };
+    private static readonly Dictionary<string, string[]> s_settings = HostSettings.All
+        .Where(static one => one.Option is not null)
+        .GroupBy(static one => one.Option!, static one => one.Name)
+        .ToDictionary(static names => names.Key, static names => names.ToArray());
 
     /// <summary>Arguments for which people expect a variable, although there is none.</summary>
     private static readonly (string Variable, string Argument)[] s_onlyArguments =
@@ -62,7 +51,7 @@ internal static class HostEnvironment
         }
 
         foreach ((string variable, string option) in
-            NodeVariables.Short.Append((SecurityChoice.AllowInsecurePeersVariable, AllowInsecurePeers)))
+            NodeVariables.Short.Append((SecurityChoice.AllowInsecurePeersVariable, HostSettings.AllowInsecurePeersOption)))
         {
             if (variables.ReadShort(variable) is { } text && overridden.Add(option))
             {

@@ -5,52 +5,8 @@ namespace NodeGroups.Processes;
 
 /// <summary>The settings of a stand-alone host, wherever they are given. They are read when all are known, so a wrong
 /// one that another overrides does no harm.</summary>
-internal sealed class HostSettings
+internal sealed partial class HostSettings
 {
-    public const string Seeds = "seeds";
-    public const string Groups = "groups";
-    public const string KeyFile = "keyFile";
-    public const string DataFolder = "dataFolder";
-    public const string Tags = "tags";
-
-    private const string NameRule = $"must have {NodeOptionsValidator.NameRule}";
-    private const string HostRule = "is an IP address or a DNS name";
-    private const string FlagRule = "must be true or false";
-
-    /// <summary>All settings by their names in the configuration, with what a text must be and the code that reads
-    /// it.</summary>
-    private static readonly SortedDictionary<string, (string Rule, Action<HostSettings, string> Read)> s_all = new()
-    {
-        ["ip"] = (HostRule, static (host, text) =>
-            host._options.Listen = SettingText.ReadHost(text, host._options.Listen.Port)),
-        ["port"] = ("is a whole number from 0 to 65535", static (host, text) =>
-            host._options.Listen = new NodeAddress(host._options.Listen.Host, ReadNumber(text, 0, ushort.MaxValue))),
-        ["advertise"] = ($"{HostRule}, with or without a port", static (host, text) =>
-            host._options.ReadAdvertise(text)),
-        ["name"] = (NameRule, static (host, text) => host._options.Name = ReadName(text)),
-        ["cluster"] = (NameRule, static (host, text) => host._options.ClusterId = ReadName(text)),
-        [KeyFile] = ("is the name of a file", static (host, text) =>
-            host._options.Security = ClusterSecurity.FromKeyFile(text)),
-        [Seeds] = ("is host:port of a node, for example 10.0.0.5:7400", static (host, text) =>
-            host._options.Seeds.Add(SettingText.FindSeed(text) ?? throw new FormatException())),
-        [Groups] = (NameRule, static (host, text) => host.Join(text, strategy: null, fanout: null)),
-        ["startAction"] = ("is a text", static (host, text) => host._startAction = text),
-        ["startArgument"] = ("is a text", static (host, text) => host._startArgument = text),
-        ["joinTimeoutSeconds"] = ("is a whole number from 1 to 86400, one day", static (host, text) =>
-            host._options.JoinTimeout = TimeSpan.FromSeconds(ReadNumber(text, 1, 86_400))),
-        ["minimumMembers"] = ($"is a whole number from 1 to {ProtocolLimits.Members}", static (host, text) =>
-            host._options.MinimumMembers = ReadNumber(text, 1, ProtocolLimits.Members)),
-        ["readyFile"] = ("is the name of a file", static (host, text) => host._options.ReadyFile = text),
-        [DataFolder] = ("is the name of a folder", static (host, text) => host._options.DataFolder = text),
-        [Tags] = ("is NAME=VALUE, for example role=worker", static (host, text) => host.ReadTag(text)),
-        ["allowInsecurePeers"] = (FlagRule, static (host, text) =>
-            host._options.AllowsInsecurePeers = SettingText.ReadFlag(text)),
-        ["allowRemoteStop"] = (FlagRule, static (host, text) =>
-            host._options.Processes.AllowRemoteStop = SettingText.ReadFlag(text)),
-        ["stdin"] = ("is watch or ignore", static (host, text) =>
-            host._watchesInput = text is "watch" or "ignore" ? text == "watch" : throw new FormatException()),
-    };
-
     private readonly List<Given> _given = [];
     private readonly NodeOptions _options = new();
     private readonly List<GroupStart> _groups = [];
@@ -59,9 +15,6 @@ internal sealed class HostSettings
     private bool _watchesInput;
     private Given? _emptyKeyFile;
 
-    /// <summary>Gets the names of all settings.</summary>
-    public static IReadOnlyCollection<string> Names => s_all.Keys;
-
     /// <summary>Adds seed nodes, a group or a tag, or sets another setting in place of what was given before. As in
     /// an application, white space around a text does not count, and an empty text sets nothing.</summary>
     /// <param name="name">The setting's name in the configuration.</param>
@@ -69,14 +22,14 @@ internal sealed class HostSettings
     /// <param name="locate">Returns the argument, the variable or the place in the configuration, for an error.</param>
     public void Add(string name, string text, Func<string> locate)
     {
-        Given given = new(name, name == "startArgument" ? text : text.Trim(), locate, s_all[name].Read);
+        Given given = new(name, name == "startArgument" ? text : text.Trim(), locate, Get(name).Read);
         if (name == Seeds)
         {
             _given.AddRange(ConfiguredSeeds.Split(text).Select(seed => given with { Text = seed }));
         }
         else if (given.Text.Length > 0 || name == "startArgument")
         {
-            _given.RemoveAll(one => one.Name == name && name is not (Groups or Tags));
+            _given.RemoveAll(one => one.Name == name && Get(name).Kind != HostSettingKind.List);
             _given.Add(given);
         }
         else if (name == KeyFile)
@@ -127,7 +80,7 @@ internal sealed class HostSettings
             {
                 string place = given.Locate();
                 throw new HostStartException(
-                    NodeExitCode.Usage, $"{place} {s_all[given.Name].Rule}, not '{given.Text}'.", exception)
+                    NodeExitCode.Usage, $"{place} {Get(given.Name).Rule}, not '{given.Text}'.", exception)
                 {
                     IsOfArguments = place.StartsWith('-'),
                 };
