@@ -11,7 +11,7 @@ source eng/steps.sh
 stages='upgrades     rolling upgrades from every release
 rotation     a change of the cluster key under load
 recipes      the recipes for flags and workers as processes, after an upgrade from every release
-deployments  20 deployments of a web application under load, from the packages and with the settings of the tutorial
+deployments  20 deployments of a web application under load, from the packages and with one seed node
 tool         the installed command, against a node of today and of every release
 twins        2,000 seeds of the tests that compare each integration with its framework alone
 redis        those tests with Redis as the second level, and beside its backplanes

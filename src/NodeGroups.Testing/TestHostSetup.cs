@@ -12,5 +12,6 @@ public sealed class TestHostSetup
     /// <summary>Gets whether the node keeps the seed nodes and seed sources that the application gives it, as in
     /// production.</summary>
     /// <value>False by default: the cluster replaces them by the addresses of its hosts.</value>
+    /// <remarks>A <see cref="NodeOptions.SeedsFolder"/> then exists in memory, and all hosts share it.</remarks>
     public bool KeepsSeeds { get; init; }
 }

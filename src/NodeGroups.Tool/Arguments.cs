@@ -36,6 +36,7 @@ internal sealed class Arguments
           --node HOST:PORT   the node to connect to; also behind a port forward
                              (default: NODEGROUPS_NODE, else NODEGROUPS_LISTEN, else
                              127.0.0.1:7400)
+          --seeds-folder FOLDER  connects to a node that is listed in this folder
           --cluster ID       the cluster's name (default: NODEGROUPS_CLUSTER, else
                              default)
           --key-file FILE    the cluster key (default: NODEGROUPS_KEY_FILE or
@@ -49,7 +50,7 @@ internal sealed class Arguments
           --help, --version
 
         The variables of an application count, too: NodeGroups__ClusterId,
-        NodeGroups__Listen and NodeGroups__Security__*.
+        NodeGroups__Listen, NodeGroups__SeedsFolder and NodeGroups__Security__*.
 
         Exit codes: 0 done, 1 status found a failed node, a call failed, a value is
         missing or refused or a write is not confirmed, 2 wrong usage, 3 no connection
@@ -79,13 +80,14 @@ internal sealed class Arguments
         ["--certificate-file", "--certificate-key-file", "--authority-file"];
 
     private static readonly string[] s_options =
-        ["--node", "--cluster", "--group", "--key-file", "--timeout", .. s_certificate];
+        ["--node", "--seeds-folder", "--cluster", "--group", "--key-file", "--timeout", .. s_certificate];
 
     /// <summary>The variables of an application that the command uses.</summary>
     private static readonly string[] s_longVariables =
     [
         NodeVariables.LongName("ClusterId"),
         NodeVariables.LongName("Listen"),
+        NodeVariables.LongName("SeedsFolder"),
         .. ConfiguredSecurity.Settings.Select(static name => NodeVariables.LongName($"Security:{name}")),
     ];
 
@@ -175,11 +177,14 @@ internal sealed class Arguments
             && seconds is >= 0.001 and <= 86_400 ? TimeSpan.FromSeconds(seconds)
         : throw ToolException.Usage($"--timeout is a number of seconds up to 86400, not '{text}'.");
 
-    /// <summary>Returns the address of the node to connect to.</summary>
-    public NodeAddress FindNode() =>
-        Filled("--node") is { } given ? ReadNode("--node", given)
-        : _variables.ReadShort(NodeVariable) is { } text ? ReadNode(NodeVariable, text)
-        : FindOwnNode() ?? NodeAddress.Loopback(7400);
+    /// <summary>Returns the addresses of the nodes to try in turn; at least one.</summary>
+    public IReadOnlyList<NodeAddress> FindNodes() =>
+        Filled("--node") is { } given ? [ReadNode("--node", given)]
+        : Filled("--seeds-folder") is { } folder ? ListedNodes.Read(folder, ClusterId)
+        : _variables.ReadShort(NodeVariable) is { } text ? [ReadNode(NodeVariable, text)]
+        : FindOwnNode() is { } own ? [own]
+        : FindVariable("SeedsFolder") is var (_, shared) ? ListedNodes.Read(shared, ClusterId)
+        : [NodeAddress.Loopback(7400)];
 
     /// <summary>Returns the key or certificate; null for plain text.</summary>
     public ClusterSecurity? FindSecurity()
@@ -266,6 +271,11 @@ internal sealed class Arguments
         if (Command == "values")
         {
             values = ValueCommands.UsageOf(this[0]);
+        }
+
+        if (Filled("--node") is not null && Filled("--seeds-folder") is not null)
+        {
+            throw ToolException.Usage("Give either --node or --seeds-folder.");
         }
 
         if (ChecksSetting && (Command, this[0]) is not ("values", "set"))

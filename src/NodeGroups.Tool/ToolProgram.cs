@@ -43,7 +43,7 @@ internal static class ToolProgram
                 return KeyCommands.Run(arguments, lines);
             }
 
-            address = arguments.FindNode();
+            address = arguments.FindNodes()[0];
             ClusterSecurity? security = arguments.FindSecurity();
             if (arguments.Command == "watch")
             {
@@ -54,10 +54,15 @@ internal static class ToolProgram
             await using Session session = await ConnectAsync(cancellationToken);
             return await Find(arguments.Command)(session, cancellationToken);
 
-            async Task<Session> ConnectAsync(CancellationToken cancelled) => new(
-                await MemberClient.ConnectAsync(address, arguments.ClusterId, security, cancelled),
-                arguments,
-                lines);
+            async Task<Session> ConnectAsync(CancellationToken cancelled)
+            {
+                // Watching outlasts nodes, so a folder is read for each connection.
+                MemberClient client = await ListedNodes.ConnectAsync(
+                    arguments.FindNodes(),
+                    node => MemberClient.ConnectAsync(node, arguments.ClusterId, security, cancelled),
+                    chosen: node => address = node);
+                return new Session(client, arguments, lines);
+            }
         }
         catch (OperationCanceledException) when (cancellationToken.IsCancellationRequested)
         {

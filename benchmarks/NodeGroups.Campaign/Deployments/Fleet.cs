@@ -12,7 +12,7 @@ internal sealed class Fleet(Shop shop, int mostInstances) : ISeedSource
     private readonly TestCluster _cluster = shop.Referee.Cluster;
     private readonly NodeAddress[] _seeds = shop.Settings.Seeds switch
     {
-        SeedChoice.Name => [],
+        SeedChoice.Name or SeedChoice.Folder or SeedChoice.ReadyName => [],
         SeedChoice.List => [AddressOf(1), AddressOf(2), AddressOf(3)],
         _ => [AddressOf(1)],
     };
@@ -23,6 +23,7 @@ internal sealed class Fleet(Shop shop, int mostInstances) : ISeedSource
     /// <summary>The hosts without a process, which may return with their data folders.</summary>
     private readonly List<TestHost> _retired = [];
     private TestHost? _jobHost;
+    private bool _isNameEmpty;
 
     /// <summary>Gets the hosts of the instances that are ready.</summary>
     public List<TestHost> Instances { get; } = [];
@@ -30,10 +31,13 @@ internal sealed class Fleet(Shop shop, int mostInstances) : ISeedSource
     /// <summary>Gets the seed node that has no application; null if there is none.</summary>
     public TestHost? StandaloneHost { get; private set; }
 
+    /// <summary>Gets whether instances that start together into an empty cluster find each other only later.</summary>
+    private bool ListsOnlyReady => shop.Settings.Seeds == SeedChoice.ReadyName;
+
     private IEnumerable<NodeAddress> VacantSeeds => StandaloneHost is null ? _seeds.Except(_addresses) : [];
 
     public ValueTask<IReadOnlyList<NodeAddress>> FindAsync(CancellationToken cancellationToken) =>
-        new([.. _addresses]);
+        new([.. _isNameEmpty ? [] : ListsOnlyReady ? Instances.Select(static host => host.Address) : _addresses]);
 
     public bool IsSeed(TestHost host) => _seeds.Contains(host.Address);
 
@@ -44,7 +48,7 @@ internal sealed class Fleet(Shop shop, int mostInstances) : ISeedSource
             StandaloneHost = await _cluster.StartAsync("seed", AddNode, At(_seeds[0]));
         }
 
-        await StartAsync(instances);
+        await (ListsOnlyReady ? StartApartAsync(instances) : StartAsync(instances));
     }
 
     /// <summary>Starts instances at about the same time.</summary>
@@ -144,6 +148,25 @@ internal sealed class Fleet(Shop shop, int mostInstances) : ISeedSource
 
     private static TestHostSetup At(NodeAddress address) => new() { Address = address, KeepsSeeds = true };
 
+    /// <summary>Lets each instance start alone, as the name lists none yet. That is a cut until they have merged.</summary>
+    private async Task StartApartAsync(int instances)
+    {
+        TimeSpan limit = TimeSpan.FromSeconds(25);
+        shop.OnFault(limit);
+        _isNameEmpty = true;
+        await StartAsync(instances);
+        _isNameEmpty = false;
+        await _cluster.UntilAsync(() => Instances.All(host => host.Node.All.View.Members.Count == instances), limit);
+        await _cluster.DelayAsync(TimeSpan.FromSeconds(1));
+
+        // Hubs and channels send only to known members, so none can tell of a gap toward one that it has never met.
+        foreach (ShopInstance instance in shop.Ready)
+        {
+            instance.Hub.Rule.OnGap(static _ => true);
+            instance.Channel.Rule.OnGap(static _ => true);
+        }
+    }
+
     private void Retire(TestHost host)
     {
         _addresses.Remove(host.Address);
@@ -159,7 +182,12 @@ internal sealed class Fleet(Shop shop, int mostInstances) : ISeedSource
     private void AddNode(IHostApplicationBuilder host) => shop.AddNode(host, options =>
     {
         Array.ForEach(_seeds, options.Seeds.Add);
-        if (_seeds.Length == 0)
+        options.IsSeed = ListsOnlyReady;
+        if (shop.Settings.Seeds == SeedChoice.Folder)
+        {
+            options.SeedsFolder = "seeds";
+        }
+        else if (_seeds.Length == 0)
         {
             options.SeedSources.Add(this);
         }

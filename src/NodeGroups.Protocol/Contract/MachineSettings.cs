@@ -67,4 +67,9 @@ public sealed record MachineSettings
 
     /// <summary>Gets how long running members have to find a seed node before it starts a cluster.</summary>
     internal TimeSpan ListeningTime { get; init; }
+
+    /// <summary>Gets whether this node is a seed node even if no seed's address leads to it.</summary>
+    internal bool IsSeed { get; init; }
+
+    internal SeedListing Listing { get; init; }
 }

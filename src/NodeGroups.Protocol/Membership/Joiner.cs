@@ -20,6 +20,7 @@ internal sealed class Joiner
     private readonly NodeAddress _self;
     private readonly SeedNodes _seeds;
     private readonly LostAddresses _lost;
+    private readonly RollCall? _rollCall;
     private TimeSpan _pause;
     private MonotonicTime? _queuedAt;
 
@@ -31,9 +32,10 @@ internal sealed class Joiner
         _self = settings.Address;
         _lost = new LostAddresses(random);
         _seeds = new SeedNodes(settings);
+        _rollCall = settings.Listing == SeedListing.All ? new RollCall(_seeds) : null;
         Search = new SeedSearch(settings, _seeds, random.Split("search"));
         Listening = new ListeningPhase(settings.ListeningTime);
-        bool listens = settings.ListeningTime > TimeSpan.Zero && settings.Seeds.Contains(_self);
+        bool listens = settings.ListeningTime > TimeSpan.Zero && (settings.IsSeed || settings.Seeds.Contains(_self));
         HasJoined = _seeds.Others.Count == 0 && !settings.AwaitsSeeds && !listens;
         _pause = HasJoined ? _settings.RejoinInterval : _settings.JoinRetryInterval;
     }
@@ -80,12 +82,18 @@ internal sealed class Joiner
     public void SetSeeds(IReadOnlyList<NodeAddress> seeds, MonotonicTime now)
     {
         _seeds.Set(seeds, _random, now);
-        NextAttempt = HasJoined ? NextAttempt : now;
+        HurryJoin(now);
     }
 
     /// <summary>Handles what the transport noticed at an address.</summary>
-    public void OnSignal(NodeAddress address, PeerSignal signal, MonotonicTime now) =>
+    public void OnSignal(NodeAddress address, PeerSignal signal, MonotonicTime now)
+    {
         _seeds.OnSignal(address, signal, now);
+        if (!HasJoined && _rollCall?.OnSignal(address, signal) == true)
+        {
+            HurryJoin(now);
+        }
+    }
 
     /// <summary>Records that a seed node has answered an attempt by letting this node wait. The seed node keeps the
     /// request, so further attempts only check that it still runs.</summary>
@@ -98,11 +106,11 @@ internal sealed class Joiner
     }
 
     /// <summary>Starts a cluster alone. This node continues to contact the other seed nodes.</summary>
-    /// <returns>Whether there are others.</returns>
+    /// <returns>Whether there are others, or may be later.</returns>
     public bool StartAlone()
     {
         HasJoined = true;
-        return _seeds.Others.Count > 0;
+        return _seeds.Others.Count > 0 || _rollCall is not null;
     }
 
     /// <summary>Adds the address of a member that was lost by silence, to contact it until a node answers
@@ -159,7 +167,7 @@ internal sealed class Joiner
             Search.Resume(table, now);
         }
 
-        List<NodeAddress> targets = _seeds.Take(table);
+        List<NodeAddress> targets = HasJoined || _rollCall is null ? _seeds.Take(table) : _rollCall.Take();
         if (_lost.Count > 0)
         {
             double contacts = LostContactsPerInterval * (_pause / _settings.RejoinInterval);
@@ -171,6 +179,21 @@ internal sealed class Joiner
         _pause = Shorter(_pause * 2);
         _pause = HasJoined ? _pause : TimeSpan.Min(_pause, _settings.JoinRetryInterval * JoiningPauses);
         return targets;
+    }
+
+    private void HurryJoin(MonotonicTime now)
+    {
+        if (HasJoined)
+        {
+            return;
+        }
+
+        NextAttempt = now;
+        if (_rollCall is { AreAllGone: true })
+        {
+            Listening.End();
+            _seeds.EndWait(now);
+        }
     }
 
     private TimeSpan Shorter(TimeSpan pause) => pause < _settings.RejoinInterval ? pause : _settings.RejoinInterval;

@@ -14,7 +14,7 @@ internal sealed class SeedNodes(MachineSettings settings)
     public static readonly TimeSpan LongestWait = TimeSpan.FromSeconds(5);
 
     /// <summary>The number of found seed nodes to contact at a time.</summary>
-    private const int ContactLimit = 3;
+    public const int ContactLimit = 3;
 
     /// <summary>The number of members of a large cluster that keep asking a seed's address at which a member has
     /// answered. The name may lead to a node of another part later, and each part has so many.</summary>
@@ -26,7 +26,7 @@ internal sealed class SeedNodes(MachineSettings settings)
     private readonly HashSet<NodeAddress> _refusing = [];
     private readonly HashSet<NodeAddress> _own = [];
     private readonly TimeSpan _wait = TimeSpan.Min(settings.JoinTimeout / 2, LongestWait);
-    private bool _isSeed = settings.Seeds.Contains(settings.Address);
+    private bool _isSeed = settings.IsSeed || settings.Seeds.Contains(settings.Address);
     private bool _areFound;
     private int _contacted;
     private MonotonicTime _due = MonotonicTime.Never;
@@ -38,10 +38,17 @@ internal sealed class SeedNodes(MachineSettings settings)
     public bool AreNone => _others.Count == 0 && !_isSeed && !settings.AwaitsSeeds;
 
     /// <summary>When this node starts a cluster alone if no other has answered.</summary>
-    public MonotonicTime LoneStart => _isSeed && _refusing.Count == 0 ? _due : MonotonicTime.Never;
+    public MonotonicTime LoneStart => _isSeed && !IsRefused ? _due : MonotonicTime.Never;
+
+    /// <summary>An address that a node has listed proves nothing: its port may have gone to any other program.</summary>
+    private bool IsRefused =>
+        _refusing.Count > 0 && (settings.Listing == SeedListing.None || _refusing.Overlaps(settings.Seeds));
 
     /// <summary>Starts to wait for an answer.</summary>
     public void Start(MonotonicTime now) => _due = _others.Count == 0 && !settings.AwaitsSeeds ? now : now + _wait;
+
+    /// <summary>Ends the wait for an answer, as none can come.</summary>
+    public void EndWait(MonotonicTime now) => _due = now;
 
     /// <summary>Waits anew for an answer, from some time on.</summary>
     public void PostponeLoneStart(MonotonicTime from) => _due = MonotonicTime.Max(_due, from + _wait);
@@ -93,16 +100,16 @@ internal sealed class SeedNodes(MachineSettings settings)
     }
 
     /// <summary>Returns the given seed nodes, or the next few of them if they are found ones.</summary>
-    public List<NodeAddress> TakeFew(List<NodeAddress> missing)
+    public List<NodeAddress> TakeFew(List<NodeAddress> missing, int count = ContactLimit)
     {
-        if (!_areFound || missing.Count <= ContactLimit)
+        if (!_areFound || missing.Count <= count)
         {
             return missing;
         }
 
         int start = _contacted % missing.Count;
-        _contacted += ContactLimit;
-        return [.. missing[start..].Concat(missing).Take(ContactLimit)];
+        _contacted += count;
+        return [.. missing[start..].Concat(missing).Take(count)];
     }
 
     /// <summary>Returns whether a member has a seed node's address, or has answered at one.</summary>
@@ -132,7 +139,8 @@ internal sealed class SeedNodes(MachineSettings settings)
         _refusing.Remove(address);
         if (signal == PeerSignal.Self)
         {
-            bool isUnique = IsUnique(address.Host);
+            // A node that is told to be a seed may have the address of a load balancer, which leads to others, too.
+            bool isUnique = IsUnique(address.Host) && !settings.IsSeed;
             if (!_isSeed && !isUnique)
             {
                 // The name may have been unknown until now, and others may just have found it, too.

@@ -47,7 +47,7 @@ internal sealed class DiskAccess(HostDisk disk, TimeProvider clock, Deterministi
     }
 
     /// <exception cref="IOException">The process has ended. In real time, its code runs on.</exception>
-    private T Use<T>(Func<T> use)
+    public T Use<T>(Func<T> use)
     {
         lock (disk.Lock)
         {

@@ -7,22 +7,24 @@ namespace NodeGroups.Testing;
 /// <param name="clock">The clock of the process.</param>
 /// <param name="random">The generator of the process.</param>
 /// <param name="disk">The host's files.</param>
-/// <param name="threads">See <see cref="World.Threads"/>.</param>
-internal sealed class HostPlatform(TimeProvider clock, DeterministicRandom random, IDisk disk, Platform? threads)
+/// <param name="world">What all hosts share.</param>
+internal sealed class HostPlatform(TimeProvider clock, DeterministicRandom random, DiskAccess disk, World world)
     : Platform(clock)
 {
     private readonly Lock _lock = new();
     private readonly int _processId = 1000 + random.NextInt32(30_000);
 
-    public override PoolWatch? PoolWatch => threads?.PoolWatch;
+    public override PoolWatch? PoolWatch => world.Threads?.PoolWatch;
 
     public override bool WatchesWorkers => true;
 
     public override IDisk Disk => disk;
 
+    public override ISharedDisk SharedDisk => new SharedDiskAccess(world, disk);
+
     public override void StartThread(string name, Action code)
     {
-        if (threads is null)
+        if (world.Threads is not { } threads)
         {
             ThreadPool.UnsafeQueueUserWorkItem(static code => code(), code, preferLocal: false);
         }

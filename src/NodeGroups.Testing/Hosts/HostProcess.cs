@@ -138,7 +138,7 @@ internal sealed class HostProcess
     /// <summary>Sets clock, network, disk and log, after the application's registrations so that they win.</summary>
     private void AddSurroundings(HostApplicationBuilder builder, HostPlan plan)
     {
-        HostPlatform platform = new(_clock, plan.Random, _disk, _world.Threads);
+        HostPlatform platform = new(_clock, plan.Random, _disk, _world);
         builder.Logging.AddProvider(_loggers);
         builder.Services.RemoveAll<TimeProvider>().AddSingleton<TimeProvider>(_clock);
         builder.Services.RemoveAll<IHostLifetime>().AddSingleton<IHostLifetime, NoLifetime>();
@@ -165,6 +165,8 @@ internal sealed class HostProcess
             }
 
             options.SeedsFile = null;
+            options.SeedsFolder = null;
+            options.IsSeed = false;
             options.SeedSources.Clear();
 
             // One text replaces the application's seed nodes, also those of a configuration that cannot be read.

@@ -64,6 +64,18 @@ internal sealed partial class HostSettings
             Read = static (host, text) =>
                 host._options.Seeds.Add(SettingText.FindSeed(text) ?? throw new FormatException()),
         },
+        new("seedsFolder", "--seeds-folder FOLDER", "SeedsFolder", HostSettingKind.Folder)
+        {
+            Help = "a folder that all nodes can write, through which they find each other",
+            Rule = "is the name of a folder",
+            Read = static (host, text) => host._options.SeedsFolder = text,
+        },
+        new("isSeed", "--is-seed", "IsSeed", HostSettingKind.Flag)
+        {
+            Help = "starts a cluster if no seed node answers, although none of them is this node",
+            Rule = FlagRule,
+            Read = static (host, text) => host._options.IsSeed = SettingText.ReadFlag(text),
+        },
         new(Groups, "--group NAME", Kind: HostSettingKind.List)
         {
             Help = "a live group to join; may be repeated",

@@ -113,6 +113,11 @@ public static class NodeGroupsServiceCollectionExtensions
             options.SeedsFile = SettingText.ReadPath(options.SeedsFile, options.ContentRoot);
         }
 
+        if (!string.IsNullOrWhiteSpace(options.SeedsFolder))
+        {
+            options.SeedsFolder = SettingText.ReadFolder(options.SeedsFolder, options.ContentRoot);
+        }
+
         if (!string.IsNullOrWhiteSpace(options.DataFolder))
         {
             options.DataFolder = SettingText.ReadFolder(options.DataFolder, options.ContentRoot);

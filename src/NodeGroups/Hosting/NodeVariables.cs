@@ -86,8 +86,8 @@ internal sealed class NodeVariables
     /// <summary>Reads an option of one text in either spelling, the short one first; null if it is not set.</summary>
     public (string Variable, string Text)? Find(string option)
     {
-        string variable = Short.First(one => one.Option == option).Variable;
-        return ReadShort(variable) is { } text ? (variable, text)
+        string? variable = Short.FirstOrDefault(one => one.Option == option).Variable;
+        return variable is not null && ReadShort(variable) is { } text ? (variable, text)
             : _long.GetValueOrDefault($"{Root}:{option}")?.Trim() is { Length: > 0 } other ? (LongName(option), other)
             : null;
     }

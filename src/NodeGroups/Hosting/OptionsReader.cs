@@ -23,6 +23,8 @@ internal sealed class OptionsReader(NodeOptions options)
             ["Advertise"] = static (options, text) => options.ReadAdvertise(text),
             ["JoinTimeout"] = static (options, text) => options.JoinTimeout = SettingText.ReadTime(text),
             ["SeedsFile"] = static (options, text) => options.SeedsFile = text,
+            ["SeedsFolder"] = static (options, text) => options.SeedsFolder = text,
+            ["IsSeed"] = static (options, text) => options.IsSeed = SettingText.ReadFlag(text),
             ["ReadyFile"] = static (options, text) => options.ReadyFile = text,
             ["DataFolder"] = static (options, text) => options.DataFolder = text,
             ["MinimumMembers"] = static (options, text) => options.MinimumMembers = SettingText.Read<int>(text),

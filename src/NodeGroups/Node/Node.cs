@@ -109,6 +109,9 @@ public sealed class Node : INode, INodeParts
     /// <summary>Gets or sets the last search for seed nodes before the node leaves; null for none.</summary>
     internal SeedContact? SeedContact { get; set; }
 
+    /// <summary>Gets the node's file in its seeds folder; null if it has no such folder.</summary>
+    internal SeedFolderEntry? SeedFolderEntry { get; init; }
+
     /// <summary>Gets or sets whether the node has joined and found the members that its start waits for.</summary>
     internal bool HasStarted
     {

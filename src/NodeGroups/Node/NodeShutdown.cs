@@ -43,8 +43,12 @@ internal sealed class NodeShutdown(Node node, EndBudget budget, CancellationToke
         node.Context.RefuseCalls();
         await BoundAsync(node.ChildTable.EndAsync(_budget.Left(EndPart.Children)), null, "the children")
             .ConfigureAwait(false);
+
+        // Before the port is free: a successor at the same address has a file of the same name.
+        Task unlisted = node.SeedFolderEntry?.RemoveAsync() ?? Task.CompletedTask;
         _runtime.Post(new LeaveCluster());
         await BoundAsync(_runtime.LeaveCompleted.Task, EndPart.Leaving, "the leave message").ConfigureAwait(false);
+        await BoundAsync(unlisted, EndPart.Leaving, "the seeds folder").ConfigureAwait(false);
     }
 
     /// <summary>Waits for a part, and logs if it fails or exceeds its time. Never throws.</summary>

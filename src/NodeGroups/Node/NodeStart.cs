@@ -64,6 +64,7 @@ internal static class NodeStart
     {
         Node? node = null;
         SeedFinder? seeds = null;
+        SeedFolderEntry? entry = null;
         ITransport transport = await (options.TransportFactory ?? TcpTransportFactory.Instance).OpenAsync(
             new TransportContext
             {
@@ -84,7 +85,16 @@ internal static class NodeStart
         try
         {
             MachineSettings settings = CreateSettings(options, plan, time, id, transport.LocalAddress);
-            node = new Node(options, time, loggers, transport, settings, store);
+            entry = await SeedFolderEntry.CreateAsync(options, plan.Platform.SharedDisk, settings.Address, cancellationToken)
+                .ConfigureAwait(false);
+            if (entry is not null)
+            {
+                bool hasOthers = options.Seeds.Count + options.SeedSources.Count > 0;
+                settings = settings with { AwaitsSeeds = true, Listing = hasOthers ? SeedListing.Some : SeedListing.All };
+                options.SeedSources.Add(entry);
+            }
+
+            node = new Node(options, time, loggers, transport, settings, store) { SeedFolderEntry = entry };
             seeds = new SeedFinder(options, transport is TcpTransport ? plan.Resolver : null, node.Context.Logger);
             node.SeedContact = settings.ListeningTime > TimeSpan.Zero ? new SeedContact(node.Context, seeds) : null;
             await JoinAsync(node, options, plan, seeds, cancellationToken).ConfigureAwait(false);
@@ -98,6 +108,8 @@ internal static class NodeStart
         }
         catch
         {
+            await (entry?.RemoveAsync() ?? Task.CompletedTask).WaitAsync(s_answerLimit, time, CancellationToken.None)
+                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             if (node is null)
             {
                 await transport.DisposeAsync().ConfigureAwait(false);
@@ -168,6 +180,7 @@ internal static class NodeStart
             RandomSeed = options.RandomSeed ?? plan.Platform.DrawSeed(),
             Seeds = [.. options.Seeds],
             AwaitsSeeds = options.SeedSources.Count > 0,
+            IsSeed = options.IsSeed,
             JoinTimeout = options.JoinTimeout,
 
             // Another clock may stand still.

@@ -21,6 +21,9 @@ internal abstract class Platform(TimeProvider clock)
     /// <summary>Gets the disk of the data folder.</summary>
     public abstract IDisk Disk { get; }
 
+    /// <summary>Gets the disk of the seeds folder.</summary>
+    public abstract ISharedDisk SharedDisk { get; }
+
     /// <summary>Starts code that may block for long, outside the caller's execution context.</summary>
     /// <exception cref="OutOfMemoryException">The system has no free thread.</exception>
     public abstract void StartThread(string name, Action code);

@@ -19,6 +19,8 @@ internal sealed class ProcessPlatform : Platform
 
     public override IDisk Disk => ProcessDisk.Instance;
 
+    public override ISharedDisk SharedDisk { get; } = new ProcessSharedDisk();
+
     public override void StartThread(string name, Action code) =>
         new Thread(code.Invoke) { IsBackground = true, Name = name }.UnsafeStart();
 

@@ -13,6 +13,8 @@ internal sealed class PlatformWithClock(TimeProvider clock, bool watchesWorkers 
 
     public override IDisk Disk => _real.Disk;
 
+    public override ISharedDisk SharedDisk => _real.SharedDisk;
+
     public override void StartThread(string name, Action code) => _real.StartThread(name, code);
 
     public override ulong DrawSeed() => _real.DrawSeed();

@@ -88,6 +88,20 @@ public sealed partial class NodeOptions
     [EditorBrowsable(EditorBrowsableState.Never)]
     public string? SeedsFile { get; set; }
 
+    /// <summary>Gets or sets a folder through which nodes with the same settings find each other. Each writes its address
+    /// there, and reads those of the others.</summary>
+    /// <value>Null by default: none. A missing folder is created.</value>
+    /// <remarks>Every such node is a seed node. One that finds no running node starts a cluster at once, unless it has
+    /// other seed nodes, too. The folder gives no trust: only the cluster key decides who joins.</remarks>
+    public string? SeedsFolder { get; set; }
+
+    /// <summary>Gets or sets whether the node may start a cluster alone although no seed address leads to itself, as with
+    /// a name that lists only ready instances.</summary>
+    /// <value>False by default.</value>
+    /// <remarks>Nodes that have started alone merge when they find each other. Until then, they are like the parts of a
+    /// split network, and each does all the owned work.</remarks>
+    public bool IsSeed { get; set; }
+
     /// <summary>Gets or sets the application's version, which node statuses show.</summary>
     /// <value>Null by default: the version of the program's assembly.</value>
     public string? ApplicationVersion { get; set; }

@@ -1,0 +1,64 @@
+using System.Net.Sockets;
+using NodeGroups.Runtime;
+using NodeGroups.Transport;
+
+namespace NodeGroups.Tool;
+
+/// <summary>Finds a running node in a seeds folder, which also lists nodes that were killed.</summary>
+internal static class ListedNodes
+{
+    /// <summary>The number of silent addresses to wait for, as each takes seconds.</summary>
+    private const int TimeoutLimit = 4;
+
+    /// <summary>Returns the nodes of a cluster, the one that has written last first.</summary>
+    /// <exception cref="ToolException">The folder cannot be read, or lists no node.</exception>
+    public static IReadOnlyList<NodeAddress> Read(string folder, string clusterId)
+    {
+        NodeAddress[] nodes = [];
+        try
+        {
+            nodes = [.. new SeedFolder(new ProcessSharedDisk(), folder, clusterId).Read().Select(static one => one.Node)];
+        }
+        catch (DirectoryNotFoundException) when (Directory.Exists(folder))
+        {
+            // No node of this cluster has used it yet.
+        }
+        catch (Exception exception) when (SeedFolder.IsProblem(exception))
+        {
+            throw ToolException.Usage($"The seeds folder {folder} cannot be read: {exception.Message}");
+        }
+
+        return nodes.Length > 0 ? nodes : throw new ToolException(
+            ToolExitCode.Unreachable,
+            $"The seeds folder {folder} lists no node of the cluster '{clusterId}'. Start one, or name another cluster "
+            + "with --cluster.");
+    }
+
+    /// <summary>Connects to the first node that accepts. If none does, a refusal says more than a closed port.</summary>
+    /// <param name="nodes">At least one address.</param>
+    /// <param name="connect">Connects to one.</param>
+    /// <param name="chosen">Gets the address that the result or the exception is about.</param>
+    public static async Task<MemberClient> ConnectAsync(
+        IReadOnlyList<NodeAddress> nodes, Func<NodeAddress, Task<MemberClient>> connect, Action<NodeAddress> chosen)
+    {
+        List<(NodeAddress Node, Exception Cause)> failures = [];
+        foreach (NodeAddress node in
+            nodes.TakeWhile(_ => failures.Count(static one => one.Cause is TimeoutException) < TimeoutLimit))
+        {
+            try
+            {
+                chosen(node);
+                return await connect(node);
+            }
+            catch (Exception exception)
+                when (exception is SocketException or TimeoutException or IOException or HandshakeException)
+            {
+                failures.Add((node, exception));
+            }
+        }
+
+        (NodeAddress failed, Exception cause) = failures.MaxBy(static one => one.Cause is HandshakeException);
+        chosen(failed);
+        throw cause;
+    }
+}

@@ -1,0 +1,57 @@
+using NodeGroups.Runtime;
+
+namespace NodeGroups;
+
+/// <summary>The files of one cluster in a <see cref="NodeOptions.SeedsFolder"/>. The name of each is the address of a
+/// node: <c>cluster-shop.seeds/node-10.0.0.5+7400.seed</c>.</summary>
+/// <remarks>Windows forbids colons, names such as <c>nul</c>, and a dot at the end. Hence the plus signs, the prefixes
+/// and the endings.</remarks>
+internal sealed class SeedFolder(ISharedDisk disk, string path, string clusterId)
+{
+    private const string Prefix = "node-";
+    private const string Ending = ".seed";
+    private const int FileLimit = 10_000;
+
+    private readonly string _folder = Path.Combine(Path.GetFullPath(path), $"cluster-{clusterId.Replace(':', '+')}.seeds");
+
+    /// <summary>Returns whether an exception comes from the folder or its path, and not from a defect.</summary>
+    public static bool IsProblem(Exception exception) =>
+        exception is IOException or UnauthorizedAccessException or ArgumentException or NotSupportedException;
+
+    /// <summary>Writes a node's file.</summary>
+    /// <returns>The time that the file system has given it.</returns>
+    public DateTimeOffset Write(NodeAddress node) => disk.Touch(PathOf(node));
+
+    /// <summary>Returns the nodes that have a file, the latest first. Other files are left out.</summary>
+    public IReadOnlyList<(NodeAddress Node, DateTimeOffset Written)> Read() =>
+    [
+        .. from file in disk.ListFiles(_folder, Ending).Take(FileLimit)
+           let node = FindAddress(file.Name)
+           where node is not null
+           orderby file.Written descending
+           select (node.Value, file.Written),
+    ];
+
+    /// <summary>Deletes a node's file if that is possible. One that stays is soon too old to count.</summary>
+    public void TryDelete(NodeAddress node)
+    {
+        try
+        {
+            disk.Delete(PathOf(node));
+        }
+        catch (Exception exception) when (IsProblem(exception))
+        {
+            // It belongs to another user, or the folder is gone.
+        }
+    }
+
+    private static string NameOf(NodeAddress node) => $"{Prefix}{node.ToString().Replace(':', '+')}{Ending}";
+
+    private static NodeAddress? FindAddress(string name) =>
+        name.StartsWith(Prefix, StringComparison.Ordinal)
+        && SettingText.FindSeed(name[Prefix.Length..^Ending.Length].Replace('+', ':')) is { } node && NameOf(node) == name
+            ? node
+            : null;
+
+    private string PathOf(NodeAddress node) => Path.Combine(_folder, NameOf(node));
+}

@@ -1,0 +1,91 @@
+using NodeGroups.Runtime;
+
+namespace NodeGroups;
+
+/// <summary>Keeps this node's file in a <see cref="SeedFolder"/> fresh, and finds the other nodes there.
+/// Thread-safe.</summary>
+/// <remarks>A node writes before it reads, so of two that start together, at least one sees the other. Ages count from
+/// its own file, so the clocks of the machines do not matter.</remarks>
+internal sealed class SeedFolderEntry(SeedFolder folder, NodeAddress self, TimeSpan interval) : ISeedSource
+{
+    /// <summary>The number of writes that a node may miss before its file is ignored.</summary>
+    private const int MissedWrites = 6;
+
+    /// <summary>A file is deleted only when it is so many times too old.</summary>
+    private const int AgesUntilDeletion = 10;
+
+    private readonly TimeSpan _ageLimit = TimeSpan.FromSeconds(Math.Max(60, MissedWrites * interval.TotalSeconds));
+    private readonly Lock _lock = new();
+    private bool _isRemoved;
+
+    /// <summary>Writes the file of a node that listens already.</summary>
+    /// <returns>Null if the options name no folder.</returns>
+    /// <exception cref="NodeOptionsException">The folder cannot be written or read.</exception>
+    public static async Task<SeedFolderEntry?> CreateAsync(
+        NodeOptions options, ISharedDisk disk, NodeAddress self, CancellationToken cancellationToken)
+    {
+        if (string.IsNullOrWhiteSpace(options.SeedsFolder))
+        {
+            return null;
+        }
+
+        try
+        {
+            SeedFolder folder = new(disk, options.SeedsFolder, options.ClusterId);
+            SeedFolderEntry entry = new(folder, self, options.Membership.RejoinInterval);
+
+            // On another thread, as a share may block.
+            await Background.Run(() => entry.FindAsync(cancellationToken).AsTask())
+                .WaitAsync(options.JoinTimeout, options.TimeProvider, cancellationToken).ConfigureAwait(false);
+            return entry;
+        }
+        catch (Exception exception) when (SeedFolder.IsProblem(exception) || exception is TimeoutException)
+        {
+            throw new NodeOptionsException(
+                PrintableText.From($"SeedsFolder {options.SeedsFolder} cannot be used. Set it to a folder in which all "
+                    + $"instances can read and write: {exception.Message}"),
+                exception);
+        }
+    }
+
+    public ValueTask<IReadOnlyList<NodeAddress>> FindAsync(CancellationToken cancellationToken)
+    {
+        lock (_lock)
+        {
+            return new(_isRemoved ? [self] : FindFresh(now: folder.Write(self)));
+        }
+    }
+
+    /// <summary>Deletes this node's file for good. Never throws.</summary>
+    public Task RemoveAsync() => Background.Run(() =>
+    {
+        lock (_lock)
+        {
+            if (!_isRemoved)
+            {
+                _isRemoved = true;
+                folder.TryDelete(self);
+            }
+        }
+
+        return Task.CompletedTask;
+    });
+
+    private List<NodeAddress> FindFresh(DateTimeOffset now)
+    {
+        List<NodeAddress> fresh = [self];
+        foreach ((NodeAddress node, DateTimeOffset written) in folder.Read().Where(file => file.Node != self))
+        {
+            if (now - written <= _ageLimit)
+            {
+                fresh.Add(node);
+            }
+            else if (now - written > AgesUntilDeletion * _ageLimit)
+            {
+                folder.TryDelete(node);
+            }
+        }
+
+        return fresh;
+    }
+}

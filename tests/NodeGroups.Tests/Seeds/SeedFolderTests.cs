@@ -1,0 +1,117 @@
+using NodeGroups.Runtime;
+using NodeGroups.Tests.Processes;
+
+namespace NodeGroups.Tests;
+
+/// <summary>A seeds folder with real files and sockets.</summary>
+internal sealed class SeedFolderTests
+{
+    [Test]
+    public async Task Nodes_with_the_same_options_should_find_each_other_and_leave_no_file()
+    {
+        using TemporaryFolder folder = new();
+        NodeOptions options = CreateOptions(folder.Path("new/seeds"));
+        await using (INode first = await Node.StartAsync(options))
+        {
+            await using INode second = await Node.StartAsync(options);
+            Assert.That(second.All.View.Members.Select(static one => one.Id), Does.Contain(first.Id));
+        }
+
+        Assert.That(Directory.GetFiles(folder.Path("new"), "*", SearchOption.AllDirectories), Is.Empty);
+    }
+
+    [Test]
+    public async Task Listed_address_of_another_cluster_should_not_prevent_the_start([Values] bool hasSeeds)
+    {
+        using TemporaryFolder folder = new();
+        NodeOptions options = CreateOptions(folder.Path("seeds"));
+        await using INode other = await Node.StartAsync(options);
+        new SeedFolder(new ProcessSharedDisk(), folder.Path("seeds"), "shop").Write(other.Address);
+        options.ClusterId = "shop";
+        options.SeedsFile = hasSeeds ? folder.Path("missing") : null;
+
+        await using INode node = await Node.StartAsync(options);
+
+        Assert.That(node.All.View.Members, Has.Count.EqualTo(1));
+    }
+
+    [TestCase("file")]
+    [TestCase("file/below")]
+    [TestCase("a\0b", TestName = "{m}(with a null character)")]
+    public void Folder_that_cannot_be_written_should_stop_the_start(string name)
+    {
+        using TemporaryFolder folder = new();
+        folder.Write("file", string.Empty, executable: false);
+
+        Assert.That(
+            async () => await Node.StartAsync(CreateOptions(folder.Path(name))),
+            Throws.TypeOf<NodeOptionsException>().With.Message.Match("^SeedsFolder .* cannot be used"));
+    }
+
+    [TestCase("default", "10.0.0.5:7400", "cluster-default.seeds/node-10.0.0.5+7400.seed")]
+    [TestCase("c:..", "[fd00::5]:7400", "cluster-c+...seeds/node-[fd00++5]+7400.seed")]
+    [TestCase("nul", "web-1.shop:1", "cluster-nul.seeds/node-web-1.shop+1.seed")]
+    public void Names_should_stay_and_be_valid_on_every_system(string cluster, string address, string file)
+    {
+        using TemporaryFolder folder = new();
+        SeedFolder seeds = new(new ProcessSharedDisk(), folder.Path("."), cluster);
+
+        seeds.Write(NodeAddress.Parse(address));
+
+        Assert.That(folder.Path(file), Does.Exist);
+        Assert.That(seeds.Read().Single().Node, Is.EqualTo(NodeAddress.Parse(address)));
+    }
+
+    [TestCase("node-10.0.0.9+1.seed", 0, true, true)]
+    [TestCase("node-10.0.0.9+1.seed", -600, true, true)]
+    [TestCase("node-10.0.0.9+1.seed", 2, false, true)]
+    [TestCase("node-10.0.0.9+1.seed", 600, false, false)]
+    [TestCase("node-10.0.0.9+0.seed", 0, false, true)]
+    [TestCase("node-0.0.0.0+1.seed", 0, false, true)]
+    [TestCase("node-10.0.0.9+1 (copy).seed", 600, false, true)]
+    [TestCase("node-.seed", 600, false, true)]
+    [TestCase("notes.txt", 600, false, true)]
+    public async Task File_should_count_and_stay_by_its_name_and_age(string name, int minutes, bool counts, bool stays)
+    {
+        using TemporaryFolder folder = new();
+        Directory.CreateDirectory(folder.Path("cluster-shop.seeds"));
+        string file = folder.Write($"cluster-shop.seeds/{name}", "any text", executable: false);
+        File.SetLastWriteTimeUtc(file, File.GetLastWriteTimeUtc(file).AddMinutes(-minutes));
+        SeedFolder seeds = new(new ProcessSharedDisk(), folder.Path("."), "shop");
+        SeedFolderEntry entry = new(seeds, NodeAddress.Loopback(1), TimeSpan.FromSeconds(10));
+
+        Assert.That(await entry.FindAsync(CancellationToken.None), Has.Count.EqualTo(counts ? 2 : 1));
+        Assert.That(File.Exists(file), Is.EqualTo(stays));
+    }
+
+    [Test]
+    [Platform(Exclude = "Win", Reason = "Links need a privilege there.")]
+    public void Link_with_the_name_of_a_nodes_file_should_not_be_written_through()
+    {
+        using TemporaryFolder folder = new();
+        string target = folder.Write("target", "text", executable: false);
+        Directory.CreateDirectory(folder.Path("cluster-shop.seeds"));
+        File.CreateSymbolicLink(folder.Path("cluster-shop.seeds/node-127.0.0.1+1.seed"), target);
+
+        new SeedFolder(new ProcessSharedDisk(), folder.Path("."), "shop").Write(NodeAddress.Loopback(1));
+
+        Assert.That(File.ReadAllText(target), Is.EqualTo("text"));
+    }
+
+    [Test]
+    public void Host_should_read_both_ways_to_start_from_each_place()
+    {
+        using TemporaryFolder folder = new();
+        string config = folder.Write("node.json", """{"seedsFolder":"seeds","isSeed":true}""", executable: false);
+        NodeOptions[] read =
+        [
+            Programs.Host([], $"--config={config}"),
+            Programs.Host([], $"--seeds-folder={folder.Path("seeds")}", "--is-seed"),
+            Programs.Host(Programs.Variables($"NodeGroups__SeedsFolder={folder.Path("seeds")}", "NodeGroups__IsSeed=1")),
+        ];
+
+        Assert.That(read.Select(static one => (one.SeedsFolder, one.IsSeed)), Is.All.EqualTo((folder.Path("seeds"), true)));
+    }
+
+    private static NodeOptions CreateOptions(string folder) => new() { SeedsFolder = folder };
+}
