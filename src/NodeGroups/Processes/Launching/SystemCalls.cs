@@ -50,6 +50,16 @@ internal static class SystemCalls
     [DllImport(Library, EntryPoint = "dup2")]
     public static extern int Replace(int source, int target);
 
+    /// <summary>Duplicates a descriptor. Programs that this process starts do not inherit the duplicate.</summary>
+    /// <returns>Below zero when it could not.</returns>
+    public static int DuplicatePrivately(int descriptor)
+    {
+        // FIOCLEX needs no third argument, which .NET cannot pass to fcntl on Apple's processors.
+        int duplicate = Duplicate(descriptor);
+        _ = Control(duplicate, OperatingSystem.IsLinux() ? 0x5451u : 0x2000_6601u);
+        return duplicate;
+    }
+
     /// <summary>Closes a descriptor.</summary>
     /// <returns>Below zero when it could not.</returns>
     [DllImport(Library, EntryPoint = "close")]
@@ -63,6 +73,12 @@ internal static class SystemCalls
     /// <summary>Ends this process at once, without anything that usually runs before.</summary>
     [DllImport(Library, EntryPoint = "_exit")]
     public static extern void Exit(int exitCode);
+
+    [DllImport(Library, EntryPoint = "dup")]
+    private static extern int Duplicate(int descriptor);
+
+    [DllImport(Library, EntryPoint = "ioctl")]
+    private static extern int Control(int descriptor, nuint request);
 
     [DllImport(Library, EntryPoint = "open")]
     private static extern int Open(ref readonly byte path, int flags);
