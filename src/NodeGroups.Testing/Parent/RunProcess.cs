@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Text;
+using NodeGroups.Processes;
 
 namespace NodeGroups.Testing;
 
@@ -80,7 +81,8 @@ internal static class RunProcess
     {
         using (reader)
         {
-            while (await reader.ReadLineAsync().ConfigureAwait(false) is { } line)
+            LineReader lines = new(reader.BaseStream, OutputPump.LineBytesLimit);
+            while (await lines.ReadAsync(CancellationToken.None).ConfigureAwait(false) is { } line)
             {
                 lock (output)
                 {

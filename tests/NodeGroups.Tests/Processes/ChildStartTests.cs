@@ -69,7 +69,8 @@ internal sealed class ChildStartTests
         Assert.That(
             ((KeySource)fromKeys.Source).Keys.Select(key => ClusterKey.Format(key.Secret)), Is.EqualTo(keys));
         Assert.That(
-            RoundTrip(ClusterSecurity.FromKeyFile("/run/a b")).Source, Is.EqualTo(new KeyFileSource("/run/a b")));
+            RoundTrip(ClusterSecurity.FromKeyFile("/run/a b")).Source,
+            Is.EqualTo(new KeyFileSource(Path.GetFullPath("/run/a b"))));
         Assert.That(RoundTrip(Certificates()).Source, Is.EqualTo(Certificates().Source));
         Assert.That(RoundTrip(ClusterSecurity.InsecurePlainText()).Source, Is.EqualTo(new PlainTextSource()));
     }

@@ -33,5 +33,6 @@ public static class NodeExitCode
 
     /// <summary>The process was killed (Unix). A child also kills itself when it has not exited four seconds after its
     /// parent, and when processes that it started are still running then.</summary>
+    /// <remarks>On Windows, a process that .NET has killed ends with -1.</remarks>
     public const int Killed = 137;
 }

@@ -110,6 +110,11 @@ internal static class HostFile
         }
 
         string full = Path.GetFullPath(file);
+        if (OperatingSystem.IsWindows() && !isAssembly && File.Exists($"{full}.exe"))
+        {
+            return ($"{full}.exe", null);
+        }
+
         if (!File.Exists(full))
         {
             throw new SpawnFailedException(

@@ -53,7 +53,10 @@ internal sealed class LineReader(Stream stream, int lineBytesLimit)
     {
         try
         {
-            return await stream.ReadAsync(_buffer.AsMemory(_end), cancellationToken).ConfigureAwait(false);
+            // The pipes of a process are synchronous on Windows, where ReadAsync would block a thread of the pool.
+            return stream is FileStream { IsAsync: false }
+                ? await ReadOnOwnThreadAsync(cancellationToken).ConfigureAwait(false)
+                : await stream.ReadAsync(_buffer.AsMemory(_end), cancellationToken).ConfigureAwait(false);
         }
         catch (Exception exception) when (exception is IOException or ObjectDisposedException
             || (exception is OperationCanceledException && !cancellationToken.IsCancellationRequested))
@@ -61,6 +64,9 @@ internal sealed class LineReader(Stream stream, int lineBytesLimit)
             return 0;
         }
     }
+
+    private Task<int> ReadOnOwnThreadAsync(CancellationToken cancellationToken) => Task.Factory.StartNew(
+        () => stream.Read(_buffer.AsSpan(_end)), cancellationToken, TaskCreationOptions.LongRunning, TaskScheduler.Default);
 
     private string Take(int length, int skip)
     {
