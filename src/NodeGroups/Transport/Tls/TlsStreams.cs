@@ -153,9 +153,13 @@ internal sealed class TlsStreams(CredentialStore store, bool allowsPlain) : IStr
         {
             return new HandshakeException(
                 TransportFailureReason.NotEncrypted,
-                "it ended the connection instead of speaking TLS: it has no cluster key, or it is an older version.")
+                "it ended the connection instead of speaking TLS: it has no cluster key, or it is an older version, or a "
+                + "proxy whose node is down.")
             {
                 IsPlainPeer = true,
+
+                // Only what a node has said is a refusal.
+                IsPassing = true,
             };
         }
 
