@@ -164,10 +164,7 @@ internal sealed class HostProcess
                 return;
             }
 
-            options.SeedsFile = null;
-            options.SeedsFolder = null;
-            options.IsSeed = false;
-            options.SeedSources.Clear();
+            options.ClearSeeds();
 
             // One text replaces the application's seed nodes, also those of a configuration that cannot be read.
             options.SeedsSection = new EnvironmentSection(

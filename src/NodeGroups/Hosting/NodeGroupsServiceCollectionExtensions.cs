@@ -108,6 +108,11 @@ public static class NodeGroupsServiceCollectionExtensions
                     setup.Configure(provider, options);
                 }
             });
+        if (BuildTimeStart.IsThisProcess)
+        {
+            BuildTimeStart.Isolate(options);
+        }
+
         if (!string.IsNullOrWhiteSpace(options.SeedsFile))
         {
             options.SeedsFile = SettingText.ReadPath(options.SeedsFile, options.ContentRoot);

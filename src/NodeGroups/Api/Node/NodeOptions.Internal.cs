@@ -50,6 +50,17 @@ public sealed partial class NodeOptions
         AdvertisedText = text;
     }
 
+    /// <summary>Removes every way to find other nodes.</summary>
+    internal void ClearSeeds()
+    {
+        _seeds = [];
+        _seedSources = [];
+        UnreadableSeeds = [];
+        SeedsFile = null;
+        SeedsFolder = null;
+        IsSeed = false;
+    }
+
     internal NodeOptions Copy()
     {
         NodeOptions copy = (NodeOptions)MemberwiseClone();
