@@ -120,8 +120,15 @@ internal sealed class ProcessDisk : IDisk
 
         public int Read(Span<byte> buffer, long offset) => RandomAccess.Read(_handle, buffer, offset);
 
-        public ValueTask WriteAsync(ReadOnlyMemory<byte> bytes, long offset) =>
-            RandomAccess.WriteAsync(_handle, bytes, offset);
+        public async ValueTask WriteAsync(ReadOnlyMemory<byte> bytes, long offset)
+        {
+            await RandomAccess.WriteAsync(_handle, bytes, offset).ConfigureAwait(false);
+            if (OperatingSystem.IsMacOS())
+            {
+                // There, writing through ends in the drive's cache.
+                RandomAccess.FlushToDisk(_handle);
+            }
+        }
 
         public ValueTask TruncateAsync(long length)
         {
