@@ -32,6 +32,7 @@ internal sealed class AddressClaims(TcpTransport transport, TcpDialer dialer, Fu
             string problem = answering.IsNone
                 ? $"another node is known at {claimant.Address}, and a dial back there was not answered."
                 : $"another node answers at {claimant.Address}, the address that the node that dialled advertises.";
+            problem += " Give each node its own Advertise.";
             throw new HandshakeException(TransportFailureReason.AddressTaken, problem, problem);
         }
 

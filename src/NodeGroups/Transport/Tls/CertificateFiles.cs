@@ -65,7 +65,8 @@ internal static class CertificateFiles
             {
                 throw new InvalidDataException(
                     "Windows can store the private key neither for this user nor for the machine. Give the process a "
-                    + $"user profile; in IIS, set Load User Profile for its pool. {exception.Message}",
+                    + "user profile; in IIS, set Load User Profile for its pool, and in App Service, "
+                    + $"WEBSITE_LOAD_USER_PROFILE=1. {exception.Message}",
                     exception);
             }
         }

@@ -26,7 +26,7 @@ internal static class PrivateKeyFile
         }
 
         X509Certificate2 own =
-            keys.Select(key => TryAttach(certificates[0], key)).FirstOrDefault(static one => one is not null)
+            keys.Select(key => TryAttach(certificates[0], key, out _)).FirstOrDefault(static one => one is not null)
             ?? throw new InvalidDataException($"{keys[0].Place}: {Explain(certificates, keys[0])}");
         using AsymmetricAlgorithm? signer = own.GetRSAPrivateKey() ?? (AsymmetricAlgorithm?)own.GetECDsaPrivateKey();
         if (signer is null)
@@ -39,8 +39,9 @@ internal static class PrivateKeyFile
         return own;
     }
 
-    private static X509Certificate2? TryAttach(FiledCertificate certificate, PemBlock key)
+    private static X509Certificate2? TryAttach(FiledCertificate certificate, PemBlock key, out string? reason)
     {
+        reason = null;
         try
         {
             return X509Certificate2.CreateFromPem(
@@ -50,6 +51,7 @@ internal static class PrivateKeyFile
             when (exception is CryptographicException or ArgumentException or InvalidDataException
                 or PlatformNotSupportedException)
         {
+            reason = exception.Message;
             return null;
         }
     }
@@ -80,7 +82,7 @@ internal static class PrivateKeyFile
 
         foreach (FiledCertificate later in certificates.Skip(1))
         {
-            using X509Certificate2? attached = TryAttach(later, key);
+            using X509Certificate2? attached = TryAttach(later, key, out _);
             if (attached is not null)
             {
                 return $"the private key belongs to the certificate at {later.Place}, which is not the first. Change "
@@ -88,8 +90,10 @@ internal static class PrivateKeyFile
             }
         }
 
+        // .NET has no exception of its own for a wrong pair, so the system's cryptography may have failed instead.
+        TryAttach(certificates[0], key, out string? reason)?.Dispose();
         return $"the private key does not belong to the certificate at {certificates[0].Place}. Replace both files "
-            + "together.";
+            + $"together. If they are a pair, this system cannot use them. It reports: {reason}";
     }
 
     /// <summary>Returns the object identifier of a key's type; null if the key is damaged.</summary>
