@@ -76,6 +76,10 @@ internal static partial class NodeLog
         + "{Similar}?")]
     public static partial void SectionMissing(ILogger logger, string missing, string similar);
 
+    [LoggerMessage(1042, LogLevel.Warning,
+        "{Problem} Trying again for up to {Seconds} s, as an earlier process of the application may still be stopping.")]
+    public static partial void AwaitsPredecessor(ILogger logger, string problem, double seconds);
+
     [LoggerMessage(1040, LogLevel.Warning, "{Problem}")]
     public static partial void VariableIgnored(ILogger logger, string problem);
 

@@ -11,7 +11,7 @@ internal sealed class HostedNodeService(
     {
         try
         {
-            await starter.StartAsync(cancellationToken).ConfigureAwait(false);
+            await starter.StartAsync(awaitsPredecessor: true, cancellationToken).ConfigureAwait(false);
         }
         catch (OperationCanceledException) when (lifetime?.ApplicationStopping.IsCancellationRequested == true)
         {

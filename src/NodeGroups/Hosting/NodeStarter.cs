@@ -2,7 +2,8 @@ namespace NodeGroups;
 
 /// <summary>Starts the container's node, once. Thread-safe.</summary>
 /// <remarks>
-/// A host starts the node before the hosted services. An application without a host awaits <see cref="StartAsync"/> or
+/// A host starts the node before the hosted services. An application without a host awaits
+/// <see cref="StartAsync(CancellationToken)"/> or
 /// <see cref="NodeGroupsServiceCollectionExtensions.StartNodeAsync"/>.
 /// </remarks>
 public sealed class NodeStarter : IAsyncDisposable
@@ -69,7 +70,14 @@ public sealed class NodeStarter : IAsyncDisposable
     /// <exception cref="JoinFailedException">No seed node answered in time.</exception>
     /// <exception cref="OperationCanceledException"><paramref name="cancellationToken"/> was cancelled.</exception>
     /// <exception cref="ObjectDisposedException">The container was disposed.</exception>
-    public async Task<INode> StartAsync(CancellationToken cancellationToken = default)
+    public Task<INode> StartAsync(CancellationToken cancellationToken = default) =>
+        StartAsync(awaitsPredecessor: false, cancellationToken);
+
+    /// <summary>Stops the node, or cancels its start.</summary>
+    /// <returns>A task that completes when the node has stopped.</returns>
+    public async ValueTask DisposeAsync() => await StopAsync(CancellationToken.None).ConfigureAwait(false);
+
+    internal async Task<INode> StartAsync(bool awaitsPredecessor, CancellationToken cancellationToken)
     {
         Task<Node> starting;
         lock (_lock)
@@ -78,7 +86,7 @@ public sealed class NodeStarter : IAsyncDisposable
             if (_starting is null || _starting.IsFaulted || _starting.IsCanceled)
             {
                 Volatile.Write(ref _created, null); // the node of a failed start has stopped
-                _starting = StartOnceAsync(cancellationToken);
+                _starting = StartOnceAsync(_plan with { AwaitsPredecessor = awaitsPredecessor }, cancellationToken);
             }
 
             starting = _starting;
@@ -87,10 +95,6 @@ public sealed class NodeStarter : IAsyncDisposable
         await starting.WaitAsync(cancellationToken).ConfigureAwait(false);
         return Node;
     }
-
-    /// <summary>Stops the node, or cancels its start.</summary>
-    /// <returns>A task that completes when the node has stopped.</returns>
-    public async ValueTask DisposeAsync() => await StopAsync(CancellationToken.None).ConfigureAwait(false);
 
     /// <summary>Waits until a start has succeeded.</summary>
     /// <exception cref="ObjectDisposedException">The container was disposed before that.</exception>
@@ -125,13 +129,13 @@ public sealed class NodeStarter : IAsyncDisposable
         }
     }
 
-    private async Task<Node> StartOnceAsync(CancellationToken cancellationToken)
+    private async Task<Node> StartOnceAsync(StartPlan plan, CancellationToken cancellationToken)
     {
         using CancellationTokenSource either =
             CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, _ending.Token);
         try
         {
-            Node node = await NodeStart.RunAsync(_options, _plan, either.Token).ConfigureAwait(false);
+            Node node = await NodeStart.RunAsync(_options, plan, either.Token).ConfigureAwait(false);
             _hasStarted.TrySetResult(true);
             return node;
         }

@@ -37,13 +37,21 @@ internal static class NodeStart
 
         (options.Security, options.Advertise) = (security, advertise);
 
+        PredecessorWait predecessor = new(
+            plan.AwaitsPredecessor ? options.JoinTimeout : TimeSpan.Zero,
+            plan.Platform.Clock,
+            loggers.CreateLogger(LogCategories.Node));
+
         // Before the transport: a second process on the folder must fail before any other node has seen it.
-        FolderStore? store = string.IsNullOrWhiteSpace(options.DataFolder) ? null : await FolderStore.OpenAsync(
-            plan.Platform.Disk, options.DataFolder, options.ClusterId, time, loggers.CreateLogger(LogCategories.Values))
-            .ConfigureAwait(false);
+        FolderStore? store = string.IsNullOrWhiteSpace(options.DataFolder) ? null : await predecessor.OpenAsync(
+            () => new ValueTask<FolderStore>(FolderStore.OpenAsync(
+                plan.Platform.Disk, options.DataFolder, options.ClusterId, time, loggers.CreateLogger(LogCategories.Values))),
+            cancellationToken).ConfigureAwait(false);
         try
         {
-            return await StartAsync(options, plan, id, time, loggers, store, cancellationToken).ConfigureAwait(false);
+            return await predecessor
+                .OpenAsync(() => StartAsync(options, plan, id, time, loggers, store, cancellationToken), cancellationToken)
+                .ConfigureAwait(false);
         }
         catch when (store is not null)
         {

@@ -19,6 +19,9 @@ internal sealed record StartPlan
     /// <summary>Gets whether a host program decides when the node is ready.</summary>
     public bool IsHosted { get; init; }
 
+    /// <summary>Gets whether the start waits while its port or data folder is in use.</summary>
+    public bool AwaitsPredecessor { get; init; }
+
     /// <summary>Gets whether each node gets running members as its seed nodes, as in a test cluster. No node then has
     /// to wait until it is found.</summary>
     public bool KnowsRunningMembers { get; init; }

@@ -86,7 +86,7 @@ internal sealed class OpenFolder : IDisposable
         _disk.CreateFolder(_path);
         string path = Path.Combine(_path, "lock");
         _handles.Push(_disk.TryLock(path) ?? throw Refuse(
-            "is in use by another node. Stop that node, or give each node a folder of its own."));
+            "is in use by another node. Stop that node, or give each node a folder of its own.", isInUse: true));
 
         // .NET ignores a lock that the file system does not support.
         using IDisposable? second = _disk.TryLock(path);
@@ -183,6 +183,6 @@ internal sealed class OpenFolder : IDisposable
         }
     }
 
-    private DataFolderException Refuse(string problem, Exception? cause = null) =>
-        new(PrintableText.From($"The data folder {_path} {problem}"), cause);
+    private DataFolderException Refuse(string problem, Exception? cause = null, bool isInUse = false) =>
+        new(PrintableText.From($"The data folder {_path} {problem}"), cause) { IsInUse = isInUse };
 }

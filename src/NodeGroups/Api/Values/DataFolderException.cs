@@ -24,4 +24,7 @@ public sealed class DataFolderException : IOException
         : base(message, innerException)
     {
     }
+
+    /// <summary>Gets whether another node has the folder's lock.</summary>
+    internal bool IsInUse { get; init; }
 }

@@ -1,0 +1,44 @@
+using System.Net.Sockets;
+using Microsoft.Extensions.Logging;
+using NodeGroups.Runtime;
+using NodeGroups.Transport;
+using NodeGroups.Values;
+
+namespace NodeGroups;
+
+/// <summary>Waits for a port or a data folder that is in use. Hosts such as IIS start a process while its predecessor
+/// still runs.</summary>
+/// <param name="limit">The time for all waits of one start; zero to fail at once.</param>
+/// <param name="clock">A clock that runs by itself.</param>
+/// <param name="logger">The node's log.</param>
+internal sealed class PredecessorWait(TimeSpan limit, TimeProvider clock, ILogger logger)
+{
+    private static readonly TimeSpan s_pause = TimeSpan.FromMilliseconds(200);
+
+    private long? _started;
+
+    private TimeSpan Left => limit - clock.GetElapsedTime(_started ??= clock.GetTimestamp());
+
+    public async ValueTask<T> OpenAsync<T>(Func<ValueTask<T>> open, CancellationToken cancellationToken)
+    {
+        for (bool isFirst = true; ; isFirst = false)
+        {
+            try
+            {
+                return await open().ConfigureAwait(false);
+            }
+            catch (Exception exception) when (IsInUse(exception) && Left > TimeSpan.Zero)
+            {
+                if (isFirst)
+                {
+                    NodeLog.AwaitsPredecessor(logger, exception.Message, Math.Ceiling(Left.TotalSeconds));
+                }
+            }
+
+            await Task.Delay(s_pause, clock, cancellationToken).ConfigureAwait(false);
+        }
+    }
+
+    private static bool IsInUse(Exception exception) => exception is DataFolderException { IsInUse: true }
+        or TransportException { InnerException: SocketException { SocketErrorCode: SocketError.AddressAlreadyInUse } };
+}
