@@ -6,6 +6,7 @@ internal sealed class LineReader(Stream stream, int lineBytesLimit)
     private byte[] _buffer = new byte[Math.Min(4096, lineBytesLimit)];
     private int _start;
     private int _end;
+    private Thread? _ownThread;
 
     /// <summary>Reads the next line, without its end.</summary>
     /// <returns>The line; null at the end of the stream, and when the stream fails, as a pipe to a dead process
@@ -65,8 +66,16 @@ internal sealed class LineReader(Stream stream, int lineBytesLimit)
         }
     }
 
-    private Task<int> ReadOnOwnThreadAsync(CancellationToken cancellationToken) => Task.Factory.StartNew(
-        () => stream.Read(_buffer.AsSpan(_end)), cancellationToken, TaskCreationOptions.LongRunning, TaskScheduler.Default);
+    /// <summary>The caller continues on the thread of a read, so one thread serves a whole loop over the lines.</summary>
+    private Task<int> ReadOnOwnThreadAsync(CancellationToken cancellationToken) => Thread.CurrentThread == _ownThread
+        ? Task.FromResult(ReadHere())
+        : Task.Factory.StartNew(ReadHere, cancellationToken, TaskCreationOptions.LongRunning, TaskScheduler.Default);
+
+    private int ReadHere()
+    {
+        _ownThread = Thread.CurrentThread;
+        return stream.Read(_buffer.AsSpan(_end));
+    }
 
     private string Take(int length, int skip)
     {
