@@ -101,7 +101,7 @@ internal sealed class OptionsMistakeTests
         using TemporaryFolder folder = new();
         string ready = folder.Path("no/folder/ready");
         string key = folder.Path("no.key");
-        string files = $$""" "ReadyFile": "{{ready}}", "Security": { "KeyFile": "{{key}}" } """;
+        string files = $$""" "ReadyFile": {{Quote(ready)}}, "Security": { "KeyFile": {{Quote(key)}} } """;
         NodeOptions options = Read(ToSection($$"""{ "Nmae": "a", "JoinTimeout": "00:00:00", {{files}} }"""));
 
         NodeOptionsException? exception =
@@ -122,7 +122,7 @@ internal sealed class OptionsMistakeTests
     {
         using TemporaryFolder folder = new();
         NodeOptions options = Read(ToSection(
-            $$"""{ "Security": { "KeyFile": "{{folder.Path("no.key")}}" } }"""));
+            $$"""{ "Security": { "KeyFile": {{Quote(folder.Path("no.key"))}} } }"""));
         Assert.That(
             async () => await Node.StartAsync(options),
             Throws.TypeOf<NodeOptionsException>().With.Message.Contains("Node:Security:KeyFile: The keys"));
@@ -242,4 +242,6 @@ internal sealed class OptionsMistakeTests
         .AddJsonStream(ToStream($$"""{ "Node": {{json}} }""")).Build().GetSection("Node");
 
     private static MemoryStream ToStream(string json) => new(Encoding.UTF8.GetBytes(json));
+
+    private static string Quote(string path) => System.Text.Json.JsonSerializer.Serialize(path);
 }

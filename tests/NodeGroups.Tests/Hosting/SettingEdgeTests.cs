@@ -25,7 +25,7 @@ internal sealed class SettingEdgeTests
     [Test]
     public void Missing_file_that_begins_like_a_comment_should_not_be_read_as_json() => Assert.That(
         () => Plan("--config", "//nowhere/node.json"),
-        Throws.TypeOf<HostStartException>().With.Message.Contains("nowhere/node.json"));
+        Throws.TypeOf<HostStartException>().With.Message.Contains(Path.Combine("nowhere", "node.json")));
 
     [Test]
     public void Empty_parts_of_a_group_should_set_nothing() => Assert.That(

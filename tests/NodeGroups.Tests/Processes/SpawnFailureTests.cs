@@ -25,6 +25,7 @@ internal sealed class SpawnFailureTests
     }
 
     [Test]
+    [Platform("Linux,MacOsX", Reason = "The child starts the program sleep.")]
     public async Task Spawn_should_end_a_child_that_is_never_ready_with_all_that_it_started()
     {
         await using SpawnFixture fixture = new();
@@ -119,7 +120,7 @@ internal sealed class SpawnFailureTests
             (new() { FileName = folder.Path("missing") }, SpawnFailure.FileNotFound),
             (new() { FileName = folder.Path(".") }, SpawnFailure.FileNotFound),
             (new() { FileName = "nodegroups-no-such-program" }, SpawnFailure.FileNotFound),
-            (new() { FileName = data }, SpawnFailure.NotExecutable),
+            (new() { FileName = data }, OperatingSystem.IsWindows() ? SpawnFailure.WrongFormat : SpawnFailure.NotExecutable),
             (new() { FileName = text }, SpawnFailure.WrongFormat),
             (SpawnFixture.Child() with { WorkingDirectory = data }, SpawnFailure.WorkingDirectoryNotFound),
         ];

@@ -53,7 +53,7 @@ internal sealed class SeedSourceTests
                 options.SeedSources.Add(new Source(_ => new([])));
                 options.SeedSources.Add(new Source(_ => new([new NodeAddress("0.0.0.0", 7400)])));
             }));
-        Assert.That(failure!.Message, Does.Contain("/nowhere/seeds")
+        Assert.That(failure!.Message, Does.Contain(Path.GetFullPath("/nowhere/seeds"))
             .And.Contain("It found no address.").And.Contain("It found an address without a host or port."));
     }
 
