@@ -20,6 +20,7 @@ network      cuts, pods, limited links and a flood in network namespaces, which 
 stress       races among real nodes
 overload     publishers that are faster than their readers, with each kind of strategy
 orphans      the children of a killed parent
+together     ten processes with the same settings, which start at one moment
 fuzzer       damaged input for every decoder
 campaigns    a short run of each campaign that no test runs
 experiments  a short run of each other experiment
@@ -150,6 +151,10 @@ check_overload() {
 
 check_orphans() {
   experiment orphans --times 2
+}
+
+check_together() {
+  experiment together --times 5
 }
 
 check_fuzzer() {

@@ -28,6 +28,7 @@ internal static class ExperimentList
         PodsCommand.Command,
         SplitCommand.Command,
         OrphanCommand.Command,
+        TogetherCommand.Command,
         PaceCommand.Command,
         OverloadCommand.Command,
         StreamsCommand.Command,

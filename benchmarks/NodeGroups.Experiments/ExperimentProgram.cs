@@ -34,6 +34,12 @@ internal static class ExperimentProgram
             return end.GetAwaiter().GetResult();
         }
 
+        if (args is [TogetherCommand.InstanceSwitch, { } folder, { } nodes])
+        {
+            return TogetherCommand.RunInstanceAsync(folder, int.Parse(nodes, CultureInfo.InvariantCulture))
+                .GetAwaiter().GetResult();
+        }
+
         return args is [OrphanCommand.ParentSwitch, { } children]
             ? OrphanCommand.RunParentAsync(int.Parse(children, CultureInfo.InvariantCulture)).GetAwaiter().GetResult()
             : Run(args, Console.Out, Console.Error);
