@@ -14,6 +14,7 @@ public sealed class TreeTests
     {
         string solution = Repository.Read("NodeGroups.sln").Replace('\\', '/');
         IEnumerable<string> missing = Repository.Files(["src", "tests", "samples", "benchmarks"], ".csproj")
+            .Where(project => !project.StartsWith("samples/Aspire/", StringComparison.Ordinal)) // a large download
             .Where(project => !solution.Contains($"\"{project}\"", StringComparison.Ordinal));
 
         Assert.That(missing, Is.Empty);

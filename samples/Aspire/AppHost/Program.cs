@@ -1,0 +1,17 @@
+// Runs three replicas of one project as one encrypted cluster. All of them get the same settings.
+using Microsoft.Extensions.Configuration;
+using NodeGroups;
+
+IDistributedApplicationBuilder builder = DistributedApplication.CreateBuilder(args);
+
+IResourceBuilder<ParameterResource> key = builder.AddParameter("cluster-key", ClusterSecurity.CreateKey(), secret: true);
+DirectoryInfo seeds = Directory.CreateTempSubdirectory("shop-seeds");
+
+builder.AddProject<Projects.Shop>("shop", launchProfileName: null)
+    .WithHttpEndpoint(builder.Configuration.GetValue<int?>("Port"))
+    .WithReplicas(3)
+    .WithEnvironment("NodeGroups__Security__Key", key)
+    .WithEnvironment("NodeGroups__SeedsFolder", seeds.FullName);
+
+await builder.Build().RunAsync();
+seeds.Delete(recursive: true);
