@@ -2,10 +2,12 @@
 # Follows a page of the manual step by step, and compares with the outputs that it shows. Ports become free ones.
 # Usage: eng/check-tutorial.sh PAGE FOLDER
 # PAGE is a path from the repository's root, such as docs/hosting.md. FOLDER is empty. NuGet must find the packages.
+# With TUTORIAL_POWERSHELL set to the path of pwsh, the commands run in that shell.
 #
 # The comment above a block of the page says what the block is:
 #   none, above bash or sh      commands for the reader's terminal; all must succeed
 #   output                      all that those commands print
+#   output: in any order        the same, but the lines may have another order
 #   output: among other lines   some of the lines that they print
 #   file: NAME                  the content of a file
 #   start: NAME                 a command that keeps running in a terminal of its own
@@ -15,6 +17,7 @@
 #   clone                       the following commands run in a copy of the repository
 #   stop: NAME                  that terminal's command gets SIGTERM, and must end with code 0
 # In outputs and logs, ... stands for any text. A link <http://...> must lead to the live page.
+# A number of five digits is one that the system chooses. The first log line that has it tells the real one.
 set -euo pipefail
 [ $# -eq 2 ] || { echo 'Usage: eng/check-tutorial.sh PAGE FOLDER' >&2; exit 2; }
 root=$(realpath "$(dirname "$0")/..")
@@ -23,6 +26,7 @@ cd "$2"
 terminals=$(mktemp -d)
 printed=$terminals/printed
 declare -A started=()
+chosen_numbers=''
 
 # Each terminal is a process group, so that a signal reaches both "dotnet run" and the application.
 close_terminals() {
@@ -46,7 +50,7 @@ trap 'exit 1' INT TERM
 # A sed program that gives each port of the page one at which nothing listens, below the range for outgoing connections.
 free_ports() {
   local port=$((20000 + RANDOM % 10000)) shown
-  for shown in $(grep -oE '127\.0\.0\.1:[0-9]+' "$page" | cut -d: -f2 | sort -u); do
+  for shown in $(grep -oE '127\.0\.0\.1:[0-9]{4}\b' "$page" | cut -d: -f2 | sort -u); do
     port=$((port + 1))
     while (: <>"/dev/tcp/127.0.0.1/$port") 2>/dev/null; do
       port=$((port + 1))
@@ -60,10 +64,19 @@ pattern() {
   sed 's/[][\.*^$+?(){}|]/\\&/g; s/\\\.\\\.\\\./.*/g; s/\\([0-9a-f]\{8\}\\)/\\([0-9a-f]{8}\\)/g' <<<"$1"
 }
 
+# resolve TEXT: puts the numbers that the system has chosen so far in place of those of the page.
+resolve() {
+  sed "$chosen_numbers" <<<"$1"
+}
+
 # await_line LINE NAME...: waits until one of the terminals shows the line, for as long as all of them run.
 await_line() {
-  local expected name deadline=$((SECONDS + 60))
-  expected=$(pattern "$1")
+  local expected name number='' deadline=$((SECONDS + 60))
+  expected=$(pattern "$(resolve "$1")")
+  if [[ $expected =~ NUMBER[0-9]{5} ]]; then
+    number=${BASH_REMATCH[0]}
+    expected=${expected/$number/([0-9]+)}
+  fi
   step="The log of ${*:2} has no line: $1"
   shift
   until (cd "$terminals" && grep -qxE -- "$expected" "$@"); do
@@ -73,6 +86,23 @@ await_line() {
     [ "$SECONDS" -lt "$deadline" ]
     sleep 0.1
   done
+  if [ -n "$number" ]; then
+    [[ $(cd "$terminals" && grep -hxE -- "$expected" "$@") =~ $expected ]]
+    chosen_numbers+="s/$number/${BASH_REMATCH[1]}/g;"
+  fi
+}
+
+# type_commands TEXT: runs them as in the reader's terminal, where "cd" lasts.
+type_commands() {
+  if [ -z "${TUTORIAL_POWERSHELL-}" ]; then
+    eval "$1"
+    return
+  fi
+  "$TUTORIAL_POWERSHELL" -NoProfile -Command "\$ErrorActionPreference = 'Stop'
+    \$PSNativeCommandUseErrorActionPreference = \$true
+    $1
+    Set-Content '$terminals/folder' \$PWD.Path"
+  cd "$(cat "$terminals/folder")"
 }
 
 stop_terminal() {
@@ -96,12 +126,15 @@ follow() {
     */excerpt) ;;
     bash/ | sh/)
       printf '$ %s\n' "$text"
-      # In this shell, so that "cd" lasts. curl shows its progress on standard error, which is not compared.
-      eval "$text" </dev/null >"$printed"
+      # curl shows its progress on standard error, which is not compared.
+      type_commands "$text" </dev/null >"$printed"
       cat "$printed"
       ;;
     text/output)
       [[ $(cat "$printed") =~ ^$(pattern "$text")$ ]]
+      ;;
+    'text/output: in any order')
+      diff <(sort "$printed") <(sort <<<"$text")
       ;;
     'text/output: among other lines')
       while IFS= read -r line; do
@@ -116,7 +149,7 @@ follow() {
       printf '%s$ %s\n' "$name" "$text"
       : >"$terminals/$name"
       set -m
-      bash -c "$text" </dev/null >>"$terminals/$name" 2>&1 &
+      "${TUTORIAL_POWERSHELL:-bash}" -c "$text" </dev/null >>"$terminals/$name" 2>&1 &
       started[$name]=$!
       set +m
       ;;
@@ -133,9 +166,10 @@ follow() {
   esac
 }
 
-mapfile -t lines < <(sed "$(free_ports)" "$page")
+mapfile -t lines < <(sed "s/\\b[0-9]\\{5\\}\\b/NUMBER&/g; $(free_ports)" "$page")
 marker='' language='' block='' inside=false
 for row in "${lines[@]}"; do
+  [[ $row != *NUMBER* ]] || row=$(resolve "$row")
   if $inside && [ "$row" = '```' ]; then
     follow "$marker" "$language" "${block%$'\n'}"
     marker='' inside=false
