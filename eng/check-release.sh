@@ -6,6 +6,7 @@
 cd "$(dirname "$0")/.." || exit 1
 source eng/stages.sh
 source eng/steps.sh
+source eng/runtimes.sh
 
 # The stage NAME is the function check_NAME.
 stages='upgrades     rolling upgrades from every release
@@ -29,6 +30,12 @@ native       the host and the cluster sample as native programs
 image        the tests of the category ReleaseCheck, which follow the Dockerfile of samples/Deployment
 site         the manual and the API as a site
 tutorial     the tutorial, and the examples of hosting and deployment, as typed
+powershell   the tutorial in PowerShell
+unchanged    the application of the tutorial in tests, under Aspire, and in a build that writes OpenAPI
+aspire       the Aspire sample, and the traces in its dashboard
+net11        the quick tests on the runtime of .NET 11
+windows      the tests of the package NodeGroups on the Windows runtime under Wine, but for those with TLS
+workflow     actionlint
 testing      the package NodeGroups.Testing in a new test project
 feeds        a restore on a machine with two package sources'
 
@@ -241,14 +248,56 @@ check_site() {
   eng/build-site.sh
 }
 
-check_tutorial() {
-  local page
+# follow_page PAGE FOLDER VARIABLE=VALUE...: once in a check.
+follow_page() {
+  [ ! -d "$work/$2" ] || return 0
   install_programs curl
   pack_as_readme_says
+  mkdir "$work/$2"
+  as_new_user "${@:3}" eng/check-tutorial.sh "docs/$1.md" "$work/$2"
+}
+
+check_tutorial() {
+  local page
   for page in getting-started hosting deployment; do
-    mkdir "$work/$page"
-    as_new_user eng/check-tutorial.sh "docs/$page.md" "$work/$page"
+    follow_page "$page" "$page"
   done
+}
+
+check_powershell() {
+  dotnet tool install PowerShell --version 7.6.10 --tool-path "$work/pwsh"
+  export POWERSHELL_TELEMETRY_OPTOUT=1 POWERSHELL_UPDATECHECK=Off
+  follow_page getting-started powershell "TUTORIAL_POWERSHELL=$work/pwsh/pwsh"
+}
+
+check_unchanged() {
+  follow_page getting-started getting-started
+  as_new_user eng/check-unchanged.sh "$work/getting-started"
+}
+
+check_aspire() {
+  install_programs curl
+  dotnet build samples/Aspire/AppHost -c Release
+  dotnet build samples/Aspire/Shop -c Release --no-dependencies -p:Analyze=true
+  dotnet build samples/Aspire/AppHost -c Release --no-dependencies -p:Analyze=true
+  eng/check-aspire.sh artifacts/bin/AppHost/release/AppHost.dll / --traces
+}
+
+check_net11() {
+  test_on_runtime 11.0.0
+}
+
+check_windows() {
+  start_wine
+  test_under_wine NodeGroups.Tests eng/wine-tests.xml
+}
+
+check_workflow() {
+  if ! has_program actionlint; then
+    has_program micromamba || skip 'It needs actionlint, or micromamba to fetch it.'
+    micromamba create -y -p "$work/actionlint" -c conda-forge actionlint
+  fi
+  PATH=$PATH:$work/actionlint/bin actionlint
 }
 
 check_testing() {

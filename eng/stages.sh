@@ -108,6 +108,7 @@ install_programs() {
     case $program in
       chromium) [ -n "${NODEGROUPS_BROWSER-}" ] || missing+=(chromium) ;;
       gcc) has_program clang || missing+=(gcc libc6-dev) ;;
+      wine) missing+=(wine wine64) ;;
       ip) missing+=(iproute2) ;;
       *) missing+=("$program") ;;
     esac

@@ -38,6 +38,31 @@ jobs:
           name: logs
           path: artifacts/ci
 
+  other-systems:
+    strategy:
+      fail-fast: false
+      matrix:
+        system: [windows-latest, macos-latest]
+    runs-on: ${{ matrix.system }}
+    timeout-minutes: 60
+    steps:
+      - uses: actions/checkout@v4
+        with:
+          persist-credentials: false
+
+      - uses: actions/setup-dotnet@v4
+        with:
+          global-json-file: global.json
+
+      - name: Run the quick tests
+        run: dotnet test NodeGroups.sln -c Release --filter TestCategory!=Slow
+
+      - uses: actions/upload-artifact@v4
+        if: failure()
+        with:
+          name: test-results-${{ matrix.system }}
+          path: artifacts/test-results
+
   release-check:
     if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'
     runs-on: ubuntu-latest
@@ -51,6 +76,9 @@ jobs:
       - uses: actions/setup-dotnet@v4
         with:
           global-json-file: global.json
+
+      # The check fetches actionlint and the Windows runtime with it.
+      - uses: mamba-org/setup-micromamba@v2
 
       # As root, the check can make network namespaces.
       - name: Run the release check

@@ -1,0 +1,12 @@
+<filter>
+  <and>
+    <or>
+      <not><cat>Slow</cat></not>
+      <class re="1">Processes|Storage|Tcp</class>
+    </or>
+    <!-- Wine creates no ECDSA key and imports no RSA key, so it cannot run TLS. -->
+    <not><class re="1">Tls|Certificate|Renewal|Key|Secur|Credential|Stranger|PeerJudgement|AlternativeName|Pem|CallerName|Sidecar</class></not>
+    <!-- This test needs a FileSystemWatcher, which fails there. -->
+    <not><method>File_of_a_host_should_exist_while_it_is_ready</method></not>
+  </and>
+</filter>
