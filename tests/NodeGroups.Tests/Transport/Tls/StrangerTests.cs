@@ -64,7 +64,7 @@ internal sealed class StrangerTests
     [Test]
     public async Task Dial_of_a_released_node_should_fail_with_the_cause()
     {
-        using ExpectedLine line = new("it has no cluster key, or it is an older version.");
+        using ExpectedLine line = new("it has no cluster key, or it is an older version, or a proxy whose node is down.");
         await using TestNode node = await OpenAsync(line.Loggers);
         using Socket listener = RawPeer.Listen(out NodeAddress released);
 
