@@ -12,12 +12,13 @@ internal sealed class SampleTests
 {
     private CancellationTokenSource? _safety;
 
-    // Cluster and StandaloneNode have tests of their own below, and Deployment has ImageTests.
+    // Cluster and StandaloneNode have tests of their own below, and Deployment has ImageTests. The projects of the Aspire
+    // sample are not in the solution, and have the stage "aspire" of the release check.
     private static IEnumerable<string> SamplesWithExpectedOutput =>
         Repository.Files(["samples"], ".csproj")
             .Where(project => !Repository.Read(project).Contains("<IsTestProject>true", StringComparison.Ordinal))
             .Select(project => Path.GetFileNameWithoutExtension(project))
-            .Except(["Cluster", "StandaloneNode", "Deployment"]);
+            .Except(["Cluster", "StandaloneNode", "Deployment", "AppHost", "Shop"]);
 
     private CancellationToken Token => _safety!.Token;
 
