@@ -31,7 +31,7 @@ test_on_runtime() {
   lay_out_runtime "$1" "$root"
   run_tests dotnet test NodeGroups.sln -c Release --no-build --filter TestCategory!=Slow \
     -e DOTNET_ROLL_FORWARD=Major -e "DOTNET_ROOT=$root" -e "DOTNET_ROOT_X64=$root" -e "DOTNET_ROOT_ARM64=$root" \
-    -e "DOTNET_HOST_PATH=$root/dotnet" -- "RunConfiguration.DotNetHostPath=$root/dotnet"
+    -- "RunConfiguration.DotNetHostPath=$root/dotnet"
 }
 
 # Prepares Wine with the Windows runtime, and ends its processes when the stage ends.

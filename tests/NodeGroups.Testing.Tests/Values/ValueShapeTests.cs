@@ -51,7 +51,7 @@ internal sealed partial class ValueShapeTests
         TestCluster.RunAsync(1, static async cluster =>
         {
             IGroup all = (await cluster.StartAsync("a")).Node.All;
-            await WriteAsync<IReadOnlySet<string>>(new HashSet<string> { "a" }, "cannot be read back");
+            await WriteAsync<IOrderedEnumerable<int>>(Enumerable.Range(1, 2).Order(), "cannot be read back");
             await WriteAsync<Animal>(new Cat(), "cannot be read back");
             await WriteAsync(new Basket { Items = { "tea" } }, "'items' comes back changed");
             await WriteAsync(new Basket().Close(), "'isClosed' comes back changed");
