@@ -20,13 +20,16 @@ static class Tests
     {
         await using WebApplicationFactory<Program> one = new(), other = new();
         HttpClient[] alone = await Task.WhenAll(Task.Run(() => one.CreateClient()), Task.Run(() => other.CreateClient()));
-$(awk '/^```cs$/ { on = 1; next } on && /^```/ { exit } on' "$root/docs/testing.md")
+$(awk '/^## WebApplicationFactory/ { found = 1 } found && /^```cs$/ { on = 1; next } on && /^```/ { exit } on' "$root/docs/testing.md")
         string[] pages = await Task.WhenAll(alone.Append(second).Select(client => client.GetStringAsync("/greet/Ada")));
         Console.WriteLine($"members: {string.Join(' ', pages.Select(page => page.Count('\n')))}");
     }
 }
 END
-  TMPDIR=$PWD dotnet run --project Factories | tee factories.log
+  dotnet build Factories
+
+  # A factory finds the application only from the output folder, where test runners start.
+  (cd Factories/bin/Debug/net10.0 && TMPDIR=$PWD dotnet Factories.dll) | tee factories.log
   grep -qx 'members: 1 1 2' factories.log
 }
 

@@ -10,7 +10,7 @@ DirectoryInfo seeds = Directory.CreateTempSubdirectory("shop-seeds");
 builder.AddProject<Projects.Shop>("shop", launchProfileName: null)
     .WithHttpEndpoint(builder.Configuration.GetValue<int?>("Port"))
     .WithReplicas(3)
-    .WithEnvironment("NodeGroups__Security__Key", key)
+    .WithEnvironment("NODEGROUPS_KEY", key)
     .WithEnvironment("NodeGroups__SeedsFolder", seeds.FullName);
 
 await builder.Build().RunAsync();
