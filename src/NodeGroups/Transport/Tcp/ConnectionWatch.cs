@@ -10,9 +10,13 @@ internal sealed class ConnectionWatch(TcpTransport transport) : IDisposable
     /// arrived.</summary>
     private const int SurplusMilliseconds = 2000;
 
+    /// <summary>Less than the usual pause between two contacts with a seed node.</summary>
+    private const int AliasMilliseconds = 5000;
+
     private readonly RateLimitedLog _log = transport.CreateLog("bad frames");
     private readonly double _patience = transport.Limits.WriteTimeout.TotalMilliseconds;
     private long _cleaned = transport.Now;
+    private long _aliasesExpired = transport.Now;
     private IDisposable? _ticks;
 
     public void Start()
@@ -71,6 +75,12 @@ internal sealed class ConnectionWatch(TcpTransport transport) : IDisposable
         }
 
         EndOutdated();
+        if (now - _aliasesExpired >= AliasMilliseconds)
+        {
+            _aliasesExpired = now;
+            transport.Peers.ExpireAliases();
+        }
+
         if (now - _cleaned >= transport.Limits.IdleTimeout.TotalMilliseconds / 16)
         {
             _cleaned = now;

@@ -17,7 +17,7 @@ internal sealed class TcpConnector(TcpTransport transport)
     /// <returns>The peer with the connection, or null for a question; and the node that answers.</returns>
     /// <remarks>A name can lead to this node and to others. If the dial reaches this node, the remaining addresses are
     /// tried.</remarks>
-    public async Task<(TcpPeer? Owner, NodeId Id)> ConnectAsync(
+    public async Task<(TcpPeer? Owner, Peer Node)> ConnectAsync(
         IPAddress[] addresses, int port, ulong seen, bool isQuestion)
     {
         try
@@ -30,7 +30,7 @@ internal sealed class TcpConnector(TcpTransport transport)
         }
     }
 
-    private async Task<(TcpPeer? Owner, NodeId Id)> ConnectAsync(
+    private async Task<(TcpPeer? Owner, Peer Node)> ConnectAsync(
         IStreamUpgrade upgrade, IPAddress[] addresses, int port, ulong seen, bool isQuestion)
     {
         if (transport.Connections.Count >= transport.Limits.Connections)
@@ -59,7 +59,7 @@ internal sealed class TcpConnector(TcpTransport transport)
         }
     }
 
-    private async Task<(TcpPeer? Owner, NodeId Id)> IntroduceAsync(
+    private async Task<(TcpPeer? Owner, Peer Node)> IntroduceAsync(
         IStreamUpgrade upgrade, Socket socket, ulong seen, bool isQuestion)
     {
         Stream? stream = null;
@@ -77,13 +77,13 @@ internal sealed class TcpConnector(TcpTransport transport)
             if (other.IsQuestion)
             {
                 await stream.DisposeAsync().ConfigureAwait(false);
-                return (null, other.Peer.Id);
+                return (null, other.Peer);
             }
 
             transport.Counters.Dialled();
             TcpConnection connection = new(transport, socket, stream, other, dialled: true);
             return transport.Connections.Adopt(connection) is { } owner
-                ? (owner, other.Peer.Id)
+                ? (owner, other.Peer)
                 : throw new OperationCanceledException("The transport is closing.");
         }
         catch

@@ -39,7 +39,7 @@ internal sealed class TcpDialer(TcpTransport transport)
         {
             IPAddress[] found = await FindAsync(address).ConfigureAwait(false);
             return (await _connector.ConnectAsync(found, address.Port, seen: 0, isQuestion: true)
-                .ConfigureAwait(false)).Id;
+                .ConfigureAwait(false)).Node.Id;
         }
         catch (Exception e)
         {
@@ -105,9 +105,7 @@ internal sealed class TcpDialer(TcpTransport transport)
     {
         try
         {
-            (TcpPeer? owner, _) = await _connector
-                .ConnectAsync(peer.Found, peer.Address.Port, peer.State.Dialing.Seen, isQuestion: false)
-                .ConfigureAwait(false);
+            TcpPeer? owner = await FindOwnerAsync(peer).ConfigureAwait(false);
             if (owner is not null && owner != peer)
             {
                 transport.Peers.Merge(peer, owner);
@@ -119,6 +117,27 @@ internal sealed class TcpDialer(TcpTransport transport)
         {
             Failed(peer, e);
         }
+    }
+
+    /// <summary>Returns the peer of the node that answers at a peer's address.</summary>
+    private async Task<TcpPeer?> FindOwnerAsync(TcpPeer peer)
+    {
+        if (peer.WasAlias)
+        {
+            // Only a question, as a new connection would replace a working one to the same node.
+            (_, Peer node) = await ConnectAsync(isQuestion: true).ConfigureAwait(false);
+            if (node.Address != peer.Address)
+            {
+                return transport.Peers.GetOrAdd(node.Address);
+            }
+
+            peer.WasAlias = false;
+        }
+
+        return (await ConnectAsync(isQuestion: false).ConfigureAwait(false)).Owner;
+
+        Task<(TcpPeer? Owner, Peer Node)> ConnectAsync(bool isQuestion) =>
+            _connector.ConnectAsync(peer.Found, peer.Address.Port, peer.State.Dialing.Seen, isQuestion);
     }
 
     private void Failed(TcpPeer peer, Exception e)

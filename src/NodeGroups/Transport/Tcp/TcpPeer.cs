@@ -13,6 +13,9 @@ internal sealed class TcpPeer(TcpTransport transport, NodeAddress address)
 
     public PeerState State { get; } = new(transport);
 
+    /// <summary>Gets or sets whether this address last led to a node that advertises another one.</summary>
+    public bool WasAlias { get; set; }
+
     /// <summary>Gets or sets the IP addresses of the host; set before a dial takes a slot.</summary>
     public IPAddress[] Found { get; set; } = [];
 

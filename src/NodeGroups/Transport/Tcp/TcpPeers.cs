@@ -54,6 +54,21 @@ internal sealed class TcpPeers(TcpTransport transport)
     /// <summary>Removes the aliases of a peer that cannot be reached: their names may lead elsewhere now.</summary>
     public void ForgetAliases(TcpPeer peer) => Forget((address, known) => known == peer && address != peer.Address);
 
+    /// <summary>Lets the next frame for each alias find out anew which node answers there.</summary>
+    /// <remarks>A load balancer chooses a node for each connection. Clusters that have started apart behind one would
+    /// never meet if its address kept leading to the first node that answered.</remarks>
+    public void ExpireAliases()
+    {
+        foreach ((NodeAddress address, TcpPeer peer) in _peers)
+        {
+            bool isFixed = address == peer.Address || (address.Host == "localhost" && address.Port == peer.Address.Port);
+            if (!isFixed)
+            {
+                _peers.TryUpdate(address, new TcpPeer(transport, address) { WasAlias = true }, peer);
+            }
+        }
+    }
+
     /// <summary>Removes peers that have had no connection and no frames for long.</summary>
     public void RemoveUnused()
     {
