@@ -31,7 +31,7 @@ internal static class ListedNodes
         return nodes.Length > 0 ? nodes : throw new ToolException(
             ToolExitCode.Unreachable,
             $"The seeds folder {folder} lists no node of the cluster '{clusterId}'. Start one, or name another cluster "
-            + "with --cluster.");
+            + "with --cluster: the subfolders are named after them.");
     }
 
     /// <summary>Connects to the first node that accepts. If none does, a refusal says more than a closed port.</summary>
@@ -55,6 +55,13 @@ internal static class ListedNodes
             {
                 failures.Add((node, exception));
             }
+        }
+
+        if (nodes.Count > 1 && failures.TrueForAll(
+            static one => one.Cause is SocketException { SocketErrorCode: SocketError.ConnectionRefused }))
+        {
+            throw new ToolException(
+                ToolExitCode.Unreachable, $"None of the {nodes.Count} nodes that the seeds folder lists is running.");
         }
 
         (NodeAddress failed, Exception cause) = failures.MaxBy(static one => one.Cause is HandshakeException);

@@ -55,6 +55,17 @@ internal sealed class JoinLog(ILogger logger, TimeProvider time, Func<NodeAddres
         }
     }
 
+    /// <summary>Logs the seed nodes that have refused this node, as it now runs beside them.</summary>
+    public void StartedAlone(IReadOnlyList<ConnectionRefusal> refusals)
+    {
+        lock (_lock)
+        {
+            _seeds.RemoveWhere(seed => !refusals.Any(refusal => refusal.Peer == seed.ToString()));
+            Write();
+            Joined();
+        }
+    }
+
     /// <summary>Forgets all attempts, as the node has joined.</summary>
     public void Joined()
     {

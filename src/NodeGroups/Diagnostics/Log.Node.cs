@@ -60,7 +60,7 @@ internal static partial class NodeLog
     public static partial void Began(ILogger logger);
 
     [LoggerMessage(1030, LogLevel.Information,
-        "No other seed node has answered, so this node started a cluster of its own. It continues to query them; when "
+        "No other seed node has answered, so this node started a cluster of its own. It keeps looking; when "
         + "one answers, both clusters become one.")]
     public static partial void StartedAlone(ILogger logger);
 

@@ -12,17 +12,18 @@ internal sealed class NoticeLog
     private readonly MemberHistory _history;
     private readonly MemberLossLog _losses;
     private readonly JoinLog _joins;
+    private readonly IInspectableTransport? _inspected;
     private readonly Dictionary<ProtocolNoticeKind, RateLimitedLog> _limits = [];
 
     public NoticeLog(
         ILogger logger, ITransport transport, TimeProvider timeProvider, Func<int> countMembers, MemberHistory history)
     {
-        IInspectableTransport? inspected = transport as IInspectableTransport;
+        _inspected = transport as IInspectableTransport;
         _logger = logger;
         _history = history;
         _losses = new MemberLossLog(
-            logger, timeProvider, countMembers, address => inspected?.ProblemAt(address), history);
-        _joins = new JoinLog(logger, timeProvider, address => inspected?.ProblemAt(address));
+            logger, timeProvider, countMembers, address => _inspected?.ProblemAt(address), history);
+        _joins = new JoinLog(logger, timeProvider, address => _inspected?.ProblemAt(address));
         foreach (ProtocolNoticeKind kind in Enum.GetValues<ProtocolNoticeKind>())
         {
             _limits.Add(kind, new RateLimitedLog(timeProvider, left => WriteLeftOut(kind, left)));
@@ -48,7 +49,10 @@ internal sealed class NoticeLog
             case { Kind: ProtocolNoticeKind.JoinAttempt }:
                 _joins.Attempt(NodeAddress.Parse(notice.Detail));
                 return;
-            case { Kind: ProtocolNoticeKind.Joined or ProtocolNoticeKind.Began or ProtocolNoticeKind.StartedAlone }:
+            case { Kind: ProtocolNoticeKind.StartedAlone }:
+                _joins.StartedAlone(_inspected?.Refusals ?? []);
+                break;
+            case { Kind: ProtocolNoticeKind.Joined or ProtocolNoticeKind.Began }:
                 _joins.Joined();
                 break;
             case { Kind: ProtocolNoticeKind.MemberJoined }:

@@ -29,6 +29,12 @@ internal sealed class SeedFolderEntry(SeedFolder folder, NodeAddress self, TimeS
             return null;
         }
 
+        if (options.SeedsFolder.Split('/', '\\').Contains("~"))
+        {
+            throw new NodeOptionsException(PrintableText.From(
+                $"SeedsFolder {options.SeedsFolder} cannot be used. Only a shell replaces ~, so write the whole path."));
+        }
+
         try
         {
             SeedFolder folder = new(disk, options.SeedsFolder, options.ClusterId);

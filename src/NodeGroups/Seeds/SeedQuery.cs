@@ -42,7 +42,8 @@ internal sealed class SeedQuery(ISeedSource source, TimeProvider time, ILogger l
 
         if (problem is not null && problem != Problem)
         {
-            NodeLog.NoSeedsFound(logger, ExceptionText.NameOf(source.GetType()), problem);
+            string name = source is SeedFolderEntry ? nameof(NodeOptions.SeedsFolder) : ExceptionText.NameOf(source.GetType());
+            NodeLog.NoSeedsFound(logger, name, problem);
         }
 
         Problem = problem;

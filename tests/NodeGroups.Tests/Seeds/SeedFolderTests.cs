@@ -1,5 +1,7 @@
+using Microsoft.Extensions.Logging;
 using NodeGroups.Runtime;
 using NodeGroups.Tests.Processes;
+using NodeGroups.Tests.Transport;
 
 namespace NodeGroups.Tests;
 
@@ -35,6 +37,25 @@ internal sealed class SeedFolderTests
         Assert.That(node.All.View.Members, Has.Count.EqualTo(1));
     }
 
+    [Test]
+    public async Task Node_with_another_key_should_warn_before_it_starts_alone()
+    {
+        using TemporaryFolder folder = new();
+        NodeOptions options = CreateOptions(folder.Path("seeds"));
+        options.Security = ClusterSecurity.FromKey(ClusterSecurity.CreateKey());
+        await using INode other = await Node.StartAsync(options);
+        using FakeLoggers logs = new();
+        (options.Security, options.LoggerFactory) = (ClusterSecurity.FromKey(ClusterSecurity.CreateKey()), logs);
+
+        await using INode node = await Node.StartAsync(options);
+
+        Assert.That(
+            logs.Lines.GetSnapshot().Where(static line => line is { Id.Id: 1013, Level: LogLevel.Warning })
+                .Select(static line => line.Message),
+            Has.One.Match($"{other.Address}.* key"));
+    }
+
+    [TestCase("~/seeds")]
     [TestCase("file")]
     [TestCase("file/below")]
     [TestCase("a\0b", TestName = "{m}(with a null character)")]
