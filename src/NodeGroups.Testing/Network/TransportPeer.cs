@@ -131,7 +131,7 @@ internal sealed class TransportPeer(TestTransport owner, NodeAddress address)
         }
         else if (target?.Listener is not { } listener)
         {
-            FailDial(PeerSignal.Refused, "nothing listens there.");
+            FailDial(PeerSignal.Refused, IInspectableTransport.IsClosedPort);
         }
         else if (listener == owner)
         {

@@ -8,6 +8,9 @@ internal interface IInspectableTransport : ITransport
     /// <summary>The problem of an address that leads to this node itself.</summary>
     const string IsThisNode = "it is this node itself.";
 
+    /// <summary>The problem of an address whose machine refuses connections.</summary>
+    const string IsClosedPort = "nothing listens there.";
+
     /// <summary>Gets the counters.</summary>
     TransportCounters Counters { get; }
 

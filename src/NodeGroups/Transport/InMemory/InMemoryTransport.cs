@@ -81,7 +81,7 @@ internal sealed class InMemoryTransport : IInspectableTransport, IBatchTransport
     public string? ProblemAt(NodeAddress address)
     {
         InMemoryTransport? target = _network.Find(address);
-        return target is null or { IsClosed: true } ? "nothing listens there."
+        return target is null or { IsClosed: true } ? IInspectableTransport.IsClosedPort
             : target == this ? IInspectableTransport.IsThisNode
             : Refusal(target) is { } refusal ? $"refused: {refusal.Answer}"
             : null;

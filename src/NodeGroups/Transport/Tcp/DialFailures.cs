@@ -61,7 +61,7 @@ internal sealed class DialFailures(TcpTransport transport)
                 transport.Refused.Add(address.ToString(), handshake.Reason, problem);
                 return (PeerSignal.Rejected, problem);
             case SocketException { SocketErrorCode: SocketError.ConnectionRefused }:
-                return (PeerSignal.Refused, "nothing listens there.");
+                return (PeerSignal.Refused, IInspectableTransport.IsClosedPort);
             case SocketException { SocketErrorCode: SocketError.TryAgain or SocketError.NoRecovery }:
                 return (PeerSignal.TimedOut, $"the name {address.Host} cannot be resolved.");
             case TimeoutException:
