@@ -17,8 +17,8 @@ public sealed class TestRun
     /// <summary>Gets the virtual time that the scenario took.</summary>
     public TimeSpan Elapsed { get; }
 
-    /// <summary>Gets a hash of all lines and frames, with their times. Two runs with one hash took the same
-    /// course.</summary>
+    /// <summary>Gets a hash of the lines and of the frames' lengths, with their times. Two runs with one hash took the
+    /// same course. Lines of the log categories <c>Microsoft.*</c> and <c>System.*</c> do not count.</summary>
     /// <remarks>It can change with the version of .NET or of NodeGroups, so do not assert a fixed value.</remarks>
     public ulong Hash { get; }
 

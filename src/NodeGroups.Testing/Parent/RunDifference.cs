@@ -19,7 +19,7 @@ internal static class RunDifference
         long first = Math.Max(one.Lines.FirstOrDefault().Number, other.Lines.FirstOrDefault().Number);
         TranscriptLine[] ones = [.. one.Lines.SkipWhile(line => line.Number < first)];
         TranscriptLine[] others = [.. other.Lines.SkipWhile(line => line.Number < first)];
-        int alike = ones.Zip(others).TakeWhile(static pair => pair.First == pair.Second).Count();
+        int alike = ones.Zip(others).TakeWhile(static pair => pair.First.Hash == pair.Second.Hash).Count();
         (string mine, string theirs) = (TextAt(ones, alike), TextAt(others, alike));
         string place = mine == theirs
             ? $"The hosts sent different frames before this line:{FailureText.Indent(mine)}"

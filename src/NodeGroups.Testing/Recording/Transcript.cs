@@ -19,6 +19,11 @@ internal sealed class Transcript(Func<TimeSpan> elapsed, TextWriter? echo = null
     private const int LastOwnLines = 20;
     private const int LastLibraryLines = 8;
 
+    /// <summary>For the library's own tests. An application's frames may carry random bytes that it cannot avoid, such
+    /// as the key of a session.</summary>
+    private static readonly bool s_hashesFrameBytes =
+        AppContext.TryGetSwitch("NodeGroups.Testing.HashFrameBytes", out bool isOn) && isOn;
+
     private readonly Lock _lock = new();
     private readonly Queue<TranscriptLine> _lines = new();
     private long _count;
@@ -48,12 +53,16 @@ internal sealed class Transcript(Func<TimeSpan> elapsed, TextWriter? echo = null
             .Concat(lines.Where(static line => line.IsOfLibrary).TakeLast(LastLibraryLines))
             .OrderBy(static line => line.Number);
 
-    public void Write(string source, string text, bool isOfLibrary = false)
+    public void Write(string source, string text, bool isOfLibrary = false, bool isHashed = true)
     {
         string line = PrintableText.From($"{Format(elapsed())} {source}: {text.ReplaceLineEndings(" | ")}");
         lock (_lock)
         {
-            Add(MemoryMarshal.AsBytes(line.AsSpan()));
+            if (isHashed)
+            {
+                Add(MemoryMarshal.AsBytes(line.AsSpan()));
+            }
+
             if (_lines.Count == LineLimit)
             {
                 _lines.Dequeue();
@@ -64,13 +73,16 @@ internal sealed class Transcript(Func<TimeSpan> elapsed, TextWriter? echo = null
         }
     }
 
-    /// <summary>Adds frames to the hash, with the time at which they are sent.</summary>
+    /// <summary>Adds the length of frames to the hash, and the time at which they are sent.</summary>
     public void Record(ReadOnlySpan<byte> frames)
     {
         lock (_lock)
         {
-            _hash = DeterministicRandom.Mix(_hash + (ulong)elapsed().Ticks);
-            Add(frames);
+            _hash = DeterministicRandom.Mix(_hash + (ulong)elapsed().Ticks) + (ulong)frames.Length;
+            if (s_hashesFrameBytes)
+            {
+                Add(frames);
+            }
         }
     }
 

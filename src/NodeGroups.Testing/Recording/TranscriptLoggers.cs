@@ -16,7 +16,7 @@ internal sealed class TranscriptLoggers(Transcript transcript, string host) : IL
     /// <summary>Drops all further lines, as the process has died.</summary>
     public void Mute() => _isMuted = true;
 
-    public ILogger CreateLogger(string categoryName) => new Logger(this, IsOfLibrary(categoryName));
+    public ILogger CreateLogger(string categoryName) => new Logger(this, categoryName);
 
     public void Dispose()
     {
@@ -25,17 +25,22 @@ internal sealed class TranscriptLoggers(Transcript transcript, string host) : IL
     private static bool IsOfLibrary(string category) => category is LogCategories.Node or LogCategories.Transport
         or LogCategories.Groups or LogCategories.Calls or LogCategories.Processes;
 
-    private void Write(LogLevel level, string message, Exception? exception, bool isOfLibrary)
+    /// <summary>Such lines have real durations and random ids, which an application cannot change.</summary>
+    private static bool IsOfFramework(string category) =>
+        category.StartsWith("Microsoft.", StringComparison.Ordinal) || category.StartsWith("System.", StringComparison.Ordinal);
+
+    private void Write(LogLevel level, string message, Exception? exception, string category)
     {
         // Without the stack: its frames depend on what the compiler has inlined so far, so two runs would differ.
         string cause = exception is null ? string.Empty : $" {exception.GetType().Name}: {exception.Message}";
         if (!_isMuted)
         {
-            transcript.Write($"{host} {s_levels[(int)level]}", $"{message}{cause}", isOfLibrary);
+            transcript.Write(
+                $"{host} {s_levels[(int)level]}", $"{message}{cause}", IsOfLibrary(category), isHashed: !IsOfFramework(category));
         }
     }
 
-    private sealed class Logger(TranscriptLoggers loggers, bool isOfLibrary) : ILogger
+    private sealed class Logger(TranscriptLoggers loggers, string category) : ILogger
     {
         public IDisposable? BeginScope<TState>(TState state)
             where TState : notnull => null;
@@ -56,7 +61,7 @@ internal sealed class TranscriptLoggers(Transcript transcript, string host) : IL
 
             if (IsEnabled(logLevel))
             {
-                loggers.Write(logLevel, formatter(state, exception), exception, isOfLibrary);
+                loggers.Write(logLevel, formatter(state, exception), exception, category);
             }
         }
     }
