@@ -94,7 +94,7 @@ internal sealed class VirtualRun
     /// <summary>Fails the run if its own code has started a timer of the system's clock.</summary>
     public void OnRealTimer()
     {
-        if (Thread.CurrentThread == _thread && !_cluster.AllowsRealTimers && Result is null)
+        if (Thread.CurrentThread == _thread && !_cluster.AllowsRealTimers && Result is null && !HousekeepingTimers.IsStarting())
         {
             End("A real timer was started, which does not follow virtual time. Pass it the TimeProvider of the host's "
                 + "services, or cluster.Clock in a scenario. If it never has to fire, set cluster.AllowsRealTimers."

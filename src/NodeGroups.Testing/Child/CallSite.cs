@@ -24,6 +24,10 @@ internal static class CallSite
         return $"{Environment.NewLine}{shown.ToString().TrimEnd()}";
     }
 
+    /// <summary>Returns the name of the assembly that has called .NET; null if there is none.</summary>
+    public static string? FindAssembly() => Array.Find(new StackTrace().GetFrames(), static frame => !IsInfrastructure(frame))
+        ?.GetMethod()?.DeclaringType?.Assembly.GetName().Name;
+
     private static bool IsInfrastructure(StackFrame frame)
     {
         Assembly? assembly = frame.GetMethod()?.DeclaringType?.Assembly;

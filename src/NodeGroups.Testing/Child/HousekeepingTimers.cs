@@ -1,0 +1,20 @@
+namespace NodeGroups.Testing;
+
+/// <summary>The real timers that an application cannot avoid, and on which no result depends.</summary>
+internal static class HousekeepingTimers
+{
+    private static readonly string[] s_assemblies =
+    [
+        "Microsoft.Data.Sqlite", // prunes its pool of connections
+        "Microsoft.Extensions.Http", // retires handlers
+        "Microsoft.Extensions.Caching.Hybrid", // limits the read of a tag
+        "Microsoft.AspNetCore.Session", // limits loads and commits
+        "Microsoft.AspNetCore.Http.Connections", // looks for dead connections
+        "Microsoft.AspNetCore.SignalR.Core", // limits handshakes
+        "Microsoft.AspNetCore.Http.Connections.Client", // limits the closing of a connection
+        "Microsoft.AspNetCore.SignalR.Client.Core", // limits handshakes, and pings
+    ];
+
+    /// <summary>Returns whether this thread is starting such a timer.</summary>
+    public static bool IsStarting() => s_assemblies.Contains(CallSite.FindAssembly());
+}
