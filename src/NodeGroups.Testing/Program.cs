@@ -53,6 +53,8 @@ internal static class Program
                 + "DOTNET_ThreadPool_ForceMinWorkerThreads and DOTNET_ThreadPool_ForceMaxWorkerThreads to 1.");
         }
 
+        // Each web host would watch its settings files with a thread, and the system allows only about a hundred watchers.
+        Environment.SetEnvironmentVariable("DOTNET_hostBuilder__reloadConfigOnChange", "false");
         foreach (DictionaryEntry variable in Environment.GetEnvironmentVariables())
         {
             if (variable.Key is string name && name.StartsWith("NODEGROUPS_", StringComparison.OrdinalIgnoreCase))

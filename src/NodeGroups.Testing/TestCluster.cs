@@ -1,5 +1,6 @@
 using System.Runtime.CompilerServices;
 using Microsoft.Extensions.Hosting;
+using Microsoft.Extensions.Logging;
 using NodeGroups.Protocol;
 
 namespace NodeGroups.Testing;
@@ -106,8 +107,40 @@ public sealed partial class TestCluster : IAsyncDisposable
     /// <exception cref="OperationCanceledException">The host was crashed, killed or stopped meanwhile.</exception>
     public async Task<TestHost> StartAsync(string name, Action<IHostApplicationBuilder>? configure, TestHostSetup setup)
     {
-        ArgumentNullException.ThrowIfNull(name);
         ArgumentNullException.ThrowIfNull(setup);
+        return await StartAsync(name, Create, static builder => builder.Build(), setup).ConfigureAwait(false);
+
+        HostApplicationBuilder Create()
+        {
+            HostApplicationBuilder builder =
+                Host.CreateEmptyApplicationBuilder(new HostApplicationBuilderSettings { ApplicationName = name });
+            builder.Logging.SetMinimumLevel(LogLevel.Information);
+            configure?.Invoke(builder);
+            return builder;
+        }
+    }
+
+    /// <summary>Starts a host with a builder of your own, such as that of a web application on a test server.</summary>
+    /// <typeparam name="TBuilder">The builder's type.</typeparam>
+    /// <param name="name">The name of the host and of its node.</param>
+    /// <param name="create">Creates the builder, and registers the application's services.</param>
+    /// <param name="build">Builds the application, and adds its middleware and endpoints. It must not start it.</param>
+    /// <param name="setup">The host's address, and whether it keeps its seed nodes; null for the defaults.</param>
+    /// <returns>The host, once its node has joined and its hosted services have started.</returns>
+    /// <remarks>Both functions run again for each restart. Between them, the cluster sets the clocks and the node's
+    /// name, address, seed nodes and transport, and replaces the console's logger by its transcript.</remarks>
+    /// <exception cref="ArgumentException">The name or the address is not valid, or another host has the
+    /// name.</exception>
+    /// <exception cref="InvalidOperationException">The process of another host has the address.</exception>
+    /// <exception cref="OperationCanceledException">The host was crashed, killed or stopped meanwhile.</exception>
+    public async Task<TestHost> StartAsync<TBuilder>(
+        string name, Func<TBuilder> create, Func<TBuilder, IHost> build, TestHostSetup? setup = null)
+        where TBuilder : IHostApplicationBuilder
+    {
+        ArgumentNullException.ThrowIfNull(name);
+        ArgumentNullException.ThrowIfNull(create);
+        ArgumentNullException.ThrowIfNull(build);
+        setup ??= new TestHostSetup();
         if (setup.Address is { } address && !NodeOptionsValidator.IsSeed(address))
         {
             throw new ArgumentException("The address needs a host and a port, as in 10.0.0.1:7400.", nameof(setup));
@@ -129,13 +162,20 @@ public sealed partial class TestCluster : IAsyncDisposable
             }
 
             ThrowIfInUse(setup.Address);
-            host = new TestHost(_world, name, configure, setup);
+            host = new TestHost(_world, name, Build, setup);
             _hosts = [.. _hosts, host];
         }
 
         _world.Log($"start {name}");
         await StartProcessAsync(host).ConfigureAwait(false);
         return host;
+
+        IHost Build(Action<IHostApplicationBuilder> addSurroundings)
+        {
+            TBuilder builder = create();
+            addSurroundings(builder);
+            return build(builder);
+        }
     }
 
     /// <summary>Stops a host in order: its services stop, and its node leaves the cluster. A paused host stops when it

@@ -10,17 +10,17 @@ public sealed class TestHost
 {
     private static readonly TimeSpan s_offsetLimit = TimeSpan.FromDays(10_000);
 
-    private readonly Action<IHostApplicationBuilder>? _configure;
+    private readonly HostApplication _application;
     private readonly HostDisk _disk = new();
     private readonly bool _keepsSeeds;
     private ulong _starts;
     private long _clockOffset;
 
-    internal TestHost(World world, string name, Action<IHostApplicationBuilder>? configure, TestHostSetup setup)
+    internal TestHost(World world, string name, HostApplication application, TestHostSetup setup)
     {
         World = world;
         Name = name;
-        _configure = configure;
+        _application = application;
         _keepsSeeds = setup.KeepsSeeds;
         Endpoint = world.Network.AddEndpoint(setup.Address);
     }
@@ -139,7 +139,7 @@ public sealed class TestHost
         DeterministicRandom random = World.Random.Split("hosts").Split(Name).Split(_starts++);
         Process = new HostProcess(
             World,
-            new HostPlan(Name, Endpoint, _configure, _keepsSeeds ? null : seeds, random, () => ClockOffset, _disk));
+            new HostPlan(Name, Endpoint, _application, _keepsSeeds ? null : seeds, random, () => ClockOffset, _disk));
         World.Network.Activate(Endpoint);
         return Process;
     }

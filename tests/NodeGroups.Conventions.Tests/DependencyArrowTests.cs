@@ -88,7 +88,10 @@ public sealed class DependencyArrowTests
         using (Assert.EnterMultipleScope())
         {
             Assert.That(others.SelectMany(PackagesOf).Distinct(), Is.SubsetOf(agreed));
-            Assert.That(PackagesOf(Testing), Is.EqualTo(["Microsoft.Extensions.Hosting"]), "It builds generic hosts.");
+            Assert.That(
+                PackagesOf(Testing),
+                Is.EqualTo(["Microsoft.Extensions.Caching.Memory", "Microsoft.Extensions.Hosting"]),
+                "It builds generic hosts, and sets the clock of their caches.");
         }
     }
 

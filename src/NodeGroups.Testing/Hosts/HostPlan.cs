@@ -1,4 +1,3 @@
-using Microsoft.Extensions.Hosting;
 using NodeGroups.Protocol;
 
 namespace NodeGroups.Testing;
@@ -6,7 +5,7 @@ namespace NodeGroups.Testing;
 /// <summary>What a process of a host starts with.</summary>
 /// <param name="Name">The host's name.</param>
 /// <param name="Endpoint">The host's place in the network.</param>
-/// <param name="Configure">Adds the application; null for a node alone.</param>
+/// <param name="Application">Builds the application.</param>
 /// <param name="Seeds">The seed nodes; null for the application's own.</param>
 /// <param name="Random">The generator of this process.</param>
 /// <param name="ClockOffset">Returns how far the host's date and time are ahead.</param>
@@ -14,7 +13,7 @@ namespace NodeGroups.Testing;
 internal sealed record HostPlan(
     string Name,
     Endpoint Endpoint,
-    Action<IHostApplicationBuilder>? Configure,
+    HostApplication Application,
     IReadOnlyList<NodeAddress>? Seeds,
     DeterministicRandom Random,
     Func<TimeSpan> ClockOffset,

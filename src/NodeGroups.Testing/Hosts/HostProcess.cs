@@ -1,9 +1,11 @@
 using System.Diagnostics.CodeAnalysis;
 using System.Runtime.ExceptionServices;
+using Microsoft.Extensions.Caching.Memory;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Logging.Console;
 using NodeGroups.Processes;
 using NodeGroups.Protocol;
 
@@ -50,12 +52,7 @@ internal sealed class HostProcess
         _network = new ProcessNetwork(world.Network, plan.Endpoint);
         _disk = new DiskAccess(plan.Disk, _clock, plan.Random.Split("disk"));
         _loggers = new TranscriptLoggers(world.Transcript, plan.Name);
-        HostApplicationBuilder builder = Host.CreateEmptyApplicationBuilder(
-            new HostApplicationBuilderSettings { ApplicationName = plan.Name });
-        builder.Logging.SetMinimumLevel(LogLevel.Information);
-        plan.Configure?.Invoke(builder);
-        AddSurroundings(builder, plan);
-        _host = builder.Build();
+        _host = plan.Application(builder => AddSurroundings(builder, plan));
     }
 
     public IServiceProvider Services => _host.Services;
@@ -136,10 +133,19 @@ internal sealed class HostProcess
     }
 
     /// <summary>Sets clock, network, disk and log, after the application's registrations so that they win.</summary>
-    private void AddSurroundings(HostApplicationBuilder builder, HostPlan plan)
+    private void AddSurroundings(IHostApplicationBuilder builder, HostPlan plan)
     {
         HostPlatform platform = new(_clock, plan.Random, _disk, _world);
+
+        // The console's logger has a thread of its own.
+        if (builder.Services.FirstOrDefault(static one => one.ImplementationType == typeof(ConsoleLoggerProvider)) is { } console)
+        {
+            builder.Services.Remove(console);
+        }
+
         builder.Logging.AddProvider(_loggers);
+        builder.Services.PostConfigure<MemoryCacheOptions>(options => options.Clock ??= new CacheClock(_clock));
+        builder.Services.PostConfigure<MemoryDistributedCacheOptions>(options => options.Clock ??= new CacheClock(_clock));
         builder.Services.RemoveAll<TimeProvider>().AddSingleton<TimeProvider>(_clock);
         builder.Services.RemoveAll<IHostLifetime>().AddSingleton<IHostLifetime, NoLifetime>();
         builder.Services.AddSingleton(
