@@ -28,6 +28,13 @@ internal sealed class NodeShutdown(Node node, EndBudget budget, CancellationToke
             await StopOwnedWorkAsync(work).ConfigureAwait(false);
         }
 
+        if (node.Context.BeforeLeaving is { } handOver)
+        {
+            long started = _budget.Time.GetTimestamp();
+            await handOver().WaitAsync(hurry).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            _budget = new EndBudget(Grace - _budget.Time.GetElapsedTime(started), node.ChildTable.HasAny, _budget.Time);
+        }
+
         if (node.SeedContact is { } seeds && node.Values.Groups.Any(static group => !group.Copy.IsEmpty))
         {
             await seeds.RunAsync(_budget.Left(EndPart.Values) ?? TimeSpan.Zero).ConfigureAwait(false);

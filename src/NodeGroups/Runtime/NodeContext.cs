@@ -44,6 +44,9 @@ internal sealed class NodeContext(NodeRuntime runtime, NodeOptions options, Pend
 
     public OwnedWorkTable OwnedWork { get; } = new();
 
+    /// <summary>Gets or sets the hand-over of the distributed cache, which has its own time limit and never throws.</summary>
+    public Func<Task>? BeforeLeaving { get; set; }
+
     /// <summary>Gets whether other nodes may change this one.</summary>
     public Permission Permission { get; } = new(runtime.Machine.Settings.Id, options.Authorize);
 

@@ -1,3 +1,4 @@
+using Microsoft.Extensions.Caching.Distributed;
 using Microsoft.Extensions.Caching.Hybrid;
 using Microsoft.Extensions.DependencyInjection;
 using ZiggyCreatures.Caching.Fusion.Backplane;
@@ -26,6 +27,11 @@ internal static class CacheMeasurements
         await Task.WhenAll(
             s_metrics.Select(name => recorder.WaitForAsync($"nodegroups.cache.{name}", NodeGroupsTelemetry.NodeTag)));
         backplane.Unsubscribe();
+
+        await using ServiceProvider distributed =
+            new ServiceCollection().AddNodeGroups(_ => { }).AddNodeGroupsDistributedCache().BuildServiceProvider();
+        await distributed.GetRequiredService<IDistributedCache>().GetAsync("tea");
+        recorder.Observe();
     }
 
     private static ServiceProvider Connect(INode node) =>

@@ -55,6 +55,6 @@ public sealed class TcpTransportFactory : ITransportFactory
         }
     }
 
-    private static bool IsLoopback(string host) =>
+    internal static bool IsLoopback(string host) =>
         HostResolver.Read(host) is { } address ? IPAddress.IsLoopback(address) : host == "localhost";
 }

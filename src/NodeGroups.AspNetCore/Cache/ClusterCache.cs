@@ -1,0 +1,128 @@
+using System.Buffers;
+using Microsoft.Extensions.Caching.Distributed;
+
+namespace NodeGroups.Caching;
+
+/// <summary>The <see cref="IDistributedCache"/> of the application. It checks arguments, copies values in and out, and
+/// lets callers wait while the instance catches up.</summary>
+internal sealed class ClusterCache(CacheStarter starter, BlockedCallers blocked) : IBufferDistributedCache
+{
+    public byte[]? Get(string key) => Copy(blocked.Wait(ReadAsync(key, CancellationToken.None)));
+
+    public async Task<byte[]?> GetAsync(string key, CancellationToken token = default) =>
+        Copy(await ReadAsync(key, token).ConfigureAwait(false));
+
+    public bool TryGet(string key, IBufferWriter<byte> destination) => blocked.Wait(TryGetAsync(key, destination));
+
+    public async ValueTask<bool> TryGetAsync(string key, IBufferWriter<byte> destination, CancellationToken token = default)
+    {
+        ArgumentNullException.ThrowIfNull(destination);
+        if (await ReadAsync(key, token).ConfigureAwait(false) is not { } value)
+        {
+            return false;
+        }
+
+        destination.Write(value);
+        return true;
+    }
+
+    /// <summary>Never waits, because sessions call it in requests that do not use them.</summary>
+    public void Refresh(string key)
+    {
+        ValueTask<byte[]?> reading = ReadAsync(key, CancellationToken.None);
+        if (!reading.IsCompletedSuccessfully)
+        {
+            _ = FinishAsync(reading.AsTask());
+        }
+
+        static async Task FinishAsync(Task late) => await late.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+    }
+
+    public Task RefreshAsync(string key, CancellationToken token = default)
+    {
+        Refresh(key);
+        return Task.CompletedTask;
+    }
+
+    public void Set(string key, byte[] value, DistributedCacheEntryOptions options) => blocked.Wait(SetAsync(key, value, options));
+
+    public void Set(string key, ReadOnlySequence<byte> value, DistributedCacheEntryOptions options) =>
+        blocked.Wait(SetAsync(key, value, options).AsTask());
+
+    public Task SetAsync(string key, byte[] value, DistributedCacheEntryOptions options, CancellationToken token = default)
+    {
+        ArgumentNullException.ThrowIfNull(value);
+        return SetAsync(key, new ReadOnlySequence<byte>(value), options, token).AsTask();
+    }
+
+    public ValueTask SetAsync(
+        string key, ReadOnlySequence<byte> value, DistributedCacheEntryOptions options, CancellationToken token = default)
+    {
+        CheckKey(key);
+        ArgumentNullException.ThrowIfNull(options);
+        return value.Length <= CacheLimits.ValueBytes
+            ? new ValueTask(WriteAsync(key, value.ToArray(), options, token))
+            : throw new ArgumentException(
+                $"The value has {value.Length} bytes, but the cache takes at most {CacheLimits.ValueBytes}.", nameof(value));
+    }
+
+    public void Remove(string key) => blocked.Wait(RemoveAsync(key));
+
+    public Task RemoveAsync(string key, CancellationToken token = default)
+    {
+        CheckKey(key);
+        return WriteAsync(key, value: null, options: null, token);
+    }
+
+    private static byte[]? Copy(byte[]? value) => value?.AsSpan().ToArray();
+
+    private static void CheckKey(string key)
+    {
+        ArgumentNullException.ThrowIfNull(key);
+        if (key.Length > CacheLimits.KeyLength)
+        {
+            throw new ArgumentException(
+                $"The key has {key.Length} characters, but the cache takes at most {CacheLimits.KeyLength}.", nameof(key));
+        }
+    }
+
+    private ValueTask<byte[]?> ReadAsync(string key, CancellationToken token)
+    {
+        CheckKey(key);
+        token.ThrowIfCancellationRequested();
+        return starter.Replica is { IsCompletedSuccessfully: true } started && started.Result.TryRead(key, out byte[]? value)
+            ? new ValueTask<byte[]?>(value)
+            : ReadLaterAsync(key, token);
+    }
+
+    private async ValueTask<byte[]?> ReadLaterAsync(string key, CancellationToken token)
+    {
+        CacheReplica replica = await starter.Replica.WaitAsync(token).ConfigureAwait(false);
+        byte[]? value;
+        while (!replica.TryRead(key, out value))
+        {
+            await CatchUpAsync(replica, token).ConfigureAwait(false);
+        }
+
+        return value;
+    }
+
+    private async Task WriteAsync(string key, byte[]? value, DistributedCacheEntryOptions? options, CancellationToken token)
+    {
+        token.ThrowIfCancellationRequested();
+        CacheReplica replica = await starter.Replica.WaitAsync(token).ConfigureAwait(false);
+        Task? confirmed;
+        while ((confirmed = replica.TryWrite(key, value, options)) is null)
+        {
+            await CatchUpAsync(replica, token).ConfigureAwait(false);
+        }
+
+        await confirmed.WaitAsync(token).ConfigureAwait(false);
+    }
+
+    private Task CatchUpAsync(CacheReplica replica, CancellationToken token)
+    {
+        starter.Diagnostics.OnWait();
+        return replica.CatchUpAsync(CacheLimits.CallerWait, token);
+    }
+}

@@ -1,0 +1,41 @@
+namespace NodeGroups.Caching;
+
+/// <summary>The latest change of a key: a write, a renewal or a removal.</summary>
+internal sealed class CacheEntry
+{
+    /// <summary>The memory of this object, of the headers of key and value, and of the places in the tables.</summary>
+    private const int OverheadBytes = 200;
+
+    public required string Key { get; init; }
+
+    /// <summary>Gets or sets the value, whose bytes never change; null for the mark of a removal or an expiry.</summary>
+    public required byte[]? Value { get; set; }
+
+    public required EntryVersion Version { get; init; }
+
+    /// <summary>Gets the instance that made the change.</summary>
+    public required NodeId Writer { get; init; }
+
+    /// <summary>Gets the change's number among those of its writer.</summary>
+    public required long Number { get; init; }
+
+    /// <summary>Gets when the change was made, as an uptime of this instance.</summary>
+    public required TimeSpan ChangedAt { get; init; }
+
+    /// <summary>Gets or sets the entry's place in this instance's log.</summary>
+    public long Position { get; set; }
+
+    /// <summary>Gets or sets the number of this instance's latest change of the key, which this entry is or has
+    /// replaced; 0 for none.</summary>
+    public long OwnNumber { get; set; }
+
+    /// <summary>Gets or sets whether the entry was replaced, evicted or forgotten.</summary>
+    public bool IsDropped { get; set; }
+
+    public int Bytes => OverheadBytes + (Key.Length * sizeof(char)) + (Value?.Length ?? 0);
+
+    /// <summary>Gets whether HybridCache or FusionCache keeps the invalidation of a tag here. Its eviction would revive
+    /// what it has invalidated.</summary>
+    public bool IsPinned =>
+        Key.StartsWith("__MSFT_HCT__", StringComparison.Ordinal) || Key.Contains("__fc:t:", StringComparison.Ordinal);
+}

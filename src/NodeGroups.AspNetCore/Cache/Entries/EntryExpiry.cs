@@ -1,0 +1,36 @@
+using Microsoft.Extensions.Caching.Distributed;
+
+namespace NodeGroups.Caching;
+
+/// <summary>When an entry expires, in ticks of UTC. The default has expired always, as a removal has.</summary>
+/// <param name="At">The expiry, unless the entry is renewed.</param>
+/// <param name="Latest">The expiry that no renewal can postpone.</param>
+/// <param name="Sliding">The time that a read guarantees; 0 for none.</param>
+internal readonly record struct EntryExpiry(long At, long Latest, long Sliding)
+{
+    /// <exception cref="ArgumentOutOfRangeException">The absolute expiry has passed.</exception>
+    public static EntryExpiry Of(DistributedCacheEntryOptions options, long date)
+    {
+        long latest = options.AbsoluteExpiration?.UtcTicks ?? long.MaxValue;
+        if (latest <= date)
+        {
+            throw new ArgumentOutOfRangeException(
+                nameof(options), options.AbsoluteExpiration, "The absolute expiration must be in the future.");
+        }
+
+        if (options.AbsoluteExpirationRelativeToNow is { } relative)
+        {
+            latest = Math.Min(latest, Add(date, relative.Ticks));
+        }
+
+        EntryExpiry expiry = new(latest, latest, options.SlidingExpiration?.Ticks ?? 0);
+        return expiry.Sliding > 0 ? expiry.Renew(date) : expiry;
+    }
+
+    public bool NeedsRenewal(long date) => At < Latest && At - date < Sliding;
+
+    /// <summary>Gives an eighth more than is guaranteed, so that few reads have to send a renewal.</summary>
+    public EntryExpiry Renew(long date) => this with { At = Math.Min(Latest, Add(Add(date, Sliding), Sliding / 8)) };
+
+    private static long Add(long date, long ticks) => ticks > long.MaxValue - date ? long.MaxValue : date + ticks;
+}

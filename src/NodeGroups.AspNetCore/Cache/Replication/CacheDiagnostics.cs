@@ -1,0 +1,87 @@
+using System.Diagnostics.Metrics;
+using Microsoft.Extensions.Logging;
+
+namespace NodeGroups.Caching;
+
+/// <summary>The metrics and log events of the distributed cache. None has a key or a value. Thread-safe.</summary>
+internal sealed partial class CacheDiagnostics(ILogger logger)
+{
+    private const string Prefix = "nodegroups.distributed_cache.";
+
+    /// <summary>The time after its last eviction for which the cache counts as full.</summary>
+    private static readonly TimeSpan s_fullTime = TimeSpan.FromMinutes(5);
+
+    private long _waits;
+    private long _evictions;
+    private TimeSpan _fullUntil;
+    private volatile bool _isFull;
+    private bool _hasLoggedUnreadable;
+
+    public bool IsFull => _isFull;
+
+    public void Publish(Meter meter, string node, Func<CacheFigures> read)
+    {
+        KeyValuePair<string, object?> tag = new(NodeGroupsTelemetry.NodeTag, node);
+        meter.CreateObservableGauge($"{Prefix}entries", () => Tagged(read().Entries), "{entry}", "Entries with a value.");
+        meter.CreateObservableGauge($"{Prefix}size", () => Tagged(read().Bytes), "By", "Memory of entries and marks.");
+        meter.CreateObservableCounter($"{Prefix}evictions", () => Tagged(read().Evictions), "{entry}", "Evicted entries.");
+        meter.CreateObservableCounter(
+            $"{Prefix}waits", () => Tagged(Volatile.Read(ref _waits)), "{call}", "Calls that waited for the cache to catch up.");
+
+        Measurement<long> Tagged(long value) => new(value, tag);
+    }
+
+    public void OnWait() => Interlocked.Increment(ref _waits);
+
+    /// <summary>Takes the number of all evictions, at each tick.</summary>
+    public void OnEvictions(long total, TimeSpan now)
+    {
+        if (total > Interlocked.Exchange(ref _evictions, total))
+        {
+            _fullUntil = now + s_fullTime;
+            if (!_isFull)
+            {
+                LogFull(logger);
+            }
+        }
+
+        _isFull = now < _fullUntil;
+    }
+
+    public void OnNotHandedOver(int entries) => LogNotHandedOver(logger, entries);
+
+    public void OnPlainText() => LogPlainText(logger);
+
+    public void OnUnreadable(NodeAddress peer)
+    {
+        if (!Interlocked.Exchange(ref _hasLoggedUnreadable, true))
+        {
+            LogUnreadable(logger, peer);
+        }
+    }
+
+    [LoggerMessage(1960, LogLevel.Warning,
+        "The distributed cache is full, and evicts its oldest entries, sessions included. Raise its BytesLimit on all instances.")]
+    private static partial void LogFull(ILogger logger);
+
+    [LoggerMessage(1961, LogLevel.Warning,
+        "The distributed cache stops, but no instance that stays has confirmed its {Entries} entries. They may be lost.")]
+    private static partial void LogNotHandedOver(ILogger logger, int entries);
+
+    [LoggerMessage(1962, LogLevel.Warning,
+        "Whoever reaches this node's port can read and forge the entries of the distributed cache, sessions included. "
+        + "Require a cluster key.")]
+    private static partial void LogPlainText(ILogger logger);
+
+    [LoggerMessage(1963, LogLevel.Warning,
+        "The distributed cache cannot read an answer of {Peer}, and keeps asking. Further cases are not logged.")]
+    private static partial void LogUnreadable(ILogger logger, NodeAddress peer);
+}
+
+/// <summary>The state of an instance's cache.</summary>
+/// <param name="Entries">The entries with a value.</param>
+/// <param name="Bytes">The memory of entries and marks.</param>
+/// <param name="Evictions">The values that were evicted so far.</param>
+/// <param name="Writers">The present and former instances whose changes are counted.</param>
+/// <param name="IsServing">Whether reads need not wait.</param>
+internal readonly record struct CacheFigures(int Entries, long Bytes, long Evictions, int Writers, bool IsServing);

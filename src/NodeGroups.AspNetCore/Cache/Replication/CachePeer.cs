@@ -1,0 +1,81 @@
+using NodeGroups.Protocol;
+
+namespace NodeGroups.Caching;
+
+/// <summary>Another instance as this one pulls from it.</summary>
+internal sealed class CachePeer(Peer node, Follower follower, TimeSpan foundAt)
+{
+    /// <summary>The entry whose value has arrived up to <see cref="Offset"/>.</summary>
+    private CacheEntry? _unfinished;
+
+    public Peer Node => node;
+
+    /// <summary>Gets the other direction.</summary>
+    public Follower Follower => follower;
+
+    public long Cursor { get; private set; }
+
+    public int Offset { get; private set; }
+
+    /// <summary>Gets or sets whether the last pull had a complete answer that still counts.</summary>
+    public bool IsInStep { get; set; }
+
+    /// <summary>Gets or sets when the peer last answered, or else was found; null if it was given up since.</summary>
+    public TimeSpan? AnsweredAt { get; set; } = foundAt;
+
+    /// <summary>Gets or sets whether the last pull has found the peer's port closed.</summary>
+    public bool HasEnded { get; set; }
+
+    /// <summary>Gets or sets until when the peer's writes wait for this instance.</summary>
+    public TimeSpan LeaseEnd { get; set; }
+
+    /// <summary>Gets or sets until when this instance waits for the next answer, as it may lack writes of the peer;
+    /// null if it does not.</summary>
+    public TimeSpan? AwaitedUntil { get; set; }
+
+    /// <summary>Returns whether this instance must not serve because of the peer.</summary>
+    public bool Blocks(TimeSpan now) => AwaitedUntil is not null && LeaseEnd <= now;
+
+    /// <summary>Merges a page into the copy.</summary>
+    /// <returns>False if a part does not continue the one before. The next pull then asks for the whole value.</returns>
+    public bool TryTake(Page page, CacheCopy copy, TimeSpan now)
+    {
+        (CacheEntry? started, int filled) = (_unfinished, Offset);
+        (_unfinished, Offset) = (null, 0);
+        foreach (EntryPart part in page.Parts)
+        {
+            if (part.Offset > 0 && (part.Offset != filled || part.Length != started?.Value?.Length))
+            {
+                return false;
+            }
+
+            CacheEntry entry = part.Offset == 0 ? part.ToEntry(now) : started!;
+            filled = 0;
+            part.Bytes.CopyTo(entry.Value.AsMemory(part.Offset));
+            if (part.Offset + part.Bytes.Length < part.Length)
+            {
+                (_unfinished, Offset) = (entry, part.Offset + part.Bytes.Length);
+            }
+            else
+            {
+                copy.Merge(entry, now);
+            }
+        }
+
+        Cursor = page.Cursor;
+        foreach (WriterProgress progress in page.Known)
+        {
+            copy.Learn(progress.Writer, progress.Number);
+        }
+
+        if (page.EvictedAge is { } age)
+        {
+            copy.Log.EvictUpTo(now - age);
+        }
+
+        return true;
+    }
+
+    /// <summary>Lets the next pull start at the beginning of the peer's log.</summary>
+    public void Rewind() => (_unfinished, Cursor, Offset) = (null, 0, 0);
+}

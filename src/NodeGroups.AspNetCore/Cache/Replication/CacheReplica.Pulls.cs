@@ -1,0 +1,167 @@
+using NodeGroups.Protocol;
+using NodeGroups.Runtime;
+using NodeGroups.Transport;
+
+namespace NodeGroups.Caching;
+
+// Each instance keeps one pull open at every other. That one call is first copy, replication, confirmation and repair.
+internal sealed partial class CacheReplica
+{
+    private static readonly TimeSpan s_retryPause = TimeSpan.FromMilliseconds(100);
+
+    private readonly RpcMethod<Pull, Page> _method;
+
+    /// <summary>Ends the wait of the open pulls, after a change of this instance or a tick.</summary>
+    private readonly Signal _news = new();
+
+    /// <summary>The turn to fetch many pages. The next peer then sends only what the one before did not have.</summary>
+    private readonly SemaphoreSlim _copying = new(1);
+
+    private enum NextStep
+    {
+        Pull,
+        Copy,
+        Retry,
+        End,
+    }
+
+    private async ValueTask<Page> AnswerAsync(Pull pull, CallContext call, CancellationToken cancellationToken)
+    {
+        CachePeer asker;
+        Task news;
+        lock (_lock)
+        {
+            RefuseIfClosed();
+            TimeSpan now = ReadClock();
+            asker = _roster.Meet(new Peer(call.Caller, call.CallerAddress), now);
+            asker.Follower.OnPull(pull, now);
+            Settle(now);
+            news = pull.IsInStep && asker.Follower.Confirmed >= _copy.Written ? _news.Next : Task.CompletedTask;
+        }
+
+        await news.ConfigureAwait(false);
+        lock (_lock)
+        {
+            RefuseIfClosed();
+            TimeSpan now = ReadClock();
+            Page page = asker.Follower.Answer(pull, now);
+            return pull.IsInStep ? page : page with
+            {
+                IsBehind = asker.AwaitedUntil is not null,
+                HasStarted = _roster.HasStarted,
+                Peers = _roster.ListActive(now),
+            };
+        }
+    }
+
+    private void RefuseIfClosed()
+    {
+        if (_isClosed)
+        {
+            throw new CallRefusedException(CallResult.Stopping, "The cache has stopped.");
+        }
+    }
+
+    private async Task FollowAsync(CachePeer peer)
+    {
+        NextStep next = NextStep.Pull;
+        while (next != NextStep.End)
+        {
+            if (next == NextStep.Retry)
+            {
+                await Task.Delay(s_retryPause, _clock).ConfigureAwait(false);
+            }
+
+            next = await (next == NextStep.Copy ? CopyAsync(peer) : PullAsync(peer)).ConfigureAwait(false);
+        }
+    }
+
+    private async Task<NextStep> CopyAsync(CachePeer peer)
+    {
+        // The wait for the turn is no silence of the peer.
+        Task turn = _copying.WaitAsync();
+        while (await Task.WhenAny(turn, Task.Delay(CacheLimits.Tick, _clock)).ConfigureAwait(false) != turn)
+        {
+            lock (_lock)
+            {
+                _roster.Await(peer, ReadClock());
+            }
+        }
+
+        NextStep next;
+        do
+        {
+            next = await PullAsync(peer).ConfigureAwait(false);
+        }
+        while (next == NextStep.Copy);
+
+        _copying.Release();
+        return next;
+    }
+
+    private async Task<NextStep> PullAsync(CachePeer peer)
+    {
+        Pull pull;
+        TimeSpan sentAt;
+        int round;
+        lock (_lock)
+        {
+            if (_isClosed)
+            {
+                return NextStep.End;
+            }
+
+            sentAt = ReadClock();
+            round = _roster.Round;
+            pull = _roster.CreatePull(peer, _isLeaving, sentAt);
+        }
+
+        (Page? page, CallResult result) = await CallAsync(peer.Node, pull).ConfigureAwait(false);
+        bool isPortClosed = result == CallResult.Unreachable
+            && (_node.Transport as IInspectableTransport)?.ProblemAt(peer.Node.Address) == IInspectableTransport.IsClosedPort;
+        lock (_lock)
+        {
+            // After a pause, an answer may have waited in the socket, and a time-out says nothing about the peer.
+            TimeSpan now = ReadClock();
+            if (round != _roster.Round)
+            {
+                return NextStep.Pull;
+            }
+
+            NextStep next;
+            if (page is not null && peer.TryTake(page, _copy, now))
+            {
+                _roster.OnPage(peer, page, sentAt, now);
+                next = peer.Blocks(now) ? NextStep.Copy : NextStep.Pull;
+            }
+            else
+            {
+                next = _roster.OnFailure(peer, result, isPortClosed, now) ? NextStep.Retry : NextStep.End;
+            }
+
+            Settle(now);
+            return next;
+        }
+    }
+
+    private async ValueTask<(Page? Page, CallResult Result)> CallAsync(Peer node, Pull pull)
+    {
+        try
+        {
+            OutgoingCall call = new(node, default, _method.Name, _method.RequestFormat.Write(pull), CacheLimits.Lease);
+            RawReply reply = await _node.Caller.CallAsync(call, CancellationToken.None).ConfigureAwait(false);
+            Page? page = null;
+            if (reply.Result == CallResult.Replied && !_method.ReplyFormat.TryRead(reply.Payload, out page))
+            {
+                _diagnostics.OnUnreadable(node.Address);
+            }
+
+            return (page, reply.Result);
+        }
+        catch (Exception exception) when (exception is ObjectDisposedException or OperationCanceledException)
+        {
+            // The node has stopped.
+            return (null, CallResult.Cancelled);
+        }
+    }
+}

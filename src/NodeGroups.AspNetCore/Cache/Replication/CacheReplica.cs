@@ -1,0 +1,265 @@
+using System.Diagnostics.CodeAnalysis;
+using Microsoft.Extensions.Caching.Distributed;
+using NodeGroups.Runtime;
+
+namespace NodeGroups.Caching;
+
+/// <summary>The cache of a running node. Reads are local, and a write returns when every instance that may answer reads
+/// has it. Thread-safe: one lock guards all its parts.</summary>
+/// <remarks>This file has what callers do. <c>CacheReplica.Pulls.cs</c> has what the instances exchange.</remarks>
+[SuppressMessage("Design", "CA1001", Justification = "The node's stop ends the timer, and the semaphore has no handle.")]
+internal sealed partial class CacheReplica
+{
+    private readonly Lock _lock = new();
+    private readonly NodeContext _node;
+    private readonly CacheDiagnostics _diagnostics;
+
+    /// <summary>Not the application's clock, which a test may stop or move by hours.</summary>
+    private readonly TimeProvider _clock;
+    private readonly long _started;
+    private readonly ITimer _ticks;
+    private readonly CacheCopy _copy;
+    private readonly PeerRoster _roster;
+    private readonly PendingWrites _writes = new();
+
+    /// <summary>Is raised after each tick, pull and answer.</summary>
+    private readonly Signal _progress = new();
+    private TimeSpan _awakeAt;
+
+    /// <summary>When this instance last started or stopped serving, or woke.</summary>
+    private TimeSpan _turnedAt;
+    private bool _isServing;
+    private bool _isLeaving;
+    private bool _isClosed;
+
+    /// <summary>Starts to copy the entries of the other instances.</summary>
+    public CacheReplica(NodeContext node, NodeGroupsCacheOptions options, CacheDiagnostics diagnostics)
+    {
+        _node = node;
+        _diagnostics = diagnostics;
+        _clock = node.Runtime.Platform.Clock;
+        _started = _clock.GetTimestamp();
+        _method = PullMethod.For(options.Name);
+        _copy = new CacheCopy(node.Id, options.BytesLimit, node.Options.TimeProvider);
+        _roster = new PeerRoster(
+            _copy,
+            Math.Min(CacheLimits.PageBytes, node.Options.Transport.FrameBytes / 2),
+            peer => _ = Background.Run(() => FollowAsync(peer)));
+        lock (_lock)
+        {
+            // The handler comes before the first pull. So of two instances that start together, one finds the other.
+            LibraryHandlers.Add(node.Dispatcher.Handlers, _method, AnswerAsync, node.MembersAndTools);
+            _ticks = _clock.CreateTimer(_ => Tick(), null, CacheLimits.Tick, CacheLimits.Tick);
+            Tick();
+        }
+
+        node.BeforeLeaving = HandOverAsync;
+        node.Runtime.Stopped.Register(Close);
+    }
+
+    public CacheFigures Figures
+    {
+        get
+        {
+            lock (_lock)
+            {
+                EntryLog log = _copy.Log;
+                return new CacheFigures(log.Values, log.Bytes, log.Evictions, _copy.Known.Count, _isServing && !_isClosed);
+            }
+        }
+    }
+
+    /// <summary>Reads a key, unless this instance has to catch up first.</summary>
+    /// <param name="key">The key.</param>
+    /// <param name="value">The stored array, which nobody may change; null if there is none.</param>
+    public bool TryRead(string key, out byte[]? value)
+    {
+        lock (_lock)
+        {
+            value = null;
+            if (!MayServe(out TimeSpan now))
+            {
+                return false;
+            }
+
+            value = _copy.Read(key, now, out bool isRenewed);
+            if (isRenewed)
+            {
+                _news.Raise();
+            }
+
+            return true;
+        }
+    }
+
+    /// <summary>Sets or removes a key, unless this instance has to catch up first: the stamp must beat all confirmed
+    /// ones.</summary>
+    /// <returns>A task that completes with the confirmation; null if nothing was written.</returns>
+    public Task? TryWrite(string key, byte[]? value, DistributedCacheEntryOptions? options)
+    {
+        lock (_lock)
+        {
+            if (!MayServe(out TimeSpan now))
+            {
+                return null;
+            }
+
+            _copy.Write(key, value, options, now);
+            _news.Raise();
+            return _roster.FindConfirmed(now) >= _copy.Written ? Task.CompletedTask : _writes.Add(_copy.Written, now);
+        }
+    }
+
+    /// <summary>Waits until this instance has caught up.</summary>
+    /// <exception cref="TimeoutException">That takes longer than the limit.</exception>
+    public async Task CatchUpAsync(TimeSpan limit, CancellationToken cancellationToken)
+    {
+        if (!await WaitUntilAsync(() => MayServe(out _), limit, cancellationToken).ConfigureAwait(false))
+        {
+            throw CreateTimeout();
+        }
+    }
+
+    private static TimeoutException CreateTimeout() => new(
+        $"The distributed cache has not caught up with the other instances within {CacheLimits.CallerWait.TotalSeconds} s. "
+        + "This instance or its network is overloaded.");
+
+    private static InvalidOperationException CreateStopped() => new("The distributed cache has stopped with its node.");
+
+    private bool MayServe(out TimeSpan now)
+    {
+        now = ReadClock();
+        return _isClosed ? throw CreateStopped() : _roster.MayServe(now);
+    }
+
+    /// <summary>Returns the uptime. Whatever runs first after a pause notices it here.</summary>
+    private TimeSpan ReadClock()
+    {
+        TimeSpan now = _clock.GetElapsedTime(_started);
+        if (now - _awakeAt > CacheLimits.Pause)
+        {
+            _roster.OnPause(_awakeAt, now);
+            _awakeAt = _turnedAt = now;
+        }
+
+        return now;
+    }
+
+    private void Tick()
+    {
+        long evictions;
+        lock (_lock)
+        {
+            if (_isClosed)
+            {
+                return;
+            }
+
+            TimeSpan now = _awakeAt = ReadClock();
+            _roster.GiveUpSilent(now);
+            Settle(now);
+            _news.Raise();
+            if (_isServing && _copy.TryTidy(now, _roster.Peers.Select(static peer => peer.Node.Id)))
+            {
+                foreach (CachePeer peer in _roster.Peers)
+                {
+                    peer.Follower.Tidy();
+                }
+            }
+
+            evictions = _copy.Log.Evictions;
+        }
+
+        _diagnostics.OnEvictions(evictions, _clock.GetElapsedTime(_started));
+    }
+
+    /// <summary>Lets the callers continue for whom the wait is over.</summary>
+    private void Settle(TimeSpan now)
+    {
+        _roster.OnView(_node.Node.All.View, now);
+        if (_isServing != _roster.MayServe(now))
+        {
+            _isServing = !_isServing;
+            _turnedAt = now;
+        }
+
+        if (_isServing)
+        {
+            // Each lease that is younger than a write came with that write. But after a pause, all leases are new.
+            TimeSpan leaseAgo = now - CacheLimits.Lease;
+            _writes.Release(_roster.FindConfirmed(now), madeBy: _turnedAt <= leaseAgo ? leaseAgo : TimeSpan.MinValue);
+        }
+        else if (now - _turnedAt >= CacheLimits.CallerWait)
+        {
+            _writes.Fail(CreateTimeout);
+        }
+
+        _progress.Raise();
+    }
+
+    /// <summary>Waits until an instance that stays has all entries, and closes the cache. Never throws.</summary>
+    private async Task HandOverAsync()
+    {
+        long end;
+        lock (_lock)
+        {
+            _isLeaving = true;
+            end = _copy.Log.End;
+            _news.Raise();
+        }
+
+        int lost = 0;
+        await WaitUntilAsync(IsOver, CacheLimits.HandOver, CancellationToken.None).ConfigureAwait(false);
+        Close();
+        if (lost > 0)
+        {
+            _diagnostics.OnNotHandedOver(lost);
+        }
+
+        bool IsOver()
+        {
+            Follower[] staying = [.. _roster.Peers.Select(static peer => peer.Follower).Where(static one => !one.IsLeaving)];
+            bool isTaken = Array.Exists(staying, one => one.Has(end) && one.Confirmed >= _copy.Written);
+            lost = isTaken || !_roster.HasMetOthers ? 0 : _copy.Log.Values;
+            return isTaken || staying.Length == 0 || _copy.Log.Bytes == 0 || _isClosed;
+        }
+    }
+
+    private void Close()
+    {
+        lock (_lock)
+        {
+            _isClosed = true;
+            _ticks.Dispose();
+            _writes.Fail(CreateStopped);
+            _news.Raise();
+            _progress.Raise();
+        }
+    }
+
+    /// <returns>False if the time is over.</returns>
+    private async Task<bool> WaitUntilAsync(Func<bool> condition, TimeSpan limit, CancellationToken cancellationToken)
+    {
+        long since = _clock.GetTimestamp();
+        while (true)
+        {
+            Task progress;
+            lock (_lock)
+            {
+                if (condition())
+                {
+                    return true;
+                }
+
+                progress = _progress.Next;
+            }
+
+            if (_clock.GetElapsedTime(since) >= limit)
+            {
+                return false;
+            }
+
+            await progress.WaitAsync(cancellationToken).ConfigureAwait(false);
+        }
+    }
+}

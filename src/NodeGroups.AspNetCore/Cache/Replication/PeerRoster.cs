@@ -1,0 +1,239 @@
+using NodeGroups.Protocol;
+
+namespace NodeGroups.Caching;
+
+/// <summary>Knows the other instances, and decides whether this one may serve.</summary>
+/// <remarks>
+/// <para>Writers wait for an instance that keeps pulling. So it can lack a confirmed write only after its start, after
+/// a pause, or if incomplete pages have outlasted its lease. It then <em>awaits</em> a complete answer from the peers in
+/// question. A peer that merely falls silent holds up no read.</para>
+/// <para>A <em>recovery</em> follows the start and each pause. It also awaits the instances that the answers name,
+/// because the view may lack them yet.</para>
+/// </remarks>
+/// <param name="copy">This instance's copy.</param>
+/// <param name="pageBytes">The size of a page.</param>
+/// <param name="follow">Starts to pull from a new peer.</param>
+internal sealed class PeerRoster(CacheCopy copy, int pageBytes, Action<CachePeer> follow)
+{
+    private readonly List<CachePeer> _peers = [];
+
+    /// <summary>The members that have no cache of this name, or have closed it.</summary>
+    private readonly HashSet<NodeId> _outsiders = [];
+
+    /// <summary>The instances that the recovery has awaited; null outside of one. Each gets one chance, or one that
+    /// only others can reach would be awaited for ever.</summary>
+    private HashSet<NodeId>? _recovery = [];
+    private bool _hasMetStarted;
+    private GroupView? _view;
+
+    public IReadOnlyList<CachePeer> Peers => _peers;
+
+    /// <summary>Gets a number that changes whenever the answers under way no longer prove anything.</summary>
+    public int Round { get; private set; }
+
+    /// <summary>Gets whether another instance has ever answered.</summary>
+    public bool HasMetOthers { get; private set; }
+
+    /// <summary>Gets whether this instance has had its first copy.</summary>
+    public bool HasStarted { get; private set; }
+
+    private TimeSpan Silence => HasStarted ? CacheLimits.Silence : CacheLimits.SilenceAtStart;
+
+    /// <param name="now">The time since the start.</param>
+    public bool MayServe(TimeSpan now)
+    {
+        // New instances can join each other a moment before they meet the running ones.
+        if (!HasStarted && HasMetOthers && !_hasMetStarted && now < CacheLimits.Gathering)
+        {
+            return false;
+        }
+
+        foreach (CachePeer peer in _peers)
+        {
+            if (peer.Blocks(now))
+            {
+                return false;
+            }
+        }
+
+        _recovery = null;
+        HasStarted = true;
+        return true;
+    }
+
+    /// <summary>Returns the number up to which all instances with a lease have this one's changes.</summary>
+    public long FindConfirmed(TimeSpan now)
+    {
+        long confirmed = long.MaxValue;
+        foreach (CachePeer peer in _peers)
+        {
+            if (peer.Follower.LeaseEnd > now)
+            {
+                confirmed = Math.Min(confirmed, peer.Follower.Confirmed);
+            }
+        }
+
+        return confirmed;
+    }
+
+    /// <summary>Returns the instances that have pulled lately.</summary>
+    public Peer[] ListActive(TimeSpan now) =>
+    [
+        .. _peers.Where(peer => !peer.HasEnded && now - peer.Follower.PulledAt < CacheLimits.Lease)
+            .Select(static peer => peer.Node).Take(CacheLimits.Peers),
+    ];
+
+    /// <summary>Returns the peer of a node, and adds it if it is new.</summary>
+    public CachePeer Meet(Peer node, TimeSpan now)
+    {
+        if (_peers.Find(one => one.Node.Id == node.Id) is not { } peer)
+        {
+            peer = new CachePeer(node, new Follower(copy, pageBytes), now);
+            _peers.Add(peer);
+            _outsiders.Remove(node.Id);
+            follow(peer);
+        }
+
+        if (_recovery?.Add(node.Id) == true)
+        {
+            Await(peer, now);
+        }
+
+        return peer;
+    }
+
+    public void OnView(GroupView view, TimeSpan now)
+    {
+        if (view != _view)
+        {
+            _view = view;
+            _outsiders.RemoveWhere(id => !view.Contains(id));
+            foreach (Member member in view.Members.Where(one => one.Id != copy.Self && !_outsiders.Contains(one.Id)))
+            {
+                Meet(member.ToPeer(), now);
+            }
+        }
+    }
+
+    public void GiveUpSilent(TimeSpan now) => _peers.FindAll(peer => peer.AwaitedUntil <= now).ForEach(peer => GiveUp(peer, now));
+
+    public void OnPause(TimeSpan since, TimeSpan now)
+    {
+        Round++;
+        _recovery = [];
+        if (now - since >= CacheLimits.Memory && _peers.Count > 0)
+        {
+            // The others may have forgotten removals.
+            copy.Clear();
+            _peers.ForEach(static peer => peer.Rewind());
+        }
+
+        foreach (CachePeer peer in _peers)
+        {
+            if (IsAnswering(peer, since) || since - peer.Follower.PulledAt < CacheLimits.Silence)
+            {
+                _recovery.Add(peer.Node.Id);
+                Await(peer, now);
+            }
+        }
+    }
+
+    public Pull CreatePull(CachePeer target, bool isLeaving, TimeSpan now)
+    {
+        IEnumerable<WriterProgress> known = _peers.Select(
+            peer => new WriterProgress(peer.Node.Id, copy.Known.GetValueOrDefault(peer.Node.Id), peer.LeaseEnd > now));
+        known = target.IsInStep
+            ? known.Append(new WriterProgress(copy.Self, copy.Written, HasLease: true))
+            : known.Concat(copy.Known.Select(static one => new WriterProgress(one.Key, one.Value)));
+        return new Pull(target.Cursor, target.Offset, target.IsInStep, isLeaving, [.. known.Take(CacheLimits.Writers)]);
+    }
+
+    /// <summary>Handles a page that the copy has taken.</summary>
+    public void OnPage(CachePeer peer, Page page, TimeSpan sentAt, TimeSpan now)
+    {
+        HasMetOthers = true;
+        _hasMetStarted |= page.HasStarted;
+        foreach (Peer named in page.Peers.Where(one => _recovery is not null && one.Id != copy.Self))
+        {
+            Meet(named, now);
+        }
+
+        if (!peer.IsInStep && !page.IsBehind)
+        {
+            // The peer has served on without this instance, whose writes must wait for it from now on.
+            peer.Follower.LeaseEnd = now + CacheLimits.Lease;
+        }
+
+        peer.AnsweredAt = now;
+        peer.HasEnded = false;
+        peer.IsInStep = page.IsComplete;
+        peer.AwaitedUntil = page.IsComplete ? null : now + Silence;
+        if (page.IsComplete)
+        {
+            peer.LeaseEnd = sentAt + CacheLimits.Lease;
+        }
+    }
+
+    /// <summary>Handles a failed pull.</summary>
+    /// <returns>Whether to try again. If not, the peer is removed.</returns>
+    public bool OnFailure(CachePeer peer, CallResult result, bool isPortClosed, TimeSpan now)
+    {
+        peer.IsInStep = false;
+        peer.HasEnded = isPortClosed;
+        if (isPortClosed)
+        {
+            peer.Follower.LeaseEnd = default;
+        }
+
+        // "No such method" can arrive after the first pull of an instance that was just starting.
+        bool hasNoCache = result is CallResult.UnknownMethod or CallResult.UnknownService && peer.Follower.PulledAt is null;
+        bool isLost = result is CallResult.Unreachable or CallResult.TimedOut && _view?.Contains(peer.Node.Id) != true
+            && (isPortClosed || !(now - peer.Follower.PulledAt < CacheLimits.Lease));
+        if (isLost || result == CallResult.Stopping)
+        {
+            GiveUp(peer, now);
+        }
+
+        if (hasNoCache || result == CallResult.Stopping)
+        {
+            _outsiders.Add(peer.Node.Id);
+        }
+        else if (!isLost || peer.Follower.LeaseEnd > now)
+        {
+            // A member can be declared dead sooner than its lease ends.
+            return true;
+        }
+
+        _peers.Remove(peer);
+        return false;
+    }
+
+    /// <summary>Stops serving until a peer has answered completely, or is silent.</summary>
+    public void Await(CachePeer peer, TimeSpan now)
+    {
+        peer.IsInStep = false;
+        peer.LeaseEnd = default;
+        peer.AwaitedUntil = now + Silence;
+    }
+
+    private static bool IsAnswering(CachePeer peer, TimeSpan at) =>
+        peer.AwaitedUntil is not null || at - peer.AnsweredAt < CacheLimits.Lease;
+
+    private void GiveUp(CachePeer peer, TimeSpan now)
+    {
+        bool hasBlocked = peer.Blocks(now);
+        peer.AwaitedUntil = null;
+        peer.AnsweredAt = null;
+        if (!hasBlocked)
+        {
+            return;
+        }
+
+        // Only the others have the peer's last writes now, and may have got them after their answers.
+        Round++;
+        foreach (CachePeer other in _peers.Where(other => !other.Blocks(now) && IsAnswering(other, now)))
+        {
+            Await(other, now);
+        }
+    }
+}

@@ -1,0 +1,72 @@
+using NodeGroups.Protocol;
+
+namespace NodeGroups.Caching;
+
+/// <summary>Requests the changes that the asker lacks, and confirms those that it has.</summary>
+/// <param name="Cursor">The position in the answerer's log up to which the asker needs nothing.</param>
+/// <param name="Offset">The bytes that the asker has of the value at the next position.</param>
+/// <param name="IsInStep">Whether the asker has just had a complete answer. If not, both sides name all writers, and
+/// the answer comes at once.</param>
+/// <param name="IsLeaving">Whether the asker is stopping.</param>
+/// <param name="Known">How far the asker has the changes of writers.</param>
+internal sealed record Pull(long Cursor, int Offset, bool IsInStep, bool IsLeaving, IReadOnlyList<WriterProgress> Known);
+
+/// <summary>How far an instance has a writer's changes.</summary>
+/// <param name="Writer">The writer.</param>
+/// <param name="Number">The number up to which the instance has them.</param>
+/// <param name="HasLease">In a pull, whether the asker will get the next ones from the writer itself.</param>
+internal readonly record struct WriterProgress(NodeId Writer, long Number, bool HasLease = false);
+
+/// <summary>The answer to a pull.</summary>
+/// <param name="Parts">The changes.</param>
+/// <param name="Cursor">The cursor for the next pull.</param>
+/// <param name="IsComplete">Whether the page reaches the end of the log, which makes it a lease.</param>
+internal sealed record Page(IReadOnlyList<EntryPart> Parts, long Cursor, bool IsComplete)
+{
+    /// <summary>Gets whether the answerer knows that it may lack changes of the asker.</summary>
+    public bool IsBehind { get; init; }
+
+    /// <summary>Gets whether the answerer has had its first copy.</summary>
+    public bool HasStarted { get; init; }
+
+    /// <summary>Gets how far the asker has the changes of writers once it has this page.</summary>
+    public IReadOnlyList<WriterProgress> Known { get; init; } = [];
+
+    /// <summary>Gets the instances with which the answerer is in contact.</summary>
+    public IReadOnlyList<Peer> Peers { get; init; } = [];
+
+    /// <summary>Gets the age of the youngest change that the answerer has evicted; null for none.</summary>
+    public TimeSpan? EvictedAge { get; init; }
+}
+
+/// <summary>A <see cref="CacheEntry"/> on the wire, or a part of one that is larger than a page. A mark has no
+/// length.</summary>
+internal readonly record struct EntryPart(
+    string Key,
+    EntryVersion Version,
+    NodeId Writer,
+    long Number,
+    TimeSpan Age,
+    int? Length,
+    int Offset,
+    ReadOnlyMemory<byte> Bytes)
+{
+    private const int NumberBytes = 96;
+
+    /// <summary>Gets at least the size on the wire.</summary>
+    public int Size => NumberBytes + (Key.Length * sizeof(char)) + Bytes.Length;
+
+    public static EntryPart Of(CacheEntry entry, int offset, TimeSpan now) => new(
+        entry.Key, entry.Version, entry.Writer, entry.Number, now - entry.ChangedAt, entry.Value?.Length, offset,
+        entry.Value.AsMemory(offset));
+
+    public CacheEntry ToEntry(TimeSpan now) => new()
+    {
+        Key = Key,
+        Value = Length is { } length ? new byte[length] : null,
+        Version = Version,
+        Writer = Writer,
+        Number = Number,
+        ChangedAt = now - Age,
+    };
+}

@@ -1,0 +1,15 @@
+namespace NodeGroups.Caching;
+
+/// <summary>Wakes all who wait for an event. Its owner's lock guards it, and they continue outside of that.</summary>
+internal sealed class Signal
+{
+    private TaskCompletionSource? _next;
+
+    public Task Next => (_next ??= new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously)).Task;
+
+    public void Raise()
+    {
+        _next?.SetResult();
+        _next = null;
+    }
+}

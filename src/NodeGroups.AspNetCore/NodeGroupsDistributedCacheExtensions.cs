@@ -1,0 +1,50 @@
+using Microsoft.AspNetCore.Hosting;
+using Microsoft.Extensions.Caching.Distributed;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.DependencyInjection.Extensions;
+using Microsoft.Extensions.Diagnostics.HealthChecks;
+using Microsoft.Extensions.Hosting;
+using Microsoft.Extensions.Options;
+using NodeGroups.Caching;
+
+namespace NodeGroups;
+
+/// <summary>Adds a distributed cache that lives in the instances of the application.</summary>
+public static class NodeGroupsDistributedCacheExtensions
+{
+    /// <summary>Adds an <see cref="IDistributedCache"/> of which every instance has every entry in memory, and commits
+    /// sessions before their response starts.</summary>
+    /// <param name="services">The services, which need a node, too.</param>
+    /// <param name="configure">Sets options.</param>
+    /// <returns>The same services.</returns>
+    /// <remarks>Reads are local. A write returns when every instance that may answer reads has it. The entries end with
+    /// the last instance, and while the network is cut, each side serves its own copy. The cache replaces that of
+    /// <c>AddDistributedMemoryCache</c>, in either order.</remarks>
+    public static IServiceCollection AddNodeGroupsDistributedCache(
+        this IServiceCollection services, Action<NodeGroupsCacheOptions>? configure = null)
+    {
+        ArgumentNullException.ThrowIfNull(services);
+        if (configure is not null)
+        {
+            services.Configure(configure);
+        }
+
+        if (services.Any(static service => service.ServiceType == typeof(CacheStarter)))
+        {
+            return services;
+        }
+
+        services.AddLogging().AddMetrics().AddSingleton(
+            static provider => new CacheStarter(provider, provider.GetRequiredService<IOptions<NodeGroupsCacheOptions>>().Value));
+        services.RemoveAll<IDistributedCache>().AddSingleton<IDistributedCache>(static provider => new ClusterCache(
+            provider.GetRequiredService<CacheStarter>(),
+            new BlockedCallers((provider.GetService<StartPlan>() ?? new StartPlan()).Platform.PoolWatch)));
+
+        // As the first service, because a new HybridCache ignores all older entries unless it can read within 4 seconds.
+        services.Insert(
+            0, ServiceDescriptor.Singleton<IHostedService, CacheStarter>(static provider => provider.GetRequiredService<CacheStarter>()));
+        services.AddSingleton<IStartupFilter, EarlySessionCommit>();
+        return services.Configure<HealthCheckServiceOptions>(static health => health.Registrations.Add(new HealthCheckRegistration(
+            "nodegroups-cache", static provider => new CacheHealthCheck(provider.GetRequiredService<CacheStarter>()), null, ["ready"])));
+    }
+}
