@@ -36,7 +36,7 @@ campaign() {
 
 # command_of NAME: prints the campaign that searches for a bug.
 command_of() {
-  if [[ $1 =~ ^[0-9]+-(values|owners|caches|hubs|deployments|scale|test)- ]]; then echo "${BASH_REMATCH[1]}"; else echo faults; fi
+  if [[ $1 =~ ^[0-9]+-(values|owners|caches|sessions|hubs|deployments|scale|test)- ]]; then echo "${BASH_REMATCH[1]}"; else echo faults; fi
 }
 
 # passes_clean: succeeds if the campaigns of the chosen patches pass without a planted bug.

@@ -16,6 +16,7 @@ internal sealed class CampaignTests
         CreateCase("owners", OwnerScenario.RunAsync),
         CreateCase("hubs", HubScenario.RunAsync),
         CreateCase("caches", CacheScenario.RunAsync),
+        CreateCase("sessions", SessionScenario.RunAsync),
         CreateCase("deployments", DeploymentScenario.RunAsync),
     ];
 

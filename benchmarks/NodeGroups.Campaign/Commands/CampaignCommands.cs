@@ -18,6 +18,7 @@ internal static class CampaignCommands
         FaultsCommand.Create("owners", "Shares the work on keys under random faults.", OwnerScenario.RunAsync),
         FaultsCommand.Create("hubs", "Sends through a channel and a hub under random faults.", HubScenario.RunAsync),
         FaultsCommand.Create("caches", "Invalidates both kinds of cache under random faults.", CacheScenario.RunAsync),
+        FaultsCommand.Create("sessions", "Uses the distributed cache under random faults.", SessionScenario.RunAsync),
         FaultsCommand.Create(
             "deployments", "Deploys and scales one application that uses everything.", DeploymentScenario.RunAsync,
             hasAnySize: true),

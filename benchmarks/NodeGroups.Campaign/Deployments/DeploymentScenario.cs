@@ -22,7 +22,11 @@ internal sealed class DeploymentScenario
         // Each request is work for all instances, so many share the requests that a few would have.
         double share = Math.Max(1, (plan.Hosts ?? 0) / (double)ShopSettings.MostInstances);
         _referee = new Referee(cluster, plan.WorkPace * share);
-        _shop = new Shop(_referee, ShopSettings.Draw(_referee), valueKeys: Math.Max(64, 3 * (plan.Hosts ?? 0)));
+        _shop = new Shop(_referee, ShopSettings.Draw(_referee), valueKeys: Math.Max(64, 3 * (plan.Hosts ?? 0)))
+        {
+            // The cache is for about ten instances. Its pulls keep all connections open, and would hide a growth of traffic.
+            HasSessions = share <= 1 && cluster.Seed % 2 == 1,
+        };
         (int fewest, int most) = plan.Hosts is > ShopSettings.MostInstances and int hosts
             ? (hosts * 3 / 4, hosts * 5 / 4)
             : (_shop.Settings.FewestInstances, ShopSettings.MostInstances);

@@ -102,6 +102,7 @@ internal sealed class Fleet(Shop shop, int mostInstances) : ISeedSource
         host.Get<WarningLog>().Warned += (id, _) => hasWarned |= id == LastCopyEvent;
         ShopInstance instance = host.Get<ShopInstance>();
         await StopAsync(host);
+        shop.Sessions.Excuse();
         if (shop.Settings.HasDataFolder || (StandaloneHost is not null && shop.Settings.Group is null))
         {
             return;
@@ -152,7 +153,7 @@ internal sealed class Fleet(Shop shop, int mostInstances) : ISeedSource
     private async Task StartApartAsync(int instances)
     {
         TimeSpan limit = TimeSpan.FromSeconds(25);
-        shop.OnFault(limit);
+        shop.OnCut(limit);
         _isNameEmpty = true;
         await StartAsync(instances);
         _isNameEmpty = false;

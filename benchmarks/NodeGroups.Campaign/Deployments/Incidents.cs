@@ -74,7 +74,7 @@ internal sealed class Incidents(Shop shop, Fleet fleet, Rollouts rollouts)
     {
         TimeSpan duration = _referee.Draw(5, 130);
         TimeSpan loaded = duration * _referee.Choose([0.2, 1]);
-        shop.OnFault(duration);
+        shop.OnCut(duration);
         _cluster.Cut(victim, _referee.Choose(fleet.Instances.FindAll(host => host != victim)));
         await _cluster.DelayAsync(loaded);
 

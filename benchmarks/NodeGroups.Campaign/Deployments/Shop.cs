@@ -12,6 +12,7 @@ internal sealed class Shop(Referee referee, ShopSettings settings, int valueKeys
     private static readonly TimeSpan s_recovery = TimeSpan.FromSeconds(20);
 
     private TimeSpan _faultEnd = TimeSpan.MinValue;
+    private TimeSpan _cutEnd = TimeSpan.MinValue;
 
     public Referee Referee => referee;
 
@@ -23,6 +24,11 @@ internal sealed class Shop(Referee referee, ShopSettings settings, int valueKeys
     public List<ShopInstance> Ready { get; } = [];
 
     public ValueRule Values { get; } = new(referee, valueKeys);
+
+    public SessionRule Sessions { get; } = new(referee);
+
+    /// <summary>Gets whether the instances have the distributed cache.</summary>
+    public bool HasSessions { get; init; }
 
     /// <summary>Gets the current version of each row that the instances cache.</summary>
     public Dictionary<string, long> Database { get; } = [];
@@ -40,6 +46,14 @@ internal sealed class Shop(Referee referee, ShopSettings settings, int valueKeys
 
     /// <summary>Records a cut or a pause that starts now.</summary>
     public void OnFault(TimeSpan duration) => _faultEnd = Now + duration + s_recovery;
+
+    public void OnCut(TimeSpan duration)
+    {
+        OnFault(duration);
+        _cutEnd = _faultEnd;
+    }
+
+    public bool HadCutSince(TimeSpan time) => _cutEnd >= time;
 
     public bool HadFaultSince(TimeSpan time) => _faultEnd >= time;
 
@@ -63,6 +77,11 @@ internal sealed class Shop(Referee referee, ShopSettings settings, int valueKeys
             options.MinimumMembers = settings.MinimumMembers;
         });
         host.Services.AddSignalR().AddNodeGroups();
+        if (HasSessions)
+        {
+            host.Services.AddNodeGroupsDistributedCache();
+        }
+
         if (settings.HasFusionCache)
         {
             CheckedFusionCache.AddTo(host.Services, new NodeGroupsBackplaneOptions());
@@ -73,7 +92,7 @@ internal sealed class Shop(Referee referee, ShopSettings settings, int valueKeys
         }
 
         host.Services.AddSingleton<ShopMessages>().AddSingleton<ShopChannel>().AddSingleton<ShopHub>();
-        host.Services.AddSingleton<ShopCache>().AddSingleton<ShopInstance>();
+        host.Services.AddSingleton<ShopCache>().AddSingleton<ShopSessions>().AddSingleton<ShopInstance>();
         host.Services.AddHostedService(static services => services.GetRequiredService<ShopInstance>());
         host.Services.AddHostedServiceOnOne<ShopJob>("report");
     }

@@ -5,7 +5,8 @@ namespace NodeGroups.Campaign;
 
 /// <summary>One process of the application. It serves requests from the moment it is ready until it stops.</summary>
 internal sealed class ShopInstance(
-    Shop shop, INode node, TimeProvider clock, ShopMessages messages, ShopChannel channel, ShopHub hub, ShopCache cache)
+    Shop shop, INode node, TimeProvider clock, ShopMessages messages, ShopChannel channel, ShopHub hub, ShopCache cache,
+    ShopSessions sessions)
     : BackgroundService
 {
     /// <summary>The time in which a message or a write must arrive without a fault, also at a slow instance.</summary>
@@ -98,6 +99,7 @@ internal sealed class ShopInstance(
         Request.SendInHub => hub.SendAsync(),
         Request.WriteValue => shop.Values.WriteAsync(node, _values!),
         Request.ChangeRow => cache.ChangeRowAsync(),
+        Request.UseSession => sessions.ServeAsync(),
         _ => cache.FillAsync(),
     };
 
@@ -108,6 +110,7 @@ internal sealed class ShopInstance(
         SendInHub,
         WriteValue,
         ChangeRow,
+        UseSession,
         ReadRows,
     }
 }

@@ -1,0 +1,54 @@
+using System.Buffers.Binary;
+using Microsoft.Extensions.Caching.Distributed;
+
+namespace NodeGroups.Campaign;
+
+/// <summary>Writes and reads the distributed cache, and holds its rule: a read returns the last confirmed write or a
+/// later one. The referee's numbers serve as the time.</summary>
+internal sealed class SessionRule(Referee referee)
+{
+    private const int SeveralPages = 600_000;
+
+    private readonly List<Write> _writes = [];
+    private long _excusedUntil;
+
+    public static string[] Keys { get; } = [.. Enumerable.Range(0, 8).Select(static i => $"session-{i}")];
+
+    /// <summary>Demands nothing of the writes so far, as after a cut.</summary>
+    public void Excuse() => _excusedUntil = referee.NextNumber();
+
+    public async Task WriteAsync(IDistributedCache cache, string key)
+    {
+        Write write = new(key, referee.NextNumber(), referee.Random.Next(5) == 0, referee.Cluster.Elapsed);
+        _writes.Add(write);
+        byte[] value = new byte[referee.Random.Next(100) == 0 ? SeveralPages : 100];
+        BinaryPrimitives.WriteInt64LittleEndian(value.AsSpan(^sizeof(long)), write.Start);
+        await (write.IsRemoval ? cache.RemoveAsync(key) : cache.SetAsync(key, value));
+        write.End = referee.NextNumber();
+    }
+
+    public Task<long?[]> ReadAllAsync(string reader, IDistributedCache cache) =>
+        Task.WhenAll(Keys.Select(key => ReadAsync(reader, cache, key)));
+
+    /// <returns>The number of the write that was read; null for no entry.</returns>
+    public async Task<long?> ReadAsync(string reader, IDistributedCache cache, string key)
+    {
+        Write? owed = _writes.FindLast(write => write.Key == key && write.End is not null);
+        long? found = await cache.GetAsync(key) is { } value
+            ? BinaryPrimitives.ReadInt64LittleEndian(value.AsSpan(^sizeof(long)))
+            : null;
+        if (owed?.Start > _excusedUntil && _writes.FindLast(Explains) is null)
+        {
+            referee.Report($"{reader} has read {found ?? 0} for {key}, although the write {owed.Start} of {owed.Time} had returned.");
+        }
+
+        return found;
+
+        bool Explains(Write write) => write.Key == key && !(write.End < owed.Start) && found == (write.IsRemoval ? null : write.Start);
+    }
+
+    private sealed record Write(string Key, long Start, bool IsRemoval, TimeSpan Time)
+    {
+        public long? End { get; set; }
+    }
+}

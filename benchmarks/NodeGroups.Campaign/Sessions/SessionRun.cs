@@ -1,0 +1,31 @@
+using NodeGroups.Testing;
+
+namespace NodeGroups.Campaign;
+
+/// <summary>What the clients of all instances know of the round.</summary>
+internal sealed class SessionRun(Referee referee)
+{
+    /// <summary>A sliding entry that all instances read, and that one removes.</summary>
+    public const string Ticket = "ticket";
+
+    /// <summary>A sliding entry that only the survivor reads.</summary>
+    public const string Busy = "busy";
+
+    /// <summary>A sliding entry that no instance reads.</summary>
+    public const string Idle = "idle";
+
+    public Referee Referee => referee;
+
+    public SessionRule Rule { get; } = new(referee);
+
+    /// <summary>Gets or sets the instance that the present faults spare.</summary>
+    public TestHost? Survivor { get; set; }
+
+    public bool HasLoad { get; set; }
+
+    /// <summary>Gets or sets whether the round has cuts.</summary>
+    public bool IsCut { get; set; }
+
+    /// <summary>Gets or sets whether only one instance fails in the round.</summary>
+    public bool HasOneVictim { get; set; }
+}
