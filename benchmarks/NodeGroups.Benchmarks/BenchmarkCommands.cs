@@ -6,6 +6,7 @@ using NodeGroups.Benchmarks.Caches;
 using NodeGroups.Benchmarks.Carriers;
 using NodeGroups.Benchmarks.Links;
 using NodeGroups.Benchmarks.Peers;
+using NodeGroups.Benchmarks.Sessions;
 using NodeGroups.Benchmarks.Values;
 
 namespace NodeGroups.Benchmarks;
@@ -18,6 +19,8 @@ internal static class BenchmarkCommands
         new HelpOption(),
         LinksCommand.Create(),
         BrokersCommand.Create(),
+        SessionsCommand.Create(),
+        SessionServer.Create(),
         PeerCommand.Create(),
         ValuesCommand.Create(),
         CachesCommand.Create(),

@@ -1,0 +1,63 @@
+using System.Diagnostics;
+using System.Globalization;
+using NodeGroups.Experiments;
+
+namespace NodeGroups.Benchmarks.Sessions;
+
+/// <summary>Processes of <see cref="SessionServer"/>, and one browser. Disposing kills them.</summary>
+/// <param name="redis">The address of Redis; null for our cache, with a cluster key.</param>
+/// <param name="token">Ends the measurement.</param>
+internal sealed class SessionFarm(string? redis, CancellationToken token) : IDisposable
+{
+    private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("nodegroups-sessions");
+    private readonly string _key = ClusterSecurity.CreateKey();
+    private readonly HttpClient _browser = new();
+    private readonly List<Process> _processes = [];
+    private readonly List<string> _urls = [];
+
+    public double ProcessorSeconds => _processes.Average(static process => process.TotalProcessorTime.TotalSeconds);
+
+    /// <returns>The seconds until the server listens.</returns>
+    public async Task<double> AddAsync()
+    {
+        ProcessStartInfo start = SelfStart.Create(SessionServer.Name);
+        start.RedirectStandardInput = start.RedirectStandardOutput = true;
+        start.WorkingDirectory = _folder.FullName;
+        start.Environment[SessionServer.RedisVariable] = redis;
+        start.Environment["NODEGROUPS_KEY"] = _key;
+        start.Environment["NodeGroups__SeedsFolder"] = _folder.FullName;
+
+        // The servers share their key ring there.
+        start.Environment["LOCALAPPDATA"] = _folder.FullName;
+        Stopwatch time = Stopwatch.StartNew();
+        _processes.Add(Process.Start(start)!);
+        _urls.Add(await _processes[^1].StandardOutput.ReadLineAsync(token) ?? throw new IOException("A server has not started."));
+        return time.Elapsed.TotalSeconds;
+    }
+
+    public Task<string> VisitAsync(Index server, string path) => _browser.GetStringAsync(_urls[server] + path, token);
+
+    public async Task<double> QueryAsync(Index server, FormattableString path) =>
+        double.Parse(await VisitAsync(server, FormattableString.Invariant(path)), CultureInfo.InvariantCulture);
+
+    public long ReadResidentBytes(Index server)
+    {
+        _processes[server].Refresh();
+        return _processes[server].WorkingSet64;
+    }
+
+    public void Freeze(Index server) => ProcessSignals.Stop(_processes[server].Id);
+
+    public void Dispose()
+    {
+        foreach (Process process in _processes)
+        {
+            process.Kill();
+            process.WaitForExit();
+            process.Dispose();
+        }
+
+        _browser.Dispose();
+        _folder.Delete(recursive: true);
+    }
+}

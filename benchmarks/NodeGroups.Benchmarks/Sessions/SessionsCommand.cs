@@ -1,0 +1,101 @@
+using System.CommandLine;
+using NodeGroups.Benchmarks.Backplanes;
+using NodeGroups.Benchmarks.Peers;
+using NodeGroups.Experiments;
+
+namespace NodeGroups.Benchmarks.Sessions;
+
+/// <summary>Compares the distributed cache with Microsoft's cache for Redis.</summary>
+internal static class SessionsCommand
+{
+    private const int WarmUps = 3;
+    private const int FewKeys = 1000;
+    private const int ManyKeys = 100_000;
+    private const int KeysBeyondLimit = 160_000;
+
+    private static readonly Option<int> s_servers = Declare.Number("--servers", "The number of instances.", 3, 2, 16);
+    private static readonly Option<double> s_seconds = Declare.Positive("--seconds", "The time of each load.", 2, 60);
+    private static readonly Option<string> s_redis = Declare.Text("--redis", "The path of redis-server, if it is not on the PATH.");
+
+    public static Command Create()
+    {
+        Command command = new("sessions", "Measures the distributed cache beside Redis.") { s_servers, s_seconds, s_redis };
+        command.SetInterruptibleAction(static (arguments, token) => RunAsync(arguments, token).GetAwaiter().GetResult());
+        return command;
+    }
+
+    private static async Task<int> RunAsync(ParseResult arguments, CancellationToken token)
+    {
+        await using BrokerServer redis = await BrokerServer.StartRedisAsync(arguments.GetValue(s_redis));
+        List<Figure> ours = await MeasureAsync(redis: null, arguments, token);
+        List<Figure> theirs = await MeasureAsync(redis.Address, arguments, token);
+        Console.WriteLine($"{"entries of 1 KiB",-62}{"NodeGroups",12}{"Redis",12}");
+        foreach ((Figure our, Figure their) in ours.Zip(theirs))
+        {
+            Console.WriteLine($"{our.Name,-62}{our.Value.ToString(our.Format, null),12}{their.Value.ToString(our.Format, null),12}");
+        }
+
+        return 0;
+    }
+
+    private static async Task<List<Figure>> MeasureAsync(string? redis, ParseResult arguments, CancellationToken token)
+    {
+        (int servers, double seconds) = (arguments.GetValue(s_servers), arguments.GetValue(s_seconds));
+        using SessionFarm farm = new(redis, token);
+        double emptyStart = 0;
+        for (int i = 0; i < servers; i++)
+        {
+            emptyStart = await farm.AddAsync();
+        }
+
+        double emptyHeap = await farm.QueryAsync(^1, $"/heap");
+        long emptyResident = farm.ReadResidentBytes(^1);
+        await farm.QueryAsync(0, $"/fill?keys={FewKeys}");
+        await farm.VisitAsync(0, "/begin");
+        List<Figure> figures = [.. await MeasureRatesAsync("cold")];
+        for (int i = 0; i < WarmUps; i++)
+        {
+            await MeasureRatesAsync("warm-up");
+        }
+
+        figures.AddRange(await MeasureRatesAsync("warm"));
+
+        await Task.Delay(TimeSpan.FromSeconds(2 * seconds), token);
+        double used = farm.ProcessorSeconds;
+        await Task.Delay(TimeSpan.FromSeconds(2 * seconds), token);
+        figures.Add(new("at rest: % of a core for each instance", 100 * (farm.ProcessorSeconds - used) / (2 * seconds), "N1"));
+
+        farm.Freeze(^1);
+        figures.Add(new("one frozen: seconds of the first write", 1 / await farm.QueryAsync(0, $"/fill?keys=1"), "N2"));
+        figures.Add(await MeasureRateAsync("one frozen", "write", 64));
+        figures.Add(await MeasureRateAsync("one frozen", "read", 64));
+
+        await farm.QueryAsync(0, $"/fill?keys={ManyKeys}");
+        const double Data = ManyKeys * SessionServer.ValueBytes;
+        figures.Add(new("start: seconds with no entries", emptyStart, "N1"));
+        figures.Add(new("start: seconds with 100,000 entries", await farm.AddAsync(), "N1"));
+        figures.Add(new("start: added heap, by the data", (await farm.QueryAsync(^1, $"/heap") - emptyHeap) / Data, "N2"));
+        figures.Add(new("start: added resident memory, by the data", (farm.ReadResidentBytes(^1) - emptyResident) / Data, "N2"));
+        await farm.QueryAsync(^1, $"/read?callers=1&seconds=0.5&keys={ManyKeys}");
+
+        await farm.QueryAsync(0, $"/fill?keys={KeysBeyondLimit}");
+        figures.Add(await MeasureRateAsync("full", "write", 64, KeysBeyondLimit));
+        return figures;
+
+        async Task<Figure[]> MeasureRatesAsync(string state) =>
+        [
+            await MeasureRateAsync(state, "write", 1),
+            await MeasureRateAsync(state, "write", 64),
+            await MeasureRateAsync(state, "read", 64),
+            new(
+                $"{state}: pages a second that read their session, 64 at a time",
+                await SessionServer.RepeatAsync(64, seconds, number => farm.VisitAsync((int)(number % servers), "/page")),
+                "N0"),
+        ];
+
+        async Task<Figure> MeasureRateAsync(string state, string call, int callers, int keys = FewKeys) => new(
+            $"{state}: {call}s a second, {callers} at a time",
+            await farm.QueryAsync(0, $"/{call}?callers={callers}&seconds={seconds}&keys={keys}"),
+            "N0");
+    }
+}
