@@ -1,10 +1,14 @@
 using System.Diagnostics;
+using NodeGroups;
 
-namespace Chat;
+namespace Launching;
 
-/// <summary>A process that runs <see cref="ChatServer"/>.</summary>
+/// <summary>A process of this program that runs one instance of the application.</summary>
 internal sealed class InstanceProcess(Process process, string url, string nodeAddress) : IAsyncDisposable
 {
+    /// <summary>The first argument of the program when it is to be an instance.</summary>
+    public const string Command = "instance";
+
     public int Id { get; } = process.Id;
 
     /// <summary>Gets the address for browsers.</summary>
@@ -16,14 +20,15 @@ internal sealed class InstanceProcess(Process process, string url, string nodeAd
     public bool IsRunning => !process.HasExited;
 
     /// <summary>Starts an instance at free ports, and waits until it has joined the others.</summary>
-    public static async Task<InstanceProcess> StartAsync(string name, IEnumerable<string> seeds)
+    public static async Task<InstanceProcess> StartAsync(string name, IEnumerable<string> seeds, string[] settings)
     {
         string program = Environment.ProcessPath!;
         bool needsAssembly = Path.GetFileNameWithoutExtension(program) == "dotnet";
         string[] arguments =
         [
-            .. needsAssembly ? [typeof(ChatServer).Assembly.Location] : Array.Empty<string>(),
-            ChatServer.Command,
+            .. needsAssembly ? [typeof(InstanceProcess).Assembly.Location] : Array.Empty<string>(),
+            Command,
+            .. settings,
             "--urls=http://127.0.0.1:0",
             $"--NodeGroups:Name={name}",
             .. seeds.Select((seed, index) => $"--NodeGroups:Seeds:{index}={seed}"),
@@ -40,6 +45,23 @@ internal sealed class InstanceProcess(Process process, string url, string nodeAd
         process.Kill();
         process.Dispose();
         throw new InvalidOperationException($"{name} did not start.");
+    }
+
+    /// <summary>Runs the application in such a process.</summary>
+    public static async Task ServeAsync(WebApplication app)
+    {
+        await app.StartAsync();
+
+        // The launcher reads the addresses. The input ends when the launcher does, even if that is killed.
+        Console.WriteLine($"{app.Urls.First()} {app.Services.GetRequiredService<INode>().Address}");
+        _ = Task.Run(() =>
+        {
+            Console.In.ReadToEnd();
+            app.Lifetime.StopApplication();
+        });
+
+        await app.WaitForShutdownAsync();
+        await app.DisposeAsync();
     }
 
     public Task KillAsync()

@@ -1,34 +1,43 @@
 using System.Collections.Concurrent;
 
-namespace Chat;
+namespace Launching;
 
-/// <summary>Starts and kills the instances, and serves the page with their addresses. No chat message passes through
-/// it.</summary>
-internal sealed class Launcher : IAsyncDisposable
+/// <summary>Starts, kills and replaces three instances, as a platform does. The sample WebFarm uses it, too.</summary>
+/// <param name="settings">Further arguments for each instance.</param>
+internal sealed class Launcher(params string[] settings) : IAsyncDisposable
 {
     private static readonly string[] s_names = ["web-1", "web-2", "web-3"];
 
     private readonly ConcurrentDictionary<string, InstanceProcess> _instances = new();
 
-    public static async Task RunAsync(string[] args)
+    /// <summary>Gets the instances. One that does not run has no address.</summary>
+    public IEnumerable<(string Name, string? Url)> Instances => s_names.Select(name => (name, FindRunning(name)?.Url));
+
+    /// <summary>Prepares the application that browsers open.</summary>
+    public static WebApplicationBuilder CreateFront(string[] args)
     {
-        await using Launcher launcher = new();
-        foreach (string name in s_names)
+        WebApplicationBuilder builder = WebApplication.CreateBuilder(
+            new WebApplicationOptions { Args = args, ContentRootPath = AppContext.BaseDirectory });
+        builder.Logging.SetMinimumLevel(LogLevel.Warning).AddFilter("Yarp", LogLevel.Error);
+        builder.WebHost.UseUrls(builder.Configuration["urls"] ?? "http://127.0.0.1:0");
+        return builder;
+    }
+
+    public async Task RunAsync(WebApplication front)
+    {
+        await ReplaceAllAsync();
+        front.MapGet("/instances", () => Instances.Select(instance => new { instance.Name, instance.Url }));
+        await front.StartAsync();
+        Console.WriteLine($"Open {front.Urls.First()} in two windows.");
+        Console.WriteLine("Enter 1, 2 or 3 to kill that instance, and again to start it anew. Enter d to replace all. Ctrl+C ends.");
+
+        while ((await ReadLineAsync(front.Lifetime.ApplicationStopping))?.Trim() is { } line)
         {
-            await launcher.StartAsync(name);
+            await (line == "d" ? ReplaceAllAsync() : KillOrStartAsync($"web-{line}"));
         }
 
-        await using WebApplication page = launcher.CreatePage(args);
-        await page.StartAsync();
-        Console.WriteLine($"Open {page.Urls.First()} in two windows.");
-        Console.WriteLine("Enter 1, 2 or 3 to kill that instance, and again to start it anew. Ctrl+C ends.");
-
-        while (await ReadLineAsync(page.Lifetime.ApplicationStopping) is { } line)
-        {
-            await launcher.KillOrStartAsync($"web-{line.Trim()}");
-        }
-
-        await page.StopAsync();
+        // Open WebSockets would keep a proxy from stopping.
+        await front.StopAsync(TimeSpan.FromSeconds(1));
     }
 
     public async ValueTask DisposeAsync() =>
@@ -47,17 +56,12 @@ internal sealed class Launcher : IAsyncDisposable
         }
     }
 
-    private WebApplication CreatePage(string[] args)
+    private async Task ReplaceAllAsync()
     {
-        WebApplicationBuilder builder = WebApplication.CreateBuilder(
-            new WebApplicationOptions { Args = args, ContentRootPath = AppContext.BaseDirectory });
-        builder.Logging.SetMinimumLevel(LogLevel.Warning);
-        builder.WebHost.UseUrls(builder.Configuration["urls"] ?? "http://127.0.0.1:0");
-
-        WebApplication page = builder.Build();
-        page.UseFileServer();
-        page.MapGet("/instances", () => s_names.Select(name => new { Name = name, FindRunning(name)?.Url }));
-        return page;
+        foreach (string name in s_names)
+        {
+            await StartAsync(name);
+        }
     }
 
     private InstanceProcess? FindRunning(string name) =>
@@ -67,7 +71,7 @@ internal sealed class Launcher : IAsyncDisposable
     {
         if (!s_names.Contains(name))
         {
-            Console.WriteLine("Enter 1, 2 or 3.");
+            Console.WriteLine("Enter 1, 2, 3 or d.");
         }
         else if (FindRunning(name) is { } instance)
         {
@@ -82,13 +86,14 @@ internal sealed class Launcher : IAsyncDisposable
 
     private async Task StartAsync(string name)
     {
-        if (_instances.TryRemove(name, out InstanceProcess? ended))
+        InstanceProcess? old = _instances.GetValueOrDefault(name);
+        IEnumerable<string> seeds = s_names.Select(other => FindRunning(other)?.NodeAddress).OfType<string>();
+        InstanceProcess instance = _instances[name] = await InstanceProcess.StartAsync(name, seeds, settings);
+        if (old is not null)
         {
-            await ended.DisposeAsync();
+            await old.DisposeAsync();
         }
 
-        IEnumerable<string> seeds = s_names.Select(other => FindRunning(other)?.NodeAddress).OfType<string>();
-        InstanceProcess instance = _instances[name] = await InstanceProcess.StartAsync(name, seeds);
         Console.WriteLine($"{name} runs as process {instance.Id}");
     }
 }

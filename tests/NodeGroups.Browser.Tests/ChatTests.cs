@@ -15,7 +15,7 @@ public sealed class ChatTests : BrowserFixture
     [Test]
     public async Task Talk_should_cross_instances_and_survive_the_death_of_one()
     {
-        using ChatSample sample = new();
+        using LaunchedSample sample = new("Chat");
         Uri site = await sample.ReadAddressAsync();
         IPage ada = await OpenAsync(site, "/?name=Ada&instance=web-1");
         IPage bob = await OpenAsync(site, "/?name=Bob&instance=web-2");

@@ -3,21 +3,28 @@ using System.Globalization;
 
 namespace NodeGroups.Browser.Tests;
 
-/// <summary>The running program of samples/Chat.</summary>
-internal sealed class ChatSample : IDisposable
+/// <summary>The running program of samples/Chat or samples/WebFarm.</summary>
+internal sealed class LaunchedSample : IDisposable
 {
-    // Its instances inherit its standard error, which therefore ends only when all of them have.
-    private readonly Process _launcher = Process.Start(
-        new ProcessStartInfo("dotnet", [Path.Combine(AppContext.BaseDirectory, "Chat.dll")])
-        {
-            RedirectStandardInput = true,
-            RedirectStandardOutput = true,
-            RedirectStandardError = true,
-        })!;
-
+    private readonly DirectoryInfo _temporary = Directory.CreateTempSubdirectory("sample");
+    private readonly Process _launcher;
     private readonly Task<string> _log;
 
-    public ChatSample() => _log = _launcher.StandardError.ReadToEndAsync();
+    public LaunchedSample(string name)
+    {
+        DirectoryInfo own = new(AppContext.BaseDirectory);
+        _launcher = Process.Start(
+            new ProcessStartInfo("dotnet", [Path.Combine(own.Parent!.Parent!.FullName, name, own.Name, $"{name}.dll")])
+            {
+                RedirectStandardInput = true,
+                RedirectStandardOutput = true,
+                RedirectStandardError = true,
+                Environment = { ["TMPDIR"] = _temporary.FullName },
+            })!;
+
+        // Its instances inherit its standard error, which therefore ends only when all of them have.
+        _log = _launcher.StandardError.ReadToEndAsync();
+    }
 
     /// <summary>Waits until the sample has started, and returns the address of its page.</summary>
     public async Task<Uri> ReadAddressAsync() => new((await ReadLineAsync("Open ")).Split(' ')[1]);
@@ -25,6 +32,12 @@ internal sealed class ChatSample : IDisposable
     public Task KillAsync(int instance) => EnterAsync(instance, "was killed");
 
     public Task RestartAsync(int instance) => EnterAsync(instance, "runs as process");
+
+    public async Task ReplaceAllAsync()
+    {
+        await _launcher.StandardInput.WriteLineAsync("d");
+        await ReadLineAsync("web-3 runs as process");
+    }
 
     /// <summary>Kills the launcher alone, and waits until its instances have ended.</summary>
     /// <returns>What all of them have logged.</returns>
@@ -38,6 +51,7 @@ internal sealed class ChatSample : IDisposable
     {
         _launcher.Kill(entireProcessTree: true);
         _launcher.Dispose();
+        _temporary.Delete(recursive: true);
     }
 
     private async Task EnterAsync(int instance, string answer)
