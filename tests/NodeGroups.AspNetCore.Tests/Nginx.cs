@@ -13,7 +13,7 @@ internal sealed class Nginx : IAsyncDisposable
     private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("nginx");
     private readonly Process _process;
 
-    private Nginx(string program, string locations)
+    private Nginx(string program, string configuration)
     {
         int port = FindFreePort();
         Address = new Uri($"http://127.0.0.1:{port}");
@@ -30,10 +30,7 @@ internal sealed class Nginx : IAsyncDisposable
                 fastcgi_temp_path fastcgi;
                 uwsgi_temp_path uwsgi;
                 scgi_temp_path scgi;
-                server {
-                    listen 127.0.0.1:{{port}};
-                    {{locations}}
-                }
+                {{configuration.Replace("listen 80;", $"listen 127.0.0.1:{port};", StringComparison.Ordinal)}}
             }
             """);
         _process = Process.Start(
@@ -46,9 +43,12 @@ internal sealed class Nginx : IAsyncDisposable
     public Uri Address { get; }
 
     /// <summary>Starts it with these <c>location</c> blocks, or skips the test if there is no nginx.</summary>
-    public static async Task<Nginx> StartAsync(string locations)
+    public static Task<Nginx> StartAsync(string locations) => StartServerAsync($$"""server { listen 80; {{locations}} }""");
+
+    /// <summary>Starts it with this content of the <c>http</c> block, but at a free port instead of 80.</summary>
+    public static async Task<Nginx> StartServerAsync(string configuration)
     {
-        Nginx nginx = new(FindProgram(), locations);
+        Nginx nginx = new(FindProgram(), configuration);
         List<string> lines = [];
         while (await nginx._process.StandardError.ReadLineAsync() is { } line)
         {

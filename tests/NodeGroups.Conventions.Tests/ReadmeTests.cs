@@ -15,14 +15,15 @@ public sealed class ReadmeTests
         Assert.That(Fenced(file, marker), Is.EqualTo(sample));
     }
 
-    [Test]
-    public void Strategy_in_the_manual_should_be_the_sample()
+    [TestCase("docs/strategies.md", "samples/CustomStrategy/NeighboursAndAStranger.cs")]
+    [TestCase("docs/web-farm.md", "samples/WebFarm/NightlyReport.cs")]
+    [TestCase("docs/web-farm.md", "samples/WebFarm/HybridOutputCacheStore.cs")]
+    public void Class_in_the_manual_should_be_the_sample(string page, string file)
     {
-        const string File = "samples/CustomStrategy/NeighboursAndAStranger.cs";
-        IEnumerable<string> sample = Repository.ReadLines(File)
+        IEnumerable<string> sample = Repository.ReadLines(file)
             .SkipWhile(line => !line.StartsWith("/// ", StringComparison.Ordinal));
 
-        Assert.That(Fenced("docs/strategies.md", $"<!-- snippet: {File} -->"), Is.EqualTo(sample));
+        Assert.That(Fenced(page, $"<!-- snippet: {file} -->"), Is.EqualTo(sample));
     }
 
     [Test]

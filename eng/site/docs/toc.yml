@@ -1,5 +1,6 @@
 - name: Start
 - href: getting-started.md
+- href: web-farm.md
 - { name: Comparison, href: comparison.md }
 - href: coming-from-redis.md
 - name: Recipes
@@ -23,6 +24,7 @@
 - href: data-folder.md
 - href: shared-configuration.md
 - href: caches.md
+- href: distributed-cache.md
 - href: owners.md
 - href: services.md
 - href: processes.md

@@ -1,0 +1,49 @@
+using Microsoft.AspNetCore.DataProtection;
+using Microsoft.AspNetCore.OutputCaching;
+using Microsoft.AspNetCore.SignalR;
+using Microsoft.EntityFrameworkCore;
+using NodeGroups;
+
+namespace WebFarm;
+
+/// <summary>One instance of the shop. It is made in two steps, so that a test cluster can run it, too.</summary>
+public static class Shop
+{
+    public static WebApplicationBuilder Create(string[] args)
+    {
+        WebApplicationBuilder builder = WebApplication.CreateBuilder(args);
+        IServiceCollection services = builder.Services;
+        services.AddNodeGroups(builder.Configuration.GetSection("NodeGroups"));
+        services.AddDbContext<ShopContext>(database => database.UseSqlite(builder.Configuration.GetConnectionString("Shop")));
+        services.AddSingleton(TimeProvider.System);
+
+        // Sign-in and forms need one key ring that outlives all instances.
+        services.AddDataProtection().SetApplicationName("shop").PersistKeysToDbContext<ShopContext>();
+        services.AddAuthorization().AddAntiforgery().AddAuthentication().AddCookie(cookie => cookie.LoginPath = "/");
+
+        services.AddNodeGroupsDistributedCache().AddSession();
+        services.AddSignalR().AddNodeGroups();
+        services.AddHybridCache().AddNodeGroups();
+        services.AddSingleton<IOutputCacheStore, HybridOutputCacheStore>().AddOutputCache();
+        services.AddHostedServiceOnOne<NightlyReport>("nightly-report");
+        builder.AddSharedConfiguration("Shop");
+        return builder;
+    }
+
+    public static WebApplication Build(WebApplicationBuilder builder)
+    {
+        WebApplication shop = builder.Build();
+        using (IServiceScope scope = shop.Services.CreateScope())
+        {
+            scope.ServiceProvider.GetRequiredService<ShopContext>().Database.EnsureCreated();
+        }
+
+        shop.UseSession().UseAntiforgery().UseOutputCache();
+        shop.MapHub<OrderHub>("/news");
+        ShopEndpoints.Map(shop);
+        return shop;
+    }
+}
+
+/// <summary>Tells all visitors of each order.</summary>
+internal sealed class OrderHub : Hub;

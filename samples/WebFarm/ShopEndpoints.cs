@@ -1,0 +1,58 @@
+using System.Security.Claims;
+using Microsoft.AspNetCore.Authentication;
+using Microsoft.AspNetCore.Mvc;
+using Microsoft.AspNetCore.SignalR;
+using Microsoft.EntityFrameworkCore;
+using Microsoft.Extensions.Caching.Hybrid;
+
+namespace WebFarm;
+
+/// <summary>Ordinary endpoints, which do not know that there are several instances.</summary>
+internal static class ShopEndpoints
+{
+    private const string Basket = "basket";
+    private const string Orders = "orders";
+
+    public static void Map(WebApplication shop)
+    {
+        shop.MapGet("/", ShowAsync);
+        shop.MapGet("/orders", (ShopContext database) => database.Orders.CountAsync()).CacheOutput(page => page.Tag(Orders));
+        shop.MapPost("/sign-in", SignInAsync);
+        shop.MapPost("/basket", AddAsync);
+        shop.MapPost("/order", OrderAsync).RequireAuthorization();
+    }
+
+    private static async Task<IResult> ShowAsync(HttpContext http, HybridCache cache, ShopContext database, IConfiguration settings)
+    {
+        await http.Session.LoadAsync();
+        int orders = await cache.GetOrCreateAsync(Orders, async token => await database.Orders.CountAsync(token), tags: [Orders]);
+        return ShopPage.Render(http, http.Session.GetString(Basket) ?? "", orders, settings.GetValue<bool>("Shop:FreeShipping"));
+    }
+
+    /// <summary>Believes any name. A real shop checks a password here.</summary>
+    private static async Task<IResult> SignInAsync(HttpContext http, [FromForm] string name)
+    {
+        await http.SignInAsync(new ClaimsPrincipal(new ClaimsIdentity([new Claim(ClaimTypes.Name, name)], "form")));
+        return Results.Redirect("/");
+    }
+
+    private static async Task<IResult> AddAsync(HttpContext http, [FromForm] string item)
+    {
+        await http.Session.LoadAsync();
+        http.Session.SetString(Basket, http.Session.GetString(Basket) is { } items ? $"{items}, {item}" : item);
+        return Results.Redirect("/");
+    }
+
+    private static async Task<IResult> OrderAsync(
+        HttpContext http, [FromForm] string address, ShopContext database, HybridCache cache, IHubContext<OrderHub> hub, TimeProvider clock)
+    {
+        await http.Session.LoadAsync();
+        DateOnly today = DateOnly.FromDateTime(clock.GetUtcNow().UtcDateTime);
+        Order order = new(0, today, http.User.Identity!.Name!, http.Session.GetString(Basket) ?? "nothing", address);
+        database.Orders.Add(order);
+        await database.SaveChangesAsync();
+        await cache.RemoveByTagAsync(Orders);
+        await hub.Clients.All.SendAsync("Ordered", $"{order.Customer} has ordered {order.Basket}.");
+        return Results.Redirect("/");
+    }
+}

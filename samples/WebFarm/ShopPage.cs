@@ -1,0 +1,59 @@
+using Microsoft.AspNetCore.Antiforgery;
+using NodeGroups;
+using static System.Net.WebUtility;
+
+namespace WebFarm;
+
+/// <summary>The shop's one page.</summary>
+internal static class ShopPage
+{
+    /// <summary>A minimal SignalR client. Without the negotiation, a WebSocket needs no sticky routing.</summary>
+    private const string Script = """
+        function listen() {
+          const socket = new WebSocket(location.origin.replace('http', 'ws') + '/news');
+          socket.onopen = () => socket.send('{"protocol":"json","version":1}\x1e');
+          socket.onclose = () => setTimeout(listen, 1000);
+          socket.onmessage = event => {
+            for (const message of event.data.split('\x1e').filter(Boolean).map(text => JSON.parse(text))) {
+              const news = document.getElementById('news');
+              news.textContent = message.arguments?.[0] ?? (news.textContent || 'Orders will appear here.');
+            }
+          };
+        }
+        listen();
+        """;
+
+    public static IResult Render(HttpContext http, string basket, int orders, bool hasFreeShipping)
+    {
+        INode node = http.RequestServices.GetRequiredService<INode>();
+        AntiforgeryTokenSet tokens = http.RequestServices.GetRequiredService<IAntiforgery>().GetAndStoreTokens(http);
+        string forms = http.User.Identity?.Name is { } name
+            ? $"""
+                <p>Signed in as {HtmlEncode(name)}. Basket: {HtmlEncode(basket)}</p>
+                {Form("/basket", "Item", "Add")}
+                {Form("/order", "Address", "Order")}
+                """
+            : Form("/sign-in", "Name", "Sign in");
+        return Results.Content(
+            $"""
+            <!doctype html>
+            <html lang="en">
+            <title>Shop</title>
+            <body style="font: 1.1rem system-ui; max-width: 36rem; margin: 3rem auto">
+            <h1>Shop</h1>
+            {forms}
+            <p>Orders so far: {orders}. {(hasFreeShipping ? "Shipping is free." : "")}</p>
+            <p id="news" role="status"></p>
+            <footer>Served by {node.Name}, whose node is at {node.Address}</footer>
+            <script>{Script}</script>
+            """,
+            "text/html; charset=utf-8");
+
+        string Form(string action, string field, string button) => $"""
+            <form method="post" action="{action}">
+              <input type="hidden" name="{tokens.FormFieldName}" value="{tokens.RequestToken}">
+              <p><label>{field} <input name="{field}" required></label> <button>{button}</button></p>
+            </form>
+            """;
+    }
+}
