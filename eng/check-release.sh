@@ -27,7 +27,7 @@ campaigns    a short run of each campaign that no test runs
 experiments  a short run of each other experiment
 benchmarks   a short run of each benchmark
 native       the host and the cluster sample as native programs
-image        the tests of the category ReleaseCheck, which follow the Dockerfile of samples/Deployment
+image        the tests of the category ReleaseCheck: the Dockerfile of samples/Deployment, and the nginx of the manual
 site         the manual and the API as a site
 tutorial     the tutorial, and the examples of hosting and deployment, as typed
 powershell   the tutorial in PowerShell
@@ -92,7 +92,7 @@ run_twins() {
 }
 
 check_twins() {
-  TWIN_SEEDS=2000 run_twins NodeGroups.Caching.Tests NodeGroups.SignalR.Tests NodeGroups.Tests
+  TWIN_SEEDS=2000 run_twins NodeGroups.AspNetCore.Tests NodeGroups.Caching.Tests NodeGroups.SignalR.Tests NodeGroups.Tests
 }
 
 # Redis cannot choose a free port itself, but ends at once if its port is taken.
@@ -113,7 +113,7 @@ start_redis() {
 check_redis() {
   install_programs redis-server
   start_redis
-  TWIN_SEEDS=100 run_twins NodeGroups.Caching.Tests NodeGroups.SignalR.Tests
+  TWIN_SEEDS=100 run_twins NodeGroups.AspNetCore.Tests NodeGroups.Caching.Tests NodeGroups.SignalR.Tests
 }
 
 # test_with PROJECT FILTER PROPERTY...: builds apart, or it would replace the tests that the other stages run.
@@ -219,6 +219,7 @@ check_benchmarks() {
   fi
   has_program redis-server || skip 'All ran, but not beside Redis: redis-server is missing.'
   run_built NodeGroups.Benchmarks footprint --seconds 0.1
+  run_built NodeGroups.Benchmarks sessions --seconds 0.05
   install_programs nats-server
   run_built NodeGroups.Benchmarks brokers --rounds 1 --seconds 0.2
 }
@@ -241,6 +242,7 @@ check_native() {
 }
 
 check_image() {
+  (install_programs chromium nginx) || true
   run_tests dotnet test NodeGroups.sln -c Release --no-build --filter TestCategory=ReleaseCheck
 }
 

@@ -1,0 +1,124 @@
+using Microsoft.Extensions.Caching.Distributed;
+using Microsoft.Extensions.Caching.Hybrid;
+using Microsoft.Extensions.DependencyInjection;
+using NodeGroups.Caching;
+using ZiggyCreatures.Caching.Fusion;
+
+namespace NodeGroups.AspNetCore.Tests;
+
+internal sealed class ClusterCacheTests
+{
+    [Test]
+    public async Task Largest_entry_should_be_copied_in_and_out_and_reach_only_caches_of_its_name()
+    {
+        await using CacheInstances instances = new();
+        IDistributedCache writer = await instances.StartAsync<IDistributedCache>();
+        string key = new('\ud800', 4096);
+        byte[] value = [.. Enumerable.Range(0, 4 << 20).Select(static i => (byte)(i % 251))];
+        byte[] given = [.. value];
+
+        writer.Set(key, given, new() { SlidingExpiration = TimeSpan.MaxValue, AbsoluteExpirationRelativeToNow = TimeSpan.MaxValue });
+        given[0]++;
+        writer.Get(key)![1]++;
+
+        Assert.That((await instances.StartAsync<IDistributedCache>()).Get(key).AsSpan().SequenceEqual(value));
+        Assert.That((await instances.StartAsync<IDistributedCache>("other")).Get(key), Is.Null);
+    }
+
+    [Test]
+    public async Task Bad_input_should_throw_and_change_nothing_also_without_a_host()
+    {
+        await using ServiceProvider services = new ServiceCollection().AddNodeGroups(static _ => { }).AddDistributedMemoryCache()
+            .AddNodeGroupsDistributedCache(static options => options.BytesLimit = 1 << 20).AddDistributedMemoryCache()
+            .BuildServiceProvider();
+        IDistributedCache cache = services.GetRequiredService<IDistributedCache>();
+        cache.SetString("key", "kept");
+        Action[] calls =
+        [
+            () => cache.Get(null!),
+            () => cache.Refresh(null!),
+            () => cache.Remove(new string('k', 4097)),
+            () => cache.Set("key", null!),
+            () => cache.Set("key", [], null!),
+            () => cache.Set("key", new byte[(4 << 20) + 1]),
+            () => cache.Set("key", [], new() { AbsoluteExpiration = DateTimeOffset.UnixEpoch }),
+        ];
+
+        Array.ForEach(calls, static call => Assert.That(call, Throws.InstanceOf<ArgumentException>()));
+        Assert.That(() => cache.Set("key", new byte[2 << 20]), Throws.InvalidOperationException.With.Message.Contains("BytesLimit"));
+        Assert.That(cache.GetString("key"), Is.EqualTo("kept"));
+    }
+
+    [Test]
+    public async Task Bad_name_should_stop_the_start([Values("", "two words", null)] string? name)
+    {
+        await using CacheInstances instances = new();
+
+        await Assert.ThatAsync(() => instances.StartAsync<INode>(name!), Throws.TypeOf<NodeOptionsException>());
+    }
+
+    [Test]
+    public void Cache_without_a_node_should_name_the_missing_line()
+    {
+        using ServiceProvider services = new ServiceCollection().AddNodeGroupsDistributedCache().BuildServiceProvider();
+
+        Assert.That(() => services.GetService<IDistributedCache>(), Throws.InvalidOperationException.With.Message.Contains("AddNodeGroups("));
+    }
+
+    [Test]
+    public async Task New_instance_should_find_entries_and_invalidated_tags_in_the_second_level([Values] bool isFusionCache)
+    {
+        await using CacheInstances instances = new(services =>
+        {
+            services.Configure<NodeGroupsCacheOptions>(static options => options.BytesLimit = 1 << 20);
+            if (isFusionCache)
+            {
+                services.AddFusionCache().WithDefaultEntryOptions(static entry => entry.Duration = TimeSpan.FromHours(1))
+                    .WithSystemTextJsonSerializer().WithRegisteredDistributedCache().WithNodeGroupsBackplane().AsHybridCache();
+            }
+            else
+            {
+                services.AddHybridCache().AddNodeGroups();
+            }
+        });
+        IServiceProvider first = await instances.StartAsync<IServiceProvider>();
+        HybridCache cache = first.GetRequiredService<HybridCache>();
+        await cache.SetAsync("tea", "stored");
+        await cache.SetAsync("milk", "stored", tags: ["dairy"]);
+        await cache.RemoveByTagAsync("dairy");
+
+        HybridCache second = await instances.StartAsync<HybridCache>();
+
+        HybridCacheEntryOptions readOnly = new() { Flags = HybridCacheEntryFlags.DisableDistributedCacheWrite };
+        Assert.That(await second.GetOrCreateAsync("tea", static _ => ValueTask.FromResult("loaded"), readOnly), Is.EqualTo("stored"));
+        Assert.That(await second.GetOrCreateAsync("milk", static _ => ValueTask.FromResult("loaded"), readOnly, ["dairy"]), Is.EqualTo("loaded"));
+        await first.GetRequiredService<IDistributedCache>().SetAsync("large", new byte[600_000]);
+        await first.GetRequiredService<IDistributedCache>().SetAsync("larger", new byte[700_000]);
+        Assert.That(first.GetRequiredService<CacheStarter>().Figures.Entries, Is.EqualTo(2), "the last one, and the tag");
+    }
+
+    [Test]
+    public void Damaged_pages_should_be_refused_or_taken_without_an_exception()
+    {
+        ValueFormat<Page> format = PullMethod.For("default").ReplyFormat;
+        NodeId writer = new(1, 2);
+        EntryPart part = new("key", new EntryVersion(1, 2, new EntryExpiry(3, 4, 5)), writer, 6, TimeSpan.Zero, 3, 0, new byte[3]);
+        byte[] whole = format.Write(new Page([part, part with { Length = 6 }], 7, IsComplete: false) { Known = [new(writer, 6)] });
+        CacheCopy copy = new(new NodeId(3, 4), 1 << 20, TimeProvider.System);
+        CachePeer peer = new(default, new Follower(copy, 1000), TimeSpan.Zero);
+
+        for (int place = 0; place < whole.Length; place++)
+        {
+            Assert.That(format.TryRead(whole.AsMemory(0, place), out _), Is.False);
+            for (int value = 0; value <= byte.MaxValue; value++)
+            {
+                if (format.TryRead((byte[])[.. whole[..place], (byte)value, .. whole[(place + 1)..]], out Page? page))
+                {
+                    peer.TryTake(page!, copy, TimeSpan.Zero);
+                }
+            }
+        }
+
+        Assert.That(copy.Log.Bytes, Is.Positive.And.EqualTo(copy.Log.Entries.Sum(static entry => entry.Bytes)));
+    }
+}
