@@ -203,6 +203,36 @@ internal sealed class CacheHistoryTests
     });
 
     [Test]
+    public Task Burst_should_delay_its_writer_and_no_reader() => TestCluster.RunAsync(1, static async cluster =>
+    {
+        (TestHost a, TestHost b, _) = await StartThreeAsync(cluster);
+        await Cache(a).SetStringAsync(Key, "ticket");
+        a.UploadLimit = 1_000_000;
+        using (cluster.Always(() => b.Get<CacheStarter>().Figures.IsServing))
+        {
+            _ = Cache(a).SetAsync("large", new byte[4 << 20]);
+            await Cache(a).RemoveAsync(Key);
+        }
+
+        cluster.Kill(a);
+
+        await ExpectAsync(cluster, null);
+    });
+
+    [Test]
+    public Task One_slow_instance_should_be_left_behind_and_wait_itself() => TestCluster.RunAsync(1, static async cluster =>
+    {
+        (TestHost a, _, TestHost c) = await StartThreeAsync(cluster);
+        await Cache(a).SetStringAsync(Key, "ticket");
+        c.Lag = Seconds(0.3);
+
+        _ = Cache(a).SetAsync("large", new byte[4 << 20]);
+        await Cache(a).RemoveAsync(Key).WaitAsync(Seconds(3), cluster.Clock);
+
+        await ExpectAsync(cluster, null);
+    });
+
+    [Test]
     public Task Thousand_restarts_should_lose_nothing_and_leave_nothing() => TestCluster.RunAsync(1, static async cluster =>
     {
         (TestHost a, TestHost b) = (await StartAsync(cluster), await StartAsync(cluster));

@@ -19,7 +19,7 @@ internal static class CacheLimits
     /// <summary>The longest time for which a pull waits for a write.</summary>
     public static readonly TimeSpan Tick = TimeSpan.FromMilliseconds(250);
 
-    /// <summary>The time for which a complete answer obliges its sender's writes to wait for the asker.</summary>
+    /// <summary>The time for which an answer can oblige its sender's writes to wait for the asker.</summary>
     public static readonly TimeSpan Lease = TimeSpan.FromSeconds(2);
 
     /// <summary>The gap between two ticks that counts as a pause. A lease outlasts every shorter one.</summary>
@@ -35,6 +35,7 @@ internal static class CacheLimits
     public static readonly TimeSpan Gathering = TimeSpan.FromSeconds(2);
 
     public static readonly TimeSpan CallerWait = TimeSpan.FromSeconds(5);
+    public static readonly TimeSpan BacklogWait = TimeSpan.FromSeconds(30);
     public static readonly TimeSpan HandOver = TimeSpan.FromSeconds(4);
 
     /// <summary>The time for which a change is remembered at least, so that it can beat older entries.</summary>

@@ -45,6 +45,11 @@ internal sealed partial class CacheReplica
             RefuseIfClosed();
             TimeSpan now = ReadClock();
             Page page = asker.Follower.Answer(pull, now);
+            if (!page.IsComplete && pull.HasLeaseOf(_copy.Self) && KeepsUp(asker.Follower, now))
+            {
+                page = asker.Follower.RenewInBacklog(page, now);
+            }
+
             return pull.IsInStep ? page : page with
             {
                 IsBehind = asker.AwaitedUntil is not null,
@@ -52,6 +57,15 @@ internal sealed partial class CacheReplica
                 Peers = _roster.ListActive(now),
             };
         }
+    }
+
+    /// <summary>Returns whether a follower has all writes that have returned, and holds up none that another one has.
+    /// One slow instance has to lose its lease, but a writer must not leave all behind.</summary>
+    private bool KeepsUp(Follower follower, TimeSpan now)
+    {
+        long? waiting = _writes.FindOldest(madeBy: now - CacheLimits.Tick);
+        bool isOvertaken = follower.Confirmed < waiting && _roster.Peers.Any(peer => peer.Follower.Confirmed >= waiting);
+        return follower.Confirmed >= _writes.Released && !isOvertaken;
     }
 
     private void RefuseIfClosed()

@@ -106,7 +106,9 @@ internal sealed partial class CacheReplica
 
             _copy.Write(key, value, options, now);
             _news.Raise();
-            return _roster.FindConfirmed(now) >= _copy.Written ? Task.CompletedTask : _writes.Add(_copy.Written, now);
+            Task confirmed = _writes.Add(_copy.Written, now);
+            _writes.Release(_roster.FindConfirmed(now), madeBy: TimeSpan.MinValue);
+            return confirmed;
         }
     }
 
@@ -123,6 +125,10 @@ internal sealed partial class CacheReplica
     private static TimeoutException CreateTimeout() => new(
         $"The distributed cache has not caught up with the other instances within {CacheLimits.CallerWait.TotalSeconds} s. "
         + "This instance or its network is overloaded.");
+
+    private static TimeoutException CreateBacklogTimeout() => new(
+        $"No other instance has confirmed a write to the distributed cache within {CacheLimits.BacklogWait.TotalSeconds} s, "
+        + "because more is written than they can receive. The write may still take effect.");
 
     private static InvalidOperationException CreateStopped() => new("The distributed cache has stopped with its node.");
 
@@ -185,13 +191,15 @@ internal sealed partial class CacheReplica
 
         if (_isServing)
         {
-            // Each lease that is younger than a write came with that write. But after a pause, all leases are new.
+            // Each lease that is younger than a write came with that write, but for those after a pause or in a backlog.
             TimeSpan leaseAgo = now - CacheLimits.Lease;
-            _writes.Release(_roster.FindConfirmed(now), madeBy: _turnedAt <= leaseAgo ? leaseAgo : TimeSpan.MinValue);
+            bool isLeaseEnough = _turnedAt <= leaseAgo && _roster.Peers.All(peer => peer.Follower.BacklogLeaseEnd <= now);
+            _writes.Release(_roster.FindConfirmed(now), madeBy: isLeaseEnough ? leaseAgo : TimeSpan.MinValue);
+            _writes.Fail(CreateBacklogTimeout, madeBy: now - CacheLimits.BacklogWait);
         }
         else if (now - _turnedAt >= CacheLimits.CallerWait)
         {
-            _writes.Fail(CreateTimeout);
+            _writes.Fail(CreateTimeout, madeBy: now);
         }
 
         _progress.Raise();
@@ -231,7 +239,7 @@ internal sealed partial class CacheReplica
         {
             _isClosed = true;
             _ticks.Dispose();
-            _writes.Fail(CreateStopped);
+            _writes.Fail(CreateStopped, madeBy: TimeSpan.MaxValue);
             _news.Raise();
             _progress.Raise();
         }

@@ -13,6 +13,9 @@ internal sealed class Follower(CacheCopy copy, int pageBytes)
     /// <summary>Gets or sets until when it may serve in the belief that it has all writes of this instance.</summary>
     public TimeSpan LeaseEnd { get; set; }
 
+    /// <summary>Gets until when it has a lease that did not come with all waiting writes.</summary>
+    public TimeSpan BacklogLeaseEnd { get; private set; }
+
     /// <summary>Gets the number up to which it has the changes of this instance.</summary>
     public long Confirmed => _known.GetValueOrDefault(copy.Self);
 
@@ -54,6 +57,13 @@ internal sealed class Follower(CacheCopy copy, int pageBytes)
 
         known.AddRange(copy.Known.Take(CacheLimits.Writers - 1).Select(static one => new WriterProgress(one.Key, one.Value)));
         return page with { Known = known, EvictedAge = now - copy.Log.EvictedUpTo };
+    }
+
+    /// <summary>Renews the lease with an incomplete page, so that a burst delays its writers, and no readers.</summary>
+    public Page RenewInBacklog(Page page, TimeSpan now)
+    {
+        LeaseEnd = BacklogLeaseEnd = now + CacheLimits.Lease;
+        return page with { IsLease = true };
     }
 
     /// <summary>Forgets the writers that the copy has forgotten.</summary>
@@ -105,5 +115,5 @@ internal sealed class Follower(CacheCopy copy, int pageBytes)
     /// <summary>Returns whether an entry is left to its writer, so that it travels once to each instance. One that has
     /// replaced an unconfirmed write of this instance is not, because the next pull confirms that write.</summary>
     private bool ComesDirectly(CacheEntry entry, Pull pull) =>
-        entry.OwnNumber <= Confirmed && pull.Known.Any(progress => progress.HasLease && progress.Writer == entry.Writer);
+        entry.OwnNumber <= Confirmed && pull.HasLeaseOf(entry.Writer);
 }

@@ -168,7 +168,7 @@ internal sealed class PeerRoster(CacheCopy copy, int pageBytes, Action<CachePeer
         peer.HasEnded = false;
         peer.IsInStep = page.IsComplete;
         peer.AwaitedUntil = page.IsComplete ? null : now + Silence;
-        if (page.IsComplete)
+        if (page.IsLease)
         {
             peer.LeaseEnd = sentAt + CacheLimits.Lease;
         }

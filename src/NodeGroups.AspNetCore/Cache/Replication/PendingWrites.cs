@@ -5,6 +5,12 @@ internal sealed class PendingWrites
 {
     private readonly Queue<(long Number, TimeSpan Since, TaskCompletionSource Done)> _writes = new();
 
+    /// <summary>Gets the number of the latest write that has returned.</summary>
+    public long Released { get; private set; }
+
+    /// <summary>Returns the number of the oldest waiting write, if that was made by a time.</summary>
+    public long? FindOldest(TimeSpan madeBy) => _writes.TryPeek(out var write) && write.Since <= madeBy ? write.Number : null;
+
     public Task Add(long number, TimeSpan now)
     {
         TaskCompletionSource done = new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -17,15 +23,16 @@ internal sealed class PendingWrites
     {
         while (_writes.TryPeek(out var write) && (write.Number <= confirmed || write.Since <= madeBy))
         {
+            Released = write.Number;
             _writes.Dequeue().Done.SetResult();
         }
     }
 
-    public void Fail(Func<Exception> createException)
+    public void Fail(Func<Exception> createException, TimeSpan madeBy)
     {
-        while (_writes.TryDequeue(out var write))
+        while (FindOldest(madeBy) is not null)
         {
-            write.Done.SetException(createException());
+            _writes.Dequeue().Done.SetException(createException());
         }
     }
 }

@@ -9,7 +9,10 @@ namespace NodeGroups.Caching;
 /// the answer comes at once.</param>
 /// <param name="IsLeaving">Whether the asker is stopping.</param>
 /// <param name="Known">How far the asker has the changes of writers.</param>
-internal sealed record Pull(long Cursor, int Offset, bool IsInStep, bool IsLeaving, IReadOnlyList<WriterProgress> Known);
+internal sealed record Pull(long Cursor, int Offset, bool IsInStep, bool IsLeaving, IReadOnlyList<WriterProgress> Known)
+{
+    public bool HasLeaseOf(NodeId writer) => Known.Any(progress => progress.HasLease && progress.Writer == writer);
+}
 
 /// <summary>How far an instance has a writer's changes.</summary>
 /// <param name="Writer">The writer.</param>
@@ -20,9 +23,12 @@ internal readonly record struct WriterProgress(NodeId Writer, long Number, bool 
 /// <summary>The answer to a pull.</summary>
 /// <param name="Parts">The changes.</param>
 /// <param name="Cursor">The cursor for the next pull.</param>
-/// <param name="IsComplete">Whether the page reaches the end of the log, which makes it a lease.</param>
+/// <param name="IsComplete">Whether the page reaches the end of the log.</param>
 internal sealed record Page(IReadOnlyList<EntryPart> Parts, long Cursor, bool IsComplete)
 {
+    /// <summary>Gets whether the asker now has all writes that have returned, and the others wait for it.</summary>
+    public bool IsLease { get; init; } = IsComplete;
+
     /// <summary>Gets whether the answerer knows that it may lack changes of the asker.</summary>
     public bool IsBehind { get; init; }
 

@@ -66,6 +66,7 @@ internal static class PullMethod
         {
             writer.WriteVarint((ulong)value.Cursor);
             writer.WriteBoolean(value.IsComplete);
+            writer.WriteBoolean(value.IsLease);
             writer.WriteBoolean(value.IsBehind);
             writer.WriteBoolean(value.HasStarted);
             writer.WriteVarint((ulong)((value.EvictedAge?.Ticks + 1) ?? 0));
@@ -87,6 +88,7 @@ internal static class PullMethod
 
         protected override Page? Read(ref WireReader reader) =>
             reader.TryReadVarint(NumberLimit, out ulong cursor) && reader.TryReadBoolean(out bool isComplete)
+            && reader.TryReadBoolean(out bool isLease)
             && reader.TryReadBoolean(out bool isBehind) && reader.TryReadBoolean(out bool hasStarted)
             && reader.TryReadVarint(NumberLimit, out ulong evicted)
             && reader.TryReadList(CacheLimits.Writers, NodeId.SizeInBytes, TryReadProgress, out WriterProgress[] known)
@@ -95,6 +97,7 @@ internal static class PullMethod
             && AreFinishedButForLast(parts)
                 ? new Page(parts, (long)cursor, isComplete)
                 {
+                    IsLease = isLease,
                     IsBehind = isBehind,
                     HasStarted = hasStarted,
                     Known = known,
