@@ -233,6 +233,20 @@ internal sealed class CacheHistoryTests
     });
 
     [Test]
+    public Task Instance_that_wakes_and_hears_nobody_should_not_serve_at_once() => TestCluster.RunAsync(1, static async cluster =>
+    {
+        (TestHost a, TestHost b) = (await StartAsync(cluster), await StartAsync(cluster));
+        await Cache(a).SetStringAsync(Key, "old");
+        cluster.Pause(b, Seconds(4));
+        await Cache(a).SetStringAsync(Key, "new");
+
+        cluster.Pause(a, Seconds(8));
+        await cluster.DelayAsync(Seconds(6));
+
+        Assert.That(await Cache(b).GetStringAsync(Key), Is.EqualTo("new"));
+    });
+
+    [Test]
     public Task Thousand_restarts_should_lose_nothing_and_leave_nothing() => TestCluster.RunAsync(1, static async cluster =>
     {
         (TestHost a, TestHost b) = (await StartAsync(cluster), await StartAsync(cluster));

@@ -34,6 +34,9 @@ internal static class CacheLimits
     /// <summary>The time for which an instance that meets only starting ones waits for a running one.</summary>
     public static readonly TimeSpan Gathering = TimeSpan.FromSeconds(2);
 
+    /// <summary>The time for which an instance that finds nobody after a long pause keeps looking.</summary>
+    public static readonly TimeSpan Search = TimeSpan.FromSeconds(10);
+
     public static readonly TimeSpan CallerWait = TimeSpan.FromSeconds(5);
     public static readonly TimeSpan BacklogWait = TimeSpan.FromSeconds(30);
     public static readonly TimeSpan HandOver = TimeSpan.FromSeconds(4);

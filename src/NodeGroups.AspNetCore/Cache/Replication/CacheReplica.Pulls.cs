@@ -50,11 +50,11 @@ internal sealed partial class CacheReplica
                 page = asker.Follower.RenewInBacklog(page, now);
             }
 
-            return pull.IsInStep ? page : page with
+            return page with
             {
                 IsBehind = asker.AwaitedUntil is not null,
                 HasStarted = _roster.HasStarted,
-                Peers = _roster.ListActive(now),
+                Peers = pull.IsInStep ? [] : _roster.ListActive(now),
             };
         }
     }

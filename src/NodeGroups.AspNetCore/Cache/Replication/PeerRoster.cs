@@ -23,7 +23,9 @@ internal sealed class PeerRoster(CacheCopy copy, int pageBytes, Action<CachePeer
     /// <summary>The instances that the recovery has awaited; null outside of one. Each gets one chance, or one that
     /// only others can reach would be awaited for ever.</summary>
     private HashSet<NodeId>? _recovery = [];
-    private bool _hasMetStarted;
+
+    /// <summary>Until when a recovery waits for an answer of any instance that has started; zero once it has one.</summary>
+    private TimeSpan? _searchEnd;
     private GroupView? _view;
 
     public IReadOnlyList<CachePeer> Peers => _peers;
@@ -39,11 +41,9 @@ internal sealed class PeerRoster(CacheCopy copy, int pageBytes, Action<CachePeer
 
     private TimeSpan Silence => HasStarted ? CacheLimits.Silence : CacheLimits.SilenceAtStart;
 
-    /// <param name="now">The time since the start.</param>
     public bool MayServe(TimeSpan now)
     {
-        // New instances can join each other a moment before they meet the running ones.
-        if (!HasStarted && HasMetOthers && !_hasMetStarted && now < CacheLimits.Gathering)
+        if (_recovery is not null && now < _searchEnd)
         {
             return false;
         }
@@ -136,6 +136,12 @@ internal sealed class PeerRoster(CacheCopy copy, int pageBytes, Action<CachePeer
                 Await(peer, now);
             }
         }
+
+        if (_recovery.Count > 0 && now - since > CacheLimits.Silence)
+        {
+            // All may have been replaced meanwhile, by instances that the node has yet to find.
+            _searchEnd = now + CacheLimits.Search;
+        }
     }
 
     public Pull CreatePull(CachePeer target, bool isLeaving, TimeSpan now)
@@ -152,7 +158,9 @@ internal sealed class PeerRoster(CacheCopy copy, int pageBytes, Action<CachePeer
     public void OnPage(CachePeer peer, Page page, TimeSpan sentAt, TimeSpan now)
     {
         HasMetOthers = true;
-        _hasMetStarted |= page.HasStarted;
+
+        // New instances can join each other a moment before they meet the running ones.
+        _searchEnd = page.HasStarted ? TimeSpan.Zero : _searchEnd ?? (now + CacheLimits.Gathering);
         foreach (Peer named in page.Peers.Where(one => _recovery is not null && one.Id != copy.Self))
         {
             Meet(named, now);
