@@ -6,6 +6,9 @@ namespace NodeGroups.Caching;
 /// oldest.</summary>
 internal sealed class EntryLog(long bytesLimit)
 {
+    /// <summary>An invalidation also covers a later entry whose factory was running at that time.</summary>
+    private static readonly TimeSpan s_longestFactory = TimeSpan.FromMinutes(10);
+
     private readonly Dictionary<string, CacheEntry> _byKey = new(StringComparer.Ordinal);
 
     /// <summary>Dropped entries stay in this list until they are half of it.</summary>
@@ -105,6 +108,11 @@ internal sealed class EntryLog(long bytesLimit)
             }
         }
 
+        if (_pinnedBytes > bytesLimit / 4)
+        {
+            DropNeedlessTags(now);
+        }
+
         Compact();
         if (_inOrder.Count < _inOrder.Capacity / 8)
         {
@@ -117,6 +125,15 @@ internal sealed class EntryLog(long bytesLimit)
     {
         Compact();
         _inOrder.ForEach(Drop);
+    }
+
+    /// <summary>Drops the invalidations that are older than all other values. HybridCache would keep each for years.</summary>
+    private void DropNeedlessTags(TimeSpan now)
+    {
+        TimeSpan oldest = _inOrder.Where(static entry => entry is { Value: not null, IsPinned: false })
+            .Select(static entry => entry.ChangedAt).Append(now).Min();
+        _inOrder.FindAll(entry => entry is { IsDropped: false, IsPinned: true } && entry.ChangedAt < oldest - s_longestFactory)
+            .ForEach(Drop);
     }
 
     private void Evict(CacheEntry entry)
