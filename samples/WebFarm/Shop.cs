@@ -26,6 +26,9 @@ public static class Shop
         services.AddHybridCache().AddNodeGroups();
         services.AddSingleton<IOutputCacheStore, HybridOutputCacheStore>().AddOutputCache();
         services.AddHostedServiceOnOne<NightlyReport>("nightly-report");
+
+        // Bound as options, a mistyped value is refused, and the last good one stays.
+        services.Configure<ShopOptions>(builder.Configuration.GetSection("Shop"));
         builder.AddSharedConfiguration("Shop");
         return builder;
     }
@@ -43,6 +46,11 @@ public static class Shop
         ShopEndpoints.Map(shop);
         return shop;
     }
+}
+
+internal sealed class ShopOptions
+{
+    public bool FreeShipping { get; set; }
 }
 
 /// <summary>Tells all visitors of each order.</summary>

@@ -4,6 +4,7 @@ using Microsoft.AspNetCore.Mvc;
 using Microsoft.AspNetCore.SignalR;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.Extensions.Caching.Hybrid;
+using Microsoft.Extensions.Options;
 
 namespace WebFarm;
 
@@ -22,11 +23,12 @@ internal static class ShopEndpoints
         shop.MapPost("/order", OrderAsync).RequireAuthorization();
     }
 
-    private static async Task<IResult> ShowAsync(HttpContext http, HybridCache cache, ShopContext database, IConfiguration settings)
+    private static async Task<IResult> ShowAsync(
+        HttpContext http, HybridCache cache, ShopContext database, IOptionsMonitor<ShopOptions> options)
     {
         await http.Session.LoadAsync();
         int orders = await cache.GetOrCreateAsync(Orders, async token => await database.Orders.CountAsync(token), tags: [Orders]);
-        return ShopPage.Render(http, http.Session.GetString(Basket) ?? "", orders, settings.GetValue<bool>("Shop:FreeShipping"));
+        return ShopPage.Render(http, http.Session.GetString(Basket) ?? "", orders, options.CurrentValue.FreeShipping);
     }
 
     /// <summary>Believes any name. A real shop checks a password here.</summary>

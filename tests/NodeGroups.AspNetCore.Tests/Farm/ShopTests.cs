@@ -56,6 +56,8 @@ internal sealed class ShopTests
             ISharedValues<JsonElement> settings = await cluster.Hosts[0].Node.All.GetValuesAsync(SharedConfiguration.Map);
             await settings.SetAsync("Shop:FreeShipping", JsonElement.Parse("true"));
             await cluster.DelayAsync(TimeSpan.FromSeconds(1));
+            await settings.SetAsync("Shop:FreeShipping", JsonElement.Parse("\"mistyped\""));
+            await cluster.DelayAsync(TimeSpan.FromSeconds(1));
 
             Assert.That(await OpenEverywhereAsync("/orders"), Is.All.EqualTo("2"));
             Assert.That(await OpenEverywhereAsync("/"), Is.All.Contains("Orders so far: 2. Shipping is free."));
