@@ -33,7 +33,8 @@ internal sealed class VirtualBrowser(TestCluster cluster)
         using HttpResponseMessage response = await client.SendAsync(request, CancellationToken.None);
         foreach (string cookie in response.Headers.TryGetValues("Set-Cookie", out IEnumerable<string>? cookies) ? cookies : [])
         {
-            _cookies.SetCookies(s_site, cookie);
+            // Without its expiry, which the container would compare with the real date.
+            _cookies.SetCookies(s_site, cookie.Split(';')[0]);
         }
 
         return _page = response.Headers.Location is { } next
