@@ -68,11 +68,6 @@ internal sealed class CachePeer(Peer node, Follower follower, TimeSpan foundAt)
             copy.Learn(progress.Writer, progress.Number);
         }
 
-        if (page.EvictedAge is { } age)
-        {
-            copy.Log.EvictUpTo(now - age);
-        }
-
         return true;
     }
 

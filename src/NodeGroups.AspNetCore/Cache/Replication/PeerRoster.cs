@@ -172,6 +172,12 @@ internal sealed class PeerRoster(CacheCopy copy, int pageBytes, Action<CachePeer
             peer.Follower.LeaseEnd = now + CacheLimits.Lease;
         }
 
+        if (page.EvictedAge is { } age)
+        {
+            // Counted from its arrival, a late answer would evict younger entries than the peer has.
+            copy.Log.EvictUpTo(sentAt - age);
+        }
+
         peer.AnsweredAt = now;
         peer.HasEnded = false;
         peer.IsInStep = page.IsComplete;
