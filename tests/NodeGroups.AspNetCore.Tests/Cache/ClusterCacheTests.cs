@@ -2,6 +2,7 @@ using Microsoft.Extensions.Caching.Distributed;
 using Microsoft.Extensions.Caching.Hybrid;
 using Microsoft.Extensions.DependencyInjection;
 using NodeGroups.Caching;
+using NodeGroups.Protocol;
 using ZiggyCreatures.Caching.Fusion;
 
 namespace NodeGroups.AspNetCore.Tests;
@@ -95,6 +96,18 @@ internal sealed class ClusterCacheTests
         await first.GetRequiredService<IDistributedCache>().SetAsync("large", new byte[600_000]);
         await first.GetRequiredService<IDistributedCache>().SetAsync("larger", new byte[700_000]);
         Assert.That(first.GetRequiredService<CacheStarter>().Figures.Entries, Is.EqualTo(2), "the last one, and the tag");
+    }
+
+    /// <summary>The campaign <c>sessions</c> found this with the seed 1998.</summary>
+    [Test]
+    public void Awaited_instance_outside_the_view_should_be_given_up_for_a_closed_port_but_not_for_a_reset([Values] bool isPortClosed)
+    {
+        PeerRoster roster = new(new CacheCopy(new NodeId(1, 1), 1 << 20, TimeProvider.System), 1000, static _ => { });
+        CachePeer peer = roster.Meet(new Peer(new NodeId(2, 2), NodeAddress.Loopback(1)), TimeSpan.Zero);
+
+        roster.OnFailure(peer, CallResult.Unreachable, isPortClosed, TimeSpan.Zero);
+
+        Assert.That(roster.MayServe(TimeSpan.Zero), Is.EqualTo(isPortClosed));
     }
 
     [Test]

@@ -201,8 +201,11 @@ internal sealed class PeerRoster(CacheCopy copy, int pageBytes, Action<CachePeer
 
         // "No such method" can arrive after the first pull of an instance that was just starting.
         bool hasNoCache = result is CallResult.UnknownMethod or CallResult.UnknownService && peer.Follower.PulledAt is null;
+
+        // An awaited peer keeps its time: after a pause, the view is old, and so may be the end of a connection.
+        bool isExpected = peer.AwaitedUntil is not null || now - peer.Follower.PulledAt < CacheLimits.Lease;
         bool isLost = result is CallResult.Unreachable or CallResult.TimedOut && _view?.Contains(peer.Node.Id) != true
-            && (isPortClosed || !(now - peer.Follower.PulledAt < CacheLimits.Lease));
+            && (isPortClosed || !isExpected);
         if (isLost || result == CallResult.Stopping)
         {
             GiveUp(peer, now);
