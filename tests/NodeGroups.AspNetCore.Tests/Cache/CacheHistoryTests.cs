@@ -220,6 +220,21 @@ internal sealed class CacheHistoryTests
     });
 
     [Test]
+    public Task Instance_that_freezes_within_a_large_value_should_hold_up_no_reader() => TestCluster.RunAsync(1, static async cluster =>
+    {
+        (TestHost a, TestHost b, _) = await StartThreeAsync(cluster);
+        await Cache(a).SetStringAsync(Key, "ticket");
+        cluster.Always(() => b.Get<CacheStarter>().Figures.IsServing);
+        _ = Cache(a).SetAsync("large", new byte[4 << 20]);
+        await cluster.DelayAsync(Seconds(0.005));
+
+        cluster.Pause(a, Seconds(10));
+
+        await cluster.DelayAsync(Seconds(5));
+        Assert.That(await Cache(b).GetAsync("large"), Is.Null);
+    });
+
+    [Test]
     public Task One_slow_instance_should_be_left_behind_and_wait_itself() => TestCluster.RunAsync(1, static async cluster =>
     {
         (TestHost a, _, TestHost c) = await StartThreeAsync(cluster);

@@ -5,7 +5,7 @@ namespace NodeGroups.Caching;
 /// <summary>Knows the other instances, and decides whether this one may serve.</summary>
 /// <remarks>
 /// <para>Writers wait for an instance that keeps pulling. So it can lack a confirmed write only after its start, after
-/// a pause, or if incomplete pages have outlasted its lease. It then <em>awaits</em> a complete answer from the peers in
+/// a pause, or if a writer has left it behind. It then <em>awaits</em> a complete answer from the peers in
 /// question. A peer that merely falls silent holds up no read.</para>
 /// <para>A <em>recovery</em> follows the start and each pause. It also awaits the instances that the answers name,
 /// because the view may lack them yet.</para>
@@ -181,7 +181,7 @@ internal sealed class PeerRoster(CacheCopy copy, int pageBytes, Action<CachePeer
         peer.AnsweredAt = now;
         peer.HasEnded = false;
         peer.IsInStep = page.IsComplete;
-        peer.AwaitedUntil = page.IsComplete ? null : now + Silence;
+        peer.AwaitedUntil = page.IsLease ? null : now + Silence;
         if (page.IsLease)
         {
             peer.LeaseEnd = sentAt + CacheLimits.Lease;
