@@ -182,8 +182,6 @@ check_experiments() {
   experiment spread --strategy tree --nodes 5000 --loss 0.05
   experiment compare --largest 300 --page no --out "$work"
   experiment grid --largest 100
-  experiment plan --nodes 1000
-  experiment cluster --nodes 50 --rumors 2
   experiment large --nodes 4 --payload 200000 --rumors 1
   experiment split --minutes 1 --runs 1
   experiment long-run --days 8 --nodes 6 --day-hours 2 --seed 1

@@ -17,8 +17,6 @@ internal static class ExperimentList
         SpreadCommand.Command,
         CompareCommand.Command,
         GridCommand.Command,
-        ClusterCommand.Command,
-        PlanCommand.Command,
         LargeCommand.Command,
         SecuredCommand.Command,
         IdleCommand.Command,

@@ -98,7 +98,7 @@ public sealed class SpreadJsonTests
     [TestCase("spread --strategy tree --noticed -1", "--noticed must not be negative, as -1 is")]
     [TestCase("spread --strategy push --payload=-1", "--payload must be 0 to")]
     [TestCase("spread --strategy tree --rumors 0", "--rumors must be 1 to 1000000, not 0.\n")]
-    [TestCase("cluster --strategy nope", "it is one of antientropy")]
+    [TestCase("streams --case load --strategy nope", "it is one of antientropy")]
     [TestCase("grid --largest 1", "--largest is a whole number from 2")]
     public void Error_should_name_the_typed_option(string arguments, string problem)
     {
