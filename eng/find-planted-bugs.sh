@@ -24,7 +24,7 @@ cd "$work/tree"
 git init -q
 
 build() {
-  dotnet build benchmarks/NodeGroups.Campaign -c Release -v q -nologo \
+  dotnet build tests/Campaigns/NodeGroups.Campaign -c Release -v q -nologo \
     -p:RunAnalyzers=false -p:TreatWarningsAsErrors=false "$@" >"$log" 2>&1
 }
 

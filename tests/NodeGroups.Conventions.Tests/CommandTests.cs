@@ -46,9 +46,9 @@ public sealed partial class CommandTests
     /// <summary>Returns the declared commands and options of a program; null if it has a parser of its own.</summary>
     private static Command? DeclarationOf(string project, string arguments) => project switch
     {
-        "benchmarks/NodeGroups.Campaign" => CampaignCommands.Root,
+        "tests/Campaigns/NodeGroups.Campaign" => CampaignCommands.Root,
         "benchmarks/NodeGroups.Experiments" => ExperimentList.Root,
-        "benchmarks/NodeGroups.Fuzzing" => FuzzProgram.Root,
+        "tests/Campaigns/NodeGroups.Fuzzing" => FuzzProgram.Root,
         "benchmarks/NodeGroups.Benchmarks" when arguments is [not '-', ..] => BenchmarkCommands.Root,
         _ => null,
     };

@@ -4,7 +4,7 @@ using NodeGroups.Fuzzing;
 namespace NodeGroups.Tests.Decoders;
 
 /// <summary>Every decoder reads damaged messages without an exception that its callers do not handle, and within its
-/// bound of memory. <c>benchmarks/NodeGroups.Fuzzing</c> runs the same table for longer.</summary>
+/// bound of memory. <c>tests/Campaigns/NodeGroups.Fuzzing</c> runs the same table for longer.</summary>
 internal sealed class DecoderPropertyTests
 {
     private const int Inputs = 2000;
