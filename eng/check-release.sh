@@ -47,14 +47,14 @@ check_upgrades() {
 }
 
 check_rotation() {
-  experiment rotate --program "$upgrade_node" --nodes 4 --times 1
+  trial rotate --program "$upgrade_node" --nodes 4 --times 1
 }
 
 check_recipes() {
   local release
   for release in $releases; do
     build_release "$release"
-    experiment recipes --from "$released_node"
+    trial recipes --from "$released_node"
   done
 }
 
@@ -69,7 +69,7 @@ check_deployments() {
   as_new_user dotnet add "$app" package "$client" --no-restore \
     --version "$(grep -F "\"$client\"" Directory.Packages.props | cut -d '"' -f 4)"
   as_new_user dotnet build "$app" -c Release -o "$app/out"
-  experiment deployments --program "$app/out/DeployedApp.dll" --out artifacts/release-check/deployments
+  trial deployments --program "$app/out/DeployedApp.dll" --out artifacts/release-check/deployments
 }
 
 check_tool() {
@@ -136,32 +136,32 @@ check_network() {
   install_programs ip
   ip netns add "nodegroups-check-$$" || skip 'It needs Linux, root and the right to make network namespaces.'
   ip netns del "nodegroups-check-$$"
-  experiment cut --hosts 6 --seconds 14
-  experiment cut --hosts 3 --seconds 14 --link
-  experiment pods
+  trial cut --hosts 6 --seconds 14
+  trial cut --hosts 3 --seconds 14 --link
+  trial pods
   run_built NodeGroups.Benchmarks links --nodes 6 --bytes 1000 --seconds 3 --plot "$work/links.svg"
-  experiment flood --seconds 3
+  trial flood --seconds 3
 }
 
 check_stress() {
-  experiment stress --seconds 3
-  experiment stress --case chaos --seconds 20
+  trial stress --seconds 3
+  trial stress --case chaos --seconds 20
 }
 
 check_overload() {
   local strategy
   for strategy in auto tree plumtree push; do
-    experiment overload --strategy "$strategy"
+    trial overload --strategy "$strategy"
   done
-  experiment overload --nodes 4 --publishers 1 --messages 100 --last 0
+  trial overload --nodes 4 --publishers 1 --messages 100 --last 0
 }
 
 check_orphans() {
-  experiment orphans --times 2
+  trial orphans --times 2
 }
 
 check_together() {
-  experiment together --times 5
+  trial together --times 5
 }
 
 check_fuzzer() {
@@ -183,8 +183,8 @@ check_experiments() {
   experiment compare --largest 300 --page no --out "$work"
   experiment grid --largest 100
   experiment large --nodes 4 --payload 200000 --rumors 1
-  experiment split --minutes 1 --runs 1
-  experiment long-run --days 8 --nodes 6 --day-hours 2 --seed 1
+  trial split --minutes 1 --runs 1
+  trial long-run --days 8 --nodes 6 --day-hours 2 --seed 1
   experiment growth --largest 0 --plot "$work/growth.svg"
   experiment idle --nodes 20 --settle 1 --seconds 1
   experiment pace --count 10

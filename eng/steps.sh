@@ -24,6 +24,10 @@ experiment() {
   run_built NodeGroups.Experiments "$@"
 }
 
+trial() {
+  run_built NodeGroups.Trials "$@"
+}
+
 build_solution() {
   # The compiler does not run long enough to earn back the time that the runtime spends on profiling it.
   export DOTNET_TieredPGO=0
@@ -117,5 +121,5 @@ compare_api() {
 # Nodes of a release and of today replace each other under load.
 upgrade_from() {
   build_release "$1"
-  experiment upgrade --from "$released_node" --to "$upgrade_node"
+  trial upgrade --from "$released_node" --to "$upgrade_node"
 }

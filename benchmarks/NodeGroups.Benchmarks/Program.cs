@@ -4,7 +4,7 @@ using BenchmarkDotNet.Diagnosers;
 using BenchmarkDotNet.Running;
 using NodeGroups.Benchmarks;
 using NodeGroups.Benchmarks.Clusters;
-using NodeGroups.Experiments;
+using NodeGroups.Harness;
 
 if (args is [string name, ..] && BenchmarkCommands.Root.Subcommands.Any(command => command.Name == name))
 {

@@ -1,6 +1,4 @@
-using System.CommandLine;
-using System.CommandLine.Help;
-using System.Globalization;
+using NodeGroups.Harness;
 
 namespace NodeGroups.Experiments;
 
@@ -25,39 +23,14 @@ internal static class ExperimentProgram
             return NodeHost.RunAsync(args, Host).GetAwaiter().GetResult();
         }
 
-        if (args is [HostNode.Switch or Strangers.Switch, ..])
-        {
-            int[] numbers = [.. args[1..].Select(number => int.Parse(number, CultureInfo.InvariantCulture))];
-            Task<int> end = args[0] == HostNode.Switch
-                ? HostNode.RunAsync(numbers[0], numbers[1], numbers[2])
-                : Strangers.RunAsync(numbers[0], numbers[1], numbers[2], numbers[3]);
-            return end.GetAwaiter().GetResult();
-        }
-
-        if (args is [TogetherCommand.InstanceSwitch, { } folder, { } nodes])
-        {
-            return TogetherCommand.RunInstanceAsync(folder, int.Parse(nodes, CultureInfo.InvariantCulture))
-                .GetAwaiter().GetResult();
-        }
-
-        return args is [OrphanCommand.ParentSwitch, { } children]
-            ? OrphanCommand.RunParentAsync(int.Parse(children, CultureInfo.InvariantCulture)).GetAwaiter().GetResult()
-            : Run(args, Console.Out, Console.Error);
+        return Run(args, Console.Out, Console.Error);
     }
 
     public static int Run(string[] args, TextWriter output, TextWriter error)
     {
-        ParseResult arguments =
-            CommandRunner.Parse(ExperimentList.Root, args is ["help", .. string[] rest] ? [.. rest, "--help"] : args);
         try
         {
-            int code = CommandRunner.Run(arguments, output, error);
-            if (arguments is { Action: HelpAction, CommandResult.Command: Experiment { Details: { } details } })
-            {
-                output.WriteLine(details);
-            }
-
-            return code;
+            return CommandRunner.RunExperiment(ExperimentList.Root, args, output, error);
         }
         catch (Exception problem) when (problem is SpawnFailedException or CallFailedException
             or OperationCanceledException or IOException)

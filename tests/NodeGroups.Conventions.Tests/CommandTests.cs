@@ -4,6 +4,7 @@ using NodeGroups.Benchmarks;
 using NodeGroups.Campaign;
 using NodeGroups.Experiments;
 using NodeGroups.Fuzzing;
+using NodeGroups.Trials;
 
 namespace NodeGroups.Conventions.Tests;
 
@@ -49,6 +50,7 @@ public sealed partial class CommandTests
         "tests/Campaigns/NodeGroups.Campaign" => CampaignCommands.Root,
         "benchmarks/NodeGroups.Experiments" => ExperimentList.Root,
         "tests/Campaigns/NodeGroups.Fuzzing" => FuzzProgram.Root,
+        "tests/Campaigns/NodeGroups.Trials" => TrialList.Root,
         "benchmarks/NodeGroups.Benchmarks" when arguments is [not '-', ..] => BenchmarkCommands.Root,
         _ => null,
     };

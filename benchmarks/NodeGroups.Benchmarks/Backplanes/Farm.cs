@@ -1,6 +1,6 @@
 using System.Diagnostics;
 using System.Net.Sockets;
-using NodeGroups.Experiments;
+using NodeGroups.Harness;
 
 namespace NodeGroups.Benchmarks.Backplanes;
 

@@ -2,7 +2,7 @@ using System.CommandLine;
 using NodeGroups.Benchmarks.Backplanes;
 using NodeGroups.Benchmarks.Carriers;
 using NodeGroups.Benchmarks.Peers;
-using NodeGroups.Experiments;
+using NodeGroups.Harness;
 
 namespace NodeGroups.Benchmarks.Brokers;
 

@@ -1,6 +1,6 @@
 using System.Diagnostics;
 using System.Text.Json;
-using NodeGroups.Experiments;
+using NodeGroups.Harness;
 
 namespace NodeGroups.Benchmarks.Carriers;
 

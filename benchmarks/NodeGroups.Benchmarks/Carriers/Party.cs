@@ -1,5 +1,5 @@
 using System.Diagnostics;
-using NodeGroups.Experiments;
+using NodeGroups.Harness;
 
 namespace NodeGroups.Benchmarks.Carriers;
 

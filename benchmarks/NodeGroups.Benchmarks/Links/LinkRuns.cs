@@ -1,6 +1,6 @@
 using System.Text.Json;
 using NodeGroups.Benchmarks.Carriers;
-using NodeGroups.Experiments;
+using NodeGroups.Harness;
 using NodeGroups.Testing;
 
 namespace NodeGroups.Benchmarks.Links;

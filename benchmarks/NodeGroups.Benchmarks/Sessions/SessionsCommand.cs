@@ -1,7 +1,7 @@
 using System.CommandLine;
 using NodeGroups.Benchmarks.Backplanes;
 using NodeGroups.Benchmarks.Peers;
-using NodeGroups.Experiments;
+using NodeGroups.Harness;
 
 namespace NodeGroups.Benchmarks.Sessions;
 

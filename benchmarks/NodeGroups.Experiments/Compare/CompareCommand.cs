@@ -1,4 +1,5 @@
 using System.CommandLine;
+using NodeGroups.Harness;
 
 namespace NodeGroups.Experiments;
 

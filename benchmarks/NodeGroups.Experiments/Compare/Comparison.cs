@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Globalization;
+using NodeGroups.Harness;
 using NodeGroups.Simulation;
 
 namespace NodeGroups.Experiments;

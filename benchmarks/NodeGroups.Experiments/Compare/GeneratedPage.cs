@@ -1,3 +1,5 @@
+using NodeGroups.Harness;
+
 namespace NodeGroups.Experiments;
 
 /// <summary>A page of the documentation with parts that a program writes, each between two comments.</summary>

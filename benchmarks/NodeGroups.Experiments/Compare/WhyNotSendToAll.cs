@@ -1,3 +1,4 @@
+using NodeGroups.Harness;
 using NodeGroups.Simulation;
 
 namespace NodeGroups.Experiments;

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.Globalization;
+using NodeGroups.Harness;
 
 namespace NodeGroups.Experiments;
 

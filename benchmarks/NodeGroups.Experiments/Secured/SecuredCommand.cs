@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.Diagnostics;
 using System.Globalization;
+using NodeGroups.Harness;
 
 namespace NodeGroups.Experiments;
 

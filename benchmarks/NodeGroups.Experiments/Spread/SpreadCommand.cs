@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.Diagnostics;
+using NodeGroups.Harness;
 using NodeGroups.Simulation;
 
 namespace NodeGroups.Experiments;

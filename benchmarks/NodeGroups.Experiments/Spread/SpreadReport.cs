@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text;
+using NodeGroups.Harness;
 using NodeGroups.Simulation;
 
 namespace NodeGroups.Experiments;

@@ -1,4 +1,5 @@
 using System.Globalization;
+using NodeGroups.Harness;
 using NodeGroups.Simulation;
 
 namespace NodeGroups.Experiments;

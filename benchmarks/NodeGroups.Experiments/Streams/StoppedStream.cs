@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using System.Globalization;
 using NodeGroups.Delivery;
+using NodeGroups.Harness;
 
 namespace NodeGroups.Experiments;
 

@@ -2,6 +2,7 @@ using System.CommandLine;
 using System.Diagnostics;
 using System.Globalization;
 using NodeGroups.Delivery;
+using NodeGroups.Harness;
 
 namespace NodeGroups.Experiments;
 
@@ -15,7 +16,7 @@ internal static class StreamsCommand
     private static readonly Option<string> s_case =
         Declare.Choice("--case", "The case to run.", ["stopped", "throttled", "load", "burst"], isRequired: true);
 
-    private static readonly Option<string> s_strategy = Declare.Strategy();
+    private static readonly Option<string> s_strategy = Declare.Strategy(GossipStrategies.Names);
 
     private static readonly Option<int?> s_nodes = Declare.OptionalNumber(
         "--nodes",

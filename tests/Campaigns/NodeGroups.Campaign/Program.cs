@@ -1,6 +1,6 @@
 // Tests the library with NodeGroups.Testing: whole nodes under random faults, in virtual time.
 using NodeGroups.Campaign;
-using NodeGroups.Experiments;
+using NodeGroups.Harness;
 
 try
 {

@@ -1,6 +1,6 @@
 using System.CommandLine;
 using System.CommandLine.Help;
-using NodeGroups.Experiments;
+using NodeGroups.Harness;
 
 namespace NodeGroups.Fuzzing;
 

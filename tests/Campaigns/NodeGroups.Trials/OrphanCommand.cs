@@ -1,8 +1,9 @@
 using System.CommandLine;
 using System.Diagnostics;
 using System.Globalization;
+using NodeGroups.Harness;
 
-namespace NodeGroups.Experiments;
+namespace NodeGroups.Trials;
 
 /// <summary><c>orphans</c>: starts a parent with child processes, kills the parent with SIGKILL, after the launch or in
 /// the middle of it, and counts the remaining children, many times. None may remain.</summary>

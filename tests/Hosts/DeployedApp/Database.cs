@@ -11,7 +11,7 @@ internal sealed class Database(IConfiguration configuration, INode node)
     public IEnumerable<string> Keys =>
         Directory.GetFiles(_folder, "*.row").Select(file => Path.GetFileNameWithoutExtension(file));
 
-    /// <summary>Gets whether the experiment has made this instance's job fail.</summary>
+    /// <summary>Gets whether the trial has made this instance's job fail.</summary>
     public bool IsSick => File.Exists(Path.Combine(_folder, $"{node.Name}.sick"));
 
     public int Read(string key) =>

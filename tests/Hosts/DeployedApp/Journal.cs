@@ -1,6 +1,6 @@
 namespace NodeGroups.DeployedApp;
 
-/// <summary>Prints the events that the experiment judges. Unlike the log, it keeps none in a queue that a kill would
+/// <summary>Prints the events that the trial judges. Unlike the log, it keeps none in a queue that a kill would
 /// lose.</summary>
 internal static class Journal
 {

@@ -1,5 +1,5 @@
-// The application of the experiment "deployments". It uses messages, a channel, values, a job, a hub and a cache, and
-// prints what it does and sees. The experiment judges that.
+// The application of the trial "deployments". It uses messages, a channel, values, a job, a hub and a cache, and
+// prints what it does and sees. The trial judges that.
 //   --Database FOLDER    a folder of all instances
 //   --Rounds N           stops by itself after so many rounds of its load, as a short job does
 using NodeGroups;

@@ -1,8 +1,9 @@
 using NodeGroups.Experiments;
+using NodeGroups.Trials;
 
 namespace SimulationTests.Experiments;
 
-/// <summary>The experiments print their help, and refuse wrong usage before they run.</summary>
+/// <summary>The experiments and trials print their help, and refuse wrong usage before they run.</summary>
 public sealed class CommandLineTests
 {
     [TestCase("help idle")]
@@ -24,7 +25,16 @@ public sealed class CommandLineTests
         (int code, string output, _) = Run(arguments);
 
         Assert.That(code, Is.Zero);
-        Assert.That(output, Does.Contain("long-run").And.Not.Contain("only monitor each other"));
+        Assert.That(output, Does.Contain("streams").And.Not.Contain("only monitor each other"));
+    }
+
+    [Test]
+    public void Trials_should_have_an_overview_of_their_own()
+    {
+        using StringWriter output = new();
+
+        Assert.That(TrialProgram.Run(["help"], output, TextWriter.Null), Is.Zero);
+        Assert.That(output.ToString(), Does.Contain("long-run"));
     }
 
     [TestCase("", "command")]

@@ -1,8 +1,8 @@
-using NodeGroups.Experiments;
+using NodeGroups.Trials;
 
 namespace SimulationTests.Hours;
 
-/// <summary>The experiment <c>long-run</c> with few nodes and short days.</summary>
+/// <summary>The trial <c>long-run</c> with few nodes and short days.</summary>
 public sealed class LongRunTests
 {
     [Test]

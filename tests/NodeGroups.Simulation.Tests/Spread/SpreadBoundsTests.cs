@@ -1,4 +1,5 @@
 using NodeGroups.Experiments;
+using NodeGroups.Harness;
 using NodeGroups.Simulation;
 
 namespace SimulationTests.Spread;

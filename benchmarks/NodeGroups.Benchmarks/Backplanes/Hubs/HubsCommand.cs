@@ -1,5 +1,5 @@
 using System.CommandLine;
-using NodeGroups.Experiments;
+using NodeGroups.Harness;
 
 namespace NodeGroups.Benchmarks.Backplanes;
 

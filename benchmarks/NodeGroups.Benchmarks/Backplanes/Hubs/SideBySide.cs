@@ -1,6 +1,6 @@
 using System.Globalization;
 using NodeGroups.Benchmarks.Peers;
-using NodeGroups.Experiments;
+using NodeGroups.Harness;
 
 namespace NodeGroups.Benchmarks.Backplanes;
 

@@ -1,6 +1,6 @@
 using System.CommandLine;
 using System.Diagnostics;
-using NodeGroups.Experiments;
+using NodeGroups.Harness;
 using NodeGroups.Testing;
 
 namespace NodeGroups.Campaign;

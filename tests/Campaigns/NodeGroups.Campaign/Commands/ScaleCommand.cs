@@ -1,7 +1,7 @@
 using System.Collections.Concurrent;
 using System.CommandLine;
 using System.Globalization;
-using NodeGroups.Experiments;
+using NodeGroups.Harness;
 using NodeGroups.Simulation;
 
 namespace NodeGroups.Campaign;

@@ -2,10 +2,10 @@ using System.CommandLine;
 using System.CommandLine.Help;
 using System.CommandLine.Parsing;
 
-namespace NodeGroups.Experiments;
+namespace NodeGroups.Harness;
 
-/// <summary>Parses and runs a command line in the way that the programs in <c>benchmarks</c> share.</summary>
-internal static class CommandRunner
+/// <summary>Parses and runs a command line in the way that campaigns and benchmarks share.</summary>
+public static class CommandRunner
 {
     /// <summary>Parses the arguments. A value that starts with @ is a value, not a file of more arguments.</summary>
     public static ParseResult Parse(Command root, IReadOnlyList<string> args) =>
@@ -33,6 +33,20 @@ internal static class CommandRunner
             error.WriteLine("Try --help.");
             return 2;
         }
+    }
+
+    /// <summary>Runs one of a program's <see cref="Experiment"/>s, or prints its help with the details.</summary>
+    /// <returns>The command's exit code, or 2 for wrong usage.</returns>
+    public static int RunExperiment(Command root, string[] args, TextWriter output, TextWriter error)
+    {
+        ParseResult arguments = Parse(root, args is ["help", .. string[] rest] ? [.. rest, "--help"] : args);
+        int code = Run(arguments, output, error);
+        if (arguments is { Action: HelpAction, CommandResult.Command: Experiment { Details: { } details } })
+        {
+            output.WriteLine(details);
+        }
+
+        return code;
     }
 
     /// <summary>Returns the arguments if they are valid.</summary>

@@ -2,10 +2,10 @@ using System.CommandLine;
 using System.Globalization;
 using System.Numerics;
 
-namespace NodeGroups.Experiments;
+namespace NodeGroups.Harness;
 
 /// <summary>Creates options whose bounds or names are both checked and shown in the help.</summary>
-internal static class Declare
+public static class Declare
 {
     public static Option<bool> Flag(string name, string description) =>
         new(name) { Description = description, Arity = ArgumentArity.Zero };
@@ -29,8 +29,8 @@ internal static class Declare
             names.Contains(text) ? text : throw new UsageException($"{name} '{text}' is unknown; it is one of {list}.");
     }
 
-    public static Option<string> Strategy() =>
-        Choice("--strategy", "A strategy of the library.", GossipStrategies.Names, "auto");
+    public static Option<string> Strategy(IReadOnlyList<string> names) =>
+        Choice("--strategy", "A strategy of the library.", names, "auto");
 
     public static Option<ulong> Seed() => Number("--seed", "The random seed.", 1UL);
 

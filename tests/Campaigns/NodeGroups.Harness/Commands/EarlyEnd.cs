@@ -1,9 +1,9 @@
 using System.Runtime.InteropServices;
 
-namespace NodeGroups.Experiments;
+namespace NodeGroups.Harness;
 
 /// <summary>Cancels an experiment after a time, or when the user ends this program: so its hosts are removed.</summary>
-internal sealed class EarlyEnd : IDisposable
+public sealed class EarlyEnd : IDisposable
 {
     private readonly CancellationTokenSource _over;
     private readonly PosixSignalRegistration[] _signals;

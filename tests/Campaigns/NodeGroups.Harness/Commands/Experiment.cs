@@ -1,10 +1,10 @@
 using System.CommandLine;
 
-namespace NodeGroups.Experiments;
+namespace NodeGroups.Harness;
 
-/// <summary>A command of this program. Its action gets the arguments, standard output and standard error, and returns
+/// <summary>An experiment or a trial. Its action gets the arguments, standard output and standard error, and returns
 /// the exit code.</summary>
-internal sealed class Experiment : Command
+public sealed class Experiment : Command
 {
     public Experiment(
         string name, string summary, Option[] options, Func<ParseResult, TextWriter, TextWriter, int> run)

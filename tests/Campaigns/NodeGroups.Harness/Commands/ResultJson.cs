@@ -1,10 +1,10 @@
 using System.Text.Encodings.Web;
 using System.Text.Json;
 
-namespace NodeGroups.Experiments;
+namespace NodeGroups.Harness;
 
 /// <summary>Results for machines: one object of JSON, on one line.</summary>
-internal static class ResultJson
+public static class ResultJson
 {
     private static readonly JsonSerializerOptions Naming = new()
     {

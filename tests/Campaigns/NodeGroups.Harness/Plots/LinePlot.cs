@@ -2,10 +2,10 @@ using System.Globalization;
 using System.Net;
 using System.Text;
 
-namespace NodeGroups.Experiments;
+namespace NodeGroups.Harness;
 
 /// <summary>Lines through points, as an SVG image that reads on a light and on a dark page.</summary>
-internal sealed class LinePlot
+public sealed class LinePlot
 {
     private const double Width = 860;
     private const double Height = 480;

@@ -1,10 +1,10 @@
 using System.Globalization;
 
-namespace NodeGroups.Experiments;
+namespace NodeGroups.Harness;
 
 /// <summary>One axis of a plot.</summary>
 /// <param name="Title">What it shows, with the unit.</param>
-internal sealed record PlotAxis(string Title)
+public sealed record PlotAxis(string Title)
 {
     private const int LinearSteps = 5;
 

@@ -1,9 +1,9 @@
 using System.Diagnostics;
 
-namespace NodeGroups.Experiments;
+namespace NodeGroups.Harness;
 
 /// <summary>Another program of this repository, which is built together with this one.</summary>
-internal sealed class BuiltProgram
+public sealed class BuiltProgram
 {
     private readonly string _folder;
     private readonly string _file;

@@ -4,13 +4,13 @@ using System.Net.Sockets;
 using System.Runtime.InteropServices;
 using Microsoft.Win32.SafeHandles;
 
-namespace NodeGroups.Experiments;
+namespace NodeGroups.Harness;
 
 /// <summary>Several hosts on this machine: network namespaces behind a router that can drop the packets between
 /// two of them. Needs Linux, root and <c>ip</c> of iproute2.</summary>
 /// <remarks>They reach each other and nothing else. Disposing removes them; a program that is killed leaves them
 /// behind, named <c>nodegroups-</c>, its process id and a number.</remarks>
-internal sealed class HostNetwork : IDisposable
+public sealed class HostNetwork : IDisposable
 {
     private const int CommandMilliseconds = 30_000;
     private const string Gateway = "10.77.0.1";
@@ -39,7 +39,7 @@ internal sealed class HostNetwork : IDisposable
     {
         if (!OperatingSystem.IsLinux() || !Environment.IsPrivilegedProcess)
         {
-            throw new UsageException("This experiment needs Linux, root, and ip of iproute2.");
+            throw new UsageException("This command needs Linux, root, and ip of iproute2.");
         }
 
         HostNetwork network = new();

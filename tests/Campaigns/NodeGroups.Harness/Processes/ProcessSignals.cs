@@ -1,10 +1,10 @@
 using System.ComponentModel;
 using System.Runtime.InteropServices;
 
-namespace NodeGroups.Experiments;
+namespace NodeGroups.Harness;
 
 /// <summary>Stops, continues and ends a child process on Linux or macOS.</summary>
-internal static class ProcessSignals
+public static class ProcessSignals
 {
     /// <summary>Well below the silence after which a publisher leaves a member behind.</summary>
     private static readonly TimeSpan ThrottlePause = TimeSpan.FromMilliseconds(60);

@@ -1,9 +1,9 @@
 using System.Diagnostics;
 
-namespace NodeGroups.Experiments;
+namespace NodeGroups.Harness;
 
 /// <summary>How this program starts itself again, as something else.</summary>
-internal static class SelfStart
+public static class SelfStart
 {
     public static ProcessStartInfo Create(params IEnumerable<string> arguments)
     {

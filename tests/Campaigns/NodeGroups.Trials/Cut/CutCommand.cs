@@ -1,11 +1,12 @@
 using System.CommandLine;
 using System.Diagnostics;
 using System.Globalization;
+using NodeGroups.Harness;
 using NodeGroups.Protocol;
 
-namespace NodeGroups.Experiments;
+namespace NodeGroups.Trials;
 
-/// <summary>The experiment <c>cut</c>: how soon hosts are one cluster again after packets between them were
+/// <summary>The trial <c>cut</c>: how soon hosts are one cluster again after packets between them were
 /// dropped.</summary>
 internal static class CutCommand
 {
@@ -38,7 +39,7 @@ internal static class CutCommand
             Each host publishes ten messages a second, and the lost ones are counted. The exit code is 1 if recovery
             takes longer than allowed, or if a message is lost that is still retained.
 
-            The hosts are network namespaces, which the experiment creates and removes. This needs Linux, iproute2 and
+            The hosts are network namespaces, which the trial creates and removes. This needs Linux, iproute2 and
             root.
             """,
     };

@@ -1,6 +1,6 @@
-namespace NodeGroups.Experiments;
+namespace NodeGroups.Trials;
 
-/// <summary>The results of the experiment <c>cut</c>.</summary>
+/// <summary>The results of the trial <c>cut</c>.</summary>
 /// <param name="Hosts">The hosts, each with one process.</param>
 /// <param name="CutSeconds">The time during which packets were dropped.</param>
 /// <param name="FewestInView">The members in the smallest view at the end of that time.</param>

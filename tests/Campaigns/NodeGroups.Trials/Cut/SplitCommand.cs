@@ -1,11 +1,12 @@
 using System.CommandLine;
 using System.Globalization;
+using NodeGroups.Harness;
 using NodeGroups.Protocol;
 using NodeGroups.Simulation;
 
-namespace NodeGroups.Experiments;
+namespace NodeGroups.Trials;
 
-/// <summary>The experiment <c>split</c>: how soon simulated halves of a cluster are one again when no seed node is
+/// <summary>The trial <c>split</c>: how soon simulated halves of a cluster are one again when no seed node is
 /// left.</summary>
 internal static class SplitCommand
 {

@@ -1,6 +1,6 @@
-using static NodeGroups.Experiments.DeploymentFault;
+using static NodeGroups.Trials.DeploymentFault;
 
-namespace NodeGroups.Experiments;
+namespace NodeGroups.Trials;
 
 /// <summary>The kinds of deployments, each of which starts where the one before has ended.</summary>
 internal sealed class DeploymentPlan(DeploymentPlatform platform, CancellationToken end)

@@ -2,7 +2,7 @@ using System.Diagnostics;
 using System.Net;
 using System.Net.Sockets;
 
-namespace NodeGroups.Experiments;
+namespace NodeGroups.Trials;
 
 /// <summary>Starts and stops the processes of <c>tests/Hosts/DeployedApp</c>. Like a real platform, it knows of a
 /// process only whether it is ready.</summary>

@@ -1,7 +1,7 @@
-using static NodeGroups.Experiments.DeploymentFault;
-using static NodeGroups.Experiments.InstanceJournal;
+using static NodeGroups.Trials.DeploymentFault;
+using static NodeGroups.Trials.InstanceJournal;
 
-namespace NodeGroups.Experiments;
+namespace NodeGroups.Trials;
 
 /// <summary>Judges what all processes have done and seen. They share one clock.</summary>
 internal sealed class DeploymentRules(List<InstanceJournal> journals, List<DeploymentFault> faults)

@@ -1,8 +1,9 @@
 using System.CommandLine;
+using NodeGroups.Harness;
 
-namespace NodeGroups.Experiments;
+namespace NodeGroups.Trials;
 
-/// <summary>The experiment <c>deployments</c>: does to real processes what a platform does in an ordinary
+/// <summary>The trial <c>deployments</c>: does to real processes what a platform does in an ordinary
 /// week.</summary>
 internal static class DeploymentsCommand
 {

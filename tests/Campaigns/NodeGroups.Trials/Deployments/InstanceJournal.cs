@@ -1,6 +1,6 @@
 using System.Globalization;
 
-namespace NodeGroups.Experiments;
+namespace NodeGroups.Trials;
 
 /// <summary>The events that a process of <c>tests/Hosts/DeployedApp</c> has printed so far.</summary>
 internal sealed class InstanceJournal(RecipeInstance instance)

@@ -1,10 +1,11 @@
 using System.CommandLine;
 using System.Diagnostics;
 using System.Globalization;
+using NodeGroups.Harness;
 
-namespace NodeGroups.Experiments;
+namespace NodeGroups.Trials;
 
-/// <summary>The experiment <c>flood</c>: whether a node can join while strangers hold as many connections to its seed
+/// <summary>The trial <c>flood</c>: whether a node can join while strangers hold as many connections to its seed
 /// node as they can.</summary>
 internal static class FloodCommand
 {
@@ -42,7 +43,7 @@ internal static class FloodCommand
             a node joins. All this runs once without and once with a cluster key. The exit code is 1 if the node did not
             join within a minute, or if no stranger held a place meanwhile.
 
-            The hosts are network namespaces, which the experiment creates and removes. This needs Linux, iproute2 and
+            The hosts are network namespaces, which the trial creates and removes. This needs Linux, iproute2 and
             root.
             """,
     };

@@ -1,6 +1,6 @@
-namespace NodeGroups.Experiments;
+namespace NodeGroups.Trials;
 
-/// <summary>The results of the experiment <c>flood</c> with one cluster.</summary>
+/// <summary>The results of the trial <c>flood</c> with one cluster.</summary>
 /// <param name="IsSecured">Whether the cluster has a key.</param>
 /// <param name="QuietSeconds">The time in which a node joined before the strangers came.</param>
 /// <param name="JoinSeconds">The time in which the new nodes joined while strangers held their connections.</param>

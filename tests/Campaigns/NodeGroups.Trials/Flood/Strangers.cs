@@ -3,10 +3,11 @@ using System.Diagnostics;
 using System.Globalization;
 using System.Net;
 using System.Net.Sockets;
+using NodeGroups.Harness;
 
-namespace NodeGroups.Experiments;
+namespace NodeGroups.Trials;
 
-/// <summary>The strangers of the experiment <c>flood</c>: from several addresses they hold as many connections to a
+/// <summary>The strangers of the trial <c>flood</c>: from several addresses they hold as many connections to a
 /// node as it allows, and never finish a handshake. Started on a host of a <see cref="HostNetwork"/>; ends with its
 /// standard input, or after a time.</summary>
 internal sealed class Strangers

@@ -1,7 +1,8 @@
 using System.Diagnostics;
 using System.Globalization;
+using NodeGroups.Harness;
 
-namespace NodeGroups.Experiments;
+namespace NodeGroups.Trials;
 
 /// <summary>The node on a host of the experiments <c>cut</c> and <c>flood</c>. It reads commands from standard input,
 /// prints their results and each change of its view, and ends with that input.</summary>

@@ -1,7 +1,8 @@
 using System.Diagnostics;
 using System.Globalization;
+using NodeGroups.Harness;
 
-namespace NodeGroups.Experiments;
+namespace NodeGroups.Trials;
 
 /// <summary>A process with a node on a host of a <see cref="HostNetwork"/>.</summary>
 internal sealed class HostProcess : IAsyncDisposable

@@ -2,7 +2,7 @@ using System.Globalization;
 using NodeGroups.Protocol;
 using NodeGroups.Simulation;
 
-namespace NodeGroups.Experiments;
+namespace NodeGroups.Trials;
 
 /// <summary>The events and faults of one day of a <see cref="LongRun"/>: the same number each day, at random
 /// times.</summary>

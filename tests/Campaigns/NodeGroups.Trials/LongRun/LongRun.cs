@@ -2,7 +2,7 @@ using System.Globalization;
 using NodeGroups.Protocol;
 using NodeGroups.Simulation;
 
-namespace NodeGroups.Experiments;
+namespace NodeGroups.Trials;
 
 /// <summary>A simulated cluster that runs for many days, each with the same faults at other moments, under all
 /// invariants. After each day all nodes must see each other, and every message and call must arrive.</summary>

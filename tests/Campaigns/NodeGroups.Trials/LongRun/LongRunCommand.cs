@@ -1,11 +1,12 @@
 using System.CommandLine;
 using System.Diagnostics;
 using System.Globalization;
+using NodeGroups.Harness;
 using NodeGroups.Simulation;
 
-namespace NodeGroups.Experiments;
+namespace NodeGroups.Trials;
 
-/// <summary>The experiment <c>long-run</c>: a simulated cluster that runs for weeks.</summary>
+/// <summary>The trial <c>long-run</c>: a simulated cluster that runs for weeks.</summary>
 internal static class LongRunCommand
 {
     private static readonly Option<int> s_days = Declare.Number("--days", "The number of days.", 30, 2, 3_650);

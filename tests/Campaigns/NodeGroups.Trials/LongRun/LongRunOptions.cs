@@ -1,4 +1,4 @@
-namespace NodeGroups.Experiments;
+namespace NodeGroups.Trials;
 
 /// <summary>Settings of a <see cref="LongRun"/>.</summary>
 /// <param name="Days">The number of days; at least 2, as the last one is compared with the first.</param>

@@ -1,7 +1,7 @@
 using System.Globalization;
 using System.Text;
 
-namespace NodeGroups.Experiments;
+namespace NodeGroups.Trials;
 
 /// <summary>The result of a <see cref="LongRun"/>.</summary>
 /// <param name="Tables">The size of each table after the first and the last day.</param>

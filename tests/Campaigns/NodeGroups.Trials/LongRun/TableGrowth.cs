@@ -1,4 +1,4 @@
-namespace NodeGroups.Experiments;
+namespace NodeGroups.Trials;
 
 /// <summary>The size of one table of the nodes: of all nodes, the largest.</summary>
 /// <param name="Name">The table.</param>

@@ -1,9 +1,10 @@
 using System.CommandLine;
 using System.Diagnostics;
+using NodeGroups.Harness;
 
-namespace NodeGroups.Experiments;
+namespace NodeGroups.Trials;
 
-/// <summary>The experiment <c>overload</c>: nodes publish faster than they can deliver, and one of them leaves. Every
+/// <summary>The trial <c>overload</c>: nodes publish faster than they can deliver, and one of them leaves. Every
 /// message has to arrive nevertheless.</summary>
 internal static class OverloadCommand
 {
@@ -22,7 +23,7 @@ internal static class OverloadCommand
     private static readonly Option<int> s_payload =
         Declare.Number("--payload", "The bytes of each message.", 64, OverloadNode.SmallestMessage, 65_536);
 
-    private static readonly Option<string> s_strategy = Declare.Strategy();
+    private static readonly Option<string> s_strategy = Declare.Strategy(GossipStrategies.Names);
 
     private static readonly Option<int> s_patience = Declare.Number(
         "--patience", "The seconds without a delivery after which the rest counts as missing.", 10, 1, 600);

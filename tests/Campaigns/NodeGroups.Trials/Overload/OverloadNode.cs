@@ -1,6 +1,6 @@
 using System.Buffers.Binary;
 
-namespace NodeGroups.Experiments;
+namespace NodeGroups.Trials;
 
 /// <summary>A node that publishes numbered messages and marks those that it receives.</summary>
 internal sealed class OverloadNode : IAsyncDisposable

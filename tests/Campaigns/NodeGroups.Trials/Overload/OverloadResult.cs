@@ -1,6 +1,6 @@
 using System.Globalization;
 
-namespace NodeGroups.Experiments;
+namespace NodeGroups.Trials;
 
 /// <summary>What came of many messages that were published as fast as possible.</summary>
 /// <param name="Published">The number of messages.</param>

@@ -1,7 +1,8 @@
 using System.Diagnostics;
 using System.Net.Sockets;
+using NodeGroups.Harness;
 
-namespace NodeGroups.Experiments;
+namespace NodeGroups.Trials;
 
 /// <summary>Uses the recipe "Feature flags" as its page does: it sets flags with the command <c>nodegroups</c>, and
 /// visits the shop.</summary>

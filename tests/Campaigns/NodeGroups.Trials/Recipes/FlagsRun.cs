@@ -1,6 +1,6 @@
 using System.Diagnostics;
 
-namespace NodeGroups.Experiments;
+namespace NodeGroups.Trials;
 
 /// <summary>Checks that all instances of the recipe "Feature flags" follow the flag <c>Beta</c>.</summary>
 /// <remarks>The time of a flag includes the start of the command that sets it.</remarks>

@@ -1,4 +1,4 @@
-namespace NodeGroups.Experiments;
+namespace NodeGroups.Trials;
 
 /// <summary>The steps through which one recipe must do its job. Each reports a line, or throws a
 /// <see cref="RecipeFailedException"/>.</summary>

@@ -1,7 +1,7 @@
 using System.Globalization;
 using System.Text.RegularExpressions;
 
-namespace NodeGroups.Experiments;
+namespace NodeGroups.Trials;
 
 /// <summary>Which worker has read which mailbox when, by the times in the workers' logs.</summary>
 /// <remarks>A worker reads nothing while it is frozen, or after it has been killed.</remarks>

@@ -1,6 +1,7 @@
 using System.Diagnostics;
+using NodeGroups.Harness;
 
-namespace NodeGroups.Experiments;
+namespace NodeGroups.Trials;
 
 /// <summary>Three instances of a recipe, each with a data folder and an address to which it returns.</summary>
 /// <param name="recipe">The recipe's program.</param>
@@ -160,7 +161,7 @@ internal sealed class RecipeCluster(
     {
         await WithinLimitAsync($"{node.Name} to stop", node.StopAsync);
 
-        // Its counts are no rule here: a recipe has no handler for its calls. The experiment "upgrade" checks them.
+        // Its counts are no rule here: a recipe has no handler for its calls. The trial "upgrade" checks them.
         if (node.Report is null)
         {
             throw new RecipeFailedException($"{node.Name} has crashed.");

@@ -1,4 +1,6 @@
-namespace NodeGroups.Experiments;
+using NodeGroups.Harness;
+
+namespace NodeGroups.Trials;
 
 /// <summary>A cluster of each recipe. They go through their steps side by side, as both mostly wait.</summary>
 internal sealed class RecipePair : IAsyncDisposable

@@ -1,8 +1,9 @@
 using System.CommandLine;
+using NodeGroups.Harness;
 
-namespace NodeGroups.Experiments;
+namespace NodeGroups.Trials;
 
-/// <summary>The experiment <c>recipes</c>: whether the recipes "Feature flags" and "Workers by key" do their job as
+/// <summary>The trial <c>recipes</c>: whether the recipes "Feature flags" and "Workers by key" do their job as
 /// real processes, whatever happens to them.</summary>
 internal static class RecipesCommand
 {
@@ -29,7 +30,7 @@ internal static class RecipesCommand
             does not reach its owner. It is also 1 if a mailbox has two readers, except after a freeze or in a cut. In
             a cut, a mailbox may have two readers, or none, for 20 seconds.
 
-            For --cut, new instances start in network namespaces, which the experiment creates and removes. This needs
+            For --cut, new instances start in network namespaces, which the trial creates and removes. This needs
             Linux, iproute2 and root.
             """,
     };
@@ -45,7 +46,7 @@ internal static class RecipesCommand
 
         if (OperatingSystem.IsWindows())
         {
-            throw new UsageException("This experiment needs the signals of Linux or macOS.");
+            throw new UsageException("This trial needs the signals of Linux or macOS.");
         }
 
         using EarlyEnd over = new(s_limit + cut);

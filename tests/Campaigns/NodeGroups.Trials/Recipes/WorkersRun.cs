@@ -1,4 +1,4 @@
-namespace NodeGroups.Experiments;
+namespace NodeGroups.Trials;
 
 /// <summary>Checks that the instances of the recipe "Workers by key" read each mailbox once.</summary>
 internal sealed class WorkersRun(RecipeCluster cluster, Action<FormattableString> report) : IRecipeRun

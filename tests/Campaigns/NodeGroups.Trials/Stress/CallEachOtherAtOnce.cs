@@ -1,6 +1,6 @@
 using System.Globalization;
 
-namespace NodeGroups.Experiments;
+namespace NodeGroups.Trials;
 
 /// <summary>Has two nodes that have no connection yet begin thousands of calls to each other at once.</summary>
 internal static class CallEachOtherAtOnce

@@ -1,6 +1,6 @@
 using System.Globalization;
 
-namespace NodeGroups.Experiments;
+namespace NodeGroups.Trials;
 
 /// <summary>Has nodes call each other at the moment in which their idle connections are closed.</summary>
 internal static class CallWhileConnectionsEnd

@@ -1,6 +1,6 @@
 using System.Globalization;
 
-namespace NodeGroups.Experiments;
+namespace NodeGroups.Trials;
 
 /// <summary>Disposes subscriptions at the moment in which they fall behind.</summary>
 internal static class DisposeWhileBehind

@@ -1,4 +1,4 @@
-namespace NodeGroups.Experiments;
+namespace NodeGroups.Trials;
 
 /// <summary>For stress cases: real nodes whose group holds publishers back while a subscription is behind.</summary>
 internal static class HeldGroups

@@ -1,4 +1,4 @@
-namespace NodeGroups.Experiments;
+namespace NodeGroups.Trials;
 
 /// <summary>A program that provokes one kind of fault for a given time.</summary>
 /// <param name="Name">The name for <c>--case</c>.</param>

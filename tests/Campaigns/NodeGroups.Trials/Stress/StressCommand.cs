@@ -1,9 +1,10 @@
 using System.CommandLine;
 using System.Globalization;
+using NodeGroups.Harness;
 
-namespace NodeGroups.Experiments;
+namespace NodeGroups.Trials;
 
-/// <summary>The experiment <c>stress</c>: provokes races and faults on real nodes, each case for a bounded
+/// <summary>The trial <c>stress</c>: provokes races and faults on real nodes, each case for a bounded
 /// time.</summary>
 internal static class StressCommand
 {

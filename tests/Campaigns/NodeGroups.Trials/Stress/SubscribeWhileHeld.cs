@@ -1,6 +1,6 @@
 using System.Globalization;
 
-namespace NodeGroups.Experiments;
+namespace NodeGroups.Trials;
 
 /// <summary>Subscribes to topics that have messages already, while others fall behind and catch up.</summary>
 internal static class SubscribeWhileHeld

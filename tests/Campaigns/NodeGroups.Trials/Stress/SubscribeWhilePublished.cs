@@ -1,6 +1,6 @@
 using System.Globalization;
 
-namespace NodeGroups.Experiments;
+namespace NodeGroups.Trials;
 
 /// <summary>Subscribes to a topic while its first messages arrive.</summary>
 internal static class SubscribeWhilePublished

@@ -1,4 +1,4 @@
-namespace NodeGroups.Experiments;
+namespace NodeGroups.Trials;
 
 /// <summary>What one node of a mixed cluster has seen of one capability.</summary>
 /// <param name="Problem">The first problem; null if there was none.</param>

@@ -1,4 +1,4 @@
-namespace NodeGroups.Experiments;
+namespace NodeGroups.Trials;
 
 /// <summary>Leads the nodes of an upgrade through the checks in <c>tests/Hosts/UpgradeNode/Capabilities</c>, and keeps
 /// their data folders.</summary>

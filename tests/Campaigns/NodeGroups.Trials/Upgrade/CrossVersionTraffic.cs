@@ -1,4 +1,4 @@
-namespace NodeGroups.Experiments;
+namespace NodeGroups.Trials;
 
 /// <summary>How much one capability has carried between the two versions of an upgrade.</summary>
 /// <param name="Capability">Its name.</param>

@@ -1,8 +1,9 @@
 using System.CommandLine;
+using NodeGroups.Harness;
 
-namespace NodeGroups.Experiments;
+namespace NodeGroups.Trials;
 
-/// <summary>The experiment <c>rotate</c>: replaces the key of a cluster of processes under load, as the manual
+/// <summary>The trial <c>rotate</c>: replaces the key of a cluster of processes under load, as the manual
 /// describes it.</summary>
 internal static class RotateCommand
 {

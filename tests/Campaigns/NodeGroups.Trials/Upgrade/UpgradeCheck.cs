@@ -1,4 +1,4 @@
-namespace NodeGroups.Experiments;
+namespace NodeGroups.Trials;
 
 /// <summary>What must hold when the nodes of a cluster, or its keys, are replaced under load.</summary>
 /// <remarks>Nodes end in the order of their start, each when a further group of them has begun.</remarks>

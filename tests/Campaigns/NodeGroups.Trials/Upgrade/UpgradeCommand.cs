@@ -1,9 +1,10 @@
 using System.CommandLine;
 using System.Diagnostics;
+using NodeGroups.Harness;
 
-namespace NodeGroups.Experiments;
+namespace NodeGroups.Trials;
 
-/// <summary>The experiment <c>upgrade</c>: replaces the nodes of a cluster under load one by one by those of another
+/// <summary>The trial <c>upgrade</c>: replaces the nodes of a cluster under load one by one by those of another
 /// version, and back.</summary>
 internal static class UpgradeCommand
 {

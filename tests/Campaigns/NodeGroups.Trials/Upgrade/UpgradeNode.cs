@@ -1,7 +1,8 @@
 using System.Diagnostics;
 using System.Text.Json;
+using NodeGroups.Harness;
 
-namespace NodeGroups.Experiments;
+namespace NodeGroups.Trials;
 
 /// <summary>A node in a process of <c>tests/Hosts/UpgradeNode</c>, built against one version of the library.</summary>
 internal sealed class UpgradeNode : IDisposable

@@ -1,4 +1,4 @@
-namespace NodeGroups.Experiments;
+namespace NodeGroups.Trials;
 
 /// <summary>The counts of one node of a mixed cluster.</summary>
 /// <param name="Calls">The calls that it made.</param>

@@ -1,7 +1,7 @@
 using System.Diagnostics;
 using System.Globalization;
 
-namespace NodeGroups.Experiments;
+namespace NodeGroups.Trials;
 
 /// <summary>Nodes whose applications act up in every way, and that restart all the while.</summary>
 internal static class ChaosCase

@@ -1,4 +1,4 @@
-namespace NodeGroups.Experiments;
+namespace NodeGroups.Trials;
 
 /// <summary>What happened in the chaos, and the first call that had no outcome in time. Thread-safe.</summary>
 internal sealed class ChaosCounts

@@ -1,6 +1,6 @@
 using System.Text.Json;
 
-namespace NodeGroups.Experiments;
+namespace NodeGroups.Trials;
 
 /// <summary>A node whose application acts up: it serves, publishes, subscribes and calls until it is told to
 /// end.</summary>

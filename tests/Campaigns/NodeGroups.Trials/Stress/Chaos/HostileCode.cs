@@ -4,7 +4,7 @@ using System.Text.Json;
 using System.Text.Json.Serialization;
 using Microsoft.Extensions.Logging;
 
-namespace NodeGroups.Experiments;
+namespace NodeGroups.Trials;
 
 /// <summary>Application code at its worst: it throws, blocks for a moment, or does what it should, by chance.</summary>
 internal static class HostileCode

@@ -1,6 +1,6 @@
 using System.Globalization;
 
-namespace NodeGroups.Experiments;
+namespace NodeGroups.Trials;
 
 /// <summary>Compares the memory of the first minutes with that of the last. Single measurements differ by a fifth, as
 /// nodes that have just joined hold more than others, so the medians of many are compared.</summary>

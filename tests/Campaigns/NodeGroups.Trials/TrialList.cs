@@ -1,0 +1,31 @@
+using System.CommandLine;
+using System.CommandLine.Help;
+
+namespace NodeGroups.Trials;
+
+/// <summary>Lists the trials, in the order of the help.</summary>
+internal static class TrialList
+{
+    private const string Description = """
+        Runs trials that look for faults. 'help COMMAND' describes one of them. Progress goes to standard error.
+        The exit code is 1 if a check failed or the trial could not run, 2 for invalid arguments, and otherwise 0.
+        """;
+
+    public static Command Root { get; } = new("NodeGroups.Trials", Description)
+    {
+        new HelpOption(),
+        CutCommand.Command,
+        FloodCommand.Command,
+        PodsCommand.Command,
+        SplitCommand.Command,
+        OrphanCommand.Command,
+        TogetherCommand.Command,
+        OverloadCommand.Command,
+        UpgradeCommand.Command,
+        RotateCommand.Command,
+        RecipesCommand.Command,
+        DeploymentsCommand.Command,
+        LongRunCommand.Command,
+        StressCommand.Command,
+    };
+}
