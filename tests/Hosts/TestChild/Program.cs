@@ -23,6 +23,6 @@ return args switch
     ["parent", "in-cluster", string seed] => await ParentProgram.RunInClusterAsync(seed),
     ["parent", "until-stopped"] => await ParentProgram.RunUntilStoppedAsync(),
     ["parent", string count] => await ParentProgram.RunAsync(int.Parse(count)),
-    ["signalled", ..] => await SignalledProgram.RunAsync(),
+    ["signalled", ..] => await new SignalledProgram().RunAsync(),
     _ => await NodeHost.RunAsync(args, StartActions.CreateHost()),
 };
