@@ -123,14 +123,14 @@ internal sealed class BusyNode : IAsyncDisposable
     private async Task WorkAsync()
     {
         await _node.All.WaitForMembersAsync(s_members);
-#if SHARED_VALUES
+#if CAPABILITIES
         await Task.WhenAll(CallAsync(), CallAsync(), PublishAsync(), WriteAsync());
 #else
         await Task.WhenAll(CallAsync(), CallAsync(), PublishAsync());
 #endif
     }
 
-#if SHARED_VALUES
+#if CAPABILITIES
     // Each node counts up under its name, and tags itself once it has begun. A joining node must find all those counts.
     private async Task WriteAsync()
     {
