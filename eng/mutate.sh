@@ -13,9 +13,9 @@ tests_in() {
 }
 
 case $area in
-  tls) files='**/Transport/Tls/*.cs' filter=$(tests_in Transport/Tls) ;;
-  handshakes) files='**/Transport/Handshakes/*.cs' filter=$(tests_in Transport) ;;
-  connections) files='**/Transport/Tcp/PeerState.cs' filter=$(tests_in Transport) ;;
+  tls) files='**/Transport/Tls/*.cs' filter=$(tests_in Core/Transport/Tls) ;;
+  handshakes) files='**/Transport/Handshakes/*.cs' filter=$(tests_in Core/Transport) ;;
+  connections) files='**/Transport/Tcp/PeerState.cs' filter=$(tests_in Core/Transport) ;;
   hosting) files='**/Hosting/*.cs' filter=$(tests_in Hosting) ;;
   web) files='**/*.cs' project=NodeGroups.AspNetCore tests=NodeGroups.AspNetCore.Tests ;;
   *) sed -n '2,4s/^# //p' "$0" >&2; exit 2 ;;

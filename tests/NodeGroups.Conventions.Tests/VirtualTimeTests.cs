@@ -16,17 +16,17 @@ public sealed class VirtualTimeTests
     /// <summary>Files and folders that may use real time or chance, and why.</summary>
     private static readonly Dictionary<string, string> s_excused = new()
     {
-        ["Addresses/HostResolver.cs"] = "name servers answer in real time",
+        ["Core/Addresses/HostResolver.cs"] = "name servers answer in real time",
         ["Api/Node/NodeOptions.cs"] = "the default of the option",
         ["Api/Transport/TransportContext.cs"] = "the default of the option",
         ["Api/Processes/"] = "processes",
-        ["Processes/"] = "processes",
+        ["Capabilities/Processes/"] = "processes",
         ["Api/Transport/ClusterKey.cs"] = "creates a key, which no node does",
-        ["Buffers/BufferPool.cs"] = "the default of the shared pool, which a virtual run replaces",
-        ["Scheduling/PoolWatch.cs"] = "watches real threads; only the platform of the process has one",
-        ["Scheduling/ProcessPlatform.cs"] = "the platform of the process",
-        ["Transport/Tls/"] = "certificates",
-        ["Transport/Tcp/"] = "sockets",
+        ["Core/Buffers/BufferPool.cs"] = "the default of the shared pool, which a virtual run replaces",
+        ["Core/Scheduling/PoolWatch.cs"] = "watches real threads; only the platform of the process has one",
+        ["Core/Scheduling/ProcessPlatform.cs"] = "the platform of the process",
+        ["Core/Transport/Tls/"] = "certificates",
+        ["Core/Transport/Tcp/"] = "sockets",
     };
 
     [Test]

@@ -14,7 +14,8 @@ internal sealed class FormatTests
         {"group":"all","map":"m","key":"k","stamp":"0000000000000001","writer":"00000000000000010000000000000002"}
         """;
 
-    private static readonly string s_fixture = Path.Combine(AppContext.BaseDirectory, "Storage/Fixtures/version-1");
+    private static readonly string s_fixture =
+        Path.Combine(AppContext.BaseDirectory, "Capabilities/Values/Storage/Fixtures/version-1");
 
     [Test]
     public async Task Folder_of_version_1_should_open()
