@@ -243,7 +243,7 @@ internal static class ValueCommands
         ? text
         : throw ToolException.Usage($"Maps that begin with '{ReservedNames.Prefix}' are the library's.");
 
-    private static string KeyOf(string text) => EntryKey.CountBytes(text) is > 0 and <= ValueLimits.KeyBytes
+    private static string KeyOf(string text) => Utf8Text.CountBytes(text) is > 0 and <= ValueLimits.KeyBytes
         ? text
         : throw ToolException.Usage($"KEY is a text of 1 to {ValueLimits.KeyBytes} bytes in UTF-8.");
 

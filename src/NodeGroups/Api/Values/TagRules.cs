@@ -23,7 +23,7 @@ internal static class TagRules
                 return problem;
             }
 
-            if (value is null || EntryKey.CountBytes(value) < 0)
+            if (value is null || Utf8Text.CountBytes(value) < 0)
             {
                 return $"Tags must have text as their values, which '{name}' has not.";
             }

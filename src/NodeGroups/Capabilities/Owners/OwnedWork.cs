@@ -93,7 +93,7 @@ internal sealed class OwnedWork : IOwnedWork, IDisposable
             membership = await node.JoinAsync(name, null, cancellationToken).ConfigureAwait(false);
 
             // An application's wrapper of a real node still returns real groups. Only a fake has no context.
-            context ??= (membership as Group)?.Context;
+            context ??= (membership as INodeParts)?.Context;
             group = context?.Node.Groups.Find(name) ?? membership;
         }
 

@@ -133,7 +133,7 @@ internal sealed class GroupValues : IDisposable
     private void ThrowIfInvalid(string key, byte[]? value)
     {
         ArgumentException.ThrowIfNullOrEmpty(key);
-        int keyBytes = EntryKey.CountBytes(key);
+        int keyBytes = Utf8Text.CountBytes(key);
         if (keyBytes is < 0 or > ValueLimits.KeyBytes)
         {
             throw new ArgumentException(

@@ -1,7 +1,7 @@
 namespace NodeGroups.Runtime;
 
-/// <summary>A node of the library, as opposed to a fake of <see cref="INode"/>. Extension methods find its clock and
-/// its log here.</summary>
+/// <summary>A node or group of the library, as opposed to a fake of <see cref="INode"/> or <see cref="IGroup"/>.
+/// Extension methods find the node's clock and log here.</summary>
 internal interface INodeParts
 {
     /// <exception cref="InvalidOperationException">The node has not started.</exception>

@@ -8,7 +8,7 @@ using NodeGroups.Values;
 namespace NodeGroups;
 
 /// <summary>A handle of a group.</summary>
-internal sealed class Group(GroupRegistry groups, GroupState state, bool leavesOnDispose) : IGroup
+internal sealed class Group(GroupRegistry groups, GroupState state, bool leavesOnDispose) : IGroup, INodeParts
 {
     private readonly NodeContext _context = groups.Context;
     private readonly GroupCall _calls = new(groups.Context.Caller, state);

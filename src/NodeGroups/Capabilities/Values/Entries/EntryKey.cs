@@ -1,5 +1,3 @@
-using System.Buffers;
-using System.Text;
 using NodeGroups.Protocol;
 
 namespace NodeGroups.Values;
@@ -29,26 +27,7 @@ internal readonly struct EntryKey(string map, string key) : IEquatable<EntryKey>
     public bool IsTags => Map == TagsMap;
 
     /// <summary>Gets whether the map is a name, and the key is text within its limit.</summary>
-    public bool IsValid => NameRules.IsValid(Map) && CountBytes(Key) is > 0 and <= ValueLimits.KeyBytes;
-
-    /// <summary>Returns the size of a text in UTF-8; -1 if it has half of a surrogate pair, which UTF-8 cannot
-    /// hold.</summary>
-    public static int CountBytes(ReadOnlySpan<char> text)
-    {
-        int bytes = 0;
-        while (!text.IsEmpty)
-        {
-            if (Rune.DecodeFromUtf16(text, out Rune rune, out int read) != OperationStatus.Done)
-            {
-                return -1;
-            }
-
-            bytes += rune.Utf8SequenceLength;
-            text = text[read..];
-        }
-
-        return bytes;
-    }
+    public bool IsValid => NameRules.IsValid(Map) && Utf8Text.CountBytes(Key) is > 0 and <= ValueLimits.KeyBytes;
 
     public bool Equals(EntryKey other) => Hash == other.Hash && Key == other.Key && Map == other.Map;
 
