@@ -73,6 +73,6 @@ internal static class SourceGraph
         let name = Path.GetFileNameWithoutExtension(path)
         where !name.StartsWith("NodeGroups", StringComparison.Ordinal)
             || (name == "NodeGroups.Protocol" && assembly != name)
-            || (name == "NodeGroups" && assembly is "NodeGroups.Testing" or "NodeGroups.SignalR")
+            || (name == "NodeGroups" && assembly is "NodeGroups.Testing" or "NodeGroups.SignalR" or "NodeGroups.AspNetCore")
         select MetadataReference.CreateFromFile(path);
 }
