@@ -199,7 +199,7 @@ public sealed class HostNetwork : IDisposable
     private static void Run(string[] arguments, string input = "")
     {
         ProcessStartInfo start = new("ip", arguments) { RedirectStandardInput = true, RedirectStandardError = true };
-        using Process ip = Process.Start(start)!;
+        using Process ip = OwnedProcess.Launch(start);
         ip.StandardInput.Write(input);
         ip.StandardInput.Close();
         string problem = ip.StandardError.ReadToEnd();
