@@ -87,8 +87,7 @@ internal static class OrphanCommand
     private static async Task<(int Left, double SlowestMilliseconds)> KillOnceAsync(int children, Random? moments)
     {
         ProcessStartInfo start = SelfStart.Create(ParentSwitch, children.ToString(CultureInfo.InvariantCulture));
-        start.RedirectStandardOutput = true;
-        using Process parent = Process.Start(start)!;
+        using RunningProgram parent = new(start);
         List<Process> started = [];
         if (moments is null)
         {
@@ -102,15 +101,15 @@ internal static class OrphanCommand
 
         long killed = Stopwatch.GetTimestamp();
         parent.Kill();
-        await parent.WaitForExitAsync();
+        await parent.Process.WaitForExitAsync();
         await ReadStartedAsync(parent, started, int.MaxValue);
         return (await CountLeftAsync(started), Stopwatch.GetElapsedTime(killed).TotalMilliseconds);
     }
 
     /// <summary>Reads the children that the parent has started: so many, or until all are up or it is gone.</summary>
-    private static async Task ReadStartedAsync(Process parent, List<Process> started, int count)
+    private static async Task ReadStartedAsync(RunningProgram parent, List<Process> started, int count)
     {
-        while (started.Count < count && await parent.StandardOutput.ReadLineAsync() is { Length: > 0 } line)
+        while (started.Count < count && await parent.ReadLineAsync() is { Length: > 0 } line)
         {
             try
             {

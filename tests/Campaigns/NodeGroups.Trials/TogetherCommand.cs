@@ -98,13 +98,13 @@ internal static class TogetherCommand
     private static async Task<long> TryAsync(string folder, int nodes)
     {
         Channel<string> lines = Channel.CreateUnbounded<string>();
-        Process[] processes = [.. Enumerable.Range(0, nodes).Select(_ => Start(folder, nodes, lines.Writer))];
+        RunningProgram[] processes = [.. Enumerable.Range(0, nodes).Select(_ => Start(folder, nodes, lines.Writer))];
         List<string> seen = [];
         using CancellationTokenSource late = new(s_limit);
         try
         {
             await ReadUntilAsync(() => Count("waiting") == nodes);
-            Array.ForEach(processes, static process => process.StandardInput.WriteLine());
+            Array.ForEach(processes, static process => process.Input.WriteLine());
             await ReadUntilAsync(() => Workers() > 1 || (Workers() == 1 && Count("joined") == nodes));
             return Workers() > 1 ? throw new InvalidOperationException("The job ran on two processes.") : seen
                 .Where(static line => line.StartsWith("ready ", StringComparison.Ordinal))
@@ -117,7 +117,6 @@ internal static class TogetherCommand
         finally
         {
             Array.ForEach(processes, static process => process.Kill());
-            await Task.WhenAll(processes.Select(static process => process.WaitForExitAsync()));
             Array.ForEach(processes, static process => process.Dispose());
         }
 
@@ -134,15 +133,20 @@ internal static class TogetherCommand
         }
     }
 
-    private static Process Start(string folder, int nodes, ChannelWriter<string> lines)
+    private static RunningProgram Start(string folder, int nodes, ChannelWriter<string> lines)
     {
         ProcessStartInfo start = SelfStart.Create(InstanceSwitch, folder, nodes.ToString(CultureInfo.InvariantCulture));
-        start.RedirectStandardInput = true;
-        start.RedirectStandardOutput = true;
-        Process process = Process.Start(start)!;
-        process.OutputDataReceived += (_, line) => lines.TryWrite(line.Data ?? string.Empty);
-        process.BeginOutputReadLine();
-        return process;
+        RunningProgram program = new(start);
+        _ = ForwardLinesAsync();
+        return program;
+
+        async Task ForwardLinesAsync()
+        {
+            while (await program.ReadLineAsync() is { } line)
+            {
+                lines.TryWrite(line);
+            }
+        }
     }
 
     private static long Median(List<long> times) => times.Order().ElementAt(times.Count / 2);

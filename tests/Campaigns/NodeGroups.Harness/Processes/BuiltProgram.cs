@@ -22,8 +22,8 @@ public sealed class BuiltProgram
         }
     }
 
-    /// <summary>Describes a start of it, with its output redirected.</summary>
+    /// <summary>Describes a start of it.</summary>
     /// <remarks>It runs in its own folder, because a host watches all files below its working directory.</remarks>
     public ProcessStartInfo Prepare(IEnumerable<string> arguments) =>
-        new("dotnet", [_file, .. arguments]) { WorkingDirectory = _folder, RedirectStandardOutput = true };
+        new("dotnet", [_file, .. arguments]) { WorkingDirectory = _folder };
 }

@@ -7,15 +7,15 @@ namespace NodeGroups.Trials;
 /// <summary>A process with a node on a host of a <see cref="HostNetwork"/>.</summary>
 internal sealed class HostProcess : IAsyncDisposable
 {
-    private readonly Process _process;
+    private readonly RunningProgram _program;
     private readonly Task _reading;
     private readonly Lock _gate = new();
     private readonly List<(Func<Line, bool> IsAwaited, TaskCompletionSource<Line> Seen)> _awaited = [];
     private Line _view = new(HostNode.View, 0, 0);
 
-    private HostProcess(Process process)
+    private HostProcess(RunningProgram program)
     {
-        _process = process;
+        _program = program;
         _reading = ReadAsync();
     }
 
@@ -64,7 +64,7 @@ internal sealed class HostProcess : IAsyncDisposable
     }
 
     /// <summary>Sends a command: a word of <see cref="HostNode"/> and a number.</summary>
-    public void Send(string what, int number = 0) => _process.StandardInput.WriteLine(
+    public void Send(string what, int number = 0) => _program.Input.WriteLine(
         string.Create(CultureInfo.InvariantCulture, $"{what} {number}"));
 
     /// <summary>Sends a command and waits for its result.</summary>
@@ -82,20 +82,16 @@ internal sealed class HostProcess : IAsyncDisposable
 
     public async ValueTask DisposeAsync()
     {
-        _process.Kill();
-        await _process.WaitForExitAsync();
+        _program.Dispose();
         await _reading;
-        _process.Dispose();
     }
 
     private static HostProcess Start(
         HostNetwork network, int host, ProcessStartInfo start, string? key, bool isIdle)
     {
         start.Environment["NODEGROUPS_KEY"] = key;
-        start.RedirectStandardInput = true;
-        start.RedirectStandardOutput = true;
         network.Place(start, host, isIdle);
-        return new HostProcess(Process.Start(start)!);
+        return new HostProcess(new RunningProgram(start));
     }
 
     private static IEnumerable<string> Write(params int[] numbers) =>
@@ -110,7 +106,7 @@ internal sealed class HostProcess : IAsyncDisposable
 
     private async Task ReadAsync()
     {
-        while (await _process.StandardOutput.ReadLineAsync() is { } text)
+        while (await _program.ReadLineAsync() is { } text)
         {
             string[] words = text.Split(' ');
             Line line = new(

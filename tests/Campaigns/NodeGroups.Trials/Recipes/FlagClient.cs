@@ -59,20 +59,15 @@ internal sealed class FlagClient(BuiltProgram tool, HostNetwork? network)
         ProcessStartInfo start = tool.Prepare(["values", .. arguments, "--node", instance.Address]);
         start.RedirectStandardError = true;
         network?.Place(start, instance.Number);
-        using Process command = Process.Start(start)!;
-        try
+        using RunningProgram command = new(start);
+        string problem = await command.Process.StandardError.ReadToEndAsync(cancellationToken);
+        int exitCode = await command.WaitForExitAsync(cancellationToken);
+        if (exitCode is not (0 or Failed))
         {
-            // Its standard output is a few lines, which fit into the pipe.
-            string problem = await command.StandardError.ReadToEndAsync(cancellationToken);
-            await command.WaitForExitAsync(cancellationToken);
-            return command.ExitCode is 0 or Failed
-                ? command.ExitCode == 0
-                : throw new RecipeFailedException(
-                    $"'nodegroups values {arguments[0]}' failed at {instance.Name}: {problem.Trim()}");
+            throw new RecipeFailedException(
+                $"'nodegroups values {arguments[0]}' failed at {instance.Name}: {problem.Trim()}");
         }
-        finally
-        {
-            command.Kill();
-        }
+
+        return exitCode == 0;
     }
 }

@@ -1,6 +1,4 @@
-using System.Collections.Concurrent;
 using System.Diagnostics;
-using System.Globalization;
 using NodeGroups.Harness;
 
 namespace NodeGroups.Trials;
@@ -8,9 +6,7 @@ namespace NodeGroups.Trials;
 /// <summary>One process of a recipe, and what it has logged.</summary>
 internal sealed class RecipeInstance : IAsyncDisposable
 {
-    private readonly Process _process;
-    private readonly ConcurrentQueue<string> _log = [];
-    private readonly Task _reading;
+    private readonly RunningProgram _program;
 
     /// <param name="number">Its place in the cluster, which an instance that returns takes again.</param>
     /// <param name="name">The name of its node.</param>
@@ -19,8 +15,7 @@ internal sealed class RecipeInstance : IAsyncDisposable
     {
         Number = number;
         Name = name;
-        _process = Process.Start(start)!;
-        _reading = ReadAsync();
+        _program = new RunningProgram(start);
     }
 
     /// <summary>Gets the arguments that make a host log each event as one line, which begins with its time.</summary>
@@ -38,7 +33,7 @@ internal sealed class RecipeInstance : IAsyncDisposable
 
     public string Name { get; }
 
-    public IEnumerable<string> Log => _log;
+    public IEnumerable<string> Log => _program.Lines;
 
     /// <summary>Gets whether its host has started.</summary>
     public bool HasStarted => FindWordAfter("] Application ") == "started.";
@@ -62,28 +57,28 @@ internal sealed class RecipeInstance : IAsyncDisposable
     public bool IsRunning => EndedAt is null && (FrozenAt is null || ContinuedAt is not null);
 
     /// <summary>Gets whether its process has ended by itself.</summary>
-    public bool HasCrashed => EndedAt is null && _process.HasExited;
+    public bool HasCrashed => EndedAt is null && _program.Process.HasExited;
 
     public void Freeze()
     {
-        ProcessSignals.Stop(_process.Id);
+        _program.Freeze();
         FrozenAt = DateTimeOffset.UtcNow;
     }
 
     public void Continue()
     {
         ContinuedAt = DateTimeOffset.UtcNow;
-        ProcessSignals.Continue(_process.Id);
+        _program.Continue();
     }
 
     /// <inheritdoc cref="ProcessSignals.ThrottleAsync"/>
-    public Task ThrottleAsync(Task until) => ProcessSignals.ThrottleAsync(_process.Id, until);
+    public Task ThrottleAsync(Task until) => ProcessSignals.ThrottleAsync(_program.Process.Id, until);
 
     /// <summary>Sends SIGTERM, and waits for its end.</summary>
     /// <exception cref="RecipeFailedException">Its exit code is not 0.</exception>
     public async Task StopAsync(CancellationToken cancellationToken)
     {
-        using Process signal = Process.Start("kill", $"-TERM {_process.Id.ToString(CultureInfo.InvariantCulture)}");
+        _program.Terminate();
         await WaitForEndAsync(cancellationToken);
     }
 
@@ -91,37 +86,29 @@ internal sealed class RecipeInstance : IAsyncDisposable
     /// <exception cref="RecipeFailedException">Its exit code is not 0.</exception>
     public async Task WaitForEndAsync(CancellationToken cancellationToken)
     {
-        await Task.WhenAll(_process.WaitForExitAsync(cancellationToken), _reading.WaitAsync(cancellationToken));
+        int exitCode = await _program.WaitForExitAsync(cancellationToken);
         EndedAt = DateTimeOffset.UtcNow;
-        if (_process.ExitCode != 0)
+        if (exitCode != 0)
         {
-            throw new RecipeFailedException($"{Name} stopped with exit code {_process.ExitCode}.");
+            throw new RecipeFailedException($"{Name} stopped with exit code {exitCode}.");
         }
     }
 
     /// <summary>Sends SIGKILL at once, and waits for its end.</summary>
     public Task KillAsync()
     {
-        _process.Kill();
+        _program.Kill();
         EndedAt ??= DateTimeOffset.UtcNow;
-        return Task.WhenAll(_process.WaitForExitAsync(), _reading);
+        return _program.WaitForExitAsync();
     }
 
     public async ValueTask DisposeAsync()
     {
         await KillAsync();
-        _process.Dispose();
+        _program.Dispose();
     }
 
-    private string? FindWordAfter(string text) => _log
+    private string? FindWordAfter(string text) => Log
         .Select(line => line.Split(text, 2))
         .FirstOrDefault(parts => parts.Length == 2)?[1].Split(' ')[0];
-
-    private async Task ReadAsync()
-    {
-        while (await _process.StandardOutput.ReadLineAsync() is { } line)
-        {
-            _log.Enqueue(line);
-        }
-    }
 }

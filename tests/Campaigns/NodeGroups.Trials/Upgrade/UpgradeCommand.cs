@@ -1,5 +1,4 @@
 using System.CommandLine;
-using System.Diagnostics;
 using NodeGroups.Harness;
 
 namespace NodeGroups.Trials;
@@ -73,7 +72,7 @@ internal static class UpgradeCommand
             count > FewNodes ? null : await CapabilityRun.CreateAsync(from, to, count, limit.Token);
         List<UpgradeNode> all = [];
         List<UpgradeNode> running = [];
-        Dictionary<string, Process> shared = count > FewNodes
+        Dictionary<string, RunningProgram> shared = count > FewNodes
             ? new[] { from, to }.Distinct().ToDictionary(one => one, one => UpgradeNode.LaunchShared(one, variables))
             : [];
         try
@@ -85,7 +84,7 @@ internal static class UpgradeCommand
                 {
                     string name = $"{(versions[round] == from ? "from" : "to")}{round}-{i}";
                     (string, string) folder = ("UPGRADE_DATA_FOLDER", capabilities?.FolderOf(all.Count) ?? "");
-                    UpgradeNode started = shared.TryGetValue(versions[round], out Process? process)
+                    UpgradeNode started = shared.TryGetValue(versions[round], out RunningProgram? process)
                         ? await UpgradeNode.StartAsync(process, name, running.TakeLast(Seeds))
                         : await UpgradeNode.StartAsync(
                             versions[round], name, running.TakeLast(Seeds), [.. variables, folder]);
@@ -138,7 +137,7 @@ internal static class UpgradeCommand
         finally
         {
             all.ForEach(node => node.Dispose());
-            shared.Values.ToList().ForEach(UpgradeNode.End);
+            shared.Values.ToList().ForEach(program => program.Dispose());
         }
 
         // A problem ends the run, because each further node would wait in vain for the same thing.

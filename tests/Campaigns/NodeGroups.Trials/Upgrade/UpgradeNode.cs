@@ -9,10 +9,10 @@ internal sealed class UpgradeNode : IDisposable
 {
     private static readonly JsonSerializerOptions s_json = new(JsonSerializerDefaults.Web);
 
-    private readonly Process _process;
+    private readonly RunningProgram _process;
     private readonly bool _ownsProcess;
 
-    private UpgradeNode(string name, Process process, bool ownsProcess, string address, string id)
+    private UpgradeNode(string name, RunningProgram process, bool ownsProcess, string address, string id)
     {
         Name = name;
         _process = process;
@@ -36,12 +36,10 @@ internal sealed class UpgradeNode : IDisposable
     /// <summary>Returns the capabilities that a program can check: none for 0.1.1067 or older.</summary>
     public static async Task<string[]> ListCapabilitiesAsync(string program, CancellationToken cancellationToken)
     {
-        using Process process = Launch([program, "--capabilities"], []);
-        process.StandardInput.Close();
-        string lines = await process.StandardOutput.ReadToEndAsync(cancellationToken);
-        await process.WaitForExitAsync(cancellationToken);
-        return process.ExitCode == 0
-            ? lines.Split(Environment.NewLine, StringSplitOptions.RemoveEmptyEntries)
+        using RunningProgram process = Launch([program, "--capabilities"], []);
+        process.Input.Close();
+        return await process.WaitForExitAsync(cancellationToken) == 0
+            ? [.. process.Lines.Where(line => line.Length > 0)]
             : throw new UsageException($"'{program}' did not start.");
     }
 
@@ -56,18 +54,19 @@ internal sealed class UpgradeNode : IDisposable
         IEnumerable<UpgradeNode> others,
         params IEnumerable<(string Name, string Value)> variables)
     {
-        Process process = Launch([program, name, .. others.Select(other => other.Address)], variables);
+        RunningProgram process = Launch([program, name, .. others.Select(other => other.Address)], variables);
         return await ReadStartAsync(name, process, ownsProcess: true);
     }
 
     /// <summary>Starts a process for many nodes.</summary>
-    public static Process LaunchShared(string program, IEnumerable<(string Name, string Value)> variables) =>
+    public static RunningProgram LaunchShared(string program, IEnumerable<(string Name, string Value)> variables) =>
         Launch([program, "--many"], variables);
 
     /// <summary>Starts a node that joins through others, in a process of <see cref="LaunchShared"/>.</summary>
-    public static async Task<UpgradeNode> StartAsync(Process shared, string name, IEnumerable<UpgradeNode> others)
+    public static async Task<UpgradeNode> StartAsync(
+        RunningProgram shared, string name, IEnumerable<UpgradeNode> others)
     {
-        await shared.StandardInput.WriteLineAsync(
+        await shared.Input.WriteLineAsync(
             $"start {name} {string.Join(' ', others.Select(other => other.Address))}");
         return await ReadStartAsync(name, shared, ownsProcess: false);
     }
@@ -75,8 +74,8 @@ internal sealed class UpgradeNode : IDisposable
     /// <summary>Has it run one phase of its checks, and updates <see cref="Findings"/>.</summary>
     public async Task CheckAsync(object request, CancellationToken cancellationToken)
     {
-        await _process.StandardInput.WriteLineAsync(JsonSerializer.Serialize(request, s_json));
-        string line = await _process.StandardOutput.ReadLineAsync(cancellationToken)
+        await _process.Input.WriteLineAsync(JsonSerializer.Serialize(request, s_json));
+        string line = await _process.ReadLineAsync(cancellationToken)
             ?? throw new IOException($"{Name} ended during a check.");
         Findings = JsonSerializer.Deserialize<Dictionary<string, CapabilityFindings>>(line, s_json)!;
     }
@@ -86,14 +85,14 @@ internal sealed class UpgradeNode : IDisposable
     {
         if (_ownsProcess)
         {
-            _process.StandardInput.Close();
+            _process.Input.Close();
         }
         else
         {
-            await _process.StandardInput.WriteLineAsync($"stop {Name}");
+            await _process.Input.WriteLineAsync($"stop {Name}");
         }
 
-        string? line = await _process.StandardOutput.ReadLineAsync(cancellationToken);
+        string? line = await _process.ReadLineAsync(cancellationToken);
         if (_ownsProcess)
         {
             await _process.WaitForExitAsync(cancellationToken);
@@ -106,43 +105,25 @@ internal sealed class UpgradeNode : IDisposable
     {
         if (_ownsProcess)
         {
-            End(_process);
+            _process.Dispose();
         }
     }
 
-    /// <summary>Kills a process if it still runs.</summary>
-    public static void End(Process process)
+    private static RunningProgram Launch(string[] arguments, IEnumerable<(string Name, string Value)> variables)
     {
-        if (!process.HasExited)
-        {
-            process.Kill();
-
-            // Its data folder can be deleted only afterwards.
-            process.WaitForExit();
-        }
-
-        process.Dispose();
-    }
-
-    private static Process Launch(string[] arguments, IEnumerable<(string Name, string Value)> variables)
-    {
-        ProcessStartInfo start = new("dotnet", arguments)
-        {
-            RedirectStandardInput = true,
-            RedirectStandardOutput = true,
-        };
+        ProcessStartInfo start = new("dotnet", arguments);
         foreach ((string variable, string value) in variables)
         {
             start.Environment[variable] = value;
         }
 
-        return Process.Start(start)!;
+        return new RunningProgram(start);
     }
 
-    private static async Task<UpgradeNode> ReadStartAsync(string name, Process process, bool ownsProcess)
+    private static async Task<UpgradeNode> ReadStartAsync(string name, RunningProgram process, bool ownsProcess)
     {
-        string line = await process.StandardOutput.ReadLineAsync()
-            ?? throw new UsageException($"'{process.StartInfo.ArgumentList[0]}' did not start a node.");
+        string line = await process.ReadLineAsync()
+            ?? throw new UsageException($"'{process.Process.StartInfo.ArgumentList[0]}' did not start a node.");
         string[] words = line.Split(' ');
         return new UpgradeNode(name, process, ownsProcess, words[0], words[1]);
     }
