@@ -1,11 +1,10 @@
-using System.Diagnostics;
 using System.Text.Json;
 using NodeGroups.Harness;
 
 namespace NodeGroups.Benchmarks.Carriers;
 
 /// <summary>A participant in a process of its own. Disposing kills it.</summary>
-internal sealed class ParticipantProcess(Process process, CancellationToken cancellationToken)
+internal sealed class ParticipantProcess(RunningProgram program, CancellationToken cancellationToken)
     : IParticipant, IDisposable
 {
     private static readonly TimeSpan s_answerTimeout = TimeSpan.FromMinutes(5);
@@ -21,19 +20,14 @@ internal sealed class ParticipantProcess(Process process, CancellationToken canc
 
     public Task<Usage> GetUsageAsync() => RequestAsync<Usage>(new Order());
 
-    public void Freeze() => ProcessSignals.Stop(process.Id);
+    public void Freeze() => program.Freeze();
 
-    public void Dispose()
-    {
-        process.Kill();
-        process.WaitForExit();
-        process.Dispose();
-    }
+    public void Dispose() => program.Dispose();
 
     private async Task<T> RequestAsync<T>(object request)
     {
-        await process.StandardInput.WriteLineAsync(JsonSerializer.Serialize(request));
-        string? answer = await process.StandardOutput.ReadLineAsync().WaitAsync(s_answerTimeout, cancellationToken);
+        await program.Input.WriteLineAsync(JsonSerializer.Serialize(request));
+        string? answer = await program.ReadLineAsync().WaitAsync(s_answerTimeout, cancellationToken);
         return JsonSerializer.Deserialize<T>(answer ?? throw new IOException("A participant has ended."))!;
     }
 }

@@ -35,9 +35,8 @@ internal sealed class Party(IEnumerable<IParticipant> participants, Action freez
         Task<string> StartAsync(int host)
         {
             ProcessStartInfo start = SelfStart.Create(ParticipantCommand.Name);
-            start.RedirectStandardInput = start.RedirectStandardOutput = true;
             network?.Place(start, host);
-            processes.Add(new ParticipantProcess(Process.Start(start)!, token));
+            processes.Add(new ParticipantProcess(new RunningProgram(start), token));
             return processes[^1].SetUpAsync(network is null ? setup : setup with { Host = HostNetwork.AddressOf(host) });
         }
     }

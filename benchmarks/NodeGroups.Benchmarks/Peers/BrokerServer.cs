@@ -6,12 +6,12 @@ using NodeGroups.Harness;
 namespace NodeGroups.Benchmarks.Peers;
 
 /// <summary>A server of Redis or NATS without persistence, on a free port of loopback.</summary>
-internal sealed class BrokerServer(Process process, int port) : IAsyncDisposable
+internal sealed class BrokerServer(RunningProgram running, int port) : IAsyncDisposable
 {
     /// <summary>Gets the address, as clients read it.</summary>
     public string Address { get; } = $"127.0.0.1:{port}";
 
-    public TimeSpan ProcessorTime => process.TotalProcessorTime;
+    public TimeSpan ProcessorTime => running.Process.TotalProcessorTime;
 
     /// <summary>Starts a server, and waits until it accepts connections.</summary>
     /// <param name="program">The path of the program; null or empty to search the <c>PATH</c>.</param>
@@ -40,11 +40,10 @@ internal sealed class BrokerServer(Process process, int port) : IAsyncDisposable
         return StartAsync("nats", program, port, arguments, "Server is ready");
     }
 
-    public async ValueTask DisposeAsync()
+    public ValueTask DisposeAsync()
     {
-        process.Kill();
-        await process.WaitForExitAsync();
-        process.Dispose();
+        running.Dispose();
+        return ValueTask.CompletedTask;
     }
 
     private static async Task<BrokerServer> StartAsync(
@@ -56,18 +55,14 @@ internal sealed class BrokerServer(Process process, int port) : IAsyncDisposable
             throw new UsageException($"--{broker}: there is no file '{program}'.");
         }
 
-        ProcessStartInfo start = new(program, arguments) { RedirectStandardOutput = true };
-        BrokerServer server = new(Process.Start(start)!, port);
-        try
+        RunningProgram server = new(new ProcessStartInfo(program, arguments));
+        if (await server.WaitForLineAsync(line => line.Contains(readyText, StringComparison.OrdinalIgnoreCase)) is null)
         {
-            await server.WaitUntilReadyAsync(broker, readyText);
-            return server;
+            server.Dispose();
+            throw new UsageException($"--{broker}: the program has ended before it accepted connections.");
         }
-        catch
-        {
-            await server.DisposeAsync();
-            throw;
-        }
+
+        return new BrokerServer(server, port);
     }
 
     /// <summary>Also looks in /usr/sbin, where Debian puts nats-server.</summary>
@@ -86,19 +81,5 @@ internal sealed class BrokerServer(Process process, int port) : IAsyncDisposable
         using TcpListener listener = new(IPAddress.Loopback, 0);
         listener.Start();
         return ((IPEndPoint)listener.LocalEndpoint).Port;
-    }
-
-    private async Task WaitUntilReadyAsync(string broker, string readyText)
-    {
-        string? line;
-        do
-        {
-            line = await process.StandardOutput.ReadLineAsync()
-                ?? throw new UsageException($"--{broker}: the program has ended before it accepted connections.");
-        }
-        while (!line.Contains(readyText, StringComparison.OrdinalIgnoreCase));
-
-        // A server stands still if nobody reads its log.
-        _ = process.StandardOutput.BaseStream.CopyToAsync(Stream.Null);
     }
 }

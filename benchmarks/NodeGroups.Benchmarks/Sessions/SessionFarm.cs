@@ -12,16 +12,15 @@ internal sealed class SessionFarm(string? redis, CancellationToken token) : IDis
     private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("nodegroups-sessions");
     private readonly string _key = ClusterSecurity.CreateKey();
     private readonly HttpClient _browser = new();
-    private readonly List<Process> _processes = [];
+    private readonly List<RunningProgram> _processes = [];
     private readonly List<string> _urls = [];
 
-    public double ProcessorSeconds => _processes.Average(static process => process.TotalProcessorTime.TotalSeconds);
+    public double ProcessorSeconds => _processes.Average(static one => one.Process.TotalProcessorTime.TotalSeconds);
 
     /// <returns>The seconds until the server listens.</returns>
     public async Task<double> AddAsync()
     {
         ProcessStartInfo start = SelfStart.Create(SessionServer.Name);
-        start.RedirectStandardInput = start.RedirectStandardOutput = true;
         start.WorkingDirectory = _folder.FullName;
         start.Environment[SessionServer.RedisVariable] = redis;
         start.Environment["NODEGROUPS_KEY"] = _key;
@@ -30,8 +29,8 @@ internal sealed class SessionFarm(string? redis, CancellationToken token) : IDis
         // The servers share their key ring there.
         start.Environment["LOCALAPPDATA"] = _folder.FullName;
         Stopwatch time = Stopwatch.StartNew();
-        _processes.Add(Process.Start(start)!);
-        _urls.Add(await _processes[^1].StandardOutput.ReadLineAsync(token) ?? throw new IOException("A server has not started."));
+        _processes.Add(new RunningProgram(start));
+        _urls.Add(await _processes[^1].ReadLineAsync(token) ?? throw new IOException("A server has not started."));
         return time.Elapsed.TotalSeconds;
     }
 
@@ -40,23 +39,13 @@ internal sealed class SessionFarm(string? redis, CancellationToken token) : IDis
     public async Task<double> QueryAsync(Index server, FormattableString path) =>
         double.Parse(await VisitAsync(server, FormattableString.Invariant(path)), CultureInfo.InvariantCulture);
 
-    public long ReadResidentBytes(Index server)
-    {
-        _processes[server].Refresh();
-        return _processes[server].WorkingSet64;
-    }
+    public long ReadResidentBytes(Index server) => _processes[server].MeasureResidentBytes();
 
-    public void Freeze(Index server) => ProcessSignals.Stop(_processes[server].Id);
+    public void Freeze(Index server) => _processes[server].Freeze();
 
     public void Dispose()
     {
-        foreach (Process process in _processes)
-        {
-            process.Kill();
-            process.WaitForExit();
-            process.Dispose();
-        }
-
+        _processes.ForEach(static process => process.Dispose());
         _browser.Dispose();
         _folder.Delete(recursive: true);
     }

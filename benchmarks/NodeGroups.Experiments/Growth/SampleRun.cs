@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using System.Text.Json;
 using NodeGroups.Harness;
 
@@ -19,10 +18,13 @@ internal sealed class SampleRun(int nodes, JsonElement report)
     /// <returns>Null if the run has failed, for which the sample gives the reason.</returns>
     public static async Task<SampleRun?> RunAsync(int nodes, int restSeconds)
     {
-        using Process sample = Process.Start(
-            new BuiltProgram("Cluster").Prepare(["--nodes", $"{nodes}", "--rest", $"{restSeconds}", "--json"]))!;
-        string json = await sample.StandardOutput.ReadToEndAsync();
-        await sample.WaitForExitAsync();
-        return sample.ExitCode == 0 ? new SampleRun(nodes, JsonElement.Parse(json)) : null;
+        using RunningProgram sample = new(
+            new BuiltProgram("Cluster").Prepare(["--nodes", $"{nodes}", "--rest", $"{restSeconds}", "--json"]));
+        if (await sample.WaitForExitAsync() != 0)
+        {
+            return null;
+        }
+
+        return new SampleRun(nodes, JsonElement.Parse(string.Join('\n', sample.Lines)));
     }
 }

@@ -47,18 +47,23 @@ internal static class PaceCommand
 
     private static double Measure(string kind, int count, int atOnce)
     {
+        Process[] children = new Process[count];
         long start = Stopwatch.GetTimestamp();
         Thread[] starters = [.. Enumerable.Range(0, atOnce).Select(i => new Thread(() => StartEach(kind, i)))];
         Array.ForEach(starters, thread => thread.Start());
         Array.ForEach(starters, thread => thread.Join());
-        return Stopwatch.GetElapsedTime(start).TotalSeconds;
+        double seconds = Stopwatch.GetElapsedTime(start).TotalSeconds;
+
+        // A disposal searches for orphans, which must not count.
+        Array.ForEach(children, child => child.Dispose());
+        return seconds;
 
         void StartEach(string kind, int first)
         {
             for (int i = first; i < count; i += atOnce)
             {
-                using Process child = Process.Start(SelfStart.Create(PaceChild.Switch, kind))!;
-                child.WaitForExit();
+                children[i] = OwnedProcess.Launch(SelfStart.Create(PaceChild.Switch, kind));
+                children[i].WaitForExit();
             }
         }
     }

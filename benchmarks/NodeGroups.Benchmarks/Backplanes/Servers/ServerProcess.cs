@@ -8,15 +8,15 @@ namespace NodeGroups.Benchmarks.Backplanes;
 internal sealed class ServerProcess : IDisposable
 {
     private readonly Lock _lock = new();
-    private readonly Process _process;
+    private readonly RunningProgram _program;
     private readonly CancellationToken _cancellation;
     private volatile bool _isEnding;
 
     /// <summary>Starts a server, and waits until it listens.</summary>
     public ServerProcess(ProcessStartInfo start, CancellationToken cancellationToken)
     {
-        start.RedirectStandardInput = start.RedirectStandardOutput = true;
-        (_process, _cancellation) = (Process.Start(start)!, cancellationToken);
+        _program = new RunningProgram(start);
+        _cancellation = cancellationToken;
         try
         {
             string[] addresses = ReadLine().Split(' ');
@@ -52,33 +52,24 @@ internal sealed class ServerProcess : IDisposable
     /// <summary>Returns the processor time since the start, including that in the kernel.</summary>
     public TimeSpan MeasureProcessorTime() => TimeSpan.FromTicks(Query("processor"));
 
-    public long MeasureResidentBytes()
-    {
-        _process.Refresh();
-        return _process.WorkingSet64;
-    }
+    public long MeasureResidentBytes() => _program.MeasureResidentBytes();
 
-    public void Freeze() => ProcessSignals.Stop(_process.Id);
+    public void Freeze() => _program.Freeze();
 
     /// <summary>Sends SIGTERM, and waits for the end.</summary>
     /// <exception cref="IOException">The server has not ended in order.</exception>
     public void Terminate()
     {
         _isEnding = true;
-        ProcessSignals.Terminate(_process.Id);
-        _process.WaitForExitAsync(_cancellation).Finish(_cancellation);
-        if (_process.ExitCode != 0)
+        _program.Terminate();
+        int exitCode = _program.WaitForExitAsync(_cancellation).Finish(_cancellation);
+        if (exitCode != 0)
         {
-            throw new IOException($"The server has ended with the exit code {_process.ExitCode}.");
+            throw new IOException($"The server has ended with the exit code {exitCode}.");
         }
     }
 
-    public void Dispose()
-    {
-        _process.Kill();
-        _process.WaitForExit();
-        _process.Dispose();
-    }
+    public void Dispose() => _program.Dispose();
 
     private long Query(string order)
     {
@@ -92,7 +83,7 @@ internal sealed class ServerProcess : IDisposable
         {
             lock (_lock)
             {
-                _process.StandardInput.WriteLine(line);
+                _program.Input.WriteLine(line);
             }
         }
         catch (IOException) when (_isEnding)
@@ -102,5 +93,5 @@ internal sealed class ServerProcess : IDisposable
     }
 
     private string ReadLine() =>
-        _process.StandardOutput.ReadLineAsync().Finish(_cancellation) ?? throw new IOException("A server has ended.");
+        _program.ReadLineAsync().Finish(_cancellation) ?? throw new IOException("A server has ended.");
 }
