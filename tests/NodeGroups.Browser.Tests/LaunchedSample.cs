@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Globalization;
+using NodeGroups.Harness;
 
 namespace NodeGroups.Browser.Tests;
 
@@ -7,23 +8,21 @@ namespace NodeGroups.Browser.Tests;
 internal sealed class LaunchedSample : IDisposable
 {
     private readonly DirectoryInfo _temporary = Directory.CreateTempSubdirectory("sample");
-    private readonly Process _launcher;
+    private readonly RunningProgram _launcher;
     private readonly Task<string> _log;
 
     public LaunchedSample(string name)
     {
         DirectoryInfo own = new(AppContext.BaseDirectory);
-        _launcher = Process.Start(
+        _launcher = new RunningProgram(
             new ProcessStartInfo("dotnet", [Path.Combine(own.Parent!.Parent!.FullName, name, own.Name, $"{name}.dll")])
             {
-                RedirectStandardInput = true,
-                RedirectStandardOutput = true,
                 RedirectStandardError = true,
                 Environment = { ["TMPDIR"] = _temporary.FullName },
-            })!;
+            });
 
         // Its instances inherit its standard error, which therefore ends only when all of them have.
-        _log = _launcher.StandardError.ReadToEndAsync();
+        _log = _launcher.Process.StandardError.ReadToEndAsync();
     }
 
     /// <summary>Waits until the sample has started, and returns the address of its page.</summary>
@@ -35,7 +34,7 @@ internal sealed class LaunchedSample : IDisposable
 
     public async Task ReplaceAllAsync()
     {
-        await _launcher.StandardInput.WriteLineAsync("d");
+        await _launcher.Input.WriteLineAsync("d");
         await ReadLineAsync("web-3 runs as process");
     }
 
@@ -49,27 +48,17 @@ internal sealed class LaunchedSample : IDisposable
 
     public void Dispose()
     {
-        _launcher.Kill(entireProcessTree: true);
         _launcher.Dispose();
         _temporary.Delete(recursive: true);
     }
 
     private async Task EnterAsync(int instance, string answer)
     {
-        await _launcher.StandardInput.WriteLineAsync(instance.ToString(CultureInfo.InvariantCulture));
+        await _launcher.Input.WriteLineAsync(instance.ToString(CultureInfo.InvariantCulture));
         await ReadLineAsync($"web-{instance} {answer}");
     }
 
-    private async Task<string> ReadLineAsync(string start)
-    {
-        while (await _launcher.StandardOutput.ReadLineAsync() is { } line)
-        {
-            if (line.StartsWith(start, StringComparison.Ordinal))
-            {
-                return line;
-            }
-        }
-
-        throw new InvalidOperationException($"The sample ended before it printed '{start}': {await _log}");
-    }
+    private async Task<string> ReadLineAsync(string start) =>
+        await _launcher.WaitForLineAsync(line => line.StartsWith(start, StringComparison.Ordinal))
+        ?? throw new InvalidOperationException($"The sample ended before it printed '{start}': {await _log}");
 }

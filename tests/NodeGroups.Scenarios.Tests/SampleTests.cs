@@ -179,7 +179,7 @@ internal sealed class SampleTests
                 started += line!.Contains("started") ? 1 : 0;
             }
 
-            await program.InterruptAsync(Token);
+            program.Interrupt();
             (int exitCode, string output) = await program.EndAsync(Token);
             using JsonDocument document = JsonDocument.Parse(output);
             JsonElement report = document.RootElement;
@@ -226,7 +226,7 @@ internal sealed class SampleTests
         using SampleProgram program = new("Cluster", "--nodes", "2", "--rumors", "100000", "--kill", "0", "--json");
         await ReadUntilARumorCountsAsync(program);
 
-        await program.InterruptAsync(Token);
+        program.Interrupt();
         (int exitCode, string output) = await program.EndAsync(Token);
         using JsonDocument document = JsonDocument.Parse(output);
         JsonElement report = document.RootElement;

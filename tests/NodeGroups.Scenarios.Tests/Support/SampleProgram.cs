@@ -1,13 +1,13 @@
 using System.Diagnostics;
 using System.Globalization;
+using NodeGroups.Harness;
 
 namespace NodeGroups.Scenarios.Tests;
 
 /// <summary>A sample as a program, started from its own folder. Disposing ends it with all that it started.</summary>
 internal sealed class SampleProgram : IDisposable
 {
-    private readonly Process _process;
-    private readonly Task<string> _output;
+    private readonly RunningProgram _program;
 
     public SampleProgram(string name, params string[] arguments)
     {
@@ -16,19 +16,16 @@ internal sealed class SampleProgram : IDisposable
         {
             WorkingDirectory = Path.GetDirectoryName(file),
             UseShellExecute = false,
-            RedirectStandardInput = true,
-            RedirectStandardOutput = true,
             RedirectStandardError = true,
         };
-        _process = Process.Start(start)!;
-        FirstLine = _process.StandardOutput.ReadLineAsync();
-        _output = ReadOutputAsync();
+        _program = new RunningProgram(start);
+        FirstLine = _program.ReadLineAsync();
     }
 
-    public int ProcessId => _process.Id;
+    public int ProcessId => _program.Process.Id;
 
     /// <summary>Gets a stream of the lines on standard error; it has to be read for the program to go on.</summary>
-    public StreamReader Error => _process.StandardError;
+    public StreamReader Error => _program.Process.StandardError;
 
     /// <summary>Gets the first line on standard output, or null if the program ends without one.</summary>
     public Task<string?> FirstLine { get; }
@@ -45,36 +42,35 @@ internal sealed class SampleProgram : IDisposable
     /// <summary>Closes standard input, waits for the end and gets what was printed on standard output.</summary>
     public async Task<(int ExitCode, string Output)> EndAsync(CancellationToken cancellationToken)
     {
-        _process.StandardInput.Close();
+        _program.Input.Close();
 
         // The report of a failed test shows it.
-        await TestContext.Out.WriteAsync(await _process.StandardError.ReadToEndAsync(cancellationToken));
-        string output = await _output.WaitAsync(cancellationToken);
-        await _process.WaitForExitAsync(cancellationToken);
-        return (_process.ExitCode, output);
+        await TestContext.Out.WriteAsync(await _program.Process.StandardError.ReadToEndAsync(cancellationToken));
+        int exitCode = await _program.WaitForExitAsync(cancellationToken);
+        return (exitCode, string.Concat(_program.Lines.Select(line => $"{line}\n")));
     }
 
     /// <summary>Interrupts it as Ctrl-C does; not on Windows.</summary>
     /// <remarks>Children inherit what a shell's background job ignores: there is no Ctrl-C then, and nothing to
     /// test.</remarks>
-    public Task InterruptAsync(CancellationToken cancellationToken)
+    public void Interrupt()
     {
         if (IsInterruptIgnored())
         {
             Assert.Ignore("SIGINT is ignored by this process and so by its children, as in a shell's background job");
         }
 
-        return SignalAsync("-INT", cancellationToken);
+        ProcessSignals.Interrupt(ProcessId);
     }
 
     /// <summary>Ends it by SIGKILL, on Linux.</summary>
     /// <returns>The processes it had started: it is stopped before they are read, so that none is missed.</returns>
     public async Task<int[]> KillAsync(CancellationToken cancellationToken)
     {
-        await SignalAsync("-STOP", cancellationToken);
+        _program.Freeze();
         int[] children = ReadChildren();
-        _process.Kill();
-        await _process.WaitForExitAsync(cancellationToken);
+        _program.Kill();
+        await _program.Process.WaitForExitAsync(cancellationToken);
         return children;
     }
 
@@ -87,18 +83,7 @@ internal sealed class SampleProgram : IDisposable
             .Select(int.Parse),
     ];
 
-    public void Dispose()
-    {
-        if (!_process.HasExited)
-        {
-            _process.Kill(entireProcessTree: true);
-        }
-
-        _process.Dispose();
-    }
-
-    private async Task<string> ReadOutputAsync() =>
-        await FirstLine is { } line ? $"{line}\n{await _process.StandardOutput.ReadToEndAsync()}" : "";
+    public void Dispose() => _program.Dispose();
 
     private bool IsInterruptIgnored()
     {
@@ -113,11 +98,5 @@ internal sealed class SampleProgram : IDisposable
             .First(line => line.StartsWith(name, StringComparison.Ordinal));
         ReadOnlySpan<char> signals = line.AsSpan(name.Length).Trim();
         return (ulong.Parse(signals, NumberStyles.HexNumber, CultureInfo.InvariantCulture) & interrupt) != 0;
-    }
-
-    private async Task SignalAsync(string signal, CancellationToken cancellationToken)
-    {
-        using Process kill = Process.Start("kill", [signal, ProcessId.ToString(CultureInfo.InvariantCulture)]);
-        await kill.WaitForExitAsync(cancellationToken);
     }
 }
