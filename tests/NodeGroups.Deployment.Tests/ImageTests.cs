@@ -3,6 +3,7 @@ using System.Net;
 using System.Net.Http.Headers;
 using System.Net.Sockets;
 using System.Text;
+using NodeGroups.Harness;
 
 namespace NodeGroups.Deployment.Tests;
 
@@ -129,7 +130,7 @@ public sealed class ImageTests
         await RunAsync([$"--NodeGroups:Seeds={seed.LocalEndpoint}"], async program =>
         {
             using Socket joining = await seed.AcceptSocketAsync();
-            using Process kill = Process.Start("sh", ["-c", $"kill -TERM {program.Id}"]);
+            ProcessSignals.Terminate(program.Id);
 
             Assert.That(await AwaitExitAsync(program), Is.EqualTo(NodeExitCode.Success));
         });

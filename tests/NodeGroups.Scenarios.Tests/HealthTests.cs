@@ -1,3 +1,5 @@
+using NodeGroups.Harness;
+
 namespace NodeGroups.Scenarios.Tests;
 
 /// <summary>Health: who does not answer leaves the views, and comes back by itself.</summary>
@@ -12,14 +14,14 @@ internal sealed class HealthTests() : ScenarioFixture(helpers: 1)
         Node[] others = [Coordinator, N[0]];
         await WaitForAllAsync(view => view.Contains(child.Id));
         Task<GroupViewChange> end = Scenario.WatchEndAsync(Coordinator.All, child.Id, Token);
-        await Child.SignalAsync("STOP", child.ProcessId, Token);
+        ProcessSignals.Stop(child.ProcessId);
         try
         {
             await WaitForAllAsync(view => !view.Contains(child.Id));
         }
         finally
         {
-            await Child.SignalAsync("CONT", child.ProcessId, CancellationToken.None);
+            ProcessSignals.Continue(child.ProcessId);
         }
 
         Assert.That((await end).Failed.Select(member => member.Id), Is.EqualTo(new[] { child.Id }));

@@ -40,13 +40,6 @@ internal static class Child
         return failure;
     }
 
-    /// <summary>Sends it a signal by name; not on Windows.</summary>
-    public static async Task SignalAsync(string signal, int processId, CancellationToken cancellationToken)
-    {
-        using Process kill = Process.Start("kill", [$"-{signal}", $"{processId}"]);
-        await kill.WaitForExitAsync(cancellationToken);
-    }
-
     /// <summary>Waits until there is no such process any more.</summary>
     public static async Task WaitUntilGoneAsync(int processId, CancellationToken cancellationToken)
     {

@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Text.Json;
+using NodeGroups.Harness;
 using NodeGroups.Processes;
 
 namespace NodeGroups.Tests.Processes;
@@ -249,7 +250,7 @@ internal sealed class NodeHostTests
         await signalled.StandardOutput.ReadLineAsync(fixture.Token);
         await watching.StandardOutput.ReadLineAsync(fixture.Token);
         Task<Member[]> failed = SpawnFixture.WatchFailuresAsync(seed, fixture.Token);
-        SpawnFixture.Signal("TERM", signalled);
+        ProcessSignals.Terminate(signalled.Id);
         watching.StandardInput.Close();
         Assert.That(await failed, Is.Empty, "they have left");
         await signalled.WaitForExitAsync(fixture.Token);
@@ -275,11 +276,11 @@ internal sealed class NodeHostTests
         await host.StandardOutput.ReadLineAsync(fixture.Token);
         await stays.StandardOutput.ReadLineAsync(fixture.Token);
         Assert.That(IgnoresClosedTerminal(stays.Id));
-        SpawnFixture.Signal("TERM", stays);
+        ProcessSignals.Terminate(stays.Id);
         await stays.WaitForExitAsync(fixture.Token);
         await seed.All.WaitForViewAsync(view => view.Members.Count == 2, fixture.Token);
         Task<Member[]> failed = SpawnFixture.WatchFailuresAsync(seed, fixture.Token);
-        SpawnFixture.Signal("HUP", host);
+        ProcessSignals.HangUp(host.Id);
         Assert.That(await failed, Is.Empty, "it has left");
         await host.WaitForExitAsync(fixture.Token);
         Assert.That(host.ExitCode, Is.Zero);

@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using System.Net.Sockets;
 using System.Text.Json;
+using NodeGroups.Harness;
 
 namespace NodeGroups.Tests.Processes;
 
@@ -41,7 +42,7 @@ internal sealed class DescriptorLimitTests
         }
 
         // After the end of its input, a host has only four seconds until it kills itself.
-        SpawnFixture.Signal("TERM", host);
+        ProcessSignals.Terminate(host.Id);
         await host.WaitForExitAsync(fixture.Token);
         Assert.That(host.ExitCode, Is.Zero);
 

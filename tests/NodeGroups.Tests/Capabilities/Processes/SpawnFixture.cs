@@ -45,13 +45,6 @@ internal sealed class SpawnFixture : IAsyncDisposable
         return node;
     }
 
-    /// <summary>Sends a signal by its name; not on Windows.</summary>
-    public static void Signal(string signal, Process process)
-    {
-        using Process kill = Process.Start("kill", [$"-{signal}", $"{process.Id}"]);
-        kill.WaitForExit();
-    }
-
     /// <summary>Watches, from now on, until a node is alone, and gets the members that failed meanwhile.</summary>
     public static async Task<Member[]> WatchFailuresAsync(Node node, CancellationToken cancellationToken)
     {
