@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using System.Net;
 using System.Net.Sockets;
+using NodeGroups.Harness;
 
 namespace NodeGroups.AspNetCore.Tests;
 
@@ -33,11 +34,11 @@ internal sealed class Nginx : IAsyncDisposable
                 {{configuration.Replace("listen 80;", $"listen 127.0.0.1:{port};", StringComparison.Ordinal)}}
             }
             """);
-        _process = Process.Start(
+        _process = OwnedProcess.Launch(
             new ProcessStartInfo(program, ["-p", _folder.FullName, "-c", "nginx.conf", "-e", "stderr"])
             {
                 RedirectStandardError = true,
-            })!;
+            });
     }
 
     public Uri Address { get; }
@@ -65,12 +66,11 @@ internal sealed class Nginx : IAsyncDisposable
         throw new InvalidOperationException($"nginx did not start: {string.Join('\n', lines)}");
     }
 
-    public async ValueTask DisposeAsync()
+    public ValueTask DisposeAsync()
     {
-        _process.Kill(entireProcessTree: true);
-        await _process.WaitForExitAsync();
         _process.Dispose();
         _folder.Delete(recursive: true);
+        return ValueTask.CompletedTask;
     }
 
     private static string FindProgram()

@@ -47,7 +47,7 @@ public sealed class ImageTests
         start.Environment["MSBUILDDISABLENODEREUSE"] = "1";
         start.Environment["UseSharedCompilation"] = "false";
         using CancellationTokenSource limit = new(s_publishLimit);
-        using Process publish = Process.Start(start)!;
+        using Process publish = OwnedProcess.Launch(start);
         await using CancellationTokenRegistration end =
             limit.Token.Register(() => publish.Kill(entireProcessTree: true));
         string log = await publish.StandardOutput.ReadToEndAsync(CancellationToken.None);
@@ -114,8 +114,8 @@ public sealed class ImageTests
     public async Task Failed_start_should_keep_its_exit_code_when_the_error_cannot_be_written(string redirection)
     {
         string command = $"exec dotnet \"$0\" --NodeGroups:Security:Key= >/dev/null {redirection}";
-        using Process program =
-            Process.Start(new ProcessStartInfo("sh", ["-c", command, EntryPoint]) { WorkingDirectory = Application })!;
+        using Process program = OwnedProcess.Launch(
+            new ProcessStartInfo("sh", ["-c", command, EntryPoint]) { WorkingDirectory = Application });
 
         await program.WaitForExitAsync();
 
@@ -175,16 +175,8 @@ public sealed class ImageTests
             RedirectStandardError = true,
             Environment = { ["ASPNETCORE_URLS"] = "http://127.0.0.1:0" },
         };
-        using Process program = Process.Start(start)!;
-        try
-        {
-            await use(program);
-        }
-        finally
-        {
-            program.Kill();
-            await program.WaitForExitAsync();
-        }
+        using Process program = OwnedProcess.Launch(start);
+        await use(program);
     }
 
     /// <summary>Copies a file or a folder, without what git ignores.</summary>

@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Globalization;
+using NodeGroups.Harness;
 
 namespace NodeGroups.Scenarios.Tests;
 
@@ -73,7 +74,7 @@ internal sealed class ProcessScenarioTests() : ScenarioFixture(helpers: 0)
     public async Task Children_should_die_with_a_killed_parent()
     {
         ProcessStartInfo start = new(Child.File, ["parent", "2"]) { RedirectStandardOutput = true };
-        using Process parent = Process.Start(start)!;
+        using Process parent = OwnedProcess.Launch(start);
         string[] children = (await parent.StandardOutput.ReadLineAsync(Token))!.Split(' ');
         parent.Kill();
         await parent.WaitForExitAsync(Token);

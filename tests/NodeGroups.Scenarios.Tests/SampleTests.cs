@@ -3,6 +3,7 @@ using System.Runtime.Versioning;
 using System.Text.Json;
 using System.Text.RegularExpressions;
 using NodeGroups.Conventions.Tests;
+using NodeGroups.Harness;
 
 namespace NodeGroups.Scenarios.Tests;
 
@@ -114,7 +115,7 @@ internal sealed class SampleTests
         {
             RedirectStandardError = true,
         };
-        using Process program = Process.Start(start)!;
+        using Process program = OwnedProcess.Launch(start);
 
         string error = await program.StandardError.ReadToEndAsync(Token);
         await program.WaitForExitAsync(Token);

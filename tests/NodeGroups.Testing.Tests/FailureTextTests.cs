@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using Microsoft.Extensions.Logging;
+using NodeGroups.Harness;
 
 namespace NodeGroups.Testing.Tests;
 
@@ -58,7 +59,7 @@ public sealed class FailureTextTests
             ? new("pwsh", ["-NoProfile", "-Command", command])
             : new("/bin/sh", ["-c", command]);
         start.RedirectStandardOutput = true;
-        using Process shell = Process.Start(start)!;
+        using Process shell = OwnedProcess.Launch(start);
         string output = await shell.StandardOutput.ReadToEndAsync();
         await shell.WaitForExitAsync();
         return (shell.ExitCode, output);

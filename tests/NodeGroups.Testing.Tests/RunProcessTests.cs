@@ -3,6 +3,7 @@ using System.Globalization;
 using System.Net;
 using System.Net.Sockets;
 using System.Text;
+using NodeGroups.Harness;
 
 namespace NodeGroups.Testing.Tests;
 
@@ -49,7 +50,7 @@ public sealed class RunProcessTests
         using TcpListener listener = Listen(out int port);
         RunRequest request = RunRequest.For(ReportAndRunForEverAsync, [1], port);
         string file = Path.GetTempFileName();
-        using Process child = Process.Start(new RunCommand(request).CreateStart(file))!;
+        using Process child = OwnedProcess.Launch(new RunCommand(request).CreateStart(file));
         await using (BinaryWriter input = new(child.StandardInput.BaseStream, Encoding.UTF8))
         {
             if (hasRequest)

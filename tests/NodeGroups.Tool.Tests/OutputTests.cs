@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Text;
+using NodeGroups.Harness;
 
 namespace NodeGroups.Tool.Tests;
 
@@ -71,13 +72,13 @@ public sealed class OutputTests
         Assert.That(first, Does.EndWith("joined"));
     }
 
-    private static Process StartInShell(string line) => Process.Start(
+    private static Process StartInShell(string line) => OwnedProcess.Launch(
         new ProcessStartInfo("/bin/sh", ["-c", $"exec dotnet \"$0\" {line}", typeof(ToolProgram).Assembly.Location])
         {
             RedirectStandardOutput = true,
             RedirectStandardError = true,
             Environment = { ["LC_ALL"] = "C" },
-        })!;
+        });
 
     private static async Task<(int ExitCode, string Error)> EndOfAsync(Process command)
     {

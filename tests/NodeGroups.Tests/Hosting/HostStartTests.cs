@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using NodeGroups.Harness;
 using NodeGroups.Processes;
 
 namespace NodeGroups.Tests.Processes;
@@ -110,18 +111,11 @@ internal sealed class HostStartTests
             RedirectStandardInput = true,
             RedirectStandardOutput = true,
         };
-        using Process terminal = Process.Start(start)!;
-        try
-        {
-            string shown = await terminal.StandardOutput.ReadToEndAsync(fixture.Token);
-            await terminal.WaitForExitAsync(fixture.Token);
-            Assert.That(shown, Does.Contain($"error: {ChildSession.NotAStart}"));
-            Assert.That(terminal.ExitCode, Is.EqualTo(NodeExitCode.StartRefused));
-        }
-        finally
-        {
-            terminal.Kill();
-        }
+        using Process terminal = OwnedProcess.Launch(start);
+        string shown = await terminal.StandardOutput.ReadToEndAsync(fixture.Token);
+        await terminal.WaitForExitAsync(fixture.Token);
+        Assert.That(shown, Does.Contain($"error: {ChildSession.NotAStart}"));
+        Assert.That(terminal.ExitCode, Is.EqualTo(NodeExitCode.StartRefused));
     }
 
     /// <summary>Runs a host, and gets its exit code and its last line on standard error.</summary>

@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Runtime.CompilerServices;
+using NodeGroups.Harness;
 using NodeGroups.Processes;
 using NodeGroups.Tests.Transport;
 
@@ -62,23 +63,15 @@ internal sealed class HostStopTests
     {
         await using SpawnFixture fixture = new();
         string[] command = ["sh", "-c", "sleep 600 & exec \"$0\" --stdin watch", SpawnFixture.ChildFile];
-        using Process host = Process.Start(new ProcessStartInfo("setsid", command)
+        using Process host = OwnedProcess.Launch(new ProcessStartInfo("setsid", command)
         {
             RedirectStandardInput = true,
             RedirectStandardOutput = true,
-        })!;
-        try
-        {
-            await host.StandardOutput.ReadLineAsync(fixture.Token);
-            host.StandardInput.Close();
-            await host.WaitForExitAsync(fixture.Token);
-            Assert.That(host.ExitCode, Is.Zero, "it would be killed with its group");
-        }
-        finally
-        {
-            host.Kill();
-            ProcessGroup.EndRest(host.Id);
-        }
+        });
+        await host.StandardOutput.ReadLineAsync(fixture.Token);
+        host.StandardInput.Close();
+        await host.WaitForExitAsync(fixture.Token);
+        Assert.That(host.ExitCode, Is.Zero, "it would be killed with its group");
     }
 
     /// <summary>A handler that stayed would keep the program from ending at SIGTERM after its host has ended.</summary>

@@ -142,7 +142,7 @@ internal sealed class NodeHostTests
     public async Task Exit_code_should_tell_an_error_that_cannot_be_written(string arguments, int exitCode)
     {
         string host = Path.Combine(AppContext.BaseDirectory, "nodegroups-node");
-        using Process process = Process.Start("sh", ["-c", $"exec \"$0\" {arguments}", host]);
+        using Process process = OwnedProcess.Launch("sh", ["-c", $"exec \"$0\" {arguments}", host]);
 
         await process.WaitForExitAsync();
 
@@ -169,7 +169,7 @@ internal sealed class NodeHostTests
             RedirectStandardOutput = true,
             RedirectStandardError = true,
         };
-        using Process process = Process.Start(start)!;
+        using Process process = OwnedProcess.Launch(start);
         process.StandardInput.Close();
         string error = await process.StandardError.ReadToEndAsync(fixture.Token);
         await process.WaitForExitAsync(fixture.Token);
@@ -189,7 +189,7 @@ internal sealed class NodeHostTests
             RedirectStandardInput = true,
             RedirectStandardError = true,
         };
-        using Process process = Process.Start(start)!;
+        using Process process = OwnedProcess.Launch(start);
         process.StandardInput.Close();
         string error = await process.StandardError.ReadToEndAsync(fixture.Token);
         await process.WaitForExitAsync(fixture.Token);
@@ -272,7 +272,8 @@ internal sealed class NodeHostTests
         Node seed = await fixture.StartAsync("seed");
         using Process host = StartHost(seed, "--name", "host");
         string[] staying = ["-c", "trap '' HUP; exec \"$0\" --seed \"$1\"", HostFile, $"{seed.Address}"];
-        using Process stays = Process.Start(new ProcessStartInfo("sh", staying) { RedirectStandardOutput = true })!;
+        using Process stays = OwnedProcess.Launch(
+            new ProcessStartInfo("sh", staying) { RedirectStandardOutput = true });
         await host.StandardOutput.ReadLineAsync(fixture.Token);
         await stays.StandardOutput.ReadLineAsync(fixture.Token);
         Assert.That(IgnoresClosedTerminal(stays.Id));
@@ -297,9 +298,9 @@ internal sealed class NodeHostTests
     }
 
     private static Process StartHost(Node seed, params string[] args) =>
-        Process.Start(new ProcessStartInfo(HostFile, [.. args, "--seed", $"{seed.Address}"])
+        OwnedProcess.Launch(new ProcessStartInfo(HostFile, [.. args, "--seed", $"{seed.Address}"])
         {
             RedirectStandardInput = true,
             RedirectStandardOutput = true,
-        })!;
+        });
 }

@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Runtime.InteropServices;
+using NodeGroups.Harness;
 using NodeGroups.Processes;
 
 namespace NodeGroups.Tests.Processes;
@@ -43,7 +44,7 @@ internal sealed class StopSignalTests
     public async Task Signals_in_the_last_moment_should_not_crash_a_host()
     {
         await using SpawnFixture fixture = new();
-        using Process host = Process.Start(SpawnFixture.ChildFile, ["signalled"]);
+        using Process host = OwnedProcess.Launch(SpawnFixture.ChildFile, ["signalled"]);
         await host.WaitForExitAsync(fixture.Token);
         Assert.That(host.ExitCode, Is.Zero);
     }
@@ -55,7 +56,7 @@ internal sealed class StopSignalTests
     {
         await using SpawnFixture fixture = new();
         string[] container = ["--user", "--map-root-user", "--pid", "--fork", "--mount-proc", "--kill-child"];
-        using Process attempt = Process.Start("unshare", [.. container, "true"]);
+        using Process attempt = OwnedProcess.Launch("unshare", [.. container, "true"]);
         await attempt.WaitForExitAsync(fixture.Token);
         if (attempt.ExitCode != 0)
         {
@@ -63,21 +64,14 @@ internal sealed class StopSignalTests
         }
 
         string[] command = [.. container, SpawnFixture.ChildFile, "--stdin", "watch", "--start", "stubborn"];
-        using Process host = Process.Start(new ProcessStartInfo("unshare", command)
+        using Process host = OwnedProcess.Launch(new ProcessStartInfo("unshare", command)
         {
             RedirectStandardInput = true,
             RedirectStandardOutput = true,
-        })!;
-        try
-        {
-            await host.StandardOutput.ReadLineAsync(fixture.Token);
-            host.StandardInput.Close();
-            await host.WaitForExitAsync(fixture.Token);
-            Assert.That(host.ExitCode, Is.EqualTo(NodeExitCode.Killed));
-        }
-        finally
-        {
-            host.Kill();
-        }
+        });
+        await host.StandardOutput.ReadLineAsync(fixture.Token);
+        host.StandardInput.Close();
+        await host.WaitForExitAsync(fixture.Token);
+        Assert.That(host.ExitCode, Is.EqualTo(NodeExitCode.Killed));
     }
 }

@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using System.IO.Pipelines;
 using System.Text;
+using NodeGroups.Harness;
 using NodeGroups.Processes;
 using NodeGroups.Protocol;
 
@@ -122,29 +123,21 @@ internal sealed class ChildSessionTests
     {
         await using SpawnFixture fixture = new();
         string[] command = ["sh", "-c", "sleep 600 & exec \"$0\" --spawned", SpawnFixture.ChildFile];
-        using Process child = Process.Start(new ProcessStartInfo("setsid", command)
+        using Process child = OwnedProcess.Launch(new ProcessStartInfo("setsid", command)
         {
             RedirectStandardInput = true,
             RedirectStandardOutput = true,
-        })!;
-        try
-        {
-            await child.StandardInput.WriteLineAsync(
-                ChildStartFormat.Instance.ToLine(Start with { StartAction = "stubborn" }));
-            await ReadUntilReadyAsync(child.StandardOutput, fixture.Token);
+        });
+        await child.StandardInput.WriteLineAsync(
+            ChildStartFormat.Instance.ToLine(Start with { StartAction = "stubborn" }));
+        await ReadUntilReadyAsync(child.StandardOutput, fixture.Token);
 
-            child.StandardInput.Close();
+        child.StandardInput.Close();
 
-            // The output stays open as long as sleep runs.
-            await child.StandardOutput.ReadToEndAsync(fixture.Token);
-            await child.WaitForExitAsync(fixture.Token);
-            Assert.That(child.ExitCode, Is.EqualTo(NodeExitCode.Killed));
-        }
-        finally
-        {
-            child.Kill();
-            ProcessGroup.EndRest(child.Id);
-        }
+        // The output stays open as long as sleep runs.
+        await child.StandardOutput.ReadToEndAsync(fixture.Token);
+        await child.WaitForExitAsync(fixture.Token);
+        Assert.That(child.ExitCode, Is.EqualTo(NodeExitCode.Killed));
     }
 
     /// <summary>A strategy that acts when the child enters its group.</summary>

@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using NodeGroups.Harness;
 
 namespace NodeGroups.Tests.Processes;
 
@@ -15,16 +16,9 @@ internal sealed class ChildSignalTests
         await using SpawnFixture fixture = new();
         string[] command = ["env", setting, SpawnFixture.ChildFile, "parent", "until-stopped"];
         using Process parent = inTerminal
-            ? Process.Start("script", ["-qec", string.Join(' ', command), "/dev/null"])
-            : Process.Start(command[0], command[1..]);
-        try
-        {
-            await parent.WaitForExitAsync(fixture.Token);
-            Assert.That(parent.ExitCode, Is.Zero);
-        }
-        finally
-        {
-            parent.Kill();
-        }
+            ? OwnedProcess.Launch("script", ["-qec", string.Join(' ', command), "/dev/null"])
+            : OwnedProcess.Launch(command[0], command[1..]);
+        await parent.WaitForExitAsync(fixture.Token);
+        Assert.That(parent.ExitCode, Is.Zero);
     }
 }

@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using NodeGroups.Harness;
 using NodeGroups.Processes;
 
 namespace NodeGroups.Tests.Processes;
@@ -17,7 +18,7 @@ internal sealed class DescendantTests
     {
         await using SpawnFixture fixture = new();
         ProcessStartInfo start = new(SpawnFixture.ChildFile, ["parent", parentOf]) { RedirectStandardOutput = true };
-        using Process parent = Process.Start(start)!;
+        using Process parent = OwnedProcess.Launch(start);
         string processes = (await parent.StandardOutput.ReadLineAsync(fixture.Token))!;
         parent.Kill();
         await parent.WaitForExitAsync(fixture.Token);
@@ -33,8 +34,8 @@ internal sealed class DescendantTests
         await using SpawnFixture fixture = new();
         Node seed = await fixture.StartAsync("seed");
         string[] arguments = ["parent", "in-cluster", $"{seed.Address}"];
-        using Process parent =
-            Process.Start(new ProcessStartInfo(SpawnFixture.ChildFile, arguments) { RedirectStandardOutput = true })!;
+        using Process parent = OwnedProcess.Launch(
+            new ProcessStartInfo(SpawnFixture.ChildFile, arguments) { RedirectStandardOutput = true });
         await parent.StandardOutput.ReadLineAsync(fixture.Token);
         GroupView view = await seed.All.WaitForMembersAsync(3, fixture.Token);
 
@@ -95,7 +96,7 @@ internal sealed class DescendantTests
             RedirectStandardInput = true,
             RedirectStandardOutput = true,
         };
-        using Process alone = Process.Start(start)!;
+        using Process alone = OwnedProcess.Launch(start);
         await alone.StandardOutput.ReadLineAsync(fixture.Token);
         using (Assert.EnterMultipleScope())
         {

@@ -74,10 +74,10 @@ internal sealed class DescriptorLimitTests
     private static Process Start(int limit, params string[] args)
     {
         string script = $"ulimit -n {limit}; exec \"$0\" \"$@\"";
-        return Process.Start(new ProcessStartInfo("/bin/sh", ["-c", script, SpawnFixture.ChildFile, .. args])
+        return OwnedProcess.Launch(new ProcessStartInfo("/bin/sh", ["-c", script, SpawnFixture.ChildFile, .. args])
         {
             RedirectStandardInput = true,
             RedirectStandardOutput = true,
-        })!;
+        });
     }
 }

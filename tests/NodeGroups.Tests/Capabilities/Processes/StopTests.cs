@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using NodeGroups.Harness;
 using NodeGroups.Processes;
 using NodeGroups.Protocol;
 
@@ -113,7 +114,7 @@ internal sealed class StopTests
     {
         await using SpawnFixture fixture = new();
         ProcessStartInfo start = new(SpawnFixture.ChildFile, ["parent", "3"]) { RedirectStandardOutput = true };
-        using Process parent = Process.Start(start)!;
+        using Process parent = OwnedProcess.Launch(start);
         string children = (await parent.StandardOutput.ReadLineAsync(fixture.Token))!;
         parent.Kill();
         await parent.WaitForExitAsync(fixture.Token);

@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using NodeGroups.Harness;
 using NodeGroups.Tests.Processes;
 
 namespace NodeGroups.Tests.Transport;
@@ -89,20 +90,13 @@ internal sealed class MachineNetworkTests
             mount --bind '{{servers}}' /etc/resolv.conf
             "$0" {{first}} | { read -r ready; "$0" {{second}} --join-timeout 20 || echo "exit code $?"; }
             """);
-        try
-        {
-            Assert.That(await machine.StandardOutput.ReadLineAsync(safety.Token), Does.StartWith("ready {"));
-        }
-        finally
-        {
-            machine.Kill();
-        }
+        Assert.That(await machine.StandardOutput.ReadLineAsync(safety.Token), Does.StartWith("ready {"));
     }
 
     private static Process Start(string script)
     {
         string program = Path.Combine(AppContext.BaseDirectory, "nodegroups-node");
         string[] command = [.. s_namespace, "sh", "-c", script, program];
-        return Process.Start(new ProcessStartInfo("unshare", command) { RedirectStandardOutput = true })!;
+        return OwnedProcess.Launch(new ProcessStartInfo("unshare", command) { RedirectStandardOutput = true });
     }
 }

@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using NodeGroups.Harness;
 using NodeGroups.Tests.Processes;
 using NodeGroups.Values;
 
@@ -16,11 +17,11 @@ internal sealed class DataFolderTests
         using TemporaryFolder folder = new();
         string data = folder.Path("data");
         string program = Path.Combine(AppContext.BaseDirectory, "nodegroups-testchild.dll");
-        using Process writer = Process.Start(
+        using Process writer = OwnedProcess.Launch(
             new ProcessStartInfo("dotnet", [program, "--data-folder", data, "--start", "write-values"])
             {
                 RedirectStandardOutput = true,
-            })!;
+            });
         List<string?> lines = [];
         using StringWriter error = new();
         try

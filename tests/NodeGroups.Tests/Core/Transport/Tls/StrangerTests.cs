@@ -4,6 +4,7 @@ using System.Net.Security;
 using System.Net.Sockets;
 using System.Text;
 using Microsoft.Extensions.Time.Testing;
+using NodeGroups.Harness;
 using NodeGroups.Protocol;
 using NodeGroups.Transport;
 
@@ -98,7 +99,7 @@ internal sealed class StrangerTests
     {
         try
         {
-            return Process.Start(start)!;
+            return OwnedProcess.Launch(start);
         }
         catch (Win32Exception)
         {
