@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # The release check: does all hold that the manual and the releases promise? It runs what is too long for .ci/run, and
 # repeats none of that gate's tests, so a release needs both. The logs go to artifacts/release-check.
-# Usage: eng/check-release.sh [--list | STAGE...]
+# Usage: eng/check-release.sh [--list] [--allow-skipped] [STAGE...]
 # shellcheck disable=SC2317 # a stage's function is called by its name
 cd "$(dirname "$0")/.." || exit 1
 source eng/stages.sh
@@ -240,7 +240,8 @@ check_native() {
 }
 
 check_image() {
-  (install_programs chromium nginx) || true
+  install_programs chromium nginx
+  export NODEGROUPS_BROWSER_REQUIRED=1 NODEGROUPS_NGINX_REQUIRED=1
   run_tests dotnet test NodeGroups.sln -c Release --no-build --filter TestCategory=ReleaseCheck
 }
 
@@ -320,22 +321,29 @@ END
 }
 
 stage_names=$(cut -d ' ' -f 1 <<<"$stages")
-case ${1-} in
-  --list | --help | -h)
-    printf 'Usage: eng/check-release.sh [STAGE...]\nWithout a name, it runs all of these stages:\n\n%s\n' "$stages"
-    exit 0
-    ;;
-esac
-for chosen; do
-  grep -qxF -- "$chosen" <<<"$stage_names" ||
-    { echo "There is no stage '$chosen'. eng/check-release.sh --list names the stages." >&2; exit 2; }
+chosen=()
+demand=--require-all
+for argument; do
+  case $argument in
+    --list | --help | -h)
+      echo 'Usage: eng/check-release.sh [--allow-skipped] [STAGE...]'
+      echo 'A stage that this machine cannot run fails the check, unless you pass --allow-skipped.'
+      printf 'Without a name, it runs all of these stages:\n\n%s\n' "$stages"
+      exit 0
+      ;;
+    --allow-skipped) demand= ;;
+    *)
+      grep -qxF -- "$argument" <<<"$stage_names" ||
+        { echo "There is no stage '$argument'. eng/check-release.sh --list names the stages." >&2; exit 2; }
+      chosen+=("$argument")
+      ;;
+  esac
 done
 
-# shellcheck disable=SC2086 # several names
-[ $# -gt 0 ] || set -- $stage_names
+[ ${#chosen[@]} -gt 0 ] || mapfile -t chosen <<<"$stage_names"
 start_check artifacts/release-check
 stage build 20m build_solution || finish
-for chosen; do
-  stage "$chosen" 30m "check_$chosen"
+for name in "${chosen[@]}"; do
+  stage "$name" 45m "check_${name//-/_}"
 done
-finish
+finish "$demand"

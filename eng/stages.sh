@@ -8,7 +8,7 @@ export DOTNET_CLI_TELEMETRY_OPTOUT=1 DOTNET_NOLOGO=1 DOTNET_CLI_UI_LANGUAGE=en M
 export skipped_code=77
 failed_stages=()
 failed_outside_tests=0
-skipped_stages=0
+skipped_stages=()
 
 # start_check FOLDER: makes the folder for the logs, and makes the folder $work, which is outside the tree.
 start_check() {
@@ -39,7 +39,7 @@ stage() {
     printf 'ok      %-16s %4d s\n' "$name" $((SECONDS - start))
   elif [ "$code" -eq "$skipped_code" ] && [[ $(tail -n 1 "$log") == 'Skipped: '* ]]; then
     printf 'skipped %-16s %s\n' "$name" "$(sed -n '$s/^Skipped: //p' "$log")"
-    skipped_stages=$((skipped_stages + 1))
+    skipped_stages+=("$name")
   else
     printf 'FAILED  %-16s %4d s  (exit code %d, limit %s)\n' "$name" $((SECONDS - start)) "$code" "$limit"
     [ "$code" -ne 124 ] || echo 'The time limit was reached.' | quote
@@ -86,14 +86,20 @@ count_tests() {
     grep -oE " ($1)=\"[0-9]+" | awk -F '"' '{ sum += $2 } END { print sum + 0 }'
 }
 
+# finish [--require-all]: ends the check. With that option, a skipped stage fails it.
 finish() {
+  local code=$((${#failed_stages[@]} > 0))
   printf '%-24s %4d s\n' 'all stages' "$SECONDS"
   [ ${#failed_stages[@]} -eq 0 ] || echo "Failed: ${failed_stages[*]}. The whole logs are in $logs."
+  if [[ ${1-} == --require-all && ${#skipped_stages[@]} -gt 0 ]]; then
+    echo "Skipped: ${skipped_stages[*]}. That fails the check, unless you pass --allow-skipped."
+    code=1
+  fi
   printf '%d passed, %d failed, %d skipped\n' \
     "$(count_tests passed)" \
     $(($(count_tests 'failed|error|timeout|aborted') + failed_outside_tests)) \
-    $(($(count_tests total) - $(count_tests executed) + skipped_stages))
-  exit $((${#failed_stages[@]} > 0))
+    $(($(count_tests total) - $(count_tests executed) + ${#skipped_stages[@]}))
+  exit "$code"
 }
 
 has_program() {

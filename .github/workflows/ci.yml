@@ -84,7 +84,7 @@ jobs:
       - name: Run the release check
         run: |
           sudo git config --system --add safe.directory "$PWD"
-          sudo --preserve-env env "PATH=$PATH" HOME=/root eng/check-release.sh
+          sudo --preserve-env env "PATH=$PATH" HOME=/root NODEGROUPS_BROWSER="$(command -v google-chrome)" eng/check-release.sh
 
       - uses: actions/upload-artifact@v4
         if: failure()
