@@ -6,6 +6,7 @@
 cd "$(dirname "$0")/.." || exit 1
 source eng/stages.sh
 source eng/steps.sh
+source eng/machines.sh
 source eng/runtimes.sh
 
 # The stage NAME is the function check_NAME.
@@ -33,6 +34,7 @@ tutorial     the tutorial, and the examples of hosting and deployment, as typed
 powershell   the tutorial in PowerShell
 unchanged    the application of the tutorial in tests, under Aspire, and in a build that writes OpenAPI
 aspire       the Aspire sample, and the traces in its dashboard
+machines     the test command of the README in a clean clone on one core, after which no process may be left
 net11        the quick tests on the runtime of .NET 11
 windows      the tests of the package NodeGroups on the Windows runtime under Wine, but for those with TLS
 workflow     actionlint
@@ -282,6 +284,10 @@ check_aspire() {
   dotnet build samples/Aspire/Shop -c Release --no-dependencies -p:Analyze=true
   dotnet build samples/Aspire/AppHost -c Release --no-dependencies -p:Analyze=true
   eng/check-aspire.sh artifacts/bin/AppHost/release/AppHost.dll / --traces
+}
+
+check_machines() {
+  test_clean_clone_on_one_core
 }
 
 check_net11() {

@@ -51,7 +51,7 @@ check_planted_bugs_apply() {
 
 # run_tests COMMAND...: also fails if no test ran, for which "dotnet test" exits with 0.
 run_tests() {
-  "$@" | tee "$work/tests.log"
+  "$@" | tee "$work/tests.log" || return
   grep -q '^Passed! ' "$work/tests.log" || { echo 'No test matches the filter.'; return 1; }
 }
 
