@@ -25,6 +25,7 @@ orphans      the children of a killed parent
 together     ten processes with the same settings, which start at one moment
 fuzzer       damaged input for every decoder
 campaigns    a short run of each campaign that no test runs
+planted-bugs one planted bug for each campaign, which that campaign must find
 experiments  a short run of each other experiment
 benchmarks   a short run of each benchmark
 native       the host and the cluster sample as native programs
@@ -178,6 +179,10 @@ check_campaigns() {
     run_tests dotnet test tests/NodeGroups.Simulation.Tests -c Release --no-build \
     --filter 'Name=StrategyCampaign|Name=Campaign|Name=LossCampaign|Name=OrderCampaign|Name~HealedCutCampaign'
   run_tests dotnet test tests/NodeGroups.Simulation.Tests -c Release --no-build --filter 'Name~thousand_rumors&Name~auto'
+}
+
+check_planted_bugs() {
+  eng/find-planted-bugs.sh --one-each
 }
 
 check_experiments() {

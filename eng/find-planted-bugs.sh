@@ -2,7 +2,8 @@
 # Shows that the fault campaign notices bugs: plants each patch of eng/planted-bugs in a copy of the committed tree, and
 # runs the campaign until a seed fails. It is no part of .ci/run. A NAME is a patch's name or its start, such as 07.
 # A patch with "test" after its number runs the tests in its line "Test: PROJECT FILTER" instead.
-# Usage: eng/find-planted-bugs.sh [NAME...]
+# With --one-each, it plants only the first patch of each campaign.
+# Usage: eng/find-planted-bugs.sh [--one-each | NAME...]
 set -euo pipefail
 cd "$(dirname "$0")/.."
 clean_seeds=1..3 seeds=1..40
@@ -12,6 +13,22 @@ trap 'rm -rf "$work"' EXIT
 mkdir "$work/tree"
 git archive HEAD | tar -x -C "$work/tree"
 log=$work/log
+
+# command_of NAME: prints the campaign that searches for a bug.
+command_of() {
+  if [[ $1 =~ ^[0-9]+-(values|owners|caches|sessions|hubs|deployments|scale|test)- ]]; then echo "${BASH_REMATCH[1]}"; else echo faults; fi
+}
+
+# first_of_each_campaign: prints the names of those patches.
+first_of_each_campaign() {
+  local patch
+  for patch in "$work"/tree/eng/planted-bugs/*.patch; do
+    echo "$(command_of "${patch##*/}") ${patch##*/}"
+  done | awk '$1 != "test" && !seen[$1]++ { print $2 }'
+}
+
+# shellcheck disable=SC2046 # several names
+[ "$*" != --one-each ] || set -- $(first_of_each_campaign)
 
 patches=()
 for name in "${@:-}"; do
@@ -32,11 +49,6 @@ build() {
 campaign() {
   timeout --foreground --kill-after=10s 10m dotnet artifacts/bin/NodeGroups.Campaign/release/NodeGroups.Campaign.dll \
     "$1" --seeds "$2" --processes 1 >"$log" 2>&1
-}
-
-# command_of NAME: prints the campaign that searches for a bug.
-command_of() {
-  if [[ $1 =~ ^[0-9]+-(values|owners|caches|sessions|hubs|deployments|scale|test)- ]]; then echo "${BASH_REMATCH[1]}"; else echo faults; fi
 }
 
 # passes_clean: succeeds if the campaigns of the chosen patches pass without a planted bug.
