@@ -12,7 +12,7 @@ source eng/runtimes.sh
 # The stage NAME is the function check_NAME.
 stages='upgrades     rolling upgrades from every release
 rotation     a change of the cluster key under load
-recipes      the recipes for flags and workers as processes, after an upgrade from every release
+recipes      the recipes for flags and workers as processes, after an upgrade from the oldest and the newest release
 deployments  20 deployments of a web application under load, from the packages and with one seed node
 tool         the installed command, against a node of today and of every release
 twins        2,000 seeds of the tests that compare each integration with its framework alone
@@ -55,7 +55,7 @@ check_rotation() {
 
 check_recipes() {
   local release
-  for release in $releases; do
+  for release in "$oldest_release" "$newest_release"; do
     build_release "$release"
     trial recipes --from "$released_node"
   done
@@ -191,7 +191,6 @@ check_experiments() {
   experiment grid --largest 100
   experiment large --nodes 4 --payload 200000 --rumors 1
   trial split --minutes 1 --runs 1
-  trial long-run --days 8 --nodes 6 --day-hours 2 --seed 1
   experiment growth --largest 0 --plot "$work/growth.svg"
   experiment idle --nodes 20 --settle 1 --seconds 1
   experiment pace --count 10

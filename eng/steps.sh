@@ -3,8 +3,9 @@
 
 releases=$(awk '!/^#/ && NF { print $2 }' eng/releases.txt)
 newest_release=$(tail -n 1 <<<"${releases:?eng/releases.txt names no release}")
+oldest_release=$(head -n 1 <<<"$releases")
 upgrade_node=artifacts/bin/UpgradeNode/release/nodegroups-upgradenode.dll
-export releases upgrade_node
+export releases oldest_release newest_release upgrade_node
 
 # readme_command NAME: prints the commands in the README under the marker <!-- command: NAME -->, and fails without any.
 readme_command() {
