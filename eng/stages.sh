@@ -86,6 +86,23 @@ count_tests() {
     grep -oE " ($1)=\"[0-9]+" | awk -F '"' '{ sum += $2 } END { print sum + 0 }'
 }
 
+# print_slowest_fixtures: fixtures run side by side, so their seconds add up to more than their stages took.
+print_slowest_fixtures() {
+  echo 'The ten slowest fixtures:'
+  grep -rhE --include '*.trx' '<(UnitTestResult|Execution|TestMethod) ' artifacts/test-results | awk '
+    function attribute(name) {
+      match($0, " " name "=\"[^\"]*")
+      return substr($0, RSTART + length(name) + 3, RLENGTH - length(name) - 3)
+    }
+    /<UnitTestResult / {
+      split(attribute("duration"), time, ":")
+      seconds[attribute("executionId")] = 3600 * time[1] + 60 * time[2] + time[3]
+    }
+    /<Execution / { execution = attribute("id") }
+    /<TestMethod / { sums[attribute("className")] += seconds[execution] }
+    END { for (fixture in sums) printf "%12d s  %s\n", sums[fixture], fixture }' | sort -rn | sed 10q
+}
+
 # finish [--require-all]: ends the check. With that option, a skipped stage fails it.
 finish() {
   local code=$((${#failed_stages[@]} > 0))
