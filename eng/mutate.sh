@@ -1,40 +1,92 @@
 #!/usr/bin/env bash
-# Plants small bugs in the guards of one area with Stryker.NET, and lists those that no test notices. Texts are left
-# as they are. It is no part of .ci/run, and ends after MINUTES (default 60).
-# Usage: eng/mutate.sh tls|handshakes|connections|hosting|web [MINUTES]
+# Plants small bugs in source files with Stryker.NET, and lists those that no quick test notices.
+# Usage: eng/mutate.sh [--tests PROJECT]... [--filter FILTER] [--guards] [--minutes MINUTES] FILE_OR_FOLDER...
+#   --tests    a project in tests, such as NodeGroups.Testing.Tests. The default is that of the files' package.
+#   --filter   runs only these of its quick tests, as "dotnet test --filter" does.
+#   --guards   only removes statements and weakens conditions, which makes far fewer bugs.
+#   --minutes  ends the run after this time, without a report. The default is 60.
+# All files must belong to one package.
 set -euo pipefail
-cd "$(dirname "$0")/.."
-root=$PWD area=${1-} minutes=${2:-60}
-project=NodeGroups tests=NodeGroups.Tests filter=
+root=$(realpath "$(dirname "$0")/..")
+tree=$root/artifacts/mutants/tree
 
-# tests_in FOLDER: a filter for the test classes in a folder of NodeGroups.Tests.
-tests_in() {
-  find "tests/NodeGroups.Tests/$1" -name '*Tests.cs' -printf 'FullyQualifiedName~.%f|' | sed 's/\.cs|/|/g; s/|$//'
+refuse() {
+  echo "$1" >&2
+  sed -n '2,/^set /s/^# //p' "$0" >&2
+  exit 2
 }
 
-case $area in
-  tls) files='**/Transport/Tls/*.cs' filter=$(tests_in Core/Transport/Tls) ;;
-  handshakes) files='**/Transport/Handshakes/*.cs' filter=$(tests_in Core/Transport) ;;
-  connections) files='**/Transport/Tcp/PeerState.cs' filter=$(tests_in Core/Transport) ;;
-  hosting) files='**/Hosting/*.cs' filter=$(tests_in Hosting) ;;
-  web) files='**/*.cs' project=NodeGroups.AspNetCore tests=NodeGroups.AspNetCore.Tests ;;
-  *) sed -n '2,4s/^# //p' "$0" >&2; exit 2 ;;
-esac
+package='' filter='TestCategory!=Slow' minutes=60 ignored='"string"'
+tests=() files=() arguments=()
 
-[ -x artifacts/stryker/dotnet-stryker ] || dotnet tool install dotnet-stryker --version 5.1.0 --tool-path artifacts/stryker
-mkdir -p "artifacts/mutants/$area"
-settings=$root/artifacts/mutants/$area/settings.json
-# A mutant counts as noticed when its tests take too long. The extra 30 seconds keep a busy machine from causing that.
-cat >"$settings" <<END
-{ "stryker-config": {
-  "test-case-filter": "$filter", "additional-timeout": 30000,
-  "ignore-mutations": ["string"] } }
+add_source() {
+  local path owner
+  [ -e "$1" ] || refuse "There is no file or folder '$1'."
+  path=$(realpath --relative-to "$root" "$1")
+  [[ $path =~ ^src/([A-Za-z.]+) && ( -d $1 || $path == *.cs ) ]] || refuse "'$1' is no C# code of a package in src."
+
+  # Both cache packages compile src/Caching.
+  owner=${BASH_REMATCH[1]/#Caching/NodeGroups.HybridCache}
+  [[ -z $package || $package == "$owner" ]] || refuse "'$1' belongs to $owner, but the files before it to $package."
+  package=$owner
+  mapfile -t -O ${#files[@]} files < <(cd "$root" && find "$path" -name '*.cs')
+}
+
+while [ $# -gt 0 ]; do
+  [[ $# -gt 1 || ! $1 =~ ^--(tests|filter|minutes)$ ]] || refuse "$1 needs a value."
+  case $1 in
+    --tests) tests+=("$(basename "$2")"); shift ;;
+    --filter) filter+="&($2)"; shift ;;
+    --minutes) minutes=$2; shift ;;
+    --guards) ignored+=', "arithmetic", "assignment", "bitwise", "block", "boolean", "collectionexpression", "equality",
+      "initializer", "linq", "nullcoalescing", "unary", "update"' ;;
+    -*) refuse "There is no option $1." ;;
+    *) add_source "$1" ;;
+  esac
+  shift
+done
+[ -n "$package" ] || refuse 'Name a file or folder.'
+[[ $minutes =~ ^[1-9][0-9]*$ ]] || refuse "--minutes needs a whole number, not '$minutes'."
+command -v jq >/dev/null || refuse 'Install jq, which reads the report.'
+
+[ ${#tests[@]} -gt 0 ] || tests=("${package/%.*Cache/.Caching}.Tests")
+for project in "${tests[@]}"; do
+  [ -f "$root/tests/$project/$project.csproj" ] || refuse "There is no project '$project' in tests."
+  arguments+=(--test-project "$tree/tests/$project/$project.csproj")
+done
+
+stryker=$root/artifacts/stryker
+output=$root/artifacts/mutants/$package
+[ -x "$stryker/dotnet-stryker" ] || dotnet tool install dotnet-stryker --version 5.1.0 --tool-path "$stryker"
+rm -rf "$output"
+mkdir -p "$output"
+
+# A bug counts as noticed when its tests take too long. The extra seconds keep a busy machine from causing that.
+cat >"$output/settings.json" <<END
+{ "stryker-config": { "additional-timeout": 30000, "ignore-mutations": [$ignored] } }
 END
 
-# Many mutants make a test wait for its time limit, so more sessions run than there are cores.
-sessions=$((3 * $(nproc)))
-cd "tests/$tests"
-timeout --kill-after=30s "${minutes}m" "$root/artifacts/stryker/dotnet-stryker" --project "$project.csproj" \
-  --config-file "$settings" --configuration Release --concurrency "$sessions" --mutate "$files" \
-  --reporter dots --reporter html --reporter json \
-  --output "$root/artifacts/mutants/$area"
+# Stryker replaces built assemblies, so it gets a copy of the tree. That keeps its own artifacts for the next run.
+mkdir -p "$tree"
+cd "$tree"
+find . -mindepth 1 -maxdepth 1 ! -name artifacts -exec rm -rf {} +
+tar -c -C "$root" --exclude ./artifacts --exclude ./.git . | tar -x
+
+# Stryker would rewrite every file that is not generated, even with --mutate. That takes minutes, and slows all tests.
+find "src/$package" src/Caching -name '*.cs' | grep -vxFf <(printf '%s\n' "${files[@]}") |
+  xargs sed -i '1i // <auto-generated/>\n#nullable enable'
+
+export MutatedPackage=$package CompileAhead=false DOTNET_TieredPGO=0
+for project in "${tests[@]}"; do
+  dotnet build "tests/$project" -c Release -v q -nologo
+done
+cd "src/$package"
+timeout --kill-after=30s "${minutes}m" "$stryker/dotnet-stryker" --project "$package.csproj" "${arguments[@]}" \
+  --config-file "$output/settings.json" --configuration Release --concurrency "$(nproc)" --test-runner mtp \
+  --test-case-filter "$filter" --skip-version-check --reporter dots --reporter html --reporter json --output "$output"
+
+jq -r --arg root "$tree/" '
+  .files | to_entries[] | (.key | ltrimstr($root)) as $file | .value.mutants[]
+  | select(.status == "Survived" or .status == "NoCoverage")
+  | "\($file):\(.location.start.line): \(.status), \(.mutatorName): \(.replacement | gsub("\\s+"; " ") | .[:100])"
+' "$output/reports/mutation-report.json"
