@@ -1,9 +1,11 @@
 using System.CommandLine;
+using System.Diagnostics.CodeAnalysis;
 
 namespace NodeGroups.Harness;
 
 /// <summary>An experiment or a trial. Its action gets the arguments, standard output and standard error, and returns
 /// the exit code.</summary>
+[SuppressMessage("Design", "CA1010", Justification = "Command is enumerable only for collection initializers.")]
 public sealed class Experiment : Command
 {
     public Experiment(
