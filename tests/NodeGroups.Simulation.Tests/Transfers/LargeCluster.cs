@@ -14,7 +14,7 @@ internal sealed class LargeCluster : IDisposable
 
     public LargeCluster(ulong seed, int count, GossipSettings? settings = null)
     {
-        Simulation = new Simulation(seed, new SimulationOptions { Gossip = settings ?? new GossipSettings() });
+        Simulation = TestSimulation.Create(seed, new SimulationOptions { Gossip = settings ?? new GossipSettings() });
         _random = Simulation.CreateRandom("payload");
         Nodes = [.. Enumerable.Range(0, count).Select(i => Simulation.AddNode($"n{i}"))];
         Simulation.RunUntil(() => Nodes.All(n => n.All.View.Members.Count == count), Limit);
@@ -34,7 +34,24 @@ internal sealed class LargeCluster : IDisposable
         return Nodes[^1];
     }
 
-    public RumorId Publish(int origin, int bytes)
+    /// <summary>Offers a payload, and runs until flow control has let it pass.</summary>
+    public RumorId Publish(int origin, int bytes) => PublishBurst(origin, bytes, count: 1)[0];
+
+    /// <summary>Offers payloads in one moment, and runs until flow control has let them all pass.</summary>
+    public RumorId[] PublishBurst(int origin, int bytes, int count)
+    {
+        List<RumorId> ids = [];
+        for (int i = 0; i < count; i++)
+        {
+            Offer(origin, bytes, ids.Add);
+        }
+
+        Simulation.RunUntil(() => ids.Count == count, Limit);
+        return [.. ids];
+    }
+
+    /// <summary>Offers a payload, which may have to wait. <see cref="Elapsed"/> includes that wait.</summary>
+    public void Offer(int origin, int bytes, Action<RumorId>? onPublished = null)
     {
         byte[] payload = new byte[bytes];
         for (int i = 0; i < bytes; i += 1000)
@@ -43,9 +60,11 @@ internal sealed class LargeCluster : IDisposable
         }
 
         _published = Simulation.Now;
-        RumorId id = Nodes[origin].All.Gossip("blob", payload);
-        _payloads[id] = payload;
-        return id;
+        Nodes[origin].All.Gossip("blob", payload, id =>
+        {
+            _payloads[id] = payload;
+            onPublished?.Invoke(id);
+        });
     }
 
     public static bool Has(SimulatedNode node, RumorId id) =>

@@ -151,6 +151,7 @@ public sealed class LargePayloadTests
     [Test]
     public void Many_at_a_time_should_arrive_within_the_memory_allowed()
     {
+        const int Messages = 16;
         const long Room = 4 * Bytes;
         GossipSettings settings = new()
         {
@@ -158,12 +159,16 @@ public sealed class LargePayloadTests
             Large = new LargePayloadSettings { BytesLimit = Room },
         };
         using LargeCluster cluster = new(8, 8, settings);
-        RumorId[] ids = [.. Enumerable.Range(0, 16).Select(i => cluster.Publish(i % 8, Bytes))];
+        for (int i = 0; i < Messages; i++)
+        {
+            cluster.Offer(i % 8, Bytes);
+        }
+
         cluster.Simulation.RunUntil(
             () => cluster.Nodes.All(n =>
             {
                 Assert.That(n.Counters.LargeBytesHeld, Is.LessThanOrEqualTo(Room));
-                return n.Counters.RumorsDelivered == ids.Length;
+                return n.Counters.RumorsDelivered == Messages;
             }),
             Limit);
         Assert.That(cluster.Nodes.Sum(n => n.Counters.RumorsLost), Is.Zero);

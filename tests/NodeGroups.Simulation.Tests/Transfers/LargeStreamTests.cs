@@ -22,7 +22,7 @@ public sealed class LargeStreamTests
         cluster.Simulation.Run(TimeSpan.FromSeconds(20));
         for (int i = 0; i < messages; i++)
         {
-            cluster.Publish(i % publishers, Bytes);
+            cluster.Offer(i % publishers, Bytes);
         }
 
         cluster.Simulation.RunUntil(
@@ -71,9 +71,10 @@ public sealed class LargeStreamTests
         };
         using LargeCluster cluster = new(1, 2, settings);
         cluster.Nodes[1].TimePerFrame = TimeSpan.FromMilliseconds(8);
-        RumorId[] ids = [.. Enumerable.Range(0, Messages).Select(_ => cluster.Publish(0, Bytes))];
+        RumorId[] ids = cluster.PublishBurst(0, Bytes, Messages);
+        TimeSpan atOrigin = cluster.Elapsed;
         Array.ForEach(ids, cluster.RunUntilAllHave);
-        Assert.That(cluster.Elapsed, Is.GreaterThan(3 * settings.Retention));
+        Assert.That(cluster.Elapsed - atOrigin, Is.GreaterThan(3 * settings.Retention), "the wait at the receiver");
     }
 
     [Test]
@@ -130,7 +131,7 @@ public sealed class LargeStreamTests
         using LargeCluster cluster = new((ulong)seed, 3);
         cluster.Simulation.Run(TimeSpan.FromSeconds(20));
         cluster.Simulation.Network.Loss = 0.01;
-        RumorId[] ids = [.. Enumerable.Range(0, 100).Select(_ => cluster.Publish(0, Bytes))];
+        RumorId[] ids = cluster.PublishBurst(0, Bytes, count: 100);
         Array.ForEach(ids, cluster.RunUntilAllHave);
         TestContext.Out.WriteLine($"lossy burst: {cluster.Elapsed.TotalMilliseconds:F0} ms");
         Assert.That(cluster.Elapsed, Is.LessThan(TimeSpan.FromSeconds(1)));
