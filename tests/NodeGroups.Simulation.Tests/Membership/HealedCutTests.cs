@@ -63,7 +63,7 @@ public sealed class HealedCutTests
     }
 
     private static Simulation Create(int seed) =>
-        new((ulong)seed, new SimulationOptions { CheckInvariants = false, UseRuns = true });
+        TestSimulation.Create((ulong)seed, new SimulationOptions { CheckInvariants = false });
 
     private static SimulatedNode[] StartAndRest(Simulation simulation, int count)
     {

@@ -12,7 +12,8 @@ public sealed class RollingRestartTests
     [Category("Slow")]
     public void Members_that_left_should_never_be_reported_as_failed(int seed, int age)
     {
-        using Simulation simulation = new((ulong)seed, new SimulationOptions { CheckInvariants = false });
+        using Simulation simulation =
+            TestSimulation.Create((ulong)seed, new SimulationOptions { CheckInvariants = false });
         Failures failures = new();
         simulation.Invariants.Add(failures);
         simulation.AddNode("first");

@@ -19,7 +19,7 @@ public sealed class ReplacedNodesTests
         {
             Strategy = GossipStrategies.Custom("former", () => new FormerVersion(present.Strategy.Create())),
         };
-        using Simulation simulation = new((ulong)seed);
+        using Simulation simulation = TestSimulation.Create((ulong)seed);
         Queue<SimulatedNode> running = [];
         Dictionary<SimulatedNode, int> known = [];
         HashSet<SimulatedNode> newer = [];

@@ -2,14 +2,12 @@ using NodeGroups.Simulation;
 
 namespace SimulationTests.Streams;
 
-/// <summary>Nodes that know each other and use runs, as real nodes do.</summary>
+/// <summary>Nodes that know each other, and streams among them.</summary>
 internal sealed class StreamCluster : IDisposable
 {
     public StreamCluster(int count, SimulationOptions? options = null, ulong seed = 1)
     {
-        options ??= new SimulationOptions();
-        options.UseRuns = true;
-        Simulation = new Simulation(seed, options);
+        Simulation = TestSimulation.Create(seed, options);
         Nodes = [.. Simulation.AddJoinedNodes(Enumerable.Range(0, count).Select(static i => $"n{i}"))];
         Run(5);
     }

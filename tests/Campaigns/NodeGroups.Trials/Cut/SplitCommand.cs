@@ -72,7 +72,8 @@ internal static class SplitCommand
     private static double Measure(int half, TimeSpan cut, ulong seed)
     {
         TimeSpan patience = TimeSpan.FromMinutes(2);
-        using Simulation.Simulation simulation = new(seed, new SimulationOptions { CheckInvariants = false });
+        using Simulation.Simulation simulation =
+            new(seed, new SimulationOptions { CheckInvariants = false, UseRuns = true });
         SimulatedNode first = simulation.AddNode("seed");
         SimulatedNode[] nodes = [.. Enumerable.Range(0, 2 * half).Select(i => simulation.AddNode($"n{i}"))];
         simulation.RunUntil(() => AllSee(nodes, nodes.Length + 1), patience);

@@ -24,6 +24,7 @@ internal sealed class LongRun : IDisposable
         {
             Membership = new MembershipSettings { TombstoneRetention = options.Day },
             ReceivedRumorsLimit = 1,
+            UseRuns = true,
             ReplayHint = string.Create(
                 CultureInfo.InvariantCulture,
                 $"long-run --days {options.Days} --nodes {options.Nodes} --seed {options.Seed}"),
