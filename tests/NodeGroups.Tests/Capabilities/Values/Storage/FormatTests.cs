@@ -41,12 +41,14 @@ internal sealed class FormatTests
         }
     }
 
-    /// <summary>The released library has written this fixture.</summary>
-    [Test]
-    public async Task Folder_of_0_1_1443_should_open_whole_and_only_gain_lines()
+    /// <summary>The released libraries have written these fixtures.</summary>
+    [TestCase("0.1.1443", "", "1")]
+    [TestCase("0.1.1752", " 88a0dd38697751bc 01a2c5ebd3f60000", "[23]")] // Ending that era may take a revision.
+    public async Task Folder_of_a_release_should_open_whole_and_only_gain_lines(
+        string release, string storedEra, string revision)
     {
         using TemporaryFolder folder = new();
-        string fixture = Path.Combine(s_fixture, "../0.1.1443");
+        string fixture = Path.Combine(s_fixture, "..", release);
         Array.ForEach(Directory.GetFiles(fixture), file => File.Copy(file, folder.Path(Path.GetFileName(file))));
         await using (MemoryCluster cluster = new())
         {
@@ -60,11 +62,13 @@ internal sealed class FormatTests
             await limits.SetAsync("new", new Limit(1));
         }
 
-        // That release keeps a line without "key", "format" and "forgotten" as it is.
+        string eras = "[0-9a-f]{16} f{16}" + storedEra;
+
+        // Release 0.1.1443 keeps a line without "key", "format" and "forgotten" as it is.
         Assert.That(
             await File.ReadAllTextAsync(folder.Path("values-a")),
             Does.StartWith(await File.ReadAllTextAsync(Path.Combine(fixture, "values-a")))
-                .And.Match("""{"group":"all","lineage":"[0-9a-f]{16} f{16}","revision":"0{15}1"}"""));
+                .And.Match($$"""{"group":"all","lineage":"{{eras}}","revision":"0{15}{{revision}}"}"""));
     }
 
     [Test]
