@@ -4,13 +4,12 @@
 //   nodegroups-upgradenode --many            follows lines of input: "start NAME [SEED...]" and "stop NAME"
 //   nodegroups-upgradenode --capabilities    prints those that this version can check, one on each line
 // With UPGRADE_DATA_FOLDER, the one node also uses those capabilities, and answers each line of input, a CheckRequest.
+// UPGRADE_CAPABILITIES lists those that both versions have, with commas between them.
 using NodeGroups.UpgradeHost;
 
 if (args is ["--capabilities"])
 {
-#if CAPABILITIES
-    Array.ForEach(Enum.GetNames<Capability>(), Console.WriteLine);
-#endif
+    Array.ForEach(BuiltChecks.List(), Console.WriteLine);
     return;
 }
 

@@ -50,7 +50,8 @@ internal static class UpgradeCommand
             process.
 
             Up to 20 nodes of 0.1.1443 or later also use channels, a SignalR hub, both caches, owners, shared values and
-            data folders. The exit code is also 1 if one of these fails, or carries nothing between the versions.
+            data folders. Those of 0.1.1752 or later use the distributed cache, too, and have only a seeds folder to
+            find each other. The exit code is also 1 if one of these fails, or carries nothing between the versions.
             """,
     };
 
@@ -61,15 +62,16 @@ internal static class UpgradeCommand
         int count = arguments.GetValue(s_nodes);
         double pause = arguments.GetValue(s_pause);
         bool isOneWay = arguments.GetValue(s_oneWay);
+        using CancellationTokenSource limit = new(s_limit + (s_limitPerNode * count));
+        using CapabilityRun? capabilities =
+            count > FewNodes ? null : await CapabilityRun.CreateAsync(from, to, count, limit.Token);
         (string, string)[] variables =
         [
             ("UPGRADE_STRATEGY", arguments.GetValue(s_strategy) ?? ""),
             ("UPGRADE_PAUSE", $"{arguments.GetValue(s_milliseconds)}"),
+            ("UPGRADE_CAPABILITIES", string.Join(',', capabilities?.Capabilities ?? [])),
         ];
 
-        using CancellationTokenSource limit = new(s_limit + (s_limitPerNode * count));
-        using CapabilityRun? capabilities =
-            count > FewNodes ? null : await CapabilityRun.CreateAsync(from, to, count, limit.Token);
         List<UpgradeNode> all = [];
         List<UpgradeNode> running = [];
         Dictionary<string, RunningProgram> shared = count > FewNodes

@@ -10,4 +10,8 @@ internal enum Capability
     Owners,
     Values,
     DataFolder,
+#if SINCE_1752
+    DistributedCache,
+    SeedsFolder,
+#endif
 }

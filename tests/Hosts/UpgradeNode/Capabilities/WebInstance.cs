@@ -35,6 +35,19 @@ internal static class WebInstance
             [Capability.Values] = new ValueCheck(node),
             [Capability.DataFolder] = folderCheck,
         };
+#if SINCE_1752
+        if (IsInBothVersions(Capability.DistributedCache))
+        {
+            checks[Capability.DistributedCache] =
+                new DistributedCacheCheck(name, app.Services, Path.GetDirectoryName(dataFolder)!);
+        }
+
+        if (IsInBothVersions(Capability.SeedsFolder))
+        {
+            checks[Capability.SeedsFolder] = new SeedsFolderCheck(node);
+        }
+#endif
+
         await using BusyNode busy = await BusyNode.StartAsync(node, StopAsync);
         await Task.WhenAll(checks.Values.Select(check => check.StartAsync()));
         Console.WriteLine(busy);
@@ -60,16 +73,33 @@ internal static class WebInstance
         {
             BusyNode.Configure(options, name, seeds);
             options.DataFolder = dataFolder;
+#if SINCE_1752
+            if (IsInBothVersions(Capability.SeedsFolder))
+            {
+                SeedsFolderCheck.Configure(options, Path.GetDirectoryName(dataFolder)!);
+            }
+#endif
         });
         builder.Services.AddSingleton<IUserIdProvider, NodeNameAsUser>();
         builder.Services.AddSignalR().AddNodeGroups();
         builder.Services.AddHybridCache().AddNodeGroups();
         builder.Services.AddFusionCache().WithNodeGroupsBackplane();
+#if SINCE_1752
+        if (IsInBothVersions(Capability.DistributedCache))
+        {
+            DistributedCacheCheck.AddCache(builder.Services);
+        }
+#endif
 
         WebApplication app = builder.Build();
         app.MapHub<UpgradeHub>(UpgradeHub.Path);
         return app;
     }
+
+#if SINCE_1752
+    private static bool IsInBothVersions(Capability capability) =>
+        (Environment.GetEnvironmentVariable("UPGRADE_CAPABILITIES") ?? "").Split(',').Contains(capability.ToString());
+#endif
 
     private static async Task AnswerRequestsAsync(Dictionary<Capability, CapabilityCheck> checks)
     {
