@@ -24,9 +24,10 @@ overload     publishers that are faster than their readers, with each kind of st
 orphans      the children of a killed parent
 together     ten processes with the same settings, which start at one moment
 fuzzer       damaged input for every decoder
+seeds        all seeds of the tests of which the gate runs two
 campaigns    a short run of each campaign that no test runs
 planted-bugs one planted bug for each campaign, which that campaign must find
-experiments  a short run of each other experiment
+experiments  a short run of each experiment, and of the trial split
 benchmarks   a short run of each benchmark
 native       the host and the cluster sample as native programs
 image        the tests of the category ReleaseCheck: the Dockerfile of samples/Deployment, and the nginx of the manual
@@ -169,6 +170,10 @@ check_together() {
 
 check_fuzzer() {
   run_built NodeGroups.Fuzzing --executions 1000
+}
+
+check_seeds() {
+  NODEGROUPS_ALL_SEEDS=1 run_tests dotnet test NodeGroups.sln -c Release --no-build --filter TestCategory=Seeds
 }
 
 check_campaigns() {

@@ -20,9 +20,10 @@ public sealed class StrategyContractTests
 
     [Test]
     [Sweep]
+    [Category(SeedsAttribute.Category)]
     public void Every_strategy_should_keep_the_contract(
         [ValueSource(nameof(Promises))] StrategyPromise promise, [Values] ContractFault fault) =>
-        Sweep(promise, fault, FirstSeed, fault >= ContractFault.LargestPayload ? 2 : 6);
+        Sweep(promise, fault, FirstSeed, fault >= ContractFault.LargestPayload ? 2 : SeedsAttribute.Limit(6));
 
     [Test]
     public void The_table_should_name_every_strategy_of_the_library() =>

@@ -42,7 +42,8 @@ public sealed class AbsentMemberTests
 
     [Test]
     [Category("Slow")]
-    public void A_member_that_returns_from_the_dead_should_not_stop_the_publisher([Range(1, 3)] int seed)
+    [Category(SeedsAttribute.Category)]
+    public void A_member_that_returns_from_the_dead_should_not_stop_the_publisher([Seeds(3)] int seed)
     {
         using StreamCluster cluster = new(4, new SimulationOptions { ReceivedRumorsLimit = 0 }, (ulong)seed);
         SimulatedNode absent = cluster.Nodes[^1];
