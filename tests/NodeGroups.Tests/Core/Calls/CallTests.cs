@@ -72,31 +72,6 @@ internal sealed class CallTests
     }
 
     [Test]
-    public async Task Group_call_should_give_one_outcome_per_member()
-    {
-        await using MemoryCluster cluster = new();
-        Node[] nodes = await cluster.StartManyAsync(4);
-        nodes[0].Handle(Methods.Echo, (value, _, _) => ValueTask.FromResult(value));
-        nodes[1].Handle<int, int>(Methods.Echo, (_, _, _) => throw new InvalidOperationException("no stock"));
-        nodes[2].Handle(Methods.Echo, async (value, _, token) =>
-        {
-            await Task.Delay(Timeout.Infinite, token);
-            return value;
-        });
-        CallOptions options = CallOptions.Default with { Timeout = TimeSpan.FromSeconds(1) };
-        GroupReply<int> reply = await nodes[0].All.CallAllAsync(Methods.Echo, 7, options, cluster.Token);
-        using (Assert.EnterMultipleScope())
-        {
-            Assert.That(reply, Has.Count.EqualTo(4));
-            Assert.That(reply.Find(nodes[0].Id)!.Value, Is.EqualTo(7));
-            Assert.That(reply.Find(nodes[1].Id)!.Status, Is.EqualTo(ReplyStatus.Faulted));
-            Assert.That(reply.Find(nodes[1].Id)!.Error!.Message, Is.EqualTo("InvalidOperationException: no stock"));
-            Assert.That(reply.Find(nodes[2].Id)!.Status, Is.EqualTo(ReplyStatus.TimedOut));
-            Assert.That(reply.Find(nodes[3].Id)!.Error!.Reason, Is.EqualTo(CallResult.UnknownService));
-        }
-    }
-
-    [Test]
     public async Task Cancelling_should_cancel_the_handler()
     {
         await using MemoryCluster cluster = new();

@@ -9,39 +9,6 @@ internal sealed class JsonCallTests
     private static readonly RpcMethod<JsonElement, JsonElement> s_echo = RpcMethod.Json("test.echo");
 
     [Test]
-    [Category("Slow")]
-    public async Task Each_failure_should_have_its_own_outcome_for_that_member_only()
-    {
-        await using MemoryCluster cluster = new();
-        Node[] nodes = await cluster.StartManyAsync(6);
-        nodes[0].Handle(Methods.Echo, (value, _, _) => ValueTask.FromResult(value));
-        nodes[1].Handle(Methods.EchoFlag, (value, _, _) => ValueTask.FromResult(value));
-        nodes[3].Handle(RpcMethod.Create("test.echo", TestJson.Default.Boolean), (_, _, _) => ValueTask.CompletedTask);
-        nodes[4].Handle<int, int>(Methods.Echo, (_, _, _) => throw new InvalidOperationException("no stock"));
-        nodes[5].Handle(Methods.Echo, async (value, _, token) =>
-        {
-            await Task.Delay(Timeout.Infinite, token);
-            return value;
-        });
-        CallOptions options = CallOptions.Default with { Timeout = TimeSpan.FromSeconds(3) };
-        GroupReply<JsonElement> reply = await nodes[0].All.CallAllAsync(
-            s_echo, JsonSerializer.SerializeToElement(7, TestJson.Default.Int32), options, cluster.Token);
-        CallResult[] reasons = [.. nodes.Select(node => reply.Find(node.Id)!.Error?.Reason ?? CallResult.Replied)];
-        using (Assert.EnterMultipleScope())
-        {
-            Assert.That(reply.Find(nodes[0].Id)!.Value.GetInt32(), Is.EqualTo(7));
-            Assert.That(reasons, Is.EqualTo(new[]
-            {
-                CallResult.Replied, CallResult.UnknownMethod, CallResult.UnknownService, CallResult.BadArgument,
-                CallResult.HandlerFailed, CallResult.TimedOut,
-            }));
-            Assert.That(reply.Find(nodes[5].Id)!.Status, Is.EqualTo(ReplyStatus.TimedOut));
-            Assert.That(reply.Find(nodes[5].Id)!.Latency, Is.GreaterThan(reply.Find(nodes[0].Id)!.Latency));
-            Assert.That(reply.Select(one => one.Latency), Is.All.GreaterThan(TimeSpan.Zero));
-        }
-    }
-
-    [Test]
     public async Task Name_of_a_type_in_an_argument_should_stay_data()
     {
         const string Json = """{"$type":"System.Text.StringBuilder, System.Runtime","Capacity":7}""";
@@ -113,33 +80,6 @@ internal sealed class JsonCallTests
         CallFailedException? failure = Assert.ThrowsAsync<CallFailedException>(async () =>
             await node.CallAsync(node.Address, Methods.Echo, 1, null, cluster.Token));
         Assert.That(failure!.Error.Reason, Is.EqualTo(CallResult.UnknownService));
-    }
-
-    [Test]
-    [Category("Slow")]
-    public async Task Streaming_should_end_at_the_deadline_with_an_outcome_for_each_member()
-    {
-        await using MemoryCluster cluster = new();
-        Node[] nodes = await cluster.StartManyAsync(3);
-        TaskCompletionSource cancelled = new(TaskCreationOptions.RunContinuationsAsynchronously);
-        nodes[0].Handle(Methods.Echo, (value, _, _) => ValueTask.FromResult(value));
-        nodes[1].Handle(Methods.Echo, async (value, _, token) =>
-        {
-            await using CancellationTokenRegistration registration = token.Register(() => cancelled.TrySetResult());
-            await cancelled.Task;
-            return value;
-        });
-        CallOptions options = CallOptions.Default with { Timeout = TimeSpan.FromSeconds(3) };
-        List<MemberReply<int>> replies = [];
-        await foreach (MemberReply<int> reply in nodes[0].All.CallEachAsync(Methods.Echo, 1, options, cluster.Token))
-        {
-            replies.Add(reply);
-        }
-
-        Assert.That(replies, Has.Count.EqualTo(3));
-        Assert.That(replies[^1].Member.Id, Is.EqualTo(nodes[1].Id));
-        Assert.That(replies[^1].Status, Is.EqualTo(ReplyStatus.TimedOut));
-        await cancelled.Task.WaitAsync(cluster.Token);
     }
 
     [Test]

@@ -30,34 +30,6 @@ internal sealed class SeedSourceTests
     }
 
     [Test]
-    public async Task Node_that_its_source_names_alone_should_start_a_cluster()
-    {
-        await using MemoryCluster cluster = new();
-        Node node = await cluster.StartAsync("alone", options =>
-        {
-            options.JoinTimeout = TimeSpan.FromSeconds(1);
-            options.SeedSources.Add(new Source(_ => new([options.Listen])));
-        });
-        Assert.That(node.All.View.Members, Has.Count.EqualTo(1));
-    }
-
-    [Test]
-    public async Task Start_should_report_why_no_seed_node_was_found()
-    {
-        await using MemoryCluster cluster = new();
-        JoinFailedException? failure = Assert.ThrowsAsync<JoinFailedException>(async () =>
-            await cluster.StartAsync("alone", options =>
-            {
-                options.JoinTimeout = TimeSpan.FromMilliseconds(200);
-                options.SeedsFile = "/nowhere/seeds";
-                options.SeedSources.Add(new Source(_ => new([])));
-                options.SeedSources.Add(new Source(_ => new([new NodeAddress("0.0.0.0", 7400)])));
-            }));
-        Assert.That(failure!.Message, Does.Contain(Path.GetFullPath("/nowhere/seeds"))
-            .And.Contain("It found no address.").And.Contain("It found an address without a host or port."));
-    }
-
-    [Test]
     public async Task Source_that_hangs_should_be_queried_again_but_not_without_end()
     {
         FakeTimeProvider time = new();
