@@ -15,7 +15,7 @@ internal static class ParentProgram
 
     public static async Task<int> RunAsync(int count)
     {
-        await using Node node = await Node.StartAsync(NodeOptions.Local());
+        await using Node node = await Node.StartAsync(TolerantOptions.Local());
         IReadOnlyList<NodeProcess> children = await node.All.SpawnManyAsync(count);
         return await WaitAsync(children.Select(child => child.ProcessId));
     }
@@ -23,7 +23,7 @@ internal static class ParentProgram
     /// <summary>It joins a cluster, and its child does so through it.</summary>
     public static async Task<int> RunInClusterAsync(string seed)
     {
-        NodeOptions options = NodeOptions.Local();
+        NodeOptions options = TolerantOptions.Local();
         options.Name = "killed";
         options.Seeds.Add(NodeAddress.Parse(seed));
         await using Node node = await Node.StartAsync(options);
@@ -34,7 +34,7 @@ internal static class ParentProgram
     /// <summary>Its child has started a process that is no node.</summary>
     public static async Task<int> RunWithGrandchildAsync()
     {
-        await using Node node = await Node.StartAsync(NodeOptions.Local());
+        await using Node node = await Node.StartAsync(TolerantOptions.Local());
         TaskCompletionSource<string> said = new(TaskCreationOptions.RunContinuationsAsynchronously);
         NodeProcess child = await node.SpawnAsync(new NodeProcessOptions
         {
@@ -50,7 +50,7 @@ internal static class ParentProgram
     public static async Task<int> RunWithStoppedAsync()
     {
         _ = BeginSession();
-        await using Node node = await Node.StartAsync(NodeOptions.Local());
+        await using Node node = await Node.StartAsync(TolerantOptions.Local());
         NodeProcess child = await node.SpawnAsync();
         _ = Send(child.ProcessId, OperatingSystem.IsMacOS() ? StopSignalOfMac : StopSignal);
         _ = Wait(child.ProcessId, out _, Stopped);
@@ -60,7 +60,7 @@ internal static class ParentProgram
     /// <summary>Its child does not end by itself.</summary>
     public static async Task<int> RunWithStubbornAsync()
     {
-        await using Node node = await Node.StartAsync(NodeOptions.Local());
+        await using Node node = await Node.StartAsync(TolerantOptions.Local());
         NodeProcess child = await node.SpawnAsync(new NodeProcessOptions { StartAction = "stubborn" });
         return await WaitAsync([child.ProcessId]);
     }
@@ -68,7 +68,7 @@ internal static class ParentProgram
     /// <summary>Its child does not come to be a host.</summary>
     public static async Task<int> RunWithHangingAsync()
     {
-        await using Node node = await Node.StartAsync(NodeOptions.Local());
+        await using Node node = await Node.StartAsync(TolerantOptions.Local());
         await node.SpawnAsync(new NodeProcessOptions { Arguments = ["hang"], Launcher = new PrintingLauncher() });
         return 0;
     }
@@ -79,7 +79,7 @@ internal static class ParentProgram
         // Here the runtime looks at its signals, in a terminal at the latest before the first line.
         using Process earlier = Process.Start("true");
         Console.WriteLine("starts");
-        await using Node node = await Node.StartAsync(NodeOptions.Local());
+        await using Node node = await Node.StartAsync(TolerantOptions.Local());
         NodeProcess child = await node.SpawnAsync();
         NodeStopResult result = await child.StopAsync();
         return result.IsGraceful ? 0 : 1;

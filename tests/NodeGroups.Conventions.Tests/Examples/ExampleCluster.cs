@@ -108,7 +108,7 @@ internal sealed partial class ExampleCluster : IAsyncDisposable
         string name, NodeAddress listen, Action<NodeOptions, Func<INode>>? addHandlers = null)
     {
         Node? node = null;
-        NodeOptions options = NodeOptions.Local();
+        NodeOptions options = TolerantOptions.Local();
         options.Name = name;
         options.Listen = listen;
         options.Processes.Launcher = NodeLaunchers.InProcess(new NodeHostOptions { Configure = Configure });

@@ -18,10 +18,10 @@ public sealed class MetricsPageTests
         using MetricRecorder recorder = new();
         RpcMethod<string, string> method = RpcMethod.Create<string, string>("reference.fail");
         Topic<ReadOnlyMemory<byte>> topic = Topic.CreateBytes("reference.metrics");
-        NodeOptions first = NodeOptions.Local();
+        NodeOptions first = TolerantOptions.Local();
         first.Handle(method, (_, _, _) => throw new InvalidOperationException("It fails on purpose."));
         await using INode server = await Node.StartAsync(first);
-        NodeOptions second = NodeOptions.Local();
+        NodeOptions second = TolerantOptions.Local();
         second.Seeds.Add(server.Address);
         await using INode client = await Node.StartAsync(second);
         await client.All.WaitForMembersAsync(2);

@@ -11,7 +11,7 @@ internal sealed class SecuredNodeTests
         ClusterSecurity security =
             ClusterSecurity.FromKey($"{ClusterSecurity.CreateKey()},{ClusterSecurity.CreateKey()}");
         await using Node one = await StartAsync("one", security, null, safety.Token);
-        await using Node other = await StartAsync("other", security, one, safety.Token);
+        await using Node other = await StartRefusedAsync(security, one, safety.Token);
         await one.All.WaitForMembersAsync(2, safety.Token);
 
         GroupStatus all = await one.All.GetStatusAsync(safety.Token);
@@ -100,7 +100,7 @@ internal sealed class SecuredNodeTests
             "one", ClusterSecurity.FromKey(ClusterSecurity.CreateKey()), null, safety.Token);
 
         Assert.That(
-            async () => await StartAsync("other", null, one, safety.Token),
+            async () => await StartRefusedAsync(null, one, safety.Token),
             Throws.InstanceOf<JoinFailedException>().With.Message.Contains("NODEGROUPS_KEY"));
     }
 
@@ -156,18 +156,28 @@ internal sealed class SecuredNodeTests
         }
     }
 
-    private static async Task<Node> StartAsync(
-        string name, ClusterSecurity? security, Node? seed, CancellationToken cancellationToken)
+    private static ValueTask<Node> StartAsync(
+        string name, ClusterSecurity? security, Node? seed, CancellationToken cancellationToken) =>
+        Node.StartAsync(CreateOptions(name, security, seed), cancellationToken);
+
+    /// <summary>A refused node keeps trying, so only it gets a short time.</summary>
+    private static ValueTask<Node> StartRefusedAsync(ClusterSecurity? security, Node seed, CancellationToken cancellationToken)
+    {
+        NodeOptions options = CreateOptions("other", security, seed);
+        options.JoinTimeout = TimeSpan.FromSeconds(3);
+        return Node.StartAsync(options, cancellationToken);
+    }
+
+    private static NodeOptions CreateOptions(string name, ClusterSecurity? security, Node? seed)
     {
         NodeOptions options = TolerantOptions.Local();
         options.Name = name;
         options.Security = security;
-        options.JoinTimeout = TimeSpan.FromSeconds(3);
         if (seed is not null)
         {
             options.Seeds.Add(seed.Address);
         }
 
-        return await Node.StartAsync(options, cancellationToken);
+        return options;
     }
 }
