@@ -106,6 +106,44 @@ internal sealed class SeedFolderTests
     }
 
     [Test]
+    public async Task Stopped_node_should_neither_write_its_file_again_nor_delete_that_of_its_successor()
+    {
+        using TemporaryFolder folder = new();
+        SeedFolder seeds = new(new ProcessSharedDisk(), folder.Path("."), "shop");
+        SeedFolderEntry entry = new(seeds, NodeAddress.Loopback(1), TimeSpan.FromSeconds(10));
+        await entry.FindAsync(CancellationToken.None);
+
+        await entry.RemoveAsync();
+        await entry.FindAsync(CancellationToken.None);
+        Assert.That(seeds.Read(), Is.Empty);
+
+        seeds.Write(NodeAddress.Loopback(1));
+        await entry.RemoveAsync();
+        Assert.That(seeds.Read(), Has.Count.EqualTo(1));
+    }
+
+    [Test]
+    public void Write_should_make_an_old_file_fresh()
+    {
+        using TemporaryFolder folder = new();
+        SeedFolder seeds = new(new ProcessSharedDisk(), folder.Path("."), "shop");
+        DateTimeOffset old = seeds.Write(NodeAddress.Loopback(1)).AddDays(-2);
+        File.SetLastWriteTimeUtc(folder.Path("cluster-shop.seeds/node-127.0.0.1+1.seed"), old.UtcDateTime);
+
+        Assert.That(seeds.Write(NodeAddress.Loopback(1)), Is.GreaterThan(old.AddDays(1)));
+    }
+
+    [Test]
+    public void File_that_cannot_be_deleted_should_be_left_alone()
+    {
+        using TemporaryFolder folder = new();
+        Directory.CreateDirectory(folder.Path("cluster-shop.seeds/node-127.0.0.1+1.seed"));
+        SeedFolder seeds = new(new ProcessSharedDisk(), folder.Path("."), "shop");
+
+        Assert.That(() => seeds.TryDelete(NodeAddress.Loopback(1)), Throws.Nothing);
+    }
+
+    [Test]
     [Platform(Exclude = "Win", Reason = "Links need a privilege there.")]
     public void Link_with_the_name_of_a_nodes_file_should_not_be_written_through()
     {
