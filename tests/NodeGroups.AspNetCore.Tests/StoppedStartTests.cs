@@ -12,7 +12,7 @@ internal sealed class StoppedStartTests
 {
     [Test]
     public async Task Application_should_end_without_an_exception_and_without_starting_its_work(
-        [Values] bool sharesSettings, [Values] bool startsConcurrently)
+        [Values] bool sharesSettings, [Values] bool hasCache, [Values] bool startsConcurrently)
     {
         using Witness witness = new();
         WebApplicationBuilder builder = WebApplication.CreateSlimBuilder();
@@ -22,6 +22,11 @@ internal sealed class StoppedStartTests
         if (sharesSettings)
         {
             builder.AddSharedConfiguration("Limits");
+        }
+
+        if (hasCache)
+        {
+            builder.Services.AddNodeGroupsDistributedCache();
         }
 
         builder.Services.AddHostedService(_ => witness).AddNodeGroups(options =>

@@ -37,8 +37,11 @@ internal sealed class ClusterCacheTests
         Action[] calls =
         [
             () => cache.Get(null!),
+            () => cache.Get(new string('k', 4097)),
             () => cache.Refresh(null!),
             () => cache.Remove(new string('k', 4097)),
+            () => cache.Set(new string('k', 4097), []),
+            () => ((IBufferDistributedCache)cache).TryGet("key", null!),
             () => cache.Set("key", null!),
             () => cache.Set("key", [], null!),
             () => cache.Set("key", new byte[(4 << 20) + 1]),
@@ -47,6 +50,9 @@ internal sealed class ClusterCacheTests
 
         Array.ForEach(calls, static call => Assert.That(call, Throws.InstanceOf<ArgumentException>()));
         Assert.That(() => cache.Set("key", new byte[2 << 20]), Throws.InvalidOperationException.With.Message.Contains("BytesLimit"));
+        CancellationToken cancelled = new(canceled: true);
+        await Assert.ThatAsync(() => cache.GetAsync("key", cancelled), Throws.InstanceOf<OperationCanceledException>());
+        await Assert.ThatAsync(() => cache.RemoveAsync("key", cancelled), Throws.InstanceOf<OperationCanceledException>());
         Assert.That(cache.GetString("key"), Is.EqualTo("kept"));
     }
 
