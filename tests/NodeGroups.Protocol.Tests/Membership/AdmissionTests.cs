@@ -70,6 +70,37 @@ internal sealed class AdmissionTests
     }
 
     [Test]
+    public void New_node_should_not_take_a_free_place_from_those_that_wait()
+    {
+        LoneMachine seed = CreateSeedWithQueue();
+        Member late = LoneMachine.Record(Last + 1);
+
+        seed.HearItself(LoneMachine.Record(2, MemberStatus.Left, 1));
+        seed.Receive(late.ToPeer(), new Sync(IsRequest: true, IsLast: true, [late]));
+        seed.AdvanceTo(TimeSpan.FromSeconds(0.5));
+
+        Assert.That(seed.All.Contains(late.Id), Is.False);
+        Assert.That(seed.All.Contains(LoneMachine.Id(2 + Admission.BatchSize)), Is.True);
+    }
+
+    [Test]
+    public void Repeated_requests_should_not_each_get_a_large_table()
+    {
+        LoneMachine seed = CreateSeedWithQueue();
+        Member admitted = LoneMachine.Record(2);
+        seed.AdvanceTo(TimeSpan.FromSeconds(5));
+        seed.Effects.Sent.Clear();
+
+        for (int i = 0; i < 5; i++)
+        {
+            seed.Receive(admitted.ToPeer(), new Sync(IsRequest: true, IsLast: true, [admitted]));
+        }
+
+        seed.AdvanceTo(TimeSpan.FromSeconds(6));
+        Assert.That(SentTo(seed, 2).Count(message => message is Sync { IsRequest: false, IsLast: true }), Is.EqualTo(1));
+    }
+
+    [Test]
     public void Jobs_that_end_before_they_are_probed_should_never_wait()
     {
         LoneMachine seed = new();

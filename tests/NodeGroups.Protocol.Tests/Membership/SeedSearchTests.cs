@@ -36,6 +36,10 @@ internal sealed class SeedSearchTests
         CountUntil(minute: 6);
         Assert.That(CountUntil(minute: 7), Is.EqualTo(attemptsPerMinute));
 
+        // A search that nothing needs must not keep waking the node.
+        search.Resume(table, MonotonicTime.Zero + TimeSpan.FromMinutes(7));
+        Assert.That(search.NextAttempt.IsNever, Is.EqualTo(attemptsPerMinute == 0));
+
         int CountUntil(int minute)
         {
             int count = 0;

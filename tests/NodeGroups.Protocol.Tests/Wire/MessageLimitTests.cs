@@ -70,6 +70,21 @@ public sealed class MessageLimitTests
         Assert.That(() => Encode(message), Throws.ArgumentException);
     }
 
+    [Test]
+    public void Sample_that_its_receiver_would_refuse_should_not_be_written()
+    {
+        const int TooMany = ProtocolLimits.EntriesPerSample + 1;
+        ClusterSample[] samples =
+        [
+            new([.. Enumerable.Repeat(Id, TooMany)], []),
+            new([], [.. Enumerable.Repeat(NodeAddress.Loopback(1), TooMany)]),
+            new([NodeId.None], []),
+            new([], [default]),
+        ];
+
+        Array.ForEach(samples, static sample => Assert.That(() => Encode(sample), Throws.ArgumentException));
+    }
+
     [TestCase(127, 127)]
     [TestCase(128, 128)]
     [TestCase(129, 0)]
