@@ -52,7 +52,6 @@ public sealed class SickInstanceTests
         });
 
     [Test]
-    [Sweep]
     public Task Job_that_fails_everywhere_should_move_slowly_and_find_who_recovers([Values(1, 4)] int count) =>
         TestCluster.RunAsync(seed: 1, count, static async (cluster, count) =>
         {
@@ -66,6 +65,33 @@ public sealed class SickInstanceTests
             shop.Sick.Remove(hosts[0].Name);
             await cluster.UntilAsync(() => shop.Runs.Count > 100, within: Seconds(1200));
             Assert.That(hosts[0].Node.GetStatus().FailingWork, Is.Empty);
+        });
+
+    [Test]
+    public Task Sick_instance_should_stay_in_a_group_that_needs_it() => TestCluster.RunAsync(seed: 1, static async cluster =>
+    {
+        Shop shop = new(cluster) { Options = new OwnerOptions { MinimumMembers = 2 } };
+        TestHost[] hosts = await shop.StartAsync(2);
+        GroupView before = hosts[0].Node.Groups.Get("job");
+
+        shop.Sick.Add(hosts[0].Name);
+        await cluster.DelayAsync(Seconds(60));
+
+        Assert.That(hosts[0].Node.GetStatus().FailingWork, Is.Not.Empty);
+        Assert.That(hosts[0].Node.Groups.Get("job").Version, Is.EqualTo(before.Version));
+    });
+
+    [Test]
+    public Task Sick_instance_should_not_interrupt_the_job_that_it_has_left() =>
+        TestCluster.RunAsync(seed: 1, static async cluster =>
+        {
+            Shop shop = new(cluster) { Options = new OwnerOptions { MinimumMembers = 2 } };
+            TestHost[] hosts = await shop.StartAsync(3);
+
+            shop.Sick.Add(hosts[0].Name);
+            await cluster.DelayAsync(Seconds(200));
+
+            Assert.That(shop.Starts.SkipWhile(name => name == hosts[0].Name), Is.EqualTo([hosts[1].Name]));
         });
 
     [Test]
