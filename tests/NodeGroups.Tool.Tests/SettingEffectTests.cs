@@ -28,6 +28,8 @@ public sealed class SettingEffectTests
     }
 
     [TestCase("Limits:Mxa", "5", "No options and no flags read 'Limits:Mxa'.")]
+    [TestCase("Limits:Mxa", "null", "read 'Limits:Mxa'. Check the spelling, unless")]
+    [TestCase("Limits:Mxa", "[0,1,2,3,4,5,6]", "'Limits:Mxa:4' and 2 more.")]
     [TestCase("Limits:Sub__X", "5", "read 'Limits:Sub__X'.")]
     [TestCase("Limits", """{"Limits":{"Max":5}}""", "read 'Limits:Limits:Max'.")]
     [TestCase("FeatureManagement:Live", """{"enabled":false}""", "read 'FeatureManagement:Live:enabled'.")]

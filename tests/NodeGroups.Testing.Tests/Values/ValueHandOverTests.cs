@@ -71,6 +71,19 @@ internal sealed class ValueHandOverTests
             Assert.That(cluster.Transcript, Has.None.Contains("This node leaves group shop"));
         });
 
+    [Test]
+    public Task Node_whose_only_partner_is_silent_should_stop_soon_and_warn() => TestCluster.RunAsync(1, static async cluster =>
+    {
+        TestHost[] hosts = await StartAsync(cluster, 2);
+        await FillAsync(cluster, hosts[0].Node.All);
+        cluster.Crash(hosts[1]);
+
+        TimeSpan stop = await cluster.MeasureAsync(() => cluster.StopAsync(hosts[0]));
+
+        Assert.That(stop, Is.AtMost(Seconds(6)), "the time of a stop in which nothing is copied");
+        Assert.That(cluster.Transcript, Has.Some.Contains("no other member has confirmed that it has all its values, 10 in all"));
+    });
+
     [TestCase(1, true)]
     [TestCase(2, true)]
     [TestCase(2, false)]

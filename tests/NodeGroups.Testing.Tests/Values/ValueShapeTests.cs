@@ -19,6 +19,8 @@ internal sealed partial class ValueShapeTests
             await ReadAsync<Small?>("""{"mxa":100}""", missing);
             await ReadAsync<Figure>("""{"kind":"circle","r":1}""", missing);
             await ReadAsync("""{"mxa":100}""", missing, ValueMap.Create("m", Generated.Default.Limit));
+            await ReadAsync<Limit>("""{"$ref":"1"}""", missing);
+            await ReadAsync<Size>("""{"width":1}""", "Size.Height");
             await ReadAsync<Limit>("{}", "Limit.Max");
             await ReadAsync<Renamed>("""{"maximum":100}""", "Renamed.Unit");
             await ReadAsync<Extended>("""{"mxa":100}""", "Extended.Max");
@@ -55,6 +57,9 @@ internal sealed partial class ValueShapeTests
             await WriteAsync<Animal>(new Cat(), "cannot be read back");
             await WriteAsync(new Basket { Items = { "tea" } }, "'items' comes back changed");
             await WriteAsync(new Basket().Close(), "'isClosed' comes back changed");
+            await WriteAsync<Animal>(new Cat(), "NotSupportedException");
+            await WriteAsync(new Stock().Refill(), "'count' comes back changed");
+            await WriteAsync(new SortedSet<int>([1, 2], Comparer<int>.Create(static (x, y) => y - x)), null);
             await WriteAsync(new Basket(), null);
             await WriteAsync<Figure>(new Circle(1), null);
             await WriteAsync(new Counting(), null);
@@ -80,6 +85,8 @@ internal sealed partial class ValueShapeTests
     internal sealed record Renamed(int Maximum, string Unit);
 
     internal readonly record struct Small(int Max);
+
+    internal readonly record struct Size(int Width, int Height);
 
     internal sealed record Optional(int Max = 5);
 
@@ -108,6 +115,13 @@ internal sealed partial class ValueShapeTests
         public bool IsClosed { get; private set; }
 
         public Basket Close() => this with { IsClosed = true };
+    }
+
+    internal sealed record Stock
+    {
+        public int Count { get; private set; }
+
+        public Stock Refill() => this with { Count = 5 };
     }
 
     internal sealed class Counting

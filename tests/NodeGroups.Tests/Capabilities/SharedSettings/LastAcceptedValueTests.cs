@@ -81,6 +81,37 @@ internal sealed class LastAcceptedValueTests
     }
 
     [Test]
+    public async Task Fallback_should_stay_for_one_application_when_another_withdraws_its_refusal()
+    {
+        await using SharingFarm farm = new(AddLimits);
+        await farm.StartAsync();
+        await farm.StartAsync(BeStrict);
+        await farm.SetAsync("Limits:Min", "5");
+        await farm.SetAsync("Limits:Min", "50");
+        await farm.SetAsync("Limits:Max", "100");
+
+        await farm.StartAsync(BeStrict);
+        Assert.That(farm.Instances.Select(RangeOf), Is.EqualTo([(50, 100), (5, 100), (5, 100)]));
+
+        static void BeStrict(HostApplicationBuilder builder) =>
+            builder.Services.AddOptions<Limits>().Validate(limits => limits.Min < 30);
+    }
+
+    [Test]
+    public async Task Instance_should_not_return_to_a_value_that_only_another_application_accepts()
+    {
+        await using SharingFarm farm = new(AddLimits);
+        await farm.StartAsync(builder => builder.Services.AddOptions<Limits>().Validate(limits => limits.Max != 20));
+        await farm.StartAsync(builder => builder.Services.AddOptions<Limits>().Validate(limits => limits.Max < 50));
+        await farm.SetAsync("Limits:Max", "20");
+        await farm.SetAsync("Limits:Max", "100");
+
+        await farm.SetAsync("Limits:Min", "500");
+
+        Assert.That(farm.Instances.Select(RangeOf), Is.EqualTo([(1, 100), (1, 20)]));
+    }
+
+    [Test]
     public async Task Earlier_of_two_writes_that_exclude_each_other_should_win_everywhere()
     {
         await using SharingFarm farm = new(AddLimits);

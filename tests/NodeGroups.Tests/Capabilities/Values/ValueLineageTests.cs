@@ -44,6 +44,21 @@ internal sealed class ValueLineageTests
     }
 
     [Test]
+    public void Members_with_the_same_eras_should_agree_and_have_nothing_to_store()
+    {
+        ValueLineage other = ValueLineage.Empty.EnsureOpen(2);
+        ValueLineage both = s_first.Merge(other);
+
+        using (Assert.EnterMultipleScope())
+        {
+            Assert.That(other.Merge(s_first).Hash, Is.EqualTo(both.Hash));
+            Assert.That(ValueLineage.FromWords(both.Words).Hash, Is.EqualTo(both.Hash));
+            Assert.That(both.Merge(other), Is.SameAs(both));
+            Assert.That(both.EnsureOpen(3), Is.SameAs(both));
+        }
+    }
+
+    [Test]
     public async Task Entries_that_are_not_outdated_should_survive_a_crash_while_the_others_are_discarded()
     {
         StoreRig rig = new(await CreateDiskAsync(Entry("old", 1), Entry("spared", 3)));
