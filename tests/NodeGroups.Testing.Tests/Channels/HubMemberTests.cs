@@ -5,10 +5,10 @@ using static NodeGroups.Testing.Tests.HubSteps;
 namespace NodeGroups.Testing.Tests;
 
 /// <summary>Which nodes count as servers of a hub: joining nodes, and workers.</summary>
-[Category("Slow")]
 internal sealed class HubMemberTests
 {
     [Test]
+    [Category("Slow")]
     public Task Joining_node_should_not_be_taken_for_a_silent_server([Values] bool hasHub) =>
         TestCluster.RunAsync(1, hasHub, static async (cluster, hasHub) =>
         {
@@ -24,6 +24,7 @@ internal sealed class HubMemberTests
         });
 
     [Test]
+    [Sweep]
     public Task Dead_worker_should_not_be_taken_for_a_silent_server([Values] bool isOlder) =>
         TestCluster.RunAsync(1, isOlder, static async (cluster, isOlder) =>
         {
@@ -53,6 +54,7 @@ internal sealed class HubMemberTests
         });
 
     [Test]
+    [Category("Slow")]
     public Task Server_that_gets_its_first_client_during_a_cut_should_miss_nothing() =>
         TestCluster.RunAsync(1, static async cluster =>
         {
@@ -69,6 +71,7 @@ internal sealed class HubMemberTests
 
     [TestCase(10)]
     [TestCase(100)]
+    [Sweep]
     public Task Worker_that_gets_a_client_during_a_cut_should_warn_and_be_served_after_it(int seconds) =>
         TestCluster.RunAsync(1, seconds, static async (cluster, seconds) =>
         {

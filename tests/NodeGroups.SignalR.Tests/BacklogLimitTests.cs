@@ -1,0 +1,22 @@
+using Microsoft.Extensions.Time.Testing;
+
+namespace NodeGroups.SignalR.Tests;
+
+internal sealed class BacklogLimitTests
+{
+    [TestCase(16, 2, ExpectedResult = false)]
+    [TestCase(16, 1, ExpectedResult = true)]
+    [TestCase(48, 2, ExpectedResult = false)]
+    [TestCase(49, 2, ExpectedResult = true)]
+    public bool Client_should_be_too_far_behind_if_it_reads_slowly_or_has_more_than_a_burst(int backlogMiB, int readMiB)
+    {
+        FakeTimeProvider time = new();
+        BacklogLimit limit = new(time);
+
+        time.Advance(TimeSpan.FromSeconds(9));
+        limit.OnWritten(readMiB << 20);
+        time.Advance(TimeSpan.FromSeconds(9));
+
+        return limit.IsExceeded(backlogMiB << 20, otherServers: 2);
+    }
+}
