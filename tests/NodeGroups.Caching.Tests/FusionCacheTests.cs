@@ -79,13 +79,14 @@ internal sealed class FusionCacheTests
     }
 
     [Test]
-    public async Task Doubt_without_a_container_should_reach_only_memory()
+    public async Task Doubt_without_a_container_should_reach_only_memory([Values] bool skipsReadWhenStale)
     {
         await using Node node = await Node.StartAsync(new NodeOptions { TransportFactory = new InMemoryNetwork() });
         using FusionCache cache =
             new(new FusionCacheOptions { CacheKeyPrefix = "a:", WaitForInitialBackplaneSubscribe = true });
         cache.SetupDistributedCache(new SecondLevel(), new FusionCacheSystemTextJsonSerializer());
         cache.SetupBackplane(new NodeGroupsBackplane(node)).DefaultEntryOptions.Duration = TimeSpan.FromHours(1);
+        cache.DefaultEntryOptions.SkipDistributedCacheReadWhenStale = skipsReadWhenStale;
         await cache.SetAsync("tea", "shared");
         await cache.SetAsync("tea", "in memory", static options => options.SkipDistributedCacheWrite = true);
         TaskCompletionSource received = new();

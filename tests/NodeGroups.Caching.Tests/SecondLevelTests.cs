@@ -3,9 +3,10 @@ using Microsoft.Extensions.Caching.Memory;
 namespace NodeGroups.Caching.Tests;
 
 /// <summary>Only the application's own calls change the second level, and what is there stays readable.</summary>
-[TestFixture(Framework.Hybrid)]
-[TestFixture(Framework.Fusion)]
-internal sealed class SecondLevelTests(Framework framework)
+[TestFixture(Framework.Hybrid, false)]
+[TestFixture(Framework.Hybrid, true)]
+[TestFixture(Framework.Fusion, false)]
+internal sealed class SecondLevelTests(Framework framework, bool usesBuffers)
 {
     private SecondLevel _level;
     private Instances _instances;
@@ -15,7 +16,7 @@ internal sealed class SecondLevelTests(Framework framework)
     [SetUp]
     public async Task StartAsync()
     {
-        _level = new SecondLevel();
+        _level = usesBuffers ? new BufferedSecondLevel(store: null) : new SecondLevel();
         _instances = new Instances(framework, _level);
         (_one, _other) = await _instances.StartTwoAsync();
     }
