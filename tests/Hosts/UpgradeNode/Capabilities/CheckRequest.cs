@@ -1,6 +1,6 @@
 namespace NodeGroups.UpgradeHost;
 
-/// <summary>The experiment's request to run one phase of all checks.</summary>
+/// <summary>The trial's request to run one phase of all checks.</summary>
 /// <param name="Step">A number that grows whenever the members have changed.</param>
 /// <param name="Phase"><c>prepare</c>, <c>act</c> or <c>verify</c>.</param>
 /// <param name="Peers">The names of the other running nodes.</param>
