@@ -33,6 +33,7 @@ public sealed class BrokenLinkTests
             cluster.Heal();
             await cluster.DelayAsync(Seconds(20));
             Assert.That(reports.Sum(report => report.Lost), Is.EqualTo(10));
+            Assert.That(reports.Count(report => report.MayHaveLostMore), Is.EqualTo(2), "and once at the end");
         });
 
     [Test]
