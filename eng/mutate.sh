@@ -10,9 +10,13 @@ set -euo pipefail
 root=$(realpath "$(dirname "$0")/..")
 tree=$root/artifacts/mutants/tree
 
+usage() {
+  sed -n '2,/^set /s/^# //p' "$0"
+}
+
 refuse() {
   echo "$1" >&2
-  sed -n '2,/^set /s/^# //p' "$0" >&2
+  usage >&2
   exit 2
 }
 
@@ -40,6 +44,7 @@ while [ $# -gt 0 ]; do
     --minutes) minutes=$2; shift ;;
     --guards) ignored+=', "arithmetic", "assignment", "bitwise", "block", "boolean", "collectionexpression", "equality",
       "initializer", "linq", "nullcoalescing", "unary", "update"' ;;
+    --help | -h) usage; exit 0 ;;
     -*) refuse "There is no option $1." ;;
     *) add_source "$1" ;;
   esac
@@ -83,7 +88,11 @@ done
 cd "src/$package"
 timeout --kill-after=30s "${minutes}m" "$stryker/dotnet-stryker" --project "$package.csproj" "${arguments[@]}" \
   --config-file "$output/settings.json" --configuration Release --concurrency "$(nproc)" --test-runner mtp \
-  --test-case-filter "$filter" --skip-version-check --reporter dots --reporter html --reporter json --output "$output"
+  --test-case-filter "$filter" --skip-version-check --reporter dots --reporter html --reporter json --output "$output" &
+
+# timeout makes a process group, which Ctrl+C does not reach by itself.
+trap 'kill -- "-$!"; exit 130' HUP INT TERM
+wait $! || { echo "Stryker has failed, or has not ended within $minutes minutes." >&2; exit 1; }
 
 jq -r --arg root "$tree/" '
   .files | to_entries[] | (.key | ltrimstr($root)) as $file | .value.mutants[]
