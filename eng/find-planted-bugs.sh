@@ -2,11 +2,16 @@
 # Shows that the fault campaign notices bugs: plants each patch of eng/planted-bugs in a copy of the committed tree, and
 # runs the campaign until a seed fails. It is no part of .ci/run. A NAME is a patch's name or its start, such as 07.
 # A patch with "test" after its number runs the tests in its line "Test: PROJECT FILTER" instead.
-# With --one-each, it plants only the first patch of each campaign.
+# With --one-each, it plants only the first patch of each campaign, and the first with "test".
 # Usage: eng/find-planted-bugs.sh [--one-each | NAME...]
 set -euo pipefail
 cd "$(dirname "$0")/.."
 clean_seeds=1..3 seeds=1..40
+
+if [[ " $*" == *' -'* && $* != --one-each ]]; then
+  sed -n '2,/^set /s/^# //p' eng/find-planted-bugs.sh >&2
+  exit 2
+fi
 
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
@@ -24,7 +29,7 @@ first_of_each_campaign() {
   local patch
   for patch in "$work"/tree/eng/planted-bugs/*.patch; do
     echo "$(command_of "${patch##*/}") ${patch##*/}"
-  done | awk '$1 != "test" && !seen[$1]++ { print $2 }'
+  done | awk '!seen[$1]++ { print $2 }'
 }
 
 # shellcheck disable=SC2046 # several names
@@ -59,22 +64,29 @@ passes_clean() {
   done
 }
 
+# run_tests_of NAME: runs the tests that a patch names, and succeeds if there are some and all pass.
+run_tests_of() {
+  local project filter
+  read -r project filter < <(sed -n 's/^Test: //p' "eng/planted-bugs/$1.patch")
+  DOTNET_CLI_UI_LANGUAGE=en dotnet test "tests/$project" -c Release --filter "$filter" \
+    -p:RunAnalyzers=false -p:TreatWarningsAsErrors=false >"$log" 2>&1 && grep -q '^Passed! ' "$log"
+}
+
 # broken NAME PROBLEM: tells of a patch that says nothing about the campaign.
 broken() {
   echo "BROKEN $1  $2"
   tail -n 20 "$log" >&2
 }
 
-# search_by_tests NAME PROJECT FILTER: prints the outcome for the bug that is planted, and succeeds if a test has failed.
+# search_by_tests NAME: prints the outcome for the bug that is planted, and succeeds if a test has failed.
 search_by_tests() {
   local failed
-  if dotnet test "tests/$2" -c Release --filter "$3" -p:RunAnalyzers=false -p:TreatWarningsAsErrors=false \
-    >"$log" 2>&1; then
+  if run_tests_of "$1"; then
     echo "MISSED $1"
     return 1
   fi
   failed=$(sed -n '/^  Failed /{s/^  Failed //;s/ \[.*//p;q}' "$log")
-  [ -n "$failed" ] || { broken "$1" "does not build"; return 1; }
+  [ -n "$failed" ] || { broken "$1" "does not build, or aborts the run"; return 1; }
   echo "found  $1  $failed"
 }
 
@@ -82,7 +94,7 @@ search_by_tests() {
 search() {
   local status=0 seed cause
   if [ "$(command_of "$1")" = test ]; then
-    search_by_tests "$1" $(sed -n 's/^Test: //p' "eng/planted-bugs/$1.patch")
+    search_by_tests "$1"
     return
   fi
   build --no-restore || { broken "$1" "does not build"; return 1; }
@@ -105,6 +117,10 @@ fi
 found=0
 for patch in "${patches[@]}"; do
   name=$(basename "$patch" .patch)
+  if [ "$(command_of "$name")" = test ] && ! run_tests_of "$name"; then
+    broken "$name" "has no tests that pass without it"
+    continue
+  fi
   git apply "$patch" >"$log" 2>&1 || { broken "$name" "does not apply"; continue; }
   if search "$name"; then found=$((found + 1)); fi
   git apply --reverse "$patch"
