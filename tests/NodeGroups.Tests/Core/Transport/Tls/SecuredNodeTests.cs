@@ -11,7 +11,7 @@ internal sealed class SecuredNodeTests
         ClusterSecurity security =
             ClusterSecurity.FromKey($"{ClusterSecurity.CreateKey()},{ClusterSecurity.CreateKey()}");
         await using Node one = await StartAsync("one", security, null, safety.Token);
-        await using Node other = await StartRefusedAsync(security, one, safety.Token);
+        await using Node other = await StartAsync("other", security, one, safety.Token);
         await one.All.WaitForMembersAsync(2, safety.Token);
 
         GroupStatus all = await one.All.GetStatusAsync(safety.Token);
@@ -118,7 +118,7 @@ internal sealed class SecuredNodeTests
         Assert.That(one.GetStatus().Refusals, Is.Empty);
 
         ClusterSecurity? security = hasOtherKey ? ClusterSecurity.FromKey(otherKey) : null;
-        Assert.That(async () => await StartAsync("other", security, one, safety.Token), Throws.Exception);
+        Assert.That(async () => await StartRefusedAsync(security, one, safety.Token), Throws.Exception);
 
         ConnectionRefusal refusal = one.GetStatus().Refusals.Single();
         ConnectionRefusal afar = (await two.GetClusterStatusAsync(safety.Token)).Refusals.Single();
