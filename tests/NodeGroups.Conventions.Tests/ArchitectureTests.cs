@@ -85,6 +85,18 @@ public sealed class ArchitectureTests
         Assert.That(FolderCircles.Shortest(mentions.Where(mention => mention.File != "High/C.cs")), Is.Empty);
     }
 
+    [Test]
+    public void Member_of_an_extension_block_should_count_as_a_mention([Values("Size", "Measure()")] string member)
+    {
+        IReadOnlyList<Mention> mentions = SourceGraph.OfFiles("Example", new Dictionary<string, string>
+        {
+            ["Low/A.cs"] = $$"""class A { int _size = "".{{member}}; }""",
+            ["High/B.cs"] = "static class B { extension(string s) { public int Size => 1; public int Measure() => 1; } }",
+        });
+
+        Assert.That(mentions, Is.EqualTo([new Mention("Low/A.cs", "B", "High/B.cs")]));
+    }
+
     private static IReadOnlyList<Mention> MentionsOf(string project) => s_mentions.GetOrAdd(project, SourceGraph.OfProject);
 
     private static string Line(string project, Mention mention) => $"{project}/{mention.File} {mention.Type}";

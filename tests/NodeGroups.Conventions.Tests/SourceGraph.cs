@@ -8,7 +8,7 @@ namespace NodeGroups.Conventions.Tests;
 internal sealed record Mention(string File, string Type, string Declaration);
 
 /// <summary>Which files of a project name the types of which others. Comments, documentation and what a compiler
-/// generates do not count; calling an extension method does.</summary>
+/// generates do not count; using an extension member does.</summary>
 internal static class SourceGraph
 {
     public static IReadOnlyList<Mention> OfProject(string project) => Mentions(Compile(project));
@@ -57,6 +57,7 @@ internal static class SourceGraph
         {
             INamedTypeSymbol named => named,
             IMethodSymbol { MethodKind: MethodKind.ReducedExtension or MethodKind.Constructor } m => m.ContainingType,
+            { ContainingType.IsExtension: true } member => member.ContainingType,
             _ => null,
         };
         while (type?.ContainingType is { } outer)
