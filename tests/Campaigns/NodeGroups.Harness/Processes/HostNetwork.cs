@@ -202,10 +202,15 @@ public sealed class HostNetwork : IDisposable
         using Process ip = OwnedProcess.Launch(start);
         ip.StandardInput.Write(input);
         ip.StandardInput.Close();
-        string problem = ip.StandardError.ReadToEnd();
-        if (!ip.WaitForExit(CommandMilliseconds) || ip.ExitCode != 0)
+        Task<string> problem = ip.StandardError.ReadToEndAsync();
+        if (!ip.WaitForExit(CommandMilliseconds))
         {
-            throw new IOException($"'ip {string.Join(' ', arguments)}' failed: {problem.Trim()}");
+            throw new IOException($"'ip {string.Join(' ', arguments)}' has not ended.");
+        }
+
+        if (ip.ExitCode != 0)
+        {
+            throw new IOException($"'ip {string.Join(' ', arguments)}' failed: {problem.Result.Trim()}");
         }
     }
 }
