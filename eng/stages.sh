@@ -5,6 +5,7 @@
 set -uo pipefail
 
 export DOTNET_CLI_TELEMETRY_OPTOUT=1 DOTNET_NOLOGO=1 DOTNET_CLI_UI_LANGUAGE=en MSBUILDDISABLENODEREUSE=1
+export no_proxy=localhost,127.0.0.1,${no_proxy:-${NO_PROXY-}}
 export skipped_code=77
 failed_stages=()
 failed_outside_tests=0
@@ -47,7 +48,7 @@ stage() {
     failed_stages+=("$name")
     if grep -q '^Failed! ' "$log"; then
       grep -A 8 '^  Failed ' "$log" | quote
-      grep -A 2 -E '^(The active test run was aborted|TearDown failed)' "$log" | quote
+      grep -A 2 -E '^(The active test run was aborted|TearDown failed|These processes were left)' "$log" | quote
     else
       failed_outside_tests=$((failed_outside_tests + 1))
       quote <"$log"
