@@ -349,7 +349,7 @@ for argument; do
     --allow-skipped) demand= ;;
     *)
       grep -qxF -- "$argument" <<<"$stage_names" ||
-        { echo "There is no stage '$argument'. eng/check-release.sh --list names the stages." >&2; exit 2; }
+        { echo "There is no stage or option '$argument'. eng/check-release.sh --list names them." >&2; exit 2; }
       chosen+=("$argument")
       ;;
   esac

@@ -51,7 +51,7 @@ while [ $# -gt 0 ]; do
   shift
 done
 [ -n "$package" ] || refuse 'Name a file or folder.'
-[[ $minutes =~ ^[1-9][0-9]*$ ]] || refuse "--minutes needs a whole number, not '$minutes'."
+[[ $minutes =~ ^[1-9][0-9]*$ ]] || refuse "--minutes needs a whole number above 0, not '$minutes'."
 command -v jq >/dev/null || refuse 'Install jq, which reads the report.'
 
 [ ${#tests[@]} -gt 0 ] || tests=("${package/%.*Cache/.Caching}.Tests")
