@@ -11,6 +11,7 @@ public sealed class RealTimeTests
         {
             TestHost[] hosts = await cluster.StartManyAsync(3);
             tickers = [.. hosts.Select(host => host.Get<Ticker>())];
+            await cluster.UntilAsync(() => tickers.All(ticker => ticker.Ticks > 0));
 
             cluster.Cut([hosts[0]], hosts[1..]);
             await cluster.UntilAsync(() => hosts[0].Node.All.View.Members.All(
@@ -22,6 +23,9 @@ public sealed class RealTimeTests
             Assert.That(tickers[1].RanFinally, Is.False);
 
             tickers = [.. tickers, hosts[1].Get<Ticker>()];
+
+            // A background service starts on the pool, and never runs if its host stops before that.
+            await cluster.UntilAsync(() => tickers[^1].Ticks > 0);
             cluster.Pause(hosts[2], TimeSpan.FromDays(30));
         }
 
