@@ -59,6 +59,7 @@ internal sealed class TimeLimitAttribute : Attribute, ITestAction
         {
             try
             {
+                OwnedProcess.RefuseLaunches();
                 OwnedProcess.KillAll();
             }
             catch (Exception problem)

@@ -44,10 +44,12 @@ public sealed class OwnedProcess : Process
     /// as child nodes and browsers.</summary>
     public static void MarkAllChildren() => Environment.SetEnvironmentVariable(s_markOfAll.Variable, "1");
 
-    /// <summary>Kills all children of a program that is about to end, and refuses further ones.</summary>
+    /// <summary>Refuses further children, because this program is about to end.</summary>
+    public static void RefuseLaunches() => s_isEnding = true;
+
+    /// <summary>Kills all children. A process that a test runner reuses can start others afterwards.</summary>
     public static void KillAll()
     {
-        s_isEnding = true;
         lock (s_lock)
         {
             foreach (OwnedProcess process in s_undisposed)
