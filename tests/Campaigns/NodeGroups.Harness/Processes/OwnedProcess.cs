@@ -7,12 +7,12 @@ namespace NodeGroups.Harness;
 /// <remarks>The disposal of a plain <see cref="Process"/> leaves the child of a failed test running.</remarks>
 public sealed class OwnedProcess : Process
 {
-    private static readonly ProcessMark s_markOfAll = new();
+    private static readonly EnvironmentMark s_markOfAll = new();
     private static readonly Lock s_lock = new();
     private static readonly HashSet<OwnedProcess> s_undisposed = [];
     private static volatile bool s_isEnding;
 
-    private readonly ProcessMark _mark = new();
+    private readonly EnvironmentMark _mark = new();
 
     private OwnedProcess()
     {

@@ -5,9 +5,9 @@ using System.Text;
 namespace NodeGroups.Harness;
 
 /// <summary>A variable with a unique name, which a process inherits from its parent. It identifies a descendant that
-/// is no longer in the process tree, because its parent has ended.</summary>
+/// is outside the process tree, because its parent has ended.</summary>
 /// <remarks>A process group cannot do that: child nodes create groups of their own.</remarks>
-internal sealed class ProcessMark
+internal sealed class EnvironmentMark
 {
     public string Variable { get; } = $"HARNESS_MARK_{Guid.NewGuid():N}";
 
