@@ -9,9 +9,6 @@ internal sealed class CallAllocationTests
     private const int Callers = 64;
     private const int CallsOfEach = 100;
 
-    /// <summary>The most rounds until the code is fully compiled and objects of earlier calls are used again.</summary>
-    private const int RoundLimit = 100;
-
 #if DEBUG
     /// <summary>Some 920 are needed: here, each async method is an object.</summary>
     private const int LimitBytes = 1150;
@@ -50,15 +47,18 @@ internal sealed class CallAllocationTests
         // The frames have the content, and both applications may keep it.
         int limit = LimitBytes + (contentBytes == 0 ? 0 : 4 * (contentBytes + 24));
         byte[] content = new byte[contentBytes];
-        using CancellationTokenSource safety = new(TimeSpan.FromSeconds(60));
+        using CancellationTokenSource safety = new(TimeSpan.FromMinutes(4));
         await using Node server = await Node.StartAsync(TolerantOptions.Local(), safety.Token);
         NodeOptions options = TolerantOptions.Local();
         options.Seeds.Add(server.Address);
         await using Node caller = await Node.StartAsync(options, safety.Token);
         server.Handle(s_method, static (argument, _, _) => ValueTask.FromResult(argument));
 
+        // The count falls until the code is optimized and objects of earlier calls are used again. No number of rounds
+        // ensures that, because the runtime optimizes after a delay, which is longer on one core.
+        using CancellationTokenSource warmUp = new(TimeSpan.FromMinutes(3));
         long bytes = long.MaxValue;
-        for (int round = 0; round < RoundLimit && bytes > limit; round++)
+        while (bytes > limit && !warmUp.IsCancellationRequested)
         {
             long before = GC.GetTotalAllocatedBytes(precise: true);
             await Task.WhenAll(Enumerable.Range(0, Callers).Select(_ => Task.Run(CallAsync, safety.Token)));

@@ -8,9 +8,6 @@ internal sealed class DeliveryAllocationTests
     private const int MessagesOfRound = 4096;
     private const int Underway = 256;
 
-    /// <summary>The most rounds until the code is fully compiled and the members retain as much as they may.</summary>
-    private const int RoundLimit = 100;
-
     /// <summary>Some 2,700 are needed: the message is copied once at each node.</summary>
     private const int LimitBytes = 3500;
 
@@ -19,7 +16,7 @@ internal sealed class DeliveryAllocationTests
     [Test]
     public async Task Stream_should_allocate_little_besides_its_payloads()
     {
-        using CancellationTokenSource safety = new(TimeSpan.FromSeconds(60));
+        using CancellationTokenSource safety = new(TimeSpan.FromMinutes(4));
         await using Node publisher = await Node.StartAsync(TolerantOptions.Local(), safety.Token);
         NodeOptions options = TolerantOptions.Local();
         options.Seeds.Add(publisher.Address);
@@ -31,8 +28,11 @@ internal sealed class DeliveryAllocationTests
             [near.GetAsyncEnumerator(safety.Token), far.GetAsyncEnumerator(safety.Token)];
         byte[] payload = new byte[PayloadBytes];
 
+        // The count falls until the code is optimized and the members retain as much as they may. No number of rounds
+        // ensures that, because the runtime optimizes after a delay, which is longer on one core.
+        using CancellationTokenSource warmUp = new(TimeSpan.FromMinutes(3));
         long bytes = long.MaxValue;
-        for (int round = 0; round < RoundLimit && bytes > LimitBytes; round++)
+        while (bytes > LimitBytes && !warmUp.IsCancellationRequested)
         {
             long before = GC.GetTotalAllocatedBytes(precise: true);
             await Task.Run(PublishRoundAsync, safety.Token);
