@@ -12,7 +12,10 @@ internal sealed class UnloadingTests
     public async Task Assembly_of_an_ended_node_should_be_unloadable()
     {
         WeakReference context = await RunNodeAsync();
-        for (int i = 0; i < 50 && context.IsAlive; i++)
+
+        // The library's last thread and timer end by themselves, which takes no fixed number of collections.
+        using CancellationTokenSource limit = new(TimeSpan.FromMinutes(1));
+        while (context.IsAlive && !limit.IsCancellationRequested)
         {
             GC.Collect();
             GC.WaitForPendingFinalizers();

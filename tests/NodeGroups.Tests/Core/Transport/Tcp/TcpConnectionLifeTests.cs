@@ -170,14 +170,16 @@ public sealed class TcpConnectionLifeTests
             Assert.That(seen.Add(TestNode.Number(got)), Is.True);
         }
 
-        long dialled = a.Counters.ConnectionsDialled;
-        Assert.That(dialled, Is.LessThanOrEqualTo(2));
         await b.SendAsync(a, TestNode.Frame(20));
         ReceivedFrame answer = await a.NextFrameAsync();
         Assert.That(answer.From, Is.EqualTo(new Peer(b.Id, b.Address)), "known by the address it tells");
-        await a.Transport.SendAsync(alias, TestNode.Frame(21), a.Cancel);
-        Assert.That(TestNode.Number(await b.NextFrameAsync()), Is.EqualTo(21));
-        Assert.That(a.Counters.ConnectionsDialled, Is.EqualTo(dialled));
+        for (uint i = 21; i < 30; i++)
+        {
+            await a.Transport.SendAsync(i % 2 == 0 ? alias : b.Address, TestNode.Frame(i), a.Cancel);
+            Assert.That(TestNode.Number(await b.NextFrameAsync()), Is.EqualTo(i));
+        }
+
+        Assert.That(a.Counters.ConnectionsDialled, Is.AtMost(2), "only the first frame to each name dials");
         Assert.That(b.Counters.ConnectionsDialled, Is.Zero);
     }
 
