@@ -41,6 +41,24 @@ internal sealed class AdmissionTests
         Assert.That(seed.All.Members, Has.Count.EqualTo(1 + Applicants));
     }
 
+    [TestCase(Admission.BatchSize, ExpectedResult = 0)]
+    [TestCase(Admission.BatchSize - 1, ExpectedResult = 10)]
+    public int Probe_right_after_a_batch_should_make_room_only_if_that_was_not_full(int batch)
+    {
+        LoneMachine seed = new();
+        RequestJoins(seed, first: 2, count: 1);
+        AnswerNextProbe(seed);
+        AnswerNextProbe(seed);
+        seed.AdvanceTo(seed.Now - MonotonicTime.Zero + TimeSpan.FromSeconds(0.9));
+        RequestJoins(seed, first: 3, batch);
+
+        AnswerNextProbe(seed);
+        RequestJoins(seed, first: 3 + batch, count: 10);
+        seed.AdvanceTo(seed.Now - MonotonicTime.Zero + TimeSpan.FromSeconds(0.5));
+
+        return seed.All.Members.Count - 2 - batch;
+    }
+
     [Test]
     public void Queue_should_advance_without_any_answer_and_start_with_nodes_that_cannot_wait()
     {
@@ -210,12 +228,28 @@ internal sealed class AdmissionTests
     private static LoneMachine CreateSeedWithQueue(MembershipSettings? settings = null)
     {
         LoneMachine seed = new(settings ?? new MembershipSettings());
-        foreach (Member applicant in Enumerable.Range(2, Applicants).Select(number => LoneMachine.Record(number)))
+        RequestJoins(seed, first: 2, Applicants);
+        return seed;
+    }
+
+    private static void RequestJoins(LoneMachine seed, int first, int count)
+    {
+        foreach (Member applicant in Enumerable.Range(first, count).Select(number => LoneMachine.Record(number)))
         {
             seed.Receive(applicant.ToPeer(), new Sync(IsRequest: true, IsLast: true, [applicant]));
         }
+    }
 
-        return seed;
+    private static void AnswerNextProbe(LoneMachine seed)
+    {
+        seed.Effects.Sent.Clear();
+        while (!seed.Effects.Sent.Exists(sent => sent.Message is Ping))
+        {
+            seed.AdvanceTo(seed.Now - MonotonicTime.Zero + TimeSpan.FromMilliseconds(10));
+        }
+
+        (Peer to, ProtocolMessage ping) = seed.Effects.Sent.Single(sent => sent.Message is Ping);
+        seed.Receive(to, new Ack(((Ping)ping).Sequence, []));
     }
 
     private static IEnumerable<ProtocolMessage> SentTo(LoneMachine node, int number) =>
