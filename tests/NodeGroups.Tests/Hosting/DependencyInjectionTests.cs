@@ -43,10 +43,18 @@ internal sealed class DependencyInjectionTests
     }
 
     [Test]
-    public async Task Host_that_is_stopped_while_its_node_joins_should_end_without_an_exception()
+    public async Task Host_that_is_stopped_while_its_node_joins_should_only_dispose_its_services(
+        [Values] bool sharesSettings)
     {
         OpenedNetwork network = new();
+        RecordingService service = new();
         HostApplicationBuilder builder = Builder();
+        if (sharesSettings)
+        {
+            builder.AddSharedConfiguration("Limits");
+        }
+
+        builder.Services.AddHostedService(_ => service);
         builder.Services.AddNodeGroups(options =>
         {
             options.TransportFactory = network;
@@ -57,6 +65,20 @@ internal sealed class DependencyInjectionTests
         await network.Opened.Task.WaitAsync(TimeSpan.FromSeconds(60));
         host.Services.GetRequiredService<IHostApplicationLifetime>().StopApplication();
         await running.WaitAsync(TimeSpan.FromSeconds(60));
+
+        Assert.That(service.Calls, Is.EqualTo(["dispose"]));
+    }
+
+    [Test]
+    public void Wrapped_host_should_dispose_its_container()
+    {
+        HostApplicationBuilder builder = Builder();
+        builder.Services.AddNodeGroups(options => options.TransportFactory = new InMemoryNetwork());
+        IHost host = builder.Build();
+
+        host.Dispose();
+
+        Assert.That(host.Services.GetRequiredService<INode>, Throws.InstanceOf<ObjectDisposedException>());
     }
 
     [Test]
@@ -199,6 +221,23 @@ internal sealed class DependencyInjectionTests
             ITransport transport = await _inner.OpenAsync(context, cancellationToken);
             Opened.TrySetResult();
             return transport;
+        }
+    }
+
+    private sealed class RecordingService : IHostedService, IAsyncDisposable
+    {
+        public List<string> Calls { get; } = [];
+
+        public Task StartAsync(CancellationToken cancellationToken) => RecordAsync("start");
+
+        public Task StopAsync(CancellationToken cancellationToken) => RecordAsync("stop");
+
+        public ValueTask DisposeAsync() => new(RecordAsync("dispose"));
+
+        private Task RecordAsync(string call)
+        {
+            Calls.Add(call);
+            return Task.CompletedTask;
         }
     }
 }
