@@ -33,6 +33,24 @@ internal sealed class LastAcceptedValueTests
     }
 
     [Test]
+    public async Task Last_accepted_value_should_outlast_a_wrong_write_that_no_instance_has_judged()
+    {
+        await using SharingFarm earlier = new(AddLimits);
+        ValueCopy stored = SharingFarm.CopyOf(await earlier.StartAsync());
+        await earlier.SetAsync("Limits:Max", "100");
+        await earlier.SetAsync("Limits:Max", "0");
+        ValueEntry refused = stored.ReadMap(SharedConfiguration.Map.Name).Single();
+        ValueEntry unjudged = new(refused.Key, refused.Stamp + 1, refused.Writer, "-1"u8.ToArray());
+        await using SharingFarm later = new(AddLimits);
+        IServiceProvider instance = await later.StartAsync();
+
+        SharingFarm.CopyOf(instance).Merge([.. stored.ReadMap(SettingFallback.Map), unjudged]);
+        await later.SettleAsync();
+
+        Assert.That(RangeOf(instance), Is.EqualTo((1, 100)));
+    }
+
+    [Test]
     public async Task Key_and_value_of_the_greatest_size_should_be_kept()
     {
         string key = "Limits:".PadRight(ValueLimits.KeyBytes, 'k');
