@@ -61,6 +61,34 @@ internal sealed class TagTests
         });
 
     [Test]
+    public Task Tag_should_be_gossiped_neither_at_the_start_nor_when_it_is_set_to_its_value() =>
+        TestCluster.RunAsync(1, static async cluster =>
+        {
+            await cluster.StartAsync("seed");
+            INode node = (await StartAsync(cluster, "tagged", "worker")).Node;
+
+            node.SetTag("role", "worker");
+            node.SetTag("absent", null);
+            await cluster.DelayAsync(Seconds(3));
+
+            Assert.That(node.GetStatus().Totals.RumorsPublished, Is.Zero);
+        });
+
+    [Test]
+    public Task New_node_should_gossip_its_tags_if_its_seed_node_may_not_have_forwarded_them() =>
+        TestCluster.RunAsync(1, static async cluster =>
+        {
+            TestHost seed = await cluster.StartAsync("seed");
+            INode node = (await StartAsync(cluster, "tagged", "worker")).Node;
+            await cluster.StartAsync("other");
+
+            cluster.Kill(seed);
+            await cluster.DelayAsync(Seconds(3));
+
+            Assert.That(node.GetStatus().Totals.RumorsPublished, Is.EqualTo(1));
+        });
+
+    [Test]
     public Task Tags_should_return_with_their_member_after_a_long_cut() =>
         TestCluster.RunManyAsync([1, 2, 3], static async cluster =>
         {
