@@ -101,6 +101,48 @@ internal sealed class FusionCacheTests
     }
 
     [Test]
+    public async Task Doubt_should_find_a_clearing_whose_notice_is_lost([Values] bool allowsFailSafe)
+    {
+        await using Instances instances = new(Framework.Fusion, new SecondLevel());
+        (Instance one, Instance other) = await instances.StartTwoAsync();
+        await other.Cache.SetAsync("tea", "old");
+        await other.Cache.PeekAsync("tea");
+        await instances.Create().Get<IFusionCache>().ClearAsync(allowsFailSafe);
+        Assert.That(await other.Cache.PeekAsync("tea"), Is.EqualTo("old"));
+
+        await other.DoubtAsync(Framework.Fusion, one);
+
+        Assert.That(await other.Cache.PeekAsync("tea"), Is.Null);
+    }
+
+    [Test]
+    public async Task Doubt_should_spare_another_cache_in_the_same_memory()
+    {
+        await using Instances instances = new(Framework.Fusion, new SecondLevel());
+        (Instance one, Instance other) = await instances.StartTwoAsync();
+        using FusionCache local = new(new FusionCacheOptions { CacheKeyPrefix = "local:" }, other.Memory);
+        await local.SetAsync("tea", "set", TimeSpan.FromHours(1));
+
+        await other.DoubtAsync(Framework.Fusion, one);
+
+        Assert.That(await local.GetOrDefaultAsync<string>("tea"), Is.EqualTo("set"));
+    }
+
+    [Test]
+    public async Task Doubt_should_not_hide_the_second_level_from_a_read_that_skips_it_when_stale()
+    {
+        await using Instances instances = new(Framework.Fusion, new SecondLevel());
+        (Instance one, Instance other) = await instances.StartTwoAsync();
+        IFusionCache cache = other.Get<IFusionCache>();
+        cache.DefaultEntryOptions.SetFailSafe(true).SkipDistributedCacheReadWhenStale = true;
+        await cache.SetAsync("tea", "set");
+
+        await other.DoubtAsync(Framework.Fusion, one);
+
+        Assert.That(await cache.GetOrSetAsync("tea", "filled"), Is.EqualTo("set"));
+    }
+
+    [Test]
     public async Task Removal_of_a_tag_should_outlast_a_look_up_of_that_tag()
     {
         SecondLevel level = new();

@@ -4,8 +4,10 @@ using Microsoft.Extensions.DependencyInjection;
 namespace NodeGroups.Caching.Tests;
 
 /// <summary>An application's decorator.</summary>
-internal sealed class PassingCache(HybridCache inner) : HybridCache
+internal sealed class PassingCache(HybridCache inner) : HybridCache, IDisposable
 {
+    public bool IsDisposed { get; private set; }
+
     /// <summary>Replaces the cache's registration. Libraries for decorators move the old one to a random key.</summary>
     public static void Decorate(IServiceCollection services, bool movesRegistration)
     {
@@ -43,4 +45,6 @@ internal sealed class PassingCache(HybridCache inner) : HybridCache
 
     public override ValueTask RemoveByTagAsync(string tag, CancellationToken cancellationToken = default) =>
         inner.RemoveByTagAsync(tag, cancellationToken);
+
+    public void Dispose() => IsDisposed = true;
 }

@@ -95,4 +95,25 @@ internal sealed class RegistrationTests
 
         Assert.That((await cache.PeekAsync("tea"), await level.GetAsync("tea")), Is.EqualTo(("set", (byte[]?)null)));
     }
+
+    [Test]
+    public async Task Cache_should_be_disposed_unless_it_was_registered_as_an_instance([Values] bool isInstance)
+    {
+        await using ServiceProvider plain = new ServiceCollection().AddHybridCache().Services.BuildServiceProvider();
+        using PassingCache own = new(plain.GetRequiredService<HybridCache>());
+        await using (Instances instances = new(AddCache))
+        {
+            await instances.StartAsync();
+        }
+
+        Assert.That(own.IsDisposed, Is.EqualTo(!isInstance));
+
+        void AddCache(IServiceCollection services)
+        {
+            services.Add(isInstance
+                ? ServiceDescriptor.Singleton<HybridCache>(own)
+                : ServiceDescriptor.Singleton<HybridCache>(_ => own));
+            services.AddHybridCache().AddNodeGroups();
+        }
+    }
 }
