@@ -1,4 +1,5 @@
 using System.Threading.Channels;
+using Microsoft.Extensions.Caching.Memory;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Diagnostics.Metrics.Testing;
 using ZiggyCreatures.Caching.Fusion;
@@ -89,13 +90,8 @@ internal sealed class FusionCacheTests
         cache.DefaultEntryOptions.SkipDistributedCacheReadWhenStale = skipsReadWhenStale;
         await cache.SetAsync("tea", "shared");
         await cache.SetAsync("tea", "in memory", static options => options.SkipDistributedCacheWrite = true);
-        TaskCompletionSource received = new();
-        cache.Events.Backplane.MessageReceived += (_, _) => received.TrySetResult();
-        using FusionCache other = new(new FusionCacheOptions());
 
-        await node.All.GossipAsync(Frameworks.TopicOf(Framework.Fusion), Frameworks.ClearNotice);
-        await other.SetupBackplane(new NodeGroupsBackplane(node)).RemoveAsync("last");
-        await received.Task;
+        await DoubtAsync(node, cache);
 
         Assert.That(await cache.GetOrDefaultAsync<string>("tea"), Is.EqualTo("shared"));
     }
@@ -116,16 +112,28 @@ internal sealed class FusionCacheTests
     }
 
     [Test]
-    public async Task Doubt_should_spare_another_cache_in_the_same_memory()
+    public async Task Doubt_should_spare_the_entries_of_others_in_the_same_memory()
     {
-        await using Instances instances = new(Framework.Fusion, new SecondLevel());
-        (Instance one, Instance other) = await instances.StartTwoAsync();
-        using FusionCache local = new(new FusionCacheOptions { CacheKeyPrefix = "local:" }, other.Memory);
+        await using Node node = await Node.StartAsync(new NodeOptions { TransportFactory = new InMemoryNetwork() });
+        using MemoryCache memory = new(new MemoryCacheOptions());
+        using FusionCache local = new(new FusionCacheOptions { CacheKeyPrefix = "local:" }, memory);
+        using FusionCache cache =
+            new(new FusionCacheOptions { CacheKeyPrefix = "a:", WaitForInitialBackplaneSubscribe = true }, memory);
+        cache.SetupBackplane(new NodeGroupsBackplane(node));
         await local.SetAsync("tea", "set", TimeSpan.FromHours(1));
+        string[] keys = [.. Enumerable.Range(0, 20).Select(static number => $"tea{number}")];
+        foreach (string key in keys)
+        {
+            // The memory lists its keys in any order, and a foreign entry must not end the clearing.
+            memory.Set($"a:own-{key}", "the application's");
+            await cache.SetAsync(key, "old", TimeSpan.FromHours(1));
+        }
 
-        await other.DoubtAsync(Framework.Fusion, one);
+        await DoubtAsync(node, cache);
 
+        Assert.That(keys.Select(key => cache.GetOrDefault<string>(key)), Is.All.Null);
         Assert.That(await local.GetOrDefaultAsync<string>("tea"), Is.EqualTo("set"));
+        Assert.That(memory.Get("a:own-tea0"), Is.EqualTo("the application's"));
     }
 
     [Test]
@@ -272,5 +280,17 @@ internal sealed class FusionCacheTests
             message => calls.Writer.TryWrite($"{id} {message.CacheKey}"),
             null,
             null);
+    }
+
+    /// <summary>Makes a cache without a container doubt its memory, and waits until it has done so.</summary>
+    private static async Task DoubtAsync(Node node, FusionCache cache)
+    {
+        TaskCompletionSource received = new();
+        cache.Events.Backplane.MessageReceived += (_, _) => received.TrySetResult();
+        using FusionCache other = new(new FusionCacheOptions());
+
+        await node.All.GossipAsync(Frameworks.TopicOf(Framework.Fusion), Frameworks.ClearNotice);
+        await other.SetupBackplane(new NodeGroupsBackplane(node)).RemoveAsync("last");
+        await received.Task;
     }
 }
