@@ -41,7 +41,7 @@ internal sealed class GroupViews(
                 return;
             case JoinGroup join when !join.Group.IsReserved:
                 isRecordChanged = _groups.Join(join.Group, join.Options);
-                gossip.Configure(join.Group, join.Options);
+                gossip.Configure(join.Group, join.Options, now);
                 break;
             case LeaveGroup leave when _groups.Leave(leave.Group, defined: false):
                 isRecordChanged = true;
@@ -49,13 +49,13 @@ internal sealed class GroupViews(
                 break;
             case DefineGroup define when !define.Group.IsReserved:
                 isRecordChanged = _groups.Define(define);
-                gossip.Configure(define.Group, define.Options);
+                gossip.Configure(define.Group, define.Options, now);
                 break;
             case UndefineGroup undefine when _groups.Leave(undefine.Group, defined: true):
                 gossip.RemoveGroup(undefine.Group, now);
                 break;
             case ConfigureGroup configure when _groups.Configure(configure.Group, configure.Options):
-                gossip.Configure(configure.Group, configure.Options);
+                gossip.Configure(configure.Group, configure.Options, now);
                 break;
             case SetTags set:
                 foreach (MemberTags tagged in set.Members)

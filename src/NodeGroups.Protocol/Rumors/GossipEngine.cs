@@ -55,8 +55,14 @@ internal sealed class GossipEngine(
     public GroupCounters? FindTotals(GroupName group) => FindActive(group)?.Totals;
 
     /// <summary>Changes how later rumors of a group spread.</summary>
-    public void Configure(GroupName group, GroupGossipOptions options) =>
-        FindActive(group)?.Configure(options);
+    public void Configure(GroupName group, GroupGossipOptions options, MonotonicTime now)
+    {
+        if (FindActive(group) is { } active)
+        {
+            active.Configure(options, now);
+            UpdateDeadline(active);
+        }
+    }
 
     /// <summary>Sends the rumors of this node that it has sent to nobody yet, as it leaves the cluster.</summary>
     public void HandOver(MonotonicTime now)

@@ -78,11 +78,15 @@ internal sealed class GossipGroup : ITransferGroup
         if (isFirst)
         {
             IsActive = true;
-            Configure(options);
+            Apply(options);
         }
 
         _repair.OnViewChanged(change, isFirst, isIntroduced, now);
-        if (!isFirst)
+        if (isFirst)
+        {
+            _strategy.OnFirstView(_peers.View, now);
+        }
+        else
         {
             _strategy.OnViewChanged(change, now);
             _transfers.OnViewChanged(change, now);
@@ -92,11 +96,10 @@ internal sealed class GossipGroup : ITransferGroup
     }
 
     /// <summary>Changes how later rumors spread and are delivered.</summary>
-    public void Configure(GroupGossipOptions options)
+    public void Configure(GroupGossipOptions options, MonotonicTime now)
     {
-        _strategy.Configure(options);
-        _delivery.Configure(options);
-        _publisherFlow.Configure(options);
+        Apply(options);
+        _strategy.OnFirstView(_peers.View, now);
     }
 
     /// <summary>Compares rumors with other members, as they know this node from now on.</summary>
@@ -302,4 +305,11 @@ internal sealed class GossipGroup : ITransferGroup
     }
 
     void ITransferGroup.Lose(RumorMessage announcement) => _delivery.EndTransfer(announcement, whole: null);
+
+    private void Apply(GroupGossipOptions options)
+    {
+        _strategy.Configure(options);
+        _delivery.Configure(options);
+        _publisherFlow.Configure(options);
+    }
 }

@@ -94,6 +94,10 @@ internal sealed class StrategyHost(GossipContext context, GroupEffects effects)
         }
     }
 
+    /// <summary>Gives a new instance the present view, in which every member is new to it.</summary>
+    public void OnFirstView(GroupView view, MonotonicTime now) =>
+        OnViewChanged(new GroupViewChange(view, view.Members, [], []), now);
+
     /// <summary>Passes on a change of the view.</summary>
     public void OnViewChanged(GroupViewChange change, MonotonicTime now) =>
         Run(static (strategy, change, context) => strategy.OnViewChanged(change, context), change, now);

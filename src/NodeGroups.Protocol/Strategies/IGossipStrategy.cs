@@ -37,7 +37,8 @@ public interface IGossipStrategy
     {
     }
 
-    /// <summary>Handles a change of the group's members. Does nothing by default.</summary>
+    /// <summary>Handles a change of the group's members or of their tags. Does nothing by default.</summary>
+    /// <remarks>This is the first call that an instance gets, with all present members as joined.</remarks>
     /// <param name="change">The change.</param>
     /// <param name="context">The group after the change, and the means to act in it.</param>
     void OnViewChanged(GroupViewChange change, IGossipContext context)

@@ -126,7 +126,7 @@ public sealed class GossipEngineTests
     {
         GossipProbe probe = new(0);
         probe.SetView(Push3, Nodes(10));
-        probe.Engine.Configure("g", new GroupGossipOptions(GossipStrategies.Broadcast, Fanout.Log()));
+        probe.Engine.Configure("g", new GroupGossipOptions(GossipStrategies.Broadcast, Fanout.Log()), GossipProbe.At(0));
         probe.Publish();
         Assert.That(probe.SentOf<RumorMessage>().Count(), Is.EqualTo(9));
     }

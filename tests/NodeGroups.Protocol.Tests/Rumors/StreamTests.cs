@@ -79,7 +79,7 @@ public sealed class StreamTests
     public void Silent_member_should_be_left_behind(int runBytes, bool isPatient, double seconds)
     {
         GossipProbe probe = Start(runBytes, 0, 1);
-        probe.Engine.Configure("g", s_broadcast with { AwaitsSilentMembers = isPatient });
+        probe.Engine.Configure("g", s_broadcast with { AwaitsSilentMembers = isPatient }, GossipProbe.At(0));
         Publish(probe, Retained + 1);
 
         RunUntil(probe, seconds);

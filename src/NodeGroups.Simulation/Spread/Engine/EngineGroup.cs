@@ -37,6 +37,13 @@ internal sealed class EngineGroup(SpreadOptions options)
     public ReadOnlySpan<uint> DrawPeers(int node, int count) =>
         _draw.Next((uint)node, Math.Min(count, MemberCount - 1), ref _random);
 
+    /// <summary>Creates the view with which a trial starts, with all nodes as joined.</summary>
+    public GroupViewChange CreateFirstView()
+    {
+        GroupView view = ViewOf(0, options.Nodes);
+        return new GroupViewChange(view, view.Members, [], []);
+    }
+
     /// <summary>Removes the dead nodes from the view.</summary>
     public GroupViewChange RemoveDead()
     {

@@ -44,6 +44,22 @@ internal sealed class EngineStrategies(
         _memberStates.Reset();
     }
 
+    /// <summary>Gives the strategy of every live node its first view, as a node does.</summary>
+    public void Start()
+    {
+        // The library's strategies take nothing from it, and a view costs objects for each of up to a million nodes.
+        if (Begin(0).GetType().Assembly == typeof(IGossipStrategy).Assembly)
+        {
+            return;
+        }
+
+        GroupViewChange first = group.CreateFirstView();
+        for (int node = 0; node < options.Live; node++)
+        {
+            OnViewChanged(node, first);
+        }
+    }
+
     public void OnRumor(int node, in RumorHeader rumor) => Begin(node).OnRumor(rumor, this);
 
     public void OnMessage(int node, int from, in GossipMessage message) =>

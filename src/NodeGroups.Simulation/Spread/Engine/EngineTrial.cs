@@ -65,6 +65,7 @@ internal sealed class EngineTrial : TrialRunner
         _network.Reset();
         _repair.Reset(_group.Random.Next());
         _strategies.Reset();
+        _strategies.Start();
         Trace?.Add(0);
         _clock.Events.Add(0, NodeEvent.At(0, NodeEventKind.Publish));
         if (_options.Engine.NoticedAfter is { } noticed && _options.Live < _options.Nodes)

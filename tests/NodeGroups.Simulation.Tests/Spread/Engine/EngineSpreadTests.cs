@@ -97,6 +97,22 @@ public sealed class EngineSpreadTests
     }
 
     [Test]
+    public void Strategy_of_every_live_node_should_get_its_first_view_in_each_trial()
+    {
+        int joined = 0;
+        SpreadOptions options = Alone("ring", 50, 3) with
+        {
+            Code = GossipStrategies.Custom(
+                "watch", () => new Watch(change => Interlocked.Add(ref joined, change.Joined.Count))),
+            Crash = 0.2,
+        };
+
+        SpreadModel.Run(options);
+
+        Assert.That(joined, Is.EqualTo(3 * 40 * 50), "trials, live nodes, members");
+    }
+
+    [Test]
     public void Noticed_crashes_should_leave_the_view()
     {
         int seen = 0;
@@ -208,7 +224,7 @@ public sealed class EngineSpreadTests
 
         public void OnViewChanged(GroupViewChange change, IGossipContext context)
         {
-            Assert.That(context.MemberCount, Is.EqualTo(40));
+            Assert.That(context.MemberCount, Is.EqualTo(change.Failed.Count == 0 ? 50 : 40));
             tell(change);
         }
     }
