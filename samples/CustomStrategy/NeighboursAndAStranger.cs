@@ -4,11 +4,15 @@ namespace CustomStrategySample;
 
 /// <summary>
 /// Sends each new message to the next two members on a ring, which spreads the load, and to a random one, which saves
-/// time. Repair brings what these miss.
+/// time. That one is preferably in another rack, so that the message outlives this rack. Repair brings the rest.
 /// </summary>
 public sealed class NeighboursAndAStranger : IGossipStrategy
 {
-    private readonly NodeId[] _stranger = new NodeId[1];
+    private readonly NodeId[] _drawn = new NodeId[4];
+    private GroupView? _view;
+
+    /// <inheritdoc/>
+    public void OnViewChanged(GroupViewChange change, IGossipContext context) => _view = change.Current;
 
     /// <inheritdoc/>
     public void OnRumor(in RumorHeader rumor, IGossipContext context)
@@ -25,9 +29,25 @@ public sealed class NeighboursAndAStranger : IGossipStrategy
             context.Send(context.RingMember(0, (place + step) % context.MemberCount), payload);
         }
 
-        if (context.DrawPeers(_stranger) == 1)
+        int count = context.DrawPeers(_drawn);
+        if (count > 0)
         {
-            context.Send(_stranger[0], payload);
+            context.Send(ChooseStranger(_drawn.AsSpan(0, count), RackOf(context.Self)), payload);
         }
     }
+
+    private NodeId ChooseStranger(ReadOnlySpan<NodeId> candidates, string? ownRack)
+    {
+        foreach (NodeId candidate in candidates)
+        {
+            if (RackOf(candidate) is { } rack && rack != ownRack)
+            {
+                return candidate;
+            }
+        }
+
+        return candidates[0];
+    }
+
+    private string? RackOf(NodeId member) => _view?.Find(member)?.Tags.GetValueOrDefault("rack");
 }

@@ -1,5 +1,5 @@
 // A gossip strategy of your own (NeighboursAndAStranger.cs), unchanged in real nodes over TCP, in the simulator and in
-// the spread model.
+// the spread model. It reads the tag "rack", which only real nodes have.
 // It exits with 0 if every node received every rumor. Expected output:
 //
 //   tcp: 8 nodes, 20 rumors, 160 of 160 deliveries
@@ -46,6 +46,7 @@ async Task<bool> RunOverTcpAsync(int count)
     for (int i = 0; i < count; i++)
     {
         NodeOptions own = new() { Name = $"n{i}", GroupDefaults = options };
+        own.Tags["rack"] = i < count / 2 ? "left" : "right";
         if (i > 0)
         {
             own.Seeds.Add(nodes[0].Address);
@@ -92,7 +93,8 @@ static async Task<int> ReceiveAsync(ISubscription<int> subscription, Cancellatio
 
 (long Delivered, ulong Hash) RunInSimulator(int count)
 {
-    SimulationOptions options = new() { Strategy = new GroupGossipOptions(strategy, Fanout.Log()) };
+    // With UseRuns, simulated nodes batch their rumors and wait for receipts, as real nodes do.
+    SimulationOptions options = new() { Strategy = new GroupGossipOptions(strategy, Fanout.Log()), UseRuns = true };
     using Simulation simulation = new(seed: 7, options);
     SimulatedNode[] nodes = [.. Enumerable.Range(0, count).Select(i => simulation.AddNode($"n{i}"))];
     simulation.RunUntil(() => nodes.All(n => n.All.View.Members.Count == count), limit: TimeSpan.FromMinutes(2));
