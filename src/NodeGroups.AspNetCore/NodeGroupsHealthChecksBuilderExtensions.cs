@@ -14,6 +14,7 @@ public static class NodeGroupsHealthChecksBuilderExtensions
     /// <para>
     /// The node is ready once it has joined, until it stops. It is degraded if all other members have failed, which
     /// answers 200 by default; the failure of some changes nothing, or one failure would take all nodes out of service.
+    /// It is also degraded if a transport of your own leaves a cluster key in the environment unused.
     /// </para>
     /// <para>
     /// It is live unless it needs a restart to work. So a platform should restart a process that is not live, and send
@@ -35,7 +36,7 @@ public static class NodeGroupsHealthChecksBuilderExtensions
         {
             NodeHealth health = node.GetHealth();
             HealthStatus status = !health.IsReady ? context.Registration.FailureStatus
-                : health.IsAlone ? HealthStatus.Degraded
+                : health.IsAlone || health.IgnoresKey ? HealthStatus.Degraded
                 : HealthStatus.Healthy;
             return Task.FromResult(new HealthCheckResult(status, health.Description));
         }

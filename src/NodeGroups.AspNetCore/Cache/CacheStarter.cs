@@ -67,7 +67,7 @@ internal sealed class CacheStarter : IHostedLifecycleService
             throw new NodeOptionsException($"The distributed cache needs a Transport.FrameBytes of at least {CacheLimits.FrameBytes}.");
         }
 
-        if (node.Transport is TcpTransport tcp && tcp.AcceptedKeys.Contains(PeerProof.Plain)
+        if (node.Transport is IInspectableTransport transport && transport.AcceptedKeys.Contains(PeerProof.Plain)
             && !TcpTransportFactory.IsLoopback(node.Options.Listen.Host))
         {
             Diagnostics.OnPlainText();

@@ -54,9 +54,15 @@ internal static class HealthReader
         }
 
         int lost = losses.Count;
-        return new NodeHealth(IsReady: true, IsLive: true, IsAlone: lost > 0, lost == 0
+        string description = lost == 0
             ? $"The node is up. Members in view: {members}."
-            : $"The node is up, but all others have failed: {lost}.");
+            : $"The node is up, but all others have failed: {lost}.";
+        if (node.IgnoresKey)
+        {
+            description += $" {SecurityChoice.KeyNotForTransport}";
+        }
+
+        return new NodeHealth(IsReady: true, IsLive: true, IsAlone: lost > 0, description) { IgnoresKey = node.IgnoresKey };
     }
 
     private static NodeHealth Unready(string description, bool isLive = true) =>

@@ -51,6 +51,7 @@ internal sealed class MeasuredNode(NodeContext context, ReceivePump pump, ValueK
     {
         yield return ("unreadable", pump.Unreadable);
         yield return ("misdirected", pump.Misdirected);
+        yield return ("not-admitted", (context.Transport as WrappedTcp)?.NotAdmitted ?? 0);
         yield return ("send-queue-full", _runtime.Sender.Dropped);
         yield return ("handler", context.Dispatcher.Dropped);
         yield return ("failed-input", _runtime.Failures.Count);

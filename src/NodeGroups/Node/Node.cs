@@ -112,6 +112,10 @@ public sealed class Node : INode, INodeParts
     /// <summary>Gets the node's file in its seeds folder; null if it has no such folder.</summary>
     internal SeedFolderEntry? SeedFolderEntry { get; init; }
 
+    /// <summary>Gets whether the environment has a key that this node does not use, although its program has not chosen
+    /// plain text.</summary>
+    internal bool IgnoresKey { get; init; }
+
     /// <summary>Gets or sets whether the node has joined and found the members that its start waits for.</summary>
     internal bool HasStarted
     {

@@ -73,7 +73,8 @@ internal static class NodeStart
         Node? node = null;
         SeedFinder? seeds = null;
         SeedFolderEntry? entry = null;
-        ITransport transport = await (options.TransportFactory ?? TcpTransportFactory.Instance).OpenAsync(
+        ITransport transport = await TransportOpener.OpenAsync(
+            options.TransportFactory,
             new TransportContext
             {
                 NodeId = id,
@@ -102,7 +103,11 @@ internal static class NodeStart
                 options.SeedSources.Add(entry);
             }
 
-            node = new Node(options, time, loggers, transport, settings, store) { SeedFolderEntry = entry };
+            node = new Node(options, time, loggers, transport, settings, store)
+            {
+                SeedFolderEntry = entry,
+                IgnoresKey = options.Security is null && TransportOpener.IgnoresKey(options),
+            };
             seeds = new SeedFinder(options, transport is TcpTransport ? plan.Resolver : null, node.Context.Logger);
             node.SeedContact = settings.ListeningTime > TimeSpan.Zero ? new SeedContact(node.Context, seeds) : null;
             await JoinAsync(node, options, plan, seeds, cancellationToken).ConfigureAwait(false);
@@ -152,9 +157,9 @@ internal static class NodeStart
 
         ILogger logger = options.LoggerFactory.CreateLogger(LogCategories.Transport);
         Func<string, string?> environment = Environment.GetEnvironmentVariable;
-        if (!StartCheck.UsesTcp(options))
+        if (!TransportOpener.TakesSecurity(options))
         {
-            if (options.TransportFactory is not IInProcessNetwork && SecurityChoice.HasKey(environment))
+            if (TransportOpener.IgnoresKey(options))
             {
                 TransportLog.KeyNotForTransport(logger);
             }

@@ -42,24 +42,16 @@ internal sealed class StartCheck(NodeOptions options)
         return (security, advertise);
     }
 
-    /// <summary>Returns whether the node uses TCP. Other transports have no encryption.</summary>
-    public static bool UsesTcp(NodeOptions options) => options.TransportFactory is null or TcpTransportFactory;
-
     /// <summary>Takes the key of the environment or configuration if the program gives none.</summary>
     private static ClusterSecurity? ChooseSecurity(NodeOptions options)
     {
-        (ClusterSecurity? given, ConfiguredSecurity? configured) = (options.Security, options.ConfiguredSecurity);
-        if (UsesTcp(options))
+        if (!TransportOpener.TakesSecurity(options))
         {
-            return SecurityChoice.Choose(given, configured, Environment.GetEnvironmentVariable)
-                ?.Copy(options.AllowsInsecurePeers);
+            return options.Security;
         }
 
-        return (given ?? configured?.Security) is null or { Source: PlainTextSource }
-            || options.TransportFactory is IInProcessNetwork
-            ? given
-            : throw new NodeOptionsException(
-                ["Security is only for TCP: remove it, or the TransportFactory, which must encrypt by itself."]);
+        return SecurityChoice.Choose(options.Security, options.ConfiguredSecurity, Environment.GetEnvironmentVariable)
+            ?.Copy(options.AllowsInsecurePeers);
     }
 
     /// <summary>Reads keys and certificates as the transport does when it opens, which it does not after other

@@ -254,6 +254,8 @@ public sealed partial class NodeOptions
 
     /// <summary>Gets or sets the transport's factory.</summary>
     /// <value>Null by default: TCP.</value>
+    /// <remarks>A factory of your own can use a key or certificates only if it wraps the TCP transport, and if they are
+    /// in <see cref="Security"/> or in the configuration. A key that is only in the environment is not used.</remarks>
     public ITransportFactory? TransportFactory { get; set; }
 
     /// <summary>Gets or sets the clock.</summary>

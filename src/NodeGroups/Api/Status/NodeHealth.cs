@@ -6,9 +6,12 @@ namespace NodeGroups;
 /// failure would take all nodes out of service.</param>
 /// <param name="IsLive">Whether the node works or can still start. If not, its process needs a restart.</param>
 /// <param name="IsAlone">Whether all other members have failed, as this node sees it.</param>
-/// <param name="Description">One sentence for people.</param>
+/// <param name="Description">A short text for people.</param>
 public sealed record NodeHealth(bool IsReady, bool IsLive, bool IsAlone, string Description)
 {
+    /// <summary>Gets whether an operator has set a key that does not protect the node.</summary>
+    internal bool IgnoresKey { get; init; }
+
     /// <summary>Returns text for people.</summary>
     /// <returns>The description.</returns>
     public override string ToString() => Description;

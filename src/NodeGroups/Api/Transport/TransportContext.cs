@@ -6,6 +6,8 @@ using NodeGroups.Transport;
 namespace NodeGroups;
 
 /// <summary>Settings passed to a transport when it opens.</summary>
+/// <remarks>A wrapper of the TCP transport passes this very object to <c>TcpTransportFactory</c>, because it
+/// also carries the node's key or certificates.</remarks>
 public sealed class TransportContext
 {
     /// <summary>Gets the id of the node, which is new in each process.</summary>
@@ -26,6 +28,10 @@ public sealed class TransportContext
 
     /// <summary>Gets how connections are secured; null for plain text.</summary>
     internal ClusterSecurity? Security { get; init; }
+
+    /// <summary>Gets or sets the TCP transport that was opened with this context, and so applies
+    /// <see cref="Security"/>; null if there is none.</summary>
+    internal ITransport? OpenedTcp { get; set; }
 
     /// <summary>Gets a function that returns whether another running node than the given one is known at an
     /// address.</summary>

@@ -62,10 +62,13 @@ internal static partial class TransportLog
         + "remove AllowInsecurePeers.")]
     public static partial void NothingToAllow(ILogger logger);
 
-    [LoggerMessage(1429, LogLevel.Warning,
-        "The cluster key in the environment is not used: the program has a transport of its own, which must encrypt by "
-        + "itself.")]
+    [LoggerMessage(1429, LogLevel.Warning, SecurityChoice.KeyNotForTransport)]
     public static partial void KeyNotForTransport(ILogger logger);
+
+    [LoggerMessage(1442, LogLevel.Warning,
+        "Dropped a frame of {Peer}, which the program's own transport has delivered: the sender has not shown its key "
+        + "or certificate to the TCP transport. Let all nodes connect through that, and pass senders on unchanged.")]
+    public static partial void NotAdmitted(ILogger logger, NodeGroups.Protocol.Peer peer);
 
     [LoggerMessage(1440, LogLevel.Warning,
         "Admitted a peer with the names {Names}. It shares only localhost with this node, or a URI in another case, as "

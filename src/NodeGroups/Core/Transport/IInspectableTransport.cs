@@ -18,8 +18,8 @@ internal interface IInspectableTransport : ITransport
     int Connections => 0;
 
     /// <summary>Gets the queue of received frames. It is read instead of
-    /// <see cref="ITransport.ReceiveAllAsync"/>.</summary>
-    Inbox Inbox { get; }
+    /// <see cref="ITransport.ReceiveAllAsync"/>, unless it is null.</summary>
+    Inbox? Inbox { get; }
 
     /// <summary>Returns why an address could not be reached.</summary>
     /// <returns>Null if the last dial succeeded, or there was none.</returns>

@@ -34,6 +34,7 @@ public sealed class TcpTransportFactory : ITransportFactory
             TcpTransport transport = new(context, listener, upgrade, credentials);
             WarnOfPlainText(context, transport.LocalAddress, logger);
             transport.Start();
+            context.OpenedTcp = transport;
             return transport;
         }
         catch

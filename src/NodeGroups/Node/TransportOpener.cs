@@ -1,0 +1,52 @@
+using NodeGroups.Transport;
+
+namespace NodeGroups;
+
+/// <summary>Opens the transport that the options name, and sees to it that a key is either used or reported as
+/// unused.</summary>
+internal static class TransportOpener
+{
+    /// <summary>Returns whether the node chooses its security from program, environment and configuration.</summary>
+    /// <remarks>For an application's own transport, a key in the environment is not enough. Up to 0.1.1752, such a node
+    /// speaks plain text, and its successor must still meet it.</remarks>
+    public static bool TakesSecurity(NodeOptions options) => options.TransportFactory switch
+    {
+        null or TcpTransportFactory => true,
+        IInProcessNetwork => false,
+        _ => Encrypts(options.Security ?? options.ConfiguredSecurity?.Security),
+    };
+
+    /// <summary>Returns whether the environment has a key that the application's own transport does not get.</summary>
+    public static bool IgnoresKey(NodeOptions options) =>
+        !TakesSecurity(options)
+        && options.TransportFactory is not IInProcessNetwork
+        && SecurityChoice.HasKey(Environment.GetEnvironmentVariable);
+
+    /// <summary>Opens the transport of a factory, or TCP if there is none.</summary>
+    /// <exception cref="NodeOptionsException">The context has a key or certificates that the transport does not
+    /// use.</exception>
+    public static async ValueTask<ITransport> OpenAsync(
+        ITransportFactory? factory, TransportContext context, CancellationToken cancellationToken)
+    {
+        factory ??= TcpTransportFactory.Instance;
+        ITransport transport = await factory.OpenAsync(context, cancellationToken).ConfigureAwait(false);
+        if (context.OpenedTcp is TcpTransport tcp)
+        {
+            return transport == tcp ? tcp : new WrappedTcp(transport, tcp);
+        }
+
+        if (Encrypts(context.Security) && factory is not IInProcessNetwork)
+        {
+            await transport.DisposeAsync().ConfigureAwait(false);
+            throw new NodeOptionsException(
+            [
+                "Security is only for TCP: let the TransportFactory pass the TransportContext that it gets to "
+                + "TcpTransportFactory, or remove Security if the transport encrypts by itself.",
+            ]);
+        }
+
+        return transport;
+    }
+
+    private static bool Encrypts(ClusterSecurity? security) => security is { Source: not PlainTextSource };
+}

@@ -1,0 +1,39 @@
+namespace NodeGroups.Tests.Transport;
+
+/// <summary>An application's transport around another one, and its own factory. It serves one node.</summary>
+internal sealed class WrappingTransport(ITransportFactory factory) : ITransportFactory, ITransport
+{
+    public ITransport Inner { get; private set; } = null!;
+
+    public Func<TransportContext, TransportContext> ChangeContext { get; init; } = context => context;
+
+    /// <summary>Gets what the node receives in place of a frame or signal.</summary>
+    public Func<ReceivedFrame, IEnumerable<ReceivedFrame>> Deliver { get; init; } = received => [received];
+
+    public bool HasSent { get; private set; }
+
+    public bool IsDisposed { get; private set; }
+
+    public NodeAddress LocalAddress => Inner.LocalAddress;
+
+    public async ValueTask<ITransport> OpenAsync(TransportContext context, CancellationToken cancellationToken)
+    {
+        Inner = await factory.OpenAsync(ChangeContext(context), cancellationToken);
+        return this;
+    }
+
+    public ValueTask SendAsync(NodeAddress to, ReadOnlyMemory<byte> frame, CancellationToken cancellationToken)
+    {
+        HasSent = true;
+        return Inner.SendAsync(to, frame, cancellationToken);
+    }
+
+    public IAsyncEnumerable<ReceivedFrame> ReceiveAllAsync(CancellationToken cancellationToken) =>
+        Inner.ReceiveAllAsync(cancellationToken).SelectMany(Deliver);
+
+    public ValueTask DisposeAsync()
+    {
+        IsDisposed = true;
+        return Inner.DisposeAsync();
+    }
+}
