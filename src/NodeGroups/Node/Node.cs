@@ -35,7 +35,7 @@ public sealed class Node : INode, INodeParts
         ILogger logger = loggers.CreateLogger(LogCategories.Node);
         time.Logger = logger;
         Context = BuildCore(options, time, transport, settings, logger);
-        _pump = new ReceivePump(Runtime, transport, logger, time);
+        _pump = new ReceivePump(Runtime, transport, Context.DialProblems, logger, time);
         Ledgers = new LedgerKeeper(Context);
         Values = new ValueKeeper(Context, store);
         Channels = new ChannelTable(Context);
@@ -281,12 +281,14 @@ public sealed class Node : INode, INodeParts
         CallArrivals arrivals = new(loop, settings.Id);
         PendingCalls calls = new(time.Platform, loop.Flush);
         MemberHistory history = new(time, 5 * settings.Membership.ProbeInterval);
-        NoticeLog notices = new(logger, transport, time, () => all.View.Members.Count, history);
+        DialProblems dials = new(transport);
+        NoticeLog notices = new(logger, dials, time, () => all.View.Members.Count, history);
         loop.Attach(new RuntimeEffects(loop, transport, groups, subscriptions, dispatcher, arrivals, calls, notices));
         return new NodeContext(loop, options, calls)
         {
             Node = this,
             Transport = transport,
+            DialProblems = dials,
             Groups = groups,
             Subscriptions = subscriptions,
             Dispatcher = dispatcher,

@@ -285,9 +285,8 @@ internal static class NodeStart
     private static JoinFailedException Explain(
         Node node, NodeOptions options, SeedFinder seeds, MemberWait members, TimeSpan elapsed)
     {
-        IInspectableTransport? transport = node.Context.Transport as IInspectableTransport;
         IEnumerable<(NodeAddress Address, string? Problem)> problems =
-            seeds.Seeds.Select(seed => (seed, transport?.ProblemAt(seed)));
+            seeds.Seeds.Select(seed => (seed, node.Context.DialProblems.Find(seed)));
         return node.Runtime.Joined.Task.IsCompletedSuccessfully && options.MinimumMembers > 1
             ? JoinFailedException.TooFewMembers(
                 members.Found,

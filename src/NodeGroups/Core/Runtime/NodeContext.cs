@@ -28,6 +28,8 @@ internal sealed class NodeContext(NodeRuntime runtime, NodeOptions options, Pend
 
     public required ITransport Transport { get; init; }
 
+    public required DialProblems DialProblems { get; init; }
+
     public required GroupStates Groups { get; init; }
 
     public required SubscriptionTable Subscriptions { get; init; }

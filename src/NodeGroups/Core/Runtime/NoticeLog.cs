@@ -12,18 +12,17 @@ internal sealed class NoticeLog
     private readonly MemberHistory _history;
     private readonly MemberLossLog _losses;
     private readonly JoinLog _joins;
-    private readonly IInspectableTransport? _inspected;
+    private readonly DialProblems _dials;
     private readonly Dictionary<ProtocolNoticeKind, RateLimitedLog> _limits = [];
 
     public NoticeLog(
-        ILogger logger, ITransport transport, TimeProvider timeProvider, Func<int> countMembers, MemberHistory history)
+        ILogger logger, DialProblems dials, TimeProvider timeProvider, Func<int> countMembers, MemberHistory history)
     {
-        _inspected = transport as IInspectableTransport;
+        _dials = dials;
         _logger = logger;
         _history = history;
-        _losses = new MemberLossLog(
-            logger, timeProvider, countMembers, address => _inspected?.ProblemAt(address), history);
-        _joins = new JoinLog(logger, timeProvider, address => _inspected?.ProblemAt(address));
+        _losses = new MemberLossLog(logger, timeProvider, countMembers, dials.Find, history);
+        _joins = new JoinLog(logger, timeProvider, dials.Find);
         foreach (ProtocolNoticeKind kind in Enum.GetValues<ProtocolNoticeKind>())
         {
             _limits.Add(kind, new RateLimitedLog(timeProvider, left => WriteLeftOut(kind, left)));
@@ -50,7 +49,7 @@ internal sealed class NoticeLog
                 _joins.Attempt(NodeAddress.Parse(notice.Detail));
                 return;
             case { Kind: ProtocolNoticeKind.StartedAlone }:
-                _joins.StartedAlone(_inspected?.Refusals ?? []);
+                _joins.StartedAlone(_dials.Refusals);
                 break;
             case { Kind: ProtocolNoticeKind.Joined or ProtocolNoticeKind.Began }:
                 _joins.Joined();

@@ -7,7 +7,8 @@ namespace NodeGroups.Runtime;
 
 /// <summary>Reads frames from the transport and posts their messages to the loop. While its queue is full, the
 /// transport has to wait.</summary>
-internal sealed class ReceivePump(NodeRuntime runtime, ITransport transport, ILogger logger, TimeProvider timeProvider)
+internal sealed class ReceivePump(
+    NodeRuntime runtime, ITransport transport, DialProblems dials, ILogger logger, TimeProvider timeProvider)
 {
     private const int BatchLimit = 256;
 
@@ -83,6 +84,7 @@ internal sealed class ReceivePump(NodeRuntime runtime, ITransport transport, ILo
                 return;
             }
 
+            dials.Record(frames.Current.From.Address, frames.Current.Signal);
             Hold(frames.Current, isPooled: false);
         }
     }

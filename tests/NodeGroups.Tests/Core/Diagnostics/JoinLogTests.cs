@@ -19,7 +19,7 @@ internal sealed class JoinLogTests
     {
         using FakeLoggers loggers = new();
         await using DeafTransport transport = new();
-        NoticeLog log = new(loggers.CreateLogger("node"), transport, _time, () => 1, new(_time, default));
+        NoticeLog log = new(loggers.CreateLogger("node"), new(transport), _time, () => 1, new(_time, default));
         Attempt(log, s_seeds);
         transport.Problem = _ => "refused.";
         for (int attempt = 0; attempt < 4; attempt++)
@@ -46,7 +46,7 @@ internal sealed class JoinLogTests
     {
         using FakeLoggers loggers = new();
         await using DeafTransport transport = new() { Problem = seed => seed.Port == 1 ? "refused." : null };
-        NoticeLog log = new(loggers.CreateLogger("node"), transport, _time, () => 1, new(_time, default));
+        NoticeLog log = new(loggers.CreateLogger("node"), new(transport), _time, () => 1, new(_time, default));
         Attempt(log, "10.0.0.5:1", "10.0.0.6:2");
         Attempt(log, "10.0.0.5:1", "10.0.0.6:2");
         Assert.That(loggers.Warnings, Is.Empty, "the second seed may still answer");
@@ -67,7 +67,7 @@ internal sealed class JoinLogTests
     {
         using FakeLoggers loggers = new();
         await using DeafTransport transport = new() { Problem = seed => seed.Port == 1 ? "refused." : null };
-        NoticeLog log = new(loggers.CreateLogger("node"), transport, _time, () => 1, new(_time, default));
+        NoticeLog log = new(loggers.CreateLogger("node"), new(transport), _time, () => 1, new(_time, default));
         Attempt(log, "10.0.0.5:1", "10.0.0.6:2");
         Attempt(log, "10.0.0.5:1", "10.0.0.6:2");
         _time.Advance(TimeSpan.FromSeconds(10));
@@ -79,7 +79,7 @@ internal sealed class JoinLogTests
     {
         using FakeLoggers loggers = new();
         await using DeafTransport transport = new() { Problem = seed => seed.Port == 1 ? "refused." : null };
-        NoticeLog log = new(loggers.CreateLogger("node"), transport, _time, () => 1, new(_time, default));
+        NoticeLog log = new(loggers.CreateLogger("node"), new(transport), _time, () => 1, new(_time, default));
         Attempt(log, "10.0.0.5:1", "10.0.0.6:2");
         Attempt(log, "10.0.0.5:1", "10.0.0.6:2");
         log.Write(new ProtocolNotice(ProtocolNoticeKind.Joined, null, string.Empty));
@@ -93,7 +93,7 @@ internal sealed class JoinLogTests
     {
         using FakeLoggers loggers = new();
         await using DeafTransport transport = new() { Problem = _ => IInspectableTransport.IsThisNode };
-        NoticeLog log = new(loggers.CreateLogger("node"), transport, _time, () => 1, new(_time, default));
+        NoticeLog log = new(loggers.CreateLogger("node"), new(transport), _time, () => 1, new(_time, default));
         Attempt(log, "localhost:1");
         Assert.That(loggers.Lines.GetSnapshot().Single().Level, Is.EqualTo(LogLevel.Debug));
     }

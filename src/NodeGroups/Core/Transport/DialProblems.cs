@@ -1,0 +1,63 @@
+using NodeGroups.Protocol;
+
+namespace NodeGroups.Transport;
+
+/// <summary>Says why addresses could not be reached. The library's transports know that themselves; those of
+/// applications only send signals. Thread-safe.</summary>
+internal sealed class DialProblems(ITransport transport)
+{
+    private const int AddressLimit = 4096;
+
+    private readonly IInspectableTransport? _inspected = transport as IInspectableTransport;
+    private readonly Lock _gate = new();
+    private readonly Dictionary<NodeAddress, string> _signalled = [];
+
+    /// <inheritdoc cref="IInspectableTransport.Refusals"/>
+    public IReadOnlyList<ConnectionRefusal> Refusals => _inspected?.Refusals ?? [];
+
+    /// <inheritdoc cref="IInspectableTransport.ProblemAt"/>
+    public string? Find(NodeAddress address)
+    {
+        if (_inspected?.ProblemAt(address) is { } problem)
+        {
+            return problem;
+        }
+
+        lock (_gate)
+        {
+            return _signalled.GetValueOrDefault(address);
+        }
+    }
+
+    /// <summary>Records a frame or signal of an application's transport. Anything but a failed dial shows that there
+    /// has been a connection since.</summary>
+    public void Record(NodeAddress address, PeerSignal signal)
+    {
+        lock (_gate)
+        {
+            if (Describe(signal) is not { } problem)
+            {
+                _signalled.Remove(address);
+                return;
+            }
+
+            // The addresses that still matter are dialled again, and so come back.
+            if (_signalled.Count >= AddressLimit)
+            {
+                _signalled.Clear();
+            }
+
+            _signalled[address] = problem;
+        }
+    }
+
+    private static string? Describe(PeerSignal signal) => signal switch
+    {
+        PeerSignal.Rejected =>
+            "the handshake was refused. Compare the ClusterId of both nodes, and read the logs of their transports.",
+        PeerSignal.Refused => IInspectableTransport.IsClosedPort,
+        PeerSignal.TimedOut => "the transport could not reach it.",
+        PeerSignal.Self => IInspectableTransport.IsThisNode,
+        _ => null,
+    };
+}
