@@ -3,39 +3,14 @@ using NodeGroups.Transport;
 
 namespace NodeGroups.Tests.Transport;
 
-/// <summary>The contract of every transport.</summary>
-public abstract class TransportContractTests
+/// <summary>The contract of the library's transports, which can also be inspected.</summary>
+public abstract class TransportContractTests : PublicContractTests
 {
-    private ITransportFactory _factory = null!;
-
-    protected abstract ITransportFactory CreateFactory();
-
-    [SetUp]
-    public void CreateNetwork() => _factory = CreateFactory();
-
-    [Test]
-    public async Task Transport_should_deliver_in_order_and_name_the_sender()
-    {
-        await using TestNode a = await TestNode.OpenAsync(_factory, 1);
-        await using TestNode b = await TestNode.OpenAsync(_factory, 2);
-        for (uint i = 0; i < 5000; i++)
-        {
-            await a.SendAsync(b, TestNode.Frame(i));
-        }
-
-        for (uint i = 0; i < 5000; i++)
-        {
-            ReceivedFrame got = await b.NextFrameAsync();
-            Assert.That(TestNode.Number(got), Is.EqualTo(i));
-            Assert.That(got.From, Is.EqualTo(new Peer(a.Id, a.Address)));
-        }
-    }
-
     [Test]
     public async Task Transport_should_answer_over_the_same_connection()
     {
-        await using TestNode a = await TestNode.OpenAsync(_factory, 1);
-        await using TestNode b = await TestNode.OpenAsync(_factory, 2);
+        await using TestNode a = await TestNode.OpenAsync(Factory, 1);
+        await using TestNode b = await TestNode.OpenAsync(Factory, 2);
         await a.SendAsync(b, TestNode.Frame(1));
         await b.NextFrameAsync();
         await b.SendAsync(a, TestNode.Frame(2));
@@ -46,8 +21,8 @@ public abstract class TransportContractTests
     [Test]
     public async Task Transport_should_return_the_connected_peers()
     {
-        await using TestNode a = await TestNode.OpenAsync(_factory, 1);
-        await using TestNode b = await TestNode.OpenAsync(_factory, 2);
+        await using TestNode a = await TestNode.OpenAsync(Factory, 1);
+        await using TestNode b = await TestNode.OpenAsync(Factory, 2);
         await a.SendAsync(b, TestNode.Frame(1));
         await b.NextFrameAsync();
         IInspectableTransport transport = (IInspectableTransport)b.Transport;
@@ -56,50 +31,10 @@ public abstract class TransportContractTests
     }
 
     [Test]
-    public async Task Transport_should_lose_nothing_when_both_dial_at_once()
-    {
-        for (uint round = 0; round < 50; round++)
-        {
-            await using TestNode a = await TestNode.OpenAsync(_factory, 1);
-            await using TestNode b = await TestNode.OpenAsync(_factory, 2);
-            await Task.WhenAll(SendManyAsync(a, b), SendManyAsync(b, a));
-            await Task.WhenAll(ReceiveManyAsync(a), ReceiveManyAsync(b));
-        }
-
-        static Task SendManyAsync(TestNode from, TestNode to) => Task.Run(async () =>
-        {
-            for (uint i = 0; i < 200; i++)
-            {
-                await from.SendAsync(to, TestNode.Frame(i));
-            }
-        });
-
-        static async Task ReceiveManyAsync(TestNode node)
-        {
-            HashSet<uint> seen = [];
-            while (seen.Count < 200)
-            {
-                Assert.That(seen.Add(TestNode.Number(await node.NextFrameAsync())), Is.True);
-            }
-        }
-    }
-
-    [Test]
-    public async Task Transport_should_carry_a_frame_at_the_limit_and_refuse_a_larger_one()
-    {
-        await using TestNode a = await TestNode.OpenAsync(_factory, 1);
-        await using TestNode b = await TestNode.OpenAsync(_factory, 2);
-        int limit = new TransportLimits().FrameBytes;
-        await a.SendAsync(b, TestNode.Frame(7, limit));
-        Assert.That((await b.NextFrameAsync()).Frame.Length, Is.EqualTo(limit));
-        Assert.That(async () => await a.SendAsync(b, TestNode.Frame(8, limit + 1)), Throws.ArgumentException);
-    }
-
-    [Test]
     public async Task Transport_should_signal_when_no_node_listens()
     {
-        await using TestNode a = await TestNode.OpenAsync(_factory, 1);
-        TestNode b = await TestNode.OpenAsync(_factory, 2);
+        await using TestNode a = await TestNode.OpenAsync(Factory, 1);
+        TestNode b = await TestNode.OpenAsync(Factory, 2);
         NodeAddress gone = b.Address;
         await b.DisposeAsync();
         await a.Transport.SendAsync(gone, TestNode.Frame(1, membership: true), a.Cancel);
@@ -112,14 +47,14 @@ public abstract class TransportContractTests
     [Test]
     public async Task Transport_should_signal_a_reset_and_then_a_replacement_at_the_same_address()
     {
-        await using TestNode a = await TestNode.OpenAsync(_factory, 1);
-        await using TestNode b = await TestNode.OpenAsync(_factory, 2);
+        await using TestNode a = await TestNode.OpenAsync(Factory, 1);
+        await using TestNode b = await TestNode.OpenAsync(Factory, 2);
         await a.SendAsync(b, TestNode.Frame(1));
         await b.NextFrameAsync();
         ((IInspectableTransport)b.Transport).Abort();
         Assert.That((await a.NextSignalAsync(PeerSignal.Reset)).From.Id, Is.EqualTo(b.Id));
 
-        await using TestNode c = await TestNode.OpenAsync(_factory, 3, port: b.Address.Port);
+        await using TestNode c = await TestNode.OpenAsync(Factory, 3, port: b.Address.Port);
         await a.SendAsync(c, TestNode.Frame(2));
         Assert.That((await a.NextSignalAsync(PeerSignal.Replaced)).From, Is.EqualTo(new Peer(b.Id, b.Address)));
         Assert.That((await a.NextSignalAsync(PeerSignal.Connected)).From.Id, Is.EqualTo(c.Id));
@@ -129,127 +64,12 @@ public abstract class TransportContractTests
     [Test]
     public async Task Transport_should_reject_a_node_of_another_cluster()
     {
-        await using TestNode a = await TestNode.OpenAsync(_factory, 1, "red");
-        await using TestNode b = await TestNode.OpenAsync(_factory, 2, "blue");
+        await using TestNode a = await TestNode.OpenAsync(Factory, 1, "red");
+        await using TestNode b = await TestNode.OpenAsync(Factory, 2, "blue");
         await a.SendAsync(b, TestNode.Frame(1));
         Assert.That((await a.NextSignalAsync(PeerSignal.Rejected)).From.Address, Is.EqualTo(b.Address));
         Assert.That(
             ((IInspectableTransport)a.Transport).Counters.FailedFor(TransportFailureReason.RefusedByPeer),
             Is.EqualTo(1));
-    }
-
-    [TestCase(4, int.MaxValue)]
-    [TestCase(int.MaxValue / 1024, 200_000)]
-    public async Task Transport_should_hold_the_sender_back_when_the_reader_is_slow(int frames, int bytes)
-    {
-        TransportLimits limits = new()
-        {
-            SendQueueBytes = 65_536,
-            ReceiveQueueFrames = frames,
-            ReceiveQueueBytes = bytes,
-        };
-        await using TestNode a = await TestNode.OpenAsync(_factory, 1, limits: limits);
-        await using TestNode b = await TestNode.OpenAsync(_factory, 2, limits: limits);
-        ValueTask send;
-        uint sent = 0;
-        do
-        {
-            send = a.SendAsync(b, TestNode.Frame(sent++, 60_000));
-        }
-        while (send.IsCompletedSuccessfully);
-
-        Task waiting = send.AsTask();
-        for (uint i = 0; i < sent; i++)
-        {
-            Assert.That(TestNode.Number(await b.NextFrameAsync()), Is.EqualTo(i));
-        }
-
-        await waiting;
-    }
-
-    [Test]
-    public async Task Membership_lane_should_overtake_others()
-    {
-        TransportLimits limits = new() { ReceiveQueueFrames = 4, SendQueueBytes = 64 * 1024 * 1024 };
-        await using TestNode a = await TestNode.OpenAsync(_factory, 1, limits: limits);
-        await using TestNode b = await TestNode.OpenAsync(_factory, 2, limits: limits);
-        const uint bulk = 600;
-        for (uint i = 0; i < bulk; i++)
-        {
-            await a.SendAsync(b, TestNode.Frame(i, 60_000));
-        }
-
-        await a.SendAsync(b, TestNode.Frame(bulk, membership: true));
-        uint before = 0;
-        while (TestNode.Number(await b.NextFrameAsync()) != bulk)
-        {
-            before++;
-        }
-
-        Assert.That(before, Is.LessThan(bulk));
-    }
-
-    [Test]
-    public async Task Transport_should_deliver_what_is_queued_when_it_is_disposed()
-    {
-        const uint count = 30;
-        TransportLimits slow = new() { ReceiveQueueFrames = 4 };
-        TestNode a = await TestNode.OpenAsync(_factory, 1);
-        await using TestNode b = await TestNode.OpenAsync(_factory, 2, limits: slow);
-        await a.SendAsync(b, TestNode.Frame(0));
-        await b.NextFrameAsync();
-        for (uint i = 1; i <= count; i++)
-        {
-            await a.SendAsync(b, TestNode.Frame(i, 20_000));
-        }
-
-        Task disposing = a.DisposeAsync().AsTask();
-        for (uint i = 1; i <= count; i++)
-        {
-            Assert.That(TestNode.Number(await b.NextFrameAsync()), Is.EqualTo(i));
-        }
-
-        await disposing;
-    }
-
-    [Test]
-    public async Task Transport_should_deliver_what_is_sent_to_a_new_peer_just_before_it_is_disposed()
-    {
-        TestNode a = await TestNode.OpenAsync(_factory, 1);
-        await using TestNode b = await TestNode.OpenAsync(_factory, 2);
-        for (uint i = 0; i < 100; i++)
-        {
-            await a.SendAsync(b, TestNode.Frame(i));
-        }
-
-        await a.DisposeAsync();
-        for (uint i = 0; i < 100; i++)
-        {
-            Assert.That(TestNode.Number(await b.NextFrameAsync()), Is.EqualTo(i));
-        }
-    }
-
-    [Test]
-    public async Task Transport_should_name_the_address_that_is_in_use()
-    {
-        await using TestNode a = await TestNode.OpenAsync(_factory, 1);
-        Assert.That(
-            async () => await TestNode.OpenAsync(_factory, 2, port: a.Address.Port),
-            Throws.TypeOf<TransportException>().With.Message.Contains(a.Address.ToString()));
-    }
-
-    [Test]
-    public async Task Transport_should_end_its_stream_when_disposed_twice()
-    {
-        TestNode a = await TestNode.OpenAsync(_factory, 1);
-        await a.Transport.DisposeAsync();
-        await a.Transport.DisposeAsync();
-        await foreach (ReceivedFrame _ in a.Transport.ReceiveAllAsync(a.Cancel))
-        {
-            Assert.Fail("nothing was sent");
-        }
-
-        await a.Transport.SendAsync(a.Address, TestNode.Frame(1));
-        await a.DisposeAsync();
     }
 }
