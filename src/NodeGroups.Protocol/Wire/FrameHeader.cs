@@ -1,5 +1,3 @@
-using System.ComponentModel;
-
 namespace NodeGroups.Protocol;
 
 /// <summary>The header of every frame.</summary>
@@ -14,7 +12,6 @@ namespace NodeGroups.Protocol;
 /// 12  16   the receiver's id, or zero for any node that listens at the address
 /// </code>
 /// </remarks>
-[EditorBrowsable(EditorBrowsableState.Never)]
 public static class FrameHeader
 {
     /// <summary>The number of bytes of the header.</summary>
