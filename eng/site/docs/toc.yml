@@ -20,6 +20,7 @@
 - href: gossip.md
 - href: channels.md
 - href: strategies.md
+- href: transports.md
 - href: values.md
 - href: data-folder.md
 - href: shared-configuration.md
