@@ -13,9 +13,10 @@ internal sealed record ClusterArguments
         Usage: Cluster [options]
           --nodes N         the number of nodes, 2 to 2000                            (default 20)
           --mode MODE       inprocess, or processes for a child process per node      (default inprocess)
-          --strategy NAME   how messages travel (see docs/strategies.md): auto,
+          --strategy TEXT   how messages travel (see docs/strategies.md): auto,
                             broadcast, push, push-forever, ring, pushpull, rumor,
-                            plumtree, tree or antientropy                             (default auto)
+                            plumtree, tree or antientropy, also with parameters,
+                            such as "push(fanout=3)"                                  (default auto)
           --fanout F        how many others a node forwards a message to: 3, log,
                             log+2, or the chance of reaching all, such as 0.999999    (default: the library's)
           --rumors N        messages by gossip, and by broadcast, 1 to 100000         (default 50; 10 above 300 nodes)
@@ -42,7 +43,7 @@ internal sealed record ClusterArguments
 
     /// <summary>The text before the error of an invalid argument.</summary>
     public const string ShortUsage = """
-        Usage: Cluster [--nodes N] [--mode inprocess|processes] [--strategy NAME] [--fanout F] [--rumors N]
+        Usage: Cluster [--nodes N] [--mode inprocess|processes] [--strategy TEXT] [--fanout F] [--rumors N]
                        [--payload BYTES] [--join N] [--kill N] [--rest SECONDS] [--tags] [--seed N] [--secure]
                        [--host FILE] [--json]
         Try --help for details.
@@ -53,9 +54,13 @@ internal sealed record ClusterArguments
 
     public ClusterMode Mode { get; private init; }
 
+    /// <summary>Gets the strategy's text, with the parameters that differ from their defaults.</summary>
     public string Strategy { get; private init; } = Strategies.Auto;
 
-    /// <summary>Gets the fan-out as given; null for the library's default.</summary>
+    public string StrategyName => Strategy.Split('(')[0];
+
+    /// <summary>Gets the fan-out as given, by itself or in the strategy's text; null for the library's
+    /// default.</summary>
     public string? Fanout { get; private init; }
 
     public int Rumors
@@ -97,10 +102,10 @@ internal sealed record ClusterArguments
     public bool Json { get; private init; }
 
     /// <summary>Gets what is reported as the fan-out: where none is given, of those that choose it the name.</summary>
-    public string FanoutText => Strategy switch
+    public string FanoutText => StrategyName switch
     {
         Strategies.Broadcast => "all",
-        Strategies.Auto or "tree" or "plumtree" when Fanout is null => Strategy,
+        Strategies.Auto or "tree" or "plumtree" when Fanout is null => StrategyName,
         _ => GroupOptions.Fanout.ToString(),
     };
 
@@ -158,9 +163,9 @@ internal sealed record ClusterArguments
             problem = "--kill has to leave at least one node.";
         }
 
-        if (problem is null && parsed.Fanout is not null && Strategies.HasNoFanout(parsed.Strategy))
+        if (problem is null && parsed.Fanout is not null && Strategies.HasNoFanout(parsed.StrategyName))
         {
-            problem = $"--fanout is not for --strategy {parsed.Strategy}: it has none.";
+            problem = $"--fanout is not for --strategy {parsed.StrategyName}: it has none.";
         }
 
         arguments = problem is null ? parsed : null;
@@ -185,11 +190,9 @@ internal sealed record ClusterArguments
             "processes" => (this with { Mode = ClusterMode.Processes }, null),
             _ => (this, $"--mode is inprocess or processes, not '{value}'."),
         },
-        "--strategy" => GossipStrategies.Names.Contains(value)
-            ? (this with { Strategy = value }, null)
-            : (this, $"--strategy is one of {string.Join(", ", GossipStrategies.Names)}, not '{value}'."),
+        "--strategy" => WithStrategy(value),
         "--fanout" => NodeGroups.Fanout.TryParse(value, out NodeGroups.Fanout? fanout) && fanout.For(1000) > 0
-            ? (this with { Fanout = value }, null)
+            ? WithFanout(value)
             : (this, $"--fanout is a count such as 3, log, log+2, or a reliability such as 0.999999, not '{value}'."),
         "--seed" => ulong.TryParse(value, NumberStyles.None, CultureInfo.InvariantCulture, out ulong seed)
             ? (this with { Seed = seed }, null)
@@ -199,6 +202,23 @@ internal sealed record ClusterArguments
             : (this, $"--host is a program, and there is no file '{value}'."),
         _ => (this, $"Unknown argument '{name}'."),
     };
+
+    private (ClusterArguments Arguments, string? Problem) WithStrategy(string text)
+    {
+        try
+        {
+            ClusterArguments chosen = this with { Strategy = GossipStrategies.Parse(text).ToString() };
+            return Strategies.FindFanout(text) is { } fanout ? chosen.WithFanout(fanout) : (chosen, null);
+        }
+        catch (FormatException exception)
+        {
+            return (this, $"--strategy: {exception.Message}");
+        }
+    }
+
+    private (ClusterArguments Arguments, string? Problem) WithFanout(string fanout) => Fanout is null
+        ? (this with { Fanout = fanout }, null)
+        : (this, "The fan-out is given twice, by --fanout and in --strategy.");
 
     private (ClusterArguments Arguments, string? Problem) Integer(
         string name, string value, int minimum, int maximum, Func<int, ClusterArguments> apply) =>

@@ -2,25 +2,41 @@ using NodeGroups;
 
 namespace Cluster;
 
-/// <summary>Strategies by the names used on the command line; a child process gets the same names.</summary>
+/// <summary>Strategies by the texts of the command line, such as <c>push(fanout=3)</c>. A child process gets the same
+/// texts.</summary>
 internal static class Strategies
 {
     public const string Auto = "auto";
 
     public const string Broadcast = "broadcast";
 
-    /// <summary>Returns whether a strategy has no fan-out to set.</summary>
-    public static bool HasNoFanout(string strategy) => strategy is Broadcast or "plumtree";
+    private const string FanoutParameter = "fanout=";
+
+    /// <summary>Returns whether the strategy of a name has no fan-out to set.</summary>
+    public static bool HasNoFanout(string name) => name is Broadcast or "plumtree";
+
+    /// <summary>Returns the fan-out in a strategy's text; null if it names none.</summary>
+    public static string? FindFanout(string strategy)
+    {
+        string? parameter = strategy.Split('(', ',', ')')
+            .LastOrDefault(part => part.StartsWith(FanoutParameter, StringComparison.Ordinal));
+        return parameter?[FanoutParameter.Length..];
+    }
 
     /// <summary>A fan-out that is given is the strategy's own: trees and auto pass over the group's.</summary>
     public static GroupOptions CreateOptions(string strategy, string? fanout)
     {
-        Fanout? own = fanout is null ? null : Fanout.Parse(fanout);
-        GroupOptions options = new()
+        GossipStrategy parsed = GossipStrategies.Parse(strategy);
+        if (fanout is null)
         {
-            Strategy = GossipStrategies.FromName(strategy, own)
-                ?? throw new ArgumentException($"There is no strategy '{strategy}'.", nameof(strategy)),
+            return new GroupOptions { Strategy = parsed };
+        }
+
+        Fanout own = Fanout.Parse(fanout);
+        return new GroupOptions
+        {
+            Strategy = GossipStrategies.Parse($"{parsed.Name}({parsed.Parameters},{FanoutParameter}{own})"),
+            Fanout = own,
         };
-        return own is null ? options : options with { Fanout = own };
     }
 }

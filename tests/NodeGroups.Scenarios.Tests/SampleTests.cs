@@ -62,6 +62,23 @@ internal sealed class SampleTests
         Assert.That(Number(document.RootElement, "gossip", "coverage"), Is.EqualTo(1));
     }
 
+    [TestCase("push(fanout=3)", "3", "--mode=processes")]
+    [TestCase("tree(rings=1)", "2", "--fanout=2")]
+    [TestCase("tree(rings=1)", "tree")]
+    public async Task Cluster_should_take_a_strategy_as_the_manual_writes_it(
+        string strategy, string fanout, params string[] options)
+    {
+        using SampleProgram program = new(
+            "Cluster", ["--nodes=4", "--rumors=3", "--kill=0", "--json", "--strategy", strategy, .. options]);
+
+        (int exitCode, string output) = await program.EndAsync(Token);
+
+        Assert.That(exitCode, Is.Zero, output);
+        JsonElement report = JsonElement.Parse(output);
+        Assert.That(report.GetProperty("strategy").GetString(), Is.EqualTo(strategy));
+        Assert.That(report.GetProperty("fanout").GetString(), Is.EqualTo(fanout));
+    }
+
     [Test]
     public async Task Secured_cluster_should_give_its_key_to_the_children()
     {
@@ -243,6 +260,12 @@ internal sealed class SampleTests
     [TestCase("--nodes is given twice.", "--nodes", "5", "--nodes=6")]
     [TestCase("--json takes no value.", "--json=1")]
     [TestCase("--fanout is not for --strategy broadcast: it has none.", "--strategy", "broadcast", "--fanout", "3")]
+    [TestCase("The fan-out is given twice, by --fanout and in --strategy.", "--strategy=push(fanout=3)", "--fanout=2")]
+    [TestCase("The fan-out is given twice, by --fanout and in --strategy.", "--fanout=2", "--strategy=tree(fanout=4)")]
+    [TestCase(
+        "--strategy: 'push(fan=3)' is not a gossip strategy of the library, such as push or push(fanout=3). "
+            + "All parameters, with defaults and times in milliseconds: push(fanout=N).",
+        "--strategy=push(fan=3)")]
     public async Task Bad_option_should_be_refused(string problem, params string[] options)
     {
         using SampleProgram program = new("Cluster", options);

@@ -45,7 +45,7 @@ internal static class HumanReport
         string route = report.Strategy == Strategies.Auto
             ? "directly among few nodes, and through other nodes where that pays"
             : $"as you chose with --strategy {report.Strategy}";
-        return report.Strategy == Strategies.Broadcast || report.Fanout == report.Strategy
+        return report.Strategy == Strategies.Broadcast || report.Fanout == arguments.StrategyName
             ? route
             : $"{route}; a node contacts {arguments.GroupOptions.Fanout.For(report.Nodes)} others at a time";
     }
