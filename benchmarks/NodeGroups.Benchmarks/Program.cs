@@ -1,6 +1,7 @@
 using BenchmarkDotNet.Columns;
 using BenchmarkDotNet.Configs;
 using BenchmarkDotNet.Diagnosers;
+using BenchmarkDotNet.Reports;
 using BenchmarkDotNet.Running;
 using NodeGroups.Benchmarks;
 using NodeGroups.Benchmarks.Clusters;
@@ -21,15 +22,22 @@ if (args.Contains("dry", StringComparer.OrdinalIgnoreCase))
 
 try
 {
-    IConfig config = DefaultConfig.Instance
+    // BenchmarkDotNet builds all projects again, which can take two busy cores longer than its two minutes.
+    IConfig config = ManualConfig.Create(DefaultConfig.Instance)
+        .WithBuildTimeout(TimeSpan.FromMinutes(20))
         .AddDiagnoser(MemoryDiagnoser.Default)
         .AddColumn(StatisticColumn.Median, StatisticColumn.P95)
         .AddColumn(SpreadCostColumn.PayloadsPerDelivery, SpreadCostColumn.BusiestSends);
-    BenchmarkSwitcher.FromAssembly(typeof(Program).Assembly).Run(args, config);
+    Summary[] summaries = [.. BenchmarkSwitcher.FromAssembly(typeof(Program).Assembly).Run(args, config)];
+    List<string> problems = RunOutcome.FindProblems(args, summaries);
+    foreach (string problem in problems)
+    {
+        Console.Error.WriteLine($"failed: {problem}");
+    }
+
+    return problems.Count == 0 ? 0 : 1;
 }
 finally
 {
     Directory.Delete(folder, recursive: true);
 }
-
-return 0;
