@@ -19,7 +19,7 @@ internal sealed record ClusterArguments
                             such as "push(fanout=3)"                                  (default auto)
           --fanout F        how many others a node forwards a message to: 3, log,
                             log+2, or the chance of reaching all, such as 0.999999    (default: the library's)
-          --rumors N        messages by gossip, and by broadcast, 1 to 100000         (default 50; 10 above 300 nodes)
+          --rumors N        messages in each of the three ways, 1 to 100000           (default 50; 10 above 300 nodes)
           --payload BYTES   bytes of one message, 32 to 262144                        (default 64)
           --join N          further nodes that join before the kill, 0 to 1000        (default 0)
           --kill N          nodes to kill, 0 to nodes - 1                             (default 1)
@@ -32,6 +32,9 @@ internal sealed record ClusterArguments
 
         Exit code: 0 if every step succeeded, every node received all messages and no running node was declared dead,
         1 if not, 2 for an invalid argument, 130 if interrupted.
+
+        Messages travel in three ways: by broadcast, along a tree, and by --strategy, which the JSON calls gossip.
+        Above 100 nodes, the tree is left out, because each of its messages would open a connection for each node.
 
         Three messages before the measured ones open connections. Of these, only the time of the first is reported
         (firstMs). Above 100 nodes, one node makes all broadcasts and calls, because they need a connection to every

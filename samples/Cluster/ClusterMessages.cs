@@ -30,6 +30,9 @@ internal static class ClusterMessages
     /// <summary>The group whose rumors go directly to every member, for comparison.</summary>
     public static readonly GroupName BroadcastGroup = new("broadcast");
 
+    /// <summary>The group whose rumors always follow a tree, also where the default strategy broadcasts.</summary>
+    public static readonly GroupName TreeGroup = new("tree");
+
     public static readonly Topic<RunRumor> Rumors =
         Topic.Create("cluster.rumors", () => ClusterJson.Default.RunRumor);
 

@@ -54,7 +54,13 @@ internal sealed class ClusterRun(ClusterArguments arguments, IRunLog log)
         SpreadPhase spread = new(_context);
         await KeepAsync(
             spread.RunAsync(cancellationToken),
-            () => _report with { Gossip = spread.Gossip.Report, Broadcast = spread.Broadcast.Report });
+            () => _report with
+            {
+                Gossip = spread.Gossip.Report,
+                Broadcast = spread.Broadcast.Report,
+                Tree = spread.Tree.Report,
+                AutoRoute = spread.AutoRoute,
+            });
         _step = "calls";
         CallPhase calls = new(_context);
         await KeepAsync(calls.RunAsync(cancellationToken), () => _report with { Calls = calls.Report });

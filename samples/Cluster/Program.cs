@@ -1,5 +1,5 @@
-// The sample cluster: starts nodes over real TCP, sends messages by gossip and by full broadcast, calls a group, kills
-// nodes, stops the rest, and reports the time of each step. It prints two tables and two sentences, and exits with 0.
+// The sample cluster: starts nodes over real TCP, sends messages to all, calls a group, kills nodes, and stops the rest.
+// It prints the time of each step, compares a broadcast with a tree and with the default strategy, and exits with 0.
 // With --secure, a new key encrypts all connections.
 // With --mode processes each node is a child process of this program. They start in milliseconds when it is native:
 //   dotnet publish samples/Cluster -c Release -p:PublishAot=true

@@ -62,6 +62,35 @@ internal sealed class SampleTests
         Assert.That(Number(document.RootElement, "gossip", "coverage"), Is.EqualTo(1));
     }
 
+    [Test]
+    public async Task Cluster_should_show_what_a_tree_saves_beside_a_broadcast()
+    {
+        using SampleProgram program = new("Cluster", "--rumors", "15", "--kill", "0");
+
+        (int exitCode, string output) = await program.EndAsync(Token);
+
+        Assert.That(exitCode, Is.Zero, output);
+        string words = Regex.Replace(output, @"[\s│|]+", " ");
+        Match copies = Regex.Match(words, @"copies that the busiest node sent,( median)? 19 (?<tree>\d) \d+");
+        Assert.That(words, Does.Contain("to all broadcast tree auto"));
+        Assert.That(copies.Success, output);
+        Assert.That(words, Does.Contain($"With a tree, the busiest node sent {copies.Groups["tree"]} instead of 19 "));
+    }
+
+    [TestCase(64, "Broadcast")]
+    [TestCase(2000, "Tree")]
+    [TestCase(100_000, "Striped")]
+    public async Task Cluster_should_name_the_route_of_auto(int payload, string route)
+    {
+        using SampleProgram program = new(
+            "Cluster", "--nodes=10", "--rumors=1", "--kill=0", "--json", $"--payload={payload}");
+
+        (int exitCode, string output) = await program.EndAsync(Token);
+
+        Assert.That(exitCode, Is.Zero, output);
+        Assert.That(JsonElement.Parse(output).GetProperty("autoRoute").GetString(), Is.EqualTo(route));
+    }
+
     [TestCase("push(fanout=3)", "3", "--mode=processes")]
     [TestCase("tree(rings=1)", "2", "--fanout=2")]
     [TestCase("tree(rings=1)", "tree")]
@@ -109,7 +138,7 @@ internal sealed class SampleTests
             Assert.That(Number(report, "kill", "killed"), Is.EqualTo(1));
             Assert.That(Number(report, "kill", "detectedByAllMs"), Is.Positive);
             Assert.That(Number(report, "stop", "orphans"), Is.Zero);
-            foreach (string spread in (string[])["gossip", "broadcast"])
+            foreach (string spread in (string[])["gossip", "broadcast", "tree"])
             {
                 Assert.That(Number(report, spread, "coverage"), Is.EqualTo(1), spread);
                 Assert.That(Number(report, spread, "outOfOrder"), Is.Zero, spread);

@@ -3,15 +3,17 @@ using NodeGroups;
 
 namespace Cluster.Nodes;
 
-/// <summary>A node of the run. It handles the call, joins both groups, and records every delivery.</summary>
+/// <summary>A node of the run. It handles the call, joins the groups, and records every delivery.</summary>
 internal sealed class ClusterNode
 {
     private readonly NodeConfig _config;
     private readonly INode _node;
-    private readonly RumorLog _gossiped = new();
-    private readonly RumorLog _broadcasted = new();
+    private readonly RumorLog _gossipLog = new();
+    private readonly RumorLog _broadcastLog = new();
+    private readonly RumorLog _treeLog = new();
     private IGroup _gossip = null!;
     private IGroup _broadcast = null!;
+    private IGroup _tree = null!;
     private long _deaths;
 
     private ClusterNode(NodeConfig config, INode node)
@@ -34,8 +36,8 @@ internal sealed class ClusterNode
             ClusterMessages.BroadcastGroup,
             options with { Strategy = GossipStrategies.Broadcast },
             cancellationToken);
-        served.Listen(served._gossip, served._gossiped);
-        served.Listen(served._broadcast, served._broadcasted);
+        served.Listen(served._gossip, served._gossipLog);
+        served.Listen(served._broadcast, served._broadcastLog);
         return served;
     }
 
@@ -50,22 +52,35 @@ internal sealed class ClusterNode
         await _broadcast.WaitForViewAsync(view => view.Members.Count == count, cancellationToken);
     }
 
+    public async Task JoinTreeAsync(int count, CancellationToken cancellationToken)
+    {
+        GroupOptions options = new() { Strategy = GossipStrategies.Tree() };
+        _tree = await _node.JoinAsync(ClusterMessages.TreeGroup, options, cancellationToken);
+        Listen(_tree, _treeLog);
+        await _tree.WaitForViewAsync(view => view.Members.Count == count, cancellationToken);
+    }
+
+    /// <summary>Returns the route that <c>Auto</c> plans. Above 100 members, the rumors of a run are too rare to count
+    /// as a stream.</summary>
+    public PlannedStrategy PlanRoute(int payload) =>
+        _gossip.PlanGossip(payload, isStream: _gossip.View.Members.Count <= 100).Strategy;
+
     /// <summary>Publishes consecutive rumors in a row, and returns the stamp of the start.</summary>
     public async Task<long> PublishAsync(
-        bool broadcast, int rumor, int count, int payload, CancellationToken cancellationToken)
+        SpreadGroup group, int rumor, int count, int payload, CancellationToken cancellationToken)
     {
         RunRumor[] values = [.. Enumerable.Range(rumor, count).Select(number => RunRumor.Create(number, payload))];
         long stamp = Stopwatch.GetTimestamp();
         foreach (RunRumor value in values)
         {
-            await (broadcast ? _broadcast : _gossip).GossipAsync(ClusterMessages.Rumors, value, cancellationToken);
+            await Find(group).Group.GossipAsync(ClusterMessages.Rumors, value, cancellationToken);
         }
 
         return stamp;
     }
 
-    public Task<long> WaitForRumorAsync(bool broadcast, int rumor, CancellationToken cancellationToken) =>
-        (broadcast ? _broadcasted : _gossiped).WaitAsync(rumor, cancellationToken);
+    public Task<long> WaitForRumorAsync(SpreadGroup group, int rumor, CancellationToken cancellationToken) =>
+        Find(group).Log.WaitAsync(rumor, cancellationToken);
 
     /// <summary>Calls every member of the gossip group: all nodes of the run.</summary>
     public async Task<CallOutcome> CallAllAsync(CancellationToken cancellationToken)
@@ -84,10 +99,9 @@ internal sealed class ClusterNode
             totals.RumorsDelivered,
             totals.RumorsRedundant,
             totals.PayloadsSent,
-            _gossiped.Duplicates,
-            _broadcasted.Duplicates,
-            _gossiped.OutOfOrder,
-            _broadcasted.OutOfOrder,
+            _gossipLog.Faults,
+            _broadcastLog.Faults,
+            _treeLog.Faults,
             totals.BytesSent,
             totals.Connections,
             totals.ConnectionsDialled,
@@ -99,6 +113,13 @@ internal sealed class ClusterNode
         await _node.All.WaitForViewAsync(view => !ids.Any(view.Contains), cancellationToken);
         return Stopwatch.GetTimestamp();
     }
+
+    private (IGroup Group, RumorLog Log) Find(SpreadGroup group) => group switch
+    {
+        SpreadGroup.Broadcast => (_broadcast, _broadcastLog),
+        SpreadGroup.Tree => (_tree, _treeLog),
+        _ => (_gossip, _gossipLog),
+    };
 
     // The stream ends with the node.
     private async Task CountDeathsAsync()

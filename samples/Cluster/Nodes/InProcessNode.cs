@@ -40,12 +40,18 @@ internal sealed class InProcessNode : NodeHandle
     public override Task WaitForMembersAsync(int count, CancellationToken cancellationToken) =>
         _served.WaitForMembersAsync(count, cancellationToken);
 
-    public override Task<long> PublishAsync(
-        bool broadcast, int rumor, int count, int payload, CancellationToken cancellationToken) =>
-        _served.PublishAsync(broadcast, rumor, count, payload, cancellationToken);
+    public override Task JoinTreeAsync(int count, CancellationToken cancellationToken) =>
+        _served.JoinTreeAsync(count, cancellationToken);
 
-    public override Task<long> WaitForRumorAsync(bool broadcast, int rumor, CancellationToken cancellationToken) =>
-        _served.WaitForRumorAsync(broadcast, rumor, cancellationToken);
+    public override Task<PlannedStrategy> PlanRouteAsync(int payload, CancellationToken cancellationToken) =>
+        Task.FromResult(_served.PlanRoute(payload));
+
+    public override Task<long> PublishAsync(
+        SpreadGroup group, int rumor, int count, int payload, CancellationToken cancellationToken) =>
+        _served.PublishAsync(group, rumor, count, payload, cancellationToken);
+
+    public override Task<long> WaitForRumorAsync(SpreadGroup group, int rumor, CancellationToken cancellationToken) =>
+        _served.WaitForRumorAsync(group, rumor, cancellationToken);
 
     public override Task<CallOutcome> CallAllAsync(CancellationToken cancellationToken) =>
         _served.CallAllAsync(cancellationToken);

@@ -4,7 +4,7 @@ using NodeGroups;
 namespace Cluster.Nodes;
 
 /// <summary>Consecutive rumors that a node is to publish, or one that it is to wait for.</summary>
-internal sealed record RumorCommand(bool Broadcast, int Rumor, int Count, int Payload);
+internal sealed record RumorCommand(SpreadGroup Group, int Rumor, int Count, int Payload);
 
 /// <summary>The methods by which the parent drives its child processes, and what a child does with them.</summary>
 /// <remarks>A child that starts makes no JSON metadata for them; each is made at its first call.</remarks>
@@ -15,6 +15,13 @@ internal static class NodeCommands
     public static readonly RpcMethod<int, bool> WaitForMembers =
         RpcMethod.Create(
             "cluster.wait-for-members", () => CommandJson.Default.Int32, () => CommandJson.Default.Boolean);
+
+    public static readonly RpcMethod<int, bool> JoinTree =
+        RpcMethod.Create("cluster.join-tree", () => CommandJson.Default.Int32, () => CommandJson.Default.Boolean);
+
+    public static readonly RpcMethod<int, PlannedStrategy> PlanRoute =
+        RpcMethod.Create(
+            "cluster.plan-route", () => CommandJson.Default.Int32, () => CommandJson.Default.PlannedStrategy);
 
     public static readonly RpcMethod<RumorCommand, long> Publish =
         RpcMethod.Create("cluster.publish", () => CommandJson.Default.RumorCommand, () => CommandJson.Default.Int64);
@@ -45,10 +52,16 @@ internal static class NodeCommands
             await served.WaitForMembersAsync(count, token);
             return true;
         });
+        node.Handle(JoinTree, async (count, _, token) =>
+        {
+            await served.JoinTreeAsync(count, token);
+            return true;
+        });
+        node.Handle(PlanRoute, (payload, _, _) => ValueTask.FromResult(served.PlanRoute(payload)));
         node.Handle(Publish, async (rumor, _, token) =>
-            await served.PublishAsync(rumor.Broadcast, rumor.Rumor, rumor.Count, rumor.Payload, token));
+            await served.PublishAsync(rumor.Group, rumor.Rumor, rumor.Count, rumor.Payload, token));
         node.Handle(WaitForRumor, async (rumor, _, token) =>
-            await served.WaitForRumorAsync(rumor.Broadcast, rumor.Rumor, token));
+            await served.WaitForRumorAsync(rumor.Group, rumor.Rumor, token));
         node.Handle(CallAll, async (_, _, token) => await served.CallAllAsync(token));
         node.Handle(Counts, (_, _, _) => ValueTask.FromResult(served.GetCounts()));
         node.Handle(WaitUntilGone, async (ids, _, token) =>
@@ -62,6 +75,7 @@ internal static class NodeCommands
 [JsonSerializable(typeof(long))]
 [JsonSerializable(typeof(bool))]
 [JsonSerializable(typeof(string[]))]
+[JsonSerializable(typeof(PlannedStrategy))]
 [JsonSerializable(typeof(RumorCommand))]
 [JsonSerializable(typeof(CallOutcome))]
 [JsonSerializable(typeof(NodeCounts))]

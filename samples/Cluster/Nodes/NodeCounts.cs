@@ -2,11 +2,6 @@ namespace Cluster.Nodes;
 
 /// <summary>The counters of a node that the report needs.</summary>
 /// <remarks>A class: JSON code for a structure would have to be compiled for it alone, in every child.</remarks>
-/// <param name="GossipDuplicates">Gossiped rumors that its handler saw again; must stay 0.</param>
-/// <param name="BroadcastDuplicates">The same for those of the broadcast group.</param>
-/// <param name="GossipOutOfOrder">Gossiped rumors that its handler saw after a later one of the same origin; must
-/// stay 0.</param>
-/// <param name="BroadcastOutOfOrder">The same for those of the broadcast group.</param>
 /// <param name="Connections">The connections that are open now.</param>
 /// <param name="Dialled">The connections that it has opened.</param>
 /// <param name="Deaths">The members that it has declared dead.</param>
@@ -15,16 +10,16 @@ internal sealed record NodeCounts(
     long Delivered,
     long Redundant,
     long PayloadsSent,
-    long GossipDuplicates,
-    long BroadcastDuplicates,
-    long GossipOutOfOrder,
-    long BroadcastOutOfOrder,
+    DeliveryFaults GossipFaults,
+    DeliveryFaults BroadcastFaults,
+    DeliveryFaults TreeFaults,
     long BytesSent,
     long Connections,
     long Dialled,
     long Deaths)
 {
-    public static readonly NodeCounts None = new(0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0);
+    public static readonly NodeCounts None =
+        new(0, 0, 0, 0, DeliveryFaults.None, DeliveryFaults.None, DeliveryFaults.None, 0, 0, 0, 0);
 
     /// <summary>Gets the payloads that came over the wire: others' rumors, and further copies.</summary>
     public long PayloadsReceived => Delivered - Published + Redundant;
@@ -34,10 +29,9 @@ internal sealed record NodeCounts(
         left.Delivered + right.Delivered,
         left.Redundant + right.Redundant,
         left.PayloadsSent + right.PayloadsSent,
-        left.GossipDuplicates + right.GossipDuplicates,
-        left.BroadcastDuplicates + right.BroadcastDuplicates,
-        left.GossipOutOfOrder + right.GossipOutOfOrder,
-        left.BroadcastOutOfOrder + right.BroadcastOutOfOrder,
+        left.GossipFaults + right.GossipFaults,
+        left.BroadcastFaults + right.BroadcastFaults,
+        left.TreeFaults + right.TreeFaults,
         left.BytesSent + right.BytesSent,
         left.Connections + right.Connections,
         left.Dialled + right.Dialled,
@@ -48,12 +42,18 @@ internal sealed record NodeCounts(
         left.Delivered - right.Delivered,
         left.Redundant - right.Redundant,
         left.PayloadsSent - right.PayloadsSent,
-        left.GossipDuplicates - right.GossipDuplicates,
-        left.BroadcastDuplicates - right.BroadcastDuplicates,
-        left.GossipOutOfOrder - right.GossipOutOfOrder,
-        left.BroadcastOutOfOrder - right.BroadcastOutOfOrder,
+        left.GossipFaults - right.GossipFaults,
+        left.BroadcastFaults - right.BroadcastFaults,
+        left.TreeFaults - right.TreeFaults,
         left.BytesSent - right.BytesSent,
         left.Connections - right.Connections,
         left.Dialled - right.Dialled,
         left.Deaths - right.Deaths);
+
+    public DeliveryFaults FaultsOf(SpreadGroup group) => group switch
+    {
+        SpreadGroup.Broadcast => BroadcastFaults,
+        SpreadGroup.Tree => TreeFaults,
+        _ => GossipFaults,
+    };
 }

@@ -20,15 +20,21 @@ internal abstract class NodeHandle(int index) : IAsyncDisposable
     /// <summary>Gets the exit code of the child's process, when it has ended.</summary>
     public virtual Task<int>? Exited => null;
 
-    /// <summary>Completes when the node sees exactly so many members in <c>all</c> and in both groups.</summary>
+    /// <summary>Completes when the node sees exactly so many members in the groups that it joins at its start.</summary>
     public abstract Task WaitForMembersAsync(int count, CancellationToken cancellationToken);
+
+    /// <summary>Joins the group of the tree, and completes when the node sees so many members in it.</summary>
+    public abstract Task JoinTreeAsync(int count, CancellationToken cancellationToken);
+
+    /// <inheritdoc cref="ClusterNode.PlanRoute"/>
+    public abstract Task<PlannedStrategy> PlanRouteAsync(int payload, CancellationToken cancellationToken);
 
     /// <summary>Publishes consecutive rumors in a row and gets the stamp taken just before.</summary>
     public abstract Task<long> PublishAsync(
-        bool broadcast, int rumor, int count, int payload, CancellationToken cancellationToken);
+        SpreadGroup group, int rumor, int count, int payload, CancellationToken cancellationToken);
 
     /// <summary>Completes when the node's handler has seen the rumor, with the stamp of that moment.</summary>
-    public abstract Task<long> WaitForRumorAsync(bool broadcast, int rumor, CancellationToken cancellationToken);
+    public abstract Task<long> WaitForRumorAsync(SpreadGroup group, int rumor, CancellationToken cancellationToken);
 
     /// <summary>Calls every node and waits for all outcomes.</summary>
     public abstract Task<CallOutcome> CallAllAsync(CancellationToken cancellationToken);

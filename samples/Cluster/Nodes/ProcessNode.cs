@@ -17,12 +17,18 @@ internal sealed class ProcessNode(int index, INode parent, NodeProcess process) 
     public override Task WaitForMembersAsync(int count, CancellationToken cancellationToken) =>
         CallAsync(NodeCommands.WaitForMembers, count, cancellationToken);
 
-    public override Task<long> PublishAsync(
-        bool broadcast, int rumor, int count, int payload, CancellationToken cancellationToken) =>
-        CallAsync(NodeCommands.Publish, new RumorCommand(broadcast, rumor, count, payload), cancellationToken);
+    public override Task JoinTreeAsync(int count, CancellationToken cancellationToken) =>
+        CallAsync(NodeCommands.JoinTree, count, cancellationToken);
 
-    public override Task<long> WaitForRumorAsync(bool broadcast, int rumor, CancellationToken cancellationToken) =>
-        CallAsync(NodeCommands.WaitForRumor, new RumorCommand(broadcast, rumor, 1, 0), cancellationToken);
+    public override Task<PlannedStrategy> PlanRouteAsync(int payload, CancellationToken cancellationToken) =>
+        CallAsync(NodeCommands.PlanRoute, payload, cancellationToken);
+
+    public override Task<long> PublishAsync(
+        SpreadGroup group, int rumor, int count, int payload, CancellationToken cancellationToken) =>
+        CallAsync(NodeCommands.Publish, new RumorCommand(group, rumor, count, payload), cancellationToken);
+
+    public override Task<long> WaitForRumorAsync(SpreadGroup group, int rumor, CancellationToken cancellationToken) =>
+        CallAsync(NodeCommands.WaitForRumor, new RumorCommand(group, rumor, 1, 0), cancellationToken);
 
     public override Task<CallOutcome> CallAllAsync(CancellationToken cancellationToken) =>
         CallAsync(NodeCommands.CallAll, true, cancellationToken);

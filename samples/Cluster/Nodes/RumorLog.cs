@@ -12,11 +12,7 @@ internal sealed class RumorLog
     private int _duplicates;
     private int _outOfOrder;
 
-    /// <summary>Gets how often the handler saw a rumor that it had seen before.</summary>
-    public int Duplicates => Volatile.Read(ref _duplicates);
-
-    /// <summary>Gets how often the handler saw a rumor after a later one of the same origin.</summary>
-    public int OutOfOrder => Volatile.Read(ref _outOfOrder);
+    public DeliveryFaults Faults => new(Volatile.Read(ref _duplicates), Volatile.Read(ref _outOfOrder));
 
     public void Note(NodeId origin, int rumor, long stamp)
     {

@@ -1,4 +1,5 @@
 using Cluster.Nodes;
+using NodeGroups;
 
 namespace Cluster.Phases;
 
@@ -6,7 +7,8 @@ namespace Cluster.Phases;
 /// node follows, because only rumors in a row can overtake each other.</summary>
 /// <remarks>
 /// Gossip and broadcast take turns: one after the other, the first would run while the runtime still compiles, the
-/// second with what the first has warmed up, and each with what else the machine does in its minute.
+/// second with what the first has warmed up, and each with what else the machine does in its minute. The tree
+/// follows by itself, because the repair rounds after each of its rumors would slow the other two down.
 /// </remarks>
 internal sealed class SpreadPhase(RunContext context)
 {
@@ -21,10 +23,16 @@ internal sealed class SpreadPhase(RunContext context)
     private static readonly TimeSpan SettleLimit = TimeSpan.FromSeconds(1);
 
     /// <summary>Gets the results so far of the strategy under test.</summary>
-    public SpreadTally Gossip { get; } = new(context, broadcast: false);
+    public SpreadTally Gossip { get; } = new(context, SpreadGroup.Gossip);
 
     /// <summary>Gets the results so far of the broadcast.</summary>
-    public SpreadTally Broadcast { get; } = new(context, broadcast: true);
+    public SpreadTally Broadcast { get; } = new(context, SpreadGroup.Broadcast);
+
+    /// <summary>Gets the results so far of the tree.</summary>
+    public SpreadTally Tree { get; } = new(context, SpreadGroup.Tree);
+
+    /// <summary>Gets the route that <c>Auto</c> plans for these rumors.</summary>
+    public PlannedStrategy? AutoRoute { get; private set; }
 
     /// <summary>Gets the time for a rumor. The first one may wait for new connections, one after the other.</summary>
     private TimeSpan RumorLimit => TimeSpan.FromSeconds(context.Arguments.HasSlowerTimes ? 60 : 20);
@@ -33,10 +41,21 @@ internal sealed class SpreadPhase(RunContext context)
 
     public async Task RunAsync(CancellationToken cancellationToken)
     {
+        AutoRoute = await context.Nodes[0].PlanRouteAsync(context.Arguments.Payload, cancellationToken);
+        await MeasureAsync([Gossip, Broadcast], "in two ways", cancellationToken);
+
+        // Each rumor has a tree of its own. Among hundreds of nodes, their connections would use up the descriptors.
+        if (!context.Arguments.IsLarge)
+        {
+            await PhaseTimeout.RunAsync(StepLimit, JoinTreeAsync, cancellationToken);
+            await MeasureAsync([Tree], "along a tree", cancellationToken);
+        }
+    }
+
+    private async Task MeasureAsync(SpreadTally[] tallies, string manner, CancellationToken cancellationToken)
+    {
         int rumors = context.Arguments.Rumors;
-        SpreadTally[] tallies = [Gossip, Broadcast];
-        using IDisposable step =
-            context.Log.Begin($"Warming up, then sending {rumors} messages to all nodes in two ways");
+        using IDisposable step = context.Log.Begin($"Warming up, then sending {rumors} messages to all nodes {manner}");
         int steps = rumors + WarmUpRumors + tallies.Length;
         NodeCounts[] first = await context.CountAsync(cancellationToken);
         for (int i = 0; i < rumors + WarmUpRumors; i++)
@@ -65,19 +84,24 @@ internal sealed class SpreadPhase(RunContext context)
         }
     }
 
+    /// <summary>The nodes join only now, so that the launch and the rest have the same groups at every size.</summary>
+    private Task JoinTreeAsync(CancellationToken cancellationToken) =>
+        Task.WhenAll(context.Nodes.Select(node => node.JoinTreeAsync(context.Nodes.Count, cancellationToken)));
+
     private async Task SpreadAsync(SpreadTally tally, int rumor, CancellationToken cancellationToken)
     {
-        bool broadcast = tally.IsBroadcast;
+        SpreadGroup group = tally.Group;
         bool measured = rumor >= WarmUpRumors;
         using CancellationTokenSource waiting = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         Task<long>[] deliveries =
-            [.. context.Nodes.Select(node => node.WaitForRumorAsync(broadcast, rumor, waiting.Token))];
+            [.. context.Nodes.Select(node => node.WaitForRumorAsync(group, rumor, waiting.Token))];
 
         // The counts show that every node already waits, so the rumor meets no other traffic.
         NodeCounts[] before = await context.CountAsync(cancellationToken);
-        NodeHandle origin =
-            broadcast ? context.ChooseSenderToAll() : context.Nodes[context.Random.NextInt32(context.Nodes.Count)];
-        long start = await origin.PublishAsync(broadcast, rumor, 1, context.Arguments.Payload, cancellationToken);
+        NodeHandle origin = group == SpreadGroup.Broadcast
+            ? context.ChooseSenderToAll()
+            : context.Nodes[context.Random.NextInt32(context.Nodes.Count)];
+        long start = await origin.PublishAsync(group, rumor, 1, context.Arguments.Payload, cancellationToken);
         Task<long[]> complete = Task.WhenAll(deliveries);
         try
         {
@@ -107,11 +131,11 @@ internal sealed class SpreadPhase(RunContext context)
     private async Task BurstAsync(SpreadTally tally, int first, CancellationToken cancellationToken)
     {
         int payload = Math.Min(context.Arguments.Payload, BurstPayloadLimit);
-        await context.Nodes[^1].PublishAsync(tally.IsBroadcast, first, BurstRumors, payload, cancellationToken);
+        await context.Nodes[^1].PublishAsync(tally.Group, first, BurstRumors, payload, cancellationToken);
         for (int rumor = first; rumor < first + BurstRumors; rumor++)
         {
             await Task.WhenAll(
-                context.Nodes.Select(node => node.WaitForRumorAsync(tally.IsBroadcast, rumor, cancellationToken)));
+                context.Nodes.Select(node => node.WaitForRumorAsync(tally.Group, rumor, cancellationToken)));
         }
 
         await context.CalmDownAsync(BurstRumors / 2, cancellationToken);

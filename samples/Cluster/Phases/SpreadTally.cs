@@ -4,24 +4,27 @@ using Cluster.Reports;
 namespace Cluster.Phases;
 
 /// <summary>The results of the measured rumors of one group.</summary>
-internal sealed class SpreadTally(RunContext context, bool broadcast)
+internal sealed class SpreadTally(RunContext context, SpreadGroup group)
 {
     private const int MissesTolerated = 3;
 
     private readonly List<double> _lastDeliveries = [];
+    private readonly List<double> _busiestSends = [];
     private double? _first;
     private NodeCounts _total = NodeCounts.None;
-    private long _busiest;
-    private long _duplicates;
-    private long _outOfOrder;
+    private DeliveryFaults _faults = DeliveryFaults.None;
     private int _misses;
     private long _delivered;
     private int _measured;
 
-    /// <summary>Gets a value indicating whether the publisher sends rumors to every node.</summary>
-    public bool IsBroadcast { get; } = broadcast;
+    public SpreadGroup Group { get; } = group;
 
-    public string Name { get; } = broadcast ? Strategies.Broadcast : "gossip";
+    public string Name { get; } = group switch
+    {
+        SpreadGroup.Broadcast => Strategies.Broadcast,
+        SpreadGroup.Tree => "tree",
+        _ => $"gossip ({context.Arguments.StrategyName})",
+    };
 
     /// <summary>Gets a value indicating whether too many rumors were missed to continue.</summary>
     public bool IsHopeless => _misses > MissesTolerated;
@@ -47,7 +50,7 @@ internal sealed class SpreadTally(RunContext context, bool broadcast)
         _delivered += spent.Length;
         _lastDeliveries.Add(lastDelivery);
         _total = spent.Aggregate(_total, (sum, counts) => sum + counts);
-        _busiest = Math.Max(_busiest, spent.Max(counts => counts.PayloadsSent));
+        _busiestSends.Add(spent.Max(counts => counts.PayloadsSent));
         NoteFaults(_total);
     }
 
@@ -77,8 +80,7 @@ internal sealed class SpreadTally(RunContext context, bool broadcast)
 
     private void NoteFaults(NodeCounts counts)
     {
-        _duplicates = IsBroadcast ? counts.BroadcastDuplicates : counts.GossipDuplicates;
-        _outOfOrder = IsBroadcast ? counts.BroadcastOutOfOrder : counts.GossipOutOfOrder;
+        _faults = counts.FaultsOf(Group);
         Report = CreateReport();
     }
 
@@ -93,12 +95,13 @@ internal sealed class SpreadTally(RunContext context, bool broadcast)
             Expected = expected,
             Delivered = _delivered,
             Coverage = expected == 0 ? 0 : (double)_delivered / expected,
-            OutOfOrder = _outOfOrder,
-            DuplicateDeliveries = (int)_duplicates,
+            OutOfOrder = _faults.OutOfOrder,
+            DuplicateDeliveries = (int)_faults.Duplicates,
             LastDeliveryMsP50 = Statistics.Percentile(_lastDeliveries, 0.5),
             LastDeliveryMsP99 = Statistics.Percentile(_lastDeliveries, 0.99),
             PayloadsPerDelivery = received == 0 ? null : Statistics.Round((double)_total.PayloadsReceived / received),
-            MaxSendsPerNode = _busiest,
+            MaxSendsPerNode = (long)_busiestSends.DefaultIfEmpty().Max(),
+            BusiestSendsP50 = Statistics.Percentile(_busiestSends, 0.5),
             ConnectionsOpened = _total.Dialled,
             FirstMs = _first,
         };

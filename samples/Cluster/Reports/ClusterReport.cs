@@ -1,6 +1,7 @@
 using System.Text.Encodings.Web;
 using System.Text.Json;
 using System.Text.Json.Serialization;
+using NodeGroups;
 
 namespace Cluster.Reports;
 
@@ -30,6 +31,14 @@ internal sealed record ClusterReport
     public SpreadReport? Gossip { get; init; }
 
     public SpreadReport? Broadcast { get; init; }
+
+    /// <summary>Gets the figures of a tree; left out above 100 nodes.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public SpreadReport? Tree { get; init; }
+
+    /// <summary>Gets the route that <c>Auto</c> plans for the measured rumors, whichever strategy they took.</summary>
+    [JsonConverter(typeof(JsonStringEnumConverter<PlannedStrategy>))]
+    public PlannedStrategy? AutoRoute { get; init; }
 
     public CallsReport? Calls { get; init; }
 

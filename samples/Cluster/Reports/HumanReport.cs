@@ -1,5 +1,5 @@
-using System.Globalization;
 using Spectre.Console;
+using static Cluster.Reports.Cells;
 
 namespace Cluster.Reports;
 
@@ -19,35 +19,17 @@ internal static class HumanReport
             AnsiConsole.Write(Costs(rest));
         }
 
-        if (report is { Gossip: { } gossip, Broadcast: { } broadcast })
-        {
-            Console.Out.WriteLine();
-            Console.Out.WriteLine("The nodes sent messages to all in two ways:");
-            Console.Out.WriteLine($"  gossip:    {DescribeGossip(report, arguments)}");
-            Console.Out.WriteLine("  broadcast: the sender itself always sends a copy to every node");
-            AnsiConsole.Write(Comparison(gossip, broadcast));
-        }
-
+        SpreadComparison.Write(report, arguments);
         if (report is { Launch: { } launch, Gossip: { LastDeliveryMsP50: { } last } spread })
         {
             AnsiConsole.WriteLine();
             Console.Out.WriteLine($"Launching {report.Nodes} nodes took {launch.TotalMs / 1000:F2} s.");
             Console.Out.WriteLine(
                 $"A message of {arguments.Payload} bytes reached all {report.Nodes} nodes in {last:F2} ms "
-                + $"(median of {spread.Rumors}, by gossip).");
+                + $"(median of {spread.Rumors}, by {arguments.StrategyName}).");
         }
 
         Console.Out.WriteLine($"To repeat this run's random choices, pass --seed {report.Seed}.");
-    }
-
-    private static string DescribeGossip(ClusterReport report, ClusterArguments arguments)
-    {
-        string route = report.Strategy == Strategies.Auto
-            ? "directly among few nodes, and through other nodes where that pays"
-            : $"as you chose with --strategy {report.Strategy}";
-        return report.Strategy == Strategies.Broadcast || report.Fanout == arguments.StrategyName
-            ? route
-            : $"{route}; a node contacts {arguments.GroupOptions.Fanout.For(report.Nodes)} others at a time";
     }
 
     private static Table Steps(ClusterReport report, ClusterArguments arguments)
@@ -72,6 +54,7 @@ internal static class HumanReport
 
         CountRumors("gossip", report.Gossip);
         CountRumors(Strategies.Broadcast, report.Broadcast);
+        CountRumors("tree", report.Tree);
         if (report.Calls is { } calls)
         {
             table.AddRow(
@@ -128,33 +111,4 @@ internal static class HumanReport
 
         return table;
     }
-
-    private static Table Comparison(SpreadReport gossip, SpreadReport broadcast)
-    {
-        Table table = new Table { Border = TableBorder.Rounded }
-            .AddColumn("a message to all")
-            .AddColumn(new TableColumn("gossip").RightAligned())
-            .AddColumn(new TableColumn(Strategies.Broadcast).RightAligned());
-        Row("nodes reached", spread => spread.Coverage.ToString("P2", CultureInfo.InvariantCulture));
-        Row("messages out of order", spread => Number(spread.OutOfOrder));
-        Row("time to reach all, median", spread => Ms(spread.LastDeliveryMsP50));
-        Row("99 % reached all within", spread => Ms(spread.LastDeliveryMsP99));
-        Row("the first message (warm-up, not counted)", spread => Ms(spread.FirstMs));
-        Row("copies that a node received (1 is ideal)", spread => Number(spread.PayloadsPerDelivery));
-        Row("copies that the busiest node sent", spread => Number(spread.MaxSendsPerNode));
-        Row("new connections, for all messages", spread => Number(spread.ConnectionsOpened));
-        return table;
-
-        void Row(string name, Func<SpreadReport, string> value) => table.AddRow(name, value(gossip), value(broadcast));
-    }
-
-    private static string Ms(double? milliseconds) => milliseconds switch
-    {
-        null => "–",
-        >= 100 => string.Create(CultureInfo.InvariantCulture, $"{milliseconds:F0} ms"),
-        _ => string.Create(CultureInfo.InvariantCulture, $"{milliseconds:F2} ms"),
-    };
-
-    private static string Number(double? value) =>
-        value is null ? "–" : value.Value.ToString("0.##", CultureInfo.InvariantCulture);
 }

@@ -33,6 +33,10 @@ internal sealed record SpreadReport
     /// <summary>Gets the most payloads one node sent for one rumor.</summary>
     public required long MaxSendsPerNode { get; init; }
 
+    /// <summary>Gets the median over all rumors of the payloads that a rumor's busiest node sent. Unlike the maximum,
+    /// it does not grow with the odd copy that a member requests because the first is late.</summary>
+    public required double? BusiestSendsP50 { get; init; }
+
     /// <summary>Gets the connections that all nodes opened during the measured rumors.</summary>
     public required long ConnectionsOpened { get; init; }
 

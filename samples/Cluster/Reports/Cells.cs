@@ -1,0 +1,17 @@
+using System.Globalization;
+
+namespace Cluster.Reports;
+
+/// <summary>Formats the figures in the tables. A dash stands for one that was not measured.</summary>
+internal static class Cells
+{
+    public static string Ms(double? milliseconds) => milliseconds switch
+    {
+        null => "–",
+        >= 100 => string.Create(CultureInfo.InvariantCulture, $"{milliseconds:F0} ms"),
+        _ => string.Create(CultureInfo.InvariantCulture, $"{milliseconds:F2} ms"),
+    };
+
+    public static string Number(double? value) =>
+        value is null ? "–" : value.Value.ToString("0.##", CultureInfo.InvariantCulture);
+}
