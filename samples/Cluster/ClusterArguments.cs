@@ -109,6 +109,9 @@ internal sealed record ClusterArguments
     {
         Strategies.Broadcast => "all",
         Strategies.Auto or "tree" or "plumtree" when Fanout is null => StrategyName,
+        "antientropy" when Fanout is null => new AntiEntropyOptions().Fanout.ToString(),
+        "push-forever" when Fanout is null => new PushForeverOptions().Fanout.ToString(),
+        "rumor" when Fanout is null => new RumorMongeringOptions().Fanout.ToString(),
         _ => GroupOptions.Fanout.ToString(),
     };
 

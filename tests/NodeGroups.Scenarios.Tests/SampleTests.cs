@@ -94,6 +94,7 @@ internal sealed class SampleTests
     [TestCase("push(fanout=3)", "3", "--mode=processes")]
     [TestCase("tree(rings=1)", "2", "--fanout=2")]
     [TestCase("tree(rings=1)", "tree")]
+    [TestCase("rumor(k=2,blind)", "1")]
     public async Task Cluster_should_take_a_strategy_as_the_manual_writes_it(
         string strategy, string fanout, params string[] options)
     {
