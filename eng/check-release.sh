@@ -143,7 +143,7 @@ check_network() {
   trial cut --hosts 6 --seconds 14
   trial cut --hosts 3 --seconds 14 --link
   trial pods
-  run_built NodeGroups.Benchmarks links --nodes 6 --bytes 1000 --seconds 3 --plot "$work/links.svg"
+  run_built NodeGroups.Benchmarks links --nodes 6 --bytes 1000 --seconds 3 --warm-up 2 --plot "$work/links.svg"
   trial flood --seconds 3
 }
 

@@ -33,4 +33,5 @@ internal sealed record Received(TimeSpan End, double MedianMilliseconds);
 /// <param name="Processor">The processor time of its process.</param>
 /// <param name="BytesSent">The bytes of its node's frames.</param>
 /// <param name="FailedProbes">The probes of its node that got no answer in time.</param>
-internal sealed record Usage(TimeSpan Processor, long BytesSent, long FailedProbes);
+/// <param name="CompiledMethods">The methods that its process has compiled.</param>
+internal sealed record Usage(TimeSpan Processor, long BytesSent, long FailedProbes, long CompiledMethods);

@@ -1,3 +1,4 @@
+using System.Runtime;
 using System.Runtime.InteropServices;
 using NodeGroups.Benchmarks.Backplanes;
 
@@ -73,7 +74,8 @@ internal sealed class Participant(ICarrier carrier, INode? node, TimeProvider cl
     public Task<Usage> GetUsageAsync()
     {
         NodeTotals totals = node?.GetStatus().Totals ?? new NodeTotals();
-        return Task.FromResult(new Usage(Environment.CpuUsage.TotalTime, totals.BytesSent, totals.ProbesFailed));
+        return Task.FromResult(new Usage(
+            Environment.CpuUsage.TotalTime, totals.BytesSent, totals.ProbesFailed, JitInfo.GetCompiledMethodCount()));
     }
 
     private Task WaitUntilAsync(TimeSpan due)

@@ -69,7 +69,8 @@ internal sealed class Party(IEnumerable<IParticipant> participants, Action freez
         return new Usage(
             TimeSpan.FromTicks(all.Sum(static one => one.Processor.Ticks)),
             all.Sum(static one => one.BytesSent),
-            all.Sum(static one => one.FailedProbes));
+            all.Sum(static one => one.FailedProbes),
+            all.Sum(static one => one.CompiledMethods));
     }
 }
 

@@ -10,22 +10,54 @@ namespace NodeGroups.Benchmarks.Links;
 /// <param name="Upload">The bytes a second that each node can send.</param>
 /// <param name="RoundTrip">The round trip in the test cluster.</param>
 /// <param name="Time">For how long a stream is published.</param>
+/// <param name="WarmUpStreams">The most streams before the measured one.</param>
 internal sealed record LinkCase(
-    int Nodes, CarrierKind Carrier, int Bytes, long Upload, TimeSpan RoundTrip, TimeSpan Time)
+    int Nodes, CarrierKind Carrier, int Bytes, long Upload, TimeSpan RoundTrip, TimeSpan Time, int WarmUpStreams)
 {
     private const int Singles = 5;
     private static readonly TimeSpan s_rest = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan s_betweenSingles = TimeSpan.FromMilliseconds(100);
 
+    /// <summary>Gets a stream. Its count is limited, because a publisher of large messages could queue far more than
+    /// its link carries in that time.</summary>
+    private Series Stream => new(Bytes, Math.Max(2, (long)(Upload * Time.TotalSeconds / Bytes)), Time);
+
     public async Task<LinkResult> MeasureAsync(Party party, TimeProvider clock)
     {
         await party.OpenAsync();
         await Task.Delay(s_rest, clock);
+        LinkWarmUp? warmUp = null;
+        if (WarmUpStreams > 0)
+        {
+            warmUp = await WarmUpAsync(party);
+            await Task.Delay(s_rest, clock);
+        }
+
         LinkFigures running = await MeasurePhaseAsync(party, clock);
         await Task.Delay(s_rest, clock);
         party.FreezeOne();
-        return new LinkResult(running, await MeasurePhaseAsync(party, clock));
+        return new LinkResult(warmUp, running, await MeasurePhaseAsync(party, clock));
     }
+
+    /// <summary>Repeats the stream until the processes hardly compile any more. Until then, their compilers share the
+    /// cores of one machine, which they do in no deployment.</summary>
+    public async Task<LinkWarmUp> WarmUpAsync(Party party)
+    {
+        List<double> shares = [];
+        bool hasSettled = false;
+        while (!hasSettled && shares.Count < WarmUpStreams)
+        {
+            Usage before = await party.GetUsageAsync();
+            Passage stream = await party.CarryAsync(Stream);
+            Usage after = await party.GetUsageAsync();
+            shares.Add(ShareOf(stream));
+            hasSettled = Compilation.HasSettled(after.CompiledMethods - before.CompiledMethods, Nodes, stream.Time);
+        }
+
+        return new LinkWarmUp(shares[0], shares.Count, hasSettled);
+    }
+
+    private double ShareOf(Passage stream) => (double)stream.Count * Bytes / stream.Time.TotalSeconds / Upload;
 
     private async Task<LinkFigures> MeasurePhaseAsync(Party party, TimeProvider clock)
     {
@@ -37,22 +69,26 @@ internal sealed record LinkCase(
             await Task.Delay(s_betweenSingles, clock);
         }
 
-        // A publisher of large messages could queue far more than its link carries in that time.
-        long most = Math.Max(2, (long)(Upload * Time.TotalSeconds / Bytes));
         Usage before = await party.GetUsageAsync();
-        Passage stream = await party.CarryAsync(new Series(Bytes, most, Time));
+        Passage stream = await party.CarryAsync(Stream);
         Usage after = await party.GetUsageAsync();
         double published = (double)stream.Count * Bytes;
         return new LinkFigures(
             singles.Median(),
-            published / stream.Time.TotalSeconds / Upload,
+            ShareOf(stream),
             (after.BytesSent - before.BytesSent) / published / (Nodes - 1),
             after.FailedProbes - atStart.FailedProbes);
     }
 }
 
-/// <summary>The figures with all members running, and with one that has just been stopped.</summary>
-internal sealed record LinkResult(LinkFigures Running, LinkFigures OneStopped);
+/// <summary>The figures of the warm-up if there was one, with all members running, and with one that has just been
+/// stopped.</summary>
+internal sealed record LinkResult(LinkWarmUp? WarmUp, LinkFigures Running, LinkFigures OneStopped);
+
+/// <param name="ColdShare">What each member receives of the first stream, as a share of the link.</param>
+/// <param name="Streams">The number of streams.</param>
+/// <param name="HasSettled">False if the processes still compiled during the last of them.</param>
+internal sealed record LinkWarmUp(double ColdShare, int Streams, bool HasSettled);
 
 /// <param name="SingleMilliseconds">The median time until all members have a single message.</param>
 /// <param name="Share">What each member receives of a stream, as a share of the link.</param>

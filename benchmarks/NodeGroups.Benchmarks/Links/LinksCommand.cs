@@ -9,9 +9,9 @@ namespace NodeGroups.Benchmarks.Links;
 internal static class LinksCommand
 {
     private const string Heading = """
-                                            all members run                   one is stopped
-        nodes      bytes  carrier      single  share  traffic  failed      single  share  traffic
-                                           ms                  probes          ms
+                                            all members run                   one is stopped            warm-up
+        nodes      bytes  carrier      single  share  traffic  failed      single  share  traffic      cold  streams
+                                           ms                  probes          ms                     share
         """;
 
     private static readonly Option<NumberList> s_nodes =
@@ -24,6 +24,9 @@ internal static class LinksCommand
         Declare.Number("--megabits", "The upload of each node, in Mbit/s.", 25.0, 1, 10_000);
 
     private static readonly Option<double> s_seconds = Declare.Positive("--seconds", "The time of a stream.", 10, 120);
+
+    private static readonly Option<int> s_warmUp = Declare.Number(
+        "--warm-up", "The most streams that warm real processes up; 0 measures them cold.", 15, 0, 1000);
 
     private static readonly Option<string> s_beside =
         Declare.Choice("--beside", "What to compare Auto with.", ["broadcast", "channel", "nothing"], "broadcast");
@@ -41,7 +44,7 @@ internal static class LinksCommand
     {
         Command command = new("links", "Compares gossip with a broadcast on limited links.")
         {
-            s_nodes, s_bytes, s_megabits, s_seconds, s_beside, s_virtual, s_roundTrip, s_seed, s_plot,
+            s_nodes, s_bytes, s_megabits, s_seconds, s_warmUp, s_beside, s_virtual, s_roundTrip, s_seed, s_plot,
         };
         command.SetInterruptibleAction(static (arguments, token) => RunAsync(arguments, token).GetAwaiter().GetResult());
         return command;
@@ -54,17 +57,18 @@ internal static class LinksCommand
         Dictionary<LinkCase, double> shares = [];
         foreach (LinkCase given in ListCases(arguments))
         {
-            (LinkFigures running, LinkFigures stopped) = await (arguments.GetValue(s_virtual)
+            (LinkWarmUp? warmUp, LinkFigures running, LinkFigures stopped) = await (arguments.GetValue(s_virtual)
                 ? LinkRuns.RunVirtualAsync(given, arguments.GetValue(s_seed), cancellationToken)
                 : LinkRuns.RunRealAsync(given, cancellationToken));
             shares[given] = running.Share;
             Console.WriteLine($"{given.Nodes,5}{given.Bytes,11:N0}  {given.Carrier,-9}"
-                + $"{Format(running)}{running.FailedProbes,8}  {Format(stopped)}");
+                + $"{Format(running)}{running.FailedProbes,8}  {Format(stopped)}{Format(warmUp)}");
         }
 
         Console.WriteLine();
         Console.WriteLine("single: until all have one message. share: what a stream gets of the link.");
         Console.WriteLine("traffic: the bytes sent for that stream, where 1 is a copy for each member.");
+        Console.WriteLine("warm-up: streams until the processes hardly compile any more. cold: the first of them.");
         if (arguments.GetValue(s_plot) is { } file)
         {
             Draw(shares, arguments).Save(file);
@@ -78,6 +82,11 @@ internal static class LinksCommand
         if (arguments.GetValue(s_roundTrip) is not null && !arguments.GetValue(s_virtual))
         {
             throw new UsageException("--round-trip needs --virtual.");
+        }
+
+        if (arguments.Has(s_warmUp) && arguments.GetValue(s_warmUp) > 0 && arguments.GetValue(s_virtual))
+        {
+            throw new UsageException("--warm-up is for real processes: compiling takes no virtual time.");
         }
 
         if (arguments.GetValue(s_plot) is { } file)
@@ -103,11 +112,22 @@ internal static class LinksCommand
                 bytes,
                 (long)(arguments.GetValue(s_megabits) * 1_000_000 / 8),
                 TimeSpan.FromMilliseconds(arguments.GetValue(s_roundTrip) ?? 1),
-                TimeSpan.FromSeconds(arguments.GetValue(s_seconds)));
+                TimeSpan.FromSeconds(arguments.GetValue(s_seconds)),
+                arguments.GetValue(s_virtual) ? 0 : arguments.GetValue(s_warmUp));
     }
 
     private static string Format(LinkFigures figures) =>
         $"{figures.SingleMilliseconds,10:N1}{figures.Share,7:N3}{figures.Traffic,9:N2}";
+
+    private static string Format(LinkWarmUp? warmUp)
+    {
+        if (warmUp is null)
+        {
+            return $"{"-",10}{0,9}";
+        }
+
+        return $"{warmUp.ColdShare,10:N3}{warmUp.Streams,9}{(warmUp.HasSettled ? "" : ", still compiling")}";
+    }
 
     private static LinePlot Draw(Dictionary<LinkCase, double> shares, ParseResult arguments)
     {
