@@ -5,6 +5,7 @@ using BenchmarkDotNet.Reports;
 using BenchmarkDotNet.Running;
 using NodeGroups.Benchmarks;
 using NodeGroups.Benchmarks.Clusters;
+using NodeGroups.Benchmarks.Overview;
 using NodeGroups.Harness;
 
 if (args is [string name, ..] && BenchmarkCommands.Root.Subcommands.Any(command => command.Name == name))
@@ -23,8 +24,11 @@ if (args.Contains("dry", StringComparer.OrdinalIgnoreCase))
 try
 {
     // BenchmarkDotNet builds all projects again, which can take two busy cores longer than its two minutes.
-    IConfig config = ManualConfig.Create(DefaultConfig.Instance)
+    IConfig config = ManualConfig.CreateMinimumViable()
         .WithBuildTimeout(TimeSpan.FromMinutes(20))
+        .AddExporter([.. DefaultConfig.Instance.GetExporters()])
+        .AddValidator([.. DefaultConfig.Instance.GetValidators()])
+        .AddAnalyser([.. DefaultConfig.Instance.GetAnalysers().Select(ScatterRemarks.Filter)])
         .AddDiagnoser(MemoryDiagnoser.Default)
         .AddColumn(StatisticColumn.Median, StatisticColumn.P95)
         .AddColumn(SpreadCostColumn.PayloadsPerDelivery, SpreadCostColumn.BusiestSends);

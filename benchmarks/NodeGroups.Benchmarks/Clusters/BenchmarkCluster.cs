@@ -6,16 +6,19 @@ internal sealed class BenchmarkCluster : IAsyncDisposable
     private static readonly TimeSpan StepLimit = TimeSpan.FromSeconds(30);
 
     private readonly string _clusterId = $"benchmark-{Environment.ProcessId}";
-    private readonly InMemoryNetwork? _network;
+    private readonly ITransportFactory? _transport;
     private readonly List<Node> _nodes = [];
 
-    private BenchmarkCluster(TransportChoice transport) =>
-        _network = transport == TransportChoice.InMemory ? new InMemoryNetwork() : null;
+    private BenchmarkCluster(ITransportFactory? transport) => _transport = transport;
 
     public IReadOnlyList<Node> Nodes => _nodes;
 
     /// <summary>Starts nodes that all see each other.</summary>
-    public static async Task<BenchmarkCluster> StartAsync(int count, TransportChoice transport)
+    public static Task<BenchmarkCluster> StartAsync(int count, TransportChoice transport) =>
+        StartAsync(count, transport == TransportChoice.InMemory ? new InMemoryNetwork() : null);
+
+    /// <inheritdoc cref="StartAsync(int, TransportChoice)"/>
+    public static async Task<BenchmarkCluster> StartAsync(int count, ITransportFactory? transport)
     {
         BenchmarkCluster cluster = new(transport);
         cluster._nodes.Add(await cluster.StartNodeAsync(0));
@@ -30,7 +33,7 @@ internal sealed class BenchmarkCluster : IAsyncDisposable
         NodeOptions options = NodeOptions.Lan();
         options.Name = $"n{index}";
         options.ClusterId = _clusterId;
-        options.TransportFactory = _network;
+        options.TransportFactory = _transport;
         if (_nodes.Count > 0)
         {
             options.Seeds.Add(_nodes[0].Address);
@@ -48,6 +51,15 @@ internal sealed class BenchmarkCluster : IAsyncDisposable
             node => node.All.WaitForViewAsync(view => view.Members.Count == count, limit.Token).AsTask()));
     }
 
+    /// <summary>Lets every node call all others, so that no later message waits for a connection.</summary>
+    public async Task ConnectAllAsync()
+    {
+        foreach (Node node in _nodes)
+        {
+            await node.All.GetGroupAsync(GroupName.Local);
+        }
+    }
+
     /// <summary>Lets every node join a group and waits until all see all in it.</summary>
     public async Task<IGroup[]> JoinAllAsync(GroupName name, GroupOptions options)
     {
@@ -62,9 +74,9 @@ internal sealed class BenchmarkCluster : IAsyncDisposable
     /// <summary>Sets the share of frames that the network loses; for the in-memory transport.</summary>
     public void Lose(double share)
     {
-        if (_network is not null)
+        if (_transport is InMemoryNetwork network)
         {
-            _network.Loss = share;
+            network.Loss = share;
         }
     }
 

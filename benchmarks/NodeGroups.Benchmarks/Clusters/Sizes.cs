@@ -9,6 +9,9 @@ public static class Sizes
     /// <summary>Gets whether this is a dry run.</summary>
     public static bool IsDry => Environment.GetEnvironmentVariable(DryVariable) == "1";
 
+    /// <summary>Gets the sizes of <c>GossipVersusBroadcast</c>.</summary>
+    public static IEnumerable<int> Overview => Reduce(10, 30);
+
     /// <summary>Gets the sizes of <c>FanOutBenchmarks</c>.</summary>
     public static IEnumerable<int> FanOut => Reduce(10, 25, 50);
 

@@ -2,7 +2,7 @@ using System.Text.Json.Serialization;
 
 namespace NodeGroups.Benchmarks.Clusters;
 
-/// <summary>A 64-byte message.</summary>
+/// <summary>A message whose text fills it to its size.</summary>
 internal sealed record Announcement(string Text);
 
 /// <summary>Publishes rumors in a group, one at a time, and waits until the last member has each.</summary>
@@ -12,21 +12,22 @@ internal sealed class Spreader : IAsyncDisposable
     private static readonly Topic<Announcement> Announcements =
         Topic.Create("benchmark.announcements", SpreaderJson.Default.Announcement);
 
-    // {"Text":"..."} of 64 bytes.
-    private static readonly Announcement Message = new(new string('x', 53));
+    private static readonly int EmptyBytes = """{"Text":""}""".Length;
 
     private readonly BenchmarkCluster _cluster;
     private readonly IGroup[] _groups;
-    private readonly NodeTotals[] _before;
+    private readonly Announcement _message;
     private readonly List<ISubscription<Announcement>> _subscriptions = [];
     private readonly List<Task> _readers = [];
     private TaskCompletionSource _last = new();
+    private NodeTotals[] _before;
     private int _missing;
 
-    private Spreader(BenchmarkCluster cluster, IGroup[] groups)
+    private Spreader(BenchmarkCluster cluster, IGroup[] groups, int bytes)
     {
         _cluster = cluster;
         _groups = groups;
+        _message = new Announcement(new string('x', bytes - EmptyBytes));
         _before = Totals();
         foreach (IGroup group in groups)
         {
@@ -36,10 +37,10 @@ internal sealed class Spreader : IAsyncDisposable
         }
     }
 
-    public static async Task<Spreader> CreateAsync(BenchmarkCluster cluster, string strategy)
+    public static async Task<Spreader> CreateAsync(BenchmarkCluster cluster, string strategy, int bytes = 64)
     {
-        GroupOptions options = new() { Strategy = GossipStrategies.FromName(strategy)! };
-        return new Spreader(cluster, await cluster.JoinAllAsync(new GroupName(strategy), options));
+        GroupOptions options = new() { Strategy = GossipStrategies.Parse(strategy) };
+        return new Spreader(cluster, await cluster.JoinAllAsync(new GroupName(options.Strategy.Name), options), bytes);
     }
 
     /// <summary>Publishes at the first node; completes at the last delivery.</summary>
@@ -47,11 +48,14 @@ internal sealed class Spreader : IAsyncDisposable
     {
         _last = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         Volatile.Write(ref _missing, _groups.Length);
-        await _groups[0].GossipAsync(Announcements, Message);
+        await _groups[0].GossipAsync(Announcements, _message);
         await _last.Task.WaitAsync(RumorLimit);
     }
 
-    /// <summary>Gets what the rumors since the start cost.</summary>
+    /// <summary>Leaves the rumors so far out of the cost.</summary>
+    public void ResetCost() => _before = Totals();
+
+    /// <summary>Gets what the rumors since the start or the last reset cost.</summary>
     public SpreadCost GetCost()
     {
         NodeTotals[] now = Totals();
