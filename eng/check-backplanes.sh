@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Adds the packages for SignalR and the caches to a new web project, with the lines at the head of the README, and uses
+# Adds the packages for SignalR and the caches to a new web project, with the lines of the README, and uses
 # each once. Usage: eng/check-backplanes.sh FOLDER, which is empty
 set -euo pipefail
 readme=$(realpath "$(dirname "$0")/../README.md")

@@ -1,0 +1,51 @@
+using BenchmarkDotNet.Running;
+using NodeGroups.Benchmarks.Overview;
+using NodeGroups.Harness;
+
+namespace NodeGroups.Conventions.Tests;
+
+/// <summary>The README's command for BenchmarkDotNet gives one table that a person can read.</summary>
+public sealed class OverviewTests
+{
+    private const string Filter = "*GossipVersusBroadcast*";
+
+    [Test]
+    public void Manual_should_show_each_of_at_most_20_cases()
+    {
+        using BenchmarkRunInfo run = BenchmarkConverter.TypeToBenchmarks(typeof(GossipVersusBroadcast));
+        string page = Repository.Read("docs/performance.md");
+
+        Assert.That(Repository.Read("README.md"), Does.Contain($"--filter '{Filter}'\n"));
+        Assert.That(run.BenchmarksCases, Has.Length.InRange(1, 20));
+        foreach (BenchmarkCase one in run.BenchmarksCases)
+        {
+            string method = one.Descriptor.WorkloadMethodDisplayInfo;
+            Assert.That(page, Does.Contain($"| {method} | {one.Parameters["Bytes"]} | {one.Parameters["Nodes"]} |"));
+        }
+    }
+
+    [Test]
+    public void Frames_should_share_the_upload_and_gain_nothing_from_an_idle_time()
+    {
+        UploadSchedule schedule = new(bytesPerSecond: 1000);
+
+        Assert.That(schedule.Add(2000, TimeSpan.Zero).TotalSeconds, Is.EqualTo(2));
+        Assert.That(schedule.Add(500, TimeSpan.FromSeconds(1)).TotalSeconds, Is.EqualTo(2.5));
+        Assert.That(schedule.Add(1000, TimeSpan.FromSeconds(60)).TotalSeconds, Is.EqualTo(61));
+    }
+
+    [Test]
+    [Category("Slow")]
+    public async Task Dry_run_should_print_one_table_with_times_and_copies()
+    {
+        using RunningProgram program = new(
+            new BuiltProgram("NodeGroups.Benchmarks").Prepare(["--filter", Filter, "--job", "dry"]));
+
+        Assert.That(await program.WaitForExitAsync(), Is.Zero, () => string.Join('\n', program.Lines));
+
+        string[] table = [.. program.Lines.Where(line => line.StartsWith('|')).Select(line => line.Replace(" ", ""))];
+        Assert.That(table, Has.One.Matches(@"^\|Method\|.*\|Mean\|Error\|Time/broadcast\|Payloads/delivery\|Busiestsends\|"));
+        Assert.That(table, Has.Exactly(10).Matches(@"\dms\|.*\|\d+\.\d\d\|\d+\.\d\d\|"));
+        Assert.That(table, Has.Exactly(2).Matches(@"^\|Broadcast\|.*ms\|NA\|1\.00\|"));
+    }
+}
