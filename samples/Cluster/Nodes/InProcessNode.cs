@@ -64,11 +64,11 @@ internal sealed class InProcessNode : NodeHandle
 
     public override void Kill() => _node.Abort();
 
-    public override async Task<NodeStopResult> StopAsync()
+    public override async Task<NodeStopResult> StopAsync(TimeSpan grace)
     {
         try
         {
-            await _node.DisposeAsync().AsTask().WaitAsync(StopGrace);
+            await _node.DisposeAsync().AsTask().WaitAsync(grace);
             return new NodeStopResult(NodeExitCode.Success, Forced: false);
         }
         catch (TimeoutException)

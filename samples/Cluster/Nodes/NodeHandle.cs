@@ -5,9 +5,6 @@ namespace Cluster.Nodes;
 /// <summary>A node as the run uses it, in this process or in a child. Stamps are of the monotonic clock.</summary>
 internal abstract class NodeHandle(int index) : IAsyncDisposable
 {
-    /// <summary>How long a graceful stop may take before it is forced.</summary>
-    public static readonly TimeSpan StopGrace = TimeSpan.FromSeconds(10);
-
     public int Index { get; } = index;
 
     public string Name => $"n{Index}";
@@ -47,8 +44,8 @@ internal abstract class NodeHandle(int index) : IAsyncDisposable
     /// <summary>Stops the node without leaving the cluster, as a crash does.</summary>
     public abstract void Kill();
 
-    /// <summary>Stops the node in order.</summary>
-    public abstract Task<NodeStopResult> StopAsync();
+    /// <summary>Stops the node in order, and by force when the grace has passed.</summary>
+    public abstract Task<NodeStopResult> StopAsync(TimeSpan grace);
 
     public abstract ValueTask DisposeAsync();
 

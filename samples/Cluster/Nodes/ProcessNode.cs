@@ -41,7 +41,7 @@ internal sealed class ProcessNode(int index, INode parent, NodeProcess process) 
 
     public override void Kill() => process.Kill();
 
-    public override Task<NodeStopResult> StopAsync() => process.StopAsync(StopGrace).AsTask();
+    public override Task<NodeStopResult> StopAsync(TimeSpan grace) => process.StopAsync(grace).AsTask();
 
     public override ValueTask DisposeAsync() => process.DisposeAsync();
 

@@ -21,6 +21,7 @@ internal static class StopPhase
         int count = context.Nodes.Count;
         using IDisposable step = context.Log.Begin($"Stopping {count} nodes");
         long start = Stopwatch.GetTimestamp();
+        TimeSpan grace = GraceFor(context);
         int stopped = 0;
         NodeHandle? last = null;
         context.Nodes.ForEach(context.Losses.Expect);
@@ -54,11 +55,19 @@ internal static class StopPhase
 
         async Task<NodeStopResult> StopAsync(NodeHandle node)
         {
-            NodeStopResult result = await node.StopAsync();
+            NodeStopResult result = await node.StopAsync(grace);
             last = node;
             context.Log.Progress(Interlocked.Increment(ref stopped), count);
             return result;
         }
+    }
+
+    /// <summary>Returns how long a stop may take before it is forced. All children stop at once and share the cores, so
+    /// each gets at least a second of one.</summary>
+    private static TimeSpan GraceFor(RunContext context)
+    {
+        int children = context.Nodes.Count(node => node.ProcessId is not null);
+        return TimeSpan.FromSeconds(Math.Max(10, children / Environment.ProcessorCount));
     }
 
     /// <summary>The library has ended the children of a launch that was given up; this tells of them.</summary>
