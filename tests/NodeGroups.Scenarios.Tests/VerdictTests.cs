@@ -6,7 +6,7 @@ namespace NodeGroups.Scenarios.Tests;
 internal sealed class VerdictTests
 {
     [TestCase(4, 5, "sent 4 instead of 19 copies, but a message took 2.50 times as long, so sending to all is better")]
-    [TestCase(4, 1, "sent 4 instead of 19 copies, and a message took 0.50 times as long, so it beats sending to all")]
+    [TestCase(4, 1, "sent 4 instead of 19 copies, and a message took 0.50 times as long, so it has beaten the broadcast")]
     [TestCase(19, 1, "no fewer copies (19 against 19), so here you can just send to all")]
     [TestCase(null, null, "Too few messages")]
     public void Verdict_should_follow_from_the_figures(int? copies, int? milliseconds, string expected) =>

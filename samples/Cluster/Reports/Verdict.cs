@@ -27,6 +27,6 @@ internal static class Verdict
         string delay = string.Create(CultureInfo.InvariantCulture, $"a message took {ratio:F2} times as long");
         return ratio > 1
             ? $"{saving}, but {delay}, so sending to all is better until the sender's link is full."
-            : $"{saving}, and {delay}, so it beats sending to all even on one machine.";
+            : $"{saving}, and {delay}, so it has beaten the broadcast in this run.";
     }
 }
