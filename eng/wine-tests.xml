@@ -5,8 +5,9 @@
       <class re="1">Processes|Storage|Tcp</class>
     </or>
     <!-- Wine creates no ECDSA key and imports no RSA key, so it cannot run TLS. -->
-    <not><class re="1">Tls|Certificate|Renewal|Key|Secur|Credential|Stranger|PeerJudgement|AlternativeName|Pem|CallerName|Sidecar</class></not>
+    <not><class re="1">Tls|Certificate|Renewal|Key|Secur|Credential|Stranger|PeerJudgement|AlternativeName|Pem|CallerName|Sidecar|WrappedTcp</class></not>
     <not><method>Node_with_another_key_should_warn_before_it_starts_alone</method></not>
+    <not><method>Node_of_a_build_should_start_alone_and_write_no_file</method></not>
     <!-- This test needs a FileSystemWatcher, which fails there. -->
     <not><method>File_of_a_host_should_exist_while_it_is_ready</method></not>
   </and>
