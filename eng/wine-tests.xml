@@ -5,9 +5,13 @@
       <class re="1">Processes|Storage|Tcp</class>
     </or>
     <!-- Wine creates no ECDSA key and imports no RSA key, so it cannot run TLS. -->
-    <not><class re="1">Tls|Certificate|Renewal|Key|Secur|Credential|Stranger|PeerJudgement|AlternativeName|Pem|CallerName|Sidecar|WrappedTcp</class></not>
+    <not><class re="1">Tls|Certificate|Renewal|Key|Secur|Credential|Stranger|PeerJudgement|AlternativeName|Pem|CallerName|Sidecar</class></not>
     <not><method>Node_with_another_key_should_warn_before_it_starts_alone</method></not>
     <not><method>Node_of_a_build_should_start_alone_and_write_no_file</method></not>
+    <not><method>Connected_member_should_stay_admitted_when_later_nodes_displace_its_proof</method></not>
+    <not><method>Frame_that_bypasses_tcp_should_be_dropped_unless_insecure_peers_are_allowed</method></not>
+    <not><method>Handler_should_see_the_name_in_the_certificate_of_its_caller</method></not>
+    <not><method>Key_should_admit_only_nodes_that_have_it</method></not>
     <!-- This test needs a FileSystemWatcher, which fails there. -->
     <not><method>File_of_a_host_should_exist_while_it_is_ready</method></not>
   </and>
