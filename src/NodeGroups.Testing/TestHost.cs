@@ -129,6 +129,22 @@ public sealed class TestHost
         }
     }
 
+    /// <summary>Starves the host's thread pool: it receives each frame this much later, and its node finds that the
+    /// pool's queue takes as long. Unlike with <see cref="Lag"/>, its timers fire on time.</summary>
+    /// <param name="delay">At most one hour. Zero ends the starvation, which otherwise outlasts restarts.</param>
+    /// <remarks>The application's own tasks are not delayed. The delay adds to <see cref="Lag"/>.</remarks>
+    /// <exception cref="ArgumentOutOfRangeException"><paramref name="delay"/> is negative or above one
+    /// hour.</exception>
+    public void Starve(TimeSpan delay)
+    {
+        ArgumentOutOfRangeException.ThrowIfLessThan(delay, TimeSpan.Zero);
+        ArgumentOutOfRangeException.ThrowIfGreaterThan(delay, TimeSpan.FromHours(1));
+        Endpoint.Starvation = delay;
+        World.Log(delay == TimeSpan.Zero
+            ? $"end the starvation of {Name}"
+            : $"starve the pool of {Name} by {Transcript.Format(delay)}");
+    }
+
     /// <summary>Returns the host's name.</summary>
     /// <returns>The name.</returns>
     public override string ToString() => Name;

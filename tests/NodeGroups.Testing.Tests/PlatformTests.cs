@@ -115,9 +115,48 @@ public sealed class PlatformTests
         Assert.That(call, Is.InRange(Seconds(0.25), Seconds(0.26)));
     });
 
+    [Test]
+    public Task Starved_host_should_be_late_with_frames_and_queued_work_but_not_with_timers() =>
+        TestCluster.RunAsync(1, static async cluster =>
+        {
+            TestHost[] hosts = await cluster.StartManyAsync(2);
+            Ticker ticker = hosts[1].Get<Ticker>();
+            int ticks = ticker.Ticks;
+            Assert.That(() => hosts[1].Starve(Seconds(-1)), Throws.InstanceOf<ArgumentOutOfRangeException>());
+            Assert.That(() => hosts[1].Starve(Seconds(3601)), Throws.InstanceOf<ArgumentOutOfRangeException>());
+            hosts[1].Starve(Seconds(0.25));
+
+            await cluster.DelayAsync(Seconds(50));
+            Assert.That(ticker.Ticks - ticks, Is.EqualTo(50).Within(1));
+            Assert.That(await MeasureCallAsync(), Is.InRange(Seconds(0.25), Seconds(0.26)));
+            Assert.That(await MeasureQueueAsync(hosts[1]), Is.EqualTo(Seconds(0.25)));
+            Assert.That(await MeasureQueueAsync(hosts[0]), Is.EqualTo(TimeSpan.Zero));
+
+            hosts[1].Starve(TimeSpan.Zero);
+            await cluster.DelayAsync(Seconds(1));
+            Assert.That(await MeasureCallAsync(), Is.LessThan(Seconds(0.01)));
+            Assert.That(await MeasureQueueAsync(hosts[1]), Is.EqualTo(TimeSpan.Zero));
+
+            Task<TimeSpan> MeasureCallAsync() => cluster.MeasureAsync(() => hosts[0].PostAsync(hosts[1], "late"));
+
+            Task<TimeSpan> MeasureQueueAsync(TestHost host) => cluster.MeasureAsync(() => Work.QueueAsync(host));
+        });
+
     private static async Task<Exception?> CatchAsync(Task task)
     {
         await task.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         return task.Exception?.InnerException;
+    }
+
+    private sealed class Work : TaskCompletionSource, IThreadPoolWorkItem
+    {
+        public static Task QueueAsync(TestHost host)
+        {
+            Work work = new();
+            host.Get<StartPlan>().Platform!.QueueWork(work);
+            return work.Task;
+        }
+
+        public void Execute() => SetResult();
     }
 }

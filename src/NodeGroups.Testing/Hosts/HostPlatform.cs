@@ -8,7 +8,9 @@ namespace NodeGroups.Testing;
 /// <param name="random">The generator of the process.</param>
 /// <param name="disk">The host's files.</param>
 /// <param name="world">What all hosts share.</param>
-internal sealed class HostPlatform(TimeProvider clock, DeterministicRandom random, DiskAccess disk, World world)
+/// <param name="endpoint">The host's place in the network, which knows how slow the host is.</param>
+internal sealed class HostPlatform(
+    TimeProvider clock, DeterministicRandom random, DiskAccess disk, World world, Endpoint endpoint)
     : Platform(clock)
 {
     private readonly Lock _lock = new();
@@ -32,6 +34,18 @@ internal sealed class HostPlatform(TimeProvider clock, DeterministicRandom rando
         {
             threads.StartThread(name, code);
         }
+    }
+
+    public override void QueueWork(IThreadPoolWorkItem work)
+    {
+        TimeSpan wait = endpoint.Starvation;
+        if (wait == TimeSpan.Zero)
+        {
+            base.QueueWork(work);
+            return;
+        }
+
+        Clock.CreateTimer(_ => base.QueueWork(work), null, wait, Timeout.InfiniteTimeSpan);
     }
 
     public override ulong DrawSeed()

@@ -135,7 +135,7 @@ internal sealed class HostProcess
     /// <summary>Sets clock, network, disk and log, after the application's registrations so that they win.</summary>
     private void AddSurroundings(IHostApplicationBuilder builder, HostPlan plan)
     {
-        HostPlatform platform = new(_clock, plan.Random, _disk, _world);
+        HostPlatform platform = new(_clock, plan.Random, _disk, _world, plan.Endpoint);
 
         // The console's logger has a thread of its own.
         if (builder.Services.FirstOrDefault(static one => one.ImplementationType == typeof(ConsoleLoggerProvider)) is { } console)

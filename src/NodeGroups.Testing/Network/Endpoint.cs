@@ -12,6 +12,9 @@ internal sealed class Endpoint(NodeAddress address, Uplink uplink)
     /// <summary>Gets or sets how late the host's process receives frames and runs timers.</summary>
     public TimeSpan Lag { get; set; }
 
+    /// <summary>Gets or sets how long frames and queued work wait for a thread of the host's pool.</summary>
+    public TimeSpan Starvation { get; set; }
+
     /// <summary>Gets or sets the transport that listens here; null if connections are refused.</summary>
     public TestTransport? Listener { get; set; }
 

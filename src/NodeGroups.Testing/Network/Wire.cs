@@ -112,7 +112,8 @@ internal sealed class Wire(TestNetwork network, ConnectionEnd sender)
 
     private void Add(Segment segment)
     {
-        TimeSpan time = network.DrawLatency() + sender.Other.Owner.Endpoint.Lag;
+        Endpoint receiver = sender.Other.Owner.Endpoint;
+        TimeSpan time = network.DrawLatency() + receiver.Lag + receiver.Starvation;
         _segments.Enqueue(segment with { Due = Now + time });
         if (!_isWaiting)
         {

@@ -28,6 +28,11 @@ internal abstract class Platform(TimeProvider clock)
     /// <exception cref="OutOfMemoryException">The system has no free thread.</exception>
     public abstract void StartThread(string name, Action code);
 
+    /// <summary>Puts work at the end of the pool's ordinary queue, outside the caller's execution context.</summary>
+    /// <remarks>Timers overtake that queue, so a starved pool shows in this work and not in them.</remarks>
+    public virtual void QueueWork(IThreadPoolWorkItem work) =>
+        ThreadPool.UnsafeQueueUserWorkItem(work, preferLocal: false);
+
     /// <summary>Draws a number for ids and generators. It need not be secret.</summary>
     public abstract ulong DrawSeed();
 
