@@ -8,6 +8,9 @@ internal struct StreamPeer
     /// <summary>Whether it has shown that it knows runs, receipts and blocks. Version 0.1 does not.</summary>
     public bool KnowsStreams;
 
+    /// <summary>Whether it has sent floors. Then it knows receipts, too, even if it has not been queried yet.</summary>
+    public bool HasSentFloors;
+
     /// <summary>How often it was asked whether it knows them.</summary>
     public byte Queries;
 

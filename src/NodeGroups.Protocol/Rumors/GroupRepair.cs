@@ -251,6 +251,7 @@ internal sealed class GroupRepair
     /// <summary>Compares a member's floors with what this node has had.</summary>
     public void Receive(int from, Floors floors, MonotonicTime now)
     {
+        _peers.Members.StreamOf(from).HasSentFloors = true;
         if (!_store.AreStartsKnown)
         {
             _exchange.RememberFormer(floors);

@@ -78,15 +78,61 @@ public sealed class StreamTests
     [TestCase(4096, true, 5)]
     public void Silent_member_should_be_left_behind(int runBytes, bool isPatient, double seconds)
     {
-        GossipProbe probe = Start(runBytes, 0, 1);
+        GossipProbe probe = Start(runBytes, 0, 1, 2);
         probe.Engine.Configure("g", s_broadcast with { AwaitsSilentMembers = isPatient }, GossipProbe.At(0));
         Publish(probe, Retained + 1);
 
-        RunUntil(probe, seconds);
+        RunUntil(probe, seconds, confirming: 2);
         Assert.That(probe.Names, Has.Count.LessThanOrEqualTo(Retained));
 
-        RunUntil(probe, seconds + 0.15);
+        RunUntil(probe, seconds + 0.15, confirming: 2);
         Assert.That(probe.Names, Has.Count.EqualTo(Retained + 1));
+    }
+
+    [Test]
+    public void Publisher_that_no_member_answers_should_wait_at_half_of_its_retention_until_a_receipt()
+    {
+        GossipProbe probe = Start(runBytes: 4096, 0, 1);
+        Publish(probe, Retained);
+
+        RunUntil(probe, 0.35);
+        Assert.That(probe.Names, Has.Count.EqualTo(Retained / 2), "a lighter publisher has not waited");
+        RunUntil(probe, 10);
+        Assert.That(probe.Names, Has.Count.EqualTo(Retained / 2));
+
+        probe.Receive(1, new Receipt("g", Retained / 2), seconds: 10);
+        RunUntil(probe, 10.5);
+        Assert.That(probe.Names, Has.Count.EqualTo(Retained));
+    }
+
+    [Test]
+    public void Publisher_that_no_member_answers_should_repeat_its_request_until_the_rumors_expire()
+    {
+        GossipProbe probe = Start(runBytes: 4096, 0, 1);
+        Publish(probe, Retained);
+        RunUntil(probe, 57.9);
+        probe.Engine.Outbox.Flush();
+        probe.Sent.Clear();
+
+        RunUntil(probe, 59.9);
+        probe.Engine.Outbox.Flush();
+        Assert.That(probe.SentOf<ReceiptRequest>().Count(), Is.InRange(1, 3));
+        Assert.That(probe.Names, Has.Count.EqualTo(Retained / 2));
+
+        RunUntil(probe, 61);
+        Assert.That(probe.Names, Has.Count.EqualTo(Retained));
+    }
+
+    [Test]
+    public void Publisher_should_not_wait_for_a_copy_among_members_that_send_no_receipts([Values] bool hadNewerMember)
+    {
+        GossipProbe probe = Start(runBytes: 4096, hadNewerMember ? [0, 1, 2, 3] : [0, 2, 3]);
+        Publish(probe, 2 * Retained);
+        probe.SetView(s_broadcast, 0, 2, 3);
+
+        RunUntil(probe, 1);
+
+        Assert.That(probe.Names, Has.Count.EqualTo(2 * Retained));
     }
 
     [Test]
@@ -95,13 +141,13 @@ public sealed class StreamTests
         GossipProbe probe = Start(runBytes: 4096, 0, 1, 2, 3);
         probe.Receive(2, new Receipt("g", 0));
         probe.Receive(3, new Receipt("g", 0));
-        Publish(probe, Retained);
+        Publish(probe, Retained / 2);
 
         RunUntil(probe, 29.9);
         Assert.That(probe.Names, Has.Count.EqualTo(8));
 
         RunUntil(probe, 31);
-        Assert.That(probe.Names, Has.Count.EqualTo(Retained));
+        Assert.That(probe.Names, Has.Count.EqualTo(Retained / 2));
     }
 
     [TestCase(0.15, 1.4)]
@@ -197,6 +243,20 @@ public sealed class StreamTests
         while (probe.Engine.NextDeadline <= GossipProbe.At(seconds))
         {
             probe.Engine.Advance(probe.Engine.NextDeadline);
+        }
+    }
+
+    /// <summary>Lets time pass, while one member confirms each rumor at once.</summary>
+    private static void RunUntil(GossipProbe probe, double seconds, int confirming)
+    {
+        for (MonotonicTime now = probe.Engine.NextDeadline; now <= GossipProbe.At(seconds); now = probe.Engine.NextDeadline)
+        {
+            probe.Engine.Advance(now);
+            for (int confirmed = 0; confirmed < probe.Names.Count;)
+            {
+                confirmed = probe.Names.Count;
+                probe.Engine.Receive(GossipProbe.PeerOf(confirming), new Receipt("g", (ulong)confirmed), now);
+            }
         }
     }
 

@@ -7,14 +7,16 @@ public sealed class AbsentMemberTests
 {
     private static readonly TimeSpan WaitLimit = TimeSpan.FromMilliseconds(250);
 
-    [TestCase(2, 1)]
-    [TestCase(5, 1)]
-    [TestCase(12, 11)]
+    // Without a third member, the publisher waits once half of its retention is unconfirmed: see HitchTests.
+    [TestCase(2, 1, 4_000)]
+    [TestCase(3, 1, 10_000)]
+    [TestCase(5, 1, 10_000)]
+    [TestCase(12, 11, 10_000)]
     [Sweep]
-    public void A_silent_member_should_not_stop_the_publishers(int count, int publisherCount)
+    public void A_silent_member_should_not_stop_the_publishers(int count, int publisherCount, int rate)
     {
         using StreamCluster cluster = new(count, new SimulationOptions { ReceivedRumorsLimit = 0 });
-        int perSecond = 10_000 / publisherCount;
+        int perSecond = rate / publisherCount;
         StreamPublisher[] publishers =
             [.. cluster.Nodes[..publisherCount].Select(node => cluster.Publish(node, perSecond, seconds: 3))];
         cluster.Run(1);

@@ -36,12 +36,19 @@ internal sealed class MemberReceipts(GroupScope group)
     private ulong _requested;
     private int _awaited;
     private int _congestedChecks;
+    private int _unansweredChecks;
 
     /// <summary>Gets the end of the latest step that half of the awaited members have confirmed.</summary>
     public ulong ConfirmedByHalf { get; private set; }
 
     /// <summary>Gets the number that all awaited members have confirmed.</summary>
     public ulong ConfirmedByAll { get; private set; }
+
+    /// <summary>Gets the highest number that any member has confirmed.</summary>
+    public ulong ConfirmedByAny { get; private set; }
+
+    /// <summary>Gets a value indicating whether a member in view is known to send receipts.</summary>
+    public bool CanAnyConfirm { get; private set; }
 
     /// <summary>Gets a value indicating whether any member is awaited.</summary>
     public bool IsAnyAwaited => _awaited > 0;
@@ -125,6 +132,7 @@ internal sealed class MemberReceipts(GroupScope group)
             (peer.Reached, peer.AdvancedAt) = (receipt.Last, now);
             peer.Confirmed = receipt.Last > peer.Confirmed ? receipt.Last : peer.Confirmed;
             peer.IsLeftBehind &= now - peer.KeepsUpSince < s_probation;
+            ConfirmedByAny = Math.Max(ConfirmedByAny, receipt.Last);
         }
     }
 
@@ -164,11 +172,13 @@ internal sealed class MemberReceipts(GroupScope group)
     public void Update()
     {
         bool doAllConfirm = true;
+        CanAnyConfirm = false;
         (_awaited, ConfirmedByAll, _store.NeededAfter) = (0, _requested, ulong.MaxValue);
         for (int member = 0; member < Members.Count; member++)
         {
             ref StreamPeer peer = ref Members.StreamOf(member);
             doAllConfirm &= peer.HasAnswered || member == Members.SelfIndex;
+            CanAnyConfirm |= peer.Confirmed is not null && (peer.KnowsStreams || peer.HasSentFloors);
             if (peer is { KnowsStreams: true, Confirmed: { } needsAfter })
             {
                 _store.NeededAfter = Math.Min(_store.NeededAfter, needsAfter);
@@ -220,6 +230,21 @@ internal sealed class MemberReceipts(GroupScope group)
         }
 
         return isAnyOpen;
+    }
+
+    /// <summary>Repeats the requests now and then, at a check while this node waits for any member's receipt. They may
+    /// have been lost, and members that were left behind get no other reminder.</summary>
+    public void RemindAll(MonotonicTime now)
+    {
+        if (++_unansweredChecks % FirstReminderInCongestion != 0)
+        {
+            return;
+        }
+
+        for (int member = 0; member < Members.Count; member++)
+        {
+            SendRequest(member, now);
+        }
     }
 
     /// <summary>Stops to await the silent members until they have kept up for a while.</summary>

@@ -8,6 +8,8 @@ namespace NodeGroups.Gossip;
 /// late and missing rumors are gone. So two limits apply. The <see cref="SendWindow"/> limits what half of the members
 /// have not confirmed, together with the <see cref="ProvenRate"/>, and prevents congestion. This node's share of the
 /// retention limits what the slowest member has not confirmed, so that it can still fetch it.
+/// <para>Silent members are left behind for the sake of the others. If all are silent, the fault may be this node's, and
+/// it has the only copies. So a third limit applies then, to what no member has confirmed.</para>
 /// </remarks>
 internal sealed class UnconfirmedSteps(GroupScope group)
 {
@@ -16,6 +18,10 @@ internal sealed class UnconfirmedSteps(GroupScope group)
     /// <summary>The part of the retention that all publishers together may leave unconfirmed. The rest is for members
     /// that were left behind, and for publishers that have just started.</summary>
     private const double SharedRetention = 0.8;
+
+    /// <summary>The part of the retention that no member may have confirmed. The store protects that much from the rumors
+    /// of others, and the rest is for the members that answer later than the first.</summary>
+    private const double UncopiedRetention = 0.5;
 
     /// <summary>Lets the rate grow, and lets the window see late receipts before the proven rate holds the
     /// stream.</summary>
@@ -41,6 +47,9 @@ internal sealed class UnconfirmedSteps(GroupScope group)
     /// <summary>The steps that half of the members have confirmed, but not all.</summary>
     private readonly Queue<Step> _trailing = new();
 
+    /// <summary>The steps that no member has confirmed, whether it is awaited or not.</summary>
+    private readonly Queue<Step> _uncopied = new();
+
     /// <summary>The rumors that belong to no step yet; null if there are none.</summary>
     private Position? _open;
     private double _published;
@@ -63,6 +72,9 @@ internal sealed class UnconfirmedSteps(GroupScope group)
     /// <summary>Gets a value indicating whether the window applies. Simulated nodes without runs need no time for their
     /// work, and their callers expect the ids of a burst at once.</summary>
     private bool HasWindow => group.Node.Settings.RunBytes > 0;
+
+    private bool AwaitsFirstCopy => !_receipts.IsAnyAwaited && _uncopied.TryPeek(out Step oldest)
+        && _published - oldest.Start.Amount >= UncopiedRetention;
 
     private double BytesLimit => HasWindow ? _rate.BytesIn(_window.Target + s_headroom) : double.PositiveInfinity;
 
@@ -165,6 +177,12 @@ internal sealed class UnconfirmedSteps(GroupScope group)
             Update(now);
         }
 
+        if (AwaitsFirstCopy)
+        {
+            ScheduleCheck(now);
+            return true;
+        }
+
         if (!IsFull(now))
         {
             return false;
@@ -191,6 +209,10 @@ internal sealed class UnconfirmedSteps(GroupScope group)
         bool mayBeUploading = HasWindow && _underway.TryPeek(out Step next) && now < _rate.EndOf(next.Backlog);
         NextCheck = _receipts.Check(mayBeUploading, now) ? now + CheckInterval : MonotonicTime.Never;
         Update(now);
+        if (AwaitsFirstCopy)
+        {
+            _receipts.RemindAll(now);
+        }
     }
 
     /// <summary>Stops to await members that have gone, and those that return into a running stream.</summary>
@@ -214,6 +236,7 @@ internal sealed class UnconfirmedSteps(GroupScope group)
     {
         _underway.Clear();
         _trailing.Clear();
+        _uncopied.Clear();
         _receipts.Clear();
         _saturation.Clear();
         (_open, _published, NextCheck) = (null, 0, MonotonicTime.Never);
@@ -236,7 +259,9 @@ internal sealed class UnconfirmedSteps(GroupScope group)
         _window.SetDetour(FindSlice(now) is null ? 0 : int.Log2(group.Peers.Members.Count), _unloadedLatency);
         Position confirmed = _underway.TryPeek(out Step oldest) ? oldest.Start : start;
         ProvenRate.Backlog backlog = _rate.Describe(_bytes - confirmed.Bytes, confirmed.At);
-        _underway.Enqueue(new Step(_store.Published, start, _published - confirmed.Amount, backlog, now));
+        Step step = new(_store.Published, start, _published - confirmed.Amount, backlog, now);
+        _underway.Enqueue(step);
+        _uncopied.Enqueue(step);
         _receipts.Request(start.Before, now);
         ScheduleCheck(now);
         Update(now);
@@ -257,12 +282,18 @@ internal sealed class UnconfirmedSteps(GroupScope group)
 
     private void Update(MonotonicTime now)
     {
-        if (_underway.Count + _trailing.Count == 0)
+        if (_underway.Count + _trailing.Count + _uncopied.Count == 0)
         {
             return;
         }
 
         _receipts.Update();
+        while (_uncopied.TryPeek(out Step step) && (step.Last <= _receipts.ConfirmedByAny || !_receipts.CanAnyConfirm
+            || now - step.Requested >= group.Settings.Retention))
+        {
+            _uncopied.Dequeue();
+        }
+
         while (_underway.TryPeek(out Step step) && _receipts.TryPass(step.Last))
         {
             _trailing.Enqueue(_underway.Dequeue());
