@@ -95,6 +95,11 @@ public sealed class NodeMachine
         using MachineEffects.Input input = _effects.Open(effects);
         _started = true;
         _membership.Start(now);
+        if (Settings.Tags is { } tags)
+        {
+            _membership.Table.SetTags(Settings.Id, tags);
+        }
+
         Settle(now);
     }
 

@@ -71,5 +71,8 @@ public sealed record MachineSettings
     /// <summary>Gets whether this node is a seed node even if no seed's address leads to it.</summary>
     internal bool IsSeed { get; init; }
 
+    /// <summary>Gets the tags that this node has in its first views; null for none.</summary>
+    internal IReadOnlyDictionary<string, string>? Tags { get; init; }
+
     internal SeedListing Listing { get; init; }
 }

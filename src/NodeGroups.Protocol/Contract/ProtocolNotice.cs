@@ -23,6 +23,9 @@ public sealed record ProtocolNotice(ProtocolNoticeKind Kind, Member? Member, str
 
     /// <summary>Gets the group of <see cref="ProtocolNoticeKind.GroupCutOff"/>.</summary>
     internal GroupName Group { get; init; }
+
+    /// <summary>Gets the cause of <see cref="ProtocolNoticeKind.StrategyFailed"/>.</summary>
+    internal Exception? Exception { get; init; }
 }
 
 /// <summary>The kinds of <see cref="ProtocolNotice"/>.</summary>

@@ -138,9 +138,11 @@ internal sealed class GroupEffects(
     }
 
     /// <summary>Reports what a strategy has thrown.</summary>
-    public void ReportFailure(GossipStrategy strategy, Exception exception) =>
-        effects.Notify(new ProtocolNotice(
-            ProtocolNoticeKind.StrategyFailed, null, $"{peers.Group}: {strategy.Name}: {exception.GetType().Name}"));
+    public void ReportFailure(GossipStrategy strategy, Exception exception)
+    {
+        string detail = $"{peers.Group}: {strategy.Name}: {exception.GetType().Name}";
+        effects.Notify(new ProtocolNotice(ProtocolNoticeKind.StrategyFailed, null, detail) { Exception = exception });
+    }
 
     /// <summary>Counts a message or a request of the strategy that broke a rule.</summary>
     public void Drop() => counters.MessagesDropped++;

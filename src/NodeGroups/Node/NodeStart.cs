@@ -3,6 +3,7 @@ using NodeGroups.Protocol;
 using NodeGroups.Runtime;
 using NodeGroups.Storage;
 using NodeGroups.Transport;
+using NodeGroups.Values;
 
 namespace NodeGroups;
 
@@ -93,7 +94,10 @@ internal static class NodeStart
             cancellationToken).ConfigureAwait(false);
         try
         {
-            MachineSettings settings = CreateSettings(options, plan, time, id, transport.LocalAddress);
+            MachineSettings settings = CreateSettings(options, plan, time, id, transport.LocalAddress) with
+            {
+                Tags = NodeTags.AtStart(options, hasStore: store is not null),
+            };
             entry = await SeedFolderEntry.CreateAsync(options, plan.Platform.SharedDisk, settings.Address, cancellationToken)
                 .ConfigureAwait(false);
             if (entry is not null)

@@ -30,6 +30,13 @@ internal sealed class NodeTags(NodeContext context, GroupValues all, bool hasSto
 
     private TimeSpan ForwardingPause => s_pausePerMember * all.Peers.Group.View.Members.Count;
 
+    /// <summary>Returns the tags with which a node starts; null for none.</summary>
+    public static IReadOnlyDictionary<string, string>? AtStart(NodeOptions options, bool hasStore)
+    {
+        Dictionary<string, string> tags = new(WithReserved(options.Tags, hasStore));
+        return tags.Count > 0 ? tags.AsReadOnly() : null;
+    }
+
     /// <summary>Shows the tags of the options in this node's views.</summary>
     public void Show()
     {
@@ -108,6 +115,10 @@ internal sealed class NodeTags(NodeContext context, GroupValues all, bool hasSto
 
         _ = Background.Run(AnnounceChangesAsync);
     }
+
+    private static IEnumerable<KeyValuePair<string, string>> WithReserved(
+        IEnumerable<KeyValuePair<string, string>> tags, bool hasStore) =>
+        hasStore ? tags.Append(new(TagRules.Stores, "true")) : tags;
 
     private async Task IntroduceAsync(ValueEntry tags)
     {
@@ -191,7 +202,7 @@ internal sealed class NodeTags(NodeContext context, GroupValues all, bool hasSto
 
     private void Post()
     {
-        IEnumerable<KeyValuePair<string, string>> tags = hasStore ? _tags.Append(new(TagRules.Stores, "true")) : _tags;
+        IEnumerable<KeyValuePair<string, string>> tags = WithReserved(_tags, hasStore);
 
         // Only this node writes the key, so a count orders its writes.
         EntryKey key = new(EntryKey.TagsMap, context.Id.ToString());

@@ -62,7 +62,7 @@ internal sealed class ValueKeeper
         }
     }
 
-    private bool StartsWithTags => _context.Options.Tags.Count > 0 || Store is not null;
+    private bool StartsWithTags => _context.Runtime.Machine.Settings.Tags is not null;
 
     /// <summary>Shows the node's tags in its views, as its loop has started.</summary>
     public void OnRunning()

@@ -17,7 +17,7 @@ internal static partial class GossipLog
     public static partial void GroupCutOff(ILogger logger, string group, string reason);
 
     [LoggerMessage(1201, LogLevel.Error, "A gossip strategy failed, and its decision was skipped: {Detail}")]
-    public static partial void StrategyFailed(ILogger logger, string detail);
+    public static partial void StrategyFailed(ILogger logger, string detail, Exception? exception);
 
     [LoggerMessage(1202, LogLevel.Debug, "Dropped an invalid message: {Detail}")]
     public static partial void MessageDropped(ILogger logger, string detail);
