@@ -269,7 +269,8 @@ public sealed class Node : INode, INodeParts
     private NodeContext BuildCore(
         NodeOptions options, NodeTime time, ITransport transport, MachineSettings settings, ILogger logger)
     {
-        NodeRuntime loop = new(options, time, transport, settings, logger);
+        DialProblems dials = new(transport);
+        NodeRuntime loop = new(options, time, transport, dials, settings, logger);
         GroupStates groups = new(options.GroupDefaults);
         GroupState all = groups.GetOrAdd(GroupName.All);
         SubscriptionTable subscriptions = new(options.Gossip, time, new UnreadableLog(logger, time, all));
@@ -281,7 +282,6 @@ public sealed class Node : INode, INodeParts
         CallArrivals arrivals = new(loop, settings.Id);
         PendingCalls calls = new(time.Platform, loop.Flush);
         MemberHistory history = new(time, 5 * settings.Membership.ProbeInterval);
-        DialProblems dials = new(transport);
         NoticeLog notices = new(logger, dials, time, () => all.View.Members.Count, history);
         loop.Attach(new RuntimeEffects(loop, transport, groups, subscriptions, dispatcher, arrivals, calls, notices));
         return new NodeContext(loop, options, calls)
@@ -331,6 +331,7 @@ public sealed class Node : INode, INodeParts
 
         RuntimeDiagnostics.Remove(Id);
         Task storing = Values.CloseAsync();
+        Runtime.Sender.Failures.OnClosing();
         Task closing = Context.Transport.DisposeAsync().AsTask();
         await shutdown.BoundAsync(closing, EndPart.Transport, "the transport").ConfigureAwait(false);
         Runtime.Close();

@@ -23,13 +23,13 @@ internal static class TransportOpener
         && SecurityChoice.HasKey(Environment.GetEnvironmentVariable);
 
     /// <summary>Opens the transport of a factory, or TCP if there is none.</summary>
-    /// <exception cref="NodeOptionsException">The context has a key or certificates that the transport does not
-    /// use.</exception>
+    /// <exception cref="NodeOptionsException">The factory returned null, or the context has a key or certificates that
+    /// the transport does not use.</exception>
     public static async ValueTask<ITransport> OpenAsync(
         ITransportFactory? factory, TransportContext context, CancellationToken cancellationToken)
     {
         factory ??= TcpTransportFactory.Instance;
-        ITransport transport = await factory.OpenAsync(context, cancellationToken).ConfigureAwait(false);
+        ITransport transport = await CallAsync(factory, context, cancellationToken).ConfigureAwait(false);
         if (context.OpenedTcp is TcpTransport tcp)
         {
             return transport == tcp ? tcp : new WrappedTcp(transport, tcp);
@@ -46,6 +46,23 @@ internal static class TransportOpener
         }
 
         return transport;
+    }
+
+    private static async ValueTask<ITransport> CallAsync(
+        ITransportFactory factory, TransportContext context, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await factory.OpenAsync(context, cancellationToken).ConfigureAwait(false)
+                ?? throw new NodeOptionsException(
+                    [$"TransportFactory must return a transport, but {factory.GetType().Name}.OpenAsync returned null."]);
+        }
+        catch when (context.OpenedTcp is TcpTransport tcp)
+        {
+            // No wrapper owns it, so it would keep its port from the next start.
+            await tcp.DisposeAsync().ConfigureAwait(false);
+            throw;
+        }
     }
 
     private static bool Encrypts(ClusterSecurity? security) => security is { Source: not PlainTextSource };

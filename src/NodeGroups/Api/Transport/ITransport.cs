@@ -12,8 +12,8 @@ public interface ITransport : IAsyncDisposable
 
     /// <summary>Queues a frame for a peer, and connects if there is no connection.</summary>
     /// <param name="to">The address at which the peer listens.</param>
-    /// <param name="frame">One whole frame; copied before this method returns. Frames of the membership lane overtake
-    /// others.</param>
+    /// <param name="frame">One whole frame; copied before this method returns. A node leaves the memory unchanged until
+    /// the task has completed. Frames of the membership lane overtake others.</param>
     /// <param name="cancellationToken">Cancels waiting for room in the queue; the frame is not sent then.</param>
     /// <returns>A task that completes when the frame is queued or dropped: at once, unless the queue is full.</returns>
     ValueTask SendAsync(NodeAddress to, ReadOnlyMemory<byte> frame, CancellationToken cancellationToken = default);

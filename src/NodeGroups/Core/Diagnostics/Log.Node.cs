@@ -20,6 +20,11 @@ internal static partial class NodeLog
         + "it is your own, else restart the node.")]
     public static partial void ReceiveFailed(ILogger logger, double seconds, Exception exception);
 
+    [LoggerMessage(1060, LogLevel.Error,
+        "Sending a frame to {Address} failed, and the frame is lost. If the transport is your own, correct it: its "
+        + "SendAsync should queue the frame, and report a failed connection as a signal.")]
+    public static partial void SendFailed(ILogger logger, NodeAddress address, Exception exception);
+
     [LoggerMessage(1003, LogLevel.Information, "Stopped.{Detail}")]
     public static partial void Stopped(ILogger logger, string detail);
 

@@ -9,7 +9,8 @@ namespace NodeGroups.Runtime;
 /// alone.</summary>
 /// <remarks>The transport copies the frame and completes at once unless the peer's queue is full. Such sends wait in
 /// the background, up to a limit for each peer; further frames for that peer are dropped and counted.</remarks>
-internal sealed class FrameSender(ITransport transport, TimeProvider time, CancellationToken stopped)
+internal sealed class FrameSender(
+    ITransport transport, TimeProvider time, SendFailures failures, CancellationToken stopped)
 {
     /// <summary>The number of frames that may wait for one peer.</summary>
     public const int WaitingLimit = 1024;
@@ -18,12 +19,17 @@ internal sealed class FrameSender(ITransport transport, TimeProvider time, Cance
     /// remaining places stay free for calls, receipts and digests.</summary>
     public const int PayloadWaitingLimit = 256;
 
+    private const int ScratchBytes = 4096;
+
     private readonly IBatchTransport? _batches = transport as IBatchTransport;
-    private readonly ArrayBufferWriter<byte> _scratch = new(4096);
+    private ArrayBufferWriter<byte> _scratch = new(ScratchBytes);
     private ProtocolMessage? _encoded;
     private long _dropped;
 
+    /// <summary>The number of frames that found no room.</summary>
     public long Dropped => Volatile.Read(ref _dropped);
+
+    public SendFailures Failures => failures;
 
     /// <summary>The frames that wait for room in the queue of their peer.</summary>
     public PeerBacklogs Backlogs { get; } = new(time);
@@ -36,9 +42,9 @@ internal sealed class FrameSender(ITransport transport, TimeProvider time, Cance
             bool isPayload = message is RumorMessage or RumorRun or GossipChunk;
             SendEncoded(to.Address, isPayload ? PayloadWaitingLimit : WaitingLimit);
         }
-        catch (Exception exception) when (exception is not OutOfMemoryException)
+        catch (Exception exception)
         {
-            Interlocked.Increment(ref _dropped);
+            failures.Record(to.Address, exception);
         }
     }
 
@@ -50,9 +56,9 @@ internal sealed class FrameSender(ITransport transport, TimeProvider time, Cance
             MessageCodec.Encode(to.Id, callId, request, _scratch);
             SendEncoded(to.Address, WaitingLimit);
         }
-        catch (Exception exception) when (exception is not OutOfMemoryException)
+        catch (Exception exception)
         {
-            Interlocked.Increment(ref _dropped);
+            failures.Record(to.Address, exception);
         }
     }
 
@@ -64,9 +70,9 @@ internal sealed class FrameSender(ITransport transport, TimeProvider time, Cance
             MessageCodec.Encode(to.Id, callId, reply, _scratch);
             SendEncoded(to.Address, WaitingLimit);
         }
-        catch (Exception exception) when (exception is not OutOfMemoryException)
+        catch (Exception exception)
         {
-            Interlocked.Increment(ref _dropped);
+            failures.Record(to.Address, exception);
         }
     }
 
@@ -81,7 +87,7 @@ internal sealed class FrameSender(ITransport transport, TimeProvider time, Cance
         }
         else
         {
-            Observe(to, SendAsync(to, stopped));
+            Observe(to, SendAsync(to, stopped), stopped);
         }
     }
 
@@ -122,10 +128,10 @@ internal sealed class FrameSender(ITransport transport, TimeProvider time, Cance
         using CancellationTokenSource now = new();
         ValueTask sending = SendAsync(to, now.Token);
         now.Cancel();
-        Observe(to, sending);
+        Observe(to, sending, now.Token);
     }
 
-    private void Observe(NodeAddress to, ValueTask sending)
+    private void Observe(NodeAddress to, ValueTask sending, CancellationToken cancellationToken)
     {
         if (sending.IsCompletedSuccessfully)
         {
@@ -133,21 +139,34 @@ internal sealed class FrameSender(ITransport transport, TimeProvider time, Cance
             return;
         }
 
+        if (_batches is null && !sending.IsCompleted)
+        {
+            // An application's transport may read the frame until its task completes, as a stream does.
+            _encoded = null;
+            _scratch = new ArrayBufferWriter<byte>(ScratchBytes);
+        }
+
         Backlogs.Add(to);
-        _ = ObserveAsync(to, sending);
+        _ = ObserveAsync(to, sending, cancellationToken);
     }
 
-    private async Task ObserveAsync(NodeAddress to, ValueTask sending)
+    private async Task ObserveAsync(NodeAddress to, ValueTask sending, CancellationToken cancellationToken)
     {
         try
         {
             await sending.ConfigureAwait(false);
         }
-        catch (Exception exception) when (exception is not OutOfMemoryException)
+        catch (OperationCanceledException) when (cancellationToken.IsCancellationRequested)
         {
             Interlocked.Increment(ref _dropped);
         }
-
-        Backlogs.Remove(to);
+        catch (Exception exception)
+        {
+            failures.Record(to, exception);
+        }
+        finally
+        {
+            Backlogs.Remove(to);
+        }
     }
 }

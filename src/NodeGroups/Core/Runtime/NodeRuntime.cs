@@ -19,7 +19,12 @@ internal sealed class NodeRuntime : INodeLoop, IDisposable
 
     /// <summary>Creates a loop, which can be used after <see cref="Attach"/>.</summary>
     public NodeRuntime(
-        NodeOptions options, NodeTime time, ITransport transport, MachineSettings settings, ILogger logger)
+        NodeOptions options,
+        NodeTime time,
+        ITransport transport,
+        DialProblems dials,
+        MachineSettings settings,
+        ILogger logger)
     {
         _timeProvider = time;
         _origin = _timeProvider.GetTimestamp();
@@ -27,7 +32,7 @@ internal sealed class NodeRuntime : INodeLoop, IDisposable
         Machine = new NodeMachine(settings with { SharedClockOffset = time.ToShared(_origin) });
         MetricTag = new(NodeGroupsTelemetry.NodeTag, settings.Name);
         PayloadLimit = options.Transport.FrameBytes - 1024;
-        Sender = new FrameSender(transport, _timeProvider, _stopped.Token);
+        Sender = new FrameSender(transport, _timeProvider, new SendFailures(logger, time, dials), _stopped.Token);
         Random = new SharedRandom(settings.RandomSeed);
         _gossip = new GossipFlush(this);
         _mailbox = new Mailbox<Input>(options.InboxLimit, ReadBatch);

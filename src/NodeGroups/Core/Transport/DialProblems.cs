@@ -1,4 +1,5 @@
 using NodeGroups.Protocol;
+using NodeGroups.Runtime;
 
 namespace NodeGroups.Transport;
 
@@ -31,11 +32,23 @@ internal sealed class DialProblems(ITransport transport)
 
     /// <summary>Records a frame or signal of an application's transport. Anything but a failed dial shows that there
     /// has been a connection since.</summary>
-    public void Record(NodeAddress address, PeerSignal signal)
+    public void Record(NodeAddress address, PeerSignal signal) => Set(address, Describe(signal));
+
+    /// <summary>Records that an application's transport has thrown instead of sending a frame.</summary>
+    public void Record(NodeAddress address, Exception exception)
+    {
+        // The frames of the library's transports are not recorded, so nothing would end the problem.
+        if (_inspected?.Inbox is null)
+        {
+            Set(address, $"this node's transport could not send to it ({ExceptionText.Describe(exception)}).");
+        }
+    }
+
+    private void Set(NodeAddress address, string? problem)
     {
         lock (_gate)
         {
-            if (Describe(signal) is not { } problem)
+            if (problem is null)
             {
                 _signalled.Remove(address);
                 return;

@@ -1,4 +1,5 @@
 using System.Net.Sockets;
+using Microsoft.Extensions.Logging.Abstractions;
 using NodeGroups.Protocol;
 using NodeGroups.Runtime;
 using NodeGroups.Tests.Transport;
@@ -41,7 +42,7 @@ internal sealed class FrameSenderTests
         await using TestNode node = await TestNode.OpenAsync(TcpTransportFactory.Instance, 1, limits: Small);
         using Socket first = RawPeer.Listen(out NodeAddress stuck);
         using Socket second = RawPeer.Listen(out NodeAddress other);
-        FrameSender sender = new(node.Transport, TimeProvider.System, node.Cancel);
+        FrameSender sender = CreateSender(node, node.Cancel);
         RumorMessage rumor = new(GroupName.All, node.Id, 1, 1, RumorKind.Message, "t", new byte[4000]);
         for (int i = 0; i < 1 + FrameSender.PayloadWaitingLimit + 10; i++)
         {
@@ -78,11 +79,17 @@ internal sealed class FrameSenderTests
         Assert.That(await peer.ReadAsync(64), Is.EqualTo(probe));
     }
 
+    private static FrameSender CreateSender(TestNode node, CancellationToken stopped)
+    {
+        SendFailures failures = new(NullLogger.Instance, TimeProvider.System, new DialProblems(node.Transport));
+        return new FrameSender(node.Transport, TimeProvider.System, failures, stopped);
+    }
+
     private static void Check(TestNode node, NodeAddress stuck)
     {
         const int dropped = 100;
         using CancellationTokenSource stopped = new();
-        FrameSender sender = new(node.Transport, TimeProvider.System, stopped.Token);
+        FrameSender sender = CreateSender(node, stopped.Token);
         CallRequest call = new(1, GroupName.All, "method", TimeSpan.FromSeconds(1), string.Empty, new byte[4000]);
         for (int i = 0; i < 1 + FrameSender.WaitingLimit + dropped; i++)
         {

@@ -10,6 +10,9 @@ internal sealed class WrappingTransport(ITransportFactory factory) : ITransportF
     /// <summary>Gets what the node receives in place of a frame or signal.</summary>
     public Func<ReceivedFrame, IEnumerable<ReceivedFrame>> Deliver { get; init; } = received => [received];
 
+    /// <summary>Gets or sets what happens before a frame is passed on; null for nothing.</summary>
+    public Func<ValueTask>? BeforeSending { get; set; }
+
     public bool HasSent { get; private set; }
 
     public bool IsDisposed { get; private set; }
@@ -25,7 +28,13 @@ internal sealed class WrappingTransport(ITransportFactory factory) : ITransportF
     public ValueTask SendAsync(NodeAddress to, ReadOnlyMemory<byte> frame, CancellationToken cancellationToken)
     {
         HasSent = true;
-        return Inner.SendAsync(to, frame, cancellationToken);
+        return BeforeSending is { } before ? SendAfterAsync(before()) : Inner.SendAsync(to, frame, cancellationToken);
+
+        async ValueTask SendAfterAsync(ValueTask waiting)
+        {
+            await waiting;
+            await Inner.SendAsync(to, frame, cancellationToken);
+        }
     }
 
     public IAsyncEnumerable<ReceivedFrame> ReceiveAllAsync(CancellationToken cancellationToken) =>
