@@ -6,7 +6,10 @@ namespace NodeGroups;
 /// <summary>Reads a node's health.</summary>
 internal static class HealthReader
 {
-    public static NodeHealth Read(Node node, bool hasEndedReceiving)
+    public static NodeHealth Read(Node node, bool hasEndedReceiving) =>
+        Judge(node, hasEndedReceiving) with { IgnoresKey = node.IgnoresKey };
+
+    private static NodeHealth Judge(Node node, bool hasEndedReceiving)
     {
         if (node.Stopped.IsCompleted)
         {
@@ -62,7 +65,7 @@ internal static class HealthReader
             description += $" {SecurityChoice.KeyNotForTransport}";
         }
 
-        return new NodeHealth(IsReady: true, IsLive: true, IsAlone: lost > 0, description) { IgnoresKey = node.IgnoresKey };
+        return new NodeHealth(IsReady: true, IsLive: true, IsAlone: lost > 0, description);
     }
 
     private static NodeHealth Unready(string description, bool isLive = true) =>

@@ -81,6 +81,7 @@ internal static class NodeStart
                 NodeId = id,
                 Name = options.Name,
                 Security = options.Security,
+                KeyPlace = TransportOpener.FindKeyPlace(options),
                 ClusterId = options.ClusterId,
                 Listen = options.Listen,
                 Advertise = options.Advertise,

@@ -22,6 +22,12 @@ internal static class TransportOpener
         && options.TransportFactory is not IInProcessNetwork
         && SecurityChoice.HasKey(Environment.GetEnvironmentVariable);
 
+    /// <summary>Returns where a key has an effect on the node.</summary>
+    public static string FindKeyPlace(NodeOptions options) =>
+        options.TransportFactory is null or TcpTransportFactory
+            ? SecurityChoice.KeyVariable
+            : SecurityChoice.KeyPlacesOfWrapper;
+
     /// <summary>Opens the transport of a factory, or TCP if there is none.</summary>
     /// <exception cref="NodeOptionsException">The factory returned null, or the context has a key or certificates that
     /// the transport does not use.</exception>

@@ -9,8 +9,9 @@ namespace NodeGroups;
 /// <param name="Description">A short text for people.</param>
 public sealed record NodeHealth(bool IsReady, bool IsLive, bool IsAlone, string Description)
 {
-    /// <summary>Gets whether an operator has set a key that does not protect the node.</summary>
-    internal bool IgnoresKey { get; init; }
+    /// <summary>Gets whether the environment has a cluster key that does not protect the node, because the program has
+    /// a transport of its own. The node can be ready nevertheless.</summary>
+    public bool IgnoresKey { get; init; }
 
     /// <summary>Returns text for people.</summary>
     /// <returns>The description.</returns>

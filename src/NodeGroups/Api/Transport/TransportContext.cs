@@ -29,6 +29,9 @@ public sealed class TransportContext
     /// <summary>Gets how connections are secured; null for plain text.</summary>
     internal ClusterSecurity? Security { get; init; }
 
+    /// <summary>Gets where an operator has to put a key for this node, as messages name it.</summary>
+    internal string KeyPlace { get; init; } = SecurityChoice.KeyVariable;
+
     /// <summary>Gets or sets the TCP transport that was opened with this context, and so applies
     /// <see cref="Security"/>; null if there is none.</summary>
     internal ITransport? OpenedTcp { get; set; }

@@ -25,9 +25,9 @@ internal static partial class TransportLog
 
     [LoggerMessage(1420, LogLevel.Warning,
         "The connections at {Address} are not encrypted: everyone who reaches this port can join the cluster and call "
-        + "this node. Set NODEGROUPS_KEY to the same key on all nodes, or ClusterSecurity.InsecurePlainText() if the "
+        + "this node. Set {KeyPlace} to the same key on all nodes, or ClusterSecurity.InsecurePlainText() if the "
         + "network is protected.")]
-    public static partial void PlainText(ILogger logger, NodeAddress address);
+    public static partial void PlainText(ILogger logger, NodeAddress address, string keyPlace);
 
     [LoggerMessage(1421, LogLevel.Warning,
         "Nodes without a key are accepted, too: AllowInsecurePeers is on. Turn it off when all nodes have the key.")]

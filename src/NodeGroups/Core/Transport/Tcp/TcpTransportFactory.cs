@@ -52,7 +52,7 @@ public sealed class TcpTransportFactory : ITransportFactory
         }
         else if (context.Security is null && !IsLoopback(bound.Host))
         {
-            TransportLog.PlainText(logger, bound);
+            TransportLog.PlainText(logger, bound, context.KeyPlace);
         }
     }
 

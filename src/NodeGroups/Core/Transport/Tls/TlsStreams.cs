@@ -71,7 +71,8 @@ internal sealed class TlsStreams(CredentialStore store, bool allowsPlain) : IStr
     private static PeerProof RefusePlain(Credentials credentials) => credentials.KeyIds.Count > 0
         ? PeerProof.Refuse(
             TransportFailureReason.NotEncrypted,
-            "it has no cluster key, and this cluster needs one. Set NODEGROUPS_KEY there.",
+            "it has no cluster key, and this cluster needs one. Set NODEGROUPS_KEY there. "
+            + SecurityChoice.AdviceForOtherWrapper,
             "this cluster needs a key: set NODEGROUPS_KEY.")
         : PeerProof.Refuse(
             TransportFailureReason.NotEncrypted,

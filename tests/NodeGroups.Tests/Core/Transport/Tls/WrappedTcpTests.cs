@@ -128,6 +128,40 @@ internal sealed class WrappedTcpTests
 
         Assert.That(node.GetHealth().IsReady, Is.True);
         Assert.That(node.GetHealth().IgnoresKey, Is.EqualTo(!hasChosenPlainText));
+        await CallAsync(node, released);
+        await CallAsync(released, node);
+        await node.DisposeAsync();
+        Assert.That(node.GetHealth().IgnoresKey, Is.EqualTo(!hasChosenPlainText), "also when it is not ready");
+    }
+
+    [Test]
+    public async Task Refusals_should_name_a_place_for_the_key_that_works_with_a_wrapper([Values] bool isWrapperSeed)
+    {
+        const string Cure = "NodeGroups__Security__Key";
+        Environment.SetEnvironmentVariable("NODEGROUPS_KEY", s_key);
+        using AwaitedLog wrappedLog = new();
+        using AwaitedLog securedLog = new();
+        NodeOptions wrapped = Options(security: null, new WrappingTransport(Tcp));
+        NodeOptions secured = Options(security: null, factory: null);
+        wrapped.LoggerFactory = wrappedLog;
+        secured.LoggerFactory = securedLog;
+        await using Node seed = await Node.StartAsync(isWrapperSeed ? wrapped : secured);
+        NodeOptions joining = isWrapperSeed ? secured : wrapped;
+        joining.Seeds.Add(seed.Address);
+        using CancellationTokenSource start = new();
+
+        Task starting = Node.StartAsync(joining, start.Token).AsTask();
+        string refused = (await (isWrapperSeed ? securedLog : wrappedLog).FirstAsync(1013)).Message;
+        string refusing = (await (isWrapperSeed ? wrappedLog : securedLog).FirstAsync(1402)).Message;
+        await start.CancelAsync();
+
+        using (Assert.EnterMultipleScope())
+        {
+            Assert.That(refused, Does.Contain(Cure).And.Not.Contain("set NODEGROUPS_KEY"));
+            Assert.That(refusing, Does.Contain(Cure).And.Not.Contain("set NODEGROUPS_KEY"));
+            Assert.That((await wrappedLog.FirstAsync(1429)).Message, Does.Contain(Cure));
+            Assert.That(() => starting, Throws.InstanceOf<OperationCanceledException>().With.Message.Contains(Cure));
+        }
     }
 
     private static NodeOptions Options(ClusterSecurity? security, ITransportFactory? factory)
