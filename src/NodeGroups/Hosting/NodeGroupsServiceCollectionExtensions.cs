@@ -3,6 +3,7 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Options;
 
 namespace NodeGroups;
 
@@ -20,6 +21,7 @@ public static class NodeGroupsServiceCollectionExtensions
     /// <see cref="INode"/> at any time, but its members throw <see cref="InvalidOperationException"/> until the node
     /// has started. The container's <see cref="TimeProvider"/> and <see cref="ILoggerFactory"/> are the defaults.
     /// Variables such as <c>NODEGROUPS_SEEDS</c> or <c>NodeGroups__Seeds</c> set what the application does not.
+    /// <c>Configure&lt;NodeOptions&gt;</c> has no effect on the node, which warns of it.
     /// </remarks>
     public static IServiceCollection AddNodeGroups(this IServiceCollection services, Action<NodeOptions> configure)
     {
@@ -39,8 +41,12 @@ public static class NodeGroupsServiceCollectionExtensions
         ArgumentNullException.ThrowIfNull(services);
         ArgumentNullException.ThrowIfNull(configure);
         services.AddSingleton(new NodeOptionsSetup(configure));
-        services.TryAddSingleton(static provider =>
-            new NodeStarter(Configure(provider), provider.GetService<StartPlan>() ?? new StartPlan()));
+        services.TryAddSingleton(provider =>
+        {
+            NodeOptions options = Configure(provider);
+            options.HasUnreadSetup = services.Any(IsOptionsSetup);
+            return new NodeStarter(options, provider.GetService<StartPlan>() ?? new StartPlan());
+        });
         services.TryAddSingleton(static provider => provider.GetRequiredService<NodeStarter>().Node);
         services.TryAddEnumerable(ServiceDescriptor.Singleton<IHostedService, HostedNodeService>());
         AbandonedStart.AddTo(services);
@@ -135,6 +141,12 @@ public static class NodeGroupsServiceCollectionExtensions
 
         return options;
     }
+
+    /// <summary>Finds what <c>Configure&lt;NodeOptions&gt;</c> registers. Applying it could give a running program
+    /// another key, cluster or transport than its peers of 0.1.1752 or older, which ignore it.</summary>
+    private static bool IsOptionsSetup(ServiceDescriptor service) =>
+        service.ServiceType == typeof(IConfigureOptions<NodeOptions>)
+        || service.ServiceType == typeof(IPostConfigureOptions<NodeOptions>);
 }
 
 /// <summary>The options that one call of <c>AddNodeGroups</c> sets.</summary>

@@ -155,6 +155,11 @@ internal static class NodeStart
                 options.LoggerFactory.CreateLogger(LogCategories.Node), section.Missing, section.Similar);
         }
 
+        if (options.HasUnreadSetup)
+        {
+            NodeLog.SetupIgnored(options.LoggerFactory.CreateLogger(LogCategories.Node));
+        }
+
         foreach (string warning in options.VariableWarnings ?? MisspeltVariables.DescribeForEveryNode())
         {
             NodeLog.VariableIgnored(options.LoggerFactory.CreateLogger(LogCategories.Node), warning);

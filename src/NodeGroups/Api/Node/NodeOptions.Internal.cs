@@ -18,6 +18,10 @@ public sealed partial class NodeOptions
     /// null for none.</summary>
     internal (string Missing, string Similar)? MissingSection { get; set; }
 
+    /// <summary>Gets or sets whether the container has a <c>Configure&lt;NodeOptions&gt;</c>, which is not
+    /// applied.</summary>
+    internal bool HasUnreadSetup { get; set; }
+
     /// <summary>Gets or sets a sentence for each variable that is misspelt; null if the node has to look for those of
     /// its key itself.</summary>
     internal IReadOnlyList<string>? VariableWarnings { get; set; }

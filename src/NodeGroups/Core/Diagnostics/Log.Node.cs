@@ -81,6 +81,11 @@ internal static partial class NodeLog
         + "{Similar}?")]
     public static partial void SectionMissing(ILogger logger, string missing, string similar);
 
+    [LoggerMessage(1061, LogLevel.Warning,
+        "Configure<NodeOptions> and PostConfigure<NodeOptions> have no effect on the node. Pass the function or the "
+        + "section to AddNodeGroups instead, which you can call several times.")]
+    public static partial void SetupIgnored(ILogger logger);
+
     [LoggerMessage(1042, LogLevel.Warning,
         "{Problem} Trying again for up to {Seconds} s, as an earlier process of the application may still be stopping.")]
     public static partial void AwaitsPredecessor(ILogger logger, string problem, double seconds);
