@@ -12,6 +12,7 @@
     <not><method>Frame_that_bypasses_tcp_should_be_dropped_unless_insecure_peers_are_allowed</method></not>
     <not><method>Handler_should_see_the_name_in_the_certificate_of_its_caller</method></not>
     <not><method>Key_should_admit_only_nodes_that_have_it</method></not>
+    <not><method>Refusals_should_name_a_place_for_the_key_that_works_with_a_wrapper</method></not>
     <!-- This test needs a FileSystemWatcher, which fails there. -->
     <not><method>File_of_a_host_should_exist_while_it_is_ready</method></not>
   </and>
