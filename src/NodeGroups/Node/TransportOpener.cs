@@ -61,7 +61,7 @@ internal static class TransportOpener
         {
             return await factory.OpenAsync(context, cancellationToken).ConfigureAwait(false)
                 ?? throw new NodeOptionsException(
-                    [$"TransportFactory must return a transport, but {factory.GetType().Name}.OpenAsync returned null."]);
+                    [$"TransportFactory has no transport: {factory.GetType().Name}.OpenAsync returned null."]);
         }
         catch when (context.OpenedTcp is TcpTransport tcp)
         {

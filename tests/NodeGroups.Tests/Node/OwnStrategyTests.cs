@@ -21,7 +21,8 @@ internal sealed class OwnStrategyTests
         await node.JoinAsync("orders");
 
         Assert.That(first.Keys, Is.EquivalentTo(["all", "local", "orders"]));
-        Assert.That(first.Values.Select(view => view.Find(node.Id)?.Tags.GetValueOrDefault("rack")), Is.All.EqualTo("7"));
+        Assert.That(
+            first.Values.Select(view => view.Find(node.Id)?.Tags.GetValueOrDefault("rack")), Is.All.EqualTo("7"));
     }
 
     [Test]

@@ -28,7 +28,8 @@ internal sealed class OwnTransportTests
         Assert.That((await log.FirstAsync(SendFailed)).Exception, Is.SameAs(failure));
         Assert.That((await log.FirstAsync(1013)).Message, Does.Contain(failure.Message));
         await start.CancelAsync();
-        Assert.That(() => starting, Throws.InstanceOf<OperationCanceledException>().With.Message.Contains(failure.Message));
+        Assert.That(
+            () => starting, Throws.InstanceOf<OperationCanceledException>().With.Message.Contains(failure.Message));
     }
 
     [Test]
@@ -38,7 +39,8 @@ internal sealed class OwnTransportTests
         await using MemoryCluster cluster = new();
         Node seed = await cluster.StartAsync("seed");
         WrappingTransport wrapper = new(cluster.Network);
-        Node node = await cluster.StartAsync("node", options => (options.TransportFactory, options.LoggerFactory) = (wrapper, log));
+        Node node = await cluster.StartAsync(
+            "node", options => (options.TransportFactory, options.LoggerFactory) = (wrapper, log));
         TaskCompletionSource room = new();
         wrapper.BeforeSending = () => new ValueTask(room.Task);
         Task calling = node.CallAsync(seed.Address, RpcMethod.Create<int, int>("any"), 1).AsTask();
@@ -60,7 +62,8 @@ internal sealed class OwnTransportTests
     {
         RpcMethod<int, int> echo = RpcMethod.Create<int, int>("echo");
         await using MemoryCluster cluster = new();
-        Node seed = await cluster.StartAsync("seed", options => options.Handle(echo, (n, _, _) => ValueTask.FromResult(n)));
+        Node seed =
+            await cluster.StartAsync("seed", options => options.Handle(echo, (n, _, _) => ValueTask.FromResult(n)));
         WrappingTransport wrapper = new(cluster.Network);
         Node node = await cluster.StartAsync("node", options => options.TransportFactory = wrapper);
         TaskCompletionSource delay = new();
@@ -88,7 +91,8 @@ internal sealed class OwnTransportTests
     {
         FaultyFactory factory = new(() => throws ? throw new IOException("No wrapper.") : null!);
 
-        Assert.That(async () => await Node.StartAsync(new NodeOptions { TransportFactory = factory }), Throws.Exception);
+        Assert.That(
+            async () => await Node.StartAsync(new NodeOptions { TransportFactory = factory }), Throws.Exception);
 
         // The stream of an open transport would not end.
         using CancellationTokenSource safety = new(TimeSpan.FromSeconds(30));

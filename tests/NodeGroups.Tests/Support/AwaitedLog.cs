@@ -13,7 +13,11 @@ internal sealed class AwaitedLog : ILoggerFactory, ILogger
     public bool Has(int eventId) => First(eventId).Task.IsCompleted;
 
     public void Log<TState>(
-        LogLevel logLevel, EventId eventId, TState state, Exception? exception, Func<TState, Exception?, string> formatter) =>
+        LogLevel logLevel,
+        EventId eventId,
+        TState state,
+        Exception? exception,
+        Func<TState, Exception?, string> formatter) =>
         First(eventId.Id).TrySetResult(new Line(formatter(state, exception), exception));
 
     public bool IsEnabled(LogLevel logLevel) => logLevel >= LogLevel.Information;

@@ -18,7 +18,8 @@ internal static class SecurityChoice
     public const string KeyNotForTransport =
         "The cluster key in the environment is not used: the program has a transport of its own, which must encrypt by "
         + "itself. If it does, remove the variable. If it wraps the TCP transport, give the key in "
-        + $"{KeyPlacesOfWrapper} or the setting Security:KeyFile. Set AllowInsecurePeers until all running nodes use it.";
+        + $"{KeyPlacesOfWrapper} or the setting Security:KeyFile. Set AllowInsecurePeers until all running nodes "
+        + "use it.";
 
     /// <summary>Returns the security to use, or null if none is configured: plain text.</summary>
     /// <param name="given">What the program gives; null for nothing.</param>

@@ -80,7 +80,8 @@ internal sealed class NoticeLog
         {
             ProtocolNoticeKind.RumorLost => () => GossipLog.RumorLost(_logger, notice.Detail),
             ProtocolNoticeKind.GroupCutOff => () => GossipLog.GroupCutOff(_logger, notice.Group.Value, notice.Detail),
-            ProtocolNoticeKind.StrategyFailed => () => GossipLog.StrategyFailed(_logger, notice.Detail, notice.Exception),
+            ProtocolNoticeKind.StrategyFailed =>
+                () => GossipLog.StrategyFailed(_logger, notice.Detail, notice.Exception),
             ProtocolNoticeKind.MessageDropped => () => GossipLog.MessageDropped(_logger, notice.Detail),
             ProtocolNoticeKind.RouteChosen =>
                 () => GossipLog.RouteChosen(_logger, notice.Detail, notice.Plan?.Prediction ?? ""),

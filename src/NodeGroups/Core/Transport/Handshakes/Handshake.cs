@@ -44,7 +44,8 @@ internal sealed class Handshake(TransportContext context, NodeAddress advertised
             if (answer.Code == TransportFailureReason.NotEncrypted)
             {
                 // The other node advises the variable, as it does not know where this one reads its key.
-                string advice = answer.Reason.Replace(SecurityChoice.KeyVariable, context.KeyPlace, StringComparison.Ordinal);
+                string advice =
+                    answer.Reason.Replace(SecurityChoice.KeyVariable, context.KeyPlace, StringComparison.Ordinal);
                 answer = answer with { Reason = advice };
             }
 
