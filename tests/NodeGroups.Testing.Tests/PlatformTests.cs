@@ -101,6 +101,21 @@ public sealed class PlatformTests
             () => Task.WhenAll(Enumerable.Range(0, 10).Select(_ => hosts[from].PostAsync(hosts[to], text))));
     });
 
+    [TestCase(0L)]
+    [TestCase(1_000_000L)]
+    public Task Upload_should_follow_a_new_limit_at_once(long limit) =>
+        TestCluster.RunAsync(1, limit, static async (cluster, limit) =>
+        {
+            TestHost[] hosts = await cluster.StartManyAsync(2);
+            hosts[0].UploadLimit = 2_000;
+            Task post = hosts[0].PostAsync(hosts[1], new string('x', 8_000));
+            await cluster.DelayAsync(Seconds(0.5));
+
+            hosts[0].UploadLimit = limit == 0 ? null : limit;
+
+            Assert.That(await cluster.MeasureAsync(() => post), Is.LessThan(Seconds(0.02)));
+        });
+
     [Test]
     public Task Slow_host_should_be_late_with_frames_and_timers() => TestCluster.RunAsync(1, static async cluster =>
     {

@@ -13,7 +13,21 @@ internal sealed class Uplink(TestNetwork network)
     private TimeSpan _burstEnd;
 
     /// <summary>Gets or sets the bytes a second; null for no limit.</summary>
-    public long? Limit { get; set; }
+    public long? Limit
+    {
+        get;
+        set
+        {
+            // At a few bytes a second, a burst lasts a minute. The rest of it must not outlast that limit.
+            if (_waiting.Count > 0 && field is { } earlier && _burstEnd > network.Now)
+            {
+                _burstEnd = network.Now + ((_burstEnd - network.Now) * (earlier / (double?)value ?? 0));
+                Wait();
+            }
+
+            field = value;
+        }
+    }
 
     public long BytesSent { get; set; }
 
