@@ -21,7 +21,7 @@ log=$work/log
 
 # command_of NAME: prints the campaign that searches for a bug.
 command_of() {
-  if [[ $1 =~ ^[0-9]+-(values|owners|caches|sessions|hubs|deployments|scale|test)- ]]; then echo "${BASH_REMATCH[1]}"; else echo faults; fi
+  if [[ $1 =~ ^[0-9]+-(values|owners|caches|sessions|hubs|deployments|sick|scale|test)- ]]; then echo "${BASH_REMATCH[1]}"; else echo faults; fi
 }
 
 # first_of_each_campaign: prints the names of those patches.

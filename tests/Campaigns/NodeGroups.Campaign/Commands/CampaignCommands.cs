@@ -22,6 +22,7 @@ internal static class CampaignCommands
         FaultsCommand.Create(
             "deployments", "Deploys and scales one application that uses everything.", DeploymentScenario.RunAsync,
             hasAnySize: true),
+        SickCommand.Create(),
         ScaleCommand.Create(),
         YearCommand.Create(),
         LossCommand.Create(),

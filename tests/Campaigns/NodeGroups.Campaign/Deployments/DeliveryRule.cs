@@ -1,7 +1,8 @@
 namespace NodeGroups.Campaign;
 
 /// <summary>The rule for one kind of message at one receiver: each that is sent while the receiver is ready arrives
-/// once and in its sender's order. Only after a fault may it be reported as lost instead.</summary>
+/// once and in its sender's order. Only after a fault, or if one of the two is sick, may it be reported as lost
+/// instead.</summary>
 /// <param name="shop">The application.</param>
 /// <param name="receiver">The receiver's node.</param>
 /// <param name="kind">The kind of message, for the text of a violation.</param>
@@ -14,7 +15,13 @@ internal sealed class DeliveryRule(Shop shop, INode receiver, string kind)
     private readonly Dictionary<NodeId, long> _latest = [];
     private long _countedLosses;
 
-    public void OnSent(INode sender, long number) => _owed.Add(number, new Owed(sender.Id, sender.Name, shop.Now));
+    public void OnSent(INode sender, long number)
+    {
+        if (!shop.Ward.AreStrangers(sender, receiver))
+        {
+            _owed.Add(number, new Owed(sender.Id, sender.Name, shop.Now));
+        }
+    }
 
     public void OnReceived(NodeId sender, long number)
     {
@@ -52,8 +59,14 @@ internal sealed class DeliveryRule(Shop shop, INode receiver, string kind)
     {
         foreach ((long number, Owed owed) in _owed.Where(pair => pair.Value.Sent < sentBefore))
         {
+            if (shop.Ward.IsLate(receiver.Id) || shop.Ward.IsLate(owed.Sender))
+            {
+                continue;
+            }
+
+            bool isSick = shop.Ward.IsSick(receiver.Id) || shop.Ward.IsSick(owed.Sender);
             string loss = $"{receiver.Name} lacks {kind} {number}, which {owed.SenderName} sent at {owed.Sent}";
-            if (!owed.WasSenderKilled && !shop.HadFaultSince(owed.Sent))
+            if (!isSick && !owed.WasSenderKilled && !shop.HadFaultSince(owed.Sent))
             {
                 shop.Referee.Report($"{loss}, without a fault.");
             }

@@ -6,9 +6,6 @@ namespace NodeGroups.Campaign;
 /// each round, the platform deploys or scales it, runs short jobs, or has an incident. Nothing may be lost.</summary>
 internal sealed class DeploymentScenario
 {
-    /// <summary>The time after a fault in which each message must arrive or be reported, and a second more.</summary>
-    private static readonly TimeSpan s_rest = TimeSpan.FromSeconds(21);
-
     private readonly TestCluster _cluster;
     private readonly Referee _referee;
     private readonly Shop _shop;
@@ -56,14 +53,14 @@ internal sealed class DeploymentScenario
                 < 5 when _fleet.Instances.Count > 1 => new Incidents(_shop, _fleet, _rollouts).RunOneAsync(),
                 _ => _rollouts.RunOneAsync(),
             });
-            await CheckAtRestAsync();
+            await _shop.CheckAtRestAsync();
         }
 
         if (AgeRule.AppliesTo(_cluster.Seed))
         {
             await _rollouts.ScaleAsync(AgeRule.Instances);
             await new AgeRule(_shop, _fleet).CheckAsync();
-            await CheckAtRestAsync();
+            await _shop.CheckAtRestAsync();
         }
     }
 
@@ -76,16 +73,5 @@ internal sealed class DeploymentScenario
             await _fleet.RunShortJobAsync([.. Enumerable.Repeat(size, _referee.Random.Next(1, 4))]);
             await _cluster.DelayAsync(_referee.Draw(0, 2));
         }
-    }
-
-    private async Task CheckAtRestAsync()
-    {
-        _shop.HasLoad = false;
-        await _cluster.DelayAsync(s_rest);
-        _shop.Ready.ForEach(static instance => instance.CheckAtRest());
-        _referee.AllRulesHold();
-
-        // The job may be moving just now.
-        await _cluster.UntilAsync(() => _shop.Workers.Count == 1, TimeSpan.FromSeconds(15));
     }
 }

@@ -24,6 +24,14 @@ internal sealed class Fleet(Shop shop, int mostInstances) : ISeedSource
     private readonly List<TestHost> _retired = [];
     private TestHost? _jobHost;
     private bool _isNameEmpty;
+    private TimeSpan _lookUpsFailUntil;
+    private bool _isNameSilent;
+
+    /// <summary>Occurs when the process of an instance has ended.</summary>
+    public event Action<TestHost>? Retired;
+
+    /// <summary>Gets whether the instances find each other by the DNS name.</summary>
+    public bool HasName => shop.Settings.Seeds is SeedChoice.Name or SeedChoice.ReadyName;
 
     /// <summary>Gets the hosts of the instances that are ready.</summary>
     public List<TestHost> Instances { get; } = [];
@@ -36,8 +44,23 @@ internal sealed class Fleet(Shop shop, int mostInstances) : ISeedSource
 
     private IEnumerable<NodeAddress> VacantSeeds => StandaloneHost is null ? _seeds.Except(_addresses) : [];
 
-    public ValueTask<IReadOnlyList<NodeAddress>> FindAsync(CancellationToken cancellationToken) =>
-        new([.. _isNameEmpty ? [] : ListsOnlyReady ? Instances.Select(static host => host.Address) : _addresses]);
+    public async ValueTask<IReadOnlyList<NodeAddress>> FindAsync(CancellationToken cancellationToken)
+    {
+        if (_lookUpsFailUntil - _cluster.Elapsed is { Ticks: > 0 } left)
+        {
+            await (_isNameSilent ? Task.Delay(left, _cluster.Clock, cancellationToken) : Task.CompletedTask);
+            throw new IOException("The name server has not answered.");
+        }
+
+        return [.. _isNameEmpty ? [] : ListsOnlyReady ? Instances.Select(static host => host.Address) : _addresses];
+    }
+
+    /// <summary>Lets each look-up of the name fail for a while: at once, or silently until that time is over.</summary>
+    public void FailLookUps(TimeSpan duration, bool isSilent)
+    {
+        _cluster.Log($"== look-ups {(isSilent ? "get no answer" : "fail")} for {duration.TotalSeconds} s");
+        (_lookUpsFailUntil, _isNameSilent) = (_cluster.Elapsed + duration, isSilent);
+    }
 
     public bool IsSeed(TestHost host) => _seeds.Contains(host.Address);
 
@@ -70,7 +93,8 @@ internal sealed class Fleet(Shop shop, int mostInstances) : ISeedSource
         }
 
         _addresses.Add(address);
-        Instances.Add(await _cluster.StartAsync($"web{_cluster.Hosts.Count}", AddInstance, At(address)));
+        string name = $"web{_cluster.Hosts.Count}";
+        await AddWhenReadyAsync(name, _cluster.StartAsync(name, AddInstance, At(address)));
     }
 
     /// <summary>Starts an instance on a host whose process has ended.</summary>
@@ -78,14 +102,15 @@ internal sealed class Fleet(Shop shop, int mostInstances) : ISeedSource
     {
         _retired.Remove(host);
         _addresses.Add(host.Address);
-        await _cluster.RestartAsync(host);
-        Instances.Add(host);
+        await AddWhenReadyAsync(host.Name, _cluster.RestartAsync(host));
     }
 
     public async Task StopAsync(TestHost host)
     {
         Instances.Remove(host);
+        NodeId node = host.Node.Id;
         await _cluster.StopAsync(host);
+        shop.Ward.OnStopped(node);
         Retire(host);
 
         // The address of a deleted container does not even refuse connections.
@@ -168,8 +193,25 @@ internal sealed class Fleet(Shop shop, int mostInstances) : ISeedSource
         }
     }
 
+    /// <summary>Awaits a start, and repeats it if it has failed because the instance's seed nodes are sick.</summary>
+    private async Task AddWhenReadyAsync(string name, Task start)
+    {
+        try
+        {
+            await start;
+            Instances.Add(Find());
+        }
+        catch (JoinFailedException) when (shop.Ward.MayKeepOut)
+        {
+            await AddWhenReadyAsync(name, _cluster.RestartAsync(Find()));
+        }
+
+        TestHost Find() => _cluster.Hosts.First(host => host.Name == name);
+    }
+
     private void Retire(TestHost host)
     {
+        Retired?.Invoke(host);
         _addresses.Remove(host.Address);
         _retired.Add(host);
     }

@@ -11,6 +11,10 @@ internal sealed class Shop(Referee referee, ShopSettings settings, int valueKeys
     /// <summary>The time after a cut or a pause in which the cluster may still be divided.</summary>
     private static readonly TimeSpan s_recovery = TimeSpan.FromSeconds(20);
 
+    /// <summary>The time after a fault in which each message must arrive or be reported, and a second more.</summary>
+    private static readonly TimeSpan s_rest = TimeSpan.FromSeconds(21);
+
+    private Ward? _ward;
     private TimeSpan _faultEnd = TimeSpan.MinValue;
     private TimeSpan _cutEnd = TimeSpan.MinValue;
 
@@ -26,6 +30,11 @@ internal sealed class Shop(Referee referee, ShopSettings settings, int valueKeys
     public ValueRule Values { get; } = new(referee, valueKeys);
 
     public SessionRule Sessions { get; } = new(referee);
+
+    public Ward Ward => _ward ??= new Ward(this);
+
+    /// <summary>Gets what adds further services to each instance. They start last, and stop first.</summary>
+    public Action<IServiceCollection>? AddFurther { get; init; }
 
     /// <summary>Gets whether the instances have the distributed cache.</summary>
     public bool HasSessions { get; init; }
@@ -95,6 +104,19 @@ internal sealed class Shop(Referee referee, ShopSettings settings, int valueKeys
         host.Services.AddSingleton<ShopCache>().AddSingleton<ShopSessions>().AddSingleton<ShopInstance>();
         host.Services.AddHostedService(static services => services.GetRequiredService<ShopInstance>());
         host.Services.AddHostedServiceOnOne<ShopJob>("report");
+        AddFurther?.Invoke(host.Services);
+    }
+
+    /// <summary>Ends the requests, waits, and checks all rules.</summary>
+    public async Task CheckAtRestAsync()
+    {
+        HasLoad = false;
+        await referee.Cluster.DelayAsync(s_rest);
+        Ready.ForEach(static instance => instance.CheckAtRest());
+        referee.AllRulesHold();
+
+        // The job may be moving just now.
+        await referee.Cluster.UntilAsync(() => Workers.Count == 1, TimeSpan.FromSeconds(15));
     }
 
     public async Task<IGroup> JoinAsync(INode node) =>

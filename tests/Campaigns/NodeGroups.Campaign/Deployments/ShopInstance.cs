@@ -34,6 +34,7 @@ internal sealed class ShopInstance(
         await channel.OpenAsync(cancellationToken);
         await hub.ConnectClientAsync();
         shop.Referee.Cluster.Log($"{this} is ready at {node.Address}");
+        shop.Ward.OnStarted(node);
         shop.Ready.Add(this);
         CheckArrival();
         await base.StartAsync(cancellationToken);
@@ -42,6 +43,7 @@ internal sealed class ShopInstance(
     public override async Task StopAsync(CancellationToken cancellationToken)
     {
         shop.Ready.Remove(this);
+        shop.Ward.OnStopping();
         CheckArrival();
         await base.StopAsync(cancellationToken);
         await ServeEachRequestAsync();
@@ -86,7 +88,10 @@ internal sealed class ShopInstance(
     private void CheckArrival()
     {
         Array.ForEach(DeliveryRules, rule => rule.Check(shop.Now - s_arrival));
-        shop.Values.Check(node.Name, _values!, shop.Now - s_arrival);
+        if (!shop.Ward.IsLate(node.Id) && !shop.Ward.IsCutOff(node.Id))
+        {
+            shop.Values.Check(node.Name, _values!, shop.Now - s_arrival, shop.Ward.IsLate);
+        }
     }
 
     /// <summary>Uses each capability at once, as the first and the last moment of a process are the worst.</summary>

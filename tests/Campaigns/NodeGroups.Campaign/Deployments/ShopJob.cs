@@ -14,7 +14,7 @@ internal sealed class ShopJob(Shop shop, ShopInstance instance, TimeProvider clo
         {
             for (int second = 1; ; second++)
             {
-                if (shop.Workers.Count > 1 && !shop.HadFaultSince(shop.Now))
+                if (shop.Workers.Count(one => !shop.Ward.IsSick(one.Node.Id)) > 1 && !shop.HadFaultSince(shop.Now))
                 {
                     shop.Referee.Report($"The job runs on {string.Join(" and ", shop.Workers)}, without a fault.");
                 }

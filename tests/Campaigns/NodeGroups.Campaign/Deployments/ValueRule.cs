@@ -37,13 +37,14 @@ internal sealed class ValueRule(Referee referee, int keys)
 
     public void OnLastCopyDropped() => Array.ForEach(_writes, static writes => writes.Clear());
 
-    /// <summary>Checks that a copy has the writes from before a time, or later ones.</summary>
-    public void Check(string reader, ISharedValues<long> values, TimeSpan writtenBefore)
+    /// <summary>Checks that a copy has the writes from before a time, or later ones. Those of a late writer may
+    /// still be on their way.</summary>
+    public void Check(string reader, ISharedValues<long> values, TimeSpan writtenBefore, Func<NodeId, bool> isLate)
     {
         foreach ((int key, List<Write> writes) in _writes.Index())
         {
             long? found = values.TryGetValue($"{key}", out long value) ? value : null;
-            int owed = writes.FindLastIndex(write => write.Time < writtenBefore && !write.MayBeLost);
+            int owed = writes.FindLastIndex(write => write.Time < writtenBefore && !write.MayBeLost && !isLate(write.Writer));
             if (owed >= 0 && !writes.Skip(owed).Any(write => write.Value == found))
             {
                 Write write = writes[owed];

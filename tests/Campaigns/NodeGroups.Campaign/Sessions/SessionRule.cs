@@ -17,7 +17,10 @@ internal sealed class SessionRule(Referee referee)
     /// <summary>Demands nothing of the writes so far, as after a cut.</summary>
     public void Excuse() => _excusedUntil = referee.NextNumber();
 
-    public async Task WriteAsync(IDistributedCache cache, string key)
+    /// <param name="cache">The writer's cache.</param>
+    /// <param name="key">The key.</param>
+    /// <param name="isCutOff">Tells whether the writer is cut off, so that the others need not have the write.</param>
+    public async Task WriteAsync(IDistributedCache cache, string key, Func<bool>? isCutOff = null)
     {
         Write write = new(key, referee.NextNumber(), referee.Random.Next(5) == 0, referee.Cluster.Elapsed);
         _writes.Add(write);
@@ -25,19 +28,20 @@ internal sealed class SessionRule(Referee referee)
         BinaryPrimitives.WriteInt64LittleEndian(value.AsSpan(^sizeof(long)), write.Start);
         await (write.IsRemoval ? cache.RemoveAsync(key) : cache.SetAsync(key, value));
         write.End = referee.NextNumber();
+        write.IsOwed = isCutOff?.Invoke() != true;
     }
 
-    public Task<long?[]> ReadAllAsync(string reader, IDistributedCache cache) =>
-        Task.WhenAll(Keys.Select(key => ReadAsync(reader, cache, key)));
+    public Task<long?[]> ReadAllAsync(string reader, IDistributedCache cache, Func<bool>? isCutOff = null) =>
+        Task.WhenAll(Keys.Select(key => ReadAsync(reader, cache, key, isCutOff)));
 
     /// <returns>The number of the write that was read; null for no entry.</returns>
-    public async Task<long?> ReadAsync(string reader, IDistributedCache cache, string key)
+    public async Task<long?> ReadAsync(string reader, IDistributedCache cache, string key, Func<bool>? isCutOff = null)
     {
-        Write? owed = _writes.FindLast(write => write.Key == key && write.End is not null);
+        Write? owed = _writes.FindLast(write => write.Key == key && write.IsOwed);
         long? found = await cache.GetAsync(key) is { } value
             ? BinaryPrimitives.ReadInt64LittleEndian(value.AsSpan(^sizeof(long)))
             : null;
-        if (owed?.Start > _excusedUntil && _writes.FindLast(Explains) is null)
+        if (owed?.Start > _excusedUntil && isCutOff?.Invoke() != true && _writes.FindLast(Explains) is null)
         {
             referee.Report($"{reader} has read {found ?? 0} for {key}, although the write {owed.Start} of {owed.Time} had returned.");
         }
@@ -50,5 +54,7 @@ internal sealed class SessionRule(Referee referee)
     private sealed record Write(string Key, long Start, bool IsRemoval, TimeSpan Time)
     {
         public long? End { get; set; }
+
+        public bool IsOwed { get; set; }
     }
 }

@@ -28,6 +28,9 @@ internal sealed class Referee(TestCluster cluster, TimeSpan pace)
     public TimeSpan Draw(double fromSeconds, double toSeconds) =>
         TimeSpan.FromMilliseconds(Random.Next((int)(fromSeconds * 1000), (int)(toSeconds * 1000)));
 
+    /// <summary>Draws a number with three decimals, so that each order of magnitude is as likely.</summary>
+    public double DrawLogarithmic(double from, double to) => Math.Round(from * Math.Pow(to / from, Random.NextDouble()), 3);
+
     public TimeSpan DrawPace() => Draw(0, 2 * pace.TotalSeconds);
 
     public T Choose<T>(IReadOnlyList<T> items) => items[Random.Next(items.Count)];

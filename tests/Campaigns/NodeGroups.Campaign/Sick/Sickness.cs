@@ -1,0 +1,59 @@
+namespace NodeGroups.Campaign;
+
+internal enum SicknessKind
+{
+    /// <summary>Frames and timers are late.</summary>
+    Lag,
+
+    /// <summary>Frames and queued work are late, and timers are not.</summary>
+    Starvation,
+
+    /// <summary>The process stands still again and again.</summary>
+    Pauses,
+
+    /// <summary>The machine can send little.</summary>
+    ThinUpload,
+
+    /// <summary>The machine's network is down again and again.</summary>
+    Hitches,
+}
+
+/// <summary>What is wrong with an instance that still runs.</summary>
+/// <param name="Kind">The kind.</param>
+/// <param name="Degree">The bytes a second of a thin upload; otherwise the seconds of the delay, a pause or a
+/// hitch.</param>
+/// <param name="Respite">The seconds between two pauses or hitches.</param>
+internal sealed record Sickness(SicknessKind Kind, double Degree, double Respite = 0)
+{
+    /// <summary>Gets whether it is no worse than the slow machine of <c>deployments</c>, and excuses nothing.</summary>
+    public bool IsHarmless => Kind == SicknessKind.ThinUpload ? Degree >= 2_000_000 : Degree <= 0.15;
+
+    /// <summary>Gets whether the instance can be silent for so long that a newcomer has to do without it.</summary>
+    public bool IsGrave => Kind == SicknessKind.ThinUpload ? !IsHarmless : Degree >= 1;
+
+    /// <summary>Gets whether the instance is prompt itself, and hears nothing for longer than a lease lasts. It cannot
+    /// tell that from a cut.</summary>
+    public bool IsCut => IsGrave && Kind is SicknessKind.ThinUpload or SicknessKind.Hitches;
+
+    public static Sickness Draw(Referee referee)
+    {
+        SicknessKind kind = referee.Choose(Enum.GetValues<SicknessKind>());
+        double seconds = referee.DrawLogarithmic(0.03, 15);
+        return kind switch
+        {
+            SicknessKind.ThinUpload => new(kind, Math.Round(referee.DrawLogarithmic(200, 5_000_000))),
+            SicknessKind.Pauses => new(kind, seconds, seconds * referee.Choose([0.1, 1, 4])),
+            SicknessKind.Hitches => new(kind, seconds, referee.Draw(2, 15).TotalSeconds),
+            _ => new(kind, seconds),
+        };
+    }
+
+    public override string ToString() => Kind switch
+    {
+        SicknessKind.Lag => FormattableString.Invariant($"lags {Degree:0.###} s"),
+        SicknessKind.Starvation => FormattableString.Invariant($"starves for {Degree:0.###} s"),
+        SicknessKind.Pauses => FormattableString.Invariant($"pauses for {Degree:0.###} s in every {Degree + Respite:0.###}"),
+        SicknessKind.ThinUpload => FormattableString.Invariant($"can send {Degree:N0} bytes a second"),
+        _ => FormattableString.Invariant($"has no network for {Degree:0.###} s in every {Degree + Respite:0.###}"),
+    };
+}
