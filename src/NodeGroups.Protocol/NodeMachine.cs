@@ -322,6 +322,11 @@ public sealed class NodeMachine
         }
 
         Counters.MessagesReceived++;
+        if (!message.IsMembership)
+        {
+            _membership.OnData(from.Id);
+        }
+
         switch (message)
         {
             case MembershipMessage membership:

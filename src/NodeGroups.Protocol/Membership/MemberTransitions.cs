@@ -92,6 +92,9 @@ internal sealed class MemberTransitions(MembershipState state, UpdateSpread upda
     /// <inheritdoc cref="SuspicionTracker.OnSuspended"/>
     public void OnSuspended() => _suspicions.OnSuspended(Now, state.Table.PresentCount);
 
+    /// <inheritdoc cref="SuspicionTracker.OnData"/>
+    public void OnData(NodeId sender) => _suspicions.OnData(sender, Now, state.Table.PresentCount);
+
     /// <summary>Declares members dead whose suspicion has ended.</summary>
     public void Advance()
     {

@@ -189,6 +189,14 @@ internal sealed class MembershipEngine
         }
     }
 
+    /// <summary>Takes a call or gossip as a sign of life. On a full link, probes and their answers wait behind such
+    /// data.</summary>
+    public void OnData(NodeId sender)
+    {
+        _prober.OnData(sender);
+        _transitions.OnData(sender);
+    }
+
     /// <summary>Corrects the sender of a message if it is mistaken about itself or this node.</summary>
     public void Correct(in Peer from, ProtocolMessage message)
     {

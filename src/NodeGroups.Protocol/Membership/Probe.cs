@@ -31,6 +31,9 @@ internal sealed class Probe(
     /// <summary>Whether the target refused a connection from this node meanwhile.</summary>
     public bool IsRefused { get; set; }
 
+    /// <summary>Whether data of the target has arrived meanwhile.</summary>
+    public bool HasSeenData { get; set; }
+
     /// <summary>Whether another node has reported the target dead meanwhile.</summary>
     public bool IsReportedDead { get; set; }
 

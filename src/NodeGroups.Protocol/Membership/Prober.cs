@@ -35,7 +35,6 @@ internal sealed class Prober(
     private uint _sequence;
     private MonotonicTime _nextProbe = MonotonicTime.Zero;
     private MonotonicTime _recoveryEnd = MonotonicTime.Zero;
-    private (long Count, MonotonicTime TravelUntil) _chunks;
 
     /// <summary>Whether this process was suspended and has not probed a whole round since. Until then, it
     /// suspects a member only for a refused connection.</summary>
@@ -107,7 +106,6 @@ internal sealed class Prober(
     {
         MonotonicTime now = context.Now;
         IsRecovering &= now < _recoveryEnd;
-        WatchChunks(now);
         foreach (Probe probe in _probes.ToArray())
         {
             if (probe.DirectDeadline <= now)
@@ -201,6 +199,18 @@ internal sealed class Prober(
         }
     }
 
+    /// <summary>Records that a member's data has arrived, behind which its answer may wait.</summary>
+    public void OnData(NodeId sender)
+    {
+        foreach (Probe probe in _probes)
+        {
+            if (probe.Target.Id == sender)
+            {
+                probe.HasSeenData = true;
+            }
+        }
+    }
+
     /// <summary>Drops what concerns a member that is gone.</summary>
     public void Forget(NodeId id)
     {
@@ -276,15 +286,6 @@ internal sealed class Prober(
         if (probe is { IsRefused: true })
         {
             context.OnDeathConfirmed(member.Id);
-        }
-    }
-
-    private void WatchChunks(MonotonicTime now)
-    {
-        long count = counters.ChunksSent + counters.ChunksReceived;
-        if (count != _chunks.Count)
-        {
-            _chunks = (count, now + (settings.ProbeInterval * LocalHealthLimit));
         }
     }
 
@@ -366,17 +367,15 @@ internal sealed class Prober(
         LocalHealth = Math.Min(LocalHealthLimit, LocalHealth + probe.Helpers.Count);
 
         // Silent helpers point to an overload. Each suspicion is work for all members, so among many, false ones would
-        // keep it going. There, the worse health already counts for the probe that has shown it. So it does while
-        // chunks travel, behind which answers wait on a slow link.
-        bool expectsLoad = table.IsLarge || context.Now < _chunks.TravelUntil;
-        if (expectsLoad && probe is { IsRefused: false, Helpers.Count: > 0 } && probe.TryExtend(Patience))
+        // keep it going. There, the worse health already counts for the probe that has shown it.
+        if (table.IsLarge && probe is { IsRefused: false, Helpers.Count: > 0 } && probe.TryExtend(Patience))
         {
             return;
         }
 
         _probes.Remove(probe);
         counters.ProbesFailed++;
-        if (!IsRecovering)
+        if (!IsRecovering && (probe.IsRefused || !probe.HasSeenData))
         {
             context.Suspect(probe.Target.Id, probe.Confirmations, probe.Refusals, probe.IsRefused);
         }

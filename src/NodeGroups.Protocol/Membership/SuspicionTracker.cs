@@ -71,6 +71,7 @@ internal sealed class SuspicionTracker(MembershipSettings settings)
         // Other suspected members may have crashed, too, and then none of them can confirm.
         if (hard && refusals >= RefusalsNeeded(members - (Count - 1)))
         {
+            suspicion.IsRefused = true;
             deadline = MonotonicTime.Min(deadline, now + settings.ConfirmedSuspicionTimeout);
         }
 
@@ -94,7 +95,18 @@ internal sealed class SuspicionTracker(MembershipSettings settings)
         if (Find(id) is { } suspicion)
         {
             suspicion.Started = now;
+            suspicion.IsRefused = false;
             Move(suspicion, now + Timeout(members, 0));
+        }
+    }
+
+    /// <summary>Restarts a suspicion, because the member's objection may wait behind its data. If its port is closed,
+    /// the data is only what an ended process has left in the sockets.</summary>
+    public void OnData(NodeId id, MonotonicTime now, int members)
+    {
+        if (Find(id) is { IsRefused: false })
+        {
+            Restart(id, now, members);
         }
     }
 
@@ -144,5 +156,8 @@ internal sealed class SuspicionTracker(MembershipSettings settings)
         public MonotonicTime Started { get; set; }
 
         public bool IsHearsay { get; set; } = true;
+
+        /// <summary>Whether refused connections have shortened it.</summary>
+        public bool IsRefused { get; set; }
     }
 }

@@ -140,6 +140,38 @@ internal sealed class FailureDetectionTests
         Assert.That(FalseDeaths(pump), Is.Zero);
     }
 
+    [Test]
+    public void Member_should_stay_alive_while_its_data_arrives([Values] bool isSuspected)
+    {
+        LoneMachine node = new();
+        node.HearItself(LoneMachine.Record(2, isSuspected ? MemberStatus.Suspect : MemberStatus.Alive));
+
+        for (int tenths = 1; tenths <= 300; tenths++)
+        {
+            node.AdvanceTo(TimeSpan.FromSeconds(tenths / 10.0));
+            node.Receive(LoneMachine.Record(2).ToPeer(), new CallCancel((ulong)tenths));
+        }
+
+        Assert.That(node.All.Members, Has.Count.EqualTo(2));
+        Assert.That(node.Machine.Counters.SuspicionsRaised, Is.Zero);
+        node.AdvanceTo(TimeSpan.FromSeconds(37));
+        Assert.That(node.All.Members, Has.Count.EqualTo(1), "Its silence still counts.");
+    }
+
+    [Test]
+    public void Data_that_an_ended_process_has_left_should_not_delay_its_death()
+    {
+        LoneMachine node = new();
+        Member killed = LoneMachine.Record(2);
+        node.HearItself(killed);
+
+        node.Execute(new ReportPeerSignal(killed.ToPeer(), PeerSignal.Refused));
+        node.Receive(killed.ToPeer(), new CallCancel(1));
+        node.AdvanceTo(HalfSecond);
+
+        Assert.That(node.All.Members, Has.Count.EqualTo(1));
+    }
+
     private static MachinePump Joined(int count, ulong seed)
     {
         MachinePump pump = new(count, seed);

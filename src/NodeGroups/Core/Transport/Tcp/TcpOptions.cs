@@ -26,13 +26,17 @@ internal static class TcpOptions
 
     private static readonly (int Name, int Value)[] s_longestPause = [(44, 2000)];
 
-    /// <summary>Options of Linux for which .NET has no names. Without them Linux keeps a broken connection for a
-    /// quarter of an hour, and repeats its bytes after ever longer pauses: up to two minutes after the network works
-    /// again. Other systems end it much sooner.</summary>
+    /// <summary>Options of Linux for which .NET has no names. Without the time-outs, Linux keeps a broken connection
+    /// for a quarter of an hour, and repeats its bytes after ever longer pauses: up to two minutes after the network
+    /// works again. Other systems end it much sooner.</summary>
     private static readonly (int Name, int Value)[] s_linuxOptions =
     [
         // TCP_USER_TIMEOUT: bytes may stay without an acknowledgement as long as the probes above without an answer.
         (18, 30_000),
+
+        // TCP_NOTSENT_LOWAT: the socket takes only this much that it cannot send yet. The rest stays in our queue, where
+        // probes overtake it. Otherwise they would wait behind up to 4 MB.
+        (25, 32 << 10),
 
         // TCP_RTO_MAX_MS: the longest pause. On an older Linux it would cost an exception for each connection.
         .. OperatingSystem.IsOSPlatformVersionAtLeast("linux", 6, 15) ? s_longestPause : [],

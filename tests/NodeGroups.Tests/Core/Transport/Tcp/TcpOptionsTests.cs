@@ -42,6 +42,20 @@ internal sealed class TcpOptionsTests
 
     [Test]
     [Platform("Linux")]
+    public void Socket_should_take_few_unsent_bytes_so_that_probes_overtake_the_rest()
+    {
+        const int NotSentLowWater = 25;
+        using Socket socket = new(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
+        byte[] bytes = new byte[sizeof(int)];
+
+        TcpOptions.Set(socket);
+
+        socket.GetRawSocketOption((int)SocketOptionLevel.Tcp, NotSentLowWater, bytes);
+        Assert.That(BitConverter.ToInt32(bytes), Is.EqualTo(32 << 10));
+    }
+
+    [Test]
+    [Platform("Linux")]
     public void Connections_should_repeat_bytes_soon_on_every_system_that_can()
     {
         const int LongestPause = 44;
