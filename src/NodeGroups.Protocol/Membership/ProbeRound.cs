@@ -6,17 +6,6 @@ internal sealed class ProbeRound(NodeId self, MemberTable table, DeterministicRa
     private NodeId[] _members = [];
     private int _next;
 
-    /// <summary>Whether a whole round has passed since the last <see cref="Restart"/>.</summary>
-    public bool IsComplete { get; private set; }
-
-    /// <summary>Drops the current round.</summary>
-    public void Restart()
-    {
-        _members = [];
-        _next = 0;
-        IsComplete = false;
-    }
-
     /// <summary>Takes the next neighbour; null when this node is alone.</summary>
     public Member? Next()
     {
@@ -31,7 +20,6 @@ internal sealed class ProbeRound(NodeId self, MemberTable table, DeterministicRa
                 }
             }
 
-            IsComplete |= _members.Length > 0;
             _next = 0;
             _members = [.. table.NeighboursOf(self)];
             random.Shuffle(_members.AsSpan());

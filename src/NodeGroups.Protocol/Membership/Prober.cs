@@ -20,11 +20,14 @@ internal sealed class Prober(
 {
     private const int ProbeLimit = 256;
     private const int LocalHealthLimit = 8;
-    private const int RecoveryPeriods = 64;
     private const int HelpersPerProbe = 9;
     private const int VerificationLimit = 8;
     private const int Verifiers = 16;
     private const int MissedLimit = 8;
+
+    /// <summary>The most intervals for a probe that follows a failed one. It outlasts a hitch of the network, and four
+    /// such waves reach 32 members.</summary>
+    private const int FollowUpPatience = 3;
 
     private readonly List<Probe> _probes = [];
 
@@ -34,11 +37,6 @@ internal sealed class Prober(
     private readonly ProbeRound _round = new(self, table, random);
     private uint _sequence;
     private MonotonicTime _nextProbe = MonotonicTime.Zero;
-    private MonotonicTime _recoveryEnd = MonotonicTime.Zero;
-
-    /// <summary>Whether this process was suspended and has not probed a whole round since. Until then, it
-    /// suspects a member only for a refused connection.</summary>
-    public bool IsRecovering { get; private set; }
 
     /// <summary>Lifeguard's multiplier, from 0, the best, to 8.</summary>
     public int LocalHealth { get; private set; }
@@ -95,17 +93,13 @@ internal sealed class Prober(
     {
         _probes.Clear();
         _relays.Clear();
-        _round.Restart();
         _nextProbe = now;
-        _recoveryEnd = now + (settings.ProbeInterval * RecoveryPeriods);
-        IsRecovering = true;
     }
 
     /// <summary>Does what is due.</summary>
     public void Advance(IProbeContext context)
     {
         MonotonicTime now = context.Now;
-        IsRecovering &= now < _recoveryEnd;
         foreach (Probe probe in _probes.ToArray())
         {
             if (probe.DirectDeadline <= now)
@@ -123,9 +117,7 @@ internal sealed class Prober(
         if (_nextProbe <= now && table.PresentCount > 1)
         {
             _nextProbe = beat.Nearest(now + (settings.ProbeInterval * Patience));
-            Member? next = _round.Next();
-            IsRecovering &= !_round.IsComplete;
-            if (next is not null)
+            if (_round.Next() is { } next)
             {
                 Start(next, context);
             }
@@ -293,16 +285,20 @@ internal sealed class Prober(
         ? table.NeighboursOf(self).Contains(member.Id)
         : random.NextInt32(table.PresentCount) < Verifiers;
 
-    private Probe? Start(Member member, IProbeContext context)
+    private bool IsProbed(Member member) => _probes.Exists(one => one.Target.Id == member.Id);
+
+    private Probe? Start(Member member, IProbeContext context) => Start(member, Patience, context);
+
+    private Probe? Start(Member member, int patience, IProbeContext context)
     {
-        if (_probes.Count >= ProbeLimit || _probes.Exists(one => one.Target.Id == member.Id))
+        if (_probes.Count >= ProbeLimit || IsProbed(member))
         {
             return null;
         }
 
         // The first ping to a member waits for a connection, among the many that a new cluster opens.
         bool hasMet = connected.HasMet(member.Id) || connected.Near.Contains(member.Id);
-        Probe probe = new(++_sequence, member.ToPeer(), context.Now, settings, Patience + (hasMet ? 0 : 1));
+        Probe probe = new(++_sequence, member.ToPeer(), context.Now, settings, patience + (hasMet ? 0 : 1));
         _probes.Add(probe);
         counters.ProbesSent++;
         context.Send(probe.Target, new Ping(probe.Sequence, context.Piggyback(member.Id)));
@@ -375,9 +371,34 @@ internal sealed class Prober(
 
         _probes.Remove(probe);
         counters.ProbesFailed++;
-        if (!IsRecovering && (probe.IsRefused || !probe.HasSeenData))
+        if (probe is { HasSeenData: true, IsRefused: false })
         {
-            context.Suspect(probe.Target.Id, probe.Confirmations, probe.Refusals, probe.IsRefused);
+            return;
+        }
+
+        context.Suspect(probe.Target.Id, probe.Confirmations, probe.Refusals, probe.IsRefused);
+        if (!table.IsLarge)
+        {
+            probe.Helpers.ForEach(helper => FollowUp(helper, context));
+        }
+    }
+
+    /// <summary>Probes a silent helper, or else the next member that is not in doubt yet. Many members may have failed
+    /// together, and at the pace of the worsened local health it would take minutes to find them.</summary>
+    private void FollowUp(NodeId helper, IProbeContext context)
+    {
+        Member? member = table.Find(helper);
+
+        // The rest of this round and the next one have every member.
+        for (int left = 2 * table.PresentCount; left > 0; left--)
+        {
+            if (member is { Status: MemberStatus.Alive } && !IsProbed(member))
+            {
+                Start(member, Math.Min(Patience, FollowUpPatience), context);
+                return;
+            }
+
+            member = _round.Next();
         }
     }
 

@@ -112,16 +112,63 @@ internal sealed class FailureDetectionTests
     }
 
     [Test]
-    public void Paused_node_should_notice_a_death_after_its_fresh_round()
+    public void Paused_node_should_notice_a_death_by_its_next_probes()
     {
         MachinePump pump = Joined(2, 1);
         pump.Paused.Add(1);
         pump.Run(TimeSpan.FromSeconds(20));
         pump.Down.Add(0);
         pump.Paused.Clear();
-        pump.Run(TimeSpan.FromSeconds(1.5));
+        pump.Run(HalfSecond);
         Assert.That(pump.NoticeCount(ProtocolNoticeKind.MemberSuspected), Is.EqualTo(1), "only by the other");
-        Assert.That(pump.RunUntil(() => pump.AllSee(1), TimeSpan.FromSeconds(20)), Is.True);
+        Assert.That(pump.RunUntil(() => pump.AllSee(1), TimeSpan.FromSeconds(10)), Is.True);
+    }
+
+    [Test]
+    public void Silent_crash_should_be_known_as_soon_after_all_nodes_were_paused_together()
+    {
+        MachinePump pump = Joined(30, 1);
+        pump.Run(TimeSpan.FromSeconds(20));
+        pump.Paused.UnionWith(Enumerable.Range(0, 30));
+        pump.Run(TimeSpan.FromSeconds(5));
+        pump.Paused.Clear();
+
+        pump.Down.Add(29);
+
+        Assert.That(pump.RunUntil(() => pump.AllSee(29), TimeSpan.FromSeconds(15)), Is.True);
+        Assert.That(FalseDeaths(pump), Is.Zero);
+    }
+
+    [Test]
+    public void Any_number_of_silent_failures_should_be_known_within_25_seconds(
+        [Values(4, 10, 16)] int count, [Range(1, 3)] int seed)
+    {
+        for (int survivors = 1; survivors < count; survivors++)
+        {
+            MachinePump pump = Joined(count, (ulong)seed);
+            pump.Run(TimeSpan.FromSeconds(count));
+
+            pump.Down.UnionWith(Enumerable.Range(survivors, count - survivors));
+
+            Assert.That(
+                pump.RunUntil(() => pump.AllSee(survivors), TimeSpan.FromSeconds(25)), Is.True, $"{survivors} survive");
+            Assert.That(FalseDeaths(pump), Is.Zero);
+        }
+    }
+
+    [Test]
+    public void Short_hitch_should_make_a_node_suspect_only_the_members_that_it_was_probing()
+    {
+        MachinePump pump = Joined(10, 1);
+        pump.Run(TimeSpan.FromSeconds(10));
+
+        pump.IsCut = static (from, to) => from == 9 || to == 9;
+        pump.Run(TimeSpan.FromSeconds(2.4));
+        pump.IsCut = static (_, _) => false;
+        pump.Run(TimeSpan.FromSeconds(20));
+
+        Assert.That(pump.Machines[9].Counters.SuspicionsRaised, Is.LessThanOrEqualTo(2));
+        Assert.That(pump.NoticeCount(ProtocolNoticeKind.MemberDied), Is.Zero);
     }
 
     [Test]

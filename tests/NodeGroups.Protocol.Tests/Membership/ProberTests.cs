@@ -196,24 +196,18 @@ internal sealed class ProberTests : IProbeContext
     }
 
     [Test]
-    public void Resumed_prober_should_suspect_no_member_in_its_first_round()
+    public void Resumed_prober_should_suspect_only_by_probes_from_after_the_pause()
     {
-        Prober prober = Create(4);
+        Prober prober = Create(2);
+        Tick(prober);
+        Now += TimeSpan.FromSeconds(5);
+
         prober.Resume(Now);
-        Assert.That(prober.IsRecovering, Is.True);
-        for (int i = 0; i < 6; i++)
-        {
-            AdvanceBy(prober, 0.5);
-        }
-
+        AdvanceBy(prober, 0);
         Assert.That(_suspicions, Is.Empty);
-        for (int i = 0; i < 40; i++)
-        {
-            AdvanceBy(prober, 0.5);
-        }
 
-        Assert.That(prober.IsRecovering, Is.False);
-        Assert.That(_suspicions, Is.Not.Empty);
+        AdvanceBy(prober, 1);
+        Assert.That(_suspicions, Has.Count.EqualTo(1));
     }
 
     void IProbeContext.Send(in Peer to, ProtocolMessage message) => _sent.Add((to, message));
