@@ -38,7 +38,8 @@ public sealed class NodeMachine
         DeterministicRandom random = new DeterministicRandom(settings.RandomSeed).Split("gossip");
         _gossip = new GossipEngine(
             settings, Counters, _effects, id => _membership.Table.Find(id) is not null, _membership.Connected, random,
-            id => _membership.Table.Find(id) is { IsPresent: true });
+            id => _membership.Table.Find(id) is { IsPresent: true },
+            () => Pace.IsLate);
         _links = new PeerLinks(settings.Gossip, settings.Membership.ProbeInterval, _membership.Table, _effects);
         _groups = new GroupViews(settings, _membership, _gossip, Counters, _effects);
         _calls = new CallTable(settings, Counters, _effects);
@@ -66,6 +67,13 @@ public sealed class NodeMachine
     /// <summary>Gets the seed node that has admitted this node, or none. Any thread may read it after
     /// <see cref="IEffects.Joined"/>.</summary>
     internal NodeId SeedNodeId => _membership.SeedNodeId;
+
+    /// <summary>Gets or sets how promptly the process runs. A shell sets it before <see cref="Advance"/>.</summary>
+    internal OwnPace Pace
+    {
+        get => _membership.Pace;
+        set => _membership.Pace = value;
+    }
 
     /// <summary>Gets the number of entries of each table that could grow with time.</summary>
     internal IReadOnlyDictionary<string, int> TableSizes

@@ -6,6 +6,9 @@ internal interface IProbeContext
     /// <summary>The present time.</summary>
     MonotonicTime Now { get; }
 
+    /// <summary>How promptly this node's process runs.</summary>
+    OwnPace Pace { get; }
+
     /// <summary>Sends a message.</summary>
     void Send(in Peer to, ProtocolMessage message);
 

@@ -16,6 +16,9 @@ internal sealed class MemberTransitions(MembershipState state, UpdateSpread upda
     /// <inheritdoc/>
     public MonotonicTime Now => state.Now;
 
+    /// <inheritdoc/>
+    public OwnPace Pace => state.Pace;
+
     /// <summary>The number of members under suspicion.</summary>
     public int SuspicionCount => _suspicions.Count;
 
@@ -109,7 +112,7 @@ internal sealed class MemberTransitions(MembershipState state, UpdateSpread upda
                 // No node has reported a death, so this one may only have missed the objection.
                 prober.VerifyUnlessBusy(member, this);
             }
-            else
+            else if (!_suspicions.IsExplainedBy(Pace, id, Now))
             {
                 DeclareDead(member, DeathCause.Silence);
             }

@@ -62,6 +62,13 @@ internal sealed class MembershipEngine
     /// <inheritdoc cref="MembershipState.EntranceId"/>
     public NodeId SeedNodeId => _state.EntranceId;
 
+    /// <inheritdoc cref="MembershipState.Pace"/>
+    public OwnPace Pace
+    {
+        get => _state.Pace;
+        set => _state.Pace = value;
+    }
+
     /// <summary>When <see cref="Advance"/> or <see cref="Spread"/> has work next.</summary>
     public MonotonicTime NextDeadline
     {

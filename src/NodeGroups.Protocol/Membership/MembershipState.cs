@@ -38,6 +38,9 @@ internal sealed class MembershipState(MachineSettings settings, NodeCounters cou
     /// <summary>The time of the current input.</summary>
     public MonotonicTime Now { get; set; }
 
+    /// <summary>How promptly this node's process runs.</summary>
+    public OwnPace Pace { get; set; }
+
     /// <summary>Replaces this node's own record.</summary>
     public void SetSelf(Member self)
     {

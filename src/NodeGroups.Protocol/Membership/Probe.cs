@@ -49,6 +49,9 @@ internal sealed class Probe(
     /// <summary>When the next step is due.</summary>
     public MonotonicTime Deadline => IsIndirect ? EndDeadline : DirectDeadline;
 
+    /// <summary>Lets the probe last a little longer.</summary>
+    public void Postpone(MonotonicTime now) => EndDeadline = now + settings.ProbeTimeout;
+
     /// <summary>Lets the probe last a number of intervals, if that is longer than it has.</summary>
     public bool TryExtend(int intervals)
     {

@@ -360,6 +360,12 @@ internal sealed class Prober(
 
     private void Fail(Probe probe, IProbeContext context)
     {
+        if (!probe.IsRefused && context.Pace.Explains(context.Now - probe.Started))
+        {
+            probe.Postpone(context.Now);
+            return;
+        }
+
         LocalHealth = Math.Min(LocalHealthLimit, LocalHealth + probe.Helpers.Count);
 
         // Silent helpers point to an overload. Each suspicion is work for all members, so among many, false ones would

@@ -11,12 +11,16 @@ internal sealed class GossipEngine(
     Predicate<NodeId> isClusterMember,
     ConnectedPeers connected,
     DeterministicRandom random,
-    Predicate<NodeId>? isPresent = null)
+    Predicate<NodeId>? isPresent = null,
+    Func<bool>? isLate = null)
 {
     private readonly Dictionary<GroupName, GossipGroup> _byName = [];
     private readonly List<GossipGroup> _groups = [];
-    private readonly GossipNode _node =
-        new(settings, counters, effects, isClusterMember, connected) { IsPresent = isPresent ?? isClusterMember };
+    private readonly GossipNode _node = new(settings, counters, effects, isClusterMember, connected)
+    {
+        IsPresent = isPresent ?? isClusterMember,
+        IsLate = isLate ?? (static () => false),
+    };
 
     private readonly RemovedGroups _removed = new(settings.Gossip);
     private GossipGroup? _latest;

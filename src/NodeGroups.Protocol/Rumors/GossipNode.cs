@@ -14,6 +14,9 @@ internal sealed record GossipNode(
     /// <summary>Gets the test for a member of the cluster that has neither left nor died.</summary>
     public Predicate<NodeId> IsPresent { get; init; } = IsClusterMember;
 
+    /// <summary>Gets the test whether this node is late itself, so that the silence of others is no evidence.</summary>
+    public Func<bool> IsLate { get; init; } = static () => false;
+
     /// <summary>Gets the messages that have gathered.</summary>
     public Outbox Outbox { get; } = new(Settings.RunBytes, Effects);
 

@@ -219,6 +219,36 @@ internal sealed class FailureDetectionTests
         Assert.That(node.All.Members, Has.Count.EqualTo(1));
     }
 
+    [Test]
+    public void Late_node_should_suspect_a_member_only_when_its_own_delay_cannot_explain_the_silence()
+    {
+        LoneMachine node = new();
+        node.HearItself(LoneMachine.Record(2));
+        node.Machine.Pace = new OwnPace(TimeSpan.FromSeconds(1), Spell: TimeSpan.FromMinutes(1));
+
+        node.AdvanceTo(TimeSpan.FromSeconds(15));
+        Assert.That(node.Machine.Counters.SuspicionsRaised, Is.Zero);
+
+        node.AdvanceTo(TimeSpan.FromSeconds(30));
+        Assert.That(node.All.Find(LoneMachine.Id(2))?.Status, Is.EqualTo(MemberStatus.Suspect));
+
+        node.AdvanceTo(TimeSpan.FromSeconds(36));
+        Assert.That(node.All.Members, Has.Count.EqualTo(1), "A node that is always late still finds the dead.");
+    }
+
+    [Test]
+    public void Late_node_should_believe_a_refused_connection_at_once()
+    {
+        LoneMachine node = new();
+        node.HearItself(LoneMachine.Record(2));
+        node.Machine.Pace = new OwnPace(TimeSpan.FromSeconds(1), Spell: TimeSpan.FromMinutes(1));
+
+        node.Execute(new ReportPeerSignal(LoneMachine.Record(2).ToPeer(), PeerSignal.Refused));
+        node.AdvanceTo(HalfSecond);
+
+        Assert.That(node.All.Members, Has.Count.EqualTo(1));
+    }
+
     private static MachinePump Joined(int count, ulong seed)
     {
         MachinePump pump = new(count, seed);

@@ -15,6 +15,8 @@ internal sealed class ProberTests : IProbeContext
 
     MonotonicTime IProbeContext.Now => Now;
 
+    OwnPace IProbeContext.Pace => default;
+
     private MonotonicTime Now { get; set; }
 
     [SetUp]

@@ -5,6 +5,9 @@ namespace NodeGroups.Tests;
 /// <summary>The real platform with the clock of a test.</summary>
 internal sealed class PlatformWithClock(TimeProvider clock, bool watchesWorkers = false) : Platform(clock)
 {
+    /// <summary>Gets what takes the work for the pool's queue.</summary>
+    public Action<IThreadPoolWorkItem> Pool { get; init; } = ProcessPlatform.Instance.QueueWork;
+
     private readonly ProcessPlatform _real = ProcessPlatform.Instance;
 
     public override PoolWatch? PoolWatch => null;
@@ -14,6 +17,8 @@ internal sealed class PlatformWithClock(TimeProvider clock, bool watchesWorkers 
     public override IDisk Disk => _real.Disk;
 
     public override ISharedDisk SharedDisk => _real.SharedDisk;
+
+    public override void QueueWork(IThreadPoolWorkItem work) => Pool(work);
 
     public override void StartThread(string name, Action code) => _real.StartThread(name, code);
 

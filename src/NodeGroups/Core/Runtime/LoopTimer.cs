@@ -12,6 +12,7 @@ internal sealed class LoopTimer : IDisposable
     private readonly Func<MonotonicTime> _now;
     private readonly Action _requestBatch;
     private MonotonicTime _armed = MonotonicTime.Never;
+    private MonotonicTime _due = MonotonicTime.Never;
     private bool _isDelayed;
     private int _isRequested;
 
@@ -27,6 +28,9 @@ internal sealed class LoopTimer : IDisposable
             static timer => ((LoopTimer)timer!).Elapse(), this, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
     }
 
+    /// <summary>Returns how long the batch that the timer was set for is overdue. For the loop alone.</summary>
+    public TimeSpan LatenessAt(MonotonicTime now) => now > _due ? now - _due : TimeSpan.Zero;
+
     /// <summary>Notes that the requested batch has started. For the loop alone.</summary>
     public void OnBatch()
     {
@@ -40,6 +44,11 @@ internal sealed class LoopTimer : IDisposable
     /// <param name="next">The machine's next deadline.</param>
     public void Arm(MonotonicTime next)
     {
+        if (_armed.IsNever)
+        {
+            _due = MonotonicTime.Never;
+        }
+
         bool isLater = !_armed.IsNever && next >= _armed;
         if (next.IsNever || (isLater && (_isDelayed || next - _armed < s_early)))
         {
@@ -48,7 +57,9 @@ internal sealed class LoopTimer : IDisposable
 
         _isDelayed |= isLater;
         _armed = next;
-        double milliseconds = Math.Ceiling(Math.Max(0, (next - _now()).TotalMilliseconds));
+        MonotonicTime now = _now();
+        _due = MonotonicTime.Max(next, now);
+        double milliseconds = Math.Ceiling((_due - now).TotalMilliseconds);
         _timer.Change(TimeSpan.FromMilliseconds(Math.Min(milliseconds, 86_400_000)), Timeout.InfiniteTimeSpan);
     }
 

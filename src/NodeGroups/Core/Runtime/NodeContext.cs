@@ -69,6 +69,9 @@ internal sealed class NodeContext(NodeRuntime runtime, NodeOptions options, Pend
 
     public bool IsStopping => _isStopping;
 
+    /// <inheritdoc cref="OwnPace.IsLate"/>
+    public bool IsLate => runtime.Platform.Promptness.Pace.IsLate;
+
     /// <summary>Refuses new groups, subscriptions, handlers and children. Calls and gossip go on, as running handlers
     /// may need them.</summary>
     public void Stop() => _isStopping = true;

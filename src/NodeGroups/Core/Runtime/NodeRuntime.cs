@@ -244,10 +244,19 @@ internal sealed class NodeRuntime : INodeLoop, IDisposable
 
     private void AdvanceIfDue()
     {
-        if (Machine.NextDeadline <= BatchStarted)
+        if (Machine.NextDeadline > BatchStarted)
         {
-            Machine.Advance(BatchStarted, Effects);
+            return;
         }
+
+        // On a clock that a test moves, real delays mean nothing.
+        if (_timeProvider.FollowsPlatformClock)
+        {
+            Platform.Promptness.Check(_timer.LatenessAt(BatchStarted));
+            Machine.Pace = Platform.Promptness.Pace;
+        }
+
+        Machine.Advance(BatchStarted, Effects);
     }
 
     /// <summary>Ends a call or publication that was posted while the node closed.</summary>

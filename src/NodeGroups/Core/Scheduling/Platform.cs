@@ -3,13 +3,20 @@ namespace NodeGroups.Runtime;
 /// <summary>What a node takes from its process: the clock, chance, threads, files and figures. Thread-safe.</summary>
 /// <remarks>In production all nodes share <see cref="ProcessPlatform"/>. Each host of a test cluster has its own, so
 /// that the same code runs in both and never asks whether it is simulated.</remarks>
-/// <param name="clock">A clock that runs by itself, never fails and never goes back.</param>
-internal abstract class Platform(TimeProvider clock)
+internal abstract class Platform
 {
-    public TimeProvider Clock { get; } = clock;
+    /// <param name="clock">A clock that runs by itself, never fails and never goes back.</param>
+    protected Platform(TimeProvider clock)
+    {
+        Clock = clock;
+        ClockOrigin = clock.GetTimestamp();
+        Promptness = new Promptness(this);
+    }
+
+    public TimeProvider Clock { get; }
 
     /// <summary>Gets the timestamp from which all nodes of the platform count, so that they probe together.</summary>
-    public long ClockOrigin { get; } = clock.GetTimestamp();
+    public long ClockOrigin { get; }
 
     /// <summary>Gets what adds threads to the pool while handlers block it; null for nothing.</summary>
     public abstract PoolWatch? PoolWatch { get; }
@@ -17,6 +24,12 @@ internal abstract class Platform(TimeProvider clock)
     /// <summary>Gets whether queues have a <see cref="WorkWatch"/>, without which their commands do not
     /// gather.</summary>
     public abstract bool WatchesWorkers { get; }
+
+    /// <summary>Gets whether the process runs in time. Its nodes share the judgement, as they share the pool.</summary>
+    public Promptness Promptness { get; }
+
+    /// <summary>Gets whether it is known that no work waits in the pool's queue.</summary>
+    public virtual bool IsPoolIdle => false;
 
     /// <summary>Gets the disk of the data folder.</summary>
     public abstract IDisk Disk { get; }

@@ -17,6 +17,8 @@ internal sealed class ProcessPlatform : Platform
 
     public override bool WatchesWorkers => PoolWatch is not null;
 
+    public override bool IsPoolIdle => ThreadPool.PendingWorkItemCount == 0;
+
     public override IDisk Disk => ProcessDisk.Instance;
 
     public override ISharedDisk SharedDisk { get; } = new ProcessSharedDisk();
