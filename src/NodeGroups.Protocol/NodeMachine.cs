@@ -39,7 +39,8 @@ public sealed class NodeMachine
         _gossip = new GossipEngine(
             settings, Counters, _effects, id => _membership.Table.Find(id) is not null, _membership.Connected, random,
             id => _membership.Table.Find(id) is { IsPresent: true },
-            () => Pace.IsLate);
+            () => Pace.IsLate,
+            id => Slow.Contains(id) || _membership.Table.Find(id) is { Status: MemberStatus.Suspect });
         _links = new PeerLinks(settings.Gossip, settings.Membership.ProbeInterval, _membership.Table, _effects);
         _groups = new GroupViews(settings, _membership, _gossip, Counters, _effects);
         _calls = new CallTable(settings, Counters, _effects);
@@ -74,6 +75,9 @@ public sealed class NodeMachine
         get => _membership.Pace;
         set => _membership.Pace = value;
     }
+
+    /// <summary>Gets the judgement which members answer late.</summary>
+    internal SlowMembers Slow => _membership.Slow;
 
     /// <summary>Gets the number of entries of each table that could grow with time.</summary>
     internal IReadOnlyDictionary<string, int> TableSizes

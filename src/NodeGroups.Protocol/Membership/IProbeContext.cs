@@ -26,4 +26,7 @@ internal interface IProbeContext
 
     /// <summary>Records how long a member took to answer this node.</summary>
     void OnMeasured(NodeId target, TimeSpan roundTrip);
+
+    /// <summary>Records that a probe has ended without the member's own answer.</summary>
+    void OnMissed(NodeId target);
 }

@@ -4,8 +4,8 @@ namespace NodeGroups.Protocol.Membership;
 /// Changes the states of members, with all that follows: suspicions start and end, the change spreads, the log and the
 /// search for lost members learn of it.
 /// </summary>
-internal sealed class MemberTransitions(MembershipState state, UpdateSpread updates, Prober prober, Joiner joiner)
-    : IProbeContext
+internal sealed class MemberTransitions(
+    MembershipState state, UpdateSpread updates, Prober prober, Joiner joiner, SlowMembers slow) : IProbeContext
 {
     private const string Advice =
         "Check its process, its machine and the network. If it still runs, it returns by itself.";
@@ -60,6 +60,11 @@ internal sealed class MemberTransitions(MembershipState state, UpdateSpread upda
         if (member.Status != MemberStatus.Suspect || before?.Incarnation != member.Incarnation)
         {
             _suspicions.Remove(member.Id);
+        }
+
+        if (member.IsPresent && before?.Status == MemberStatus.Dead)
+        {
+            slow.OnReturned(member.Id);
         }
 
         if (member.Status == MemberStatus.Suspect)
@@ -158,7 +163,14 @@ internal sealed class MemberTransitions(MembershipState state, UpdateSpread upda
     public void OnAnswered(NodeId target) => _suspicions.Restart(target, Now, state.Table.PresentCount);
 
     /// <inheritdoc/>
-    public void OnMeasured(NodeId target, TimeSpan roundTrip) => state.Effects.ProbeAnswered(target, roundTrip);
+    public void OnMeasured(NodeId target, TimeSpan roundTrip)
+    {
+        slow.OnProbed(target, roundTrip);
+        state.Effects.ProbeAnswered(target, roundTrip);
+    }
+
+    /// <inheritdoc/>
+    public void OnMissed(NodeId target) => slow.OnProbed(target, roundTrip: null);
 
     private static string Describe(DeathCause cause) => cause switch
     {
@@ -177,6 +189,7 @@ internal sealed class MemberTransitions(MembershipState state, UpdateSpread upda
         if (wasPresent)
         {
             prober.Forget(member.Id);
+            slow.OnGone(member);
             if (!IsFinishing(member))
             {
                 state.Connected.Forget(member.Id);

@@ -37,7 +37,8 @@ internal sealed class MembershipEngine
             settings.Membership, settings.Id, Table, Connected, counters, random.Split("probe"), beat);
         _joiner = new Joiner(settings, random.Split("join"));
         _admission = new Admission(_state, _prober, _updates, _joiner.Listening);
-        _transitions = new MemberTransitions(_state, _updates, _prober, _joiner);
+        Slow = new SlowMembers(_state);
+        _transitions = new MemberTransitions(_state, _updates, _prober, _joiner, Slow);
         _conflicts = new AddressConflicts(_state, _transitions, _prober);
         _records = new RecordIntake(_state, _transitions, _conflicts, _prober);
         _foreign = new ForeignNodes(_state, _joiner, random.Split("foreign"));
@@ -49,6 +50,9 @@ internal sealed class MembershipEngine
 
     /// <summary>The peers with an open connection.</summary>
     public ConnectedPeers Connected => _state.Connected;
+
+    /// <summary>The members that answer late.</summary>
+    public SlowMembers Slow { get; }
 
     /// <summary>Whether this node has announced that it leaves. It then probes no member and keeps its views.</summary>
     public bool HasLeft => _state.HasLeft;
@@ -150,6 +154,7 @@ internal sealed class MembershipEngine
         {
             _nextForget = _state.Now + ForgetInterval;
             Table.Forget(_state.Now, _state.Settings.TombstoneRetention);
+            Slow.Forget();
         }
     }
 
@@ -336,6 +341,7 @@ internal sealed class MembershipEngine
         sizes["connections"] = Connected.Count;
         sizes["peers met"] = Connected.MetCount;
         sizes["suspicions"] = _transitions.SuspicionCount;
+        sizes["probe histories"] = Slow.Count;
         sizes["changes to spread"] = _updates.Count;
         sizes["displaced members"] = _conflicts.Count;
         sizes["lost addresses"] = _joiner.LostCount;
@@ -371,6 +377,9 @@ internal sealed class MembershipEngine
                 _sync.Schedule(isSoon: true);
                 _prober.ExpectLoad(message.Updates.Count, _state.Now);
                 break;
+            case Nack when SlownessReport.Is(message):
+                Slow.OnReport(from.Id);
+                break;
             case Nack nack:
                 _prober.Receive(from, nack, _transitions);
                 break;
@@ -380,6 +389,12 @@ internal sealed class MembershipEngine
             case Sync { IsLast: true }:
                 _sync.OnRequest(from);
                 break;
+        }
+
+        // Each member probes this node or is probed by it within a round, and a joining one asks for the table.
+        if (Pace.IsSlow && message is Ping or Ack or Sync { IsRequest: true, IsLast: true })
+        {
+            _state.Send(from, SlownessReport.Message);
         }
 
         if (_joiner is { HasJoined: true, Listening.IsActive: true })

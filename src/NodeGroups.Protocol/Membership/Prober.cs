@@ -156,6 +156,8 @@ internal sealed class Prober(
                 // Only the link from here is broken: its next refusals are not worth a probe.
                 table.HoldProbes(probe.Target.Id, context.Now + settings.ProbeInterval);
             }
+
+            context.OnMissed(probe.Target.Id);
         }
 
         context.OnAnswered(probe.Target.Id);
@@ -377,6 +379,7 @@ internal sealed class Prober(
 
         _probes.Remove(probe);
         counters.ProbesFailed++;
+        context.OnMissed(probe.Target.Id);
         if (probe is { HasSeenData: true, IsRefused: false })
         {
             return;

@@ -12,7 +12,8 @@ internal sealed class GossipEngine(
     ConnectedPeers connected,
     DeterministicRandom random,
     Predicate<NodeId>? isPresent = null,
-    Func<bool>? isLate = null)
+    Func<bool>? isLate = null,
+    Predicate<NodeId>? isSlow = null)
 {
     private readonly Dictionary<GroupName, GossipGroup> _byName = [];
     private readonly List<GossipGroup> _groups = [];
@@ -20,6 +21,7 @@ internal sealed class GossipEngine(
     {
         IsPresent = isPresent ?? isClusterMember,
         IsLate = isLate ?? (static () => false),
+        IsSlow = isSlow ?? (static _ => false),
     };
 
     private readonly RemovedGroups _removed = new(settings.Gossip);

@@ -17,6 +17,9 @@ internal sealed record GossipNode(
     /// <summary>Gets the test whether this node is late itself, so that the silence of others is no evidence.</summary>
     public Func<bool> IsLate { get; init; } = static () => false;
 
+    /// <summary>Gets the test for a member that is among the <see cref="SlowMembers"/>, or suspected.</summary>
+    public Predicate<NodeId> IsSlow { get; init; } = static _ => false;
+
     /// <summary>Gets the messages that have gathered.</summary>
     public Outbox Outbox { get; } = new(Settings.RunBytes, Effects);
 

@@ -225,6 +225,10 @@ internal sealed class ProberTests : IProbeContext
 
     void IProbeContext.OnMeasured(NodeId target, TimeSpan roundTrip) => _measured.Add((target, roundTrip));
 
+    void IProbeContext.OnMissed(NodeId target)
+    {
+    }
+
     private Prober Create(int members, bool isConnected = true)
     {
         for (int i = 1; i <= members; i++)

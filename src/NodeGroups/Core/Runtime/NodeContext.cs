@@ -72,6 +72,9 @@ internal sealed class NodeContext(NodeRuntime runtime, NodeOptions options, Pend
     /// <inheritdoc cref="OwnPace.IsLate"/>
     public bool IsLate => runtime.Platform.Promptness.Pace.IsLate;
 
+    /// <inheritdoc cref="INodeLoop.IsSlow"/>
+    public bool IsSlow(NodeId member) => runtime.IsSlow(member);
+
     /// <summary>Refuses new groups, subscriptions, handlers and children. Calls and gossip go on, as running handlers
     /// may need them.</summary>
     public void Stop() => _isStopping = true;

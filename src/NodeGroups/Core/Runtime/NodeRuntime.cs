@@ -89,6 +89,8 @@ internal sealed class NodeRuntime : INodeLoop, IDisposable
         Arm();
     }
 
+    public bool IsSlow(NodeId member) => Machine.Slow.Contains(member);
+
     public bool IsCongested(NodeAddress target) => Sender.Backlogs.HoldsCall(target);
 
     public ValueTask PaceAsync(NodeAddress target, CancellationToken cancellationToken) =>

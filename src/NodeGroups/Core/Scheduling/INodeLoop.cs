@@ -24,6 +24,9 @@ internal interface INodeLoop
     /// <summary>The largest payload that fits a frame beside its header and names.</summary>
     int PayloadLimit { get; }
 
+    /// <summary>Returns whether a member answers this node late.</summary>
+    bool IsSlow(NodeId member);
+
     /// <summary>Returns whether a peer's queue is so full that a call to it has to wait in
     /// <see cref="PaceAsync"/>.</summary>
     bool IsCongested(NodeAddress target);

@@ -107,6 +107,8 @@ internal sealed class CallAnyTests
 
         public int PayloadLimit => 1000;
 
+        public bool IsSlow(NodeId member) => false;
+
         public bool IsCongested(NodeAddress target) => false;
 
         public ValueTask PaceAsync(NodeAddress target, CancellationToken cancellationToken) => default;

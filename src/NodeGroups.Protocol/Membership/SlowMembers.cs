@@ -1,0 +1,164 @@
+using System.Numerics;
+
+namespace NodeGroups.Protocol.Membership;
+
+/// <summary>Judges which members still answer, but late. Whoever has a choice takes them last.</summary>
+/// <remarks>
+/// <para>A member is slow if it says so, or if several of its recent probes took much longer than its best one. So a
+/// distant member is not slow, and neither is one whose handlers take long.</para>
+/// <para>This is a local opinion and only a preference: no guarantee may depend on it.</para>
+/// </remarks>
+internal sealed class SlowMembers(MembershipState state)
+{
+    /// <summary>So many of the last eight probes must be late. Two would also happen on a network that loses a few
+    /// packets.</summary>
+    private const int LateProbes = 3;
+
+    /// <summary>A member stays slow for at least so many probe intervals. It seems prompt as soon as it gets no work,
+    /// and must not get all of it back at once.</summary>
+    private const int ProbationIntervals = 15;
+
+    private static readonly TimeSpan s_margin = TimeSpan.FromMilliseconds(40);
+
+    private readonly Dictionary<NodeId, History> _histories = [];
+
+    /// <summary>The members with evidence against them, in its order.</summary>
+    private readonly List<NodeId> _accused = [];
+    private volatile NodeId[] _current = [];
+
+    /// <summary>The slow members. Immutable, and replaced only when they change. Any thread may read it.</summary>
+    public NodeId[] Current => _current;
+
+    /// <summary>The number of members with a history.</summary>
+    public int Count => _histories.Count;
+
+    private int ProbedCount => state.Table.NeighboursOf(state.Self.Id).Length;
+
+    /// <summary>Returns whether a member is slow. Any thread may call it.</summary>
+    public bool Contains(NodeId member) => Array.IndexOf(_current, member) >= 0;
+
+    /// <summary>Records the end of a probe.</summary>
+    /// <param name="member">The probed member.</param>
+    /// <param name="roundTrip">The time until its own answer; null if none came.</param>
+    public void OnProbed(NodeId member, TimeSpan? roundTrip)
+    {
+        // To a late node, all answers seem late.
+        if (state.Pace == default)
+        {
+            History history = HistoryOf(member);
+            bool isLate = roundTrip is null || roundTrip > (2 * history.Best) + s_margin;
+            history.Late = (byte)((history.Late << 1) | (isLate ? 1 : 0));
+            if (roundTrip is { } time && (history.Best is null || time < history.Best))
+            {
+                history.Best = time;
+            }
+
+            if (isLate && history.IsOftenLate)
+            {
+                Accuse(member);
+            }
+        }
+
+        Update();
+    }
+
+    /// <summary>Records that a member finds its own process slow. A node that has not known it in better times could
+    /// not tell that from distance.</summary>
+    public void OnReport(NodeId member)
+    {
+        // A slow node has no reason to prefer itself, and probably shares its machine or its load with the member.
+        if (!state.Pace.IsSlow && state.Table.Find(member) is { IsPresent: true })
+        {
+            Accuse(member);
+            Update();
+        }
+    }
+
+    /// <summary>Records that a member is back after it was declared dead. That time was no probation.</summary>
+    public void OnReturned(NodeId member)
+    {
+        if (_histories.TryGetValue(member, out History? history) && history.IsOftenLate)
+        {
+            Accuse(member);
+            Update();
+        }
+    }
+
+    /// <summary>Records that a member has died or left.</summary>
+    public void OnGone(Member member)
+    {
+        _accused.Remove(member.Id);
+        if (member.Status == MemberStatus.Left)
+        {
+            _histories.Remove(member.Id);
+        }
+
+        Update();
+    }
+
+    /// <summary>Drops the histories of members that the table has forgotten.</summary>
+    public void Forget()
+    {
+        _accused.RemoveAll(member => state.Table.Find(member) is null);
+        foreach (NodeId member in _histories.Keys.Where(member => state.Table.Find(member) is null))
+        {
+            _histories.Remove(member);
+        }
+    }
+
+    private History HistoryOf(NodeId member)
+    {
+        if (!_histories.TryGetValue(member, out History? history))
+        {
+            _histories.Add(member, history = new History());
+        }
+
+        return history;
+    }
+
+    private void Accuse(NodeId member)
+    {
+        // Within two rounds, the member is probed again.
+        int intervals = Math.Max(ProbationIntervals, 2 * ProbedCount);
+        HistoryOf(member).SlowUntil = state.Now + (state.Settings.ProbeInterval * intervals);
+        if (!_accused.Contains(member))
+        {
+            _accused.Add(member);
+        }
+    }
+
+    private void Update()
+    {
+        if (_accused.Count == 0 && _current.Length == 0)
+        {
+            return;
+        }
+
+        _accused.RemoveAll(member => _histories[member].SlowUntil <= state.Now);
+        NodeId[] slow = [.. _accused];
+        if (2 * slow.Length > ProbedCount + 1)
+        {
+            // The cause is this node's link or the whole network, and its round trips are the new best ones.
+            slow = [];
+            _accused.ForEach(member => _histories[member].Best = null);
+        }
+
+        if (!slow.SequenceEqual(_current))
+        {
+            _current = slow;
+        }
+    }
+
+    private sealed class History
+    {
+        /// <summary>The shortest round trip; null before the first.</summary>
+        public TimeSpan? Best { get; set; }
+
+        /// <summary>A bit for each of the last eight probes, set if it was late.</summary>
+        public byte Late { get; set; }
+
+        public MonotonicTime SlowUntil { get; set; }
+
+        public bool IsOftenLate => BitOperations.PopCount(Late) >= LateProbes;
+    }
+}
