@@ -101,14 +101,14 @@ internal sealed class GroupCall(Caller caller, GroupState group)
         result is CallResult.Unreachable or CallResult.UnknownMethod or CallResult.UnknownService or CallResult.Busy
             or CallResult.Stopping or CallResult.UnknownGroup or CallResult.Refused;
 
-    /// <summary>Returns the members in random order, then those that have joined in the meantime.</summary>
+    /// <summary>Returns the members in their <see cref="MemberOrder"/>, then those that have joined since.</summary>
     private IEnumerable<Member> ChooseMembers()
     {
         Member[] chosen = [];
         Member[] next = [.. group.View.Members];
         while (next.Length > 0)
         {
-            caller.Loop.Random.Shuffle(next);
+            MemberOrder.Draw(next, caller.Loop);
             foreach (Member member in next)
             {
                 yield return member;

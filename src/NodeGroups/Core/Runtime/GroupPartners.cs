@@ -21,7 +21,7 @@ internal sealed class GroupPartners(NodeContext context, GroupState group)
     public CallOptions QueryOptions =>
         new() { Timeout = TimeSpan.Max(s_shortestQuery, s_queryPerMember * group.View.Members.Count) };
 
-    /// <summary>Returns the other members in random order, suspected ones last.</summary>
+    /// <summary>Returns the other members in random order, slow and suspected ones last.</summary>
     /// <param name="prefersConnected">Whether those with an open connection come first, because they answer
     /// sooner. In a large group they always do, and of these the neighbours, so that other connections can
     /// close.</param>
@@ -36,7 +36,7 @@ internal sealed class GroupPartners(NodeContext context, GroupState group)
         HashSet<NodeId> neighbours = isLarge ? [.. FindNeighbours(view).Select(static member => member.Id)] : [];
         return
         [
-            .. members.OrderBy(static member => member.Status == MemberStatus.Suspect)
+            .. members.OrderBy(member => MemberOrder.RankOf(member, context.Runtime))
                 .ThenBy(member => transport?.IsConnected(member.Address) == false)
                 .ThenBy(member => !neighbours.Contains(member.Id)),
         ];
@@ -53,6 +53,11 @@ internal sealed class GroupPartners(NodeContext context, GroupState group)
         if (hasLastFailed || partners.Length < EnoughNeighbours)
         {
             partners = [.. view.Members.Where(IsCandidate)];
+        }
+
+        if (Array.FindAll(partners, member => !context.IsSlow(member.Id)) is { Length: > 0 } prompt && !hasLastFailed)
+        {
+            partners = prompt;
         }
 
         return partners.Length == 0 ? null : partners[(int)(context.Runtime.Random.NextDouble() * partners.Length)];

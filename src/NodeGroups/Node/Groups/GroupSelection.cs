@@ -42,7 +42,15 @@ public sealed class GroupSelection
     {
         options ??= CallOptions.Default;
         Member[] members = await SelectAsync(method, options, cancellationToken).ConfigureAwait(false);
-        (Context?.Runtime.Random ?? new SharedRandom(ProcessPlatform.Instance.DrawSeed())).Shuffle(members);
+        if (Context is { } context)
+        {
+            MemberOrder.Draw(members, context.Runtime);
+        }
+        else
+        {
+            new SharedRandom(ProcessPlatform.Instance.DrawSeed()).Shuffle(members);
+        }
+
         long started = Time.GetTimestamp();
         CallFailedException? failure = null;
         foreach (Member member in members)

@@ -1,0 +1,89 @@
+namespace NodeGroups.Testing.Tests;
+
+/// <summary>What three healthy hosts get beside a fourth that answers late.</summary>
+internal sealed class SlowMemberTests
+{
+    private static readonly ValueMap<int> s_numbers = ValueMap.Create<int>("numbers");
+
+    public enum Sickness
+    {
+        Lag,
+        Starvation,
+    }
+
+    [Test]
+    public Task Calls_of_any_member_and_writes_should_avoid_a_slow_one_until_it_is_well([Values] Sickness sickness) =>
+        TestCluster.RunAsync(seed: 1, sickness, static async (cluster, sickness) =>
+        {
+            TestHost[] hosts = await StartSickAsync(cluster, sickness, Seconds(0.9));
+            INode node = hosts[0].Node;
+            ISharedValues<int> numbers = await node.All.GetValuesAsync(s_numbers);
+            Array.ForEach(hosts, static host => host.Node.SetTag("role", "worker"));
+            await cluster.DelayAsync(Seconds(5));
+
+            TimeSpan time = await cluster.MeasureAsync(async () =>
+            {
+                for (int i = 0; i < 30; i++)
+                {
+                    await node.All.CallAnyAsync(Mailbox.Post, "any");
+                    await node.All.Where("role", "worker").CallAnyAsync(Mailbox.Post, "tagged");
+                    Assert.That((await numbers.SetAsync("key", i)).IsCopied, Is.True);
+                }
+            });
+
+            Assert.That(time, Is.LessThan(Seconds(0.5)));
+            Assert.That(hosts[..3].Select(static host => host.Mail().Count), Is.All.InRange(10, 30));
+
+            Sicken(hosts[3], sickness, TimeSpan.Zero);
+            await cluster.DelayAsync(Seconds(30));
+            for (int i = 0; i < 30; i++)
+            {
+                await node.All.CallAnyAsync(Mailbox.Post, "again");
+            }
+
+            Assert.That(hosts[3].Mail(), Is.Not.Empty.And.All.EqualTo("again"));
+        });
+
+    [Test]
+    public Task Host_that_joins_should_learn_which_member_is_slow() =>
+        TestCluster.RunAsync(seed: 1, static async cluster =>
+        {
+            TestHost[] hosts = await StartSickAsync(cluster, Sickness.Starvation, Seconds(0.2));
+
+            TestHost joining = await cluster.StartAsync("w5", Applications.Usual);
+            await cluster.DelayAsync(Seconds(5));
+
+            Assert.That(((Node)joining.Node).Context.IsSlow(hosts[3].Node.Id), Is.True);
+        });
+
+    [Test]
+    public Task Starved_host_should_suspect_no_healthy_member() => TestCluster.RunAsync(seed: 1, static async cluster =>
+    {
+        TestHost[] hosts = await StartSickAsync(cluster, Sickness.Starvation, Seconds(3));
+
+        await cluster.DelayAsync(Seconds(60));
+
+        Assert.That(((Node)hosts[3].Node).Runtime.Machine.Counters.SuspicionsRaised, Is.Zero);
+    });
+
+    private static async Task<TestHost[]> StartSickAsync(TestCluster cluster, Sickness sickness, TimeSpan delay)
+    {
+        TestHost[] hosts = await cluster.StartManyAsync(4);
+        await cluster.DelayAsync(Seconds(5));
+        Sicken(hosts[3], sickness, delay);
+        await cluster.DelayAsync(Seconds(15));
+        return hosts;
+    }
+
+    private static void Sicken(TestHost host, Sickness sickness, TimeSpan delay)
+    {
+        if (sickness == Sickness.Lag)
+        {
+            host.Lag = delay;
+        }
+        else
+        {
+            host.Starve(delay);
+        }
+    }
+}
