@@ -100,6 +100,9 @@ internal sealed class MemberRow(JsonElement json)
         ? string.Join(", ", groups.EnumerateArray())
         : string.Empty;
 
+    /// <summary>Gets whether it answers the others late. Nodes of 0.1.1752 or older do not report that.</summary>
+    public bool IsSlow => json.TryGetProperty("isSlow", out JsonElement isSlow) && isSlow.GetBoolean();
+
     /// <summary>Reads the members of a report or a view, or the changes of a report.</summary>
     public static List<MemberRow> ReadAll(JsonDocument document, string property = "members")
     {

@@ -30,6 +30,11 @@ internal static class ReportCommands
                 + member.Reason);
         }
 
+        foreach (MemberRow member in members.FindAll(static member => member.IsSlow))
+        {
+            session.Output.Line($"{member.Label} is slow; check its processor, its thread pool and its link.");
+        }
+
         foreach (MemberRow member in members.FindAll(static member => member.FailingWork.Length > 0))
         {
             session.Output.Line($"Work keeps failing on {member.Label}: {member.FailingWork}; see its log.");

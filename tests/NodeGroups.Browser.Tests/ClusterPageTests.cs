@@ -110,6 +110,7 @@ public sealed class ClusterPageTests : BrowserFixture
                     Tags = new Dictionary<string, string> { ["zone"] = markup, ["role"] = "worker" },
                     RejectedSettings = 2,
                     FailingWork = ["mail", "report"],
+                    IsSlow = true,
                 },
             ],
             Groups =
@@ -125,6 +126,7 @@ public sealed class ClusterPageTests : BrowserFixture
             [$"disk cannot write to its data folder{markup}", "web rejects 2 shared settings"]);
         await Expect(page.Locator("#value-problems")).ToBeVisibleAsync();
         await Expect(page.Locator("#failing-work li:visible")).ToContainTextAsync(["web mail, report"]);
+        await Expect(page.Locator("#slow-members li:visible")).ToContainTextAsync(["web answers late"]);
         await Expect(page.Locator("#members .tags").Last).ToBeVisibleAsync();
         await Expect(page.Locator("#members .tags")).ToHaveTextAsync(["", "", $"role=worker zone={markup}"]);
         Assert.That(await page.Locator("img").CountAsync(), Is.Zero);

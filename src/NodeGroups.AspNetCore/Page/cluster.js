@@ -340,6 +340,13 @@ function showValues(report) {
   showProblems(find('value-problems'), problems);
 }
 
+function showSlow(members) {
+  const problems = members.filter(member => member.isSlow).map(member => (
+    { key: member.id, texts: [label(member), 'answers late', 'Check its processor, its thread pool and its link.'] }));
+  find('slow').hidden = problems.length === 0;
+  showProblems(find('slow-members'), problems);
+}
+
 function showFailingWork(members) {
   const problems = members.filter(member => member.failingWork?.length > 0).map(member => (
     { key: member.id, texts: [label(member), member.failingWork.join(', '), 'Its log says why.'] }));
@@ -587,6 +594,7 @@ function show(report) {
   showHead(report);
   showSource();
   showMissing(report.members);
+  showSlow(report.members);
   showFailingWork(report.members);
   showRefusals(report.refusals);
   showChanges(report.changes);

@@ -18,6 +18,8 @@ internal sealed class MeasuredNode(NodeContext context, ReceivePump pump, ValueK
 
     public IReadOnlyList<Member> Members => context.Node.All.View.Members;
 
+    public IReadOnlyList<NodeId> SlowMembers => _runtime.Machine.Slow.Current;
+
     public int FailedCount => context.History.Losses.Count;
 
     public long WorkingKeys => context.OwnedWork.CountWorking();

@@ -44,6 +44,7 @@ internal static class StatusReader
             DataFolderProblem = node.Values.Store?.Problem,
             RejectedSettings = node.Values.Report.RejectedSettings,
             FailingWork = node.Context.OwnedWork.FindFailing(),
+            SlowMembers = [.. node.Measured.SlowMembers],
             Totals = node.Measured.ReadTotals(used, total),
         };
     }

@@ -1,3 +1,6 @@
+using System.Diagnostics.Metrics;
+using NodeGroups.Values;
+
 namespace NodeGroups.Testing.Tests;
 
 /// <summary>What three healthy hosts get beside a fourth that answers late.</summary>
@@ -53,7 +56,7 @@ internal sealed class SlowMemberTests
             TestHost joining = await cluster.StartAsync("w5", Applications.Usual);
             await cluster.DelayAsync(Seconds(5));
 
-            Assert.That(((Node)joining.Node).Context.IsSlow(hosts[3].Node.Id), Is.True);
+            Assert.That(joining.Node.GetStatus().SlowMembers, Is.EqualTo([hosts[3].Node.Id]));
         });
 
     [Test]
@@ -63,8 +66,47 @@ internal sealed class SlowMemberTests
 
         await cluster.DelayAsync(Seconds(60));
 
-        Assert.That(((Node)hosts[3].Node).Runtime.Machine.Counters.SuspicionsRaised, Is.Zero);
+        Assert.That(((Runtime.INodeParts)hosts[3].Node).Context.Runtime.Machine.Counters.SuspicionsRaised, Is.Zero);
     });
+
+    [Test]
+    public Task Report_log_and_metric_should_name_a_slow_member() => TestCluster.RunAsync(seed: 1, static async cluster =>
+    {
+        TestHost[] hosts = await StartSickAsync(cluster, Sickness.Lag, Seconds(0.1));
+
+        foreach (TestHost reporter in hosts)
+        {
+            ClusterStatus report = await reporter.Node.GetClusterStatusAsync();
+            Assert.That(report.Members.Where(member => member.IsSlow).Select(member => member.Name), Is.EqualTo(["w4"]));
+            Assert.That(reporter.Node.GetHealth().IsReady, Is.True);
+        }
+
+        Assert.That(MeasureSlowMembers(), Is.EquivalentTo(["w1 w4 1", "w2 w4 1", "w3 w4 1"]));
+        Assert.That(cluster.Transcript, Has.Exactly(3).Match(@"w4\(.* is slow"));
+
+        hosts[3].Lag = TimeSpan.Zero;
+        await cluster.DelayAsync(Seconds(30));
+        Assert.That(MeasureSlowMembers(), Is.Empty);
+        Assert.That(cluster.Transcript, Has.Exactly(3).Match(@"w4\(.* is no slower"));
+    });
+
+    private static List<string> MeasureSlowMembers()
+    {
+        List<string> measured = [];
+        using MeterListener listener = new();
+        listener.InstrumentPublished = static (instrument, self) =>
+        {
+            if (instrument.Name == NodeGroupsTelemetry.MembersSlow)
+            {
+                self.EnableMeasurementEvents(instrument);
+            }
+        };
+        listener.SetMeasurementEventCallback<long>(
+            (_, value, tags, _) => measured.Add($"{tags[0].Value} {tags[1].Value} {value}"));
+        listener.Start();
+        listener.RecordObservableInstruments();
+        return measured;
+    }
 
     private static async Task<TestHost[]> StartSickAsync(TestCluster cluster, Sickness sickness, TimeSpan delay)
     {

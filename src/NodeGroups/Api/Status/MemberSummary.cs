@@ -62,4 +62,7 @@ public sealed record MemberSummary
 
     /// <summary>Gets the groups in which its work keeps failing; see <see cref="NodeStatus.FailingWork"/>.</summary>
     public IReadOnlyList<GroupName> FailingWork { get => field ?? []; init; }
+
+    /// <summary>Gets whether it answers other members late; see <see cref="NodeStatus.SlowMembers"/>.</summary>
+    public bool IsSlow { get; init; }
 }

@@ -91,6 +91,9 @@ public sealed record NodeStatus
     /// it has left for this reason.</summary>
     public IReadOnlyList<GroupName> FailingWork { get => field ?? []; init; }
 
+    /// <summary>Gets the members that answer it late, and to which it therefore turns last.</summary>
+    public IReadOnlyList<NodeId> SlowMembers { get => field ?? []; init; }
+
     /// <summary>Gets its totals.</summary>
     public required NodeTotals Totals { get; init; }
 

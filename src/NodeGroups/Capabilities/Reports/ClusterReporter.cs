@@ -22,6 +22,7 @@ internal sealed class ClusterReporter(NodeContext context, Func<NodeTotals> read
         IReadOnlyList<Member> present = context.Node.All.View.Members;
         IReadOnlyList<MemberLoss> losses = _history.Losses;
         NodeStatus?[] answers = [.. present.Select(member => samples.GetValueOrDefault(member.Id)?.Status)];
+        HashSet<NodeId> slow = FindSlow(answers);
         ClusterStatus status = new()
         {
             ClusterId = context.Options.ClusterId,
@@ -34,8 +35,9 @@ internal sealed class ClusterReporter(NodeContext context, Func<NodeTotals> read
             Members =
             [
                 .. losses.Reverse().Select(Describe)
-                    .Concat(present.Select(member => Describe(member, samples.GetValueOrDefault(member.Id)))
+                    .Concat(present.Select(member => Describe(member, samples.GetValueOrDefault(member.Id), slow))
                         .OrderByDescending(static member => member.Status)
+                        .ThenByDescending(static member => member.IsSlow)
                         .ThenBy(static member => member.Name, StringComparer.Ordinal))
                     .Take(ClusterStatus.MemberLimit),
             ],
@@ -50,6 +52,16 @@ internal sealed class ClusterReporter(NodeContext context, Func<NodeTotals> read
     }
 
     public void Dispose() => _traffic.Dispose();
+
+    /// <summary>Returns the members that two others find slow, or the only other. The reporter may be the slow one, and
+    /// a single opinion may come from a member's own thin link.</summary>
+    private static HashSet<NodeId> FindSlow(NodeStatus?[] answers) =>
+    [
+        .. answers.SelectMany(static answer => answer?.SlowMembers ?? [])
+            .CountBy(static member => member)
+            .Where(opinions => opinions.Value >= Math.Min(2, answers.Length - 1))
+            .Select(static opinions => opinions.Key),
+    ];
 
     /// <summary>Shortens the lists until the status fits a reply.</summary>
     private static ClusterStatus CutTo(int bytes, ClusterStatus status)
@@ -122,7 +134,7 @@ internal sealed class ClusterReporter(NodeContext context, Func<NodeTotals> read
         Tags = loss.Member.Tags,
     };
 
-    private MemberSummary Describe(Member member, MemberSample? sample) => new()
+    private MemberSummary Describe(Member member, MemberSample? sample, HashSet<NodeId> slow) => new()
     {
         Id = member.Id,
         Name = member.Name,
@@ -141,5 +153,6 @@ internal sealed class ClusterReporter(NodeContext context, Func<NodeTotals> read
         DataFolderProblem = sample?.Status.DataFolderProblem,
         RejectedSettings = sample?.Status.RejectedSettings ?? 0,
         FailingWork = sample?.Status.FailingWork ?? [],
+        IsSlow = slow.Contains(member.Id),
     };
 }

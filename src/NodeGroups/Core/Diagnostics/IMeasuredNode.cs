@@ -12,6 +12,9 @@ internal interface IMeasuredNode
     /// <summary>Gets the members in view.</summary>
     IReadOnlyList<Member> Members { get; }
 
+    /// <summary>Gets the members that answer the node late.</summary>
+    IReadOnlyList<NodeId> SlowMembers { get; }
+
     /// <summary>Gets the number of failed members, as in <see cref="ClusterStatus.FailedCount"/>.</summary>
     int FailedCount { get; }
 

@@ -129,6 +129,13 @@ internal static partial class NodeLog
     [LoggerMessage(1027, LogLevel.Information, "{Count} members are alive: {Members}. Members in view: {Total}.")]
     public static partial void MembersRefuted(ILogger logger, int count, string members, int total);
 
+    [LoggerMessage(1050, LogLevel.Information,
+        "{Member} is slow, so this node turns to others first. Check its processor, its thread pool and its link.")]
+    public static partial void MemberSlow(ILogger logger, Member member);
+
+    [LoggerMessage(1051, LogLevel.Information, "{Member} is no slower than the other members.")]
+    public static partial void MemberPrompt(ILogger logger, Member member);
+
     [LoggerMessage(1020, LogLevel.Warning,
         "Other members suspected this node or declared it dead, and it has objected. This is normal after a pause or a "
         + "network failure. If it repeats without one, the machine is overloaded or the network loses many packets.")]

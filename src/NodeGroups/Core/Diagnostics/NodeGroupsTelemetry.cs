@@ -14,6 +14,9 @@ public static class NodeGroupsTelemetry
     /// <summary>Gauge: other members by the cluster key they used last, <see cref="KeyTag"/>.</summary>
     public const string MembersKeys = "nodegroups.members.keys";
 
+    /// <summary>Gauge: 1 for each member that answers the node late, by <see cref="MemberTag"/>.</summary>
+    public const string MembersSlow = "nodegroups.members.slow";
+
     /// <summary>Gauge: keys whose work runs on the node.</summary>
     public const string OwnersKeys = "nodegroups.owners.keys";
 
@@ -141,6 +144,9 @@ public static class NodeGroupsTelemetry
     /// <summary>Tag: the id of a cluster key, <c>plain</c> without encryption, or <c>unmet</c> if there was no
     /// connection so far.</summary>
     public const string KeyTag = "nodegroups.key";
+
+    /// <summary>Tag: the name of another member.</summary>
+    public const string MemberTag = "nodegroups.member";
 
     /// <summary>Tag: the status of a member, or the outcome of a call, a start or a write.</summary>
     public const string StatusTag = "nodegroups.status";

@@ -40,6 +40,8 @@ internal sealed class NodeInstruments : IDisposable
             "{member}",
             "Other members by the cluster key they used last.");
         _meter.CreateObservableGauge(
+            Names.MembersSlow, () => MeasureBy(Names.MemberTag, CountSlow), "{member}", "Members that answer late.");
+        _meter.CreateObservableGauge(
             Names.QueueLength,
             () => MeasureBy(Names.QueueTag, static node => node.Queues()),
             "{item}",
@@ -81,6 +83,11 @@ internal sealed class NodeInstruments : IDisposable
         int suspects = members.Count(static member => member.Status == MemberStatus.Suspect);
         return [("alive", members.Count - suspects), ("suspect", suspects), ("failed", node.FailedCount)];
     }
+
+    private static IEnumerable<(string Name, long Count)> CountSlow(IMeasuredNode node) => node.Members
+        .Where(member => node.SlowMembers.Contains(member.Id))
+        .CountBy(static member => member.Name)
+        .Select(static named => (named.Key, (long)named.Value));
 
     private static IEnumerable<(string Route, long Count)> CountPlanned(IMeasuredNode node) =>
     [

@@ -13,6 +13,7 @@ internal sealed class NodeRuntime : INodeLoop, IDisposable
     private readonly NodeTime _timeProvider;
     private readonly LoopTimer _timer;
     private readonly GossipFlush _gossip;
+    private readonly SlowMemberLog _slowMembers;
     private readonly long _origin;
     private readonly CancellationTokenSource _stopped = new();
     private volatile bool _closed;
@@ -35,6 +36,7 @@ internal sealed class NodeRuntime : INodeLoop, IDisposable
         Sender = new FrameSender(transport, _timeProvider, new SendFailures(logger, time, dials), _stopped.Token);
         Random = new SharedRandom(settings.RandomSeed);
         _gossip = new GossipFlush(this);
+        _slowMembers = new SlowMemberLog(Machine, logger);
         _mailbox = new Mailbox<Input>(options.InboxLimit, ReadBatch);
         _timer = new LoopTimer(_timeProvider, () => Now, () => _mailbox.Post(default));
         Check = new LoopCheck(
@@ -259,6 +261,7 @@ internal sealed class NodeRuntime : INodeLoop, IDisposable
         }
 
         Machine.Advance(BatchStarted, Effects);
+        _slowMembers.Update();
     }
 
     /// <summary>Ends a call or publication that was posted while the node closed.</summary>

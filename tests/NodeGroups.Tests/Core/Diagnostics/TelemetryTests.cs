@@ -15,7 +15,7 @@ internal sealed class TelemetryTests
     private static readonly string[] s_tags =
     [
         NodeGroupsTelemetry.SourceName, NodeGroupsTelemetry.NodeTag, NodeGroupsTelemetry.StatusTag,
-        NodeGroupsTelemetry.KeyTag,
+        NodeGroupsTelemetry.KeyTag, NodeGroupsTelemetry.MemberTag,
         NodeGroupsTelemetry.StrategyTag, NodeGroupsTelemetry.ReasonTag, NodeGroupsTelemetry.MethodTag,
         NodeGroupsTelemetry.GroupTag, NodeGroupsTelemetry.QueueTag, NodeGroupsTelemetry.DirectionTag,
         NodeGroupsTelemetry.TopicTag,

@@ -1,0 +1,31 @@
+using NodeGroups.Protocol;
+using NodeGroups.Protocol.Membership;
+using NodeGroups.Runtime;
+
+namespace NodeGroups.Tool.Tests;
+
+internal sealed class SlowMemberReportTests
+{
+    [Test]
+    public async Task Status_should_name_a_slow_member_and_still_succeed()
+    {
+        await using ToolCluster cluster = await ToolCluster.StartAsync(2);
+        cluster[0].Runtime.Post(new Report(new Peer(cluster[1].Id, cluster[1].Address)), ReadTime.Now);
+        cluster[0].Runtime.CatchUp();
+
+        ToolRun run = await ToolRun.OfAsync(cluster[0], "status");
+
+        Assert.That(run.Lines, Has.Member("web-2 is slow; check its processor, its thread pool and its link."));
+        Assert.That(run.ExitCode, Is.Zero);
+    }
+
+    /// <summary>A member's report that it is slow, at a node that is prompt however busy the machine is.</summary>
+    private sealed class Report(Peer from) : ILoopInput
+    {
+        public void Enter(NodeMachine machine, MonotonicTime now, IEffects effects)
+        {
+            machine.Pace = default;
+            machine.Receive(from, SlownessReport.Message, now, effects);
+        }
+    }
+}
