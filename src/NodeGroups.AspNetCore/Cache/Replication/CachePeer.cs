@@ -20,8 +20,10 @@ internal sealed class CachePeer(Peer node, Follower follower, TimeSpan foundAt)
     /// <summary>Gets or sets whether the last pull had a complete answer that still counts.</summary>
     public bool IsInStep { get; set; }
 
-    /// <summary>Gets or sets when the peer last answered, or else was found; null if it was given up since.</summary>
-    public TimeSpan? AnsweredAt { get; set; } = foundAt;
+    public PeerStanding Standing { get; set; }
+
+    /// <summary>Gets or sets when the peer last answered, was found, or began to be awaited.</summary>
+    public TimeSpan SilentSince { get; set; } = foundAt;
 
     /// <summary>Gets or sets whether the last pull has found the peer's port closed.</summary>
     public bool HasEnded { get; set; }
@@ -29,12 +31,8 @@ internal sealed class CachePeer(Peer node, Follower follower, TimeSpan foundAt)
     /// <summary>Gets or sets until when the peer's writes wait for this instance.</summary>
     public TimeSpan LeaseEnd { get; set; }
 
-    /// <summary>Gets or sets until when this instance waits for the next answer, as it may lack writes of the peer;
-    /// null if it does not.</summary>
-    public TimeSpan? AwaitedUntil { get; set; }
-
     /// <summary>Returns whether this instance must not serve because of the peer.</summary>
-    public bool Blocks(TimeSpan now) => AwaitedUntil is not null && LeaseEnd <= now;
+    public bool Blocks(TimeSpan now) => Standing == PeerStanding.Awaited && LeaseEnd <= now;
 
     /// <summary>Merges a page into the copy.</summary>
     /// <returns>False if a part does not continue the one before. The next pull then asks for the whole value.</returns>

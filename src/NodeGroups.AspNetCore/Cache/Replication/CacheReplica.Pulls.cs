@@ -52,7 +52,7 @@ internal sealed partial class CacheReplica
 
             return page with
             {
-                IsBehind = asker.AwaitedUntil is not null,
+                IsBehind = asker.Standing == PeerStanding.Awaited,
                 HasStarted = _roster.HasStarted,
                 Peers = pull.IsInStep ? [] : _roster.ListActive(now),
             };
@@ -98,7 +98,7 @@ internal sealed partial class CacheReplica
         {
             lock (_lock)
             {
-                _roster.Await(peer, ReadClock());
+                PeerRoster.Await(peer, ReadClock());
             }
         }
 

@@ -24,9 +24,21 @@ internal sealed class PeerRoster(CacheCopy copy, int pageBytes, Action<CachePeer
     /// only others can reach would be awaited for ever.</summary>
     private HashSet<NodeId>? _recovery = [];
 
-    /// <summary>Until when a recovery waits for an answer of any instance that has started; zero once it has one.</summary>
-    private TimeSpan? _searchEnd;
+    private Search _search;
+    private TimeSpan _searchEnd;
     private GroupView? _view;
+
+    /// <summary>How far a recovery has come in finding an instance that has started.</summary>
+    private enum Search
+    {
+        /// <summary>No instance has answered yet. This may be the first.</summary>
+        Alone,
+
+        /// <summary>The recovery waits for one, up to <see cref="_searchEnd"/>.</summary>
+        Looking,
+
+        Found,
+    }
 
     public IReadOnlyList<CachePeer> Peers => _peers;
 
@@ -43,7 +55,7 @@ internal sealed class PeerRoster(CacheCopy copy, int pageBytes, Action<CachePeer
 
     public bool MayServe(TimeSpan now)
     {
-        if (_recovery is not null && now < _searchEnd)
+        if (_recovery is not null && _search == Search.Looking && now < _searchEnd)
         {
             return false;
         }
@@ -115,7 +127,9 @@ internal sealed class PeerRoster(CacheCopy copy, int pageBytes, Action<CachePeer
         }
     }
 
-    public void GiveUpSilent(TimeSpan now) => _peers.FindAll(peer => peer.AwaitedUntil <= now).ForEach(peer => GiveUp(peer, now));
+    public void GiveUpSilent(TimeSpan now) => _peers
+        .FindAll(peer => peer.Standing == PeerStanding.Awaited && now - peer.SilentSince >= Silence)
+        .ForEach(peer => GiveUp(peer, now));
 
     public void OnPause(TimeSpan since, TimeSpan now)
     {
@@ -140,6 +154,7 @@ internal sealed class PeerRoster(CacheCopy copy, int pageBytes, Action<CachePeer
         if (_recovery.Count > 0 && now - since > CacheLimits.Silence)
         {
             // All may have been replaced meanwhile, by instances that the node has yet to find.
+            _search = Search.Looking;
             _searchEnd = now + CacheLimits.Search;
         }
     }
@@ -158,9 +173,17 @@ internal sealed class PeerRoster(CacheCopy copy, int pageBytes, Action<CachePeer
     public void OnPage(CachePeer peer, Page page, TimeSpan sentAt, TimeSpan now)
     {
         HasMetOthers = true;
+        if (page.HasStarted)
+        {
+            _search = Search.Found;
+        }
+        else if (_search == Search.Alone)
+        {
+            // New instances can join each other a moment before they meet the running ones.
+            _search = Search.Looking;
+            _searchEnd = now + CacheLimits.Gathering;
+        }
 
-        // New instances can join each other a moment before they meet the running ones.
-        _searchEnd = page.HasStarted ? TimeSpan.Zero : _searchEnd ?? (now + CacheLimits.Gathering);
         foreach (Peer named in page.Peers.Where(one => _recovery is not null && one.Id != copy.Self))
         {
             Meet(named, now);
@@ -178,10 +201,10 @@ internal sealed class PeerRoster(CacheCopy copy, int pageBytes, Action<CachePeer
             copy.Log.EvictUpTo(sentAt - age);
         }
 
-        peer.AnsweredAt = now;
+        peer.SilentSince = now;
         peer.HasEnded = false;
         peer.IsInStep = page.IsComplete;
-        peer.AwaitedUntil = page.IsLease ? null : now + Silence;
+        peer.Standing = page.IsLease ? PeerStanding.Trusted : PeerStanding.Awaited;
         if (page.IsLease)
         {
             peer.LeaseEnd = sentAt + CacheLimits.Lease;
@@ -203,7 +226,7 @@ internal sealed class PeerRoster(CacheCopy copy, int pageBytes, Action<CachePeer
         bool hasNoCache = result is CallResult.UnknownMethod or CallResult.UnknownService && peer.Follower.PulledAt is null;
 
         // An awaited peer keeps its time: after a pause, the view is old, and so may be the end of a connection.
-        bool isExpected = peer.AwaitedUntil is not null || now - peer.Follower.PulledAt < CacheLimits.Lease;
+        bool isExpected = peer.Standing == PeerStanding.Awaited || now - peer.Follower.PulledAt < CacheLimits.Lease;
         bool isLost = result is CallResult.Unreachable or CallResult.TimedOut && _view?.Contains(peer.Node.Id) != true
             && (isPortClosed || !isExpected);
         if (isLost || result == CallResult.Stopping)
@@ -226,21 +249,25 @@ internal sealed class PeerRoster(CacheCopy copy, int pageBytes, Action<CachePeer
     }
 
     /// <summary>Stops serving until a peer has answered completely, or is silent.</summary>
-    public void Await(CachePeer peer, TimeSpan now)
+    public static void Await(CachePeer peer, TimeSpan now)
     {
         peer.IsInStep = false;
         peer.LeaseEnd = default;
-        peer.AwaitedUntil = now + Silence;
+        peer.Standing = PeerStanding.Awaited;
+        peer.SilentSince = now;
     }
 
-    private static bool IsAnswering(CachePeer peer, TimeSpan at) =>
-        peer.AwaitedUntil is not null || at - peer.AnsweredAt < CacheLimits.Lease;
+    private static bool IsAnswering(CachePeer peer, TimeSpan at) => peer.Standing switch
+    {
+        PeerStanding.Trusted => at - peer.SilentSince < CacheLimits.Lease,
+        PeerStanding.GivenUp => false,
+        _ => true,
+    };
 
     private void GiveUp(CachePeer peer, TimeSpan now)
     {
         bool hasBlocked = peer.Blocks(now);
-        peer.AwaitedUntil = null;
-        peer.AnsweredAt = null;
+        peer.Standing = PeerStanding.GivenUp;
         if (!hasBlocked)
         {
             return;
