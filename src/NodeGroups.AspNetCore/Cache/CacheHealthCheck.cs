@@ -9,5 +9,6 @@ internal sealed class CacheHealthCheck(CacheStarter starter) : IHealthCheck
         Task.FromResult(
             starter.Diagnostics.IsFull ? HealthCheckResult.Degraded("The distributed cache is full, and evicts entries.")
             : starter.Figures.IsServing ? HealthCheckResult.Healthy()
+            : starter.Diagnostics.IsLeftBehind ? HealthCheckResult.Degraded("This instance is slow, so its cache asks the others.")
             : HealthCheckResult.Degraded("The distributed cache has not caught up with the other instances."));
 }

@@ -90,18 +90,20 @@ internal sealed class ClusterCache(CacheStarter starter, BlockedCallers blocked)
     {
         CheckKey(key);
         token.ThrowIfCancellationRequested();
-        return starter.Replica is { IsCompletedSuccessfully: true } started && started.Result.TryRead(key, out byte[]? value)
-            ? new ValueTask<byte[]?>(value)
-            : ReadLaterAsync(key, token);
+        return starter.Replica is { IsCompletedSuccessfully: true } started
+            && started.Result.TryRead(key, PeerRoster.NoTicket, out byte[]? value)
+                ? new ValueTask<byte[]?>(value)
+                : ReadLaterAsync(key, token);
     }
 
     private async ValueTask<byte[]?> ReadLaterAsync(string key, CancellationToken token)
     {
         CacheReplica replica = await starter.Replica.WaitAsync(token).ConfigureAwait(false);
         byte[]? value;
-        while (!replica.TryRead(key, out value))
+        long ticket = PeerRoster.NoTicket;
+        while (!replica.TryRead(key, ticket, out value))
         {
-            await CatchUpAsync(replica, token).ConfigureAwait(false);
+            ticket = await CatchUpAsync(replica, token).ConfigureAwait(false);
         }
 
         return value;
@@ -112,15 +114,16 @@ internal sealed class ClusterCache(CacheStarter starter, BlockedCallers blocked)
         token.ThrowIfCancellationRequested();
         CacheReplica replica = await starter.Replica.WaitAsync(token).ConfigureAwait(false);
         Task? confirmed;
-        while ((confirmed = replica.TryWrite(key, value, options)) is null)
+        long ticket = PeerRoster.NoTicket;
+        while ((confirmed = replica.TryWrite(key, value, options, ticket)) is null)
         {
-            await CatchUpAsync(replica, token).ConfigureAwait(false);
+            ticket = await CatchUpAsync(replica, token).ConfigureAwait(false);
         }
 
         await confirmed.WaitAsync(token).ConfigureAwait(false);
     }
 
-    private Task CatchUpAsync(CacheReplica replica, CancellationToken token)
+    private Task<long> CatchUpAsync(CacheReplica replica, CancellationToken token)
     {
         starter.Diagnostics.OnWait();
         return replica.CatchUpAsync(CacheLimits.CallerWait, token);

@@ -1,8 +1,8 @@
 using Microsoft.Extensions.Caching.Distributed;
-using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 using NodeGroups.Caching;
 using NodeGroups.Testing;
+using static NodeGroups.AspNetCore.Tests.CacheSteps;
 
 namespace NodeGroups.AspNetCore.Tests;
 
@@ -11,8 +11,6 @@ namespace NodeGroups.AspNetCore.Tests;
 [Parallelizable(ParallelScope.Children)]
 internal sealed class CacheHistoryTests
 {
-    private const string Key = "key";
-
     private static readonly DistributedCacheEntryOptions s_session = new() { SlidingExpiration = TimeSpan.FromMinutes(20) };
 
     [TestCase(30)]
@@ -288,24 +286,4 @@ internal sealed class CacheHistoryTests
         await cluster.DelayAsync(TimeSpan.FromMinutes(61));
         Assert.That(a.Get<CacheStarter>().Figures, Is.EqualTo(new CacheFigures(0, 0, 0, 0, IsServing: true)));
     });
-
-    private static TimeSpan Seconds(double seconds) => TimeSpan.FromSeconds(seconds);
-
-    private static IDistributedCache Cache(TestHost host) => host.Get<IDistributedCache>();
-
-    private static Task<TestHost> StartAsync(TestCluster cluster)
-    {
-        cluster.TimeLimit = TimeSpan.FromHours(3);
-        cluster.CutsEndConnections = true;
-        return cluster.StartAsync(
-            $"web{cluster.Hosts.Count}",
-            static host => host.Services.AddNodeGroupsDistributedCache(static cache => cache.BytesLimit = 8 << 20).AddHealthChecks());
-    }
-
-    private static async Task<(TestHost, TestHost, TestHost)> StartThreeAsync(TestCluster cluster) =>
-        (await StartAsync(cluster), await StartAsync(cluster), await StartAsync(cluster));
-
-    private static async Task ExpectAsync(TestCluster cluster, string? value, string key = Key) => Assert.That(
-        await Task.WhenAll(cluster.Hosts.Where(static host => host.IsRunning).Select(host => Cache(host).GetStringAsync(key))),
-        Is.All.EqualTo(value));
 }

@@ -3,6 +3,7 @@ using Microsoft.Extensions.Caching.Hybrid;
 using Microsoft.Extensions.DependencyInjection;
 using NodeGroups.Caching;
 using NodeGroups.Protocol;
+using NodeGroups.Runtime;
 using ZiggyCreatures.Caching.Fusion;
 
 namespace NodeGroups.AspNetCore.Tests;
@@ -108,12 +109,26 @@ internal sealed class ClusterCacheTests
     [Test]
     public void Awaited_instance_outside_the_view_should_be_given_up_for_a_closed_port_but_not_for_a_reset([Values] bool isPortClosed)
     {
-        PeerRoster roster = new(new CacheCopy(new NodeId(1, 1), 1 << 20, TimeProvider.System), 1000, static _ => { });
+        CacheCopy copy = new(new NodeId(1, 1), 1 << 20, TimeProvider.System);
+        PeerRoster roster = new(copy, 1000, ProcessPlatform.Instance.Promptness, static _ => { });
         CachePeer peer = roster.Meet(new Peer(new NodeId(2, 2), NodeAddress.Loopback(1)), TimeSpan.Zero);
 
         roster.OnFailure(peer, CallResult.Unreachable, isPortClosed, TimeSpan.Zero);
 
-        Assert.That(roster.MayServe(TimeSpan.Zero), Is.EqualTo(isPortClosed));
+        Assert.That(roster.MayServe(PeerRoster.NoTicket, TimeSpan.Zero), Is.EqualTo(isPortClosed));
+    }
+
+    [Test]
+    public void Pull_of_release_1752_should_need_a_lease()
+    {
+        ValueFormat<Pull> format = PullMethod.For("default").RequestFormat;
+        byte[] released = [7, 0, 1, 0, 0];
+
+        byte[] present = format.Write(new Pull(7, 0, IsInStep: true, IsLeaving: false, []) { NeedsNoLease = true });
+
+        Assert.That(present, Is.EqualTo((byte[])[.. released, 1]));
+        Assert.That(format.TryRead(present, out Pull? pull) && pull!.NeedsNoLease, Is.True);
+        Assert.That(format.TryRead(released, out pull) && !pull!.NeedsNoLease, Is.True);
     }
 
     [Test]

@@ -15,9 +15,13 @@ internal sealed partial class CacheDiagnostics(ILogger logger)
     private long _evictions;
     private TimeSpan _fullUntil;
     private volatile bool _isFull;
+    private bool _isLeftBehind;
     private bool _hasLoggedUnreadable;
 
     public bool IsFull => _isFull;
+
+    /// <summary>Gets whether other instances find this one slow, and do not wait for it.</summary>
+    public bool IsLeftBehind => Volatile.Read(ref _isLeftBehind);
 
     public void Publish(Meter meter, string node, Func<CacheFigures> read)
     {
@@ -48,6 +52,24 @@ internal sealed partial class CacheDiagnostics(ILogger logger)
         _isFull = now < _fullUntil;
     }
 
+    /// <summary>Takes <see cref="IsLeftBehind"/>, at each tick.</summary>
+    public void OnStanding(bool isLeftBehind)
+    {
+        if (Interlocked.Exchange(ref _isLeftBehind, isLeftBehind) == isLeftBehind)
+        {
+            return;
+        }
+
+        if (isLeftBehind)
+        {
+            LogLeftBehind(logger);
+        }
+        else
+        {
+            LogKeepsUp(logger);
+        }
+    }
+
     public void OnNotHandedOver(int entries) => LogNotHandedOver(logger, entries);
 
     public void OnPlainText() => LogPlainText(logger);
@@ -76,6 +98,14 @@ internal sealed partial class CacheDiagnostics(ILogger logger)
     [LoggerMessage(1963, LogLevel.Warning,
         "The distributed cache cannot read an answer of {Peer}, and keeps asking. Further cases are not logged.")]
     private static partial void LogUnreadable(ILogger logger, NodeAddress peer);
+
+    [LoggerMessage(1964, LogLevel.Information,
+        "Other instances find this one slow, so their writes to the distributed cache do not wait for it. Each of its calls "
+        + "asks them first.")]
+    private static partial void LogLeftBehind(ILogger logger);
+
+    [LoggerMessage(1965, LogLevel.Information, "The distributed cache keeps up with the other instances again.")]
+    private static partial void LogKeepsUp(ILogger logger);
 }
 
 /// <summary>The state of an instance's cache.</summary>

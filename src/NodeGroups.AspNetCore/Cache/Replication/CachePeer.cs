@@ -1,10 +1,13 @@
 using NodeGroups.Protocol;
+using NodeGroups.Runtime;
 
 namespace NodeGroups.Caching;
 
 /// <summary>Another instance as this one pulls from it.</summary>
 internal sealed class CachePeer(Peer node, Follower follower, TimeSpan foundAt)
 {
+    private readonly TimeSpan _foundAt = foundAt;
+
     /// <summary>The entry whose value has arrived up to <see cref="Offset"/>.</summary>
     private CacheEntry? _unfinished;
 
@@ -31,8 +34,27 @@ internal sealed class CachePeer(Peer node, Follower follower, TimeSpan foundAt)
     /// <summary>Gets or sets until when the peer's writes wait for this instance.</summary>
     public TimeSpan LeaseEnd { get; set; }
 
-    /// <summary>Returns whether this instance must not serve because of the peer.</summary>
+    /// <summary>Gets or sets the number of the last pull that had a complete answer; 0 if none counts.</summary>
+    public long CompletePull { get; set; }
+
+    /// <summary>Gets whether callers wait for the peer until it answers or is given up.</summary>
+    public bool IsExpected => Standing is PeerStanding.Awaited or PeerStanding.Withholding;
+
+    /// <summary>Returns whether this instance has yet to catch up with the peer.</summary>
     public bool Blocks(TimeSpan now) => Standing == PeerStanding.Awaited && LeaseEnd <= now;
+
+    /// <summary>Returns whether a write of the peer may have returned that this instance lacks, other than by a cut.</summary>
+    public bool MayBeAhead(TimeSpan now, Promptness promptness)
+    {
+        if (LeaseEnd > now || Standing == PeerStanding.GivenUp)
+        {
+            return false;
+        }
+
+        // The peer only seems silent if its answer waits in this process. A new peer's writes wait as if it gave a lease.
+        TimeSpan silence = now - TimeSpan.Max(_foundAt, LeaseEnd - CacheLimits.Lease);
+        return IsExpected || (silence >= CacheLimits.Lease && promptness.Pace.Explains(silence));
+    }
 
     /// <summary>Merges a page into the copy.</summary>
     /// <returns>False if a part does not continue the one before. The next pull then asks for the whole value.</returns>

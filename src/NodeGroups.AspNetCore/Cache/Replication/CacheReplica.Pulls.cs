@@ -14,13 +14,18 @@ internal sealed partial class CacheReplica
     /// <summary>Ends the wait of the open pulls, after a change of this instance or a tick.</summary>
     private readonly Signal _news = new();
 
+    /// <summary>Ends the rest between two pulls without a lease, after a caller has taken a ticket or a tick.</summary>
+    private readonly Signal _demand = new();
+
     /// <summary>The turn to fetch many pages. The next peer then sends only what the one before did not have.</summary>
     private readonly SemaphoreSlim _copying = new(1);
+    private long _lastTicket;
 
     private enum NextStep
     {
         Pull,
         Copy,
+        Rest,
         Retry,
         End,
     }
@@ -36,7 +41,10 @@ internal sealed partial class CacheReplica
             asker = _roster.Meet(new Peer(call.Caller, call.CallerAddress), now);
             asker.Follower.OnPull(pull, now);
             Settle(now);
-            news = pull.IsInStep && asker.Follower.Confirmed >= _copy.Written ? _news.Next : Task.CompletedTask;
+
+            // Without a lease, callers of the asker may be waiting for this answer.
+            bool mayWait = pull.IsInStep && asker.Follower.Confirmed >= _copy.Written && !WithholdsLease(asker, pull, now);
+            news = mayWait ? _news.Next : Task.CompletedTask;
         }
 
         await news.ConfigureAwait(false);
@@ -44,20 +52,29 @@ internal sealed partial class CacheReplica
         {
             RefuseIfClosed();
             TimeSpan now = ReadClock();
-            Page page = asker.Follower.Answer(pull, now);
-            if (!page.IsComplete && pull.HasLeaseOf(_copy.Self) && KeepsUp(asker.Follower, now))
+            bool withholdsLease = WithholdsLease(asker, pull, now);
+            Page page = asker.Follower.Answer(pull, withholdsLease, now);
+            if (!page.IsComplete && !withholdsLease && pull.HasLeaseOf(_copy.Self) && KeepsUp(asker.Follower, now))
             {
                 page = asker.Follower.RenewInBacklog(page, now);
             }
 
             return page with
             {
-                IsBehind = asker.Standing == PeerStanding.Awaited,
+                IsBehind = asker.IsExpected,
                 HasStarted = _roster.HasStarted,
                 Peers = pull.IsInStep ? [] : _roster.ListActive(now),
             };
         }
     }
+
+    /// <summary>Returns whether writes stop waiting for an asker. That takes another instance which is there to confirm
+    /// them.</summary>
+    private bool WithholdsLease(CachePeer asker, Pull pull, TimeSpan now) =>
+        pull.NeedsNoLease && _node.IsSlow(asker.Node.Id) && HasPromptFollower(now);
+
+    private bool HasPromptFollower(TimeSpan now) => _roster.Peers.Any(
+        peer => peer.Follower.LeaseEnd > now && !peer.Follower.IsLeaving && !_node.IsSlow(peer.Node.Id));
 
     /// <summary>Returns whether a follower has all writes that have returned, and holds up none that another one has.
     /// One slow instance has to lose its lease, but a writer must not leave all behind.</summary>
@@ -85,8 +102,22 @@ internal sealed partial class CacheReplica
             {
                 await Task.Delay(s_retryPause, _clock).ConfigureAwait(false);
             }
+            else if (next == NextStep.Rest)
+            {
+                await WaitForDemandAsync(peer).ConfigureAwait(false);
+            }
 
             next = await (next == NextStep.Copy ? CopyAsync(peer) : PullAsync(peer)).ConfigureAwait(false);
+        }
+    }
+
+    /// <summary>A peer that withholds its lease answers at once, so pulls would otherwise follow each other without a
+    /// pause.</summary>
+    private Task WaitForDemandAsync(CachePeer peer)
+    {
+        lock (_lock)
+        {
+            return _isClosed || _lastTicket >= peer.CompletePull ? Task.CompletedTask : _demand.Next;
         }
     }
 
@@ -118,6 +149,7 @@ internal sealed partial class CacheReplica
         Pull pull;
         TimeSpan sentAt;
         int round;
+        long number;
         lock (_lock)
         {
             if (_isClosed)
@@ -128,6 +160,7 @@ internal sealed partial class CacheReplica
             sentAt = ReadClock();
             round = _roster.Round;
             pull = _roster.CreatePull(peer, _isLeaving, sentAt);
+            number = _roster.LastPull;
         }
 
         (Page? page, CallResult result) = await CallAsync(peer.Node, pull).ConfigureAwait(false);
@@ -145,8 +178,10 @@ internal sealed partial class CacheReplica
             NextStep next;
             if (page is not null && peer.TryTake(page, _copy, now))
             {
-                _roster.OnPage(peer, page, sentAt, now);
-                next = peer.Blocks(now) ? NextStep.Copy : NextStep.Pull;
+                _roster.OnPage(peer, page, number, sentAt, now);
+                next = peer.Blocks(now) ? NextStep.Copy
+                    : peer.Standing == PeerStanding.Withholding ? NextStep.Rest
+                    : NextStep.Pull;
             }
             else
             {
@@ -158,11 +193,16 @@ internal sealed partial class CacheReplica
         }
     }
 
+    /// <summary>An answer counts however late it comes. A time-out that none can meet would make a cut of a delay.</summary>
+    private TimeSpan ChooseTimeout(Peer node) => TimeSpan.Max(
+        _node.IsSlow(node.Id) ? CacheLimits.CallerWait : CacheLimits.Lease,
+        TimeSpan.Min(_promptness.Pace.Allowance, CacheLimits.BacklogWait));
+
     private async ValueTask<(Page? Page, CallResult Result)> CallAsync(Peer node, Pull pull)
     {
         try
         {
-            OutgoingCall call = new(node, default, _method.Name, _method.RequestFormat.Write(pull), CacheLimits.Lease);
+            OutgoingCall call = new(node, default, _method.Name, _method.RequestFormat.Write(pull), ChooseTimeout(node));
             RawReply reply = await _node.Caller.CallAsync(call, CancellationToken.None).ConfigureAwait(false);
             Page? page = null;
             if (reply.Result == CallResult.Replied && !_method.ReplyFormat.TryRead(reply.Payload, out page))

@@ -16,6 +16,7 @@ internal sealed partial class CacheReplica
 
     /// <summary>Not the application's clock, which a test may stop or move by hours.</summary>
     private readonly TimeProvider _clock;
+    private readonly Promptness _promptness;
     private readonly long _started;
     private readonly ITimer _ticks;
     private readonly CacheCopy _copy;
@@ -24,11 +25,12 @@ internal sealed partial class CacheReplica
 
     /// <summary>Is raised after each tick, pull and answer.</summary>
     private readonly Signal _progress = new();
+    private TimeSpan _tickedAt;
     private TimeSpan _awakeAt;
 
-    /// <summary>When this instance last started or stopped serving, or woke.</summary>
+    /// <summary>When this instance last caught up, fell behind, or woke.</summary>
     private TimeSpan _turnedAt;
-    private bool _isServing;
+    private bool _hasCaughtUp;
     private bool _isLeaving;
     private bool _isClosed;
 
@@ -38,12 +40,14 @@ internal sealed partial class CacheReplica
         _node = node;
         _diagnostics = diagnostics;
         _clock = node.Runtime.Platform.Clock;
+        _promptness = node.Runtime.Platform.Promptness;
         _started = _clock.GetTimestamp();
         _method = PullMethod.For(options.Name);
         _copy = new CacheCopy(node.Id, options.BytesLimit, node.Options.TimeProvider);
         _roster = new PeerRoster(
             _copy,
             Math.Min(CacheLimits.PageBytes, node.Options.Transport.FrameBytes / 2),
+            _promptness,
             peer => _ = Background.Run(() => FollowAsync(peer)));
         lock (_lock)
         {
@@ -64,20 +68,22 @@ internal sealed partial class CacheReplica
             lock (_lock)
             {
                 EntryLog log = _copy.Log;
-                return new CacheFigures(log.Values, log.Bytes, log.Evictions, _copy.Known.Count, _isServing && !_isClosed);
+                bool isServing = _hasCaughtUp && !_isClosed && _roster.MayServe(PeerRoster.NoTicket, _clock.GetElapsedTime(_started));
+                return new CacheFigures(log.Values, log.Bytes, log.Evictions, _copy.Known.Count, isServing);
             }
         }
     }
 
     /// <summary>Reads a key, unless this instance has to catch up first.</summary>
     /// <param name="key">The key.</param>
+    /// <param name="ticket">The result of <see cref="CatchUpAsync"/>, or <see cref="PeerRoster.NoTicket"/>.</param>
     /// <param name="value">The stored array, which nobody may change; null if there is none.</param>
-    public bool TryRead(string key, out byte[]? value)
+    public bool TryRead(string key, long ticket, out byte[]? value)
     {
         lock (_lock)
         {
             value = null;
-            if (!MayServe(out TimeSpan now))
+            if (!MayServe(ticket, out TimeSpan now))
             {
                 return false;
             }
@@ -95,11 +101,11 @@ internal sealed partial class CacheReplica
     /// <summary>Sets or removes a key, unless this instance has to catch up first: the stamp must beat all confirmed
     /// ones.</summary>
     /// <returns>A task that completes with the confirmation; null if nothing was written.</returns>
-    public Task? TryWrite(string key, byte[]? value, DistributedCacheEntryOptions? options)
+    public Task? TryWrite(string key, byte[]? value, DistributedCacheEntryOptions? options, long ticket)
     {
         lock (_lock)
         {
-            if (!MayServe(out TimeSpan now))
+            if (!MayServe(ticket, out TimeSpan now))
             {
                 return null;
             }
@@ -112,14 +118,24 @@ internal sealed partial class CacheReplica
         }
     }
 
-    /// <summary>Waits until this instance has caught up.</summary>
+    /// <summary>Waits until this instance has all writes that have returned so far.</summary>
+    /// <returns>The ticket with which the caller can read or write.</returns>
     /// <exception cref="TimeoutException">That takes longer than the limit.</exception>
-    public async Task CatchUpAsync(TimeSpan limit, CancellationToken cancellationToken)
+    public async Task<long> CatchUpAsync(TimeSpan limit, CancellationToken cancellationToken)
     {
-        if (!await WaitUntilAsync(() => MayServe(out _), limit, cancellationToken).ConfigureAwait(false))
+        long ticket;
+        lock (_lock)
+        {
+            ticket = _lastTicket = _roster.LastPull;
+            _demand.Raise();
+        }
+
+        if (!await WaitUntilAsync(() => MayServe(ticket, out _), limit, cancellationToken).ConfigureAwait(false))
         {
             throw CreateTimeout();
         }
+
+        return ticket;
     }
 
     private static TimeoutException CreateTimeout() => new(
@@ -128,14 +144,14 @@ internal sealed partial class CacheReplica
 
     private static TimeoutException CreateBacklogTimeout() => new(
         $"No other instance has confirmed a write to the distributed cache within {CacheLimits.BacklogWait.TotalSeconds} s, "
-        + "because more is written than they can receive. The write may still take effect.");
+        + "because more is written than they can receive, or this instance is overloaded. The write may still take effect.");
 
     private static InvalidOperationException CreateStopped() => new("The distributed cache has stopped with its node.");
 
-    private bool MayServe(out TimeSpan now)
+    private bool MayServe(long ticket, out TimeSpan now)
     {
         now = ReadClock();
-        return _isClosed ? throw CreateStopped() : _roster.MayServe(now);
+        return _isClosed ? throw CreateStopped() : _roster.MayServe(ticket, now);
     }
 
     /// <summary>Returns the uptime. Whatever runs first after a pause notices it here.</summary>
@@ -154,6 +170,7 @@ internal sealed partial class CacheReplica
     private void Tick()
     {
         long evictions;
+        bool isLeftBehind;
         lock (_lock)
         {
             if (_isClosed)
@@ -162,10 +179,13 @@ internal sealed partial class CacheReplica
             }
 
             TimeSpan now = _awakeAt = ReadClock();
+            _promptness.Check(now - _tickedAt - CacheLimits.Tick);
+            _tickedAt = now;
             _roster.GiveUpSilent(now);
             Settle(now);
             _news.Raise();
-            if (_isServing && _copy.TryTidy(now, _roster.Peers.Select(static peer => peer.Node.Id)))
+            _demand.Raise();
+            if (_hasCaughtUp && _copy.TryTidy(now, _roster.Peers.Select(static peer => peer.Node.Id)))
             {
                 foreach (CachePeer peer in _roster.Peers)
                 {
@@ -174,8 +194,11 @@ internal sealed partial class CacheReplica
             }
 
             evictions = _copy.Log.Evictions;
+            isLeftBehind = _roster.Peers.Any(static peer => peer.Standing == PeerStanding.Withholding)
+                || (_diagnostics.IsLeftBehind && !_hasCaughtUp);
         }
 
+        _diagnostics.OnStanding(isLeftBehind);
         _diagnostics.OnEvictions(evictions, _clock.GetElapsedTime(_started));
     }
 
@@ -183,17 +206,19 @@ internal sealed partial class CacheReplica
     private void Settle(TimeSpan now)
     {
         _roster.OnView(_node.Node.All.View, now);
-        if (_isServing != _roster.MayServe(now))
+        if (_hasCaughtUp != _roster.HasCaughtUp(now))
         {
-            _isServing = !_isServing;
+            _hasCaughtUp = !_hasCaughtUp;
             _turnedAt = now;
         }
 
-        if (_isServing)
+        if (_hasCaughtUp)
         {
             // Each lease that is younger than a write came with that write, but for those after a pause or in a backlog.
+            // And the answers of a late instance may come after their pulls have timed out.
             TimeSpan leaseAgo = now - CacheLimits.Lease;
-            bool isLeaseEnough = _turnedAt <= leaseAgo && _roster.Peers.All(peer => peer.Follower.BacklogLeaseEnd <= now);
+            bool isLeaseEnough = _turnedAt <= leaseAgo && _roster.Peers.All(peer => peer.Follower.BacklogLeaseEnd <= now)
+                && (_writes.FindOldest(madeBy: leaseAgo) is null || !_promptness.Pace.Explains(CacheLimits.Lease));
             _writes.Release(_roster.FindConfirmed(now), madeBy: isLeaseEnough ? leaseAgo : TimeSpan.MinValue);
             _writes.Fail(CreateBacklogTimeout, madeBy: now - CacheLimits.BacklogWait);
         }
@@ -214,6 +239,7 @@ internal sealed partial class CacheReplica
             _isLeaving = true;
             end = _copy.Log.End;
             _news.Raise();
+            _demand.Raise();
         }
 
         int lost = 0;
@@ -241,6 +267,7 @@ internal sealed partial class CacheReplica
             _ticks.Dispose();
             _writes.Fail(CreateStopped, madeBy: TimeSpan.MaxValue);
             _news.Raise();
+            _demand.Raise();
             _progress.Raise();
         }
     }

@@ -1,3 +1,5 @@
+using NodeGroups.Runtime;
+
 namespace NodeGroups.Caching;
 
 /// <summary>Another instance as it pulls from this one: what it has, what it gets next, and how long writes wait for
@@ -19,10 +21,17 @@ internal sealed class Follower(CacheCopy copy, int pageBytes)
     /// <summary>Gets the number up to which it has the changes of this instance.</summary>
     public long Confirmed => _known.GetValueOrDefault(copy.Self);
 
+    /// <summary>Gets whether its last complete answer was no lease.</summary>
+    public bool IsLeaseWithheld { get; private set; }
+
     public bool IsLeaving => _latest is { IsLeaving: true };
 
     /// <summary>Returns whether it has all that the log had at a position.</summary>
     public bool Has(long position) => _latest is { IsInStep: true } && _latest.Cursor >= position;
+
+    /// <summary>Returns whether it has a lease, or only lacks one because its pull may be waiting in this process.</summary>
+    public bool MayRelyOnLease(TimeSpan now, Promptness promptness) => LeaseEnd > now
+        || (LeaseEnd != default && !IsLeaseWithheld && promptness.Pace.Explains(now - LeaseEnd + CacheLimits.Lease));
 
     public void OnPull(Pull pull, TimeSpan now)
     {
@@ -39,7 +48,7 @@ internal sealed class Follower(CacheCopy copy, int pageBytes)
         }
     }
 
-    public Page Answer(Pull pull, TimeSpan now)
+    public Page Answer(Pull pull, bool withholdsLease, TimeSpan now)
     {
         Page page = ReadPage(pull, now, mayDefer: pull.IsInStep);
         if (!page.IsComplete)
@@ -48,7 +57,16 @@ internal sealed class Follower(CacheCopy copy, int pageBytes)
             return pull.IsInStep ? ReadPage(pull, now, mayDefer: false) : page;
         }
 
-        LeaseEnd = now + CacheLimits.Lease;
+        IsLeaseWithheld = withholdsLease;
+        if (withholdsLease)
+        {
+            page = page with { IsLease = false };
+        }
+        else
+        {
+            LeaseEnd = now + CacheLimits.Lease;
+        }
+
         List<WriterProgress> known = [new(copy.Self, copy.Written)];
         if (pull.IsInStep)
         {

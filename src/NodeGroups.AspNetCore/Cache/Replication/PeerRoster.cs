@@ -1,4 +1,5 @@
 using NodeGroups.Protocol;
+using NodeGroups.Runtime;
 
 namespace NodeGroups.Caching;
 
@@ -7,14 +8,20 @@ namespace NodeGroups.Caching;
 /// <para>Writers wait for an instance that keeps pulling. So it can lack a confirmed write only after its start, after
 /// a pause, or if a writer has left it behind. It then <em>awaits</em> a complete answer from the peers in
 /// question. A peer that merely falls silent holds up no read.</para>
+/// <para>Without a lease, a caller takes a <em>ticket</em>, and waits for complete answers to later pulls. So a slow instance
+/// pays a round trip for each call, as the client of a server does, and the others need not wait for it.</para>
 /// <para>A <em>recovery</em> follows the start and each pause. It also awaits the instances that the answers name,
 /// because the view may lack them yet.</para>
 /// </remarks>
 /// <param name="copy">This instance's copy.</param>
 /// <param name="pageBytes">The size of a page.</param>
+/// <param name="promptness">Tells whether silence is evidence.</param>
 /// <param name="follow">Starts to pull from a new peer.</param>
-internal sealed class PeerRoster(CacheCopy copy, int pageBytes, Action<CachePeer> follow)
+internal sealed class PeerRoster(CacheCopy copy, int pageBytes, Promptness promptness, Action<CachePeer> follow)
 {
+    /// <summary>The ticket of a caller that has not waited, for which only leases count.</summary>
+    public const long NoTicket = long.MaxValue;
+
     private readonly List<CachePeer> _peers = [];
 
     /// <summary>The members that have no cache of this name, or have closed it.</summary>
@@ -45,6 +52,9 @@ internal sealed class PeerRoster(CacheCopy copy, int pageBytes, Action<CachePeer
     /// <summary>Gets a number that changes whenever the answers under way no longer prove anything.</summary>
     public int Round { get; private set; }
 
+    /// <summary>Gets the number of the latest pull, which is the ticket of a caller that comes now.</summary>
+    public long LastPull { get; private set; }
+
     /// <summary>Gets whether another instance has ever answered.</summary>
     public bool HasMetOthers { get; private set; }
 
@@ -53,7 +63,27 @@ internal sealed class PeerRoster(CacheCopy copy, int pageBytes, Action<CachePeer
 
     private TimeSpan Silence => HasStarted ? CacheLimits.Silence : CacheLimits.SilenceAtStart;
 
-    public bool MayServe(TimeSpan now)
+    /// <summary>Returns whether this instance has every write that returned before a caller took its ticket.</summary>
+    public bool MayServe(long ticket, TimeSpan now)
+    {
+        if (!HasCaughtUp(now))
+        {
+            return false;
+        }
+
+        foreach (CachePeer peer in _peers)
+        {
+            if (peer.MayBeAhead(now, promptness) && peer.CompletePull <= ticket)
+            {
+                return false;
+            }
+        }
+
+        return true;
+    }
+
+    /// <summary>Returns whether this instance knows the others, and has had all that they had a moment ago.</summary>
+    public bool HasCaughtUp(TimeSpan now)
     {
         if (_recovery is not null && _search == Search.Looking && now < _searchEnd)
         {
@@ -73,26 +103,33 @@ internal sealed class PeerRoster(CacheCopy copy, int pageBytes, Action<CachePeer
         return true;
     }
 
-    /// <summary>Returns the number up to which all instances with a lease have this one's changes.</summary>
+    /// <summary>Returns the number up to which this instance's writes may return.</summary>
+    /// <remarks>All instances with a lease must have them. If none has a lease, one of the slow ones must, so that one kill
+    /// loses no write.</remarks>
     public long FindConfirmed(TimeSpan now)
     {
-        long confirmed = long.MaxValue;
+        long? byAll = null;
+        long? byAnySlow = null;
         foreach (CachePeer peer in _peers)
         {
-            if (peer.Follower.LeaseEnd > now)
+            Follower follower = peer.Follower;
+            if (follower.MayRelyOnLease(now, promptness))
             {
-                confirmed = Math.Min(confirmed, peer.Follower.Confirmed);
+                byAll = Math.Min(byAll ?? long.MaxValue, follower.Confirmed);
+            }
+            else if (follower.IsLeaseWithheld && IsActive(peer, now))
+            {
+                byAnySlow = Math.Max(byAnySlow ?? 0, follower.Confirmed);
             }
         }
 
-        return confirmed;
+        return byAll ?? byAnySlow ?? long.MaxValue;
     }
 
     /// <summary>Returns the instances that have pulled lately.</summary>
     public Peer[] ListActive(TimeSpan now) =>
     [
-        .. _peers.Where(peer => !peer.HasEnded && now - peer.Follower.PulledAt < CacheLimits.Lease)
-            .Select(static peer => peer.Node).Take(CacheLimits.Peers),
+        .. _peers.Where(peer => IsActive(peer, now)).Select(static peer => peer.Node).Take(CacheLimits.Peers),
     ];
 
     /// <summary>Returns the peer of a node, and adds it if it is new.</summary>
@@ -127,9 +164,8 @@ internal sealed class PeerRoster(CacheCopy copy, int pageBytes, Action<CachePeer
         }
     }
 
-    public void GiveUpSilent(TimeSpan now) => _peers
-        .FindAll(peer => peer.Standing == PeerStanding.Awaited && now - peer.SilentSince >= Silence)
-        .ForEach(peer => GiveUp(peer, now));
+    public void GiveUpSilent(TimeSpan now) =>
+        _peers.FindAll(peer => peer.IsExpected && IsSilent(peer, now)).ForEach(peer => GiveUp(peer, now));
 
     public void OnPause(TimeSpan since, TimeSpan now)
     {
@@ -166,11 +202,15 @@ internal sealed class PeerRoster(CacheCopy copy, int pageBytes, Action<CachePeer
         known = target.IsInStep
             ? known.Append(new WriterProgress(copy.Self, copy.Written, HasLease: true))
             : known.Concat(copy.Known.Select(static one => new WriterProgress(one.Key, one.Value)));
-        return new Pull(target.Cursor, target.Offset, target.IsInStep, isLeaving, [.. known.Take(CacheLimits.Writers)]);
+        LastPull++;
+        return new Pull(target.Cursor, target.Offset, target.IsInStep, isLeaving, [.. known.Take(CacheLimits.Writers)])
+        {
+            NeedsNoLease = true,
+        };
     }
 
     /// <summary>Handles a page that the copy has taken.</summary>
-    public void OnPage(CachePeer peer, Page page, TimeSpan sentAt, TimeSpan now)
+    public void OnPage(CachePeer peer, Page page, long pullNumber, TimeSpan sentAt, TimeSpan now)
     {
         HasMetOthers = true;
         if (page.HasStarted)
@@ -204,10 +244,19 @@ internal sealed class PeerRoster(CacheCopy copy, int pageBytes, Action<CachePeer
         peer.SilentSince = now;
         peer.HasEnded = false;
         peer.IsInStep = page.IsComplete;
-        peer.Standing = page.IsLease ? PeerStanding.Trusted : PeerStanding.Awaited;
+        if (page.IsComplete)
+        {
+            peer.CompletePull = pullNumber;
+        }
+
         if (page.IsLease)
         {
+            peer.Standing = PeerStanding.Trusted;
             peer.LeaseEnd = sentAt + CacheLimits.Lease;
+        }
+        else
+        {
+            peer.Standing = page.IsComplete ? PeerStanding.Withholding : PeerStanding.Awaited;
         }
     }
 
@@ -226,7 +275,7 @@ internal sealed class PeerRoster(CacheCopy copy, int pageBytes, Action<CachePeer
         bool hasNoCache = result is CallResult.UnknownMethod or CallResult.UnknownService && peer.Follower.PulledAt is null;
 
         // An awaited peer keeps its time: after a pause, the view is old, and so may be the end of a connection.
-        bool isExpected = peer.Standing == PeerStanding.Awaited || now - peer.Follower.PulledAt < CacheLimits.Lease;
+        bool isExpected = peer.IsExpected || now - peer.Follower.PulledAt < CacheLimits.Lease;
         bool isLost = result is CallResult.Unreachable or CallResult.TimedOut && _view?.Contains(peer.Node.Id) != true
             && (isPortClosed || !isExpected);
         if (isLost || result == CallResult.Stopping)
@@ -253,6 +302,7 @@ internal sealed class PeerRoster(CacheCopy copy, int pageBytes, Action<CachePeer
     {
         peer.IsInStep = false;
         peer.LeaseEnd = default;
+        peer.CompletePull = 0;
         peer.Standing = PeerStanding.Awaited;
         peer.SilentSince = now;
     }
@@ -264,9 +314,15 @@ internal sealed class PeerRoster(CacheCopy copy, int pageBytes, Action<CachePeer
         _ => true,
     };
 
+    private static bool IsActive(CachePeer peer, TimeSpan now) =>
+        !peer.HasEnded && now - peer.Follower.PulledAt < CacheLimits.Lease;
+
+    private bool IsSilent(CachePeer peer, TimeSpan now) =>
+        now - peer.SilentSince >= Silence && !promptness.Pace.Explains(now - peer.SilentSince);
+
     private void GiveUp(CachePeer peer, TimeSpan now)
     {
-        bool hasBlocked = peer.Blocks(now);
+        bool hasBlocked = peer.MayBeAhead(now, promptness);
         peer.Standing = PeerStanding.GivenUp;
         if (!hasBlocked)
         {

@@ -11,6 +11,9 @@ namespace NodeGroups.Caching;
 /// <param name="Known">How far the asker has the changes of writers.</param>
 internal sealed record Pull(long Cursor, int Offset, bool IsInStep, bool IsLeaving, IReadOnlyList<WriterProgress> Known)
 {
+    /// <summary>Gets whether the asker can serve without a lease. Instances of 0.1.1752 cannot.</summary>
+    public bool NeedsNoLease { get; init; }
+
     public bool HasLeaseOf(NodeId writer) => Known.Any(progress => progress.HasLease && progress.Writer == writer);
 }
 
@@ -26,7 +29,7 @@ internal readonly record struct WriterProgress(NodeId Writer, long Number, bool 
 /// <param name="IsComplete">Whether the page reaches the end of the log.</param>
 internal sealed record Page(IReadOnlyList<EntryPart> Parts, long Cursor, bool IsComplete)
 {
-    /// <summary>Gets whether the asker now has all writes that have returned, and the others wait for it.</summary>
+    /// <summary>Gets whether the asker now has all writes that have returned, and the later ones wait for it.</summary>
     public bool IsLease { get; init; } = IsComplete;
 
     /// <summary>Gets whether the answerer knows that it may lack changes of the asker.</summary>

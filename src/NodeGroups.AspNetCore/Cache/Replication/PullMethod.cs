@@ -47,6 +47,7 @@ internal static class PullMethod
             writer.WriteBoolean(value.IsInStep);
             writer.WriteBoolean(value.IsLeaving);
             WriteProgress(ref writer, value.Known);
+            writer.WriteBoolean(value.NeedsNoLease);
         }
 
         protected override Pull? Read(ref WireReader reader) =>
@@ -54,6 +55,9 @@ internal static class PullMethod
             && reader.TryReadBoolean(out bool isInStep) && reader.TryReadBoolean(out bool isLeaving)
             && reader.TryReadList(CacheLimits.Writers, NodeId.SizeInBytes, TryReadProgress, out WriterProgress[] known)
                 ? new Pull((long)cursor, (int)offset, isInStep, isLeaving, known)
+                {
+                    NeedsNoLease = reader.TryReadBoolean(out bool needsNoLease) && needsNoLease,
+                }
                 : null;
     }
 

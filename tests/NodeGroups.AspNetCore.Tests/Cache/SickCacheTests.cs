@@ -1,0 +1,157 @@
+using Microsoft.Extensions.Caching.Distributed;
+using Microsoft.Extensions.Diagnostics.HealthChecks;
+using NodeGroups.Caching;
+using NodeGroups.Testing;
+using static NodeGroups.AspNetCore.Tests.CacheSteps;
+
+namespace NodeGroups.AspNetCore.Tests;
+
+/// <summary>The distributed cache beside an instance that still answers, but late.</summary>
+[Parallelizable(ParallelScope.Children)]
+internal sealed class SickCacheTests
+{
+    [Test]
+    [Sweep]
+    public Task Starved_instance_should_read_nothing_old([Values(3, 0.3, 1.5, 10)] double delay, [Values(2, 3)] int count) =>
+        TestCluster.RunAsync(1, (double[])[delay, count], static async (cluster, arguments) =>
+        {
+            TestHost[] hosts = await StartManyAsync(cluster, (int)arguments[1]);
+            hosts[^1].Starve(Seconds(arguments[0]));
+
+            for (int i = 1; i <= 12; i++)
+            {
+                await Cache(hosts[0]).SetStringAsync(Key, $"{i}");
+                Assert.That(await ReadOrTimeOutAsync(hosts[^1]), Is.EqualTo($"{i}").Or.EqualTo(nameof(TimeoutException)));
+                await cluster.DelayAsync(Seconds(1));
+            }
+
+            hosts[^1].Starve(TimeSpan.Zero);
+            await cluster.DelayAsync(Seconds(arguments[0] + 5));
+            await ExpectAsync(cluster, "12");
+        });
+
+    [TestCase(3)]
+    [TestCase(8)]
+    public Task Write_of_a_starved_instance_should_return_only_when_the_others_have_it(int delay) =>
+        TestCluster.RunAsync(1, delay, static async (cluster, delay) =>
+        {
+            TestHost[] hosts = await StartManyAsync(cluster, 2);
+            await Cache(hosts[1]).SetStringAsync(Key, "old");
+
+            // The other's lease ends while its pull waits, and it serves without one.
+            hosts[1].Starve(Seconds(delay));
+            await cluster.DelayAsync(Seconds(1));
+            Task write = Cache(hosts[1]).SetStringAsync(Key, "new");
+            await write.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+
+            string? read = await Cache(hosts[0]).GetStringAsync(Key);
+            Assert.That(read == "new" || write.Exception?.InnerException is TimeoutException, Is.True);
+        });
+
+    [TestCase(0.1)]
+    [TestCase(0.6)]
+    public Task Slow_instance_should_pay_for_itself_until_it_is_well(double lag) =>
+        TestCluster.RunAsync(1, lag, static async (cluster, lag) =>
+        {
+            (TestHost a, _, TestHost c) = await StartThreeAsync(cluster);
+            c.Lag = Seconds(lag);
+            await cluster.DelayAsync(Seconds(15));
+
+            for (int i = 0; i < 5; i++)
+            {
+                await Cache(a).SetStringAsync(Key, $"{i}").WaitAsync(Seconds(0.01), cluster.Clock);
+                Assert.That(await Cache(c).GetStringAsync(Key), Is.EqualTo($"{i}"));
+                await Cache(c).SetStringAsync(Key, $"slow {i}");
+                Assert.That(await Cache(a).GetStringAsync(Key).WaitAsync(Seconds(0.01), cluster.Clock), Is.EqualTo($"slow {i}"));
+            }
+
+            Assert.That(await CheckHealthAsync(c), Is.EqualTo(HealthStatus.Degraded));
+            Assert.That(await CheckHealthAsync(a), Is.EqualTo(HealthStatus.Healthy));
+            c.Lag = TimeSpan.Zero;
+            await cluster.DelayAsync(Seconds(25));
+            Assert.That(await CheckHealthAsync(c), Is.EqualTo(HealthStatus.Healthy));
+            Assert.That(cluster.Transcript, Has.One.Contains("web2 info: Other instances find this one slow"));
+            Assert.That(cluster.Transcript, Has.One.Contains("web2 info: The distributed cache keeps up"));
+        });
+
+    [Test]
+    public Task Instance_without_a_lease_should_not_pull_without_a_pause() => TestCluster.RunAsync(1, static async cluster =>
+    {
+        (_, _, TestHost c) = await StartThreeAsync(cluster);
+        long usual = await CountBytesAsync();
+        c.Lag = Seconds(0.1);
+        await cluster.DelayAsync(Seconds(15));
+
+        c.Lag = TimeSpan.Zero;
+
+        Assert.That(await CountBytesAsync(), Is.LessThan(2 * usual));
+        Assert.That(c.Get<CacheStarter>().Diagnostics.IsLeftBehind, Is.True);
+
+        async Task<long> CountBytesAsync()
+        {
+            long before = c.BytesSent;
+            await cluster.DelayAsync(Seconds(5));
+            return c.BytesSent - before;
+        }
+    });
+
+    [TestCase(2)]
+    [TestCase(3)]
+    public Task Write_should_wait_for_a_slow_instance_if_no_other_can_confirm_it(int count) =>
+        TestCluster.RunAsync(1, count, static async (cluster, count) =>
+        {
+            TestHost[] hosts = await StartManyAsync(cluster, count);
+            hosts[^1].Lag = Seconds(0.3);
+            await cluster.DelayAsync(Seconds(15));
+            Array.ForEach(hosts[1..^1], cluster.Kill);
+            await cluster.DelayAsync(Seconds(0.01));
+
+            await Cache(hosts[0]).SetStringAsync(Key, "last");
+            cluster.Crash(hosts[0]);
+            hosts[^1].Lag = TimeSpan.Zero;
+
+            await cluster.DelayAsync(Seconds(20));
+            await ExpectAsync(cluster, "last");
+        });
+
+    [Test]
+    public Task Instance_that_is_always_late_should_serve_again_after_its_peer_has_died() =>
+        TestCluster.RunAsync(1, static async cluster =>
+        {
+            TestHost[] hosts = await StartManyAsync(cluster, 2);
+            await Cache(hosts[0]).SetStringAsync(Key, "session");
+            hosts[1].Starve(Seconds(0.3));
+            await cluster.DelayAsync(Seconds(10));
+
+            cluster.Crash(hosts[0]);
+            await cluster.DelayAsync(Seconds(6));
+
+            await Cache(hosts[1]).SetStringAsync("other", "value").WaitAsync(Seconds(0.01), cluster.Clock);
+            await ExpectAsync(cluster, "session");
+        });
+
+    private static async Task<TestHost[]> StartManyAsync(TestCluster cluster, int count)
+    {
+        for (int i = 0; i < count; i++)
+        {
+            await StartAsync(cluster);
+        }
+
+        return [.. cluster.Hosts];
+    }
+
+    private static async Task<HealthStatus> CheckHealthAsync(TestHost host) =>
+        (await host.Get<HealthCheckService>().CheckHealthAsync()).Status;
+
+    private static async Task<string?> ReadOrTimeOutAsync(TestHost host)
+    {
+        try
+        {
+            return await Cache(host).GetStringAsync(Key);
+        }
+        catch (TimeoutException)
+        {
+            return nameof(TimeoutException);
+        }
+    }
+}
