@@ -9,7 +9,7 @@ public sealed class OldNewsTests
 {
     [Test]
     public void Death_should_be_taken_back_at_once_where_the_objection_was_missed(
-        [Values(5, 30)] int count, [Range(2, 4)] int seed)
+        [Values(5, 30)] int count, [Values(2, 4, 5)] int seed)
     {
         using Simulation simulation = TestSimulation.Create((ulong)seed);
         SimulatedNode[] nodes = TestNodes.Start(simulation, count);
