@@ -14,6 +14,7 @@ stages='upgrades     rolling upgrades from every release
 rotation     a change of the cluster key under load
 recipes      the recipes for flags and workers as processes, after an upgrade from the oldest and the newest release
 deployments  20 deployments of a web application under load, from the packages and with one seed node
+sick         sessions beside a starved, throttled and exhausted instance, compared with Redis, and such an upgrade
 tool         the installed command, against a node of today and of every release
 twins        2,000 seeds of the tests that compare each integration with its framework alone
 redis        those tests with Redis as the second level, and beside its backplanes
@@ -120,6 +121,14 @@ check_redis() {
   TWIN_SEEDS=100 run_twins NodeGroups.AspNetCore.Tests NodeGroups.Caching.Tests NodeGroups.SignalR.Tests
 }
 
+check_sick() {
+  build_release "$newest_release"
+  trial upgrade --from "$released_node" --to "$upgrade_node" --throttle
+  install_programs redis-server
+  start_redis
+  trial sick --program artifacts/bin/SessionApp/release/SessionApp.dll --redis "$TWIN_REDIS" --out artifacts/release-check/sick
+}
+
 # test_with PROJECT FILTER PROPERTY...: builds apart, or it would replace the tests that the other stages run.
 test_with() {
   run_tests dotnet test "tests/$1" -c Release --artifacts-path artifacts/frameworks -p:CompileAhead=false --filter "${@:2}"
@@ -178,6 +187,7 @@ check_seeds() {
 
 check_campaigns() {
   run_built NodeGroups.Campaign year --days 0.01
+  run_built NodeGroups.Campaign sick --ladder
   run_built NodeGroups.Campaign loss --node-hours 1
   run_built NodeGroups.Campaign speed --hours 0.2 --seeds 5
   NODEGROUPS_SEED=1 NODEGROUPS_SEEDS=1 NODEGROUPS_CASE=tree/Loss \

@@ -25,6 +25,7 @@ internal static class TrialList
         RotateCommand.Command,
         RecipesCommand.Command,
         DeploymentsCommand.Command,
+        SickCommand.Command,
         LongRunCommand.Command,
         StressCommand.Command,
     };

@@ -38,10 +38,13 @@ internal static class UpgradeCommand
 
     private static readonly Option<bool> s_oneWay = Declare.Flag("--one-way", "Do not go back to the first version.");
 
+    private static readonly Option<bool> s_throttle =
+        Declare.Flag("--throttle", "Let one node at a time run for only a small part of the time. It needs Linux or macOS.");
+
     public static Experiment Command { get; } = new(
         "upgrade",
         "Replaces nodes of one version by those of another under load.",
-        [s_from, s_to, s_nodes, s_pause, s_strategy, s_milliseconds, s_oneWay],
+        [s_from, s_to, s_nodes, s_pause, s_strategy, s_milliseconds, s_oneWay, s_throttle],
         RunAsync)
     {
         Details = """
@@ -52,6 +55,9 @@ internal static class UpgradeCommand
             Up to 20 nodes of 0.1.1443 or later also use channels, a SignalR hub, both caches, owners, shared values and
             data folders. Those of 0.1.1752 or later use the distributed cache, too, and have only a seeds folder to
             find each other. The exit code is also 1 if one of these fails, or carries nothing between the versions.
+
+            With --throttle, the sick node is the last one of a version, until just before it is replaced. So one of
+            each version is sick while nodes of the other start and stop.
             """,
     };
 
@@ -62,6 +68,12 @@ internal static class UpgradeCommand
         int count = arguments.GetValue(s_nodes);
         double pause = arguments.GetValue(s_pause);
         bool isOneWay = arguments.GetValue(s_oneWay);
+        bool throttles = arguments.GetValue(s_throttle);
+        if (throttles && count > FewNodes)
+        {
+            throw new UsageException($"{s_throttle.Name} needs a process for each node, and so at most {FewNodes} nodes.");
+        }
+
         using CancellationTokenSource limit = new(s_limit + (s_limitPerNode * count));
         using CapabilityRun? capabilities =
             count > FewNodes ? null : await CapabilityRun.CreateAsync(from, to, count, limit.Token);
@@ -77,11 +89,18 @@ internal static class UpgradeCommand
         Dictionary<string, RunningProgram> shared = count > FewNodes
             ? new[] { from, to }.Distinct().ToDictionary(one => one, one => UpgradeNode.LaunchShared(one, variables))
             : [];
+        Throttle throttle = new();
         try
         {
             string[] versions = isOneWay ? [from, to] : [from, to, from];
             for (int round = 0; round < versions.Length; round++)
             {
+                if (throttles && round > 0)
+                {
+                    error.WriteLine($"{running[^1].Name} is throttled");
+                    throttle.Begin(running[^1]);
+                }
+
                 for (int i = 0; i < count; i++)
                 {
                     string name = $"{(versions[round] == from ? "from" : "to")}{round}-{i}";
@@ -102,6 +121,7 @@ internal static class UpgradeCommand
                     if (round > 0)
                     {
                         error.WriteLine($"{name} replaces {running[0].Name}");
+                        await (i == count - 1 ? throttle.EndAsync() : Task.CompletedTask);
                         await running[0].StopAsync(limit.Token);
                         running.RemoveAt(0);
                     }
@@ -138,6 +158,7 @@ internal static class UpgradeCommand
         }
         finally
         {
+            await throttle.EndAsync();
             all.ForEach(node => node.Dispose());
             shared.Values.ToList().ForEach(program => program.Dispose());
         }

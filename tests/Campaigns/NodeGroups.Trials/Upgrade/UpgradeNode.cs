@@ -80,6 +80,9 @@ internal sealed class UpgradeNode : IDisposable
         Findings = JsonSerializer.Deserialize<Dictionary<string, CapabilityFindings>>(line, s_json)!;
     }
 
+    /// <inheritdoc cref="ProcessSignals.ThrottleAsync"/>
+    public Task ThrottleAsync(Task until) => ProcessSignals.ThrottleAsync(_process.Process.Id, until);
+
     /// <summary>Has it leave and end.</summary>
     public async Task StopAsync(CancellationToken cancellationToken)
     {

@@ -1,0 +1,72 @@
+using System.Diagnostics;
+
+namespace NodeGroups.Trials;
+
+/// <summary>Three processes of <c>tests/Hosts/SessionApp</c> that share their sessions. The last one gets sick.</summary>
+/// <param name="name">What keeps the sessions.</param>
+/// <param name="program">The path of the application.</param>
+/// <param name="redis">The address of Redis; null for our cache, with a cluster key.</param>
+internal sealed class SessionFarm(string name, string program, string? redis) : IAsyncDisposable
+{
+    private const int Size = 3;
+
+    /// <summary>The limit in a container of 256 MiB.</summary>
+    private const long HeapLimit = 192 << 20;
+
+    private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("nodegroups-sick-");
+    private readonly string _key = ClusterSecurity.CreateKey();
+
+    public string Name => name;
+
+    public List<RecipeInstance> Instances { get; } = [];
+
+    /// <summary>Gets the addresses of the instances' web servers.</summary>
+    public List<Uri> Urls { get; } = [];
+
+    /// <summary>Starts the instances one by one, so that all find the key for cookies that the first has made.</summary>
+    public async Task StartAsync(CancellationToken end)
+    {
+        for (int i = 1; i <= Size; i++)
+        {
+            RecipeInstance instance = Launch(i);
+            Instances.Add(instance);
+            while (!instance.HasStarted)
+            {
+                if (instance.HasCrashed)
+                {
+                    throw new RecipeFailedException($"{instance.Name} ended before it was ready.");
+                }
+
+                await Task.Delay(TimeSpan.FromMilliseconds(50), end);
+            }
+
+            Urls.Add(instance.Url);
+        }
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        await Task.WhenAll(Instances.Select(one => one.DisposeAsync().AsTask()));
+        _folder.Delete(recursive: true);
+    }
+
+    private RecipeInstance Launch(int number)
+    {
+        string instance = $"{name}-{number}";
+        string[] store = redis is null
+            ? [$"--NodeGroups:Name={instance}", $"--NodeGroups:SeedsFolder={_folder.CreateSubdirectory("seeds").FullName}"]
+            : [$"--Redis={redis}"];
+        string[] arguments =
+        [
+            program,
+            "--urls=http://127.0.0.1:0",
+            $"--Folder={_folder.CreateSubdirectory("keys").FullName}",
+            .. store,
+            .. RecipeInstance.LogArguments,
+        ];
+        ProcessStartInfo start = new("dotnet", arguments) { WorkingDirectory = _folder.CreateSubdirectory("app").FullName };
+        start.Environment["NODEGROUPS_KEY"] = _key;
+        start.Environment["DOTNET_GCHeapHardLimit"] = $"{HeapLimit:X}";
+        return new RecipeInstance(number, instance, start);
+    }
+}

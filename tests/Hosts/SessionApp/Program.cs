@@ -1,0 +1,44 @@
+// The application of the trial "sick". Its users count in their sessions, and two of its pages make it sick.
+//   --Folder FOLDER    a folder of all instances, for the keys of the cookies
+//   --Redis ADDRESS    keeps the sessions in Redis, and has no node
+using Microsoft.AspNetCore.DataProtection;
+using Microsoft.Extensions.Caching.Distributed;
+using NodeGroups;
+using NodeGroups.SessionApp;
+
+WebApplicationBuilder builder = WebApplication.CreateSlimBuilder(args);
+builder.Services.AddSession();
+builder.Services.AddDataProtection().PersistKeysToFileSystem(new DirectoryInfo(builder.Configuration["Folder"]!));
+if (builder.Configuration["Redis"] is { } redis)
+{
+    builder.Services.AddStackExchangeRedisCache(options => options.Configuration = redis);
+}
+else
+{
+    builder.Services.AddNodeGroups(builder.Configuration.GetSection("NodeGroups")).AddNodeGroupsDistributedCache();
+}
+
+await using WebApplication app = builder.Build();
+app.UseWhen(static http => http.Request.Path == "/count", static pages => pages.UseSession());
+app.MapGet("/count", static async (HttpRequest request) =>
+{
+    ISession session = request.HttpContext.Session;
+    await session.LoadAsync();
+    int count = session.GetInt32("count").GetValueOrDefault() + 1;
+    session.SetInt32("count", count);
+    await session.CommitAsync();
+    return count;
+});
+app.MapGet("/ticket", static async (IDistributedCache cache) => await cache.GetAsync("ticket") is not null);
+app.MapGet("/sign-in", static (IDistributedCache cache) => cache.SetAsync("ticket", [1]));
+app.MapGet("/sign-out", static (IDistributedCache cache) => cache.RemoveAsync("ticket"));
+app.MapGet("/cache-pages", static async (IDistributedCache cache, int count, int bytes) =>
+{
+    for (int i = 0; i < count; i++)
+    {
+        await cache.SetAsync($"page-{Guid.NewGuid()}", new byte[bytes]);
+    }
+});
+app.MapGet("/block", static (int milliseconds) => Thread.Sleep(milliseconds));
+app.MapGet("/exhaust", Heap.ExhaustAsync);
+await app.RunAsync();
