@@ -77,7 +77,8 @@ internal sealed class ChildSession(Stream input, Stream output, NodeHostOptions 
     {
         LineReader reader = new(input, StartBytesLimit);
         ChildStart start = ReadStart(await reader.ReadAsync(cancellationToken).ConfigureAwait(false));
-        _ = WatchParentAsync(reader);
+        _ = ErrorOutput.CreateGuard(host.Error)
+            .RunAsync("reading the parent's messages", () => WatchParentAsync(reader), cancellationToken);
         HostPlan plan = HostPlan.From(start);
         inherit?.Invoke(plan.Options);
         Node node = await HostStart.StartAsync(plan, host, Prepare, cancellationToken).ConfigureAwait(false);

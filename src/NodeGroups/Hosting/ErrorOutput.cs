@@ -1,3 +1,5 @@
+using NodeGroups.Runtime;
+
 namespace NodeGroups.Processes;
 
 /// <summary>Writes the warnings and errors of a host.</summary>
@@ -18,4 +20,9 @@ internal static class ErrorOutput
             // The disk is full, or the stream is closed.
         }
     }
+
+    /// <summary>Creates the guard of a loop that starts before the node and its log.</summary>
+    public static LoopGuard CreateGuard(TextWriter? error) => new(
+        ProcessPlatform.Instance.Clock,
+        (what, exception) => WriteLine(error, $"error: Failed at {what}: {ExceptionText.Describe(exception)}"));
 }

@@ -1,5 +1,6 @@
 using System.Text.Json;
 using NodeGroups.Processes;
+using NodeGroups.Runtime;
 
 namespace NodeGroups;
 
@@ -111,7 +112,9 @@ public static class NodeHost
             if (plan.WatchesInput)
             {
                 parent = ParentWatch.Start(Console.OpenStandardInput(), endsGroup: false);
-                _ = StopAtEndAsync(parent.Stream, stop);
+                Stream input = parent.Stream;
+                _ = ErrorOutput.CreateGuard(error)
+                    .RunAsync("reading the input", () => StopAtEndAsync(input, stop), stop.Token);
             }
 
             Node node = await StartAsync(plan, options, parent, stop.Token).ConfigureAwait(false);
@@ -186,6 +189,6 @@ public static class NodeHost
             // What is written is not for the node; only the end counts.
         }
 
-        await stop.CancelAsync().ConfigureAwait(false);
+        Background.Cancel(stop);
     }
 }

@@ -1,3 +1,4 @@
+using System.Diagnostics.CodeAnalysis;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using NodeGroups.Runtime;
@@ -12,6 +13,8 @@ internal sealed class SharedSettingsService(
     SharedSettingsProvider provider,
     Func<SettingTrial> createTrial) : IHostedLifecycleService, IDisposable
 {
+    [SuppressMessage("Usage", "CA2213", Justification = "It has no timer, and the loops that are ending use it.")]
+    private readonly CancellationTokenSource _ended = new();
     private KeyWatcher[] _watchers = [];
     private Task _following = Task.CompletedTask;
 
@@ -52,6 +55,7 @@ internal sealed class SharedSettingsService(
 
     public void Dispose()
     {
+        _ended.Cancel();
         foreach (KeyWatcher watcher in _watchers)
         {
             watcher.Dispose();
@@ -68,6 +72,6 @@ internal sealed class SharedSettingsService(
 
         SettingFollower follower = new(intake, sections);
         SettingMethods.Register(context, all.Copy.Report, follower);
-        _following = Background.Run(() => follower.FollowAsync(_watchers));
+        _following = Background.Run(() => follower.FollowAsync(_watchers, context.Loops, _ended.Token));
     }
 }

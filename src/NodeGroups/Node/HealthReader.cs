@@ -26,6 +26,11 @@ internal static class HealthReader
             return Unready("The node's loop has stood still for ten seconds.", isLive: false);
         }
 
+        if (node.Context.Loops.FindStuck() is { } stuck)
+        {
+            return Unready($"The node keeps failing at {stuck}. Its log has the exception.", isLive: false);
+        }
+
         if (!node.Runtime.Joined.Task.IsCompletedSuccessfully)
         {
             return Unready("The node is joining the cluster.");

@@ -280,7 +280,7 @@ public sealed class Node : INode, INodeParts
             options.LoggerFactory.CreateLogger(LogCategories.Calls),
             caller => (transport as IInspectableTransport)?.ProvenNameOf(caller));
         CallArrivals arrivals = new(loop, settings.Id);
-        PendingCalls calls = new(time.Platform, loop.Flush);
+        PendingCalls calls = new(time.Platform, time.Loops, loop.Flush);
         MemberHistory history = new(time, 5 * settings.Membership.ProbeInterval);
         NoticeLog notices = new(logger, dials, time, () => all.View.Members.Count, history);
         loop.Attach(new RuntimeEffects(loop, transport, groups, subscriptions, dispatcher, arrivals, calls, notices));

@@ -21,7 +21,9 @@ internal static class NodeJoin
         // 3. The proof that others can reach this node's address, from a partner that dials back.
         if (node.Context.Transport is TcpTransport)
         {
-            _ = Background.Run(() => new AddressCheck(node.Context).RunAsync(AddressCheck.PausesFor(node.Address)));
+            node.Context.Loops.StartOnce(
+            "checking its address",
+            () => new AddressCheck(node.Context).RunAsync(AddressCheck.PausesFor(node.Address)));
         }
 
         // 4. The confirmation that they see this node, from as many members as MinimumMembers demands.

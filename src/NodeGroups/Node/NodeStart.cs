@@ -231,7 +231,7 @@ internal static class NodeStart
         node.Run(plan.Created);
         if (seeds.IsNeeded)
         {
-            _ = Background.Run(() => seeds.RunAsync(
+            node.Context.Loops.StartOnce(SeedFinder.Work, () => seeds.RunAsync(
                 address => node.All.View.Members.Any(member => member.Address == address),
                 () => node.Runtime.Joined.Task.IsCompleted,
                 found => node.Runtime.Post(new SetSeeds(found)),

@@ -11,7 +11,8 @@ namespace NodeGroups.Channels;
 /// <param name="token">The token of this end of the link.</param>
 /// <param name="member">The member.</param>
 /// <param name="receiver">The receiver, which throws no exception.</param>
-internal sealed class ChannelInbox(ulong token, Member member, IChannelReceiver receiver)
+/// <param name="loops">The guard of the node's loops.</param>
+internal sealed class ChannelInbox(ulong token, Member member, IChannelReceiver receiver, LoopGuard loops)
 {
     private readonly Lock _lock = new();
 
@@ -101,14 +102,30 @@ internal sealed class ChannelInbox(ulong token, Member member, IChannelReceiver 
             (_expected, _isReading) = (request.Sequence + 1, true);
         }
 
-        ReportOwed(endsReading: false);
-        for (ReadOnlyMemory<byte> rest = request.Body; BatchPart.TryTake(ref rest, out BatchPart part);)
+        try
         {
-            Read(part);
-            Volatile.Write(ref _progress, _progress + 1);
+            ReportOwed(endsReading: false);
+            for (ReadOnlyMemory<byte> rest = request.Body; BatchPart.TryTake(ref rest, out BatchPart part);)
+            {
+                Read(part);
+                Volatile.Write(ref _progress, _progress + 1);
+            }
+
+            ReportOwed(endsReading: true);
+        }
+        catch (Exception)
+        {
+            // The batch counts as taken, so its rest is a gap. Without an end of the reading, none would follow it.
+            lock (_lock)
+            {
+                _started = null;
+                _isReading = false;
+            }
+
+            Report(isLost: false, hasGap: true);
+            throw;
         }
 
-        ReportOwed(endsReading: true);
         lock (_lock)
         {
             return Reply(ChannelAnswer.Open, request);
@@ -130,11 +147,13 @@ internal sealed class ChannelInbox(ulong token, Member member, IChannelReceiver 
             _isReading = true;
         }
 
-        _ = Background.Run(() =>
-        {
-            ReportOwed(endsReading: true);
-            return Task.CompletedTask;
-        });
+        loops.Start("reporting a channel's gap or lost member", ReportAllAsync, CancellationToken.None);
+    }
+
+    private Task ReportAllAsync()
+    {
+        ReportOwed(endsReading: true);
+        return Task.CompletedTask;
     }
 
     private ChannelReply Reply(ChannelAnswer answer, ChannelRequest request) =>

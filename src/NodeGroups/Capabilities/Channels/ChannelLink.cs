@@ -58,7 +58,7 @@ internal sealed class ChannelLink
             report.Channel, ChannelRequestKind.Greeting, token, 0, 0, Encoding.ASCII.GetBytes(context.Name));
         int requestBytes = Math.Min(ChannelLimits.BatchBytes, context.Runtime.PayloadLimit);
         _calls = new LinkCalls(context.Options.TimeProvider);
-        Inbox = new ChannelInbox(token, member, report);
+        Inbox = new ChannelInbox(token, member, report, context.Loops);
         Outbox = new ChannelOutbox(
             requestBytes - ChannelMethods.HeaderBytes, options.LagLimit, context.Options.TimeProvider);
     }
@@ -79,7 +79,7 @@ internal sealed class ChannelLink
     /// <summary>Gets a task that completes after the goodbye, or when the link is ended.</summary>
     public Task Ended => _ended.Task;
 
-    public void Start() => _ = Background.Run(RunAsync);
+    public void Start() => _context.Loops.Start("sending on a channel", RunAsync, _context.Runtime.Stopped);
 
     /// <summary>Stops sending.</summary>
     /// <returns>The number of messages that were not confirmed.</returns>
@@ -93,6 +93,12 @@ internal sealed class ChannelLink
 
     private async Task RunAsync()
     {
+        if (_calls.Count > 0)
+        {
+            // The last run has thrown. As after a failed call, the greeting finds out what has arrived.
+            _calls.Reset();
+        }
+
         TimeSpan pause = s_shortestPause;
         bool mustGreet = true;
         while (!Ended.IsCompleted)

@@ -72,6 +72,7 @@ internal sealed class LinkCalls(TimeProvider time)
     public void Reset()
     {
         _calls.Clear();
+        _oldestReply = null;
         _window.Shrink();
         _bytes = 0;
     }

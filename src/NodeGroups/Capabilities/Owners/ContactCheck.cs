@@ -15,6 +15,8 @@ internal sealed class ContactCheck(NodeId self, IGroup group, OwnerPeers peers, 
     private static readonly TimeSpan s_interval = TimeSpan.FromSeconds(1);
 
     private HashSet<NodeId> _answered = [];
+    private int _failures;
+    private bool _isOutOfContact;
 
     /// <param name="onResult">Gets the number of members in contact, with this node, while they are too few; and null
     /// when they are enough again.</param>
@@ -24,7 +26,6 @@ internal sealed class ContactCheck(NodeId self, IGroup group, OwnerPeers peers, 
     {
         using PeriodicTimer timer = new(s_interval, time);
         using CancellationTokenRegistration ending = stop.Register(timer.Dispose);
-        int failures = 0;
         while (await timer.WaitForNextTickAsync(CancellationToken.None).ConfigureAwait(false))
         {
             // With too few in view, no work runs anyway.
@@ -35,12 +36,12 @@ internal sealed class ContactCheck(NodeId self, IGroup group, OwnerPeers peers, 
             }
 
             int inContact = 1 + await CountAnswersAsync(view).ConfigureAwait(false);
-            bool wasOutOfContact = failures >= FailuresLimit;
-            failures = inContact >= minimum ? 0 : failures + 1;
-            bool isOutOfContact = failures >= FailuresLimit;
-            if (isOutOfContact != wasOutOfContact)
+            _failures = inContact >= minimum ? 0 : _failures + 1;
+            bool isOutOfContact = _failures >= FailuresLimit;
+            if (isOutOfContact != _isOutOfContact)
             {
                 onResult(isOutOfContact ? inContact : null);
+                _isOutOfContact = isOutOfContact;
             }
         }
     }

@@ -10,6 +10,7 @@ internal sealed class OwnedKey(
     string key, Func<string, CancellationToken, Task> work, TakeOver takeOver, TimeProvider time, OwnerReport report)
 {
     private KeyClaim? _claim;
+    private Task _running = Task.CompletedTask;
     private int _runningClaims;
     private volatile bool _isWorking;
 
@@ -72,11 +73,23 @@ internal sealed class OwnedKey(
 
     private async Task RunAsync(KeyClaim claim, Task previous)
     {
+        await NodeTime.Of(time).Loops
+            .RunAsync("running the work on a key", () => WorkAsync(claim, previous), CancellationToken.None)
+            .ConfigureAwait(false);
+        Interlocked.Decrement(ref _runningClaims);
+    }
+
+    private async Task WorkAsync(KeyClaim claim, Task previous)
+    {
         CancellationToken stop = claim.Stop.Token;
         await takeOver.WaitAsync(key, Hash, stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
 
         // There is no limit: within one node, work on a key never overlaps.
         await previous.ConfigureAwait(false);
+
+        // If this method has thrown before, the work that it had started may still run.
+        await _running.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        _isWorking = false;
         while (true)
         {
             await Task.Delay(Failures.PauseLeft, time, stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
@@ -107,14 +120,12 @@ internal sealed class OwnedKey(
             claim.HasFailed = true;
             OnFailed(Failures);
         }
-
-        Interlocked.Decrement(ref _runningClaims);
     }
 
     /// <returns>What the work has thrown; null if it has returned.</returns>
     private async Task<Exception?> TryWorkAsync(CancellationToken stop)
     {
-        Task running = Background.Run(() => work(key, stop));
+        Task running = _running = Background.Run(() => work(key, stop));
         await running.WaitAsync(stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         await running.WaitAsync(takeOver.Limit, time, CancellationToken.None)
             .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);

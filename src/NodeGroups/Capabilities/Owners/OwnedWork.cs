@@ -71,6 +71,8 @@ internal sealed class OwnedWork : IOwnedWork, IDisposable
         }
     }
 
+    private LoopGuard Loops => NodeTime.Of(_time).Loops;
+
     private bool FailsOnAllKeys => _keys.Any(static key => key.IsClaimed)
         && _keys.All(static key => !key.IsClaimed || (key.HasFailedInClaim && key.Failures.IsPersistent));
 
@@ -160,7 +162,7 @@ internal sealed class OwnedWork : IOwnedWork, IDisposable
         {
             CancellationToken stop = _stop.Token;
             ContactCheck check = new(_self, _group, _peers, _minimum);
-            _ = Background.Run(() => check.RunAsync(OnContact, _time, stop));
+            Loops.Start("checking its contact with other owners", () => check.RunAsync(OnContact, _time, stop), stop);
         }
 
         try
@@ -199,10 +201,9 @@ internal sealed class OwnedWork : IOwnedWork, IDisposable
         {
             await foreach (GroupViewChange change in _group.WatchAsync(resigned.Token).ConfigureAwait(false))
             {
-                lock (_lock)
-                {
-                    Apply(_view = change.Current);
-                }
+                // An exception would end the application's background service, and with it the host.
+                await Loops.RunAsync("assigning keys", () => ApplyAsync(change.Current), resigned.Token)
+                    .ConfigureAwait(false);
             }
 
             return null;
@@ -219,6 +220,16 @@ internal sealed class OwnedWork : IOwnedWork, IDisposable
                 _view = null;
             }
         }
+    }
+
+    private Task ApplyAsync(GroupView view)
+    {
+        lock (_lock)
+        {
+            Apply(_view = view);
+        }
+
+        return Task.CompletedTask;
     }
 
     /// <summary>Resigns if all work here keeps failing, and the other members can take it.</summary>

@@ -74,7 +74,7 @@ internal sealed class OwnerPeers(NodeContext context, IGroup group, OwnerReport 
             if (_checked.Add(member.Id))
             {
                 _checked.RemoveWhere(id => !view.Contains(id));
-                _ = Background.Run(() => CheckAsync(member));
+                context.Loops.StartOnce("checking an owner", () => CheckAsync(member));
             }
         }
     }

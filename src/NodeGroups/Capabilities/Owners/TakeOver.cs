@@ -17,6 +17,7 @@ internal sealed class TakeOver(
 {
     private static readonly TimeSpan s_interval = TimeSpan.FromMilliseconds(100);
 
+    private readonly LoopGuard _loops = NodeTime.Of(time).Loops;
     private readonly Lock _lock = new();
     private readonly List<Waiter> _waiters = [];
 
@@ -36,7 +37,7 @@ internal sealed class TakeOver(
             if (!_isPolling)
             {
                 _isPolling = true;
-                _ = Background.Run(PollAsync);
+                _loops.Start("taking over keys", PollAsync, CancellationToken.None);
             }
         }
 
@@ -65,8 +66,8 @@ internal sealed class TakeOver(
                 Waiter[] open = [.. _waiters.Where(waiter => !waiter.Free.Contains(member.Id))];
                 if (open.Length > 0)
                 {
+                    _loops.Start("querying the owners of keys", () => AskAsync(member, open), CancellationToken.None);
                     _asked.Add(member.Id);
-                    _ = Background.Run(() => AskAsync(member, open));
                 }
             }
 

@@ -212,7 +212,7 @@ internal sealed class ChildTable(NodeContext node) : IDisposable
             // Only now, because a stop of this node kills a child that is not yet in the table.
             double milliseconds = Math.Round(child.StartDuration.TotalMilliseconds, 1);
             ProcessLog.Spawned(Logger, name, child.Id.ToShortString(), child.Address, child.ProcessId, milliseconds);
-            _ = Background.Run(() => RemoveWhenEndedAsync(child));
+            node.Loops.StartOnce("removing a child", () => RemoveWhenEndedAsync(child));
             return child;
         }
         catch (SpawnFailedException)

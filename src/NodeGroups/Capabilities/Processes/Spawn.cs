@@ -36,7 +36,7 @@ internal sealed class Spawn(
             LaunchedNode launched =
                 await launcher.LaunchAsync(new NodeLaunch(name, options, _parent), bound.Token).ConfigureAwait(false)
                 ?? throw new InvalidOperationException($"{launcher.GetType().Name} returned null.");
-            link = new ChildLink(launched, name, options.Output, logger);
+            link = new ChildLink(launched, name, options.Output, logger, node.Loops);
             Member member = await WaitUntilReadyAsync(link, bound.Token).ConfigureAwait(false);
             TimeSpan took = Stopwatch.GetElapsedTime(started);
             RuntimeDiagnostics.SpawnEnded(node.Runtime.MetricTag, took, "Up");

@@ -14,9 +14,11 @@ internal sealed class SettingFollower(SettingIntake intake, SharedSections secti
     private bool _hasEnded;
 
     /// <summary>Applies changes until the watchers end. After that, nothing uses the application's services.</summary>
-    public async Task FollowAsync(KeyWatcher[] watchers)
+    public async Task FollowAsync(KeyWatcher[] watchers, LoopGuard loops, CancellationToken ended)
     {
-        await Task.WhenAll(watchers.Select(FollowAsync)).ConfigureAwait(false);
+        await Task.WhenAll(
+            watchers.Select(watcher => loops.RunAsync("applying shared settings", () => FollowAsync(watcher), ended)))
+            .ConfigureAwait(false);
         await _access.WaitAsync().ConfigureAwait(false);
         _hasEnded = true;
         _access.Release();
@@ -37,7 +39,8 @@ internal sealed class SettingFollower(SettingIntake intake, SharedSections secti
 
     private async Task FollowAsync(KeyWatcher watcher)
     {
-        while (await watcher.NextAsync(CancellationToken.None).ConfigureAwait(false) is not null)
+        while (intake.IsInterrupted
+            || await watcher.NextAsync(CancellationToken.None).ConfigureAwait(false) is not null)
         {
             await CatchUpAsync(() => intake.Outcome, CancellationToken.None).ConfigureAwait(false);
         }

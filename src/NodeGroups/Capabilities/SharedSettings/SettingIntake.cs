@@ -23,24 +23,27 @@ internal sealed class SettingIntake(
 
     public SettingOutcome Outcome => _outcome;
 
+    /// <summary>Gets whether the last <see cref="CatchUp"/> has thrown, so that changes may count as seen although they
+    /// are not applied.</summary>
+    public bool IsInterrupted
+    {
+        get => Volatile.Read(ref field);
+        private set => Volatile.Write(ref field, value);
+    }
+
     /// <summary>Applies what has changed in the copy since the last call.</summary>
     public void CatchUp()
     {
-        SettingMaps maps = new(copy, sections, _maps);
-        SharedSetting[] arrived = [.. SharedSetting.InOrder(maps.Present.Where(one => _maps?.Find(one.Key) != one))];
-        if (arrived.Length == 0 && maps.Present.Count == _maps?.Present.Count && !fallbacks.HasUpdates(maps))
+        try
         {
-            return;
+            ApplyChanges();
+            IsInterrupted = false;
         }
-
-        UpdateVetoes(maps);
-        _maps = maps;
-        SettingTrial trial = createTrial();
-        SettingOutcome outcome = Publish(Choose(trial, ListWanted()), trial);
-        fallbacks.Update(maps, outcome);
-        ReportForeign(arrived);
-        ReportRejected(outcome.Rejected);
-        _outcome = outcome;
+        catch (Exception)
+        {
+            IsInterrupted = true;
+            throw;
+        }
     }
 
     /// <summary>Returns what a write would do after <see cref="CatchUp"/>. The application does not see it.</summary>
@@ -57,6 +60,26 @@ internal sealed class SettingIntake(
         return outcome.Applied.Contains(written)
             ? new SettingComparison(trial, sections, _outcome.Applied, outcome.Applied).Describe(written, problem)
             : new SettingEffect(problem, [], []);
+    }
+
+    private void ApplyChanges()
+    {
+        SettingMaps maps = new(copy, sections, _maps);
+        SharedSetting[] arrived = [.. SharedSetting.InOrder(maps.Present.Where(one => _maps?.Find(one.Key) != one))];
+        if (!IsInterrupted && arrived.Length == 0 && maps.Present.Count == _maps?.Present.Count
+            && !fallbacks.HasUpdates(maps))
+        {
+            return;
+        }
+
+        UpdateVetoes(maps);
+        _maps = maps;
+        SettingTrial trial = createTrial();
+        SettingOutcome outcome = Publish(Choose(trial, ListWanted()), trial);
+        fallbacks.Update(maps, outcome);
+        ReportForeign(arrived);
+        ReportRejected(outcome.Rejected);
+        _outcome = outcome;
     }
 
     private void UpdateVetoes(SettingMaps maps)

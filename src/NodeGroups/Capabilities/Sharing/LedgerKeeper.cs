@@ -13,6 +13,8 @@ namespace NodeGroups;
 /// </remarks>
 internal sealed class LedgerKeeper
 {
+    private const string CatchingUp = "fetching services and schedules";
+
     private static readonly TimeSpan s_compareInterval = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan s_catchUpTimeout = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan s_firstPause = TimeSpan.FromSeconds(1);
@@ -62,7 +64,7 @@ internal sealed class LedgerKeeper
     /// <summary>Starts to compare ledgers, first that of the group <c>all</c>.</summary>
     public void Start()
     {
-        _ = Background.Run(CompareForeverAsync);
+        _context.Loops.Start("comparing services and schedules", CompareForeverAsync, _context.Runtime.Stopped);
         CatchUp(GroupName.All);
     }
 
@@ -123,7 +125,10 @@ internal sealed class LedgerKeeper
 
     /// <summary>Fetches a group's entries from another member, in the background.</summary>
     public void CatchUp(GroupName name) =>
-        _ = Background.Run(() => CatchUpAsync(name, takesOptions: false, _context.Runtime.Stopped));
+        _context.Loops.Start(
+            CatchingUp,
+            () => CatchUpAsync(name, takesOptions: false, _context.Runtime.Stopped),
+            _context.Runtime.Stopped);
 
     /// <summary>Fetches a group's entries from another member. After five seconds this continues in the
     /// background.</summary>
@@ -178,7 +183,7 @@ internal sealed class LedgerKeeper
     {
         foreach (SharedGroup group in All())
         {
-            _ = Background.Run(() => group.RetryAsync(service));
+            _context.Loops.StartOnce("retrying a service", () => group.RetryAsync(service));
         }
     }
 
@@ -190,7 +195,7 @@ internal sealed class LedgerKeeper
         }
         else
         {
-            _ = Background.Run(() => CatchUpLaterAsync(shared));
+            _context.Loops.Start(CatchingUp, () => CatchUpLaterAsync(shared), _context.Runtime.Stopped);
         }
 
         // Gossip may have brought entries before, whose services are still being set up.
@@ -228,22 +233,15 @@ internal sealed class LedgerKeeper
     private async Task CompareForeverAsync()
     {
         using PeriodicTimer timer = new(s_compareInterval, Time);
-        try
+        while (await timer.WaitForNextTickAsync(_context.Runtime.Stopped).ConfigureAwait(false))
         {
-            while (await timer.WaitForNextTickAsync(_context.Runtime.Stopped).ConfigureAwait(false))
+            foreach (GroupName name in _context.Node.Groups.Names)
             {
-                foreach (GroupName name in _context.Node.Groups.Names)
+                if (Find(name) is { } shared)
                 {
-                    if (Find(name) is { } shared)
-                    {
-                        await _comparer.CompareWithOneAsync(shared).ConfigureAwait(false);
-                    }
+                    await _comparer.CompareWithOneAsync(shared).ConfigureAwait(false);
                 }
             }
-        }
-        catch (OperationCanceledException)
-        {
-            // The node has stopped.
         }
     }
 }

@@ -43,12 +43,20 @@ internal sealed class GroupValues : IDisposable
     {
         CancellationToken closed = _closed.Token;
         Peers.Group.Changed = _repair.OnViewChanged;
-        _ = Background.Run(async () =>
+        bool hasFirstCopy = false;
+        _context.Loops.Start("comparing shared values", KeepInStepAsync, closed);
+
+        async Task KeepInStepAsync()
         {
-            await new FirstCopy(Peers, Copy, Intake).RunAsync(closed).ConfigureAwait(false);
-            Copy.OnFirstCopy(_era);
+            if (!hasFirstCopy)
+            {
+                await new FirstCopy(Peers, Copy, Intake).RunAsync(closed).ConfigureAwait(false);
+                Copy.OnFirstCopy(_era);
+                hasFirstCopy = true;
+            }
+
             await _repair.RunAsync(closed).ConfigureAwait(false);
-        });
+        }
     }
 
     /// <summary>Waits for the first copy for as long as it advances, and warns if it has not arrived.</summary>

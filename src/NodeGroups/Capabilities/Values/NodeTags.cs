@@ -51,7 +51,7 @@ internal sealed class NodeTags(NodeContext context, GroupValues all, bool hasSto
     {
         if (Volatile.Read(ref _announced) is { } entry)
         {
-            _ = IntroduceAsync(entry);
+            _ = context.Loops.ObserveAsync("introducing its tags", IntroduceAsync(entry));
         }
     }
 
@@ -69,7 +69,7 @@ internal sealed class NodeTags(NodeContext context, GroupValues all, bool hasSto
             _isForwarding = true;
         }
 
-        _ = Background.Run(ForwardAllAsync);
+        context.Loops.Start("forwarding tags", ForwardAllAsync, context.Runtime.Stopped);
     }
 
     /// <inheritdoc cref="INode.SetTag"/>
@@ -113,7 +113,7 @@ internal sealed class NodeTags(NodeContext context, GroupValues all, bool hasSto
             _isPausing = true;
         }
 
-        _ = Background.Run(AnnounceChangesAsync);
+        context.Loops.Start("announcing its tags", AnnounceChangesAsync, context.Runtime.Stopped);
     }
 
     private static IEnumerable<KeyValuePair<string, string>> WithReserved(
@@ -190,12 +190,12 @@ internal sealed class NodeTags(NodeContext context, GroupValues all, bool hasSto
     {
         lock (_lock)
         {
-            (_isPausing, _isDue) = (_isDue, false);
-            if (_isPausing)
+            if (_isDue)
             {
                 Post();
             }
 
+            (_isPausing, _isDue) = (_isDue, false);
             return _isPausing;
         }
     }

@@ -13,9 +13,11 @@ internal sealed class PendingCalls
 
     /// <summary>Creates an empty table.</summary>
     /// <param name="platform">The node's platform.</param>
+    /// <param name="guard">The guard of the node's loops.</param>
     /// <param name="flush">See <see cref="WorkQueue{T}"/>.</param>
-    public PendingCalls(Platform platform, Action flush) =>
-        _ended = new WorkQueue<CallWaiter>(platform, static waiter => waiter.End(), flush, () => _waiters.Waiting);
+    public PendingCalls(Platform platform, LoopGuard guard, Action flush) =>
+        _ended = new WorkQueue<CallWaiter>(
+            platform, guard, static waiter => waiter.End(), flush, () => _waiters.Waiting);
 
     /// <summary>Gets how many calls the library has made.</summary>
     public long LibraryCalls => Volatile.Read(ref _libraryCalls);

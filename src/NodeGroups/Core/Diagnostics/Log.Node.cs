@@ -25,6 +25,11 @@ internal static partial class NodeLog
         + "SendAsync should queue the frame, and report a failed connection as a signal.")]
     public static partial void SendFailed(ILogger logger, NodeAddress address, Exception exception);
 
+    [LoggerMessage(1062, LogLevel.Error,
+        "The node failed at {What}, and continues. If the process has run out of memory, give it more. Otherwise this "
+        + "is a defect of NodeGroups: report the exception.")]
+    public static partial void LoopFailed(ILogger logger, string what, Exception exception);
+
     [LoggerMessage(1003, LogLevel.Information, "Stopped.{Detail}")]
     public static partial void Stopped(ILogger logger, string detail);
 

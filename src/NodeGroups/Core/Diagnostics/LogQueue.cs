@@ -16,8 +16,7 @@ internal sealed class LogQueue
     private long _lost;
     private volatile string? _problem;
 
-    public LogQueue() =>
-        ThreadPool.UnsafeQueueUserWorkItem(static queue => _ = queue.WriteAllAsync(), this, preferLocal: false);
+    public LogQueue(LoopGuard guard) => guard.Start("writing its log", WriteAllAsync, CancellationToken.None);
 
     /// <summary>Adds a line, which is written in the context of the caller, with its logging scopes and its
     /// trace.</summary>
@@ -30,6 +29,13 @@ internal sealed class LogQueue
         {
             Lose("the logger is slower than the node");
         }
+    }
+
+    /// <summary>Counts a line that is not written.</summary>
+    public void Lose(string problem)
+    {
+        _problem = problem;
+        Interlocked.Increment(ref _lost);
     }
 
     /// <summary>Waits until all lines are written, or the time limit is over.</summary>
@@ -77,12 +83,6 @@ internal sealed class LogQueue
         {
             NodeLog.LinesLost(item.Logger, lost, _problem!);
         }
-    }
-
-    private void Lose(string problem)
-    {
-        _problem = problem;
-        Interlocked.Increment(ref _lost);
     }
 
     /// <summary>A line that waits, or the end of a flush, which has no logger.</summary>

@@ -58,10 +58,29 @@ internal sealed class NodeLogger : ILogger
         Exception? exception,
         Func<TState, Exception?, string> formatter)
     {
-        if (IsEnabled(logLevel))
+        try
         {
-            _queue.Add(this, Write);
+            if (IsEnabled(logLevel))
+            {
+                Enqueue(logLevel, eventId, state, exception, formatter);
+            }
         }
+        catch (OutOfMemoryException)
+        {
+            // Most lines report a failure, and their writer has yet to recover from it.
+            _queue.Lose("the process had no memory");
+        }
+    }
+
+    /// <summary>A method of its own, as its closure is allocated when it is entered.</summary>
+    private void Enqueue<TState>(
+        LogLevel logLevel,
+        EventId eventId,
+        TState state,
+        Exception? exception,
+        Func<TState, Exception?, string> formatter)
+    {
+        _queue.Add(this, Write);
 
         void Write()
         {

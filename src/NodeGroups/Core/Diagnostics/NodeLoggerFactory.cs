@@ -14,7 +14,7 @@ internal sealed class NodeLoggerFactory(ILoggerFactory inner, string node, TimeP
 {
     private static readonly TimeSpan s_flushLimit = TimeSpan.FromMilliseconds(250);
 
-    private readonly LogQueue _queue = new();
+    private readonly LogQueue _queue = new(NodeTime.Of(time).Loops);
 
     /// <summary>Returns the factory of the application, for a node with another name.</summary>
     public static ILoggerFactory Unwrap(ILoggerFactory factory) =>

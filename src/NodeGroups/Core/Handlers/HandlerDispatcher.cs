@@ -19,8 +19,8 @@ internal sealed class HandlerDispatcher(
     private static readonly RawReply s_busy = new(CallResult.Busy, "The node runs too many calls.", default);
 
     private readonly InvocationTable _invocations = new(options);
-    private readonly WorkQueue<Invocation> _work =
-        new(loop.Platform, static invocation => invocation.Start(), loop.Flush);
+    private readonly WorkQueue<Invocation> _work = new(
+        loop.Platform, NodeTime.Of(options.TimeProvider).Loops, static invocation => invocation.Start(), loop.Flush);
 
     private readonly BlockingLog _blocking = new(logger, options.TimeProvider);
     private readonly PoolWatch? _poolWatch = loop.Platform.PoolWatch;

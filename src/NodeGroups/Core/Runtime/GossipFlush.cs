@@ -5,7 +5,7 @@ namespace NodeGroups.Runtime;
 /// <summary>Decides when the gossip that has gathered in the machine leaves. For the loop alone.</summary>
 /// <remarks>It leaves at the end of each batch. But a publisher in a loop makes a batch of each message. Then it leaves
 /// when the thread pool gets to it: at once on an idle machine, in ever longer runs on a busy one.</remarks>
-internal sealed class GossipFlush(INodeLoop loop) : ILoopInput, IThreadPoolWorkItem
+internal sealed class GossipFlush(INodeLoop loop, LoopGuard guard) : ILoopInput, IThreadPoolWorkItem
 {
     /// <summary>A publication that follows so soon belongs to a burst.</summary>
     private static readonly TimeSpan s_burstPause = TimeSpan.FromMicroseconds(200);
@@ -48,5 +48,17 @@ internal sealed class GossipFlush(INodeLoop loop) : ILoopInput, IThreadPoolWorkI
         _burstEnd = loop.Now + s_burstPause;
     }
 
-    void IThreadPoolWorkItem.Execute() => loop.Post(this, ReadTime.Now);
+    void IThreadPoolWorkItem.Execute()
+    {
+        try
+        {
+            loop.Post(this, ReadTime.Now);
+        }
+        catch (Exception exception)
+        {
+            // What has gathered leaves with the next batch.
+            Volatile.Write(ref _isScheduled, false);
+            guard.Report("flushing gossip", exception);
+        }
+    }
 }

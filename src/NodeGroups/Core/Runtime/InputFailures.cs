@@ -17,12 +17,20 @@ internal sealed class InputFailures(ILogger logger, TimeProvider timeProvider)
     public static InvalidOperationException ToException(Exception cause) =>
         new("The node could not carry out the command.", cause);
 
+    /// <summary>Never throws, as its callers have to continue.</summary>
     public void Record(Exception exception)
     {
         Interlocked.Increment(ref _count);
-        if (_log.TryAcquire())
+        try
         {
-            NodeLog.InputFailed(logger, exception);
+            if (_log.TryAcquire())
+            {
+                NodeLog.InputFailed(logger, exception);
+            }
+        }
+        catch (Exception)
+        {
+            // There is no memory for the line. The count remains.
         }
     }
 }

@@ -28,7 +28,17 @@ internal sealed class LoopCheck(Action<TaskCompletionSource> post, TimeProvider 
             _postedAt = time.GetTimestamp();
         }
 
-        post(marker);
+        try
+        {
+            post(marker);
+        }
+        catch (Exception)
+        {
+            // The loop would never complete this marker, and so seem to stand still for good.
+            marker.TrySetResult();
+            throw;
+        }
+
         return true;
     }
 }

@@ -67,9 +67,20 @@ internal sealed class LoopTimer : IDisposable
 
     private void Elapse()
     {
-        if (Interlocked.Exchange(ref _isRequested, 1) == 0)
+        if (Interlocked.Exchange(ref _isRequested, 1) != 0)
+        {
+            return;
+        }
+
+        try
         {
             _requestBatch();
+        }
+        catch (Exception)
+        {
+            // The node's clock repeats a timer that has thrown, and that attempt must request the batch.
+            Volatile.Write(ref _isRequested, 0);
+            throw;
         }
     }
 }

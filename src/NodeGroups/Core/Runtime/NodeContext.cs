@@ -24,6 +24,8 @@ internal sealed class NodeContext(NodeRuntime runtime, NodeOptions options, Pend
 
     public NodeRuntime Runtime => runtime;
 
+    public LoopGuard Loops => runtime.Loops;
+
     public NodeOptions Options => options;
 
     public required ITransport Transport { get; init; }
@@ -77,7 +79,11 @@ internal sealed class NodeContext(NodeRuntime runtime, NodeOptions options, Pend
 
     /// <summary>Refuses new groups, subscriptions, handlers and children. Calls and gossip go on, as running handlers
     /// may need them.</summary>
-    public void Stop() => _isStopping = true;
+    public void Stop()
+    {
+        Loops.OnStopping();
+        _isStopping = true;
+    }
 
     /// <summary>Refuses calls and gossip of the application, too.</summary>
     public void RefuseCalls() => _refusesCalls = true;

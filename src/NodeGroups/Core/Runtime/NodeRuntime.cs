@@ -18,6 +18,9 @@ internal sealed class NodeRuntime : INodeLoop, IDisposable
     private readonly CancellationTokenSource _stopped = new();
     private volatile bool _closed;
 
+    /// <summary>The end of the pause after the machine has failed at its deadline, which then is still due.</summary>
+    private MonotonicTime _pauseEnd;
+
     /// <summary>Creates a loop, which can be used after <see cref="Attach"/>.</summary>
     public NodeRuntime(
         NodeOptions options,
@@ -35,9 +38,9 @@ internal sealed class NodeRuntime : INodeLoop, IDisposable
         PayloadLimit = options.Transport.FrameBytes - 1024;
         Sender = new FrameSender(transport, _timeProvider, new SendFailures(logger, time, dials), _stopped.Token);
         Random = new SharedRandom(settings.RandomSeed);
-        _gossip = new GossipFlush(this);
+        _gossip = new GossipFlush(this, Loops);
         _slowMembers = new SlowMemberLog(Machine, logger);
-        _mailbox = new Mailbox<Input>(options.InboxLimit, ReadBatch);
+        _mailbox = new Mailbox<Input>(options.InboxLimit, ReadBatch, Failures.Record);
         _timer = new LoopTimer(_timeProvider, () => Now, () => _mailbox.Post(default));
         Check = new LoopCheck(
             marker => _mailbox.Post(new Input(default, null, marker), ReadTime.Soon), _timeProvider);
@@ -48,6 +51,8 @@ internal sealed class NodeRuntime : INodeLoop, IDisposable
     public RuntimeEffects Effects { get; private set; } = null!;
 
     public Platform Platform => _timeProvider.Platform;
+
+    public LoopGuard Loops => _timeProvider.Loops;
 
     public FrameSender Sender { get; }
 
@@ -170,6 +175,7 @@ internal sealed class NodeRuntime : INodeLoop, IDisposable
     public void Close()
     {
         _closed = true;
+        Loops.OnStopped();
         _timer.Dispose();
         _stopped.Cancel();
         foreach (TaskCompletionSource<RumorId> publication in Publications.RemoveAll())
@@ -196,11 +202,36 @@ internal sealed class NodeRuntime : INodeLoop, IDisposable
             catch (Exception exception)
             {
                 Failures.Record(exception);
-                inputs[i].Done?.TrySetException(InputFailures.ToException(exception));
+                Fail(inputs[i], exception);
             }
         }
 
         EndBatch(isPublication: inputs[start + count - 1].Item is PublishRumor);
+    }
+
+    /// <summary>Ends the wait for an input that has failed. The machine may not know it, and so never end it.</summary>
+    private void Fail(in Input input, Exception cause)
+    {
+        try
+        {
+            input.Done?.TrySetException(InputFailures.ToException(cause));
+            switch (input.Item)
+            {
+                case CallWaiter call:
+                    Effects.Fail(call);
+                    break;
+                case AwaitReceipts awaiting:
+                    Publications.Remove(awaiting.Token)?.TrySetResult(default);
+                    break;
+                case PublishRumor publication:
+                    Publications.Remove(publication.Token)?.TrySetException(InputFailures.ToException(cause));
+                    break;
+            }
+        }
+        catch (Exception exception)
+        {
+            Failures.Record(exception); // The rest of the batch must still be read.
+        }
     }
 
     private void EndBatch(bool isPublication)
@@ -248,11 +279,23 @@ internal sealed class NodeRuntime : INodeLoop, IDisposable
 
     private void AdvanceIfDue()
     {
-        if (Machine.NextDeadline > BatchStarted)
+        if (Machine.NextDeadline > BatchStarted || BatchStarted < _pauseEnd)
         {
             return;
         }
 
+        try
+        {
+            Advance();
+        }
+        catch (Exception exception)
+        {
+            _pauseEnd = BatchStarted + Loops.OnFailed("running the protocol's timers", exception);
+        }
+    }
+
+    private void Advance()
+    {
         // On a clock that a test moves, real delays mean nothing.
         if (_timeProvider.FollowsPlatformClock)
         {
@@ -286,7 +329,7 @@ internal sealed class NodeRuntime : INodeLoop, IDisposable
     {
         if (!_closed)
         {
-            _timer.Arm(Machine.NextDeadline);
+            _timer.Arm(MonotonicTime.Max(Machine.NextDeadline, _pauseEnd));
         }
     }
 }

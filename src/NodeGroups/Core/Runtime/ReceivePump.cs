@@ -12,9 +12,6 @@ internal sealed class ReceivePump(
 {
     private const int BatchLimit = 256;
 
-    private static readonly TimeSpan s_firstPause = TimeSpan.FromMilliseconds(100);
-    private static readonly TimeSpan s_longestPause = TimeSpan.FromSeconds(10);
-
     private readonly NodeId _self = runtime.Machine.Settings.Id;
     private readonly MessageDecoder _decoder = new();
     private readonly BadFrames _badFrames = new(transport, logger, timeProvider);
@@ -30,33 +27,16 @@ internal sealed class ReceivePump(
     public long Misdirected => Volatile.Read(ref _misdirected);
 
     /// <summary>Reads until the transport ends. After a failure, tries again after growing pauses.</summary>
-    public async Task RunAsync(CancellationToken cancellationToken)
-    {
-        for (TimeSpan pause = s_firstPause; !cancellationToken.IsCancellationRequested; pause *= 2)
-        {
-            try
-            {
-                await ReadAsync(cancellationToken).ConfigureAwait(false);
-                return;
-            }
-            catch (OperationCanceledException) when (cancellationToken.IsCancellationRequested)
-            {
-                return;
-            }
-            catch (Exception exception)
-            {
-                _held.Clear();
-                pause = pause < s_longestPause ? pause : s_longestPause;
-                NodeLog.ReceiveFailed(logger, pause.TotalSeconds, exception);
-            }
-
-            await Task.Delay(pause, timeProvider, cancellationToken)
-                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        }
-    }
+    public Task RunAsync(CancellationToken cancellationToken) => runtime.Loops.RunAsync(
+        "receiving from its transport",
+        () => ReadAsync(cancellationToken),
+        cancellationToken,
+        (exception, pause) => NodeLog.ReceiveFailed(logger, Math.Round(pause.TotalSeconds, 1), exception));
 
     private async Task ReadAsync(CancellationToken cancellationToken)
     {
+        // After a failure, some of these may have been posted already.
+        _held.Clear();
         if (transport is IInspectableTransport { Inbox: { } inbox })
         {
             await foreach (InboundBatch batch in inbox.ReadBatchesAsync(cancellationToken).ConfigureAwait(false))
@@ -73,12 +53,21 @@ internal sealed class ReceivePump(
         while (true)
         {
             ValueTask<bool> next = frames.MoveNextAsync();
-            if (_held.Count >= BatchLimit || !next.IsCompletedSuccessfully)
+            bool hasNext;
+            try
             {
-                await PostAsync(cancellationToken).ConfigureAwait(false);
+                if (_held.Count >= BatchLimit || !next.IsCompletedSuccessfully)
+                {
+                    await PostAsync(cancellationToken).ConfigureAwait(false);
+                }
+            }
+            finally
+            {
+                // An enumerator cannot be disposed while it moves, and would stay the transport's one reader.
+                hasNext = await next.ConfigureAwait(false);
             }
 
-            if (!await next.ConfigureAwait(false))
+            if (!hasNext)
             {
                 await PostAsync(cancellationToken).ConfigureAwait(false);
                 return;

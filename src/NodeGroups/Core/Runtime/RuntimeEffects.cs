@@ -16,6 +16,9 @@ internal sealed class RuntimeEffects(
 {
     private static readonly RawReply s_stopped = new(CallResult.Cancelled, "The node stopped.", default);
 
+    private static readonly RawReply s_failed =
+        new(CallResult.Unreachable, "This node failed to send the call.", default);
+
     private readonly DeadMembers _dead = new();
 
     /// <summary>Publishes the first views of the machine, which has started.</summary>
@@ -37,6 +40,9 @@ internal sealed class RuntimeEffects(
 
     /// <summary>Ends a call that was posted while the node closed.</summary>
     public void Refuse(CallWaiter call) => calls.End(call.Token, s_stopped);
+
+    /// <summary>Ends a call on which the machine has failed.</summary>
+    public void Fail(CallWaiter call) => calls.End(call.Token, s_failed);
 
     /// <summary>Ends all that waits for the machine, as the loop has stopped.</summary>
     public void Close()

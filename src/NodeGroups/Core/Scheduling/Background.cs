@@ -10,6 +10,24 @@ internal static class Background
         return default;
     });
 
+    /// <summary>Starts a loop that nobody awaits; see <see cref="LoopGuard.RunAsync"/>. Never throws.</summary>
+    public static void Start(this LoopGuard guard, string what, Func<Task> loop, CancellationToken stop)
+    {
+        try
+        {
+            // In a method of its own, as a lambda here would allocate before the try.
+            StartOrThrow(guard, what, loop, stop);
+        }
+        catch (Exception exception)
+        {
+            guard.OnLost(what, exception);
+        }
+    }
+
+    /// <summary>Starts work that runs once and that nobody awaits. Its exception is logged.</summary>
+    public static void StartOnce(this LoopGuard guard, string what, Func<Task> work) =>
+        _ = guard.ObserveAsync(what, Run(work));
+
     /// <summary>Cancels a source that may be disposed already. Its callbacks run on the thread pool, so that those of
     /// the application neither block nor end the caller.</summary>
     public static void Cancel(CancellationTokenSource source)
@@ -36,4 +54,7 @@ internal static class Background
             return Task.Run(work);
         }
     }
+
+    private static void StartOrThrow(LoopGuard guard, string what, Func<Task> loop, CancellationToken stop) =>
+        _ = Run(() => guard.RunAsync(what, loop, stop));
 }

@@ -11,9 +11,12 @@ namespace NodeGroups.Runtime;
 /// <typeparam name="T">The items.</typeparam>
 /// <param name="limit">How many items may wait.</param>
 /// <param name="read">Reads a part of an array: its first index and length.</param>
+/// <param name="failed">Gets what <paramref name="read"/> or <paramref name="schedule"/> has thrown, and must not
+/// throw. The reading continues behind the part that has failed.</param>
 /// <param name="schedule">Runs the reader later; null for the thread pool.</param>
 internal sealed class Mailbox<T>(
-    int limit, Action<T[], int, int> read, Action<IThreadPoolWorkItem>? schedule = null) : IThreadPoolWorkItem
+    int limit, Action<T[], int, int> read, Action<Exception> failed, Action<IThreadPoolWorkItem>? schedule = null)
+    : IThreadPoolWorkItem
 {
     public const int Budget = 256;
 
@@ -198,11 +201,37 @@ internal sealed class Mailbox<T>(
     {
         if (time == ReadTime.Soon)
         {
-            _schedule(this);
+            // This thread must not read, so after a failure the next poster does.
+            TrySchedule(otherwise: Reader.Idle);
         }
         else
         {
             Run();
+        }
+    }
+
+    /// <returns>Whether another thread will read. If not, the reader has the given state.</returns>
+    private bool TrySchedule(Reader otherwise)
+    {
+        try
+        {
+            _schedule(this);
+            return true;
+        }
+        catch (Exception exception)
+        {
+            failed(exception);
+        }
+
+        lock (_lock)
+        {
+            if (_reader != Reader.Scheduled)
+            {
+                return true;
+            }
+
+            _reader = otherwise;
+            return false;
         }
     }
 
@@ -223,6 +252,23 @@ internal sealed class Mailbox<T>(
 
     private void Run()
     {
+        while (true)
+        {
+            try
+            {
+                ReadAll();
+                return;
+            }
+            catch (Exception exception)
+            {
+                // This thread is still the reader, and no other would become it.
+                failed(exception);
+            }
+        }
+    }
+
+    private void ReadAll()
+    {
         int budget = Budget;
         while (HasBatch())
         {
@@ -240,9 +286,8 @@ internal sealed class Mailbox<T>(
             budget -= count;
             if (budget == 0)
             {
-                if (TryYield())
+                if (TryYield() && TrySchedule(otherwise: Reader.Running))
                 {
-                    _schedule(this);
                     return;
                 }
 

@@ -7,17 +7,20 @@ namespace NodeGroups.Runtime;
 /// If the application's clock throws or goes back, time stands still until it is ahead again, and the platform's
 /// timers replace those that it refuses. Timers run outside the execution context in which they are created, so that a
 /// node started inside an activity does not trace them as part of it. They round up to whole milliseconds, as the
-/// system cuts off the rest.
+/// system cuts off the rest. Their callbacks may throw; see <see cref="GuardedTimer"/>.
 /// </remarks>
 internal sealed class NodeTime : TimeProvider
 {
     private readonly TimeProvider _application;
+    private readonly SafeTimers _timers;
     private long _latest;
     private int _hasFailed;
 
     private NodeTime(TimeProvider application, Platform platform)
     {
         _application = application;
+        _timers = new SafeTimers(this);
+        Loops = new LoopGuard(this, ReportLoop);
         Platform = platform;
         IsPlatformClock = application == platform.Clock;
         long before = platform.Clock.GetTimestamp();
@@ -29,7 +32,10 @@ internal sealed class NodeTime : TimeProvider
 
     public Platform Platform { get; }
 
-    /// <summary>Reports the first failure; null for no report.</summary>
+    /// <summary>The guard of the node's loops and timers. It is here because all of them have the clock.</summary>
+    public LoopGuard Loops { get; }
+
+    /// <summary>Reports failures of the clock and of loops; null for no report.</summary>
     public ILogger? Logger { get; set; }
 
     /// <summary>Whether this is the platform's clock itself.</summary>
@@ -100,17 +106,18 @@ internal sealed class NodeTime : TimeProvider
         }
     }
 
-    public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period)
+    public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period) =>
+        new GuardedTimer(_timers, Loops, callback, state, RoundUp(dueTime), RoundUp(period));
+
+    private ITimer CreateSafeTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period)
     {
-        dueTime = RoundUp(dueTime);
-        period = RoundUp(period);
         AsyncFlowControl? flow = ExecutionContext.IsFlowSuppressed() ? null : ExecutionContext.SuppressFlow();
         try
         {
             ITimer timer = _application.CreateTimer(callback, state, dueTime, period);
             return IsPlatformClock ? timer : new SafeTimer(this, timer, callback, state);
         }
-        catch (Exception exception)
+        catch (Exception exception) when (!IsPlatformClock)
         {
             Report(exception);
             return Platform.Clock.CreateTimer(callback, state, dueTime, period);
@@ -133,6 +140,20 @@ internal sealed class NodeTime : TimeProvider
         {
             NodeLog.ClockFailed(logger, exception);
         }
+    }
+
+    private void ReportLoop(string what, Exception exception)
+    {
+        if (Logger is { } logger)
+        {
+            NodeLog.LoopFailed(logger, what, exception);
+        }
+    }
+
+    private sealed class SafeTimers(NodeTime time) : TimeProvider
+    {
+        public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period) =>
+            time.CreateSafeTimer(callback, state, dueTime, period);
     }
 
     private sealed class SafeTimer(NodeTime time, ITimer inner, TimerCallback callback, object? state) : ITimer

@@ -24,14 +24,28 @@ internal sealed class SharedTicks
     /// <returns>Ends the checks when disposed.</returns>
     public static IDisposable Start(TimeProvider time, TimeSpan period, Action check)
     {
-        if (time is not NodeTime { IsPlatformClock: true, Platform: ProcessPlatform })
+        if (time is not NodeTime { IsPlatformClock: true, Platform: ProcessPlatform } node)
         {
             return time.CreateTimer(static state => ((Action)state!)(), check, period, period);
         }
 
         SharedTicks ticks = s_byPeriod.GetOrAdd(period, static _ => new SharedTicks());
-        ticks.Add(check, time, period);
-        return new Registration(ticks, check);
+        Action guarded = () => Run(check, node.Loops);
+        ticks.Add(guarded, time, period);
+        return new Registration(ticks, guarded);
+    }
+
+    /// <summary>The failure of a check concerns only its own node, not the one whose timer runs them all.</summary>
+    private static void Run(Action check, LoopGuard guard)
+    {
+        try
+        {
+            check();
+        }
+        catch (Exception exception)
+        {
+            guard.OnFailed("running a periodic check", exception);
+        }
     }
 
     private void Add(Action check, TimeProvider time, TimeSpan period)

@@ -36,18 +36,21 @@ internal sealed class WorkQueue<T> : IThreadPoolWorkItem
     private readonly Action _flush;
     private readonly Func<int>? _countAway;
     private readonly WorkWatch? _watch;
+    private readonly LoopGuard _guard;
     private int _requested;
 
     /// <summary>Creates an empty queue.</summary>
     /// <param name="platform">The node's platform.</param>
+    /// <param name="guard">Gets the exceptions of items, which cost only that item.</param>
     /// <param name="run">Runs an item.</param>
     /// <param name="flush">Processes the commands that items have left.</param>
     /// <param name="countAway">Returns how many calls other nodes work on. If there are hardly any, the commands of the
     /// first half of the items are flushed while the second half runs, so that both sides have work. Null to flush all
     /// together.</param>
-    public WorkQueue(Platform platform, Action<T> run, Action flush, Func<int>? countAway = null)
+    public WorkQueue(Platform platform, LoopGuard guard, Action<T> run, Action flush, Func<int>? countAway = null)
     {
         _clock = platform.Clock;
+        _guard = guard;
         _run = run;
         _flush = flush;
         _countAway = countAway;
@@ -98,11 +101,24 @@ internal sealed class WorkQueue<T> : IThreadPoolWorkItem
 
     void IThreadPoolWorkItem.Execute()
     {
+        try
+        {
+            Work();
+        }
+        catch (Exception exception)
+        {
+            // On the pool, it would end the process. The next worker has been requested.
+            _guard.Report("running a handler or ending a call", exception);
+        }
+    }
+
+    private void Work()
+    {
         Interlocked.Exchange(ref _requested, 0);
-        _flush();
         WorkWatch? watched = null;
         try
         {
+            _flush();
             long flushed = _clock.GetTimestamp();
             int half = FindHalf();
             for (int i = 1; i <= Budget && _items.TryDequeue(out T? item); i++)
@@ -157,7 +173,16 @@ internal sealed class WorkQueue<T> : IThreadPoolWorkItem
     {
         if (Volatile.Read(ref _requested) == 0 && Interlocked.Exchange(ref _requested, 1) == 0)
         {
-            ThreadLease.Run(this);
+            try
+            {
+                ThreadLease.Run(this);
+            }
+            catch (Exception)
+            {
+                // Otherwise no later item would request one.
+                Volatile.Write(ref _requested, 0);
+                throw;
+            }
         }
     }
 }

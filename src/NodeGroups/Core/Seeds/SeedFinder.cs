@@ -13,6 +13,9 @@ namespace NodeGroups;
 /// <param name="logger">The node's log.</param>
 internal sealed class SeedFinder(NodeOptions options, HostResolver? resolver, ILogger logger)
 {
+    /// <summary>The name of its loops in the log.</summary>
+    public const string Work = "finding seed nodes";
+
     /// <summary>The pause between two searches while the node joins.</summary>
     private static readonly TimeSpan s_joiningPause = TimeSpan.FromSeconds(1);
 
@@ -53,7 +56,9 @@ internal sealed class SeedFinder(NodeOptions options, HostResolver? resolver, IL
             searches.Add(null);
         }
 
-        await Task.WhenAll(searches.Select(RepeatAsync)).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        LoopGuard loops = NodeTime.Of(options.TimeProvider).Loops;
+        await Task.WhenAll(searches.Select(query => loops.RunAsync(Work, () => RepeatAsync(query), stopped)))
+            .ConfigureAwait(false);
 
         async Task RepeatAsync(SeedQuery? query)
         {

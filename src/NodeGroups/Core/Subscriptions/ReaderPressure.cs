@@ -35,7 +35,7 @@ internal sealed class ReaderPressure(GroupState group, INodeLoop loop, GossipSet
             else if (_behind.TryAdd(subscription, (now, now)) && !_isWatching)
             {
                 _isWatching = true;
-                _ = Background.Run(WatchAsync);
+                NodeTime.Of(time).Loops.Start("watching slow readers", WatchAsync, CancellationToken.None);
             }
         }
 

@@ -83,8 +83,15 @@ internal sealed class Inbox(int frameLimit, long byteLimit, bool inline = true)
             {
                 while (_batches.Reader.TryRead(out InboundBatch batch))
                 {
-                    yield return batch;
-                    Release(batch);
+                    try
+                    {
+                        yield return batch;
+                    }
+                    finally
+                    {
+                        // Also if the reader fails: its successor would find ever less room.
+                        Release(batch);
+                    }
                 }
             }
         }

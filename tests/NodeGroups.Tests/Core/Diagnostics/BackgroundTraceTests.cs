@@ -153,7 +153,11 @@ internal sealed class BackgroundTraceTests : IDisposable
         using (_application.StartActivity("request"))
         {
             link = new ChildLink(
-                printing, "child", _ => received.SetResult(Activity.Current), NullLogger.Instance);
+                printing,
+                "child",
+                _ => received.SetResult(Activity.Current),
+                NullLogger.Instance,
+                StrictGuard.Create());
         }
 
         await printing.PrintAsync("hello\n"u8.ToArray());

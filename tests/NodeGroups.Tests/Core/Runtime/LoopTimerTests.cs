@@ -46,6 +46,25 @@ internal sealed class LoopTimerTests
         Assert.That(_batches, Is.EqualTo(2), "a little early costs less than a change");
     }
 
+    [Test]
+    public void Timer_should_request_its_batch_again_if_that_has_failed()
+    {
+        int requests = 0;
+        using LoopTimer timer = new(NodeTime.Of(_time), () => At(0), () =>
+        {
+            if (++requests == 1)
+            {
+                throw NoMemory.Create();
+            }
+        });
+
+        timer.Arm(At(10));
+        Advance(10);
+        Advance(100);
+
+        Assert.That(requests, Is.EqualTo(2));
+    }
+
     private static MonotonicTime At(int milliseconds) =>
         MonotonicTime.FromOrigin(TimeSpan.FromMilliseconds(milliseconds));
 

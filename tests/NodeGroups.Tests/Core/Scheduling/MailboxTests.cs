@@ -31,7 +31,7 @@ internal sealed class MailboxTests
             {
                 done.SetResult();
             }
-        });
+        }, Fail);
         await Task.WhenAll(Enumerable.Range(0, Posters).Select(poster => Task.Run(async () =>
         {
             for (int number = 1; number <= Each; number++)
@@ -62,7 +62,7 @@ internal sealed class MailboxTests
             }
 
             seen.AddRange(items.AsSpan(start, count));
-        });
+        }, Fail);
         mailbox.Post(0);
         Assert.That(taken, Is.EqualTo(new[] { true, true, false }));
         Assert.That(seen, Is.EqualTo(new[] { 0, 1, 2, 4 }));
@@ -77,7 +77,7 @@ internal sealed class MailboxTests
         {
             turns++;
             seen.AddRange(items.AsSpan(start, count));
-        });
+        }, Fail);
         mailbox.Post(1, ReadTime.AtFlush);
         mailbox.Post(2, ReadTime.AtFlush);
         int before = turns;
@@ -101,7 +101,7 @@ internal sealed class MailboxTests
             {
                 done.SetResult();
             }
-        });
+        }, Fail);
         for (int item = 0; item < 10; item++)
         {
             await mailbox.PostAsync(item, CancellationToken.None, ReadTime.AtFlush)
@@ -116,7 +116,7 @@ internal sealed class MailboxTests
     public async Task Mailbox_should_leave_the_reading_to_the_thread_pool_on_request()
     {
         TaskCompletionSource<int> reader = new();
-        Mailbox<int> mailbox = new(2, (_, _, _) => reader.SetResult(Environment.CurrentManagedThreadId));
+        Mailbox<int> mailbox = new(2, (_, _, _) => reader.SetResult(Environment.CurrentManagedThreadId), Fail);
         int poster = 0;
         Thread thread = new(() =>
         {
@@ -133,7 +133,7 @@ internal sealed class MailboxTests
     {
         const int Limit = 100;
         List<int> read = [];
-        Mailbox<int> mailbox = new(Limit, (items, start, count) => read.AddRange(items[start..(start + count)]));
+        Mailbox<int> mailbox = new(Limit, (items, start, count) => read.AddRange(items[start..(start + count)]), Fail);
 
         await mailbox.PostAllAsync([.. Enumerable.Range(0, 70)], CancellationToken.None);
         Assert.That(mailbox.Count, Is.EqualTo(70), "they wait for the flush");
@@ -147,7 +147,7 @@ internal sealed class MailboxTests
     [Test]
     public async Task Mailbox_should_serve_posters_that_wait_when_the_thread_pool_has_no_thread_for_it()
     {
-        Mailbox<TaskCompletionSource?> mailbox = new(1024, Read, static _ => { });
+        Mailbox<TaskCompletionSource?> mailbox = new(1024, Read, Fail, static _ => { });
         mailbox.Post(null, ReadTime.Soon);
 
         await Task.WhenAll(Enumerable.Range(0, 8).Select(_ => Task.Run(() =>
@@ -181,7 +181,7 @@ internal sealed class MailboxTests
             {
                 read.TrySetResult(items[start]);
             }
-        });
+        }, Fail);
         bool wasReadByPoster = Post();
         Assert.That(await read.Task.WaitAsync(TimeSpan.FromSeconds(30)), Is.EqualTo(1));
         using (Assert.EnterMultipleScope())
@@ -202,4 +202,40 @@ internal sealed class MailboxTests
             }
         }
     }
+
+    [Test]
+    public void Mailbox_should_report_a_reader_that_throws_and_read_on()
+    {
+        List<int> seen = [];
+        List<Exception> failures = [];
+        Mailbox<int> mailbox = new(2, Read, failures.Add);
+
+        mailbox.Post(1);
+        mailbox.Post(2);
+
+        Assert.That(seen, Is.EqualTo([2]));
+        Assert.That(failures, Has.Count.EqualTo(1));
+
+        void Read(int[] items, int start, int count) =>
+            seen.Add(items[start] == 1 ? throw NoMemory.Create() : items[start]);
+    }
+
+    [Test]
+    public void Mailbox_should_read_everything_although_the_thread_pool_takes_no_work()
+    {
+        const int Items = 3 * Mailbox<int>.Budget;
+        int read = 0;
+        Mailbox<int> mailbox =
+            new(Items, (_, _, count) => read += count, static _ => { }, _ => throw NoMemory.Create());
+        for (int i = 1; i < Items; i++)
+        {
+            mailbox.Post(i, ReadTime.Soon);
+        }
+
+        mailbox.Post(Items);
+
+        Assert.That(read, Is.EqualTo(Items));
+    }
+
+    private static void Fail(Exception exception) => Assert.Fail(exception.ToString());
 }

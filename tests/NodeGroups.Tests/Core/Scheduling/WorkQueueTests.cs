@@ -15,6 +15,21 @@ internal sealed class WorkQueueTests
     private static int t_depth;
 
     [Test]
+    public async Task Item_that_throws_should_be_logged_and_cost_no_other()
+    {
+        TaskCompletionSource<Exception> logged = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        TaskCompletionSource ran = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        LoopGuard guard = new(TimeProvider.System, (_, exception) => logged.SetResult(exception));
+        WorkQueue<Action> queue = new(ProcessPlatform.Instance, guard, static item => item(), Nothing);
+
+        queue.Hold(static () => throw NoMemory.Create());
+        queue.Enqueue(ran.SetResult);
+
+        await ran.Task.WaitAsync(TimeSpan.FromSeconds(30));
+        Assert.That(await logged.Task.WaitAsync(TimeSpan.FromSeconds(30)), Is.InstanceOf<OutOfMemoryException>());
+    }
+
+    [Test]
     public async Task WorkQueue_should_run_each_item_once()
     {
         const int Count = 10_000;
@@ -22,6 +37,7 @@ internal sealed class WorkQueueTests
         using CountdownEvent left = new(Count);
         WorkQueue<int> queue = new(
             ProcessPlatform.Instance,
+            StrictGuard.Create(),
             item =>
             {
                 Interlocked.Increment(ref runs[item]);
@@ -44,6 +60,7 @@ internal sealed class WorkQueueTests
         TaskCompletionSource last = new(TaskCreationOptions.RunContinuationsAsynchronously);
         WorkQueue<int> queue = new(
             ProcessPlatform.Instance,
+            StrictGuard.Create(),
             item =>
             {
                 if (item == 0)
@@ -73,7 +90,7 @@ internal sealed class WorkQueueTests
     public async Task WorkQueue_should_never_run_an_item_on_the_stack_of_its_producer()
     {
         WorkQueue<TaskCompletionSource<int>> queue =
-            new(ProcessPlatform.Instance, item => item.SetResult(t_depth), Nothing);
+            new(ProcessPlatform.Instance, StrictGuard.Create(), item => item.SetResult(t_depth), Nothing);
         TaskCompletionSource<int> ended = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
         t_depth = 1;
@@ -88,7 +105,7 @@ internal sealed class WorkQueueTests
     {
         using CountdownEvent left = new(3);
         WorkQueue<int> queue =
-            new(ProcessPlatform.Instance, _ => left.Signal(), Nothing);
+            new(ProcessPlatform.Instance, StrictGuard.Create(), _ => left.Signal(), Nothing);
 
         queue.Start();
         queue.Hold(1);
@@ -110,6 +127,7 @@ internal sealed class WorkQueueTests
         WorkQueue<int>? queue = null;
         queue = new WorkQueue<int>(
             new PlatformWithClock(clock, watchesWorkers: true),
+            StrictGuard.Create(),
             item =>
             {
                 if (item == 0)
@@ -147,6 +165,7 @@ internal sealed class WorkQueueTests
         WorkQueue<int>? queue = null;
         queue = new WorkQueue<int>(
             new PlatformWithClock(clock, watchesWorkers: true),
+            StrictGuard.Create(),
             item =>
             {
                 if (item == 1)
@@ -179,6 +198,7 @@ internal sealed class WorkQueueTests
         TaskCompletionSource all = new(TaskCreationOptions.RunContinuationsAsynchronously);
         WorkQueue<int> queue = new(
             new PlatformWithClock(new FakeTimeProvider(), watchesWorkers: true),
+            StrictGuard.Create(),
             _ => done++,
             () =>
             {
@@ -208,6 +228,7 @@ internal sealed class WorkQueueTests
         using CountdownEvent met = new(Count);
         WorkQueue<int> queue = new(
             ProcessPlatform.Instance,
+            StrictGuard.Create(),
             _ =>
             {
                 all.Signal();

@@ -13,6 +13,9 @@ internal sealed class WrappingTransport(ITransportFactory factory) : ITransportF
     /// <summary>Gets or sets what happens before a frame is passed on; null for nothing.</summary>
     public Func<ValueTask>? BeforeSending { get; set; }
 
+    /// <summary>Gets what each attempt to receive throws; null for nothing.</summary>
+    public Exception? ReceivingThrows { get; init; }
+
     public bool HasSent { get; private set; }
 
     public bool IsDisposed { get; private set; }
@@ -38,7 +41,7 @@ internal sealed class WrappingTransport(ITransportFactory factory) : ITransportF
     }
 
     public IAsyncEnumerable<ReceivedFrame> ReceiveAllAsync(CancellationToken cancellationToken) =>
-        Inner.ReceiveAllAsync(cancellationToken).SelectMany(Deliver);
+        ReceivingThrows is { } failure ? throw failure : Inner.ReceiveAllAsync(cancellationToken).SelectMany(Deliver);
 
     public ValueTask DisposeAsync()
     {

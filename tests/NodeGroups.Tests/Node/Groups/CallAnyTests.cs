@@ -14,7 +14,7 @@ internal sealed class CallAnyTests
         Member old = CreateMember(1);
         Member young = CreateMember(2);
         group.Publish(new GroupView(s_group, 1, [old]), [], known: true);
-        PendingCalls calls = new(ProcessPlatform.Instance, static () => { });
+        PendingCalls calls = new(ProcessPlatform.Instance, StrictGuard.Create(), static () => { });
         List<NodeId> called = [];
         AnsweringLoop loop = new(call =>
         {
@@ -45,7 +45,7 @@ internal sealed class CallAnyTests
     [TestCase(CallResult.Replied, 1)]
     public void Another_member_should_be_tried_only_if_one_cannot_serve_the_call(CallResult result, int expected)
     {
-        PendingCalls calls = new(ProcessPlatform.Instance, static () => { });
+        PendingCalls calls = new(ProcessPlatform.Instance, StrictGuard.Create(), static () => { });
         int attempts = 0;
         AnsweringLoop loop = new(call =>
         {
@@ -61,7 +61,7 @@ internal sealed class CallAnyTests
     [Test]
     public void All_attempts_should_share_one_deadline()
     {
-        PendingCalls calls = new(ProcessPlatform.Instance, static () => { });
+        PendingCalls calls = new(ProcessPlatform.Instance, StrictGuard.Create(), static () => { });
         List<double> seconds = [];
         AnsweringLoop? loop = null;
         loop = new AnsweringLoop(call =>

@@ -25,7 +25,8 @@ internal sealed class ChildLink : IChildLink
     private volatile Task<NodeStopResult>? _stopping;
     private volatile bool _isKilled;
 
-    public ChildLink(LaunchedNode launched, string name, Action<NodeOutputLine>? output, ILogger logger)
+    public ChildLink(
+        LaunchedNode launched, string name, Action<NodeOutputLine>? output, ILogger logger, LoopGuard loops)
     {
         _launched = launched;
         _name = name;
@@ -34,8 +35,8 @@ internal sealed class ChildLink : IChildLink
         OutputPump fromOutput = new(name, isError: false, _tail, receive, logger);
         OutputPump fromError = new(name, isError: true, _tail, receive, logger);
         _pumps = Background.Run(() => Task.WhenAll(
-            fromOutput.RunAsync(launched.Output, Read),
-            launched.Error is { } stream ? fromError.RunAsync(stream, onMessage: null) : Task.CompletedTask));
+            fromOutput.RunAsync(launched.Output, Read, loops),
+            launched.Error is { } stream ? fromError.RunAsync(stream, onMessage: null, loops) : Task.CompletedTask));
         Ended = WaitAsync();
     }
 

@@ -1,4 +1,5 @@
 using Microsoft.Extensions.Logging;
+using NodeGroups.Runtime;
 
 namespace NodeGroups.Processes;
 
@@ -13,9 +14,15 @@ internal sealed class OutputPump(
 
     private bool _receiverFailed;
 
-    public async Task RunAsync(Stream stream, Action<string>? onMessage)
+    public Task RunAsync(Stream stream, Action<string>? onMessage, LoopGuard loops)
     {
         LineReader reader = new(stream, LineBytesLimit);
+        return loops.RunAsync(
+            "reading the output of a child", () => ReadAsync(reader, onMessage), CancellationToken.None);
+    }
+
+    private async Task ReadAsync(LineReader reader, Action<string>? onMessage)
+    {
         bool isEmptyHeld = false;
         while (await reader.ReadAsync(CancellationToken.None).ConfigureAwait(false) is { } line)
         {

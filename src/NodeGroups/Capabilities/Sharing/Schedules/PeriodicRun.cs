@@ -1,3 +1,5 @@
+using NodeGroups.Runtime;
+
 namespace NodeGroups;
 
 /// <summary>Runs a function at an interval. Runs never overlap: those that are due while one is running are skipped and
@@ -5,6 +7,7 @@ namespace NodeGroups;
 internal sealed class PeriodicRun : IDisposable
 {
     private readonly TimeProvider _time;
+    private readonly LoopGuard _loops;
     private readonly TimeSpan _interval;
     private readonly Func<CancellationToken, ValueTask<RunOutcome>> _run;
     private readonly Lock _lock = new();
@@ -22,12 +25,13 @@ internal sealed class PeriodicRun : IDisposable
         Func<CancellationToken, ValueTask<RunOutcome>> run)
     {
         _time = time;
+        _loops = NodeTime.Of(time).Loops;
         _interval = interval;
         _run = run;
         _origin = time.GetTimestamp();
         _due = delay;
         _timer = time.CreateTimer(
-            static state => _ = ((PeriodicRun)state!).RunAsync(),
+            static state => ((PeriodicRun)state!).Elapse(),
             this,
             Timeout.InfiniteTimeSpan,
             Timeout.InfiniteTimeSpan);
@@ -58,6 +62,8 @@ internal sealed class PeriodicRun : IDisposable
         _ = _ended.CancelAsync();
     }
 
+    private void Elapse() => _ = _loops.ObserveAsync("running a schedule", RunAsync());
+
     private async Task RunAsync()
     {
         lock (_lock)
@@ -70,34 +76,44 @@ internal sealed class PeriodicRun : IDisposable
             _counts = _counts with { IsRunning = true };
         }
 
-        RunOutcome outcome;
+        RunOutcome outcome = default;
         try
         {
-            outcome = await _run(_ended.Token).ConfigureAwait(false);
+            outcome = await TryRunAsync().ConfigureAwait(false);
+            if (outcome.Rest is { IsCompleted: false } rest)
+            {
+                lock (_lock)
+                {
+                    _counts = _counts.After(outcome) with { IsRunning = true };
+                }
+
+                outcome = default;
+                await rest.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            }
+        }
+        finally
+        {
+            // Only this sets the time of the next run.
+            lock (_lock)
+            {
+                _counts = _counts.After(outcome);
+                if (!_disposed)
+                {
+                    Arm();
+                }
+            }
+        }
+    }
+
+    private async ValueTask<RunOutcome> TryRunAsync()
+    {
+        try
+        {
+            return await _run(_ended.Token).ConfigureAwait(false);
         }
         catch (Exception exception)
         {
-            outcome = new RunOutcome(HasRun: true, Runtime.ExceptionText.Describe(exception));
-        }
-
-        if (outcome.Rest is { IsCompleted: false } rest)
-        {
-            lock (_lock)
-            {
-                _counts = _counts.After(outcome) with { IsRunning = true };
-            }
-
-            outcome = default;
-            await rest.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        }
-
-        lock (_lock)
-        {
-            _counts = _counts.After(outcome);
-            if (!_disposed)
-            {
-                Arm();
-            }
+            return new RunOutcome(HasRun: true, ExceptionText.Describe(exception));
         }
     }
 

@@ -134,7 +134,7 @@ internal sealed class RunningService(ServiceHost host, string name)
         ServiceLog.ActivationFailed(host.Logger, name, _group, failure);
         if (!code.IsAbandoned)
         {
-            _ = Background.Run(() => RetryLaterAsync(failed, code.Ended));
+            NodeTime.Of(Time).Loops.StartOnce("retrying a service", () => RetryLaterAsync(failed, code.Ended));
         }
 
         throw new CallRefusedException(CallResult.HandlerFailed, error);

@@ -37,7 +37,7 @@ internal sealed class TagBoard(NodeContext context, ValueCopy copy)
         {
             if (_view is null)
             {
-                _ = Background.Run(FollowViewAsync);
+                context.Loops.Start("following the members' tags", FollowViewAsync, context.Runtime.Stopped);
             }
 
             GroupView view = CatchUp();
@@ -111,8 +111,8 @@ internal sealed class TagBoard(NodeContext context, ValueCopy copy)
             }
         }
 
-        _view = view;
         Show(concerned, view);
+        _view = view;
         foreach ((NodeId member, long since) in _absent)
         {
             if (context.Options.TimeProvider.GetElapsedTime(since) > s_absenceLimit)

@@ -17,6 +17,7 @@ internal sealed class FolderStore : IValueStore
     private readonly StoreLimits _limits;
     private readonly ILogger _logger;
     private readonly ITimer _retry;
+    private readonly LoopGuard _loops;
     private OpenFolder _folder;
 
     /// <summary>Those who wait for a batch that has not started.</summary>
@@ -39,6 +40,7 @@ internal sealed class FolderStore : IValueStore
     {
         (_folder, _state, _limits, _logger) = (folder, state, limits, logger);
         (_needsCopy, _needsSwitch) = (folder.IsDamaged, folder.IsDamaged || folder.Files.IsSwitching);
+        _loops = NodeTime.Of(time).Loops;
         _retry = time.CreateTimer(_ => Retry(), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
     }
 
@@ -163,7 +165,8 @@ internal sealed class FolderStore : IValueStore
         lock (_lock)
         {
             _waiting ??= new TaskCompletionSource<bool>(TaskCreationOptions.RunContinuationsAsynchronously);
-            _writing ??= Background.Run(WriteAllAsync);
+            _writing ??= Background.Run(
+                () => _loops.RunAsync("writing its data folder", WriteAllAsync, CancellationToken.None));
             return _waiting.Task;
         }
     }

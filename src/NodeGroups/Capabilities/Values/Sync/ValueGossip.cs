@@ -30,7 +30,7 @@ internal sealed class ValueGossip(ValuePeers peers, ValueCopy copy)
             _isSending = true;
         }
 
-        _ = SendAllAsync();
+        _ = peers.Context.Loops.RunAsync("sending shared values", SendAllAsync, CancellationToken.None);
     }
 
     private async Task SendAllAsync()

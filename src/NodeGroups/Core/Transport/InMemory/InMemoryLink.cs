@@ -76,7 +76,8 @@ internal sealed class InMemoryLink(InMemoryTransport source, InMemoryTransport t
         }
     }
 
-    void IThreadPoolWorkItem.Execute() => _ = PumpAsync();
+    void IThreadPoolWorkItem.Execute() =>
+        _ = source.Loops.RunAsync("passing frames in memory", PumpAsync, CancellationToken.None);
 
     private async Task PumpAsync()
     {

@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using Microsoft.Extensions.Logging;
 using NodeGroups.Protocol;
+using NodeGroups.Runtime;
 
 namespace NodeGroups.Transport;
 
@@ -25,6 +26,7 @@ internal sealed class InMemoryTransport : IInspectableTransport, IBatchTransport
         _context = context;
         _logger = context.LoggerFactory.CreateLogger(LogCategories.Transport);
         _log = new(context.TimeProvider, left => TransportLog.LeftOut(_logger, left, "refused connections"));
+        Loops = NodeTime.Of(context.TimeProvider).Loops;
         LocalAddress = address;
         Self = new Peer(context.NodeId, address);
         Inbox = new Inbox(Limits.ReceiveQueueFrames, Limits.ReceiveQueueBytes, inline: false);
@@ -41,6 +43,8 @@ internal sealed class InMemoryTransport : IInspectableTransport, IBatchTransport
     public TransportLimits Limits => _context.Limits;
 
     public Inbox Inbox { get; }
+
+    public LoopGuard Loops { get; }
 
     private bool IsClosed => Volatile.Read(ref _closed) != 0;
 

@@ -94,17 +94,27 @@ internal sealed class TcpConnection(
     /// <summary>Sets the peer, before anything is written.</summary>
     public void Bind(TcpPeer peer) => _peer = peer;
 
-    /// <summary>Reads until the end. Never throws.</summary>
+    /// <summary>Reads until the end, and then closes the connection.</summary>
     /// <param name="replaced">The node known at the address before, if another one has replaced it.</param>
     public async Task RunAsync(NodeId replaced)
     {
-        if (!replaced.IsNone)
+        PeerSignal end = PeerSignal.Reset;
+        try
         {
-            transport.Signal(new Peer(replaced, Remote.Address), PeerSignal.Replaced);
+            if (!replaced.IsNone)
+            {
+                transport.Signal(new Peer(replaced, Remote.Address), PeerSignal.Replaced);
+            }
+
+            transport.Signal(Remote, PeerSignal.Connected);
+            end = await ReadToEndAsync().ConfigureAwait(false);
+        }
+        catch (Exception e)
+        {
+            // The peer must give up a connection that nobody reads.
+            TransportLog.ReaderFailed(transport.Logger, Remote, e);
         }
 
-        transport.Signal(Remote, PeerSignal.Connected);
-        PeerSignal end = await ReadToEndAsync().ConfigureAwait(false);
         bool quiet = _peer!.Detach(this) || _isClosedByPeer;
         if (quiet && _abortSignal == 0)
         {
@@ -188,11 +198,6 @@ internal sealed class TcpConnection(
         {
             return PeerSignal.Reset;
         }
-        catch (Exception e)
-        {
-            TransportLog.ReaderFailed(transport.Logger, Remote, e);
-            return PeerSignal.Reset;
-        }
     }
 
     /// <summary>Posts frames. The reader of the inbox may process them at once, on this thread.</summary>
@@ -208,7 +213,17 @@ internal sealed class TcpConnection(
         }
 
         ThreadLease.Open();
-        transport.Inbox.Post(batch);
+        try
+        {
+            transport.Inbox.Post(batch);
+        }
+        catch (Exception)
+        {
+            // An open lease would take the next work on this thread, and never run it.
+            ThreadLease.Close();
+            throw;
+        }
+
         return ThreadLease.Close();
     }
 
@@ -237,6 +252,12 @@ internal sealed class TcpConnection(
         }
         catch (Exception e) when (e is IOException or SocketException or ObjectDisposedException)
         {
+            Abort(PeerSignal.Reset);
+        }
+        catch (Exception e)
+        {
+            // A frame may be half written, so only a new connection can continue.
+            transport.Loops.Report("writing to a connection", e);
             Abort(PeerSignal.Reset);
         }
     }
@@ -270,7 +291,9 @@ internal sealed class TcpConnection(
 
     private async ValueTask CloseAsync()
     {
-        await stream.DisposeAsync().ConfigureAwait(false);
-        socket.Dispose();
+        using (socket)
+        {
+            await stream.DisposeAsync().ConfigureAwait(false);
+        }
     }
 }

@@ -99,7 +99,7 @@ internal sealed class TcpConnections(TcpTransport transport)
     {
         // The reader's code may run inline from here: leave the caller's stack first.
         await Task.Yield();
-        await connection.RunAsync(replaced).ConfigureAwait(false);
+        await transport.Loops.ObserveAsync("closing a connection", connection.RunAsync(replaced)).ConfigureAwait(false);
         _open.TryRemove(connection, out _);
         Recount(connection.Remote.Id, -1);
         transport.Work.Remove();

@@ -140,7 +140,31 @@ internal sealed class TcpDialer(TcpTransport transport)
             _connector.ConnectAsync(peer.Found, peer.Address.Port, peer.State.Dialing.Seen, isQuestion);
     }
 
+    /// <summary>Ends a dial. Never throws: the peer would count as being dialled for good, and keep its slot.</summary>
     private void Failed(TcpPeer peer, Exception e)
+    {
+        PeerSignal signal = PeerSignal.TimedOut;
+        string problem = "this node failed to dial it.";
+        try
+        {
+            (signal, problem) = Record(peer, e);
+        }
+        catch (Exception exception)
+        {
+            transport.Loops.Report("explaining a failed dial", exception);
+        }
+
+        try
+        {
+            peer.DialFailed(signal, problem);
+        }
+        catch (Exception exception)
+        {
+            transport.Loops.Report("signalling a failed dial", exception);
+        }
+    }
+
+    private (PeerSignal Signal, string Problem) Record(TcpPeer peer, Exception e)
     {
         // A dial that only takes too long does not show that the other side has changed its mind.
         peer.Distrust = e switch
@@ -151,7 +175,6 @@ internal sealed class TcpDialer(TcpTransport transport)
         };
 
         // Logged before it is signalled: code that sees the signal finds the line.
-        (PeerSignal signal, string problem) = _failures.Record(peer.Address, e, peer.Name, peer.State.TryTakeLine());
-        peer.DialFailed(signal, problem);
+        return _failures.Record(peer.Address, e, peer.Name, peer.State.TryTakeLine());
     }
 }

@@ -79,7 +79,7 @@ internal sealed class TcpListenerLoop(TcpTransport transport, Socket listener)
             return;
         }
 
-        _ = IntroduceAsync(socket, remote);
+        _ = transport.Loops.ObserveAsync("accepting a connection", IntroduceAsync(socket, remote));
     }
 
     /// <summary>Closes a connection for which there is no room.</summary>

@@ -144,6 +144,13 @@ internal sealed class TcpPeer(TcpTransport transport, NodeAddress address)
     {
         // Cleared first: a frame dropped from now on causes a signal of its own.
         Volatile.Write(ref _isRepeating, 0);
-        transport.Inbox.Signal(peer, signal, State.Dialing.Problem ?? string.Empty);
+        try
+        {
+            transport.Inbox.Signal(peer, signal, State.Dialing.Problem ?? string.Empty);
+        }
+        catch (Exception exception)
+        {
+            transport.Loops.Report("signalling a failed dial", exception);
+        }
     }
 }

@@ -2,6 +2,7 @@ using System.Net;
 using System.Net.Sockets;
 using Microsoft.Extensions.Logging;
 using NodeGroups.Protocol;
+using NodeGroups.Runtime;
 
 namespace NodeGroups.Transport;
 
@@ -27,6 +28,7 @@ internal sealed class TcpTransport : IInspectableTransport, IBatchTransport
         Id = context.NodeId;
         Limits = context.Limits;
         TimeProvider = context.TimeProvider;
+        Loops = NodeTime.Of(context.TimeProvider).Loops;
         Refused = new RefusalHistory(context.TimeProvider);
         Logger = context.LoggerFactory.CreateLogger(LogCategories.Transport);
         Upgrade = upgrade;
@@ -64,6 +66,8 @@ internal sealed class TcpTransport : IInspectableTransport, IBatchTransport
     public TimeProvider TimeProvider { get; }
 
     public ILogger Logger { get; }
+
+    public LoopGuard Loops { get; }
 
     public IStreamUpgrade Upgrade { get; }
 
@@ -108,8 +112,7 @@ internal sealed class TcpTransport : IInspectableTransport, IBatchTransport
         TransportLog.Listening(Logger, LocalAddress);
 
         // Through the pool: the context of the code that starts the node must not flow into handlers.
-        ThreadPool.UnsafeQueueUserWorkItem(
-            static loop => _ = loop.RunAsync(), new TcpListenerLoop(this, _listener), preferLocal: false);
+        Loops.Start("accepting connections", new TcpListenerLoop(this, _listener).RunAsync, Closing);
         Watch.Start();
     }
 
