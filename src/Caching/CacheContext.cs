@@ -1,12 +1,14 @@
 using System.Diagnostics.Metrics;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
+using NodeGroups.Runtime;
 
 namespace NodeGroups.Caching;
 
 /// <summary>What the parts that connect one cache to a node share.</summary>
 internal sealed class CacheContext
 {
+    private readonly LoopGuard _loops;
     private readonly long _created;
 
     public CacheContext(INode node, string name, TimeProvider? clock, ILoggerFactory? loggers, IMeterFactory? meters)
@@ -17,6 +19,7 @@ internal sealed class CacheContext
         _created = Clock.GetTimestamp();
         CreatedAt = Now;
         Reports = new CacheReports(name, () => Started.IsCompletedSuccessfully ? node.Name : null, loggers, meters);
+        _loops = new LoopGuard(Clock, Reports.OnLoopFailed);
     }
 
     public INode Node { get; }
@@ -38,6 +41,36 @@ internal sealed class CacheContext
 
     /// <summary>Gets a value indicating whether the node has stopped, or will never start.</summary>
     public bool HasEnded => Started.IsCompleted && (!Started.IsCompletedSuccessfully || Node.Stopped.IsCompleted);
+
+    /// <summary>Runs a loop until it returns, its token is cancelled or the node has ended. The task never
+    /// fails.</summary>
+    /// <param name="what">Its work, for the log.</param>
+    /// <param name="loop">The loop, which starts again after an exception.</param>
+    /// <param name="recover">Runs before it starts again, and makes up for the notices that it may have lost.</param>
+    /// <param name="stopping">Ends the loop.</param>
+    public Task KeepRunningAsync(string what, Func<Task> loop, Action recover, CancellationToken stopping)
+    {
+        bool hasRun = false;
+        return _loops.RunAsync(what, RunAsync, stopping);
+
+        async Task RunAsync()
+        {
+            try
+            {
+                if (hasRun)
+                {
+                    recover();
+                }
+
+                hasRun = true;
+                await loop().ConfigureAwait(false);
+            }
+            catch (Exception exception) when (exception is ObjectDisposedException || HasEnded)
+            {
+                // The node stops, or will never start.
+            }
+        }
+    }
 
     /// <param name="services">The container.</param>
     /// <param name="name">The cache's name.</param>

@@ -26,7 +26,7 @@ internal sealed partial class CacheReports
     public CacheReports(string name, Func<string?> nodeName, ILoggerFactory? loggers, IMeterFactory? meters)
     {
         Name = string.Concat(name.Select(static character => char.IsControl(character) ? '?' : character));
-        Logger = loggers?.CreateLogger("NodeGroups.Caching") ?? NullLogger.Instance;
+        Logger = new SafeLogger(loggers?.CreateLogger("NodeGroups.Caching") ?? NullLogger.Instance);
         _nodeName = nodeName;
         Meter meter = meters?.Create(NodeGroupsTelemetry.SourceName) ?? s_meter;
         _published = meter.CreateCounter<long>("nodegroups.cache.published", "{notice}", "Notices published.");
@@ -104,7 +104,7 @@ internal sealed partial class CacheReports
         OnDropped(notices, DropReasons.Stopped);
     }
 
-    public void OnListeningFailed(Exception exception) => LogListeningFailed(Logger, Name, exception);
+    public void OnLoopFailed(string what, Exception exception) => LogLoopFailed(Logger, Name, what, exception);
 
     private static bool IsFirst(ref bool hasLogged) => !Interlocked.Exchange(ref hasLogged, true);
 
@@ -129,8 +129,9 @@ internal sealed partial class CacheReports
         "The cache {Cache} was changed while its node was not running. Other instances keep their old entries.")]
     private static partial void LogStopped(ILogger logger, string cache);
 
-    [LoggerMessage(1905, LogLevel.Error, "The cache {Cache} no longer receives the invalidations of other instances.")]
-    private static partial void LogListeningFailed(ILogger logger, string cache, Exception exception);
+    [LoggerMessage(1905, LogLevel.Error,
+        "The cache {Cache} failed at {What}. It continues after a pause, and what may be outdated is cleared.")]
+    private static partial void LogLoopFailed(ILogger logger, string cache, string what, Exception exception);
 
     [LoggerMessage(1906, LogLevel.Warning,
         "The cache {Cache} could not take an outdated value out of its second level, where it stays until it expires. "
@@ -139,9 +140,18 @@ internal sealed partial class CacheReports
 
     private void Count(Counter<long> counter, int amount, string tag, string value)
     {
-        if (counter.Enabled && amount > 0)
+        if (!counter.Enabled || amount <= 0)
+        {
+            return;
+        }
+
+        try
         {
             counter.Add(amount, new(NodeGroupsTelemetry.NodeTag, _nodeName()), new(tag, value));
+        }
+        catch (Exception)
+        {
+            // A listener of the application threw, which must cost no notice.
         }
     }
 }

@@ -36,6 +36,9 @@ internal sealed class MemberWatch(CacheContext context, string topic, NoticeSend
     private readonly List<NodeId> _missing = [];
     private TimeSpan? _lastTimelyReturn;
 
+    /// <summary>The cache's age at the first <see cref="RunAsync"/>, which starts again after an exception.</summary>
+    private TimeSpan? _startedAt;
+
     public void OnMessage(NodeId origin) => _peers.OnMessage(origin);
 
     /// <summary>Returns whether a notice is older than the cache: gossip gives a new member those of the last minute.
@@ -110,7 +113,7 @@ internal sealed class MemberWatch(CacheContext context, string topic, NoticeSend
 
     public async Task RunAsync(CancellationToken stopping)
     {
-        TimeSpan started = context.Age;
+        TimeSpan started = _startedAt ??= context.Age;
         if (started > _retention && _first.Members.Count > 1)
         {
             inbox.Clear(ClearReasons.Start);

@@ -18,7 +18,8 @@ internal sealed class NoticeInbox
     public NoticeInbox(CacheContext context, ILocalCache cache, CancellationToken stopping)
     {
         (_context, _cache, _stopping) = (context, cache, stopping);
-        _queue = new NoticeQueue(DrainAsync);
+        _queue = new NoticeQueue(
+            () => context.KeepRunningAsync("applying notices", DrainAsync, OnLoopFailed, stopping));
     }
 
     /// <summary>Gets or sets a value indicating whether the cache is kept off the thread that adds a notice.</summary>
@@ -40,6 +41,9 @@ internal sealed class NoticeInbox
             _context.Reports.OnCleared(reason);
         }
     }
+
+    /// <summary>Clears the cache, as a loop that has thrown may have lost a notice.</summary>
+    public void OnLoopFailed() => Clear(ClearReasons.Failure);
 
     private async Task DrainAsync()
     {
@@ -90,7 +94,7 @@ internal sealed class NoticeInbox
         if (!_stopping.IsCancellationRequested)
         {
             _context.Reports.OnCacheFailed(exception);
-            _ = ClearLaterAsync();
+            _ = _context.KeepRunningAsync("planning a clearing", ClearLaterAsync, OnLoopFailed, _stopping);
         }
     }
 
@@ -104,8 +108,15 @@ internal sealed class NoticeInbox
         // The pause grows, since a cache that keeps throwing must not be cleared all the time.
         TimeSpan pause = TimeSpan.FromSeconds(_pauseSeconds);
         _pauseSeconds = Math.Min(2 * _pauseSeconds, LongestPauseSeconds);
-        await Task.Delay(pause, _context.Clock, _stopping).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        Volatile.Write(ref _isClearPlanned, false);
+        try
+        {
+            await Task.Delay(pause, _context.Clock, _stopping).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+        finally
+        {
+            Volatile.Write(ref _isClearPlanned, false);
+        }
+
         if (!_stopping.IsCancellationRequested)
         {
             Clear(ClearReasons.Failure);

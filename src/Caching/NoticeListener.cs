@@ -32,7 +32,7 @@ internal sealed class NoticeListener : IDisposable
         string hash = Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(channel)), 0, 8);
         Topic<ReadOnlyMemory<byte>> topic = Topic.CreateBytes($"nodegroups.cache.{framework}.{hash}");
         _sender.Open(topic);
-        _ = RunAsync(topic, _stop.Token);
+        _ = KeepRunningAsync("subscribing to notices", () => RunAsync(topic, _stop.Token));
     }
 
     /// <inheritdoc cref="NoticeInbox.OnCacheFailed"/>
@@ -41,32 +41,25 @@ internal sealed class NoticeListener : IDisposable
     /// <summary>Stops listening. The source has no timer, and stays usable for the loops that are ending.</summary>
     public void Dispose() => _stop.Cancel();
 
+    private Task KeepRunningAsync(string what, Func<Task> loop) =>
+        _context.KeepRunningAsync(what, loop, _inbox.OnLoopFailed, _stop.Token);
+
     private async Task RunAsync(Topic<ReadOnlyMemory<byte>> topic, CancellationToken stopping)
     {
-        try
+        await _context.Started.WaitAsync(stopping).ConfigureAwait(false);
+        IGroup group = _context.Node.All;
+        ISubscription<ReadOnlyMemory<byte>> subscription = group.Subscribe(topic);
+        await using (((IAsyncDisposable)subscription).ConfigureAwait(false))
         {
-            await _context.Started.WaitAsync(stopping).ConfigureAwait(false);
-            IGroup group = _context.Node.All;
-            ISubscription<ReadOnlyMemory<byte>> subscription = group.Subscribe(topic);
-            await using (((IAsyncDisposable)subscription).ConfigureAwait(false))
-            {
-                // In such a group, a cache that blocks the reader would make all publishers wait.
-                _inbox.LeavesThread = group.Options.SlowReceivers == SlowReceiverPolicy.HoldPublishers;
-                MemberWatch members = new(_context, topic.Name, _sender, _inbox);
-                await ConnectAsync().ConfigureAwait(false);
-                await Task.WhenAll(
-                    members.RunAsync(stopping),
-                    WatchLossAsync(subscription, members, stopping),
-                    ReadAsync(subscription, members, stopping)).ConfigureAwait(false);
-            }
-        }
-        catch (Exception exception) when (exception is OperationCanceledException or ObjectDisposedException)
-        {
-            // The cache or the node has ended.
-        }
-        catch (Exception exception)
-        {
-            _context.Reports.OnListeningFailed(exception);
+            // In such a group, a cache that blocks the reader would make all publishers wait.
+            _inbox.LeavesThread = group.Options.SlowReceivers == SlowReceiverPolicy.HoldPublishers;
+            MemberWatch members = new(_context, topic.Name, _sender, _inbox);
+            await ConnectAsync().ConfigureAwait(false);
+            await Task.WhenAll(
+                KeepRunningAsync("following the members", () => members.RunAsync(stopping)),
+                KeepRunningAsync("watching for lost notices", () => WatchLossAsync(subscription, members, stopping)),
+                KeepRunningAsync("reading notices", () => ReadAsync(subscription, members, stopping)))
+                .ConfigureAwait(false);
         }
     }
 

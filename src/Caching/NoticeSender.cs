@@ -13,7 +13,8 @@ internal sealed class NoticeSender
     public NoticeSender(CacheContext context)
     {
         _context = context;
-        _queue = new NoticeQueue(DrainAsync);
+        _queue = new NoticeQueue(
+            () => context.KeepRunningAsync("publishing notices", DrainAsync, ReplaceLost, CancellationToken.None));
     }
 
     private bool IsOpen => _topic is not null && _context.Started.IsCompleted;
@@ -60,6 +61,8 @@ internal sealed class NoticeSender
             await progress.WaitAsync(cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
     }
+
+    private void ReplaceLost() => _queue.RequestClear();
 
     private async Task DrainAsync()
     {

@@ -78,10 +78,18 @@ internal sealed partial class HubReport(string hub, INode node, ILogger logger, 
         LogSlowClient(logger, connectionId, hub, dropped);
     }
 
+    /// <summary>Never throws, as the connection's later messages wait for the caller.</summary>
     public void OnWriteFailed(string connectionId, Exception exception)
     {
-        CountDropped("write-failed", 1);
-        LogWriteFailed(logger, connectionId, hub, exception);
+        try
+        {
+            CountDropped("write-failed", 1);
+            LogWriteFailed(logger, connectionId, hub, exception);
+        }
+        catch (Exception)
+        {
+            // A logger or a listener of the application threw.
+        }
     }
 
     [LoggerMessage(1820, LogLevel.Warning,

@@ -25,8 +25,8 @@ internal sealed class BackplaneSetup : IHostedService
         Node = services.GetService<INode>() ?? throw new InvalidOperationException(
             "AddSignalR().AddNodeGroups() needs a node. Add this line before or after it: "
             + "builder.Services.AddNodeGroups(builder.Configuration.GetSection(\"NodeGroups\"));");
-        Time = services.GetService<TimeProvider>() ?? TimeProvider.System;
         Logger = services.GetService<ILoggerFactory>()?.CreateLogger("NodeGroups.SignalR") ?? NullLogger.Instance;
+        Time = new GuardedTime(services.GetService<TimeProvider>() ?? TimeProvider.System, Logger);
         Meter = services.GetService<IMeterFactory>()?.Create(NodeGroupsTelemetry.SourceName);
     }
 
