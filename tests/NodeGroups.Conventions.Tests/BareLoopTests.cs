@@ -22,6 +22,17 @@ public sealed class BareLoopTests
         Assert.That(found, Is.EquivalentTo(s_excused.Keys), "Start a loop with Loops.Start or Loops.RunAsync.");
     }
 
+    /// <summary>If its constructor runs out of memory, its finalizer throws, which ends the process.</summary>
+    [Test]
+    public void Library_should_use_no_periodic_timer()
+    {
+        IEnumerable<string> places = Repository.Files(["src"], ".cs")
+            .Where(path => !path.StartsWith("src/NodeGroups.Testing/", StringComparison.Ordinal))
+            .Where(path => Repository.Read(path).Contains(nameof(PeriodicTimer), StringComparison.Ordinal));
+
+        Assert.That(places, Is.Empty, "Await Task.Delay in a loop.");
+    }
+
     private static IEnumerable<string> Find(CSharpCompilation compilation) =>
         from tree in compilation.SyntaxTrees.AsParallel()
         let model = compilation.GetSemanticModel(tree)

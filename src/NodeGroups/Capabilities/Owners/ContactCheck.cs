@@ -24,10 +24,12 @@ internal sealed class ContactCheck(NodeId self, IGroup group, OwnerPeers peers, 
     /// <param name="stop">Ends the checks.</param>
     public async Task RunAsync(Action<int?> onResult, TimeProvider time, CancellationToken stop)
     {
-        using PeriodicTimer timer = new(s_interval, time);
-        using CancellationTokenRegistration ending = stop.Register(timer.Dispose);
-        while (await timer.WaitForNextTickAsync(CancellationToken.None).ConfigureAwait(false))
+        Task tick = Task.Delay(s_interval, time, stop);
+        while (true)
         {
+            await tick.ConfigureAwait(false);
+            tick = Task.Delay(s_interval, time, stop);
+
             // With too few in view, no work runs anyway.
             GroupView view = group.View;
             if (view.Members.Count < minimum)

@@ -232,9 +232,11 @@ internal sealed class LedgerKeeper
 
     private async Task CompareForeverAsync()
     {
-        using PeriodicTimer timer = new(s_compareInterval, Time);
-        while (await timer.WaitForNextTickAsync(_context.Runtime.Stopped).ConfigureAwait(false))
+        Task tick = Task.Delay(s_compareInterval, Time, _context.Runtime.Stopped);
+        while (true)
         {
+            await tick.ConfigureAwait(false);
+            tick = Task.Delay(s_compareInterval, Time, _context.Runtime.Stopped);
             foreach (GroupName name in _context.Node.Groups.Names)
             {
                 if (Find(name) is { } shared)
