@@ -19,7 +19,6 @@ internal sealed class FailingLoopTests
     [TestCase("NodeTags")]
     [TestCase("ContactCheck")]
     [TestCase("TakeOver")]
-    [TestCase("OwnedKey")]
     public async Task Loop_should_log_and_continue_when_it_gets_no_timer(string loop)
     {
         using AwaitedLog log = new();
@@ -29,7 +28,6 @@ internal sealed class FailingLoopTests
 
         node.SetTag("rack", "7");
         TaskCompletionSource works = new(TaskCreationOptions.RunContinuationsAsynchronously);
-        int runs = 0;
         using CancellationTokenSource stop = new();
         Task[] owning =
         [
@@ -47,15 +45,29 @@ internal sealed class FailingLoopTests
 
         Task WorkAsync(CancellationToken cancellationToken)
         {
-            // The pause after a failed run needs a timer.
-            if (loop == "OwnedKey" && Interlocked.Increment(ref runs) == 1)
-            {
-                throw new IOException("The first run fails.");
-            }
-
             works.TrySetResult();
             return Task.CompletedTask;
         }
+    }
+
+    [Test]
+    public async Task Failed_work_on_a_key_should_run_again_when_its_pause_gets_no_timer()
+    {
+        using AwaitedLog log = new();
+        await using MemoryCluster cluster = new();
+        FailingClock clock = new(nameof(OwnedKey));
+        await using Node node = await StartAsync(cluster, clock, log);
+        using CancellationTokenSource stop = CancellationTokenSource.CreateLinkedTokenSource(cluster.Token);
+        int runs = 0;
+
+        await node.RunOnOneAsync("job", WorkAsync, null, stop.Token)
+            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+
+        Assert.That(runs, Is.EqualTo(2));
+        Assert.That((await log.FirstAsync(LoopFailed)).Exception, Is.SameAs(clock.Failure));
+
+        Task WorkAsync(CancellationToken cancellationToken) =>
+            ++runs == 1 ? throw new IOException("The first run fails.") : stop.CancelAsync();
     }
 
     [Test]
