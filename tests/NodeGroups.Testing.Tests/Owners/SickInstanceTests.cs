@@ -45,26 +45,138 @@ public sealed class SickInstanceTests
 
             Assert.That(shop.Runs, Has.Count.AtLeast(input.runs));
             Assert.That(hosts.Select(FindOwner), Is.All.EqualTo(shop.Runs[^1]));
-            ClusterStatus status = await hosts[^1].Node.GetClusterStatusAsync();
-            Assert.That(
-                status.Members.Where(member => member.FailingWork.Contains("job")).Select(member => member.Name),
-                Is.EquivalentTo(shop.Sick));
+            Assert.That(await FindFailingAsync(hosts[^1]), Is.Empty, "they only stand by");
         });
 
     [Test]
-    public Task Job_that_fails_everywhere_should_move_slowly_and_find_who_recovers([Values(1, 4)] int count) =>
+    public Task Instance_should_be_named_until_the_job_runs_elsewhere() =>
+        TestCluster.RunAsync(seed: 1, static async cluster =>
+        {
+            Shop shop = new(cluster);
+            TestHost[] hosts = await shop.StartAsync(3);
+            shop.Sick.UnionWith(hosts.Select(host => host.Name));
+            await cluster.DelayAsync(Seconds(20));
+            shop.Sick.Clear();
+            Assert.That(await FindFailingAsync(hosts[^1]), Is.EqualTo([hosts[0].Name]));
+
+            await cluster.DelayAsync(Seconds(30));
+
+            Assert.That(await FindFailingAsync(hosts[^1]), Is.Empty);
+            Assert.That(shop.Runs[^1], Is.EqualTo(hosts[1].Name));
+        });
+
+    [Test]
+    [Sweep]
+    public Task Job_should_resume_after_an_outage_although_its_last_owner_stays_sick(
+        [Values(1200, 1265, 1330, 1350)] int outage) =>
+        TestCluster.RunAsync(seed: 1, outage, static async (cluster, outage) =>
+        {
+            Shop shop = new(cluster);
+            TestHost[] hosts = await shop.StartAsync(3);
+            shop.Sick.UnionWith(hosts.Select(host => host.Name));
+            await cluster.DelayAsync(Seconds(outage));
+            Assert.That(await FindFailingAsync(hosts[0]), Has.Length.EqualTo(3));
+
+            shop.Sick.IntersectWith([shop.Starts[^1]]);
+
+            await cluster.UntilAsync(() => shop.Runs.Count > 0, within: Seconds(75));
+        });
+
+    [Test]
+    [Sweep]
+    public Task Job_that_fails_everywhere_should_be_tried_by_each_in_turn([Values(2, 3, 6)] int count) =>
         TestCluster.RunAsync(seed: 1, count, static async (cluster, count) =>
         {
             Shop shop = new(cluster);
             TestHost[] hosts = await shop.StartAsync(count);
             shop.Sick.UnionWith(hosts.Select(host => host.Name));
-            await cluster.DelayAsync(Seconds(1800));
-            int moves = shop.Starts.Zip(shop.Starts.Skip(1)).Count(pair => pair.First != pair.Second);
-            Assert.That(moves, Is.AtMost(35), "as often as one instance tries");
+            await cluster.DelayAsync(Seconds(300));
+            shop.Starts.Clear();
 
-            shop.Sick.Remove(hosts[0].Name);
-            await cluster.UntilAsync(() => shop.Runs.Count > 100, within: Seconds(1200));
-            Assert.That(hosts[0].Node.GetStatus().FailingWork, Is.Empty);
+            await cluster.DelayAsync(Seconds(160 * count));
+
+            string[] turns = [.. shop.Starts.Where((name, index) => index == 0 || name != shop.Starts[index - 1])];
+            Assert.That(turns.Take(count), Is.EquivalentTo(shop.Sick));
+            Assert.That(turns.Skip(count).Take(count), Is.EqualTo(turns.Take(count)));
+        });
+
+    [Test]
+    public Task Job_that_recovers_in_its_turn_should_not_be_interrupted() =>
+        TestCluster.RunAsync(seed: 1, static async cluster =>
+        {
+            Shop shop = new(cluster);
+            TestHost[] hosts = await shop.StartAsync(2);
+            shop.Sick.UnionWith(hosts.Select(host => host.Name));
+            await cluster.DelayAsync(Seconds(600));
+            await cluster.UntilAsync(() => shop.Starts[^1] == hosts[0].Name, within: Seconds(100));
+            await cluster.UntilAsync(() => shop.Starts[^1] == hosts[1].Name, within: Seconds(100));
+            await cluster.DelayAsync(Seconds(5));
+            shop.Starts.Clear();
+
+            shop.Sick.Clear();
+            await cluster.DelayAsync(Seconds(300));
+
+            Assert.That(shop.Starts, Is.EqualTo([hosts[1].Name]));
+        });
+
+    [Test]
+    [Sweep]
+    public Task All_instances_should_share_the_keys_soon_after_an_outage([Values(1200, 1225, 1250)] int outage) =>
+        TestCluster.RunAsync(seed: 1, outage, static async (cluster, outage) =>
+        {
+            TestHost[] hosts = await cluster.StartManyAsync(3);
+            Dictionary<string, TestHost> workers = [];
+            bool isDown = true;
+            foreach (TestHost host in hosts)
+            {
+                _ = host.Node.RunOwnedAsync("job", Crew.Keys, (key, stop) =>
+                {
+                    workers[key] = isDown ? throw new IOException() : host;
+                    return Task.Delay(Timeout.Infinite, stop);
+                });
+
+                // Instances that fail in lockstep all leave at once, and so all return at once.
+                await cluster.DelayAsync(Seconds(7));
+            }
+
+            await cluster.DelayAsync(Seconds(outage));
+            isDown = false;
+
+            await cluster.UntilAsync(
+                () => workers.Count == Crew.Keys.Length && workers.Values.Distinct().Count() == 3, within: Seconds(65));
+        });
+
+    /// <summary>An instance that has just returned, and will fail again, is no sign of a common outage.</summary>
+    [Test]
+    public Task Sick_instances_should_stay_out_for_ten_runs_beside_one_that_works() =>
+        TestCluster.RunAsync(seed: 1, static async cluster =>
+        {
+            TestHost[] hosts = await cluster.StartManyAsync(5);
+            Dictionary<TestHost, TimeSpan> started = [];
+            List<TimeSpan> absences = [];
+            foreach (TestHost host in hosts)
+            {
+                _ = host.Node.RunOwnedAsync("job", Crew.Keys, (_, stop) =>
+                    host == hosts[0] ? Task.Delay(Timeout.Infinite, stop) : FailAsync(host, stop));
+                await cluster.DelayAsync(Seconds(70));
+            }
+
+            await cluster.DelayAsync(Seconds(1200));
+
+            Assert.That(absences, Is.Not.Empty.And.All.GreaterThan(Seconds(400)));
+
+            async Task FailAsync(TestHost host, CancellationToken stop)
+            {
+                // A member starts again at most a run and the longest pause after its last start.
+                if (started.TryGetValue(host, out TimeSpan last) && cluster.Elapsed - last > Seconds(101))
+                {
+                    absences.Add(cluster.Elapsed - last);
+                }
+
+                started[host] = cluster.Elapsed;
+                await Task.Delay(Seconds(40), host.Get<TimeProvider>(), stop);
+                throw new IOException();
+            }
         });
 
     [Test]
@@ -160,6 +272,13 @@ public sealed class SickInstanceTests
 
             Assert.That(failure.Message, Does.Contain(isIndirect ? nameof(TestCluster) : nameof(Shop)));
         });
+
+    private static async Task<string[]> FindFailingAsync(TestHost host) =>
+    [
+        .. from member in (await host.Node.GetClusterStatusAsync()).Members
+           where member.FailingWork.Contains("job")
+           select member.Name,
+    ];
 
     private static string FindOwner(TestHost host) => host.Node.Groups.Get("job").FindOwner("job")!.Name;
 

@@ -88,7 +88,7 @@ public sealed record NodeStatus
     public int RejectedSettings { get; init; }
 
     /// <summary>Gets the groups in which its work on a key, or on one instance, keeps failing. That includes those that
-    /// it has left for this reason.</summary>
+    /// it has left for this reason, until it learns that the work runs on another member.</summary>
     public IReadOnlyList<GroupName> FailingWork { get => field ?? []; init; }
 
     /// <summary>Gets the members that answer it late, and to which it therefore turns last.</summary>

@@ -45,8 +45,20 @@ internal sealed class FailureStreak(TimeProvider time)
 
     /// <summary>Gets whether the present run is well past the point at which the last one failed. A job with a timer
     /// fails only at its first tick.</summary>
-    private bool HasRecovered => _runningSince is { } since
-        && time.GetElapsedTime(since) > TimeSpan.Max(OwnerTimes.LongestRetry, 1.5 * LastRun);
+    public bool IsPastLastFailure
+    {
+        get
+        {
+            lock (_lock)
+            {
+                return RunningTime > 1.5 * LastRun;
+            }
+        }
+    }
+
+    private bool HasRecovered => IsPastLastFailure && RunningTime > OwnerTimes.LongestRetry;
+
+    private TimeSpan RunningTime => _runningSince is { } since ? time.GetElapsedTime(since) : TimeSpan.Zero;
 
     public void OnStarted()
     {

@@ -1,4 +1,5 @@
 using System.Diagnostics.CodeAnalysis;
+using System.Runtime.CompilerServices;
 using NodeGroups.Protocol;
 using NodeGroups.Runtime;
 
@@ -26,7 +27,13 @@ internal sealed class OwnedKey(
     public bool IsClaimed => _claim is not null;
 
     /// <summary>Gets whether the work has failed since the key was claimed, and not only before.</summary>
-    public bool HasFailedInClaim => _claim is { HasFailed: true };
+    public bool HasFailedInClaim => _claim is { FirstFailure: not null };
+
+    /// <summary>Gets the time since the first failure in this claim. It is zero before that, and while a run gets
+    /// further than the last one.</summary>
+    public TimeSpan FailingTime => _claim is { FirstFailure: { } first } && !Failures.IsPastLastFailure
+        ? time.GetElapsedTime(first.Value)
+        : TimeSpan.Zero;
 
     public FailureStreak Failures { get; } = new(time);
 
@@ -117,7 +124,7 @@ internal sealed class OwnedKey(
             }
 
             report.OnFailed(key, Failures.OnFailed(), failure);
-            claim.HasFailed = true;
+            claim.FirstFailure ??= new StrongBox<long>(time.GetTimestamp());
             OnFailed(Failures);
         }
     }
@@ -150,7 +157,7 @@ internal sealed class OwnedKey(
     {
         public CancellationTokenSource Stop { get; } = new();
 
-        public bool HasFailed
+        public StrongBox<long>? FirstFailure
         {
             get => Volatile.Read(ref field);
             set => Volatile.Write(ref field, value);

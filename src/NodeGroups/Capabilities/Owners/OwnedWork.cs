@@ -66,7 +66,9 @@ internal sealed class OwnedWork : IOwnedWork, IDisposable
         {
             lock (_lock)
             {
-                return _failedRun is not null || _keys.Any(static key => key.IsClaimed && key.Failures.IsPersistent);
+                // A node outside the group does not try, so it cannot know whether it would still fail.
+                return (_failedRun is not null && !_standby!.RunsElsewhere)
+                    || _keys.Any(static key => key.IsClaimed && key.Failures.IsPersistent);
             }
         }
     }
@@ -105,7 +107,7 @@ internal sealed class OwnedWork : IOwnedWork, IDisposable
         {
             registrations.Add(context?.OwnedWork.Add(owned));
             registrations.Add(owned._peers?.Serve(owned.IsHeld));
-            registrations.Add(owned._peers?.ServeProbation(owned.ReadProbation));
+            registrations.Add(owned._peers?.ServeState(owned.ReadState));
             await owned.TakePartAsync(node, cancellationToken).ConfigureAwait(false);
         }
         catch (ObjectDisposedException) when (registrations.Count > 0 && context is { IsStopping: true })
@@ -145,11 +147,21 @@ internal sealed class OwnedWork : IOwnedWork, IDisposable
 
     private bool IsHeld(ulong hash) => _keysByHash[hash].Any(static key => key.IsHeld);
 
-    private TimeSpan ReadProbation()
+    private OwnerState ReadState()
     {
         lock (_lock)
         {
-            return FailsOnAllKeys || _inContact is not null ? TimeSpan.Zero : _probation.Length;
+            TimeSpan probation = FailsOnAllKeys || _inContact is not null ? TimeSpan.Zero : _probation.Length;
+            OwnedKey[] claimed = Array.FindAll(_keys, static key => key.IsClaimed);
+
+            // Failures before the claim count, or a member whose turn has just started would pass for one that works.
+            if (claimed.Length > 0 && Array.TrueForAll(claimed, static key => key.Failures.IsPersistent)
+                && _view is not null && !_standby!.MayLeave(_view))
+            {
+                return new OwnerState(probation, claimed.Min(static key => key.FailingTime));
+            }
+
+            return new OwnerState(probation);
         }
     }
 
@@ -226,24 +238,38 @@ internal sealed class OwnedWork : IOwnedWork, IDisposable
     {
         lock (_lock)
         {
-            Apply(_view = view);
+            _view = view;
+
+            // A member has come for its turn. If this node stayed, it would keep the job or get it back.
+            if (_keys is [var job] && job.FailingTime >= OwnerTimes.Turn)
+            {
+                ResignIfFailing(job.Failures);
+            }
+
+            Apply(view);
         }
 
         return Task.CompletedTask;
     }
 
-    /// <summary>Resigns if all work here keeps failing, and the other members can take it.</summary>
     private void OnFailed(FailureStreak failures)
     {
         lock (_lock)
         {
-            if (_view is not null && _failedRun is null && failures.IsPersistent && _standby?.MayLeave(_view) == true
-                && FailsOnAllKeys)
-            {
-                _failedRun = failures.LastRun;
-                _report.OnResigned();
-                _resign?.Invoke();
-            }
+            ResignIfFailing(failures);
+        }
+    }
+
+    /// <summary>Resigns if all work here keeps failing, and the other members can take it.</summary>
+    private void ResignIfFailing(FailureStreak failures)
+    {
+        if (_view is not null && _failedRun is null && failures.IsPersistent && _standby?.MayLeave(_view) == true
+            && FailsOnAllKeys)
+        {
+            _failedRun = failures.LastRun;
+            _standby.OnResigned();
+            _report.OnResigned();
+            _resign?.Invoke();
         }
     }
 

@@ -10,7 +10,7 @@ internal sealed class OwnerPeers(NodeContext context, IGroup group, OwnerReport 
     private static readonly RpcMethod<ulong[], ulong[]> s_held =
         new("nodegroups.owners.held", KeyHashFormat.Instance, KeyHashFormat.Instance);
 
-    /// <summary>Takes an empty list, and returns one with the seconds of the <see cref="Probation"/>.</summary>
+    /// <summary>Takes an empty list, and returns an <see cref="OwnerState"/>.</summary>
     private static readonly RpcMethod<ulong[], ulong[]> s_probation =
         new("nodegroups.owners.probation", KeyHashFormat.Instance, KeyHashFormat.Instance);
 
@@ -30,18 +30,16 @@ internal sealed class OwnerPeers(NodeContext context, IGroup group, OwnerReport 
         group.Name);
 
     /// <summary>Answers the nodes that wait outside the group until the result is disposed.</summary>
-    public IDisposable ServeProbation(Func<TimeSpan> read) => context.Dispatcher.Handlers.Add(
+    public IDisposable ServeState(Func<OwnerState> read) => context.Dispatcher.Handlers.Add(
         new Handler<ulong[], ulong[]>(
             s_probation,
-            (_, _, _) => ValueTask.FromResult<ulong[]>([(ulong)read().TotalSeconds]),
+            (_, _, _) => ValueTask.FromResult(read().Write()),
             permission: context.MembersAndTools),
         group.Name);
 
-    /// <returns>Zero if a join disturbs no work of the member. Null if it has not answered, or runs 0.1.1443.</returns>
-    public async Task<TimeSpan?> FindProbationAsync(Member member) =>
-        (await CallAsync(member, s_probation, []).ConfigureAwait(false)).Reply is [var seconds, ..]
-            ? TimeSpan.FromSeconds(Math.Min(seconds, OwnerTimes.Stable.TotalSeconds))
-            : null;
+    /// <returns>Null if the member has not answered, or runs 0.1.1443.</returns>
+    public async Task<OwnerState?> FindStateAsync(Member member) =>
+        OwnerState.Read((await CallAsync(member, s_probation, []).ConfigureAwait(false)).Reply);
 
     /// <returns>Those of the keys that the member holds; null if it has not answered.</returns>
     public async Task<ulong[]?> FindHeldAsync(Member member, ulong[] keys)

@@ -24,6 +24,10 @@ internal static class OwnerTimes
 
     public static TimeSpan LongestAbsence => TimeSpan.FromMinutes(16);
 
+    /// <summary>Gets how long a single key stays with a member at least while its work fails on all, so that it is
+    /// tried about as often as by one instance.</summary>
+    public static TimeSpan Turn => LongestRetry;
+
     public static TimeSpan FirstProbation => TimeSpan.FromSeconds(30);
 
     /// <summary>Gets the time after which a member counts as one that stays. No probation is longer.</summary>

@@ -24,18 +24,32 @@ internal sealed class Standby(NodeContext context, IGroup group, OwnerPeers peer
 
     private static readonly TimeSpan s_queryInterval = TimeSpan.FromSeconds(30);
 
+    /// <summary>The span after the end of a turn over which the waiting nodes spread their returns.</summary>
+    private static readonly TimeSpan s_turnSpread = TimeSpan.FromSeconds(15);
+
+    /// <summary>A shorter wait would return at once.</summary>
+    private static readonly TimeSpan s_shortestWait = TimeSpan.FromMilliseconds(1);
+
     private readonly TimeProvider _time = context.Options.TimeProvider;
     private TimeSpan _absence;
+    private volatile bool _runsElsewhere;
+
+    /// <summary>The time of the last return; null if the work had failed on the others, too.</summary>
     private long? _returned;
+
+    /// <summary>Gets whether an owner has answered that it works, when this node last asked since it resigned.</summary>
+    public bool RunsElsewhere => _runsElsewhere;
 
     /// <summary>Returns whether this node can leave: enough others answer, and the application has not joined the
     /// group, too.</summary>
     public bool MayLeave(GroupView view) => context.Groups.Find(group.Name) is { JoinHandles: 1 }
         && view.Members.Count(member => member.Id != context.Id && member.Status == MemberStatus.Alive) >= minimum;
 
+    public void OnResigned() => _runsElsewhere = false;
+
     /// <summary>Waits for the owner's <see cref="Probation"/>.</summary>
     public Task WaitAsNewNodeAsync(CancellationToken cancellationToken) =>
-        WaitAsync(TimeSpan.Zero, longest: null, cancellationToken);
+        WaitAsync(WaitForProbationAsync, cancellationToken);
 
     /// <summary>Waits after this node has left with failing work.</summary>
     /// <param name="run">How long the work ran before it failed.</param>
@@ -45,19 +59,77 @@ internal sealed class Standby(NodeContext context, IGroup group, OwnerPeers peer
         _absence = _returned is { } since && _time.GetElapsedTime(since) < OwnerTimes.Stable + run
             ? TimeSpan.Min(2 * _absence, OwnerTimes.LongestAbsence)
             : OwnerTimes.FirstAbsence;
-        TimeSpan longest = TimeSpan.Max(keys.Length == 1 ? SingleKeyFactor * _absence : _absence, RunsPerAbsence * run);
-        await WaitAsync(_absence, longest, cancellationToken).ConfigureAwait(false);
-        _returned = _time.GetTimestamp();
+        bool isCommon = false;
+        await WaitAsync(WaitForReturnAsync, cancellationToken).ConfigureAwait(false);
+        _returned = isCommon ? null : _time.GetTimestamp();
+
+        async Task WaitForReturnAsync(CancellationToken over)
+        {
+            long started = _time.GetTimestamp();
+            for (TimeSpan left = _absence; left >= s_shortestWait;)
+            {
+                await Task.Delay(TimeSpan.Min(left, s_queryInterval), _time, over).ConfigureAwait(false);
+                (OwnerState? state, bool displaces) = await QueryOwnerAsync().ConfigureAwait(false);
+                over.ThrowIfCancellationRequested();
+                _runsElsewhere = state?.IsWorking ?? _runsElsewhere;
+                if (state?.Failing is not null)
+                {
+                    // The work fails on the others, too, so its failures here say nothing about this node.
+                    isCommon = true;
+                    _absence = OwnerTimes.FirstAbsence;
+                    run = TimeSpan.Zero;
+                }
+
+                left = FindTimeLeft(state, displaces, _time.GetElapsedTime(started), run);
+            }
+        }
     }
 
-    /// <param name="shortest">The time from which this node joins if that disturbs no work.</param>
-    /// <param name="longest">The time at which it joins anyway; null for the owner's probation.</param>
-    /// <param name="cancellationToken">Cancels waiting.</param>
-    private async Task WaitAsync(TimeSpan shortest, TimeSpan? longest, CancellationToken cancellationToken)
+    /// <summary>Finds the time until this node's turn at a job that fails on every member.</summary>
+    /// <remarks>The longer a node has been away, the sooner after the end of a turn it returns. So each gets its turn
+    /// although none knows of the others that wait.</remarks>
+    /// <param name="away">The time since this node has left.</param>
+    /// <param name="failing">The time for which the job has failed on its owner.</param>
+    private static TimeSpan FindTimeUntilTurn(TimeSpan away, TimeSpan failing)
+    {
+        double turnsMissed = Math.Max(0, (away - failing) / OwnerTimes.Turn);
+        return OwnerTimes.Turn + (s_turnSpread / (1 + turnsMissed)) - failing;
+    }
+
+    private TimeSpan FindTimeLeft(OwnerState? state, bool displaces, TimeSpan away, TimeSpan run)
+    {
+        if (keys.Length == 1 && state?.Failing is { } failing)
+        {
+            return FindTimeUntilTurn(away, failing);
+        }
+
+        if (!displaces || state?.Probation == TimeSpan.Zero)
+        {
+            return _absence - away;
+        }
+
+        return TimeSpan.Max(keys.Length == 1 ? SingleKeyFactor * _absence : _absence, RunsPerAbsence * run) - away;
+    }
+
+    /// <summary>Queries a member from which this node would take a key, or else the owner of any.</summary>
+    private async Task<(OwnerState? State, bool Displaces)> QueryOwnerAsync()
+    {
+        GroupView view = group.View;
+        Member? displaced = FindDisplaced(view);
+        if ((displaced ?? OwnerHash.FindOwner(keys[0], view.AsSpan())) is not { } owner)
+        {
+            return (null, false);
+        }
+
+        return (await peers.FindStateAsync(owner).ConfigureAwait(false), displaced is not null);
+    }
+
+    /// <summary>Runs a wait, and ends it early if the group needs this node.</summary>
+    private async Task WaitAsync(Func<CancellationToken, Task> wait, CancellationToken cancellationToken)
     {
         using CancellationTokenSource over = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         Task needed = WaitUntilNeededAsync(over.Token);
-        await Task.WhenAny(needed, WaitUntilDueAsync(shortest, longest, over.Token)).ConfigureAwait(false);
+        await Task.WhenAny(needed, wait(over.Token)).ConfigureAwait(false);
         await over.CancelAsync().ConfigureAwait(false);
         await needed.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         cancellationToken.ThrowIfCancellationRequested();
@@ -70,16 +142,15 @@ internal sealed class Standby(NodeContext context, IGroup group, OwnerPeers peer
             || view.Members.Count(member => minimum == 1 || member.Status == MemberStatus.Alive) < minimum,
         cancellationToken).ConfigureAwait(false);
 
-    private async Task WaitUntilDueAsync(TimeSpan shortest, TimeSpan? longest, CancellationToken cancellationToken)
+    private async Task WaitForProbationAsync(CancellationToken cancellationToken)
     {
         long started = _time.GetTimestamp();
-        await Task.Delay(shortest, _time, cancellationToken).ConfigureAwait(false);
         TimeSpan probation = OwnerTimes.FirstProbation;
         while (FindDisplaced(group.View) is { } owner)
         {
-            probation = await peers.FindProbationAsync(owner).ConfigureAwait(false) ?? probation;
-            TimeSpan left = (longest ?? probation) - _time.GetElapsedTime(started);
-            if (probation == TimeSpan.Zero || left < TimeSpan.FromMilliseconds(1))
+            probation = (await peers.FindStateAsync(owner).ConfigureAwait(false))?.Probation ?? probation;
+            TimeSpan left = probation - _time.GetElapsedTime(started);
+            if (left < s_shortestWait)
             {
                 return;
             }
