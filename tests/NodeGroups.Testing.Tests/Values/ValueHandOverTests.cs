@@ -114,6 +114,21 @@ internal sealed class ValueHandOverTests
             Assert.That(cluster.Transcript, Has.None.Contains("This node leaves group"));
         });
 
+    [TestCase(30, "all with the last copy of its values, 10 in all")]
+    [TestCase(400, "all, 10 in all, and knows no node that stays")]
+    public Task Last_node_should_log_its_values_and_warn_if_it_has_lost_a_member_lately(int seconds, string line) =>
+        TestCluster.RunAsync(1, (seconds, line), static async (cluster, given) =>
+        {
+            TestHost[] hosts = await StartAsync(cluster, 2);
+            await FillAsync(cluster, hosts[0].Node.All);
+            cluster.Cut(hosts[0], hosts[1]);
+            await cluster.DelayAsync(Seconds(given.seconds));
+
+            await cluster.StopAsync(hosts[0]);
+
+            Assert.That(cluster.Transcript, Has.One.Contains("10 in all").And.One.Contains(given.line));
+        });
+
     private static async Task<TestHost[]> StartAsync(TestCluster cluster, int count)
     {
         for (int i = 0; i < count; i++)

@@ -107,7 +107,7 @@ internal sealed class GroupValues : IDisposable
         if (!await handOver.RunAsync(limit, budget.Overtime, hurry).ConfigureAwait(false)
             && !(_hasStore && Copy.HasFirstCopy))
         {
-            handOver.WarnOfLoss();
+            handOver.ReportLoss();
         }
     }
 

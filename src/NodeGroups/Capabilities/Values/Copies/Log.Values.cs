@@ -68,4 +68,9 @@ internal static partial class ValueLog
         + "Change the type: {Reason}")]
     public static partial void NotReadBack(
         ILogger logger, string key, string map, GroupName group, string type, string reason);
+
+    [LoggerMessage(1713, LogLevel.Information,
+        "This node drops its copy of the values of group {Group}, {Count} in all, and knows no node that stays. Unless "
+        + "a data folder has them, they end here.")]
+    public static partial void EndedWithCluster(ILogger logger, GroupName group, int count);
 }

@@ -12,6 +12,9 @@ internal sealed class ValueHandOver(ValuePeers peers, ValueCopy copy, ValueIntak
 
     private static readonly TimeSpan s_answerTime = TimeSpan.FromMilliseconds(250);
 
+    /// <summary>The time for which a member that was declared dead may well be running behind a stall or a cut.</summary>
+    private static readonly TimeSpan s_recentLoss = TimeSpan.FromMinutes(5);
+
     private readonly NodeContext _context = peers.Context;
     private readonly OrderedDictionary<NodeId, Attempt> _attempts = [];
 
@@ -61,21 +64,28 @@ internal sealed class ValueHandOver(ValuePeers peers, ValueCopy copy, ValueIntak
         }
     }
 
-    /// <summary>Logs that no member has confirmed, unless the whole cluster stops.</summary>
-    public void WarnOfLoss()
+    /// <summary>Logs that no member has confirmed. That is a warning unless the whole cluster seems to stop.</summary>
+    public void ReportLoss()
     {
         int count = copy.Read(static table => table.ValueCount);
         if (peers.Group.View.Members.Any(member => peers.KeepsValues(member) && !HasDeclined(member)))
         {
             ValueLog.NotHandedOver(copy.Report.Logger, copy.Group, count);
         }
-        else if (count > 0 && _context.Node.All.View.Members.Any(Continues))
+        else if (count > 0 && (_context.Node.All.View.Members.Any(Continues) || HasLostMemberLately()))
         {
             ValueLog.LastCopyDropped(copy.Report.Logger, copy.Group, count);
+        }
+        else if (count > 0)
+        {
+            ValueLog.EndedWithCluster(copy.Report.Logger, copy.Group, count);
         }
 
         bool Continues(Member member) => member.Id != _context.Id && !(_context.IsStopping && HasDeclined(member));
     }
+
+    private bool HasLostMemberLately() =>
+        _context.History.Losses.Any(loss => _context.Options.TimeProvider.GetElapsedTime(loss.At) < s_recentLoss);
 
     private bool HasDeclined(Member member) => _attempts.GetValueOrDefault(member.Id)?.IsConfirmed == false;
 
