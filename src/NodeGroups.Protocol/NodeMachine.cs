@@ -421,6 +421,9 @@ public sealed class NodeMachine
             case ContactSeed contact when !_membership.HasLeft:
                 _membership.Discover(contact.Address);
                 break;
+            case ReportSeedLookUp lookUp:
+                _membership.OnSeedLookUp(lookUp);
+                break;
             case SetSeeds set when !_membership.HasLeft:
                 _membership.SetSeeds(set.Seeds);
                 break;

@@ -25,7 +25,8 @@ public sealed record MachineSettings
     public bool AwaitsSeeds { get; init; }
 
     /// <summary>Gets how long the shell waits for the node to join. A seed node starts a cluster alone if no other seed
-    /// node answers within half of this time, or within 5 seconds if that is shorter.</summary>
+    /// node answers within half of this time, or within 5 seconds if that is shorter. It waits for four fifths of this
+    /// time while the shell reports that a cluster may be running.</summary>
     /// <value>30 seconds by default.</value>
     public TimeSpan JoinTimeout { get; init; } = TimeSpan.FromSeconds(30);
 

@@ -142,6 +142,12 @@ public sealed record Introduce(IReadOnlyList<NodeId> Newcomers, IReadOnlyList<No
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record SetSeeds(IReadOnlyList<NodeAddress> Seeds) : NodeCommand;
 
+/// <summary>Reports what the names and sources of seed nodes have answered, before the <see cref="SetSeeds"/> that
+/// follows from it.</summary>
+/// <param name="IsComplete">Whether the latest look-up of each has brought an answer, even an empty one.</param>
+/// <param name="Listed">The addresses that they list.</param>
+internal sealed record ReportSeedLookUp(bool IsComplete, IReadOnlyList<NodeAddress> Listed) : NodeCommand;
+
 /// <summary>Contacts a seed node's address at once, and compares tables if an unknown node answers.</summary>
 internal sealed record ContactSeed(NodeAddress Address) : NodeCommand;
 

@@ -111,6 +111,7 @@ internal sealed class MembershipEngine
 
         _prober.Resume(now);
         _transitions.OnSuspended();
+        _joiner.Seeds.OnSuspended(now);
         return pause;
     }
 
@@ -261,6 +262,9 @@ internal sealed class MembershipEngine
                 break;
         }
     }
+
+    /// <inheritdoc cref="SeedNodes.OnLookUp"/>
+    public void OnSeedLookUp(ReportSeedLookUp lookUp) => _joiner.Seeds.OnLookUp(lookUp);
 
     /// <summary>Replaces the seed nodes.</summary>
     public void SetSeeds(IReadOnlyList<NodeAddress> seeds) => _joiner.SetSeeds(seeds, _state.Now);

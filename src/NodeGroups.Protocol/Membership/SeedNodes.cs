@@ -6,11 +6,13 @@ namespace NodeGroups.Protocol.Membership;
 /// </summary>
 /// <remarks>
 /// A node knows its own address in one spelling, so a seed's address can be another name for it. A node that is no seed
-/// never starts alone, nor does one that a seed refuses: that would be a second cluster by mistake.
+/// never starts alone, nor does one that a seed refuses: that would be a second cluster by mistake. Silence is no
+/// evidence that no cluster runs, so a node that has met it at a name, a source or an address that they list waits for
+/// most of its time to join.
 /// </remarks>
 internal sealed class SeedNodes(MachineSettings settings)
 {
-    /// <summary>The longest time that a seed node waits for another before it starts alone.</summary>
+    /// <summary>The longest time that a seed node waits for another, unless a cluster may be running.</summary>
     public static readonly TimeSpan LongestWait = TimeSpan.FromSeconds(5);
 
     /// <summary>The number of found seed nodes to contact at a time.</summary>
@@ -20,16 +22,36 @@ internal sealed class SeedNodes(MachineSettings settings)
     /// answered. The name may lead to a node of another part later, and each part has so many.</summary>
     private const int Watchers = 8;
 
+    /// <summary>The share of its time to join for which a node waits while a cluster may be running. The rest of the
+    /// start needs time, too.</summary>
+    private const double ShareInDoubt = 0.8;
+
     /// <summary>Who answered at the addresses that are no member's own, such as names.</summary>
     private readonly Dictionary<NodeAddress, NodeId> _answers = [];
     private readonly List<NodeAddress> _others = OthersIn(settings.Seeds, settings.Address);
-    private readonly HashSet<NodeAddress> _refusing = [];
-    private readonly HashSet<NodeAddress> _own = [];
+    private readonly Dictionary<NodeAddress, SeedState> _states = [];
     private readonly TimeSpan _wait = TimeSpan.Min(settings.JoinTimeout / 2, LongestWait);
     private bool _isSeed = settings.IsSeed || settings.Seeds.Contains(settings.Address);
     private bool _areFound;
     private int _contacted;
+    private ReportSeedLookUp _lookUp = new(IsComplete: true, Listed: []);
+    private Finding _finding;
     private MonotonicTime _due = MonotonicTime.Never;
+    private MonotonicTime _dueInDoubt = MonotonicTime.Never;
+
+    /// <summary>What the look-ups and dials together say about a running cluster.</summary>
+    private enum Finding
+    {
+        /// <summary>Nothing points to one. A configured IP address may be silent: it is given before its machine
+        /// runs.</summary>
+        NoCluster,
+
+        /// <summary>A name or source has not answered, or lists an address at which a node may run.</summary>
+        InDoubt,
+
+        /// <summary>A seed node refuses this node.</summary>
+        Refused,
+    }
 
     /// <summary>The addresses to contact.</summary>
     public IReadOnlyList<NodeAddress> Others => _others;
@@ -38,20 +60,36 @@ internal sealed class SeedNodes(MachineSettings settings)
     public bool AreNone => _others.Count == 0 && !_isSeed && !settings.AwaitsSeeds;
 
     /// <summary>When this node starts a cluster alone if no other has answered.</summary>
-    public MonotonicTime LoneStart => _isSeed && !IsRefused ? _due : MonotonicTime.Never;
-
-    /// <summary>An address that a node has listed proves nothing: its port may have gone to any other program.</summary>
-    private bool IsRefused =>
-        _refusing.Count > 0 && (settings.Listing == SeedListing.None || _refusing.Overlaps(settings.Seeds));
+    public MonotonicTime LoneStart => _finding switch
+    {
+        Finding.NoCluster when _isSeed => _due,
+        Finding.InDoubt when _isSeed => MonotonicTime.Max(_due, _dueInDoubt),
+        _ => MonotonicTime.Never,
+    };
 
     /// <summary>Starts to wait for an answer.</summary>
-    public void Start(MonotonicTime now) => _due = _others.Count == 0 && !settings.AwaitsSeeds ? now : now + _wait;
+    public void Start(MonotonicTime now)
+    {
+        _due = _others.Count == 0 && !settings.AwaitsSeeds ? now : now + _wait;
+        _dueInDoubt = now + (settings.JoinTimeout * ShareInDoubt);
+    }
+
+    /// <summary>Records what the names and sources have answered.</summary>
+    public void OnLookUp(ReportSeedLookUp lookUp)
+    {
+        _lookUp = lookUp;
+        _finding = Judge();
+    }
 
     /// <summary>Ends the wait for an answer, as none can come.</summary>
     public void EndWait(MonotonicTime now) => _due = now;
 
     /// <summary>Waits anew for an answer, from some time on.</summary>
     public void PostponeLoneStart(MonotonicTime from) => _due = MonotonicTime.Max(_due, from + _wait);
+
+    /// <summary>Waits anew after this process was suspended, as it could neither dial nor read an answer.</summary>
+    public void OnSuspended(MonotonicTime now) =>
+        _due = MonotonicTime.Max(_due, MonotonicTime.Min(now + _wait, _dueInDoubt));
 
     /// <summary>Replaces the seed nodes by those that the shell has found.</summary>
     public void Set(IReadOnlyList<NodeAddress> seeds, DeterministicRandom random, MonotonicTime now)
@@ -60,19 +98,21 @@ internal sealed class SeedNodes(MachineSettings settings)
         random.Shuffle(others);
         _others.Clear();
         _others.AddRange(others);
-        _refusing.IntersectWith(others);
-        _own.IntersectWith(others);
-        foreach (NodeAddress former in _answers.Keys.Except(others).ToArray())
+        foreach (NodeAddress former in _states.Keys.Union(_answers.Keys).Except(others).ToArray())
         {
+            _states.Remove(former);
             _answers.Remove(former);
         }
 
         if (!_areFound && seeds.Count > 0)
         {
             _areFound = true;
-            _due = now + _wait;
+
+            // A seed node that has waited for this answer must still start within its time to join.
+            _due = _isSeed ? MonotonicTime.Min(now + _wait, _dueInDoubt) : now + _wait;
         }
 
+        _finding = Judge();
         _isSeed |= seeds.Contains(settings.Address);
     }
 
@@ -120,7 +160,7 @@ internal sealed class SeedNodes(MachineSettings settings)
 
     /// <summary>Finds the addresses at which neither a member is known, nor a node that refuses this one.</summary>
     public List<NodeAddress> FindAbsent(MemberTable table) =>
-        _others.FindAll(seed => !IsPresent(seed, table) && !_refusing.Contains(seed) && !_own.Contains(seed));
+        _others.FindAll(seed => !IsPresent(seed, table) && StateOf(seed) is not (SeedState.Refusing or SeedState.Own));
 
     /// <summary>Handles what the transport noticed at an address.</summary>
     public void OnSignal(NodeAddress address, PeerSignal signal, MonotonicTime now)
@@ -130,13 +170,8 @@ internal sealed class SeedNodes(MachineSettings settings)
             return;
         }
 
-        if (signal == PeerSignal.Rejected)
-        {
-            _refusing.Add(address);
-            return;
-        }
-
-        _refusing.Remove(address);
+        _states[address] = Follow(StateOf(address), signal);
+        _finding = Judge();
         if (signal == PeerSignal.Self)
         {
             // A node that is told to be a seed may have the address of a load balancer, which leads to others, too.
@@ -148,13 +183,43 @@ internal sealed class SeedNodes(MachineSettings settings)
             }
 
             _isSeed = true;
-            _own.Add(address);
             if (isUnique && _others.Remove(address) && _others.Count == 0 && !_areFound && !settings.AwaitsSeeds)
             {
                 _due = now;
             }
         }
     }
+
+    private static SeedState Follow(SeedState state, PeerSignal signal) => signal switch
+    {
+        PeerSignal.Rejected => SeedState.Refusing,
+        PeerSignal.Self => SeedState.Own,
+        _ when state == SeedState.Own => state,
+        PeerSignal.Connected => SeedState.Connected,
+        PeerSignal.Refused => SeedState.Vacant,
+
+        // If a node's connection breaks, only the next dial shows whether it has ended.
+        PeerSignal.Reset when state != SeedState.Connected => SeedState.Vacant,
+        _ => SeedState.Silent,
+    };
+
+    private Finding Judge()
+    {
+        if (_states.Any(seed => seed.Value == SeedState.Refusing && IsTrusted(seed.Key)))
+        {
+            return Finding.Refused;
+        }
+
+        return _lookUp.IsComplete && !_lookUp.Listed.Any(MayHaveNode) ? Finding.NoCluster : Finding.InDoubt;
+
+        // An address that a node has listed proves nothing: its port may have gone to any other program.
+        bool IsTrusted(NodeAddress seed) => settings.Listing == SeedListing.None || settings.Seeds.Contains(seed);
+
+        bool MayHaveNode(NodeAddress seed) =>
+            seed != settings.Address && StateOf(seed) is SeedState.Silent or SeedState.Connected;
+    }
+
+    private SeedState StateOf(NodeAddress seed) => _states.GetValueOrDefault(seed);
 
     private bool IsPresent(NodeAddress seed, MemberTable table) => table.FindPresent(seed) is not null
         || (_answers.TryGetValue(seed, out NodeId node) && table.Find(node) is { IsPresent: true });

@@ -113,7 +113,7 @@ internal static class NodeStart
                 SeedFolderEntry = entry,
                 IgnoresKey = options.Security is null && TransportOpener.IgnoresKey(options),
             };
-            seeds = new SeedFinder(options, transport is TcpTransport ? plan.Resolver : null, node.Context.Logger);
+            seeds = CreateFinder(node, options, transport is TcpTransport ? plan.Resolver : null);
             node.SeedContact = settings.ListeningTime > TimeSpan.Zero ? new SeedContact(node.Context, seeds) : null;
             await JoinAsync(node, options, plan, seeds, cancellationToken).ConfigureAwait(false);
             await loggers.FlushAsync().ConfigureAwait(false);
@@ -217,6 +217,13 @@ internal static class NodeStart
             AllOptions = options.GroupDefaults.ToGossip(),
         };
 
+    private static SeedFinder CreateFinder(Node node, NodeOptions options, HostResolver? resolver) => new(
+        options,
+        resolver,
+        node.Context.Logger,
+        address => node.All.View.Members.Any(member => member.Address == address),
+        command => node.Runtime.Post(command));
+
     private static async Task JoinAsync(
         Node node, NodeOptions options, StartPlan plan, SeedFinder seeds, CancellationToken cancellationToken)
     {
@@ -231,11 +238,10 @@ internal static class NodeStart
         node.Run(plan.Created);
         if (seeds.IsNeeded)
         {
-            node.Context.Loops.StartOnce(SeedFinder.Work, () => seeds.RunAsync(
-                address => node.All.View.Members.Any(member => member.Address == address),
-                () => node.Runtime.Joined.Task.IsCompleted,
-                found => node.Runtime.Post(new SetSeeds(found)),
-                node.Runtime.Stopped));
+            // Not from the search itself, which may get no thread before this node would start alone.
+            node.Runtime.Post(new ReportSeedLookUp(IsComplete: false, Listed: []));
+            node.Context.Loops.StartOnce(
+                SeedFinder.Work, () => seeds.RunAsync(() => node.Runtime.Joined.Task.IsCompleted, node.Runtime.Stopped));
         }
 
         MemberWait members = new(node.Context, options.MinimumMembers);

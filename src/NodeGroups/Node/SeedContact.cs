@@ -3,7 +3,7 @@ using NodeGroups.Runtime;
 
 namespace NodeGroups;
 
-/// <summary>Brings a seed node that has just returned into the view of a node that leaves, so that it can get the
+/// <summary>Brings a seed node that has just started into the view of a node that leaves, so that it can get the
 /// shared values. The other members may be leaving, too.</summary>
 internal sealed class SeedContact(NodeContext context, SeedFinder finder)
 {
@@ -11,20 +11,41 @@ internal sealed class SeedContact(NodeContext context, SeedFinder finder)
 
     private static readonly TimeSpan s_limit = TimeSpan.FromSeconds(0.5);
 
-    /// <summary>Contacts the seed nodes, unless one is in view. Never throws.</summary>
+    private readonly Lock _lock = new();
+    private readonly HashSet<NodeAddress> _contacted = [];
+
+    /// <summary>Contacts the seed nodes that are not in view, unless a configured one is. Never throws.</summary>
     /// <param name="handOverTime">The time for handing the values over, of which this takes a third at most.</param>
     public async Task RunAsync(TimeSpan handOverTime)
     {
-        HashSet<NodeAddress> seeds = [.. finder.Seeds.Where(seed => seed != context.Address)];
-        if (context.Node.All.View.Members.Any(member => seeds.Contains(member.Address)))
+        // A seed node that was only found proves nothing: where all instances are listed, each that leaves is one.
+        if (context.Node.All.View.Members.Any(
+            member => member.Id != context.Id && context.Options.Seeds.Contains(member.Address)))
         {
             return;
         }
 
-        await Task.WhenAll(seeds.Take(SeedLimit).Select(ContactAsync))
+        // The successor may have started since the last search. A source that hangs must not delay the other contacts.
+        Task[] searches = [Task.CompletedTask, .. finder.SearchAgain(context.Runtime.Stopped)];
+        await Task.WhenAll(searches.Select(ContactAfterAsync))
             .WaitAsync(TimeSpan.Min(s_limit, handOverTime / 3), context.Options.TimeProvider)
             .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         context.Runtime.CatchUp();
+    }
+
+    private async Task ContactAfterAsync(Task search)
+    {
+        await search.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        IEnumerable<NodeAddress> absent =
+            finder.Seeds.Except([context.Address, .. context.Node.All.View.Members.Select(static one => one.Address)]);
+        NodeAddress[] seeds;
+        lock (_lock)
+        {
+            seeds = [.. absent.Except(_contacted).Take(SeedLimit)];
+            _contacted.UnionWith(seeds);
+        }
+
+        await Task.WhenAll(seeds.Select(ContactAsync)).ConfigureAwait(false);
     }
 
     private async Task ContactAsync(NodeAddress seed)

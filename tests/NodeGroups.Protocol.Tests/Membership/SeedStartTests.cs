@@ -147,4 +147,79 @@ internal sealed class SeedStartTests
         seeds.Start(MonotonicTime.Zero);
         Assert.That(seeds.LoneStart, Is.EqualTo(MonotonicTime.FromOrigin(TimeSpan.FromSeconds(expected))));
     }
+
+    [TestCase(ExpectedResult = 24)]
+    [TestCase(PeerSignal.TimedOut, ExpectedResult = 24)]
+    [TestCase(PeerSignal.Connected, ExpectedResult = 24)]
+    [TestCase(PeerSignal.Connected, PeerSignal.Reset, ExpectedResult = 24)]
+    [TestCase(PeerSignal.Refused, PeerSignal.TimedOut, ExpectedResult = 24)]
+    [TestCase(PeerSignal.Refused, ExpectedResult = 5)]
+    [TestCase(PeerSignal.Reset, ExpectedResult = 5)]
+    [TestCase(PeerSignal.TimedOut, PeerSignal.Refused, ExpectedResult = 5)]
+    [TestCase(PeerSignal.Self, PeerSignal.TimedOut, ExpectedResult = 5)]
+    public double Listed_address_should_delay_the_start_unless_no_node_runs_there(params PeerSignal[] signals)
+    {
+        NodeAddress name = new("orders.shop.svc", 7400);
+        LoneMachine node = new(name, Other, Own);
+        node.Execute(new ReportSeedLookUp(IsComplete: true, [name, Own]));
+        Array.ForEach(signals, signal => node.Execute(new ReportPeerSignal(new Peer(NodeId.None, name), signal)));
+        return FindStart(node);
+    }
+
+    [TestCase(2, ExpectedResult = 5)]
+    [TestCase(9, ExpectedResult = 9)]
+    public double Node_should_start_alone_as_soon_as_a_look_up_finds_no_node(int answeredAt)
+    {
+        LoneMachine node = new(Other, Own);
+        node.Execute(new ReportSeedLookUp(IsComplete: false, []));
+        node.AdvanceTo(TimeSpan.FromSeconds(answeredAt));
+        Assert.That(node.Effects.JoinedCount, Is.Zero);
+        node.Execute(new ReportSeedLookUp(IsComplete: true, []));
+        return FindStart(node);
+    }
+
+    [Test]
+    public void Late_answer_of_a_source_should_not_delay_a_seed_node_beyond_its_time_to_join()
+    {
+        LoneMachine node = new(Other, Own);
+        node.Execute(new ReportSeedLookUp(IsComplete: false, []));
+        node.AdvanceTo(TimeSpan.FromSeconds(23));
+        node.Execute(new ReportSeedLookUp(IsComplete: true, [Own]));
+        node.Execute(new SetSeeds([Own]));
+        Assert.That(FindStart(node), Is.EqualTo(24));
+    }
+
+    [Test]
+    public void Node_that_is_no_seed_should_not_start_alone_after_a_failed_look_up()
+    {
+        LoneMachine node = new(Other);
+        node.Execute(new ReportSeedLookUp(IsComplete: false, []));
+        node.AdvanceTo(TimeSpan.FromMinutes(1));
+        Assert.That(node.Effects.JoinedCount, Is.Zero);
+    }
+
+    [TestCase(8, ExpectedResult = 13)]
+    [TestCase(22, ExpectedResult = 24)]
+    public double Node_that_was_suspended_should_wait_anew_within_its_time_to_join(int seconds)
+    {
+        LoneMachine node = new(Other, Own);
+        node.Now += TimeSpan.FromSeconds(seconds);
+        node.Machine.Advance(node.Now, node.Effects);
+        return FindStart(node);
+    }
+
+    /// <returns>The second in which the node starts alone.</returns>
+    private static double FindStart(LoneMachine node)
+    {
+        for (TimeSpan at = node.Now - MonotonicTime.Zero; at < TimeSpan.FromMinutes(1); at += TimeSpan.FromSeconds(1))
+        {
+            node.AdvanceTo(at);
+            if (node.Effects.JoinedCount > 0)
+            {
+                return at.TotalSeconds;
+            }
+        }
+
+        return double.PositiveInfinity;
+    }
 }

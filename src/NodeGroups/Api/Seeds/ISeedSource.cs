@@ -10,6 +10,8 @@ public interface ISeedSource
     /// several nodes.</returns>
     /// <remarks>The node calls this every second until it has joined, and then every
     /// <see cref="Protocol.MembershipSettings.RejoinInterval"/>, to find parts of the cluster that it does not see. If
-    /// this throws or finds nothing, the node logs the reason and keeps the addresses it has.</remarks>
+    /// this throws or finds nothing, the node logs the reason and keeps the addresses it has. Throw if you
+    /// cannot find out: a seed node then waits longer before it starts alone than after an empty list. A node that has
+    /// shared values also calls this when it stops, to find its successor. Calls can overlap.</remarks>
     ValueTask<IReadOnlyList<NodeAddress>> FindAsync(CancellationToken cancellationToken);
 }

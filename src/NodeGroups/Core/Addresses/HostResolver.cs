@@ -59,7 +59,7 @@ internal sealed class HostResolver(Func<string, IPAddress[]> lookUp, TimeProvide
     }
 
     /// <summary>Returns whether an error is an answer: there is no such host.</summary>
-    private static bool IsAnswer(Exception e) =>
+    public static bool IsAnswer(Exception e) =>
         e is SocketException { SocketErrorCode: SocketError.HostNotFound or SocketError.NoData };
 
     private static IPAddress Plain(IPAddress ip) => ip.IsIPv4MappedToIPv6 ? ip.MapToIPv4() : ip;

@@ -1,6 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
 using Microsoft.Extensions.Logging;
+using NodeGroups.Protocol;
 using NodeGroups.Runtime;
 using NodeGroups.Transport;
 
@@ -11,7 +12,14 @@ namespace NodeGroups;
 /// <param name="options">The node's options.</param>
 /// <param name="resolver">Resolves names; null if the transport has names of its own.</param>
 /// <param name="logger">The node's log.</param>
-internal sealed class SeedFinder(NodeOptions options, HostResolver? resolver, ILogger logger)
+/// <param name="isMember">Returns whether an address is that of a present member.</param>
+/// <param name="post">Gives the machine what was found.</param>
+internal sealed class SeedFinder(
+    NodeOptions options,
+    HostResolver? resolver,
+    ILogger logger,
+    Func<NodeAddress, bool> isMember,
+    Action<NodeCommand> post)
 {
     /// <summary>The name of its loops in the log.</summary>
     public const string Work = "finding seed nodes";
@@ -26,9 +34,10 @@ internal sealed class SeedFinder(NodeOptions options, HostResolver? resolver, IL
     private readonly SeedQuery[] _queries =
         [.. options.SeedSources.Select(source => new SeedQuery(source, options.TimeProvider, logger))];
     private readonly Lock _lock = new();
-    private readonly Dictionary<NodeAddress, NodeAddress[]> _resolved = [];
+    private readonly Dictionary<NodeAddress, Resolution> _resolved = [];
     private NodeAddress[] _seeds = [.. options.Seeds.Distinct()];
     private long? _reported;
+    private ReportSeedLookUp? _lookUp;
 
     /// <summary>Gets the addresses of all seed nodes.</summary>
     public IReadOnlyList<NodeAddress> Seeds => Volatile.Read(ref _seeds);
@@ -39,41 +48,24 @@ internal sealed class SeedFinder(NodeOptions options, HostResolver? resolver, IL
     /// <summary>Gets whether the seed nodes can change.</summary>
     public bool IsNeeded => _queries.Length > 0 || options.Seeds.Any(CanBeMany);
 
-    /// <summary>Searches until the node stops. Never throws.</summary>
-    /// <param name="isMember">Returns whether an address is that of a present member.</param>
-    /// <param name="hasJoined">Returns whether the node has joined.</param>
-    /// <param name="report">Receives the seed nodes when they have changed.</param>
-    /// <param name="stopped">Is cancelled when the node stops.</param>
-    public async Task RunAsync(
-        Func<NodeAddress, bool> isMember,
-        Func<bool> hasJoined,
-        Action<IReadOnlyList<NodeAddress>> report,
-        CancellationToken stopped)
-    {
-        List<SeedQuery?> searches = [.. _queries];
-        if (options.Seeds.Any(CanBeMany))
-        {
-            searches.Add(null);
-        }
+    /// <summary>Gets the searches that run side by side: one for each source, and null for the configured
+    /// names.</summary>
+    private SeedQuery?[] Searches => options.Seeds.Any(CanBeMany) ? [.. _queries, null] : [.. _queries];
 
+    /// <summary>Searches until the node stops. Never throws.</summary>
+    /// <param name="hasJoined">Returns whether the node has joined.</param>
+    /// <param name="stopped">Is cancelled when the node stops.</param>
+    public async Task RunAsync(Func<bool> hasJoined, CancellationToken stopped)
+    {
         LoopGuard loops = NodeTime.Of(options.TimeProvider).Loops;
-        await Task.WhenAll(searches.Select(query => loops.RunAsync(Work, () => RepeatAsync(query), stopped)))
+        await Task.WhenAll(Searches.Select(query => loops.RunAsync(Work, () => RepeatAsync(query), stopped)))
             .ConfigureAwait(false);
 
         async Task RepeatAsync(SeedQuery? query)
         {
             while (true)
             {
-                if (query is not null)
-                {
-                    await query.RunAsync(stopped).ConfigureAwait(false);
-                    Report(report);
-                }
-
-                IReadOnlyList<NodeAddress> found = query?.Found ?? [.. options.Seeds];
-                await Task.WhenAll(found.Where(CanBeMany).Select(seed => ResolveAsync(seed, isMember(seed), stopped)))
-                    .ConfigureAwait(false);
-                Report(report);
+                await SearchAsync(query, stopped).ConfigureAwait(false);
                 await Task.Delay(
                     hasJoined() ? options.Membership.RejoinInterval : s_joiningPause, options.TimeProvider, stopped)
                     .ConfigureAwait(false);
@@ -81,33 +73,69 @@ internal sealed class SeedFinder(NodeOptions options, HostResolver? resolver, IL
         }
     }
 
+    /// <summary>Queries all sources and names now.</summary>
+    /// <returns>A task for each search, after which <see cref="Seeds"/> has its result.</returns>
+    public Task[] SearchAgain(CancellationToken stopped) => [.. Searches.Select(query => SearchAsync(query, stopped))];
+
+    /// <summary>Sums up the latest answers of all names and sources, for a <see cref="ReportSeedLookUp"/>.</summary>
+    public (bool IsComplete, NodeAddress[] Listed) SumUp()
+    {
+        lock (_lock)
+        {
+            NodeAddress[]?[] answers =
+            [
+                .. options.Seeds.Where(CanBeMany).Select(FindListed),
+                .. _queries.SelectMany(query => query.Listed?.Select(FindListed) ?? [null]),
+            ];
+            return (!answers.Contains(null), [.. answers.SelectMany(static answer => answer ?? [])]);
+        }
+
+        NodeAddress[]? FindListed(NodeAddress seed) =>
+            CanBeMany(seed) ? _resolved.GetValueOrDefault(seed)?.Listed : [seed];
+    }
+
+    private async Task SearchAsync(SeedQuery? query, CancellationToken stopped)
+    {
+        if (query is not null)
+        {
+            await query.RunAsync(stopped).ConfigureAwait(false);
+            Report();
+        }
+
+        IReadOnlyList<NodeAddress> found = query?.Found ?? [.. options.Seeds];
+        await Task.WhenAll(found.Where(CanBeMany).Select(seed => ResolveAsync(seed, stopped))).ConfigureAwait(false);
+        Report();
+    }
+
     private bool CanBeMany(NodeAddress seed) =>
         resolver is not null && seed.Host != "localhost" && HostResolver.Read(seed.Host) is null;
 
     /// <summary>Replaces a name by its addresses if it has several. Any other name stays, as members may advertise
     /// it.</summary>
-    private async Task ResolveAsync(NodeAddress seed, bool isMember, CancellationToken stopped)
+    private async Task ResolveAsync(NodeAddress seed, CancellationToken stopped)
     {
-        IPAddress[] found = [];
+        Resolution resolution;
         try
         {
-            found = isMember ? found : await resolver!
+            IPAddress[] found = isMember(seed) ? [] : await resolver!
                 .FindAsync(seed.Host, options.Transport.DialTimeout, stopped).ConfigureAwait(false);
+            bool isMany = found.Length > 1 && !Array.Exists(found, static ip => ip.IsIPv6LinkLocal);
+            NodeAddress[] seeds = isMany ? [.. found.Select(ip => new NodeAddress(ip.ToString(), seed.Port))] : [seed];
+            resolution = new Resolution(seeds, Listed: seeds);
         }
         catch (Exception exception) when (exception is SocketException or TimeoutException)
         {
             // The transport dials the name, and reports why that fails.
+            resolution = new Resolution([seed], Listed: HostResolver.IsAnswer(exception) ? [] : null);
         }
 
-        bool isMany = found.Length > 1 && !Array.Exists(found, static ip => ip.IsIPv6LinkLocal);
         lock (_lock)
         {
-            _resolved[seed] =
-                isMany ? [.. found.Select(ip => new NodeAddress(ip.ToString(), seed.Port))] : [seed];
+            _resolved[seed] = resolution;
         }
     }
 
-    private void Report(Action<IReadOnlyList<NodeAddress>> report)
+    private void Report()
     {
         lock (_lock)
         {
@@ -117,15 +145,27 @@ internal sealed class SeedFinder(NodeOptions options, HostResolver? resolver, IL
                 _resolved.Remove(gone);
             }
 
+            (bool isComplete, NodeAddress[] listed) = SumUp();
+            if (isComplete != _lookUp?.IsComplete || !listed.ToHashSet().SetEquals(_lookUp.Listed))
+            {
+                ReportSeedLookUp lookUp = new(isComplete, listed);
+                post(lookUp);
+                _lookUp = lookUp;
+            }
+
             NodeAddress[] seeds =
-                [.. given.SelectMany(seed => _resolved.GetValueOrDefault(seed) ?? [seed]).Distinct()];
+                [.. given.SelectMany(seed => _resolved.GetValueOrDefault(seed)?.Seeds ?? [seed]).Distinct()];
             if (!seeds.ToHashSet().SetEquals(_seeds)
                 || (_reported is { } last && options.TimeProvider.GetElapsedTime(last) >= s_memory))
             {
                 _reported = options.TimeProvider.GetTimestamp();
                 Volatile.Write(ref _seeds, seeds);
-                report(seeds);
+                post(new SetSeeds(seeds));
             }
         }
     }
+
+    /// <param name="Seeds">The addresses to contact for a name.</param>
+    /// <param name="Listed">Those that the name server has listed; null if it has not answered.</param>
+    private sealed record Resolution(NodeAddress[] Seeds, NodeAddress[]? Listed);
 }

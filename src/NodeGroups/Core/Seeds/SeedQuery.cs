@@ -15,6 +15,9 @@ internal sealed class SeedQuery(ISeedSource source, TimeProvider time, ILogger l
     /// <summary>Gets the addresses last found.</summary>
     public IReadOnlyList<NodeAddress> Found { get; private set; } = [];
 
+    /// <summary>Gets the addresses that the last call has listed; null if it has failed, or none has ended yet.</summary>
+    public IReadOnlyList<NodeAddress>? Listed { get; private set; }
+
     /// <summary>Gets why the last call found nothing; null if it did.</summary>
     public string? Problem { get; private set; }
 
@@ -22,14 +25,23 @@ internal sealed class SeedQuery(ISeedSource source, TimeProvider time, ILogger l
     public async Task RunAsync(CancellationToken stopped)
     {
         string? problem = null;
+        IReadOnlyList<NodeAddress>? listed = null;
         try
         {
             IReadOnlyList<NodeAddress> found = await FindAsync(stopped).ConfigureAwait(false);
-            problem = found is null or { Count: 0 } ? "It found no address."
-                : found.Any(static seed => !NodeOptionsValidator.IsSeed(seed))
-                    ? "It found an address without a host or port."
-                    : null;
-            Found = problem is null ? [.. found!] : Found;
+            if (found is null or { Count: 0 })
+            {
+                problem = "It found no address.";
+                listed = [];
+            }
+            else if (found.All(NodeOptionsValidator.IsSeed))
+            {
+                Found = listed = [.. found];
+            }
+            else
+            {
+                problem = "It found an address without a host or port.";
+            }
         }
         catch (OperationCanceledException) when (!stopped.IsCancellationRequested)
         {
@@ -38,6 +50,12 @@ internal sealed class SeedQuery(ISeedSource source, TimeProvider time, ILogger l
         catch (Exception exception) when (!stopped.IsCancellationRequested)
         {
             problem = ExceptionText.Describe(exception);
+
+            // Like a name that does not exist: before the first start, nothing may have written the file.
+            if (source is SeedFile && exception is FileNotFoundException)
+            {
+                listed = [];
+            }
         }
 
         if (problem is not null && problem != Problem)
@@ -47,6 +65,7 @@ internal sealed class SeedQuery(ISeedSource source, TimeProvider time, ILogger l
         }
 
         Problem = problem;
+        Listed = listed;
     }
 
     /// <exception cref="OperationCanceledException">The source did not answer in time, or the node stopped.</exception>

@@ -1,4 +1,6 @@
+using System.Diagnostics;
 using System.Net;
+using System.Net.Sockets;
 using NodeGroups.Transport;
 
 namespace NodeGroups.Tests;
@@ -54,6 +56,23 @@ internal sealed class SharedNameTests
         left = ["127.0.0.2", "127.0.0.3"];
 
         await other.All.WaitForMembersAsync(2, safety.Token);
+    }
+
+    /// <summary>The name server fails for longer than a seed node waits if the name lists no node.</summary>
+    [Test]
+    [Category("Slow")]
+    public async Task Seed_node_should_not_start_alone_while_the_name_server_fails()
+    {
+        await using Node old = await Node.StartAsync(new NodeOptions { Listen = new NodeAddress("127.0.0.2", _port) });
+        Stopwatch outage = Stopwatch.StartNew();
+        HostResolver resolver = Resolve(() => outage.Elapsed < TimeSpan.FromSeconds(7)
+            ? throw new SocketException((int)SocketError.TryAgain)
+            : ["127.0.0.2"]);
+        NodeOptions options = new() { IsSeed = true, Seeds = { new NodeAddress(Name, _port) } };
+
+        await using Node next = await NodeStart.RunAsync(options, new StartPlan { Resolver = resolver }, default);
+
+        Assert.That(next.All.View.Contains(old.Id));
     }
 
     private static HostResolver Resolve(Func<string[]> addresses) => new(
