@@ -189,7 +189,7 @@ internal sealed class MemberTransitions(
         if (wasPresent)
         {
             prober.Forget(member.Id);
-            slow.OnGone(member);
+            slow.OnGone(member.Id);
             if (!IsFinishing(member))
             {
                 state.Connected.Forget(member.Id);

@@ -4,8 +4,8 @@ namespace NodeGroups.Protocol.Membership;
 
 /// <summary>Judges which members still answer, but late. Whoever has a choice takes them last.</summary>
 /// <remarks>
-/// <para>A member is slow if it says so, or if several of its recent probes took much longer than its best one. So a
-/// distant member is not slow, and neither is one whose handlers take long.</para>
+/// <para>A member is slow if it says so, or if several of its recent probes took much longer than its best one, while
+/// those of the others did not. So a distant member is not slow, and neither is one whose handlers take long.</para>
 /// <para>This is a local opinion and only a preference: no guarantee may depend on it.</para>
 /// </remarks>
 internal sealed class SlowMembers(MembershipState state)
@@ -45,18 +45,7 @@ internal sealed class SlowMembers(MembershipState state)
         // To a late node, all answers seem late.
         if (state.Pace == default)
         {
-            History history = HistoryOf(member);
-            bool isLate = roundTrip is null || roundTrip > (2 * history.Best) + s_margin;
-            history.Late = (byte)((history.Late << 1) | (isLate ? 1 : 0));
-            if (roundTrip is { } time && (history.Best is null || time < history.Best))
-            {
-                history.Best = time;
-            }
-
-            if (isLate && history.IsOftenLate)
-            {
-                Accuse(member);
-            }
+            Record(member, roundTrip);
         }
 
         Update();
@@ -74,29 +63,22 @@ internal sealed class SlowMembers(MembershipState state)
         }
     }
 
-    /// <summary>Records that a member is back after it was declared dead. That time was no probation.</summary>
+    /// <summary>Records that a member is back after it was declared dead. It has yet to show that it is prompt.</summary>
     public void OnReturned(NodeId member)
     {
-        if (_histories.TryGetValue(member, out History? history) && history.IsOftenLate)
-        {
-            Accuse(member);
-            Update();
-        }
-    }
-
-    /// <summary>Records that a member has died or left.</summary>
-    public void OnGone(Member member)
-    {
-        _accused.Remove(member.Id);
-        if (member.Status == MemberStatus.Left)
-        {
-            _histories.Remove(member.Id);
-        }
-
+        Accuse(member);
         Update();
     }
 
-    /// <summary>Drops the histories of members that the table has forgotten.</summary>
+    /// <summary>Records that a member has died or left.</summary>
+    public void OnGone(NodeId member)
+    {
+        _accused.Remove(member);
+        _histories.Remove(member);
+        Update();
+    }
+
+    /// <summary>Drops the histories of members that a full table has dropped.</summary>
     public void Forget()
     {
         _accused.RemoveAll(member => state.Table.Find(member) is null);
@@ -104,6 +86,38 @@ internal sealed class SlowMembers(MembershipState state)
         {
             _histories.Remove(member);
         }
+    }
+
+    private void Record(NodeId member, TimeSpan? roundTrip)
+    {
+        History history = HistoryOf(member);
+        if (roundTrip is { } time && (history.Best is null || time < history.Best))
+        {
+            history.Best = time;
+        }
+
+        // A missed answer would have taken at least as long as its probe has lasted.
+        TimeSpan best = history.Best ?? TimeSpan.Zero;
+        TimeSpan excess = roundTrip - best ?? best + state.Settings.ProbeInterval;
+        bool isLate = excess > best + s_margin && excess > (2 * FindUsualExcess(except: member)) + s_margin;
+        history.Excess = TimeSpan.Max(excess, history.Excess / 2);
+        history.Late = (byte)((history.Late << 1) | (isLate ? 1 : 0));
+        if (isLate && BitOperations.PopCount(history.Late) >= LateProbes)
+        {
+            Accuse(member);
+        }
+    }
+
+    /// <summary>Returns the lower median of the other members' excess. Behind its own full link, this node sees all
+    /// answers late, and must not pick some of them to blame.</summary>
+    private TimeSpan FindUsualExcess(NodeId except)
+    {
+        TimeSpan[] others =
+        [
+            .. state.Table.NeighboursOf(state.Self.Id).Where(member => member != except)
+                .Select(member => _histories.GetValueOrDefault(member)?.Excess ?? TimeSpan.Zero).Order(),
+        ];
+        return others.Length == 0 ? TimeSpan.Zero : others[(others.Length - 1) / 2];
     }
 
     private History HistoryOf(NodeId member)
@@ -135,14 +149,9 @@ internal sealed class SlowMembers(MembershipState state)
         }
 
         _accused.RemoveAll(member => _histories[member].SlowUntil <= state.Now);
-        NodeId[] slow = [.. _accused];
-        if (2 * slow.Length > ProbedCount + 1)
-        {
-            // The cause is this node's link or the whole network, and its round trips are the new best ones.
-            slow = [];
-            _accused.ForEach(member => _histories[member].Best = null);
-        }
 
+        // If most members are late, there is none to prefer.
+        NodeId[] slow = 2 * _accused.Count > ProbedCount + 1 ? [] : [.. _accused];
         if (!slow.SequenceEqual(_current))
         {
             _current = slow;
@@ -154,11 +163,12 @@ internal sealed class SlowMembers(MembershipState state)
         /// <summary>The shortest round trip; null before the first.</summary>
         public TimeSpan? Best { get; set; }
 
+        /// <summary>By how much recent round trips have exceeded the best. Each prompt one halves it.</summary>
+        public TimeSpan Excess { get; set; }
+
         /// <summary>A bit for each of the last eight probes, set if it was late.</summary>
         public byte Late { get; set; }
 
         public MonotonicTime SlowUntil { get; set; }
-
-        public bool IsOftenLate => BitOperations.PopCount(Late) >= LateProbes;
     }
 }

@@ -57,17 +57,31 @@ internal sealed class SlowMembersTests
     }
 
     [Test]
-    public void No_member_should_be_slow_if_most_are_late_and_then_one_can_be_again()
+    public void Member_should_be_slow_only_if_it_is_much_later_than_the_others()
     {
         Run(seconds: 10);
-        _milliseconds[2] = _milliseconds[3] = _milliseconds[4] = 100;
-        Run(seconds: 12);
-        Assert.That(Slow, Is.Empty);
+        _milliseconds[2] = _milliseconds[3] = 100;
+        _milliseconds[4] = 200;
+        for (int second = 0; second < 30; second++)
+        {
+            Run(seconds: 1);
+            Assert.That(Slow, Is.Empty);
+        }
 
-        Run(seconds: 30);
         _milliseconds[4] = 400;
         Run(seconds: 12);
         Assert.That(Slow, Is.EqualTo([4]));
+    }
+
+    [Test]
+    public void At_most_half_of_the_members_should_be_slow()
+    {
+        _node.Receive(LoneMachine.Record(2).ToPeer(), SlownessReport.Message);
+        _node.Receive(LoneMachine.Record(3).ToPeer(), SlownessReport.Message);
+        Assert.That(Slow, Is.EqualTo([2, 3]));
+
+        _node.Receive(LoneMachine.Record(4).ToPeer(), SlownessReport.Message);
+        Assert.That(Slow, Is.Empty);
     }
 
     [Test]
@@ -105,18 +119,16 @@ internal sealed class SlowMembersTests
     }
 
     [Test]
-    public void Slow_member_should_be_slow_again_when_it_returns_from_the_dead()
+    public void Member_that_returns_from_the_dead_should_be_slow_until_it_has_been_prompt_for_a_while()
     {
-        Run(seconds: 10);
-        _milliseconds[4] = 100;
-        Run(seconds: 12);
         _node.Execute(new ReportPeerSignal(LoneMachine.Record(4).ToPeer(), PeerSignal.Ended));
-        Assert.That(Slow, Is.Empty);
         Run(seconds: 60);
 
         _node.HearItself(LoneMachine.Record(4, incarnation: 2));
 
         Assert.That(Slow, Is.EqualTo([4]));
+        Run(seconds: 17);
+        Assert.That(Slow, Is.Empty);
     }
 
     private void Run(int seconds)
