@@ -75,6 +75,23 @@ internal sealed class SickCacheTests
         });
 
     [Test]
+    public Task Instance_behind_a_thin_link_should_hold_up_no_other() => TestCluster.RunAsync(1, static async cluster =>
+    {
+        TestHost[] hosts = await StartManyAsync(cluster, 4);
+        await cluster.DelayAsync(Seconds(5));
+        hosts[3].UploadLimit = 2000;
+        await cluster.DelayAsync(Seconds(20));
+
+        for (int i = 0; i < 60; i++)
+        {
+            await Cache(hosts[i % 3]).SetStringAsync(Key, $"{i}").WaitAsync(Seconds(0.01), cluster.Clock);
+            await cluster.DelayAsync(Seconds(0.5));
+        }
+
+        await ExpectAsync(cluster, "59");
+    });
+
+    [Test]
     public Task Instance_without_a_lease_should_not_pull_without_a_pause() => TestCluster.RunAsync(1, static async cluster =>
     {
         (_, _, TestHost c) = await StartThreeAsync(cluster);

@@ -159,7 +159,7 @@ internal sealed partial class CacheReplica
 
             sentAt = ReadClock();
             round = _roster.Round;
-            pull = _roster.CreatePull(peer, _isLeaving, sentAt);
+            pull = _roster.CreatePull(peer, _isLeaving, sentAt) with { NeedsNoLease = AcceptsJudgementOf(peer) };
             number = _roster.LastPull;
         }
 
@@ -192,6 +192,11 @@ internal sealed partial class CacheReplica
             return next;
         }
     }
+
+    /// <summary>Returns whether a peer may withhold its lease. A slow one may take its own delay for ours, and then every
+    /// caller here would wait for it. So it needs a prompt one that agrees.</summary>
+    private bool AcceptsJudgementOf(CachePeer peer) => !_node.IsSlow(peer.Node.Id)
+        || _roster.Peers.Any(other => other.Standing == PeerStanding.Withholding && !_node.IsSlow(other.Node.Id));
 
     /// <summary>An answer counts however late it comes. A time-out that none can meet would make a cut of a delay.</summary>
     private TimeSpan ChooseTimeout(Peer node) => TimeSpan.Max(

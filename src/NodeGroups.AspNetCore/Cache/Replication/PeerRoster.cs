@@ -203,10 +203,7 @@ internal sealed class PeerRoster(CacheCopy copy, int pageBytes, Promptness promp
             ? known.Append(new WriterProgress(copy.Self, copy.Written, HasLease: true))
             : known.Concat(copy.Known.Select(static one => new WriterProgress(one.Key, one.Value)));
         LastPull++;
-        return new Pull(target.Cursor, target.Offset, target.IsInStep, isLeaving, [.. known.Take(CacheLimits.Writers)])
-        {
-            NeedsNoLease = true,
-        };
+        return new Pull(target.Cursor, target.Offset, target.IsInStep, isLeaving, [.. known.Take(CacheLimits.Writers)]);
     }
 
     /// <summary>Handles a page that the copy has taken.</summary>

@@ -11,7 +11,7 @@ namespace NodeGroups.Caching;
 /// <param name="Known">How far the asker has the changes of writers.</param>
 internal sealed record Pull(long Cursor, int Offset, bool IsInStep, bool IsLeaving, IReadOnlyList<WriterProgress> Known)
 {
-    /// <summary>Gets whether the asker can serve without a lease. Instances of 0.1.1752 cannot.</summary>
+    /// <summary>Gets whether the asker agrees to serve without a lease. Instances of 0.1.1752 cannot.</summary>
     public bool NeedsNoLease { get; init; }
 
     public bool HasLeaseOf(NodeId writer) => Known.Any(progress => progress.HasLease && progress.Writer == writer);
