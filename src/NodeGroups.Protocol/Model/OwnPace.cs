@@ -3,7 +3,8 @@ namespace NodeGroups.Protocol;
 /// <summary>How promptly this node's process runs, as its shell measures it. The default is a prompt process.</summary>
 /// <param name="Delay">The longest recent wait of a timer or a work item; zero if none was noticeable.</param>
 /// <param name="Spell">For how long such waits have recurred; zero for a single one.</param>
-internal readonly record struct OwnPace(TimeSpan Delay, TimeSpan Spell)
+/// <param name="Calm">The time since the last of them has ended.</param>
+internal readonly record struct OwnPace(TimeSpan Delay, TimeSpan Spell, TimeSpan Calm = default)
 {
     /// <summary>A request and its answer pass the pool's queue up to eight times, and the waits vary.</summary>
     private const int DelaysPerExchange = 16;
@@ -25,6 +26,6 @@ internal readonly record struct OwnPace(TimeSpan Delay, TimeSpan Spell)
     public TimeSpan Allowance => TimeSpan.Min(Delay * DelaysPerExchange, (Spell + Delay) * SpellMargin);
 
     /// <summary>Returns whether a peer's answer may only be waiting in this process, so that its silence is no
-    /// evidence.</summary>
-    public bool Explains(TimeSpan silence) => silence < Allowance;
+    /// evidence. A delay that had ended when the silence began explains nothing.</summary>
+    public bool Explains(TimeSpan silence) => silence < Allowance && silence < (silence - Calm) * SpellMargin;
 }

@@ -37,6 +37,9 @@ internal sealed class CachePeer(Peer node, Follower follower, TimeSpan foundAt)
     /// <summary>Gets or sets the number of the last pull that had a complete answer; 0 if none counts.</summary>
     public long CompletePull { get; set; }
 
+    /// <summary>Gets or sets the open pull if it has a longer time-out than usual.</summary>
+    public (TimeSpan SentAt, CancellationTokenSource Abandon)? PatientPull { get; set; }
+
     /// <summary>Gets whether callers wait for the peer until it answers or is given up.</summary>
     public bool IsExpected => Standing is PeerStanding.Awaited or PeerStanding.Withholding;
 

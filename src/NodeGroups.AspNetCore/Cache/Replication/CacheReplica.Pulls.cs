@@ -150,6 +150,8 @@ internal sealed partial class CacheReplica
         TimeSpan sentAt;
         int round;
         long number;
+        TimeSpan timeout;
+        CancellationToken abandoned;
         lock (_lock)
         {
             if (_isClosed)
@@ -161,13 +163,17 @@ internal sealed partial class CacheReplica
             round = _roster.Round;
             pull = _roster.CreatePull(peer, _isLeaving, sentAt) with { NeedsNoLease = AcceptsJudgementOf(peer) };
             number = _roster.LastPull;
+            timeout = ChooseTimeout(peer, sentAt);
+            abandoned = peer.PatientPull?.Abandon.Token ?? CancellationToken.None;
         }
 
-        (Page? page, CallResult result) = await CallAsync(peer.Node, pull).ConfigureAwait(false);
+        (Page? page, CallResult result) = await CallAsync(peer.Node, pull, timeout, abandoned).ConfigureAwait(false);
         bool isPortClosed = result == CallResult.Unreachable
             && (_node.Transport as IInspectableTransport)?.ProblemAt(peer.Node.Address) == IInspectableTransport.IsClosedPort;
         lock (_lock)
         {
+            peer.PatientPull = null;
+
             // After a pause, an answer may have waited in the socket, and a time-out says nothing about the peer.
             TimeSpan now = ReadClock();
             if (round != _roster.Round)
@@ -198,17 +204,41 @@ internal sealed partial class CacheReplica
     private bool AcceptsJudgementOf(CachePeer peer) => !_node.IsSlow(peer.Node.Id)
         || _roster.Peers.Any(other => other.Standing == PeerStanding.Withholding && !_node.IsSlow(other.Node.Id));
 
-    /// <summary>An answer counts however late it comes. A time-out that none can meet would make a cut of a delay.</summary>
-    private TimeSpan ChooseTimeout(Peer node) => TimeSpan.Max(
-        _node.IsSlow(node.Id) ? CacheLimits.CallerWait : CacheLimits.Lease,
-        TimeSpan.Min(_promptness.Pace.Allowance, CacheLimits.BacklogWait));
+    /// <summary>Chooses the time-out of a pull. One that a late instance cannot meet would make a cut of its delay.</summary>
+    private TimeSpan ChooseTimeout(CachePeer peer, TimeSpan now)
+    {
+        TimeSpan allowance = _promptness.Pace.Allowance;
+        if (allowance <= CacheLimits.Lease)
+        {
+            return CacheLimits.Lease;
+        }
 
-    private async ValueTask<(Page? Page, CallResult Result)> CallAsync(Peer node, Pull pull)
+        peer.PatientPull = (now, new CancellationTokenSource());
+        return TimeSpan.Min(allowance, CacheLimits.BacklogWait);
+    }
+
+    /// <summary>Gives the open pulls their usual time-out back once this instance is prompt. A lost one must be repeated
+    /// before its peer counts as silent.</summary>
+    private void AbandonPatientPulls(TimeSpan now)
+    {
+        foreach (CachePeer peer in _roster.Peers)
+        {
+            if (peer.PatientPull is { } pull && now - pull.SentAt >= CacheLimits.Lease
+                && !_promptness.Pace.Explains(CacheLimits.Lease))
+            {
+                peer.PatientPull = null;
+                Background.Cancel(pull.Abandon);
+            }
+        }
+    }
+
+    private async ValueTask<(Page? Page, CallResult Result)> CallAsync(
+        Peer node, Pull pull, TimeSpan timeout, CancellationToken abandoned)
     {
         try
         {
-            OutgoingCall call = new(node, default, _method.Name, _method.RequestFormat.Write(pull), ChooseTimeout(node));
-            RawReply reply = await _node.Caller.CallAsync(call, CancellationToken.None).ConfigureAwait(false);
+            OutgoingCall call = new(node, default, _method.Name, _method.RequestFormat.Write(pull), timeout);
+            RawReply reply = await _node.Caller.CallAsync(call, abandoned).ConfigureAwait(false);
             Page? page = null;
             if (reply.Result == CallResult.Replied && !_method.ReplyFormat.TryRead(reply.Payload, out page))
             {
@@ -219,7 +249,7 @@ internal sealed partial class CacheReplica
         }
         catch (Exception exception) when (exception is ObjectDisposedException or OperationCanceledException)
         {
-            // The node has stopped.
+            // The node has stopped, or the pull was abandoned.
             return (null, CallResult.Cancelled);
         }
     }

@@ -181,6 +181,7 @@ internal sealed partial class CacheReplica
             TimeSpan now = _awakeAt = ReadClock();
             _promptness.Check(now - _tickedAt - CacheLimits.Tick);
             _tickedAt = now;
+            AbandonPatientPulls(now);
             _roster.GiveUpSilent(now);
             Settle(now);
             _news.Raise();

@@ -36,10 +36,16 @@ internal sealed class Promptness(Platform platform) : IThreadPoolWorkItem
         {
             lock (_lock)
             {
-                TimeSpan waiting = Now - _queuedAt ?? TimeSpan.Zero;
-                TimeSpan delay = TimeSpan.Max(_longest, waiting);
-                TimeSpan spell = _spell?.Last - _spell?.First ?? TimeSpan.Zero;
-                return new OwnPace(delay < s_noticeable ? TimeSpan.Zero : delay, spell);
+                TimeSpan now = Now;
+                TimeSpan waiting = now - _queuedAt ?? TimeSpan.Zero;
+                if (waiting >= s_noticeable)
+                {
+                    Record(waiting, now);
+                }
+
+                return _spell is { } spell && _longest >= s_noticeable
+                    ? new OwnPace(_longest, spell.Last - spell.First, Calm: now - spell.Last)
+                    : default;
             }
         }
     }

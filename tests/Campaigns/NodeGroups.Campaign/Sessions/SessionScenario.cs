@@ -12,6 +12,7 @@ internal sealed class SessionScenario(TestCluster cluster, Referee referee, Sess
 {
     private const int StepsInRound = 3;
 
+    private static readonly TimeSpan s_catchingUp = TimeSpan.FromSeconds(15);
     private static readonly DistributedCacheEntryOptions s_sliding = new() { SlidingExpiration = TimeSpan.FromSeconds(8) };
 
     private readonly MembershipPreset _preset = (MembershipPreset)(cluster.Seed % 3);
@@ -23,6 +24,10 @@ internal sealed class SessionScenario(TestCluster cluster, Referee referee, Sess
         Wan,
     }
 
+    /// <summary>Gets the time in which an instance that has paused stops being slow: 15 probe intervals, after the
+    /// seconds in which it still says so itself.</summary>
+    private TimeSpan Probation => TimeSpan.FromSeconds(_preset == MembershipPreset.Wan ? 90 : 25);
+
     public static Task RunAsync(TestCluster cluster, FaultPlan plan)
     {
         Referee referee = new(cluster, plan.WorkPace);
@@ -30,6 +35,10 @@ internal sealed class SessionScenario(TestCluster cluster, Referee referee, Sess
     }
 
     private static IDistributedCache CacheOf(TestHost host) => host.Get<IDistributedCache>();
+
+    private static bool IsServing(TestHost host) => host.Get<CacheStarter>().Figures.IsServing;
+
+    private static bool IsLeftBehind(TestHost host) => host.Get<CacheStarter>().Diagnostics.IsLeftBehind;
 
     private async Task RunAsync(FaultPlan plan)
     {
@@ -86,8 +95,8 @@ internal sealed class SessionScenario(TestCluster cluster, Referee referee, Sess
 
             // The next survivor has to be serving, and a write must not meet two single victims.
             await cluster.DelayAsync(run.HasOneVictim ? TimeSpan.FromSeconds(3) : referee.Draw(0.001, 1));
-            await cluster.UntilAsync(
-                () => hosts.All(static host => host.Get<CacheStarter>().Figures.IsServing), TimeSpan.FromSeconds(15));
+            await cluster.UntilAsync(() => hosts.All(static host => IsServing(host) || IsLeftBehind(host)), s_catchingUp);
+            await cluster.UntilAsync(() => hosts.All(IsServing), Probation);
         }
 
         run.HasLoad = false;

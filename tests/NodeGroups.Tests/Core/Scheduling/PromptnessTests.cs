@@ -53,7 +53,9 @@ internal sealed class PromptnessTests
     {
         Run(ticks: 1, timerDelay: 10_000);
         Run(ticks: 11);
-        Assert.That(_promptness.Pace, Is.EqualTo(new OwnPace(TimeSpan.FromSeconds(10), Spell: TimeSpan.Zero)));
+        Assert.That(_promptness.Pace, Is.EqualTo(new OwnPace(TimeSpan.FromSeconds(10), TimeSpan.Zero, 11 * s_tick)));
+        Assert.That(_promptness.Pace.Explains(TimeSpan.FromSeconds(12)), Is.True);
+        Assert.That(_promptness.Pace.Explains(TimeSpan.FromSeconds(3)), Is.False, "That silence began at its end.");
 
         Run(ticks: 1);
         Assert.That(_promptness.Pace, Is.EqualTo(default(OwnPace)));
