@@ -51,6 +51,8 @@ internal sealed class EntryLog(long bytesLimit)
     /// <summary>Adds an entry, unless its key has a better one.</summary>
     public void Merge(CacheEntry entry)
     {
+        // Without memory, this must fail before anything has changed, or the log would lack an entry for good.
+        _inOrder.EnsureCapacity(_inOrder.Count + 1);
         if (Find(entry.Key) is { } present)
         {
             if (!entry.Version.Beats(present.Version))
@@ -62,8 +64,8 @@ internal sealed class EntryLog(long bytesLimit)
             Drop(present);
         }
 
-        entry.Position = ++End;
         _byKey.Add(entry.Key, entry);
+        entry.Position = ++End;
         _inOrder.Add(entry);
         Count(entry, 1);
         if (_inOrder.Count > 2 * _byKey.Count)

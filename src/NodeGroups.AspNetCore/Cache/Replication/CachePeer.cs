@@ -28,6 +28,9 @@ internal sealed class CachePeer(Peer node, Follower follower, TimeSpan foundAt)
     /// <summary>Gets or sets when the peer last answered, was found, or began to be awaited.</summary>
     public TimeSpan SilentSince { get; set; } = foundAt;
 
+    /// <summary>Gets or sets whether the loop runs that pulls from the peer.</summary>
+    public bool IsFollowed { get; set; }
+
     /// <summary>Gets or sets whether the last pull has found the peer's port closed.</summary>
     public bool HasEnded { get; set; }
 
@@ -56,7 +59,7 @@ internal sealed class CachePeer(Peer node, Follower follower, TimeSpan foundAt)
 
         // The peer only seems silent if its answer waits in this process. A new peer's writes wait as if it gave a lease.
         TimeSpan silence = now - TimeSpan.Max(_foundAt, LeaseEnd - CacheLimits.Lease);
-        return IsExpected || (silence >= CacheLimits.Lease && promptness.Pace.Explains(silence));
+        return IsExpected || (silence >= CacheLimits.Lease && (!IsFollowed || promptness.Pace.Explains(silence)));
     }
 
     /// <summary>Merges a page into the copy.</summary>

@@ -17,8 +17,8 @@ internal sealed partial class CacheReplica
     /// <summary>Ends the rest between two pulls without a lease, after a caller has taken a ticket or a tick.</summary>
     private readonly Signal _demand = new();
 
-    /// <summary>The turn to fetch many pages. The next peer then sends only what the one before did not have.</summary>
-    private readonly SemaphoreSlim _copying = new(1);
+    /// <summary>Whether a peer has the turn to send many pages. The next one then sends only what that did not have.</summary>
+    private bool _isCopying;
     private long _lastTicket;
 
     private enum NextStep
@@ -93,7 +93,33 @@ internal sealed partial class CacheReplica
         }
     }
 
+    /// <summary>Pulls from a peer until it is removed. The node's guard starts this again after any exception, and callers
+    /// wait meanwhile: a peer that is not asked is not silent.</summary>
     private async Task FollowAsync(CachePeer peer)
+    {
+        lock (_lock)
+        {
+            peer.IsFollowed = true;
+            peer.SilentSince = Uptime;
+        }
+
+        try
+        {
+            await KeepPullingAsync(peer).ConfigureAwait(false);
+        }
+        catch
+        {
+            lock (_lock)
+            {
+                peer.IsFollowed = false;
+                PeerRoster.Await(peer, Uptime);
+            }
+
+            throw;
+        }
+    }
+
+    private async Task KeepPullingAsync(CachePeer peer)
     {
         NextStep next = NextStep.Pull;
         while (next != NextStep.End)
@@ -123,25 +149,47 @@ internal sealed partial class CacheReplica
 
     private async Task<NextStep> CopyAsync(CachePeer peer)
     {
-        // The wait for the turn is no silence of the peer.
-        Task turn = _copying.WaitAsync();
-        while (await Task.WhenAny(turn, Task.Delay(CacheLimits.Tick, _clock)).ConfigureAwait(false) != turn)
+        while (TakeTurn(peer) is { } progress)
+        {
+            await progress.ConfigureAwait(false);
+        }
+
+        try
+        {
+            NextStep next;
+            do
+            {
+                next = await PullAsync(peer).ConfigureAwait(false);
+            }
+            while (next == NextStep.Copy);
+
+            return next;
+        }
+        finally
         {
             lock (_lock)
             {
-                PeerRoster.Await(peer, ReadClock());
+                _isCopying = false;
+                _progress.Raise();
             }
         }
+    }
 
-        NextStep next;
-        do
+    /// <returns>Null if the peer has the turn to copy; otherwise a task after which to try again.</returns>
+    private Task? TakeTurn(CachePeer peer)
+    {
+        lock (_lock)
         {
-            next = await PullAsync(peer).ConfigureAwait(false);
-        }
-        while (next == NextStep.Copy);
+            if (_isCopying && !_isClosed)
+            {
+                // The wait for the turn is no silence of the peer.
+                PeerRoster.Await(peer, ReadClock());
+                return _progress.Next;
+            }
 
-        _copying.Release();
-        return next;
+            _isCopying = true;
+            return null;
+        }
     }
 
     private async Task<NextStep> PullAsync(CachePeer peer)

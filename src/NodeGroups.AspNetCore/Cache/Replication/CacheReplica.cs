@@ -7,7 +7,7 @@ namespace NodeGroups.Caching;
 /// <summary>The cache of a running node. Reads are local, and a write returns when every instance that may answer reads
 /// has it. Thread-safe: one lock guards all its parts.</summary>
 /// <remarks>This file has what callers do. <c>CacheReplica.Pulls.cs</c> has what the instances exchange.</remarks>
-[SuppressMessage("Design", "CA1001", Justification = "The node's stop ends the timer, and the semaphore has no handle.")]
+[SuppressMessage("Design", "CA1001", Justification = "The node's stop ends the timer.")]
 internal sealed partial class CacheReplica
 {
     private readonly Lock _lock = new();
@@ -18,7 +18,7 @@ internal sealed partial class CacheReplica
     private readonly TimeProvider _clock;
     private readonly Promptness _promptness;
     private readonly long _started;
-    private readonly ITimer _ticks;
+    private readonly GuardedTimer _ticks;
     private readonly CacheCopy _copy;
     private readonly PeerRoster _roster;
     private readonly PendingWrites _writes = new();
@@ -48,12 +48,12 @@ internal sealed partial class CacheReplica
             _copy,
             Math.Min(CacheLimits.PageBytes, node.Options.Transport.FrameBytes / 2),
             _promptness,
-            peer => _ = Background.Run(() => FollowAsync(peer)));
+            peer => node.Loops.Start("following the distributed cache", () => FollowAsync(peer), node.Runtime.Stopped));
         lock (_lock)
         {
             // The handler comes before the first pull. So of two instances that start together, one finds the other.
             LibraryHandlers.Add(node.Dispatcher.Handlers, _method, AnswerAsync, node.MembersAndTools);
-            _ticks = _clock.CreateTimer(_ => Tick(), null, CacheLimits.Tick, CacheLimits.Tick);
+            _ticks = new GuardedTimer(_clock, node.Loops, _ => Tick(), null, CacheLimits.Tick, CacheLimits.Tick);
             Tick();
         }
 
@@ -68,11 +68,13 @@ internal sealed partial class CacheReplica
             lock (_lock)
             {
                 EntryLog log = _copy.Log;
-                bool isServing = _hasCaughtUp && !_isClosed && _roster.MayServe(PeerRoster.NoTicket, _clock.GetElapsedTime(_started));
+                bool isServing = _hasCaughtUp && !_isClosed && _roster.MayServe(PeerRoster.NoTicket, Uptime);
                 return new CacheFigures(log.Values, log.Bytes, log.Evictions, _copy.Known.Count, isServing);
             }
         }
     }
+
+    private TimeSpan Uptime => _clock.GetElapsedTime(_started);
 
     /// <summary>Reads a key, unless this instance has to catch up first.</summary>
     /// <param name="key">The key.</param>
@@ -157,7 +159,7 @@ internal sealed partial class CacheReplica
     /// <summary>Returns the uptime. Whatever runs first after a pause notices it here.</summary>
     private TimeSpan ReadClock()
     {
-        TimeSpan now = _clock.GetElapsedTime(_started);
+        TimeSpan now = Uptime;
         if (now - _awakeAt > CacheLimits.Pause)
         {
             _roster.OnPause(_awakeAt, now);
@@ -200,7 +202,7 @@ internal sealed partial class CacheReplica
         }
 
         _diagnostics.OnStanding(isLeftBehind);
-        _diagnostics.OnEvictions(evictions, _clock.GetElapsedTime(_started));
+        _diagnostics.OnEvictions(evictions, Uptime);
     }
 
     /// <summary>Lets the callers continue for whom the wait is over.</summary>

@@ -315,7 +315,7 @@ internal sealed class PeerRoster(CacheCopy copy, int pageBytes, Promptness promp
         !peer.HasEnded && now - peer.Follower.PulledAt < CacheLimits.Lease;
 
     private bool IsSilent(CachePeer peer, TimeSpan now) =>
-        now - peer.SilentSince >= Silence && !promptness.Pace.Explains(now - peer.SilentSince);
+        peer.IsFollowed && now - peer.SilentSince >= Silence && !promptness.Pace.Explains(now - peer.SilentSince);
 
     private void GiveUp(CachePeer peer, TimeSpan now)
     {

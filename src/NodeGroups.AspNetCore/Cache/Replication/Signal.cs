@@ -9,7 +9,9 @@ internal sealed class Signal
 
     public void Raise()
     {
-        _next?.SetResult();
+        // In this order, an exception cannot leave a completed task behind.
+        TaskCompletionSource? raised = _next;
         _next = null;
+        raised?.SetResult();
     }
 }
