@@ -53,6 +53,7 @@ internal sealed class MeasuredNode(NodeContext context, ReceivePump pump, ValueK
     {
         yield return ("unreadable", pump.Unreadable);
         yield return ("misdirected", pump.Misdirected);
+        yield return ("no-sender", pump.WithoutSender);
         yield return ("not-admitted", (context.Transport as WrappedTcp)?.NotAdmitted ?? 0);
         yield return ("send-queue-full", _runtime.Sender.Dropped);
         yield return ("send-failed", _runtime.Sender.Failures.Count);

@@ -234,6 +234,12 @@ internal static class NodeStart
             NodeLog.Advertised(node.Context.Logger, node.Address);
         }
 
+        // No error: a node that stays alone works like this, and so does a transport that ignores ports.
+        if (node.Address.Port == 0)
+        {
+            NodeLog.AddressIncomplete(node.Context.Logger, listensAt.IsNone ? "host and no port" : "port");
+        }
+
         await CheckSeedAsync(node, options).ConfigureAwait(false);
         node.Run(plan.Created);
         if (seeds.IsNeeded)

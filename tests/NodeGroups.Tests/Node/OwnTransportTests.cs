@@ -1,3 +1,4 @@
+using NodeGroups.Protocol;
 using NodeGroups.Tests.Transport;
 
 namespace NodeGroups.Tests;
@@ -74,6 +75,82 @@ internal sealed class OwnTransportTests
         delay.SetResult();
 
         Assert.That(await Task.WhenAll(calls), Is.EqualTo([0, 1, 2, 3, 4]));
+    }
+
+    [Test]
+    public async Task Damaged_frame_should_be_blamed_on_the_own_transport([Values] bool isWrapperOfTcp)
+    {
+        using AwaitedLog log = new();
+        await using MemoryCluster cluster = new();
+        Action<NodeOptions> onTcp = static options =>
+            (options.TransportFactory, options.Listen) = (TcpTransportFactory.Instance, NodeAddress.Loopback());
+        int frames = 0;
+        await cluster.StartAsync("seed", options =>
+        {
+            if (isWrapperOfTcp)
+            {
+                onTcp(options);
+            }
+
+            options.LoggerFactory = log;
+            options.TransportFactory = new WrappingTransport(options.TransportFactory!)
+            {
+                Deliver = received => received.Signal == PeerSignal.None && frames++ == 0
+                    ? [received with { Frame = received.Frame[4..] }, received]
+                    : [received],
+            };
+        });
+
+        await cluster.StartAsync("node", isWrapperOfTcp ? onTcp : null);
+
+        Assert.That((await log.FirstAsync(1410)).Message, Does.Contain("; check your transport."));
+    }
+
+    [Test]
+    public async Task Frames_without_a_sender_should_be_dropped_counted_and_logged()
+    {
+        using AwaitedLog log = new();
+        await using MemoryCluster cluster = new();
+        int frames = 0;
+        Node seed = await cluster.StartAsync("seed", options =>
+        {
+            options.LoggerFactory = log;
+            options.TransportFactory = new WrappingTransport(cluster.Network)
+            {
+                Deliver = received => received.Signal == PeerSignal.None && frames++ == 0
+                    ? [received with { From = new Peer(NodeId.None, received.From.Address) }, default, received]
+                    : [received],
+            };
+        });
+
+        await cluster.StartAsync("node");
+        await seed.FlushLogAsync();
+
+        Assert.That(seed.Measured.Drops(), Has.Member(("no-sender", 2L)).And.Member(("unreadable", 0L)));
+        Assert.That(log.Has(1070), Is.True);
+    }
+
+    [TestCase(null, null, true)]
+    [TestCase("node:0", null, true)]
+    [TestCase("node:0", "node:0", true)]
+    [TestCase(null, "node:7400", false)]
+    [TestCase("node:7400", "node:0", false)]
+    public async Task Address_without_a_port_should_be_reported(string? local, string? advertise, bool isReported)
+    {
+        using AwaitedLog log = new();
+        await using MemoryCluster cluster = new();
+
+        await cluster.StartAsync("node", options =>
+        {
+            options.LoggerFactory = log;
+            options.Advertise = advertise is null ? null : NodeAddress.Parse(advertise);
+            options.TransportFactory = new WrappingTransport(cluster.Network)
+            {
+                ClaimedAddress = local is null ? NodeAddress.None : NodeAddress.Parse(local),
+            };
+        });
+
+        Assert.That(log.Has(1071), Is.EqualTo(isReported));
     }
 
     [Test]

@@ -21,6 +21,7 @@ public interface ITransport : IAsyncDisposable
     /// <summary>Receives the frames of all peers, and signals about their connections in order with them. Only one
     /// reader is allowed.</summary>
     /// <param name="cancellationToken">Cancels the reader.</param>
-    /// <returns>A stream that ends when the transport is disposed.</returns>
+    /// <returns>A stream that ends when the transport is disposed. The node keeps the memory of each frame, so the
+    /// transport must never change or reuse it.</returns>
     IAsyncEnumerable<ReceivedFrame> ReceiveAllAsync(CancellationToken cancellationToken = default);
 }

@@ -12,7 +12,8 @@ internal static partial class NodeLog
     public static partial void Advertised(ILogger logger, NodeAddress address);
 
     [LoggerMessage(1001, LogLevel.Error,
-        "The node failed to process an input and skipped it. This is a defect of NodeGroups: report the exception.")]
+        "The node failed to process an input and skipped it. If the transport is your own, check that it never reuses "
+        + "the memory of a received frame. Otherwise this is a defect of NodeGroups: report the exception.")]
     public static partial void InputFailed(ILogger logger, Exception exception);
 
     [LoggerMessage(1002, LogLevel.Error,
@@ -29,6 +30,17 @@ internal static partial class NodeLog
         "The node failed at {What}, and continues. If the process has run out of memory, give it more. Otherwise this "
         + "is a defect of NodeGroups: report the exception.")]
     public static partial void LoopFailed(ILogger logger, string what, Exception exception);
+
+    [LoggerMessage(1070, LogLevel.Error,
+        "The transport has delivered a frame without the id of its sender. The node drops all such frames, and logs "
+        + "only this one. Correct the transport: exchange context.NodeId in its handshake, and name it in each "
+        + "ReceivedFrame.")]
+    public static partial void SenderMissing(ILogger logger);
+
+    [LoggerMessage(1071, LogLevel.Warning,
+        "The transport's LocalAddress has no {Part}, so other nodes may not reach this one. Correct the transport: "
+        + "return the address at which it listens, with the port in use.")]
+    public static partial void AddressIncomplete(ILogger logger, string part);
 
     [LoggerMessage(1003, LogLevel.Information, "Stopped.{Detail}")]
     public static partial void Stopped(ILogger logger, string detail);

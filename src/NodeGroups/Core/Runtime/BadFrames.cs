@@ -8,25 +8,46 @@ namespace NodeGroups.Runtime;
 /// rate.</summary>
 internal sealed class BadFrames(ITransport transport, ILogger logger, TimeProvider timeProvider)
 {
+    private const string CheckOwnTransport =
+        "check your transport. It must deliver each frame whole, with its length, copy a frame that it keeps after "
+        + "SendAsync, and never reuse the memory of a received frame. If it does all that, ";
+
     private readonly RateLimitedLog _log =
         new(timeProvider, left => TransportLog.LeftOut(logger, left, "bad frames"));
+
+    private long _withoutSender;
+
+    /// <summary>Gets the number of frames whose sender had no id.</summary>
+    public long WithoutSender => Volatile.Read(ref _withoutSender);
+
+    /// <summary>Counts a frame whose sender has no id, and logs the first.</summary>
+    public void RecordWithoutSender()
+    {
+        if (Interlocked.Increment(ref _withoutSender) == 1)
+        {
+            NodeLog.SenderMissing(logger);
+        }
+    }
 
     /// <summary>Closes the connection that delivered a frame.</summary>
     public void Refuse(Peer from, DecodeError error)
     {
-        (TransportFailureReason reason, string problem) = error switch
+        (TransportFailureReason reason, string problem, string cure) = error switch
         {
             DecodeError.BadChecksum => (
-                TransportFailureReason.BadChecksum, "its checksum does not fit; look for a fault in the network."),
+                TransportFailureReason.BadChecksum, "its checksum does not fit", "look for a fault in the network"),
             DecodeError.BadVersion => (
-                TransportFailureReason.BadFrameVersion, "it has another wire version; update the older node."),
-            _ => (TransportFailureReason.BadFrame, "its content is not valid; give both nodes the same version."),
+                TransportFailureReason.BadFrameVersion, "it has another wire version", "update the older node"),
+            _ => (TransportFailureReason.BadFrame, "its content is not valid", "give both nodes the same version"),
         };
         IInspectableTransport? closing = transport as IInspectableTransport;
         if (_log.TryAcquire())
         {
             string outcome = closing is null ? string.Empty : " The connection was closed.";
-            TransportLog.BadFrame(logger, from, problem, outcome);
+
+            // Without the library's inbox, the frame has passed through the application's code.
+            string first = closing?.Inbox is null ? CheckOwnTransport : string.Empty;
+            TransportLog.BadFrame(logger, from, $"{problem}; {first}{cure}.", outcome);
         }
 
         // Last, so that the log and the count are complete when the peer sees the end of the connection.

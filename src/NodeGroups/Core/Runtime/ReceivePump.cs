@@ -26,6 +26,9 @@ internal sealed class ReceivePump(
     /// <summary>The number of frames for another node, such as an earlier one at this address.</summary>
     public long Misdirected => Volatile.Read(ref _misdirected);
 
+    /// <inheritdoc cref="BadFrames.WithoutSender"/>
+    public long WithoutSender => _badFrames.WithoutSender;
+
     /// <summary>Reads until the transport ends. After a failure, tries again after growing pauses.</summary>
     public Task RunAsync(CancellationToken cancellationToken) => runtime.Loops.RunAsync(
         "receiving from its transport",
@@ -73,8 +76,16 @@ internal sealed class ReceivePump(
                 return;
             }
 
-            dials.Record(frames.Current.From.Address, frames.Current.Signal);
-            Hold(frames.Current, isPooled: false);
+            ReceivedFrame received = frames.Current;
+            if (received.Signal == PeerSignal.None && received.From.Id.IsNone)
+            {
+                // Membership would work with such frames, but no message or call: the node would only seem healthy.
+                _badFrames.RecordWithoutSender();
+                continue;
+            }
+
+            dials.Record(received.From.Address, received.Signal);
+            Hold(received, isPooled: false);
         }
     }
 

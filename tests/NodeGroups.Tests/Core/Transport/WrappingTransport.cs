@@ -20,7 +20,10 @@ internal sealed class WrappingTransport(ITransportFactory factory) : ITransportF
 
     public bool IsDisposed { get; private set; }
 
-    public NodeAddress LocalAddress => Inner.LocalAddress;
+    /// <summary>Gets what it reports as its address; null for the true one.</summary>
+    public NodeAddress? ClaimedAddress { get; init; }
+
+    public NodeAddress LocalAddress => ClaimedAddress ?? Inner.LocalAddress;
 
     public async ValueTask<ITransport> OpenAsync(TransportContext context, CancellationToken cancellationToken)
     {
