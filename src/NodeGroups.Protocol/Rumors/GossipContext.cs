@@ -13,6 +13,7 @@ internal sealed class GossipContext(
     private readonly GroupEffects _effects = group.Effects;
     private ulong _scratch;
     private uint _stamp;
+    private bool _isInCall;
     private (StoredRun? Run, ulong Sequence) _stampedRumor;
 
     /// <summary>Gets the group's options.</summary>
@@ -68,7 +69,11 @@ internal sealed class GossipContext(
         Now = now;
         RunLength = runLength;
         _stampedRumor = default;
+        _isInCall = true;
     }
+
+    /// <summary>Ends a call of the strategy.</summary>
+    public void End() => _isInCall = false;
 
     /// <summary>Discards all state of the strategy.</summary>
     /// <param name="options">The options from now on.</param>
@@ -126,6 +131,7 @@ internal sealed class GossipContext(
 
     public void Send(NodeId to, in GossipMessage message)
     {
+        RequireCall();
         int index = _peers.Find(to);
         if (index < 0)
         {
@@ -191,13 +197,32 @@ internal sealed class GossipContext(
 
     public void SetTimer(in RumorId rumor, TimeSpan delay)
     {
+        RequireCall();
         if (!Timers.TryAdd(rumor, After(delay)))
         {
             _effects.Drop();
         }
     }
 
-    public void ScheduleRound(TimeSpan delay) => NextRound = MonotonicTime.Min(NextRound, After(delay));
+    public void ScheduleRound(TimeSpan delay)
+    {
+        RequireCall();
+        NextRound = MonotonicTime.Min(NextRound, After(delay));
+    }
+
+    private static void ThrowOutsideCall() => throw new InvalidOperationException(
+        "An IGossipContext is valid only while the node calls the strategy. To act later, call SetTimer or "
+        + "ScheduleRound during a call.");
+
+    /// <summary>Outside a call, the strategy would race with the node's loop, and nothing would carry out its
+    /// request.</summary>
+    private void RequireCall()
+    {
+        if (!_isInCall)
+        {
+            ThrowOutsideCall();
+        }
+    }
 
     private MonotonicTime After(TimeSpan delay) => delay < TimeSpan.Zero ? Now : Now + delay;
 

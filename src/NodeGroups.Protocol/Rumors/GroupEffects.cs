@@ -137,10 +137,10 @@ internal sealed class GroupEffects(
         Totals.RumorsRepaired += rumors;
     }
 
-    /// <summary>Reports what a strategy has thrown.</summary>
-    public void ReportFailure(GossipStrategy strategy, Exception exception)
+    /// <summary>Reports what a strategy has thrown, by the exception's type unless a cause is given.</summary>
+    public void ReportFailure(GossipStrategy strategy, Exception exception, string? cause = null)
     {
-        string detail = $"{peers.Group}: {strategy.Name}: {exception.GetType().Name}";
+        string detail = $"{peers.Group}: {strategy.Name}: {cause ?? exception.GetType().Name}";
         effects.Notify(new ProtocolNotice(ProtocolNoticeKind.StrategyFailed, null, detail) { Exception = exception });
     }
 

@@ -26,7 +26,8 @@ internal sealed class StrategyHost(GossipContext context, GroupEffects effects)
         }
         catch (Exception exception)
         {
-            effects.ReportFailure(options.Strategy, exception);
+            effects.ReportFailure(
+                options.Strategy, exception, "its function returned null or threw, so this node uses push instead.");
             _strategy = GossipStrategies.Push().Create();
         }
     }
@@ -50,6 +51,8 @@ internal sealed class StrategyHost(GossipContext context, GroupEffects effects)
         {
             effects.ReportFailure(Options.Strategy, exception);
         }
+
+        context.End();
     }
 
     /// <summary>Passes on consecutive rumors that are new here; see <see cref="IRunAware"/>.</summary>
@@ -92,6 +95,8 @@ internal sealed class StrategyHost(GossipContext context, GroupEffects effects)
         {
             effects.ReportFailure(Options.Strategy, exception);
         }
+
+        context.End();
     }
 
     /// <summary>Gives a new instance the present view, in which every member is new to it.</summary>
@@ -139,5 +144,7 @@ internal sealed class StrategyHost(GossipContext context, GroupEffects effects)
         {
             effects.ReportFailure(context.Options.Strategy, exception);
         }
+
+        context.End();
     }
 }

@@ -7,7 +7,9 @@ namespace NodeGroups;
 /// </summary>
 /// <remarks>
 /// Real nodes, the simulator and its model of a million nodes implement it alike. A message to this node or to a
-/// non-member, or with a payload that this node does not have, is counted and not sent.
+/// non-member, or with a payload that this node does not have, is counted and not sent. Between the calls of a
+/// strategy, a node's <see cref="Send"/>, <see cref="SetTimer"/> and <see cref="ScheduleRound"/> throw an
+/// <see cref="InvalidOperationException"/>.
 /// </remarks>
 public interface IGossipContext
 {

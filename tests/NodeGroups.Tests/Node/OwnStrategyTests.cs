@@ -40,6 +40,57 @@ internal sealed class OwnStrategyTests
         Assert.That((await log.FirstAsync(1201)).Exception, Is.SameAs(failure));
     }
 
+    [Test]
+    public async Task Log_should_name_a_function_that_returns_null()
+    {
+        using AwaitedLog log = new();
+        await using MemoryCluster cluster = new();
+        Node node = await cluster.StartAsync("node", options => options.LoggerFactory = log);
+
+        await node.JoinAsync("orders", new GroupOptions { Strategy = GossipStrategies.Custom("own", () => null!) });
+
+        Assert.That((await log.FirstAsync(1201)).Message, Does.Contain("orders: own: its function returned null"));
+    }
+
+    [Test]
+    public async Task Kept_context_should_refuse_to_act_between_calls([Values] bool isAfterRumor, [Values] bool throws)
+    {
+        Keeper keeper = new(throws);
+        await using MemoryCluster cluster = new();
+        Node node = await cluster.StartAsync("node");
+        GossipStrategy strategy = GossipStrategies.Custom("own", () => keeper);
+        IGroup group = await node.JoinAsync("orders", new GroupOptions { Strategy = strategy });
+        if (isAfterRumor)
+        {
+            await group.GossipAsync(Topic.Create<int>("numbers"), 1);
+        }
+
+        node.Runtime.CatchUp();
+
+        IGossipContext kept = keeper.Context!;
+        Assert.That(() => kept.Send(node.Id, GossipMessage.Payload(default)), Throws.InvalidOperationException);
+        Assert.That(() => kept.SetTimer(default, TimeSpan.Zero), Throws.InvalidOperationException);
+        Assert.That(() => kept.ScheduleRound(TimeSpan.Zero), Throws.InvalidOperationException);
+    }
+
+    private sealed class Keeper(bool throws) : IGossipStrategy
+    {
+        public IGossipContext? Context { get; private set; }
+
+        public void OnViewChanged(GroupViewChange change, IGossipContext context) => Keep(context);
+
+        public void OnRumor(in RumorHeader rumor, IGossipContext context) => Keep(context);
+
+        private void Keep(IGossipContext context)
+        {
+            Context = context;
+            if (throws)
+            {
+                throw new NotSupportedException();
+            }
+        }
+    }
+
     private sealed class Strategy(Action<GroupViewChange> onView) : IGossipStrategy
     {
         public void OnViewChanged(GroupViewChange change, IGossipContext context) => onView(change);

@@ -35,7 +35,8 @@ public sealed class GossipStrategy
     /// <returns>A new instance.</returns>
     /// <exception cref="InvalidOperationException">The function of a custom strategy returned null.</exception>
     public IGossipStrategy Create() =>
-        _create() ?? throw new InvalidOperationException($"The strategy '{Name}' made no instance.");
+        _create()
+        ?? throw new InvalidOperationException($"The strategy '{Name}' made no instance: its function returned null.");
 
     /// <summary>Returns the name and the parameters.</summary>
     /// <returns>For example <c>push(fanout=3)</c>.</returns>
