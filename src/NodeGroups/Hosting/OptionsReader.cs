@@ -12,6 +12,8 @@ internal sealed class OptionsReader(NodeOptions options)
     /// <summary>The section of the options in documents.</summary>
     public const string Usual = "NodeGroups";
 
+    private const string StrategyPath = "GroupDefaults:Strategy";
+
     /// <summary>The settings that are one text.</summary>
     private static readonly Dictionary<string, Action<NodeOptions, string>> s_settings =
         new(StringComparer.OrdinalIgnoreCase)
@@ -36,7 +38,7 @@ internal sealed class OptionsReader(NodeOptions options)
             ["CallbackLease"] = static (options, text) => options.CallbackLease = SettingText.ReadTime(text),
             ["ScheduleLimit"] = static (options, text) => options.ScheduleLimit = SettingText.Read<int>(text),
             ["InboxLimit"] = static (options, text) => options.InboxLimit = SettingText.Read<int>(text),
-            ["GroupDefaults:Strategy"] = static (options, text) =>
+            [StrategyPath] = static (options, text) =>
                 options.GroupDefaults = options.GroupDefaults with { Strategy = GossipStrategies.Parse(text) },
             ["GroupDefaults:Fanout"] = static (options, text) =>
                 options.GroupDefaults = options.GroupDefaults with { Fanout = Fanout.Parse(text) },
@@ -161,7 +163,11 @@ internal sealed class OptionsReader(NodeOptions options)
         foreach (IConfigurationSection child in children)
         {
             string name = path + child.Key;
-            if (s_settings.TryGetValue(name, out Action<NodeOptions, string>? set))
+            if (name.Equals(StrategyPath, StringComparison.OrdinalIgnoreCase))
+            {
+                SettingText.Read(child, text => ReadStrategy(child.Path, text), _problems);
+            }
+            else if (s_settings.TryGetValue(name, out Action<NodeOptions, string>? set))
             {
                 SettingText.Read(child, text => set(options, text), _problems);
             }
@@ -179,6 +185,24 @@ internal sealed class OptionsReader(NodeOptions options)
                     : s_parts.SelectMany(static one => one.Value.FindPaths().Select(below => $"{one.Key}:{below}"));
                 _problems.Add(SettingNames.DescribeUnknown(child, known, [.. paths, .. others]));
             }
+        }
+    }
+
+    /// <summary>Reads a strategy of the library or the name of one of the application. Code adds the latter only after
+    /// the configuration is read, so it is looked up when it is needed.</summary>
+    private void ReadStrategy(string place, string text)
+    {
+        try
+        {
+            s_settings[StrategyPath](options, text);
+        }
+        catch (FormatException exception) when (NameRules.IsValid(text) && !ClusterKey.IsIn(text))
+        {
+            string problem = $"{place}: {exception.Message} One of your own has to be in NodeOptions.Strategies.";
+            GossipStrategy own =
+                GossipStrategies.Custom(text, () => options.Strategies.First(one => one.Name == text).Create());
+            options.NamedStrategies = [.. options.NamedStrategies, (own, problem)];
+            options.GroupDefaults = options.GroupDefaults with { Strategy = own };
         }
     }
 

@@ -73,6 +73,34 @@ internal sealed class OwnStrategyTests
         Assert.That(() => kept.ScheduleRound(TimeSpan.Zero), Throws.InvalidOperationException);
     }
 
+    [Test]
+    public void Configuration_should_name_a_strategy_that_code_adds_afterwards()
+    {
+        Keeper keeper = new(throws: false);
+        NodeOptions options = Programs.Application([], services => services.AddNodeGroups(
+            Programs.Section("GroupDefaults:Strategy=zones"),
+            options => options.Strategies.Add(GossipStrategies.Custom("zones", () => keeper))));
+
+        Assert.That(options.Validate, Throws.Nothing);
+        Assert.That(options.GroupDefaults.Strategy.Name, Is.EqualTo("zones"));
+        Assert.That(options.GroupDefaults.Strategy.Create(), Is.SameAs(keeper));
+    }
+
+    [Test]
+    public void Configured_strategy_that_nobody_adds_should_stop_the_start([Values] bool addsDefault)
+    {
+        NodeOptions options = Programs.Application(
+            [], services => services.AddNodeGroups(Programs.Section("GroupDefaults:Strategy=zones")));
+        if (addsDefault)
+        {
+            options.Strategies.Add(options.GroupDefaults.Strategy);
+        }
+
+        Assert.That(options.Validate, Throws.TypeOf<NodeOptionsException>()
+            .With.Message.Contains("NodeGroups:GroupDefaults:Strategy: 'zones'")
+            .And.Message.Contains("NodeOptions.Strategies"));
+    }
+
     private sealed class Keeper(bool throws) : IGossipStrategy
     {
         public IGossipContext? Context { get; private set; }

@@ -14,6 +14,10 @@ public sealed partial class NodeOptions
     /// <summary>Gets or sets a sentence for each other mistake in the configuration.</summary>
     internal IReadOnlyList<string> ConfigurationProblems { get; set; } = [];
 
+    /// <summary>Gets or sets a stand-in for each configured strategy that the library does not have, with the sentence
+    /// for the case that <see cref="Strategies"/> lacks it, too. There, a stand-in would only call itself.</summary>
+    internal IReadOnlyList<(GossipStrategy StandIn, string Problem)> NamedStrategies { get; set; } = [];
+
     /// <summary>Gets or sets the path of a section that the configuration does not have, and that of a similar one;
     /// null for none.</summary>
     internal (string Missing, string Similar)? MissingSection { get; set; }

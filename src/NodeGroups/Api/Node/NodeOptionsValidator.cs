@@ -28,6 +28,10 @@ internal static class NodeOptionsValidator
     public static IReadOnlyList<string> Find(NodeOptions options) =>
     [
         .. options.ConfigurationProblems,
+        .. options.NamedStrategies
+            .Where(named =>
+                options.Strategies?.Any(own => own?.Name == named.StandIn.Name && own != named.StandIn) != true)
+            .Select(static named => named.Problem),
         .. options.UnreadableSeeds,
         .. options.ConfiguredSecurity?.Problems ?? [],
         .. SecurityChoice.FindEmpty(options.Security, options.ConfiguredSecurity, Environment.GetEnvironmentVariable),
