@@ -22,7 +22,8 @@ internal static class BareNode
         NodeOptions options = TolerantOptions.Local();
         NodeId id = new(0, 1);
         NodeTime time = NodeTime.Of(options.TimeProvider, ProcessPlatform.Instance);
-        NodeLoggerFactory loggers = new(options.LoggerFactory, "bare", time, time.Platform.Clock);
+        NodeLoggerFactory loggers =
+            new(options.LoggerFactory, "bare", time, time.Platform.Clock, static loop => _ = Task.Run(loop));
         (options.TimeProvider, options.LoggerFactory) = (time, loggers);
         ITransport transport = await TcpTransportFactory.Instance.OpenAsync(
             new TransportContext { NodeId = id, ClusterId = options.ClusterId, Listen = options.Listen });

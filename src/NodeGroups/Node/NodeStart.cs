@@ -27,8 +27,12 @@ internal static class NodeStart
         NodeId id = NodeId.Create(new DeterministicRandom(plan.Platform.DrawSeed()));
         options = options.Copy();
         NodeTime time = NodeTime.Of(options.TimeProvider, plan.Platform);
-        NodeLoggerFactory loggers =
-            new(options.LoggerFactory, $"{options.Name}({id.ToShortString()})", time, time.Platform.Clock);
+        NodeLoggerFactory loggers = new(
+            options.LoggerFactory,
+            $"{options.Name}({id.ToShortString()})",
+            time,
+            time.Platform.Clock,
+            loop => time.Loops.Start("writing its log", loop, CancellationToken.None));
         (options.TimeProvider, options.LoggerFactory) = (time, loggers);
         WarnOfOptions(options, security);
         if (!time.FollowsPlatformClock)

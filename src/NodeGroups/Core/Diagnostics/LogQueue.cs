@@ -16,7 +16,8 @@ internal sealed class LogQueue
     private long _lost;
     private volatile string? _problem;
 
-    public LogQueue(LoopGuard guard) => guard.Start("writing its log", WriteAllAsync, CancellationToken.None);
+    /// <param name="startLoop">Starts the loop that writes, and keeps it running.</param>
+    public LogQueue(Action<Func<Task>> startLoop) => startLoop(WriteAllAsync);
 
     /// <summary>Adds a line, which is written in the context of the caller, with its logging scopes and its
     /// trace.</summary>

@@ -9,12 +9,14 @@ namespace NodeGroups.Runtime;
 /// <param name="node">The node's name and short id.</param>
 /// <param name="time">The node's clock.</param>
 /// <param name="platformTime">The platform's clock, which runs even if the node's stands still.</param>
-internal sealed class NodeLoggerFactory(ILoggerFactory inner, string node, TimeProvider time, TimeProvider platformTime)
+/// <param name="startLoop">Starts the loop that writes the lines, and keeps it running.</param>
+internal sealed class NodeLoggerFactory(
+    ILoggerFactory inner, string node, TimeProvider time, TimeProvider platformTime, Action<Func<Task>> startLoop)
     : ILoggerFactory
 {
     private static readonly TimeSpan s_flushLimit = TimeSpan.FromMilliseconds(250);
 
-    private readonly LogQueue _queue = new(NodeTime.Of(time).Loops);
+    private readonly LogQueue _queue = new(startLoop);
 
     /// <summary>Returns the factory of the application, for a node with another name.</summary>
     public static ILoggerFactory Unwrap(ILoggerFactory factory) =>
