@@ -132,6 +132,22 @@ internal sealed class SickCacheTests
         });
 
     [Test]
+    public Task Slow_instance_should_not_wait_for_one_that_has_stopped() => TestCluster.RunAsync(1, static async cluster =>
+    {
+        TestHost[] hosts = await StartManyAsync(cluster, 5);
+        await Cache(hosts[0]).SetStringAsync(Key, "session");
+        hosts[^1].Lag = Seconds(0.05);
+        await cluster.DelayAsync(Seconds(15));
+
+        foreach (TestHost host in hosts[..2])
+        {
+            await cluster.StopAsync(host);
+            await cluster.DelayAsync(Seconds(0.3));
+            Assert.That(await Cache(hosts[^1]).GetStringAsync(Key).WaitAsync(Seconds(0.5), cluster.Clock), Is.EqualTo("session"));
+        }
+    });
+
+    [Test]
     public Task Instance_that_is_always_late_should_serve_again_after_its_peer_has_died() =>
         TestCluster.RunAsync(1, static async cluster =>
         {

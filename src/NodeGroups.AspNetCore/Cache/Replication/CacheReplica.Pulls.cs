@@ -216,6 +216,12 @@ internal sealed partial class CacheReplica
         }
 
         (Page? page, CallResult result) = await CallAsync(peer.Node, pull, timeout, abandoned).ConfigureAwait(false);
+        if (result == CallResult.Unreachable && _node.History.HasLeft(peer.Node.Id))
+        {
+            // No pull was open when the peer closed its cache.
+            result = CallResult.Stopping;
+        }
+
         bool isPortClosed = result == CallResult.Unreachable
             && (_node.Transport as IInspectableTransport)?.ProblemAt(peer.Node.Address) == IInspectableTransport.IsClosedPort;
         lock (_lock)

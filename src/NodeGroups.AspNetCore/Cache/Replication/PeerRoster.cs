@@ -326,11 +326,15 @@ internal sealed class PeerRoster(CacheCopy copy, int pageBytes, Promptness promp
             return;
         }
 
-        // Only the others have the peer's last writes now, and may have got them after their answers.
+        // Only the others have the peer's last writes now, and may have got them after their answers. Those that
+        // withhold their lease are asked by each caller anyway.
         Round++;
-        foreach (CachePeer other in _peers.Where(other => !other.Blocks(now) && IsAnswering(other, now)))
+        foreach (CachePeer other in _peers.Where(static other => other.Standing != PeerStanding.Withholding))
         {
-            Await(other, now);
+            if (!other.Blocks(now) && IsAnswering(other, now))
+            {
+                Await(other, now);
+            }
         }
     }
 }

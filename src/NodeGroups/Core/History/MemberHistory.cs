@@ -61,6 +61,15 @@ internal sealed class MemberHistory(TimeProvider time, TimeSpan detectionTime)
         }
     }
 
+    /// <summary>Returns whether a member has left in order, among the latest changes.</summary>
+    public bool HasLeft(NodeId member)
+    {
+        lock (_lock)
+        {
+            return _changes.Any(change => change.Kind == MemberChangeKind.Left && change.Member.Id == member);
+        }
+    }
+
     /// <summary>Records a notice if it is about a member.</summary>
     /// <returns>False if it is about the end of a member that had ended before this node saw it.</returns>
     public bool Record(ProtocolNotice notice)
