@@ -75,7 +75,7 @@ internal sealed class RumorPublisher(NodeContext context)
         ReadOnlyMemory<byte> description = LargePayload.Describe(payload, settings);
         if (FindCongested(group) is { } congested)
         {
-            await runtime.Sender.Backlogs.PacePublicationAsync(congested, context.Id, cancellationToken)
+            await runtime.Sender.Backlogs.PacePublicationAsync(congested, context.Id, context.IsSlow, cancellationToken)
                 .ConfigureAwait(false);
         }
 
@@ -108,7 +108,7 @@ internal sealed class RumorPublisher(NodeContext context)
     {
         PeerBacklogs backlogs = context.Runtime.Sender.Backlogs;
         return backlogs.IsAnyFull && context.Groups.Find(group) is { } state
-            && backlogs.HoldsPublication(state.View, context.Id) ? state : null;
+            && backlogs.HoldsPublication(state.View, context.Id, context.IsSlow) ? state : null;
     }
 
     private UnknownGroupException Explain(GroupName group) => context.Groups.Find(group) is not null

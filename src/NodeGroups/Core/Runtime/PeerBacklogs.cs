@@ -11,8 +11,7 @@ internal sealed class PeerBacklogs(TimeProvider time)
     /// <summary>The longest that a call waits for its target's queue.</summary>
     public static readonly TimeSpan CallPause = TimeSpan.FromMilliseconds(50);
 
-    /// <summary>How long a queue may stand still and yet hold publications, and the longest that one of them
-    /// waits.</summary>
+    /// <summary>The longest that a publication waits for the queues of its group.</summary>
     public static readonly TimeSpan Patience = TimeSpan.FromMilliseconds(200);
 
     private readonly Lock _lock = new();
@@ -48,7 +47,7 @@ internal sealed class PeerBacklogs(TimeProvider time)
         {
             if (!_peers.TryGetValue(peer, out Backlog? backlog))
             {
-                _peers.Add(peer, backlog = new Backlog { Moved = time.GetTimestamp() });
+                _peers.Add(peer, backlog = new Backlog());
             }
 
             _total++;
@@ -63,7 +62,6 @@ internal sealed class PeerBacklogs(TimeProvider time)
         lock (_lock)
         {
             Backlog backlog = _peers[peer];
-            backlog.Moved = time.GetTimestamp();
             _total--;
             if (backlog.Frames-- == FullFrom)
             {
@@ -83,9 +81,9 @@ internal sealed class PeerBacklogs(TimeProvider time)
     /// <summary>Returns whether a call has to wait, because its target's queue is full.</summary>
     public bool HoldsCall(NodeAddress target) => HasReached(target, FullFrom);
 
-    /// <summary>Returns whether a publication has to wait, because most other members have full queues that still
-    /// drain. Waiting would not help a member whose queue stands still.</summary>
-    public bool HoldsPublication(GroupView view, NodeId self)
+    /// <summary>Returns whether a publication has to wait, because most other members have full queues. Those of
+    /// slow and suspected members do not count: flow control waits for them if they would lose something.</summary>
+    public bool HoldsPublication(GroupView view, NodeId self, Predicate<NodeId> isSlow)
     {
         int others = view.Members.Count - (view.Contains(self) ? 1 : 0);
         if (2 * Volatile.Read(ref _fullQueues) <= others)
@@ -93,21 +91,20 @@ internal sealed class PeerBacklogs(TimeProvider time)
             return false;
         }
 
-        int draining = 0;
+        int full = 0;
         lock (_lock)
         {
-            long now = time.GetTimestamp();
             foreach (Member member in view.AsSpan())
             {
-                if (_peers.GetValueOrDefault(member.Address) is { Frames: >= FullFrom } backlog
-                    && time.GetElapsedTime(backlog.Moved, now) < Patience)
+                if (_peers.GetValueOrDefault(member.Address) is { Frames: >= FullFrom }
+                    && member.Status != MemberStatus.Suspect && !isSlow(member.Id))
                 {
-                    draining++;
+                    full++;
                 }
             }
         }
 
-        return 2 * draining > others;
+        return 2 * full > others;
     }
 
     /// <summary>Waits while <see cref="HoldsCall"/> is true, at most for <see cref="CallPause"/>.</summary>
@@ -115,10 +112,11 @@ internal sealed class PeerBacklogs(TimeProvider time)
         IsAnyFull ? WaitAsync(target, HoldsCall, CallPause, cancellationToken) : default;
 
     /// <summary>Waits while <see cref="HoldsPublication"/> is true, at most for <see cref="Patience"/>.</summary>
-    public ValueTask PacePublicationAsync(GroupState group, NodeId self, CancellationToken cancellationToken) =>
+    public ValueTask PacePublicationAsync(
+        GroupState group, NodeId self, Predicate<NodeId> isSlow, CancellationToken cancellationToken) =>
         WaitAsync(
-            (Backlogs: this, Group: group, Self: self),
-            static state => state.Backlogs.HoldsPublication(state.Group.View, state.Self),
+            (Backlogs: this, Group: group, Self: self, IsSlow: isSlow),
+            static state => state.Backlogs.HoldsPublication(state.Group.View, state.Self, state.IsSlow),
             Patience,
             cancellationToken);
 
@@ -135,8 +133,8 @@ internal sealed class PeerBacklogs(TimeProvider time)
                 return;
             }
 
-            // No signal tells that a queue has stopped or a view has changed, so the check is repeated. Timers count
-            // whole milliseconds.
+            // No signal tells that a member has become slow or a view has changed, so the check is repeated. Timers
+            // count whole milliseconds.
             double pause = Math.Ceiling(Math.Min(left.TotalMilliseconds, CallPause.TotalMilliseconds));
             await room.WaitAsync(TimeSpan.FromMilliseconds(pause), time, cancellationToken)
                 .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
@@ -155,8 +153,5 @@ internal sealed class PeerBacklogs(TimeProvider time)
     private sealed class Backlog
     {
         public int Frames { get; set; }
-
-        /// <summary>Gets or sets when a frame last ceased to wait, or else when the first one began to.</summary>
-        public long Moved { get; set; }
     }
 }

@@ -17,25 +17,31 @@ internal sealed class PeerBacklogsTests
         PeerBacklogs backlogs = new(new FakeTimeProvider());
         Fill(backlogs, [.. Enumerable.Range(2, full), 98, 99]);
 
-        Assert.That(backlogs.HoldsPublication(GroupOf(members).View, s_self), Is.EqualTo(isHeld));
+        Assert.That(backlogs.HoldsPublication(GroupOf(members).View, s_self, IsNoneSlow), Is.EqualTo(isHeld));
     }
 
     [Test]
-    public async Task Queue_that_stands_still_should_hold_no_publication_until_it_moves_again()
+    public async Task Full_queue_should_hold_a_publication_only_for_a_while()
     {
         FakeTimeProvider time = new();
         PeerBacklogs backlogs = new(time);
-        GroupState group = GroupOf(2);
         Fill(backlogs, 2, 2);
-        Task paced = backlogs.PacePublicationAsync(group, s_self, CancellationToken.None).AsTask();
+        Task paced = backlogs.PacePublicationAsync(GroupOf(2), s_self, IsNoneSlow, CancellationToken.None).AsTask();
         Assert.That(paced.IsCompleted, Is.False);
 
         time.Advance(PeerBacklogs.Patience);
-        await paced;
-        Assert.That(backlogs.HoldsPublication(group.View, s_self), Is.False);
 
-        backlogs.Remove(AddressOf(2));
-        Assert.That(backlogs.HoldsPublication(group.View, s_self), Is.True);
+        await paced;
+    }
+
+    [TestCase(MemberStatus.Alive, true)]
+    [TestCase(MemberStatus.Suspect, false)]
+    public void Queue_of_a_slow_or_suspected_member_should_hold_no_publication(MemberStatus status, bool isSlow)
+    {
+        PeerBacklogs backlogs = new(new FakeTimeProvider());
+        Fill(backlogs, 2);
+
+        Assert.That(backlogs.HoldsPublication(GroupOf(2, status).View, s_self, _ => isSlow), Is.False);
     }
 
     [Test]
@@ -68,6 +74,8 @@ internal sealed class PeerBacklogsTests
         Assert.That(answer, Is.EqualTo("here"));
     }
 
+    private static bool IsNoneSlow(NodeId member) => false;
+
     private static NodeAddress AddressOf(int member) => new($"n{member}", 7400);
 
     private static void Fill(PeerBacklogs backlogs, params int[] members)
@@ -78,10 +86,10 @@ internal sealed class PeerBacklogsTests
         }
     }
 
-    private static GroupState GroupOf(int count)
+    private static GroupState GroupOf(int count, MemberStatus status = MemberStatus.Alive)
     {
-        Member[] members = [.. Enumerable.Range(1, count).Select(static i =>
-            new Member(new NodeId((ulong)i, (ulong)i), $"n{i}", AddressOf(i), MemberStatus.Alive, 0, []))];
+        Member[] members = [.. Enumerable.Range(1, count).Select(i =>
+            new Member(new NodeId((ulong)i, (ulong)i), $"n{i}", AddressOf(i), status, 0, []))];
         GroupState group = new("g", new GroupOptions());
         group.Publish(new GroupView("g", 1, members), [], known: true);
         return group;
