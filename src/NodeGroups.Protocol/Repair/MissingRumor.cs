@@ -91,10 +91,31 @@ internal struct MissingRumor
     }
 
     /// <summary>Gets the peer for the next request: the last that was added, then those before, then the origin, in
-    /// turn. Who sent a later rumor may lack this one, too.</summary>
-    public readonly NodeId ChooseSource(NodeId origin)
+    /// turn. Who sent a later rumor may lack this one, too. Slow ones come last, although they tend to be the last
+    /// that mention it.</summary>
+    public readonly NodeId ChooseSource(NodeId origin, Predicate<NodeId>? isSlow)
     {
-        int place = Requests % Sources;
-        return IsUrgent || place == _holders ? origin : place switch { 0 => _first, 1 => _second, _ => _third };
+        if (IsUrgent)
+        {
+            return origin;
+        }
+
+        Span<NodeId> sources = [_first, _second, _third, default];
+        sources[_holders] = origin;
+        int turn = Requests % Sources;
+        int slow = 0;
+        foreach (NodeId source in sources[..Sources])
+        {
+            if (isSlow?.Invoke(source) == true)
+            {
+                sources[slow++] = source;
+            }
+            else if (turn-- == 0)
+            {
+                return source;
+            }
+        }
+
+        return sources[turn];
     }
 }

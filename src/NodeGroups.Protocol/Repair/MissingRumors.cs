@@ -13,7 +13,7 @@ namespace NodeGroups.Gossip;
 /// them is learned from the answers, and doubles when all have got one; a new peer that mentions the rumor gets one as
 /// soon as the last is overdue. A rumor that no peer mentions for as long as rumors are retained is forgotten.
 /// </remarks>
-internal sealed class MissingRumors(GossipSettings settings, GossipDelays delays)
+internal sealed class MissingRumors(GossipSettings settings, GossipDelays delays, Predicate<NodeId>? isSlow = null)
 {
     private const int Limit = 16_384;
     private const int DoublingsLimit = 6;
@@ -341,7 +341,7 @@ internal sealed class MissingRumors(GossipSettings settings, GossipDelays delays
         }
 
         entry.IsLeftToStrategy = false;
-        holder = entry.ChooseSource(name.Origin);
+        holder = entry.ChooseSource(name.Origin, isSlow);
         entry.AddRequest(holder, now);
         TimeSpan patience = AnswerTime * (1 << Math.Min(entry.Requests++ / entry.Sources, DoublingsLimit));
         entry.Due = now + TimeSpan.Min(patience, settings.IdleRepairInterval);

@@ -45,6 +45,12 @@ internal struct StreamPeer
     /// <summary>Whether it was silent when it would have held this node, and has not kept up since.</summary>
     public bool IsLeftBehind;
 
+    /// <summary>The number of checks since it last had confirmed as much as half of the members.</summary>
+    public int TrailingChecks;
+
+    /// <summary>Until when this node's stream treats it as slow.</summary>
+    public MonotonicTime SlowUntil;
+
     /// <summary>Until when its first receipt leaves it behind, as it has just returned.</summary>
     public MonotonicTime ReturningUntil;
 

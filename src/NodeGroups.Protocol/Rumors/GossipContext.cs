@@ -174,7 +174,10 @@ internal sealed class GossipContext(
             ? slice
             : null;
 
-    bool IGossipContext.KeepsUp(NodeId member) => _peers.Find(member) is >= 0 and int index && flow.KeepsUp(index);
+    bool IGossipContext.KeepsUp(NodeId member) =>
+        _peers.Find(member) is >= 0 and int index && flow.KeepsUp(index, Now);
+
+    bool IGossipContext.IsSlow(NodeId member) => group.Node.IsSlow(member);
 
     bool IGossipContext.DoAllKnowStreams()
     {

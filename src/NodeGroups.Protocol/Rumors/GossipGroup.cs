@@ -5,6 +5,7 @@ namespace NodeGroups.Gossip;
 /// <summary>Spreads the rumors of one group: gives each input to the part that handles it.</summary>
 internal sealed class GossipGroup : ITransferGroup
 {
+    private readonly GossipNode _node;
     private readonly GroupPeers _peers;
     private readonly GroupEffects _effects;
     private readonly RumorStore _store;
@@ -24,6 +25,7 @@ internal sealed class GossipGroup : ITransferGroup
     public GossipGroup(GroupName name, ulong published, GossipNode node, DeterministicRandom random)
     {
         GroupScope group = new(name, published, node);
+        _node = node;
         (_peers, _effects, _store) = (group.Peers, group.Effects, group.Store);
         _delivery = new GroupDelivery(group);
         _repair = new GroupRepair(group, _delivery, random);
@@ -60,6 +62,8 @@ internal sealed class GossipGroup : ITransferGroup
         MonotonicTime.Min(
             MonotonicTime.Min(_publisherFlow.Next, _receiverFlow.Next),
             MonotonicTime.Min(MonotonicTime.Min(_transfers.Next, _delivery.Next), _lastReceipts.Next)));
+
+    bool ITransferGroup.IsLate => _node.IsLate();
 
     /// <summary>Replaces the view.</summary>
     /// <param name="change">The change.</param>
@@ -281,6 +285,8 @@ internal sealed class GossipGroup : ITransferGroup
     /// <summary>Measures what waits for its turn of one origin.</summary>
     public (int Count, long Bytes) MeasureWaiting(NodeId origin) =>
         _store.FindOrigin(origin)?.Order?.Measure() ?? default;
+
+    bool ITransferGroup.IsSlow(NodeId member) => member != _peers.Self && _node.IsSlow(member);
 
     bool ITransferGroup.IsHeld(MonotonicTime now) => _publisherFlow.FindHold(now) is not null;
 

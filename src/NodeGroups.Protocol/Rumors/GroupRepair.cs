@@ -51,13 +51,13 @@ internal sealed class GroupRepair
         _peers = group.Peers;
         _store = group.Store;
         _effects = group.Effects;
-        Missing = new MissingRumors(_settings, group.Delays);
+        Missing = new MissingRumors(_settings, group.Delays, group.Node.IsSlow);
         _schedule = new RepairSchedule(_settings, group.Delays, Missing, random.Split("repair"));
         _exchange = new DigestExchange(group, Missing, delivery);
-        _partners = new RepairPartners(_peers, group.Node.Connected, random.Split("partners"));
+        _partners = new RepairPartners(_peers, group.Node, random.Split("partners"));
         _history = new HistoryBatch(group.Delays);
         _requests = new MissingRequests(_peers, _store, Missing, _history, delivery, _effects);
-        _floors = new FloorQueries(group, new RepairPartners(_peers, group.Node.Connected, random.Split("floors")));
+        _floors = new FloorQueries(group, new RepairPartners(_peers, group.Node, random.Split("floors")));
         _witnesses = new GroupWitnesses(group, _exchange);
     }
 
@@ -382,7 +382,12 @@ internal sealed class GroupRepair
         int partner = _partners.Choose(Latest, _schedule.Round, isRetaining);
         if (partner >= 0)
         {
+            // A slow partner needs the digest more than any other, but its answer would come late.
             SendDigest(partner);
+            if (_partners.FindSubstitute(partner) is >= 0 and int substitute)
+            {
+                SendDigest(substitute);
+            }
         }
 
         if (!_informant.IsNone && _peers.Find(_informant) is >= 0 and int informant && informant != partner)

@@ -4,13 +4,15 @@ using NodeGroups.Protocol.Membership;
 namespace NodeGroups.Gossip;
 
 /// <summary>Chooses the member to compare digests with; <see cref="RepairPartner"/> has the rule.</summary>
-internal sealed class RepairPartners(GroupPeers peers, ConnectedPeers connected, DeterministicRandom random)
+internal sealed class RepairPartners(GroupPeers peers, GossipNode node, DeterministicRandom random)
 {
     private const int Draws = 4;
 
+    private readonly ConnectedPeers _connected = node.Connected;
+
     /// <summary>Gets whether this node is so new in a large group that probes have connected it with few
     /// neighbours.</summary>
-    private bool LacksNeighbours => GroupSize.TalksToNeighbours(peers.View.Members.Count) && !connected.Near.AreEnough;
+    private bool LacksNeighbours => GroupSize.TalksToNeighbours(peers.View.Members.Count) && !_connected.Near.AreEnough;
 
     /// <summary>Chooses the partner of a round.</summary>
     /// <param name="latest">The latest rumor that this node received first-hand.</param>
@@ -40,10 +42,22 @@ internal sealed class RepairPartners(GroupPeers peers, ConnectedPeers connected,
         return members.Reach(partner.Place(members.Count));
     }
 
-    /// <summary>Draws the indices of distinct members, connected ones if there are some.</summary>
+    /// <summary>Draws a prompt member if a partner is slow; negative if it is not, or none was found.</summary>
+    public int FindSubstitute(int partner)
+    {
+        if (!IsSlow(partner))
+        {
+            return -1;
+        }
+
+        return DrawSeveral(Draws).Where(member => !IsSlow(member)).DefaultIfEmpty(-1).First();
+    }
+
+    /// <summary>Draws the indices of distinct members: connected ones if there are some, and slow ones last.</summary>
     public List<int> DrawSeveral(int count)
     {
         List<int> drawn = [];
+        List<int> slow = [];
         NodeId[] any = new NodeId[count];
         int others = DrawUnconnected(any);
         for (int i = 0; i < count + others && drawn.Count < count; i++)
@@ -51,13 +65,14 @@ internal sealed class RepairPartners(GroupPeers peers, ConnectedPeers connected,
             Add(i < count ? DrawConnected() : peers.Find(any[i - count]));
         }
 
+        drawn.AddRange(slow.Take(count - drawn.Count));
         return drawn;
 
         void Add(int index)
         {
-            if (index >= 0 && !drawn.Contains(index))
+            if (index >= 0 && !drawn.Contains(index) && !slow.Contains(index))
             {
-                drawn.Add(index);
+                (IsSlow(index) ? slow : drawn).Add(index);
             }
         }
     }
@@ -71,6 +86,8 @@ internal sealed class RepairPartners(GroupPeers peers, ConnectedPeers connected,
             : [];
         return drawn.Count > 0 ? drawn : DrawSeveral(count);
     }
+
+    private bool IsSlow(int member) => node.IsSlow(peers.Members[member].Id);
 
     /// <summary>Draws any members, but only neighbours in a large group.</summary>
     private int DrawUnconnected(Span<NodeId> destination)
@@ -92,9 +109,9 @@ internal sealed class RepairPartners(GroupPeers peers, ConnectedPeers connected,
 
     private int DrawConnected()
     {
-        for (int i = 0; i < Draws && (connected.Count > 0 || connected.Near.AreEnough); i++)
+        for (int i = 0; i < Draws && (_connected.Count > 0 || _connected.Near.AreEnough); i++)
         {
-            if (peers.Find(connected.Draw(random)) is >= 0 and int index)
+            if (peers.Find(_connected.Draw(random)) is >= 0 and int index)
             {
                 return index;
             }

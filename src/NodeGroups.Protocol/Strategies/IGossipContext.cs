@@ -42,6 +42,9 @@ public interface IGossipContext
     /// <summary>Returns whether a member confirms this node's rumors in time.</summary>
     internal bool KeepsUp(NodeId member) => false;
 
+    /// <summary>Returns whether membership takes a member for slow.</summary>
+    internal bool IsSlow(NodeId member) => false;
+
     /// <summary>Sends a payload to every other member, if there is a faster way than one by one.</summary>
     internal bool TrySendToAll(in GossipMessage payload) => false;
 

@@ -400,11 +400,22 @@ internal sealed class ChunkRequester
         return pipe;
     }
 
+    /// <summary>Draws again after a slow member, but only once: it may have the last copy.</summary>
     private Peer DrawMember()
     {
         Span<NodeId> drawn = stackalloc NodeId[1];
         GossipMembers members = _group.Members;
-        return members.Draw(drawn, _random) == 0 ? default : members[members.IndexOf(drawn[0])];
+        if (members.Draw(drawn, _random) == 0)
+        {
+            return default;
+        }
+
+        if (_group.IsSlow(drawn[0]))
+        {
+            members.Draw(drawn, _random);
+        }
+
+        return members[members.IndexOf(drawn[0])];
     }
 
     private Peer? FindPeer(Transfer transfer, NodeId id)

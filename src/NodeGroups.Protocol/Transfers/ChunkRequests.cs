@@ -38,6 +38,9 @@ internal sealed class ChunkRequests(Transfer transfer)
     /// none was. See <see cref="SilentParents"/>.</summary>
     public int? ReturnsAtReplacement { get; set; }
 
+    /// <summary>Gets or sets a value indicating whether slow parents have been replaced in the present trees.</summary>
+    public bool AvoidsSlow { get; set; }
+
     /// <summary>Gets a value indicating whether no member has reported anything of the payload.</summary>
     public bool IsLackedByAllAsked => Holders.Keys.All(IsLackedBy);
 
@@ -81,6 +84,10 @@ internal sealed class ChunkRequests(Transfer transfer)
 
         return false;
     }
+
+    /// <summary>Returns whether the last chunk of a stripe is here.</summary>
+    public bool HasEndOf(int stripe, int stripes) =>
+        stripe >= Count || transfer.Chunks.Held.Has(Count - 1 - ((Count - 1 - stripe) % stripes));
 
     /// <summary>Returns whether a peer owes a chunk that it was not to bring as a parent.</summary>
     public bool IsAnyStrayRequestedFrom(NodeId peer) => Enumerable.Range(0, Count)
@@ -144,6 +151,7 @@ internal sealed class ChunkRequests(Transfer transfer)
             Plan(members, _plannedFor?.Rings == members.Rings ? [] : _parents, isAbsent: null);
             _plannedFor = members;
             _strays.Clear();
+            AvoidsSlow = false;
         }
 
         return _parents;

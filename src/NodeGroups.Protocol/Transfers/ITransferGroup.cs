@@ -11,6 +11,12 @@ internal interface ITransferGroup
     /// <summary>Gets the members in the present view.</summary>
     GossipMembers Members { get; }
 
+    /// <summary>Gets a value indicating whether this node is late itself, so that silence shows nothing.</summary>
+    bool IsLate { get; }
+
+    /// <summary>Returns whether membership takes a member for slow.</summary>
+    bool IsSlow(NodeId member);
+
     /// <summary>Returns whether a member holds this node's publications back.</summary>
     bool IsHeld(MonotonicTime now);
 

@@ -7,7 +7,8 @@ namespace NodeGroups.Gossip;
 /// <remarks>
 /// A parent may be late because it waits for the chunks itself. So it first gets a query, a request for the chunk after
 /// the last, which every running member answers with a <see cref="GossipChunkDigest"/>. If many peers are silent at
-/// once, the network or this node is slow, and the trees stay as they are.
+/// once, the network or this node is slow, and the trees stay as they are. A parent that membership takes for slow
+/// needs no query.
 /// </remarks>
 internal sealed class SilentParents(
     ITransferGroup group,
@@ -78,8 +79,12 @@ internal sealed class SilentParents(
             }
         }
 
-        // A slow parent gets its place back. Otherwise the origin would upload its stripe twice until the end.
-        if (isOneAbsent || transfer.Requests.ReturnsAtReplacement < _returns)
+        bool isAvoidanceDue = !transfer.Requests.AvoidsSlow && AreOnlySlowParentsLeft(transfer);
+        transfer.Requests.AvoidsSlow |= isAvoidanceDue;
+
+        // A parent that answers after all gets its place back. Otherwise the origin would upload its stripe twice until
+        // the end.
+        if (isOneAbsent || isAvoidanceDue || transfer.Requests.ReturnsAtReplacement < _returns)
         {
             transfer.Requests.ReturnsAtReplacement = _returns;
             Replace(transfer.Requests, now);
@@ -87,7 +92,33 @@ internal sealed class SilentParents(
     }
 
     private void Replace(ChunkRequests requests, MonotonicTime now) => requests.ReplaceParents(
-        group.Members, id => pipes.TryGetValue(id, out PeerPipe? pipe) && pipe.AbsentUntil > now);
+        group.Members,
+        id => (pipes.TryGetValue(id, out PeerPipe? pipe) && pipe.AbsentUntil > now)
+            || (requests.AvoidsSlow && group.IsSlow(id)));
+
+    /// <summary>Returns whether a payload waits for slow parents alone. Before that, the links may be full, which makes
+    /// any parent seem slow, and each replacement costs the origin another copy of a stripe.</summary>
+    private bool AreOnlySlowParentsLeft(Transfer transfer)
+    {
+        Peer[] parents = transfer.Requests!.ParentsIn(group.Members);
+        bool isAnyLeft = false;
+        for (int stripe = 0; stripe < parents.Length; stripe++)
+        {
+            if (transfer.Requests.HasEndOf(stripe, parents.Length))
+            {
+                continue;
+            }
+
+            if (parents[stripe].Id == transfer.Rumor.Origin || !group.IsSlow(parents[stripe].Id))
+            {
+                return false;
+            }
+
+            isAnyLeft = true;
+        }
+
+        return isAnyLeft;
+    }
 
     /// <summary>Returns when the parent is to be checked next.</summary>
     private MonotonicTime Check(Transfer transfer, in Peer parent, PeerPipe pipe, MonotonicTime now)
@@ -110,7 +141,7 @@ internal sealed class SilentParents(
             return end;
         }
 
-        if (pipes.Values.Count(one => one.AbsentUntil > now) <= pipes.Count / 4)
+        if (!group.IsLate && pipes.Values.Count(one => one.AbsentUntil > now) <= pipes.Count / 4)
         {
             pipe.AbsentUntil = now + Absence;
         }

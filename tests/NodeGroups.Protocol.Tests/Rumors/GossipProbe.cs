@@ -21,7 +21,8 @@ internal sealed class GossipProbe : IEffects
             Gossip = settings ?? new GossipSettings(),
         };
         DeterministicRandom random = new DeterministicRandom(seed).Split((ulong)index);
-        Engine = new GossipEngine(Settings, Counters, this, ClusterMembers.Contains, Connected, random);
+        Engine = new GossipEngine(
+            Settings, Counters, this, ClusterMembers.Contains, Connected, random, null, () => IsLate, Slow.Contains);
     }
 
     public NodeId Id { get; }
@@ -36,6 +37,12 @@ internal sealed class GossipProbe : IEffects
 
     /// <summary>Gets the members of the cluster; those of the group's views are among them.</summary>
     public HashSet<NodeId> ClusterMembers { get; } = [];
+
+    /// <summary>Gets the members that membership takes for slow.</summary>
+    public HashSet<NodeId> Slow { get; } = [];
+
+    /// <summary>Gets or sets whether this node is late itself.</summary>
+    public bool IsLate { get; set; }
 
     /// <summary>Gets or sets whether sends and runs are written down.</summary>
     public bool IsRecording { get; set; } = true;

@@ -249,7 +249,7 @@ public sealed class StreamTests
     /// <summary>Lets time pass, while one member confirms each rumor at once.</summary>
     private static void RunUntil(GossipProbe probe, double seconds, int confirming)
     {
-        for (MonotonicTime now = probe.Engine.NextDeadline; now <= GossipProbe.At(seconds); now = probe.Engine.NextDeadline)
+        while (probe.Engine.NextDeadline is var now && now <= GossipProbe.At(seconds))
         {
             probe.Engine.Advance(now);
             for (int confirmed = 0; confirmed < probe.Names.Count;)

@@ -26,6 +26,38 @@ public sealed class SilentParentsTests
     }
 
     [Test]
+    public void Late_node_should_replace_no_parent()
+    {
+        GossipProbe probe = Start();
+        probe.IsLate = true;
+        Run(probe, 0, 0.2, answering: OtherParents(probe)[1..]);
+        Assert.That(probe.SentOf<GossipChunkPull>().Where(p => p.Waits).SelectMany(p => p.Chunks), Is.Unique);
+    }
+
+    [Test]
+    public void Slow_parent_should_be_replaced_when_the_other_stripes_are_complete([Values] bool isSlow)
+    {
+        Peer late = GossipProbe.PeerOf(2);
+        GossipProbe probe = isSlow ? Start(late.Id) : Start();
+        Assert.That(ChunksRequestedFrom(probe, late), Is.Not.Empty);
+
+        int chunkBytes = LargeDescription.Read(Described)!.ChunkBytes;
+        for (int seen = 0; seen < probe.Sent.Count; seen++)
+        {
+            if (probe.Sent[seen] is (var to, GossipChunkPull { Waits: true } pull) && to != late)
+            {
+                foreach (int chunk in pull.Chunks)
+                {
+                    byte[] bytes = new byte[Math.Min(chunkBytes, Payload.Length - (chunk * chunkBytes))];
+                    probe.Engine.Receive(to, new GossipChunk("g", pull.Origin, 1, chunk, bytes), GossipProbe.At(0));
+                }
+            }
+        }
+
+        Assert.That(probe.Counters.TransfersCompleted, Is.EqualTo(isSlow ? 1 : 0));
+    }
+
+    [Test]
     public void Parent_that_answers_should_stay()
     {
         GossipProbe probe = Start();
@@ -48,9 +80,10 @@ public sealed class SilentParentsTests
         Assert.That(probe.Counters.MessagesDropped, Is.EqualTo(1));
     }
 
-    private static GossipProbe Start()
+    private static GossipProbe Start(params NodeId[] slow)
     {
         GossipProbe probe = new(0, Settings);
+        probe.Slow.UnionWith(slow);
         probe.SetView(new GroupGossipOptions(GossipStrategies.Push(), Fanout.Constant(1)), 0, 1, 2, 3, 4);
         probe.Receive(1, GossipProbe.Rumor(1, 1) with { Kind = RumorKind.LargeMessage, Payload = Described });
         return probe;

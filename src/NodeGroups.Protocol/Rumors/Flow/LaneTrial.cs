@@ -68,9 +68,12 @@ internal sealed class LaneTrial(double usualRate, double published)
         }
         else if (wantsMore && now >= _retryAt)
         {
-            Change(Lanes.Both, total, MonotonicTime.Never);
+            Restart(total);
         }
     }
+
+    /// <summary>Returns to both lanes.</summary>
+    public void Restart(double total) => Change(Lanes.Both, total, MonotonicTime.Never);
 
     /// <summary>Starts the period again, as a pause says nothing about the lanes.</summary>
     public void OnPaused() => _periodStart = null;

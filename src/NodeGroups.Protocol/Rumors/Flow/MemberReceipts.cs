@@ -8,6 +8,7 @@ namespace NodeGroups.Gossip;
 /// A member is silent if it sends nothing for a number of checks although most others have answered. If most are
 /// late, that is congestion, and no member is silent. Checks are counted instead of time, so that a pause of this
 /// process does not make all others look silent.
+/// <para>Which members are slow is for membership to say. They are awaited, but do not set the pace.</para>
 /// </remarks>
 internal sealed class MemberReceipts(GroupScope group)
 {
@@ -29,6 +30,11 @@ internal sealed class MemberReceipts(GroupScope group)
     /// <summary>With so few other members there is no majority, and a frozen one must not block the rest.</summary>
     private const int FewMembers = 2;
 
+    /// <summary>For how many checks a slow member must be behind most others before the stream treats it so.</summary>
+    private const int TrailingChecks = 2;
+
+    /// <summary>A member with a thin upload seems prompt as long as it does not forward.</summary>
+    private static readonly TimeSpan s_slowMemory = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan s_probation = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan s_longestWait = TimeSpan.FromSeconds(30);
 
@@ -44,11 +50,17 @@ internal sealed class MemberReceipts(GroupScope group)
     /// <summary>Gets the number that all awaited members have confirmed.</summary>
     public ulong ConfirmedByAll { get; private set; }
 
+    /// <summary>Gets the number that all awaited members but the slow ones have confirmed.</summary>
+    public ulong ConfirmedByPrompt { get; private set; }
+
     /// <summary>Gets the highest number that any member has confirmed.</summary>
     public ulong ConfirmedByAny { get; private set; }
 
     /// <summary>Gets a value indicating whether a member in view is known to send receipts.</summary>
     public bool CanAnyConfirm { get; private set; }
+
+    /// <summary>Gets a value indicating whether a member has become slow at the last check.</summary>
+    public bool IsAnyNewlySlow { get; private set; }
 
     /// <summary>Gets a value indicating whether any member is awaited.</summary>
     public bool IsAnyAwaited => _awaited > 0;
@@ -133,6 +145,10 @@ internal sealed class MemberReceipts(GroupScope group)
             peer.Confirmed = receipt.Last > peer.Confirmed ? receipt.Last : peer.Confirmed;
             peer.IsLeftBehind &= now - peer.KeepsUpSince < s_probation;
             ConfirmedByAny = Math.Max(ConfirmedByAny, receipt.Last);
+            if (peer.Confirmed >= ConfirmedByHalf)
+            {
+                peer.TrailingChecks = 0;
+            }
         }
     }
 
@@ -147,11 +163,14 @@ internal sealed class MemberReceipts(GroupScope group)
     }
 
     /// <summary>Returns whether a member confirms about as soon as the others, so that they can depend on it.</summary>
-    public bool KeepsUp(int member) =>
-        Members.StreamOf(member) is { IsAwaited: true, SilentChecks: < FirstReminder } && !Members.IsSuspected(member);
+    public bool KeepsUp(int member, MonotonicTime now) =>
+        Members.StreamOf(member) is { IsAwaited: true, SilentChecks: < FirstReminder } peer && now >= peer.SlowUntil
+        && !Members.IsSuspected(member);
 
     /// <summary>Returns whether half of the awaited members have confirmed a step, and remembers that.</summary>
-    public bool TryPass(ulong last)
+    /// <param name="last">The end of the step.</param>
+    /// <param name="excusesSlow">Whether fewer are enough if all the others are slow.</param>
+    public bool TryPass(ulong last, bool excusesSlow)
     {
         int confirming = 0;
         for (int member = 0; member < Members.Count; member++)
@@ -159,7 +178,7 @@ internal sealed class MemberReceipts(GroupScope group)
             confirming += Members.StreamOf(member) is { IsAwaited: true } peer && peer.Confirmed >= last ? 1 : 0;
         }
 
-        if (2 * confirming < _awaited)
+        if (2 * confirming < _awaited && !(excusesSlow && confirming > 0 && IsOwedOnlyBySlow(last)))
         {
             return false;
         }
@@ -169,10 +188,11 @@ internal sealed class MemberReceipts(GroupScope group)
     }
 
     /// <summary>Finds the slowest members after any change, and tells the store which rumors they need.</summary>
-    public void Update()
+    public void Update(MonotonicTime now)
     {
         bool doAllConfirm = true;
         CanAnyConfirm = false;
+        ConfirmedByPrompt = _requested;
         (_awaited, ConfirmedByAll, _store.NeededAfter) = (0, _requested, ulong.MaxValue);
         for (int member = 0; member < Members.Count; member++)
         {
@@ -188,6 +208,10 @@ internal sealed class MemberReceipts(GroupScope group)
             {
                 ConfirmedByAll = Math.Min(ConfirmedByAll, confirmed);
                 _awaited++;
+                if (now >= peer.SlowUntil)
+                {
+                    ConfirmedByPrompt = Math.Min(ConfirmedByPrompt, confirmed);
+                }
             }
         }
 
@@ -200,8 +224,11 @@ internal sealed class MemberReceipts(GroupScope group)
     /// <returns>Whether a member may become silent at a later check.</returns>
     public bool Check(bool mayBeUploading, MonotonicTime now)
     {
+        // Without a majority to compare with, only time shows silence, and this node may be the one that is late.
+        bool judgesAlone = _awaited <= FewMembers && !group.Node.IsLate();
         bool isAnyOpen = false;
         (IsAnySilent, IsAnyOverdue) = (false, false);
+        IsAnyNewlySlow = false;
         _congestedChecks += ConfirmedByHalf < _requested && !mayBeUploading ? 1 : 0;
         for (int member = 0; member < Members.Count; member++)
         {
@@ -211,8 +238,13 @@ internal sealed class MemberReceipts(GroupScope group)
                 continue;
             }
 
+            if (peer.Confirmed < ConfirmedByHalf)
+            {
+                OnTrailing(member, now);
+            }
+
             bool isOverdue = peer.Confirmed < ConfirmedByHalf
-                || (!mayBeUploading && (_awaited <= FewMembers || Members.IsSuspected(member)))
+                || (!mayBeUploading && (judgesAlone || Members.IsSuspected(member)))
                 || (!peer.HasAnswered && _congestedChecks >= FirstReminderInCongestion)
                 || now - peer.AdvancedAt >= s_longestWait;
             peer.SilentChecks += isOverdue ? 1 : 0;
@@ -273,6 +305,33 @@ internal sealed class MemberReceipts(GroupScope group)
 
     private static bool IsSilent(in StreamPeer peer, MonotonicTime now) =>
         peer.SilentChecks - peer.HeardAtCheck >= SilentChecks || now - peer.AdvancedAt >= s_longestWait;
+
+    private bool IsOwedOnlyBySlow(ulong last)
+    {
+        for (int member = 0; member < Members.Count; member++)
+        {
+            if (Members.StreamOf(member) is { IsAwaited: true } peer && peer.Confirmed < last
+                && !group.Node.IsSlow(Members[member].Id))
+            {
+                return false;
+            }
+        }
+
+        return true;
+    }
+
+    /// <summary>Adopts membership's opinion of a member that is behind most others. Probes also wait behind this node's
+    /// own stream, and then make its first receivers seem slow. But those are not behind.</summary>
+    private void OnTrailing(int member, MonotonicTime now)
+    {
+        ref StreamPeer peer = ref Members.StreamOf(member);
+        peer.TrailingChecks++;
+        if (peer.TrailingChecks >= TrailingChecks && group.Node.IsSlow(Members[member].Id))
+        {
+            IsAnyNewlySlow |= now >= peer.SlowUntil;
+            peer.SlowUntil = now + s_slowMemory;
+        }
+    }
 
     private void SendRequest(int member, MonotonicTime now)
     {

@@ -91,7 +91,7 @@ internal sealed class PublisherFlow(GroupScope group)
     public StreamSlice? FindSlice(MonotonicTime now) => _steps.FindSlice(now);
 
     /// <inheritdoc cref="MemberReceipts.KeepsUp"/>
-    public bool KeepsUp(int member) => _steps.KeepsUp(member);
+    public bool KeepsUp(int member, MonotonicTime now) => _steps.KeepsUp(member, now);
 
     /// <inheritdoc cref="UnconfirmedSteps.OnHeard"/>
     public void OnHeard(NodeId peer) => _steps.OnHeard(peer);

@@ -30,6 +30,9 @@ internal sealed class Saturation
     private double _inSlice;
     private uint _slice;
 
+    /// <summary>Gets a value indicating whether the stream is saturated, or has lately been.</summary>
+    public bool IsRemembered => _trial is not null;
+
     /// <summary>Returns the next rumor's slice; null if it is to take the usual route.</summary>
     public StreamSlice? FindSlice(MonotonicTime now) => now >= _until ? null : _trial!.Lanes switch
     {
@@ -69,6 +72,10 @@ internal sealed class Saturation
 
         _hasWaited = false;
     }
+
+    /// <summary>Tries both lanes again, as the member that may have spoiled them forwards no more.</summary>
+    /// <param name="total">How much has been published in all.</param>
+    public void OnForwardersChanged(double total) => _trial?.Restart(total);
 
     /// <summary>Forgets the rate of the usual route if the stream has not been saturated for a while.</summary>
     public bool TryForget(MonotonicTime now)

@@ -29,8 +29,8 @@ internal sealed class UnconfirmedSteps(GroupScope group)
     private static readonly TimeSpan s_patience = TimeSpan.FromMilliseconds(200);
     private static readonly TimeSpan s_longPatience = TimeSpan.FromSeconds(5);
 
-    /// <summary>How far a member may lag. Probes wait in its queues as long as rumors, and it must not seem
-    /// dead.</summary>
+    /// <summary>How far a member may lag unless it is slow. Then this stream causes the lag, and calls to that member
+    /// wait in the same queues.</summary>
     private static readonly TimeSpan s_longestLag = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan s_publisherMemory = TimeSpan.FromSeconds(3);
 
@@ -44,8 +44,11 @@ internal sealed class UnconfirmedSteps(GroupScope group)
     /// <summary>The steps that fewer than half of the members have confirmed.</summary>
     private readonly Queue<Step> _underway = new();
 
-    /// <summary>The steps that half of the members have confirmed, but not all.</summary>
+    /// <summary>The steps that half of the members have confirmed, but not all that are prompt.</summary>
     private readonly Queue<Step> _trailing = new();
+
+    /// <summary>The steps that only slow members have not confirmed.</summary>
+    private readonly Queue<Step> _lagging = new();
 
     /// <summary>The steps that no member has confirmed, whether it is awaited or not.</summary>
     private readonly Queue<Step> _uncopied = new();
@@ -72,6 +75,22 @@ internal sealed class UnconfirmedSteps(GroupScope group)
     /// <summary>Gets a value indicating whether the window applies. Simulated nodes without runs need no time for their
     /// work, and their callers expect the ids of a burst at once.</summary>
     private bool HasWindow => group.Node.Settings.RunBytes > 0;
+
+    private bool IsAllConfirmed => _underway.Count + _trailing.Count + _lagging.Count == 0;
+
+    /// <summary>Gets the oldest step that half of the members have confirmed, but not all.</summary>
+    private Step? OldestOwed
+    {
+        get
+        {
+            if (_lagging.TryPeek(out Step step) || _trailing.TryPeek(out step))
+            {
+                return step;
+            }
+
+            return null;
+        }
+    }
 
     private bool AwaitsFirstCopy => !_receipts.IsAnyAwaited && _uncopied.TryPeek(out Step oldest)
         && _published - oldest.Start.Amount >= UncopiedRetention;
@@ -137,7 +156,7 @@ internal sealed class UnconfirmedSteps(GroupScope group)
             Update(now);
         }
 
-        if (_underway.Count + _trailing.Count == 0)
+        if (IsAllConfirmed)
         {
             return true;
         }
@@ -149,10 +168,10 @@ internal sealed class UnconfirmedSteps(GroupScope group)
     /// <summary>Records a member's receipt.</summary>
     public void Receive(int member, Receipt receipt, MonotonicTime now)
     {
-        TimeSpan lag = _trailing.TryPeek(out Step oldest) ? now - oldest.Requested : TimeSpan.Zero;
+        TimeSpan lag = OldestOwed is { } oldest ? now - oldest.Requested : TimeSpan.Zero;
         _receipts.Receive(member, receipt, (int)(TimeSpan.Min(lag, s_longPatience) / CheckInterval), now);
         Update(now);
-        if (_underway.Count + _trailing.Count > 0)
+        if (!IsAllConfirmed)
         {
             ScheduleCheck(now);
         }
@@ -198,7 +217,7 @@ internal sealed class UnconfirmedSteps(GroupScope group)
     public StreamSlice? FindSlice(MonotonicTime now) => _saturation.FindSlice(now);
 
     /// <inheritdoc cref="MemberReceipts.KeepsUp"/>
-    public bool KeepsUp(int member) => _receipts.KeepsUp(member);
+    public bool KeepsUp(int member, MonotonicTime now) => _receipts.KeepsUp(member, now);
 
     /// <inheritdoc cref="SendWindow.Shrink"/>
     public void ShrinkWindow() => _window.Shrink();
@@ -209,6 +228,11 @@ internal sealed class UnconfirmedSteps(GroupScope group)
         bool mayBeUploading = HasWindow && _underway.TryPeek(out Step next) && now < _rate.EndOf(next.Backlog);
         NextCheck = _receipts.Check(mayBeUploading, now) ? now + CheckInterval : MonotonicTime.Never;
         Update(now);
+        if (_receipts.IsAnyNewlySlow)
+        {
+            _saturation.OnForwardersChanged(_published);
+        }
+
         if (AwaitsFirstCopy)
         {
             _receipts.RemindAll(now);
@@ -236,6 +260,7 @@ internal sealed class UnconfirmedSteps(GroupScope group)
     {
         _underway.Clear();
         _trailing.Clear();
+        _lagging.Clear();
         _uncopied.Clear();
         _receipts.Clear();
         _saturation.Clear();
@@ -269,8 +294,15 @@ internal sealed class UnconfirmedSteps(GroupScope group)
 
     private bool IsFull(MonotonicTime now)
     {
-        if (_trailing.TryPeek(out Step oldest) && (_published - oldest.Start.Amount >= _ceiling
-            || (HasWindow && now - oldest.Requested >= s_longestLag + _window.StepTime)))
+        // Any member holds the publisher before it would lose a rumor, for lack of room or by age. The other two thirds
+        // of the age are for what is published until then.
+        if (OldestOwed is { } oldest && (_published - oldest.Start.Amount >= _ceiling
+            || (HasWindow && now - oldest.Requested >= group.Settings.Retention / 3)))
+        {
+            return true;
+        }
+
+        if (HasWindow && _trailing.TryPeek(out Step late) && now - late.Requested >= s_longestLag + _window.StepTime)
         {
             return true;
         }
@@ -282,19 +314,21 @@ internal sealed class UnconfirmedSteps(GroupScope group)
 
     private void Update(MonotonicTime now)
     {
-        if (_underway.Count + _trailing.Count + _uncopied.Count == 0)
+        if (IsAllConfirmed && _uncopied.Count == 0)
         {
             return;
         }
 
-        _receipts.Update();
+        _receipts.Update(now);
         while (_uncopied.TryPeek(out Step step) && (step.Last <= _receipts.ConfirmedByAny || !_receipts.CanAnyConfirm
             || now - step.Requested >= group.Settings.Retention))
         {
             _uncopied.Dequeue();
         }
 
-        while (_underway.TryPeek(out Step step) && _receipts.TryPass(step.Last))
+        // On a full link, the receipts of a few members do not show what the others can get.
+        bool excusesSlow = !_saturation.IsRemembered;
+        while (_underway.TryPeek(out Step step) && _receipts.TryPass(step.Last, excusesSlow))
         {
             _trailing.Enqueue(_underway.Dequeue());
             if (_receipts.IsAnyAwaited)
@@ -308,9 +342,14 @@ internal sealed class UnconfirmedSteps(GroupScope group)
             }
         }
 
-        while (_trailing.TryPeek(out Step step) && step.Last <= _receipts.ConfirmedByAll)
+        while (_trailing.TryPeek(out Step step) && step.Last <= _receipts.ConfirmedByPrompt)
         {
-            _trailing.Dequeue();
+            _lagging.Enqueue(_trailing.Dequeue());
+        }
+
+        while (_lagging.TryPeek(out Step step) && step.Last <= _receipts.ConfirmedByAll)
+        {
+            _lagging.Dequeue();
         }
     }
 

@@ -4,8 +4,8 @@ namespace NodeGroups.Gossip;
 
 /// <summary>Chooses a <see cref="TwinTree"/> for each slice of this node's saturated stream.</summary>
 /// <remarks>
-/// A member forwards only if it has agreed to, and confirms in time. So one that is stopped, has another strategy, or
-/// runs 0.1.1443 or older is a leaf, and holds up no other. A member's state is 1 once it has agreed.
+/// A member forwards only if it has agreed to, and confirms in time. So one that is slow or stopped, has another
+/// strategy, or runs 0.1.1443 or older is a leaf, and holds up no other. A member's state is 1 once it has agreed.
 /// </remarks>
 internal sealed class TwinChoice
 {
@@ -45,17 +45,37 @@ internal sealed class TwinChoice
 
     private static TwinTree? Find(StreamSlice slice, IGossipContext context)
     {
-        for (int i = 0; i < TwinTree.Count; i++)
+        if (FindUsable(slice.Lane, context) is not { } number)
         {
-            TwinTree tree = new(i ^ slice.Lane);
-            if (tree.AllInnerMembers(CanForward, context))
-            {
-                // With equal routes, slices would merge into one frame, which each level has to receive whole.
-                return new TwinTree(tree.Number + (slice.Number % 2 == 0 ? 0 : TwinTree.Count));
-            }
+            return null;
         }
 
-        return null;
+        // With equal routes, slices would merge into one frame, which each level has to receive whole.
+        return new TwinTree(number + (slice.Number % 2 == 0 ? 0 : TwinTree.Count));
+    }
+
+    /// <summary>Prefers a tree whose twin is usable, too. Other pairs may share forwarders, whose uploads then carry
+    /// half as much.</summary>
+    private static int? FindUsable(int lane, IGossipContext context)
+    {
+        int? first = null;
+        for (int i = 0; i < TwinTree.Count; i++)
+        {
+            int number = i ^ lane;
+            if (!new TwinTree(number).AllInnerMembers(CanForward, context))
+            {
+                continue;
+            }
+
+            if (new TwinTree(number ^ 1).AllInnerMembers(CanForward, context))
+            {
+                return number;
+            }
+
+            first ??= number;
+        }
+
+        return first;
     }
 
     private static bool CanForward(NodeId member, IGossipContext context) =>

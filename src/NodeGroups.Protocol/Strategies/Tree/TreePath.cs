@@ -36,7 +36,15 @@ internal static class TreePath
         }
 
         int place = (self - root + members) % members;
-        SendToChildren(new Spot(ring, root, place), Math.Max(1, pass.Children), rumor.From, payload, context);
+        Spot spot = new(ring, root, place);
+        SendToChildren(spot, Math.Max(1, pass.Children), rumor.From, payload, context);
+
+        // On a full link all children seem slow, and more copies would make it worse. Announcements help there.
+        if (rumor.PayloadBytes <= RouteChoice.CheaperThanDialBytes && !StreamBlocks.IsIn(pass.Route))
+        {
+            BypassSlowChildren(spot, Math.Max(1, pass.Children), rumor.From, payload, context);
+        }
+
         int announcements = pass.IsLate && pass.Announcements > 0 ? context.RingCount - 1 : pass.Announcements;
         Announce(announcement, ring, announcements, rumor.From, context);
     }
@@ -147,6 +155,22 @@ internal static class TreePath
         for (long child = (spot.Place * children) + 1; child <= end; child++)
         {
             Send(context.RingMember(spot.Ring, (int)((spot.Root + child) % members)), from, message, context);
+        }
+    }
+
+    /// <summary>Forwards in place of each slow child. All members must compute the same tree, whatever they think of
+    /// each other, so the child keeps its place, and its copies arrive as duplicates.</summary>
+    private static void BypassSlowChildren(
+        Spot spot, long children, NodeId from, in GossipMessage message, IGossipContext context)
+    {
+        int members = context.MemberCount;
+        long lastInner = Math.Min((spot.Place * children) + children, (members - 2) / children);
+        for (long child = (spot.Place * children) + 1; child <= lastInner; child++)
+        {
+            if (context.IsSlow(context.RingMember(spot.Ring, (int)((spot.Root + child) % members))))
+            {
+                SendToChildren(spot with { Place = (int)child }, children, from, message, context);
+            }
         }
     }
 
