@@ -95,7 +95,11 @@ public sealed class TestHost
         {
             ArgumentOutOfRangeException.ThrowIfLessThan(value, TimeSpan.Zero);
             ArgumentOutOfRangeException.ThrowIfGreaterThan(value, TimeSpan.FromHours(1));
-            Endpoint.Lag = value;
+            lock (World.Network.Lock)
+            {
+                Endpoint.Lag = value;
+            }
+
             World.Log($"set the lag of {Name} to {Transcript.Format(value)}");
         }
     }
@@ -139,7 +143,11 @@ public sealed class TestHost
     {
         ArgumentOutOfRangeException.ThrowIfLessThan(delay, TimeSpan.Zero);
         ArgumentOutOfRangeException.ThrowIfGreaterThan(delay, TimeSpan.FromHours(1));
-        Endpoint.Starvation = delay;
+        lock (World.Network.Lock)
+        {
+            Endpoint.Starvation = delay;
+        }
+
         World.Log(delay == TimeSpan.Zero
             ? $"end the starvation of {Name}"
             : $"starve the pool of {Name} by {Transcript.Format(delay)}");

@@ -157,6 +157,22 @@ public sealed class PlatformTests
             Task<TimeSpan> MeasureQueueAsync(TestHost host) => cluster.MeasureAsync(() => Work.QueueAsync(host));
         });
 
+    [Test]
+    public Task Host_that_recovers_should_get_the_frames_that_have_waited([Values] bool starves) =>
+        TestCluster.RunAsync(1, starves, static async (cluster, starves) =>
+        {
+            TestHost[] hosts = await cluster.StartManyAsync(2);
+            Action<TimeSpan> delay = starves ? hosts[1].Starve : lag => hosts[1].Lag = lag;
+            delay(Seconds(3));
+            Task post = hosts[0].PostAsync(hosts[1], "late");
+            await cluster.DelayAsync(Seconds(0.5));
+            Assert.That(post.IsCompleted, Is.False);
+
+            delay(TimeSpan.Zero);
+
+            Assert.That(await cluster.MeasureAsync(() => post), Is.LessThan(Seconds(0.01)));
+        });
+
     private static async Task<Exception?> CatchAsync(Task task)
     {
         await task.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);

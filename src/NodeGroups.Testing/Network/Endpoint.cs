@@ -5,15 +5,34 @@ namespace NodeGroups.Testing;
 /// <summary>A host's place in the network. It outlives the host's processes. The network's lock guards it.</summary>
 internal sealed class Endpoint(NodeAddress address, Uplink uplink)
 {
+    /// <summary>The wires on which frames may wait for this host's slow process.</summary>
+    private readonly List<Wire> _delayed = [];
+
     public NodeAddress Address => address;
 
     public Uplink Uplink => uplink;
 
     /// <summary>Gets or sets how late the host's process receives frames and runs timers.</summary>
-    public TimeSpan Lag { get; set; }
+    public TimeSpan Lag
+    {
+        get;
+        set
+        {
+            field = value;
+            Hurry();
+        }
+    }
 
     /// <summary>Gets or sets how long frames and queued work wait for a thread of the host's pool.</summary>
-    public TimeSpan Starvation { get; set; }
+    public TimeSpan Starvation
+    {
+        get;
+        set
+        {
+            field = value;
+            Hurry();
+        }
+    }
 
     /// <summary>Gets or sets the transport that listens here; null if connections are refused.</summary>
     public TestTransport? Listener { get; set; }
@@ -26,4 +45,25 @@ internal sealed class Endpoint(NodeAddress address, Uplink uplink)
     public Dictionary<Endpoint, TimeSpan> Cuts { get; } = [];
 
     public bool Reaches(Endpoint target) => !target.IsSilent && !Cuts.ContainsKey(target);
+
+    /// <summary>Returns how long a frame that a wire brings has to wait for the process.</summary>
+    public TimeSpan Delay(Wire wire)
+    {
+        TimeSpan delay = Lag + Starvation;
+        if (delay > TimeSpan.Zero && !_delayed.Contains(wire))
+        {
+            _delayed.RemoveAll(static one => one.IsEmpty);
+            _delayed.Add(wire);
+        }
+
+        return delay;
+    }
+
+    /// <summary>A process that recovers works off what has waited for it. If the frames stayed late, it would seem
+    /// prompt to itself and hear nobody, as in a cut.</summary>
+    private void Hurry()
+    {
+        _delayed.RemoveAll(static wire => wire.IsEmpty);
+        _delayed.ForEach(wire => wire.LimitDelay(Lag + Starvation));
+    }
 }

@@ -95,6 +95,23 @@ internal sealed class Wire(TestNetwork network, ConnectionEnd sender)
         return IsOpen;
     }
 
+    /// <summary>Lets no segment wait longer than this for the receiver's process.</summary>
+    public void LimitDelay(TimeSpan limit)
+    {
+        for (int left = _segments.Count; left > 0; left--)
+        {
+            Segment segment = _segments.Dequeue();
+            _segments.Enqueue(
+                segment.Delay > limit ? segment with { Due = segment.Due - segment.Delay + limit, Delay = limit } : segment);
+        }
+
+        // A wire that is not open continues when the network resumes it.
+        if (IsOpen && _segments.TryPeek(out Segment first))
+        {
+            Wait(first.Due - Now);
+        }
+    }
+
     private void Upload(Segment segment)
     {
         Uplink uplink = sender.Owner.Endpoint.Uplink;
@@ -112,9 +129,9 @@ internal sealed class Wire(TestNetwork network, ConnectionEnd sender)
 
     private void Add(Segment segment)
     {
-        Endpoint receiver = sender.Other.Owner.Endpoint;
-        TimeSpan time = network.DrawLatency() + receiver.Lag + receiver.Starvation;
-        _segments.Enqueue(segment with { Due = Now + time });
+        TimeSpan delay = sender.Other.Owner.Endpoint.Delay(this);
+        TimeSpan time = network.DrawLatency() + delay;
+        _segments.Enqueue(segment with { Due = Now + time, Delay = delay });
         if (!_isWaiting)
         {
             Wait(time);
@@ -153,6 +170,6 @@ internal sealed class Wire(TestNetwork network, ConnectionEnd sender)
         sender.OnArrived();
     }
 
-    /// <summary>Frames, or the end of the connection.</summary>
-    private readonly record struct Segment(SendChunk Frames, PeerSignal End, TimeSpan Due = default);
+    /// <summary>Frames, or the end of the connection. It is due after a delay in the receiver's process.</summary>
+    private readonly record struct Segment(SendChunk Frames, PeerSignal End, TimeSpan Due = default, TimeSpan Delay = default);
 }
