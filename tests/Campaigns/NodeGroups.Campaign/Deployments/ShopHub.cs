@@ -10,15 +10,14 @@ namespace NodeGroups.Campaign;
 internal sealed class ShopHub(Shop shop, INode node, HubLifetimeManager<Hub> manager, WarningLog log)
 {
     private const string Group = "customers";
+    private const int DropEvent = 1800;
     private const int GapEvent = 1801;
 
     public DeliveryRule Rule { get; } = new(shop, node, "the hub's message");
 
     public async Task ConnectClientAsync()
     {
-        log.Warned += (id, text) => Rule.OnGap(sender => id == GapEvent
-            && text.Contains("signalr:", StringComparison.Ordinal)
-            && text.Contains($"({sender.ToShortString()})@", StringComparison.Ordinal));
+        log.Warned += OnWarned;
         Client client = new($"{node.Id}", Rule);
         await manager.OnConnectedAsync(client);
         await manager.AddToGroupAsync(client.ConnectionId, Group);
@@ -32,6 +31,23 @@ internal sealed class ShopHub(Shop shop, INode node, HubLifetimeManager<Hub> man
         return shop.Referee.Random.Next(2) == 0
             ? manager.SendAllAsync("news", arguments)
             : manager.SendGroupAsync(Group, "news", arguments);
+    }
+
+    private void OnWarned(int id, string text)
+    {
+        Rule.OnGap(sender => id == GapEvent && Names(sender));
+
+        // A sender that stops cannot tell a receiver which it does not reach, so its own warning is the only report.
+        if (id == DropEvent && !shop.Ready.Exists(one => one.Hub == this))
+        {
+            foreach (ShopInstance other in shop.Ready.Where(one => Names(one.Node.Id)))
+            {
+                other.Hub.Rule.OnGap(sender => sender == node.Id && (shop.Ward.IsSick(sender) || shop.Ward.IsSick(other.Node.Id)));
+            }
+        }
+
+        bool Names(NodeId member) => text.Contains("signalr:", StringComparison.Ordinal)
+            && text.Contains($"({member.ToShortString()})@", StringComparison.Ordinal);
     }
 
     private sealed class Client(string id, DeliveryRule rule) : HubConnectionContext(

@@ -3,7 +3,7 @@ using Microsoft.Extensions.Hosting;
 namespace NodeGroups.Campaign;
 
 /// <summary>Users of one instance whose requests are so frequent that a stale session is read.</summary>
-internal sealed class BusyUsers(Shop shop, ShopSessions sessions, TimeProvider clock) : BackgroundService
+internal sealed class BusyUsers(Shop shop, INode node, ShopSessions sessions, TimeProvider clock) : BackgroundService
 {
     protected override Task ExecuteAsync(CancellationToken stoppingToken) => Task.WhenAll(
         RepeatAsync(sessions.ServeAsync, 2, stoppingToken), RepeatAsync(sessions.ReadAsync, 1, stoppingToken));
@@ -19,7 +19,7 @@ internal sealed class BusyUsers(Shop shop, ShopSessions sessions, TimeProvider c
             }
             catch (Exception exception)
             {
-                shop.Referee.Report($"A request has failed: {exception}");
+                shop.Referee.Report($"A request of {node.Name} has failed: {exception}");
             }
         }
     }
