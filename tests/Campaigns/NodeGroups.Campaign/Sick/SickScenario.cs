@@ -8,6 +8,9 @@ namespace NodeGroups.Campaign;
 /// sick, or the look-up of seed nodes fails. The healthy instances lose nothing, and afterwards all is as before.</summary>
 internal sealed class SickScenario
 {
+    /// <summary>The work of a run grows with the square of its instances, so few seeds have more.</summary>
+    private const int MostAfterScaling = 5;
+
     private static readonly TimeSpan s_recovery = TimeSpan.FromMinutes(1);
     private static readonly TimeSpan s_usualWrite = TimeSpan.FromMilliseconds(50);
 
@@ -17,6 +20,9 @@ internal sealed class SickScenario
     private readonly Fleet _fleet;
     private readonly Rollouts _rollouts;
     private Patient[] _patients = [];
+
+    /// <summary>The time by which all must be as before.</summary>
+    private TimeSpan _deadline;
 
     private SickScenario(TestCluster cluster, FaultPlan plan)
     {
@@ -28,7 +34,7 @@ internal sealed class SickScenario
             AddFurther = static services => services.AddHostedService<BusyUsers>().AddHostedService<DeathRule>(),
         };
         _fleet = new Fleet(_shop, ShopSettings.MostInstances);
-        _rollouts = new Rollouts(_shop, _fleet, FewestInstances, ShopSettings.MostInstances);
+        _rollouts = new Rollouts(_shop, _fleet, FewestInstances, MostAfterScaling);
 
         // A sickness ends with its process.
         _fleet.Retired += host => Array.Find(_patients, patient => patient.Host == host)?.Cure();
@@ -45,7 +51,7 @@ internal sealed class SickScenario
         _cluster.Always(_referee.AllRulesHold);
         _cluster.Log($"{_shop.Settings}");
         await _fleet.StartClusterAsync(
-            Math.Max(FewestInstances, plan.Hosts ?? _referee.Choose([2, 2, 3, 3, 3, 3, 4, 4, 4, 5, 8])));
+            Math.Max(FewestInstances, plan.Hosts ?? _referee.Choose([2, 2, 2, 2, 3, 3, 3, 3, 3, 3, 3, 3, 4, 4, 4, 4, 4, 5, 5, 8])));
 
         // Instances that have started apart count as cut for a while, which would excuse the first round.
         await _cluster.UntilAsync(() => !_shop.HadCutSince(_shop.Now), s_recovery);
@@ -56,6 +62,7 @@ internal sealed class SickScenario
             await (_fleet.HasName && _referee.Random.Next(4) == 0 ? FailLookUpsAsync() : SickenAsync());
             await _shop.CheckAtRestAsync();
             await CheckCopiesAsync();
+            await AwaitNoneSlowAsync();
             _shop.Ward.Clear();
         }
         while (_cluster.Elapsed < plan.Duration);
@@ -103,12 +110,12 @@ internal sealed class SickScenario
     private async Task AwaitRecoveryAsync(TimeSpan cured)
     {
         // A long deployment can end after the minute. Its last instance needs a moment, too.
-        TimeSpan deadline = TimeSpan.FromTicks(Math.Max((cured + s_recovery).Ticks, (_shop.Now + (s_recovery / 4)).Ticks));
+        _deadline = TimeSpan.FromTicks(Math.Max((cured + s_recovery).Ticks, (_shop.Now + (s_recovery / 4)).Ticks));
         for (int goodSeconds = 0; goodSeconds < 3;)
         {
             string? trouble = await FindTroubleAsync();
             goodSeconds = trouble is null ? goodSeconds + 1 : 0;
-            if (trouble is not null && _shop.Now > deadline)
+            if (trouble is not null && _shop.Now > _deadline)
             {
                 throw new InvalidOperationException($"A minute after the sickness, {trouble}.");
             }
@@ -140,6 +147,19 @@ internal sealed class SickScenario
         }
 
         return null;
+    }
+
+    private async Task AwaitNoneSlowAsync()
+    {
+        while (_fleet.Instances.Find(static host => host.Node.GetStatus().SlowMembers.Count > 0) is { } host)
+        {
+            if (_shop.Now > _deadline)
+            {
+                throw new InvalidOperationException($"A minute after the sickness, {host} still finds a member slow.");
+            }
+
+            await _cluster.DelayAsync(TimeSpan.FromSeconds(1));
+        }
     }
 
     private async Task CheckCopiesAsync()
