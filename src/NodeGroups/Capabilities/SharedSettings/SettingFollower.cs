@@ -19,7 +19,7 @@ internal sealed class SettingFollower(SettingIntake intake, SharedSections secti
         await Task.WhenAll(
             watchers.Select(watcher => loops.RunAsync("applying shared settings", () => FollowAsync(watcher), ended)))
             .ConfigureAwait(false);
-        await _access.WaitAsync().ConfigureAwait(false);
+        await _access.WaitAsync(CancellationToken.None).ConfigureAwait(false);
         _hasEnded = true;
         _access.Release();
     }
