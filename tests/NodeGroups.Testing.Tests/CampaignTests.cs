@@ -18,6 +18,7 @@ internal sealed class CampaignTests
         CreateCase("caches", CacheScenario.RunAsync),
         CreateCase("sessions", SessionScenario.RunAsync),
         CreateCase("deployments", DeploymentScenario.RunAsync),
+        CreateCase("sick", SickScenario.RunAsync),
     ];
 
     [Test]

@@ -13,6 +13,9 @@ internal sealed class DeliveryRule(Shop shop, INode receiver, string kind)
 
     private readonly Dictionary<long, Owed> _owed = [];
     private readonly Dictionary<NodeId, long> _latest = [];
+
+    /// <summary>The senders of which a gap was reported in a sickness, and nothing has come since.</summary>
+    private readonly HashSet<NodeId> _unheard = [];
     private long _countedLosses;
 
     public void OnSent(INode sender, long number)
@@ -32,6 +35,7 @@ internal sealed class DeliveryRule(Shop shop, INode receiver, string kind)
         }
 
         _latest[sender] = number;
+        _unheard.Remove(sender);
         _owed.Remove(number);
     }
 
@@ -48,6 +52,7 @@ internal sealed class DeliveryRule(Shop shop, INode receiver, string kind)
     /// <summary>Records a report that an unknown number of messages may be missing.</summary>
     public void OnGap(Func<NodeId, bool> concernsSender)
     {
+        _unheard.UnionWith(shop.Ready.Select(static one => one.Node.Id).Where(IsSickWith).Where(concernsSender));
         foreach (Owed owed in _owed.Values.Where(owed => concernsSender(owed.Sender)))
         {
             owed.IsReported = true;
@@ -64,9 +69,10 @@ internal sealed class DeliveryRule(Shop shop, INode receiver, string kind)
                 continue;
             }
 
-            bool isSick = shop.Ward.IsSick(receiver.Id) || shop.Ward.IsSick(owed.Sender);
+            // The report of a sender's loss also covers what it sends later, if it never returns.
+            owed.IsReported |= _unheard.Contains(owed.Sender) && !receiver.All.View.Contains(owed.Sender);
             string loss = $"{receiver.Name} lacks {kind} {number}, which {owed.SenderName} sent at {owed.Sent}";
-            if (!isSick && !owed.WasSenderKilled && !shop.HadFaultSince(owed.Sent))
+            if (!IsSickWith(owed.Sender) && !owed.WasSenderKilled && !shop.HadFaultSince(owed.Sent))
             {
                 shop.Referee.Report($"{loss}, without a fault.");
             }
@@ -80,6 +86,8 @@ internal sealed class DeliveryRule(Shop shop, INode receiver, string kind)
 
         _countedLosses = 0;
     }
+
+    private bool IsSickWith(NodeId sender) => shop.Ward.IsSick(receiver.Id) || shop.Ward.IsSick(sender);
 
     private sealed record Owed(NodeId Sender, string SenderName, TimeSpan Sent)
     {
