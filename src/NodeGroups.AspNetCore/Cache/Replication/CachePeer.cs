@@ -28,6 +28,9 @@ internal sealed class CachePeer(Peer node, Follower follower, TimeSpan foundAt)
     /// <summary>Gets or sets when the peer last answered, was found, or began to be awaited.</summary>
     public TimeSpan SilentSince { get; set; } = foundAt;
 
+    /// <summary>Gets or sets whether the peer's last answer has said that this instance is slow.</summary>
+    public bool FindsThisSlow { get; set; }
+
     /// <summary>Gets or sets whether the loop runs that pulls from the peer.</summary>
     public bool IsFollowed { get; set; }
 

@@ -63,6 +63,7 @@ internal sealed partial class CacheReplica
             {
                 IsBehind = asker.IsExpected,
                 HasStarted = _roster.HasStarted,
+                FindsAskerSlow = _node.IsSlow(asker.Node.Id),
                 Peers = pull.IsInStep ? [] : _roster.ListActive(now),
             };
         }
@@ -209,7 +210,7 @@ internal sealed partial class CacheReplica
 
             sentAt = ReadClock();
             round = _roster.Round;
-            pull = _roster.CreatePull(peer, _isLeaving, sentAt) with { NeedsNoLease = AcceptsJudgementOf(peer) };
+            pull = _roster.CreatePull(peer, _isLeaving, sentAt) with { NeedsNoLease = AdmitsSlowness() };
             number = _roster.LastPull;
             timeout = ChooseTimeout(peer, sentAt);
             abandoned = peer.PatientPull?.Abandon.Token ?? CancellationToken.None;
@@ -227,6 +228,7 @@ internal sealed partial class CacheReplica
         lock (_lock)
         {
             peer.PatientPull = null;
+            peer.FindsThisSlow = page?.FindsAskerSlow ?? peer.FindsThisSlow;
 
             // After a pause, an answer may have waited in the socket, and a time-out says nothing about the peer.
             TimeSpan now = ReadClock();
@@ -253,10 +255,10 @@ internal sealed partial class CacheReplica
         }
     }
 
-    /// <summary>Returns whether a peer may withhold its lease. A slow one may take its own delay for ours, and then every
-    /// caller here would wait for it. So it needs a prompt one that agrees.</summary>
-    private bool AcceptsJudgementOf(CachePeer peer) => !_node.IsSlow(peer.Node.Id)
-        || _roster.Peers.Any(other => other.Standing == PeerStanding.Withholding && !_node.IsSlow(other.Node.Id));
+    /// <summary>Returns whether this instance agrees that it is the slow one. A peer behind a bad link takes its own delay
+    /// for ours, and if it withheld its lease, every caller here would wait for it. So it takes two prompt ones.</summary>
+    private bool AdmitsSlowness() => _promptness.Pace.IsSlow
+        || _roster.Peers.Count(peer => peer.FindsThisSlow && !_node.IsSlow(peer.Node.Id)) >= 2;
 
     /// <summary>Chooses the time-out of a pull. One that a late instance cannot meet would make a cut of its delay.</summary>
     private TimeSpan ChooseTimeout(CachePeer peer, TimeSpan now)

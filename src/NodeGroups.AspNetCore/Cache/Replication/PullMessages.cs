@@ -38,6 +38,9 @@ internal sealed record Page(IReadOnlyList<EntryPart> Parts, long Cursor, bool Is
     /// <summary>Gets whether the answerer has had its first copy.</summary>
     public bool HasStarted { get; init; }
 
+    /// <summary>Gets whether the answerer finds the asker slow. Instances of 0.1.1752 never do.</summary>
+    public bool FindsAskerSlow { get; init; }
+
     /// <summary>Gets how far the asker has the changes of writers once it has this page.</summary>
     public IReadOnlyList<WriterProgress> Known { get; init; } = [];
 

@@ -88,6 +88,12 @@ internal static class PullMethod
             {
                 WritePart(ref writer, part);
             }
+
+            // Only if it is true, so that a page is otherwise that of 0.1.1752.
+            if (value.FindsAskerSlow)
+            {
+                writer.WriteBoolean(true);
+            }
         }
 
         protected override Page? Read(ref WireReader reader) =>
@@ -104,6 +110,7 @@ internal static class PullMethod
                     IsLease = isLease,
                     IsBehind = isBehind,
                     HasStarted = hasStarted,
+                    FindsAskerSlow = reader.TryReadBoolean(out bool findsAskerSlow) && findsAskerSlow,
                     Known = known,
                     Peers = peers,
                     EvictedAge = evicted == 0 ? null : new TimeSpan((long)evicted - 1),
