@@ -31,7 +31,7 @@ internal sealed class Probe(
     /// <summary>Whether the target refused a connection from this node meanwhile.</summary>
     public bool IsRefused { get; set; }
 
-    /// <summary>Whether data of the target has arrived meanwhile.</summary>
+    /// <summary>Whether data of the target has arrived since the probe started or was postponed.</summary>
     public bool HasSeenData { get; set; }
 
     /// <summary>Whether another node has reported the target dead meanwhile.</summary>
@@ -49,8 +49,12 @@ internal sealed class Probe(
     /// <summary>When the next step is due.</summary>
     public MonotonicTime Deadline => IsIndirect ? EndDeadline : DirectDeadline;
 
-    /// <summary>Lets the probe last a little longer.</summary>
-    public void Postpone(MonotonicTime now) => EndDeadline = now + settings.ProbeTimeout;
+    /// <summary>Lets the probe last another interval.</summary>
+    public void Postpone(MonotonicTime now)
+    {
+        EndDeadline = now + settings.ProbeInterval;
+        HasSeenData = false;
+    }
 
     /// <summary>Lets the probe last a number of intervals, if that is longer than it has.</summary>
     public bool TryExtend(int intervals)

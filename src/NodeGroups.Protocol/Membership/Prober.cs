@@ -37,6 +37,7 @@ internal sealed class Prober(
     private readonly ProbeRound _round = new(self, table, random);
     private uint _sequence;
     private MonotonicTime _nextProbe = MonotonicTime.Zero;
+    private (long Count, MonotonicTime TravelUntil) _chunks;
 
     /// <summary>Lifeguard's multiplier, from 0, the best, to 8.</summary>
     public int LocalHealth { get; private set; }
@@ -100,6 +101,7 @@ internal sealed class Prober(
     public void Advance(IProbeContext context)
     {
         MonotonicTime now = context.Now;
+        WatchChunks(now);
         foreach (Probe probe in _probes.ToArray())
         {
             if (probe.DirectDeadline <= now)
@@ -283,6 +285,15 @@ internal sealed class Prober(
         }
     }
 
+    private void WatchChunks(MonotonicTime now)
+    {
+        long count = counters.ChunksSent + counters.ChunksReceived;
+        if (count != _chunks.Count)
+        {
+            _chunks = (count, now + (settings.ProbeInterval * LocalHealthLimit));
+        }
+    }
+
     private bool IsVerifierOf(Member member) => table.IsLarge
         ? table.NeighboursOf(self).Contains(member.Id)
         : random.NextInt32(table.PresentCount) < Verifiers;
@@ -362,7 +373,8 @@ internal sealed class Prober(
 
     private void Fail(Probe probe, IProbeContext context)
     {
-        if (!probe.IsRefused && context.Pace.Explains(context.Now - probe.Started))
+        // The answer may be waiting behind the member's data, or in this process.
+        if (!probe.IsRefused && (probe.HasSeenData || context.Pace.Explains(context.Now - probe.Started)))
         {
             probe.Postpone(context.Now);
             return;
@@ -371,8 +383,10 @@ internal sealed class Prober(
         LocalHealth = Math.Min(LocalHealthLimit, LocalHealth + probe.Helpers.Count);
 
         // Silent helpers point to an overload. Each suspicion is work for all members, so among many, false ones would
-        // keep it going. There, the worse health already counts for the probe that has shown it.
-        if (table.IsLarge && probe is { IsRefused: false, Helpers.Count: > 0 } && probe.TryExtend(Patience))
+        // keep it going. There, the worse health already counts for the probe that has shown it. So it does while
+        // chunks travel, which fill the link of a member that sends this node nothing.
+        bool expectsLoad = table.IsLarge || context.Now < _chunks.TravelUntil;
+        if (expectsLoad && probe is { IsRefused: false, Helpers.Count: > 0 } && probe.TryExtend(Patience))
         {
             return;
         }
@@ -380,11 +394,6 @@ internal sealed class Prober(
         _probes.Remove(probe);
         counters.ProbesFailed++;
         context.OnMissed(probe.Target.Id);
-        if (probe is { HasSeenData: true, IsRefused: false })
-        {
-            return;
-        }
-
         context.Suspect(probe.Target.Id, probe.Confirmations, probe.Refusals, probe.IsRefused);
         if (!table.IsLarge)
         {
