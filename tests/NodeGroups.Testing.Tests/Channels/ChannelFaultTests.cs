@@ -42,6 +42,21 @@ internal sealed class ChannelFaultTests
         });
 
     [Test]
+    public Task Starved_sender_should_wait_rather_than_drop_messages() => TestCluster.RunAsync(1, static async cluster =>
+    {
+        Pair pair = await Pair.OpenAsync(cluster);
+        pair.Sender.Starve(Seconds(2));
+        Task sending = pair.SendAsync(1, 20, Megabyte);
+
+        await cluster.DelayAsync(Seconds(15));
+        pair.Sender.Starve(TimeSpan.Zero);
+        await sending;
+
+        await cluster.UntilAsync(() => pair.Seen.Contains("20"));
+        Assert.That(pair.TakeSeen().Where(one => one != "lost"), Is.EqualTo(Numbers(1, 20)));
+    });
+
+    [Test]
     public Task Gap_should_follow_the_last_lost_message_when_only_the_receiver_has_given_up() =>
         TestCluster.RunManyAsync([1, 2, 3, 4, 5, 6, 7, 8], static async cluster =>
         {

@@ -210,6 +210,9 @@ internal sealed class ChannelLink
         return (greeting, ChannelMethods.WritePooled(greeting));
     }
 
+    /// <summary>Messages for a stalled member are dropped, so this node's own delay must not make one.</summary>
+    private bool IsStall(TimeSpan waited) => waited >= ChannelLimits.Stall && !_context.Runtime.Pace.Explains(waited);
+
     /// <summary>Takes the outcome of a request.</summary>
     /// <returns>Whether the member is ready for a batch.</returns>
     private bool Take(ChannelRequest request, ChannelReply? reply)
@@ -236,8 +239,7 @@ internal sealed class ChannelLink
         }
 
         TimeProvider time = _context.Options.TimeProvider;
-        Outbox.SetStalled(
-            _waitingSince is { } since && (HasFailed || time.GetElapsedTime(since) >= ChannelLimits.Stall));
+        Outbox.SetStalled(_waitingSince is { } since && (HasFailed || IsStall(time.GetElapsedTime(since))));
 
         bool isLeftBehind = Outbox.IsLeftBehind;
         if (isLeftBehind && !_wasLeftBehind)

@@ -71,9 +71,6 @@ internal sealed class NodeContext(NodeRuntime runtime, NodeOptions options, Pend
 
     public bool IsStopping => _isStopping;
 
-    /// <inheritdoc cref="OwnPace.IsLate"/>
-    public bool IsLate => runtime.Platform.Promptness.Pace.IsLate;
-
     /// <inheritdoc cref="INodeLoop.IsSlow"/>
     public bool IsSlow(NodeId member) => runtime.IsSlow(member);
 

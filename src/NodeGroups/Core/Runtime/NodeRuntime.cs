@@ -81,6 +81,9 @@ internal sealed class NodeRuntime : INodeLoop, IDisposable
 
     public MonotonicTime BatchStarted { get; private set; }
 
+    /// <summary>Gets how promptly the process runs. On a clock that a test moves, real delays mean nothing.</summary>
+    public OwnPace Pace => _timeProvider.FollowsPlatformClock ? Platform.Promptness.Pace : default;
+
     public TimeSpan Uptime => _timeProvider.GetElapsedTime(_origin);
 
     /// <summary>Sets what carries out the machine's effects. Its parts need the loop, so they are built after
@@ -296,13 +299,12 @@ internal sealed class NodeRuntime : INodeLoop, IDisposable
 
     private void Advance()
     {
-        // On a clock that a test moves, real delays mean nothing.
         if (_timeProvider.FollowsPlatformClock)
         {
             Platform.Promptness.Check(_timer.LatenessAt(BatchStarted));
-            Machine.Pace = Platform.Promptness.Pace;
         }
 
+        Machine.Pace = Pace;
         Machine.Advance(BatchStarted, Effects);
         _slowMembers.Update();
     }
