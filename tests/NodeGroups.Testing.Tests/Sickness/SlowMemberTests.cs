@@ -81,12 +81,12 @@ internal sealed class SlowMemberTests
             Assert.That(reporter.Node.GetHealth().IsReady, Is.True);
         }
 
-        Assert.That(MeasureSlowMembers(), Is.EquivalentTo(["w1 w4 1", "w2 w4 1", "w3 w4 1"]));
+        Assert.That(MeasureSlowMembers(), Is.EquivalentTo(["w1 w4 1", "w2 w4 1", "w3 w4 1", "w4  0"]));
         Assert.That(cluster.Transcript, Has.Exactly(3).Match(@"w4\(.* is slow"));
 
         hosts[3].Lag = TimeSpan.Zero;
         await cluster.DelayAsync(Seconds(30));
-        Assert.That(MeasureSlowMembers(), Is.Empty);
+        Assert.That(MeasureSlowMembers(), Is.EquivalentTo(["w1  0", "w2  0", "w3  0", "w4  0"]));
         Assert.That(cluster.Transcript, Has.Exactly(3).Match(@"w4\(.* is no slower"));
     });
 

@@ -87,7 +87,8 @@ internal sealed class NodeInstruments : IDisposable
     private static IEnumerable<(string Name, long Count)> CountSlow(IMeasuredNode node) => node.Members
         .Where(member => node.SlowMembers.Contains(member.Id))
         .CountBy(static member => member.Name)
-        .Select(static named => (named.Key, (long)named.Value));
+        .Select(static named => (named.Key, (long)named.Value))
+        .DefaultIfEmpty((string.Empty, 0));
 
     private static IEnumerable<(string Route, long Count)> CountPlanned(IMeasuredNode node) =>
     [

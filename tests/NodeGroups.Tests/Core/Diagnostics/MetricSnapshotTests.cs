@@ -20,6 +20,7 @@ internal sealed class MetricSnapshotTests
         nodegroups.handlers.failed LongSum {run}: rpc.method
         nodegroups.members LongGauge {member}: nodegroups.status
         nodegroups.members.keys LongGauge {member}: nodegroups.key
+        nodegroups.members.slow LongGauge {member}: nodegroups.member
         nodegroups.messages.loss DoubleGauge 1:
         nodegroups.network.io LongSum By: network.io.direction
         nodegroups.owners.keys LongGauge {key}:
