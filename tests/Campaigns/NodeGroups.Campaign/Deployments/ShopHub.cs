@@ -12,6 +12,10 @@ internal sealed class ShopHub(Shop shop, INode node, HubLifetimeManager<Hub> man
     private const string Group = "customers";
     private const int DropEvent = 1800;
     private const int GapEvent = 1801;
+    private const int UnconfirmedEvent = 1826;
+
+    /// <summary>The warnings that a member has not confirmed this server's first client, which may miss its messages.</summary>
+    private readonly List<string> _unconfirmed = [];
 
     public DeliveryRule Rule { get; } = new(shop, node, "the hub's message");
 
@@ -26,15 +30,31 @@ internal sealed class ShopHub(Shop shop, INode node, HubLifetimeManager<Hub> man
     public Task SendAsync()
     {
         long number = shop.Referee.NextNumber();
-        shop.Ready.ForEach(instance => instance.Hub.Rule.OnSent(node, number));
+        foreach (ShopInstance instance in shop.Ready.Where(one => !one.Hub.HasWarnedOf(node.Id)))
+        {
+            instance.Hub.Rule.OnSent(node, number);
+        }
+
         object[] arguments = [node.Id.High, node.Id.Low, number];
         return shop.Referee.Random.Next(2) == 0
             ? manager.SendAllAsync("news", arguments)
             : manager.SendGroupAsync(Group, "news", arguments);
     }
 
+    private static bool Mentions(string text, NodeId member) =>
+        text.Contains($"({member.ToShortString()})@", StringComparison.Ordinal);
+
+    private bool HasWarnedOf(NodeId sender) =>
+        (shop.Ward.IsLate(sender) || shop.Ward.IsLate(node.Id)) && _unconfirmed.Exists(text => Mentions(text, sender));
+
     private void OnWarned(int id, string text)
     {
+        if (id == UnconfirmedEvent)
+        {
+            _unconfirmed.Add(text);
+            Rule.OnGap(HasWarnedOf);
+        }
+
         Rule.OnGap(sender => id == GapEvent && Names(sender));
 
         // A sender that stops cannot tell a receiver which it does not reach, so its own warning is the only report.
@@ -46,8 +66,7 @@ internal sealed class ShopHub(Shop shop, INode node, HubLifetimeManager<Hub> man
             }
         }
 
-        bool Names(NodeId member) => text.Contains("signalr:", StringComparison.Ordinal)
-            && text.Contains($"({member.ToShortString()})@", StringComparison.Ordinal);
+        bool Names(NodeId member) => text.Contains("signalr:", StringComparison.Ordinal) && Mentions(text, member);
     }
 
     private sealed class Client(string id, DeliveryRule rule) : HubConnectionContext(
