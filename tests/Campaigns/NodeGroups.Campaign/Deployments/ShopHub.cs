@@ -62,7 +62,8 @@ internal sealed class ShopHub(Shop shop, INode node, HubLifetimeManager<Hub> man
         {
             foreach (ShopInstance other in shop.Ready.Where(one => Names(one.Node.Id)))
             {
-                other.Hub.Rule.OnGap(sender => sender == node.Id && (shop.Ward.IsSick(sender) || shop.Ward.IsSick(other.Node.Id)));
+                other.Hub.Rule.OnGap(
+                    sender => sender == node.Id && (shop.Ward.IsSick(sender) || shop.Ward.IsSick(other.Node.Id)));
             }
         }
 

@@ -51,7 +51,9 @@ internal sealed class SickScenario
         _cluster.Always(_referee.AllRulesHold);
         _cluster.Log($"{_shop.Settings}");
         await _fleet.StartClusterAsync(
-            Math.Max(FewestInstances, plan.Hosts ?? _referee.Choose([2, 2, 2, 2, 3, 3, 3, 3, 3, 3, 3, 3, 4, 4, 4, 4, 4, 5, 5, 8])));
+            Math.Max(
+                FewestInstances,
+                plan.Hosts ?? _referee.Choose([2, 2, 2, 2, 3, 3, 3, 3, 3, 3, 3, 3, 4, 4, 4, 4, 4, 5, 5, 8])));
 
         // Instances that have started apart count as cut for a while, which would excuse the first round.
         await _cluster.UntilAsync(() => !_shop.HadCutSince(_shop.Now), s_recovery);
@@ -168,7 +170,8 @@ internal sealed class SickScenario
             _fleet.Instances.Select(host => _shop.Sessions.ReadAllAsync(host.Name, host.Get<IDistributedCache>())));
         if (!copies.All(copy => copy.SequenceEqual(copies[0])))
         {
-            _referee.Report($"The copies differ at rest: {string.Join(" | ", copies.Select(static copy => string.Join(',', copy)))}");
+            _referee.Report(
+                $"The copies differ at rest: {string.Join(" | ", copies.Select(static copy => string.Join(',', copy)))}");
         }
     }
 }

@@ -114,7 +114,8 @@ internal static class SickCommand
     private static void Print(List<Tally[]> tallies, string[] caches, TextWriter output)
     {
         output.WriteLine("The times are those of the healthy instances, in milliseconds.");
-        output.WriteLine("| One instance is | Cache | Counts | Gone back | Refused by it | By others | Median | 90 % | Slowest |");
+        output.WriteLine(
+            "| One instance is | Cache | Counts | Gone back | Refused by it | By others | Median | 90 % | Slowest |");
         output.WriteLine("| --- | --- | ---: | ---: | ---: | ---: | ---: | ---: | ---: |");
         foreach ((string phase, Tally[] pair) in s_phases.Select(one => one.Name).Zip(tallies))
         {
