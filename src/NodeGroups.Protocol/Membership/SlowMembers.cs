@@ -24,10 +24,10 @@ internal sealed class SlowMembers(MembershipState state)
 
     /// <summary>The members with evidence against them, in its order.</summary>
     private readonly List<NodeId> _accused = [];
-    private volatile NodeId[] _current = [];
 
-    /// <summary>The slow members. Immutable, and replaced only when they change. Any thread may read it.</summary>
-    public NodeId[] Current => _current;
+    /// <summary>The slow members. Immutable, and replaced only when they change. Other threads may read a slightly old
+    /// value.</summary>
+    public NodeId[] Current { get; private set; } = [];
 
     /// <summary>The number of members with a history.</summary>
     public int Count => _histories.Count;
@@ -35,7 +35,7 @@ internal sealed class SlowMembers(MembershipState state)
     private int ProbedCount => state.Table.NeighboursOf(state.Self.Id).Length;
 
     /// <summary>Returns whether a member is slow. Any thread may call it.</summary>
-    public bool Contains(NodeId member) => Array.IndexOf(_current, member) >= 0;
+    public bool Contains(NodeId member) => Array.IndexOf(Current, member) >= 0;
 
     /// <summary>Records the end of a probe.</summary>
     /// <param name="member">The probed member.</param>
@@ -143,7 +143,7 @@ internal sealed class SlowMembers(MembershipState state)
 
     private void Update()
     {
-        if (_accused.Count == 0 && _current.Length == 0)
+        if (_accused.Count == 0 && Current.Length == 0)
         {
             return;
         }
@@ -152,9 +152,9 @@ internal sealed class SlowMembers(MembershipState state)
 
         // If most members are late, there is none to prefer.
         NodeId[] slow = 2 * _accused.Count > ProbedCount + 1 ? [] : [.. _accused];
-        if (!slow.SequenceEqual(_current))
+        if (!slow.SequenceEqual(Current))
         {
-            _current = slow;
+            Current = slow;
         }
     }
 
