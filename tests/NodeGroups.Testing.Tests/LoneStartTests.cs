@@ -36,6 +36,27 @@ internal sealed class LoneStartTests
         });
 
     [Test]
+    public Task Instance_that_could_not_ask_should_not_start_with_another_new_one() =>
+        TestCluster.RunAsync(1, static async cluster =>
+        {
+            Registry registry = new();
+            TestHost old = await StartWithValueAsync(cluster, "old", registry.Use);
+            registry.Listed.Add(old.Address);
+            registry.Answer = Answer.Throws;
+            Task<TestHost> first = StartAsync(cluster, "first", registry.Use);
+            await cluster.DelayAsync(Seconds(3));
+
+            Registry partial = new();
+            partial.Listed.Add(cluster.Hosts[1].Address);
+            Task<TestHost> second = StartAsync(cluster, "second", partial.Use);
+            await Task.WhenAny(first, cluster.DelayAsync(Seconds(5)));
+            registry.Answer = Answer.Lists;
+
+            Assert.That(await CountValuesAsync(await first), Is.EqualTo(1));
+            Assert.That(await CountValuesAsync(await second), Is.EqualTo(1));
+        });
+
+    [Test]
     public Task New_instance_should_wait_for_a_listed_one_that_stalls([Values] bool usesFolder) =>
         TestCluster.RunAsync(1, usesFolder, static async (cluster, usesFolder) =>
         {

@@ -85,6 +85,22 @@ internal sealed class Joiner
         HurryJoin(now);
     }
 
+    /// <summary>Records what the names and sources have answered.</summary>
+    public void OnLookUp(ReportSeedLookUp lookUp, MonotonicTime now)
+    {
+        _seeds.OnLookUp(lookUp);
+
+        // A node that could not ask must not start a cluster with another joining node either.
+        if (lookUp is { IsComplete: false, Listed.Count: 0 })
+        {
+            Listening.Hold(_seeds.EndOfDoubt);
+        }
+        else
+        {
+            Listening.Release(now);
+        }
+    }
+
     /// <summary>Handles what the transport noticed at an address.</summary>
     public void OnSignal(NodeAddress address, PeerSignal signal, MonotonicTime now)
     {

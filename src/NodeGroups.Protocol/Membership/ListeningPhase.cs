@@ -7,6 +7,9 @@ internal sealed class ListeningPhase(TimeSpan duration)
 {
     private readonly HashSet<NodeId> _running = [];
 
+    /// <summary>When the phase would end without <see cref="Hold"/>; null if it is not held.</summary>
+    private MonotonicTime? _usualEnd;
+
     /// <summary>Whether the phase lasts.</summary>
     public bool IsActive => !Deadline.IsNever;
 
@@ -16,6 +19,26 @@ internal sealed class ListeningPhase(TimeSpan duration)
     /// <summary>Starts the phase, unless its duration is zero.</summary>
     public void Start(MonotonicTime now) => Deadline = duration > TimeSpan.Zero ? now + duration : MonotonicTime.Never;
 
+    /// <summary>Lets the phase last until a time, unless it is released before.</summary>
+    public void Hold(MonotonicTime until)
+    {
+        if (IsActive)
+        {
+            _usualEnd ??= Deadline;
+            Deadline = MonotonicTime.Max(Deadline, until);
+        }
+    }
+
+    /// <summary>Ends a hold. If the usual time is over, it starts again, so that running members can answer.</summary>
+    public void Release(MonotonicTime now)
+    {
+        if (_usualEnd is { } end)
+        {
+            Deadline = now < end ? end : now + duration;
+            _usualEnd = null;
+        }
+    }
+
     /// <summary>Records a ping, which shows that its sender is a running member.</summary>
     public void OnPing(NodeId sender, MonotonicTime now)
     {
@@ -23,6 +46,7 @@ internal sealed class ListeningPhase(TimeSpan duration)
         {
             // The member's table follows.
             Deadline = now + duration;
+            _usualEnd = null;
         }
     }
 
@@ -33,6 +57,7 @@ internal sealed class ListeningPhase(TimeSpan duration)
     public void End()
     {
         _running.Clear();
+        _usualEnd = null;
         Deadline = MonotonicTime.Never;
     }
 }

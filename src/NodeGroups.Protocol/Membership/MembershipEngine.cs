@@ -263,8 +263,8 @@ internal sealed class MembershipEngine
         }
     }
 
-    /// <inheritdoc cref="SeedNodes.OnLookUp"/>
-    public void OnSeedLookUp(ReportSeedLookUp lookUp) => _joiner.Seeds.OnLookUp(lookUp);
+    /// <inheritdoc cref="Joiner.OnLookUp"/>
+    public void OnSeedLookUp(ReportSeedLookUp lookUp) => _joiner.OnLookUp(lookUp, _state.Now);
 
     /// <summary>Replaces the seed nodes.</summary>
     public void SetSeeds(IReadOnlyList<NodeAddress> seeds) => _joiner.SetSeeds(seeds, _state.Now);

@@ -67,6 +67,9 @@ internal sealed class SeedNodes(MachineSettings settings)
         _ => MonotonicTime.Never,
     };
 
+    /// <summary>When this node stops waiting for a cluster that may be running.</summary>
+    public MonotonicTime EndOfDoubt => _dueInDoubt;
+
     /// <summary>Starts to wait for an answer.</summary>
     public void Start(MonotonicTime now)
     {
