@@ -72,7 +72,10 @@ internal sealed partial class CacheReplica
     /// <summary>Returns whether writes stop waiting for an asker. That takes another instance which is there to confirm
     /// them.</summary>
     private bool WithholdsLease(CachePeer asker, Pull pull, TimeSpan now) =>
-        pull.NeedsNoLease && _node.IsSlow(asker.Node.Id) && HasPromptFollower(now);
+        pull.NeedsNoLease && IsSlowOrDeclaredDead(asker.Node.Id) && HasPromptFollower(now);
+
+    /// <summary>An instance can be so late that it is declared dead again and again, while its pulls keep arriving.</summary>
+    private bool IsSlowOrDeclaredDead(NodeId asker) => _node.IsSlow(asker) || !_node.Node.All.View.Contains(asker);
 
     private bool HasPromptFollower(TimeSpan now) => _roster.Peers.Any(
         peer => peer.Follower.LeaseEnd > now && !peer.Follower.IsLeaving && !_node.IsSlow(peer.Node.Id));
@@ -257,7 +260,7 @@ internal sealed partial class CacheReplica
 
     /// <summary>Returns whether this instance agrees that it is the slow one. A peer behind a bad link takes its own delay
     /// for ours, and if it withheld its lease, every caller here would wait for it. So it takes two prompt ones.</summary>
-    private bool AdmitsSlowness() => _promptness.Pace.IsSlow
+    private bool AdmitsSlowness() => _promptness.Pace is { IsSlow: true } or { IsLate: true }
         || _roster.Peers.Count(peer => peer.FindsThisSlow && !_node.IsSlow(peer.Node.Id)) >= 2;
 
     /// <summary>Chooses the time-out of a pull. One that a late instance cannot meet would make a cut of its delay.</summary>
