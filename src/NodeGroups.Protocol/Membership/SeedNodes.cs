@@ -90,6 +90,15 @@ internal sealed class SeedNodes(MachineSettings settings)
     /// <summary>Waits anew for an answer, from some time on.</summary>
     public void PostponeLoneStart(MonotonicTime from) => _due = MonotonicTime.Max(_due, from + _wait);
 
+    /// <summary>Waits anew if the answer of a seed node may only be waiting in this process.</summary>
+    public void PostponeIfLate(OwnPace pace, MonotonicTime now)
+    {
+        if (pace.Explains(_wait) && _others.Exists(MayHaveNode))
+        {
+            OnSuspended(now);
+        }
+    }
+
     /// <summary>Waits anew after this process was suspended, as it could neither dial nor read an answer.</summary>
     public void OnSuspended(MonotonicTime now) =>
         _due = MonotonicTime.Max(_due, MonotonicTime.Min(now + _wait, _dueInDoubt));
@@ -217,10 +226,10 @@ internal sealed class SeedNodes(MachineSettings settings)
 
         // An address that a node has listed proves nothing: its port may have gone to any other program.
         bool IsTrusted(NodeAddress seed) => settings.Listing == SeedListing.None || settings.Seeds.Contains(seed);
-
-        bool MayHaveNode(NodeAddress seed) =>
-            seed != settings.Address && StateOf(seed) is SeedState.Silent or SeedState.Connected;
     }
+
+    private bool MayHaveNode(NodeAddress seed) =>
+        seed != settings.Address && StateOf(seed) is SeedState.Silent or SeedState.Connected;
 
     private SeedState StateOf(NodeAddress seed) => _states.GetValueOrDefault(seed);
 

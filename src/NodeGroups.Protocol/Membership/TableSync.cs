@@ -54,6 +54,11 @@ internal sealed class TableSync(MembershipState state, Joiner joiner, StartupPha
 
         if (joiner.LoneStart <= state.Now)
         {
+            joiner.Seeds.PostponeIfLate(state.Pace, state.Now);
+        }
+
+        if (joiner.LoneStart <= state.Now)
+        {
             OnJoined(joiner.StartAlone() ? ProtocolNoticeKind.StartedAlone : ProtocolNoticeKind.Began);
         }
 

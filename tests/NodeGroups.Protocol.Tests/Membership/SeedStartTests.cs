@@ -208,6 +208,16 @@ internal sealed class SeedStartTests
         return FindStart(node);
     }
 
+    [TestCase(PeerSignal.Connected, ExpectedResult = 24)]
+    [TestCase(PeerSignal.Refused, ExpectedResult = 5)]
+    public double Late_node_should_wait_longer_for_a_seed_node_whose_port_is_not_closed(PeerSignal signal)
+    {
+        LoneMachine node = new(Other, Own);
+        node.Machine.Pace = new OwnPace(Delay: TimeSpan.FromSeconds(1), Spell: TimeSpan.FromSeconds(3));
+        node.Execute(new ReportPeerSignal(new Peer(NodeId.None, Other), signal));
+        return FindStart(node);
+    }
+
     /// <returns>The second in which the node starts alone.</returns>
     private static double FindStart(LoneMachine node)
     {
