@@ -41,7 +41,8 @@ public sealed class NodeMachine
             id => _membership.Table.Find(id) is { IsPresent: true },
             () => Pace.IsLate,
             id => Slow.Contains(id) || _membership.Table.Find(id) is { Status: MemberStatus.Suspect });
-        _links = new PeerLinks(settings.Gossip, settings.Membership.ProbeInterval, _membership.Table, _effects);
+        _links = new PeerLinks(
+            settings.Gossip, settings.Membership.ProbeInterval, _membership.Table, _membership.QueryLink);
         _groups = new GroupViews(settings, _membership, _gossip, Counters, _effects);
         _calls = new CallTable(settings, Counters, _effects);
         _lost = new LostPeers(_membership, _calls);
@@ -226,6 +227,11 @@ public sealed class NodeMachine
         {
             _membership.Advance();
             _gossip.Advance(now);
+        }
+
+        while (_membership.TryTakeSilentLink(out NodeId silent))
+        {
+            _links.OnSilent(silent);
         }
 
         if (!_membership.HasLeft && _links.TryStartCheck(now))

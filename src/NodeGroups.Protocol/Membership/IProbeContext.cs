@@ -29,4 +29,7 @@ internal interface IProbeContext
 
     /// <summary>Records that a probe has ended without the member's own answer.</summary>
     void OnMissed(NodeId target);
+
+    /// <summary>Records that a member has not answered <see cref="Prober.QueryLink"/>.</summary>
+    void OnLinkSilent(NodeId target);
 }

@@ -12,6 +12,7 @@ internal sealed class MemberTransitions(
 
     private readonly SuspicionTracker _suspicions = new(state.Settings);
     private readonly Queue<(Member Member, bool IsReplaced)> _lost = [];
+    private readonly Queue<NodeId> _silentLinks = [];
 
     /// <inheritdoc/>
     public MonotonicTime Now => state.Now;
@@ -128,6 +129,9 @@ internal sealed class MemberTransitions(
     /// address.</summary>
     public bool TryTakeLost(out (Member Member, bool IsReplaced) lost) => _lost.TryDequeue(out lost);
 
+    /// <summary>Takes a member that has not answered <see cref="Prober.QueryLink"/>.</summary>
+    public bool TryTakeSilentLink(out NodeId member) => _silentLinks.TryDequeue(out member);
+
     /// <summary>Returns whether a member that has left still finishes its calls: its connection is open.</summary>
     public bool IsFinishing(Member gone) =>
         gone.Status == MemberStatus.Left && state.Connected.IsConnected(gone.Id);
@@ -171,6 +175,9 @@ internal sealed class MemberTransitions(
 
     /// <inheritdoc/>
     public void OnMissed(NodeId target) => slow.OnProbed(target, roundTrip: null);
+
+    /// <inheritdoc/>
+    public void OnLinkSilent(NodeId target) => _silentLinks.Enqueue(target);
 
     private static string Describe(DeathCause cause) => cause switch
     {

@@ -115,6 +115,12 @@ internal sealed class MembershipEngine
         return pause;
     }
 
+    /// <inheritdoc cref="Prober.QueryLink"/>
+    public void QueryLink(Member member) => _prober.QueryLink(member, _transitions);
+
+    /// <inheritdoc cref="MemberTransitions.TryTakeSilentLink"/>
+    public bool TryTakeSilentLink(out NodeId member) => _transitions.TryTakeSilentLink(out member);
+
     /// <summary>Starts the node.</summary>
     public void Start(MonotonicTime now)
     {

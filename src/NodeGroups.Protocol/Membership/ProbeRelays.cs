@@ -1,9 +1,14 @@
 namespace NodeGroups.Protocol.Membership;
 
-/// <summary>The pings that this node sends as a helper of others.</summary>
+/// <summary>The pings that this node sends for a requester, and that suspect no member: as the helper of another node,
+/// or for its own gossip, which needs a direct link.</summary>
 internal sealed class ProbeRelays
 {
     private const int Limit = 1024;
+
+    /// <summary>Far from the sequences of probes and of discovery.</summary>
+    private const uint LinkSequence = 1u << 31;
+
     private readonly List<Relay> _relays = [];
 
     /// <summary>Whether no further ping can start.</summary>
@@ -39,29 +44,55 @@ internal sealed class ProbeRelays
         TimeSpan patience,
         IProbeContext context)
     {
-        _relays.Add(new Relay(sequence, requester, requestSequence, target.Id, context.Now + patience));
+        _relays.Add(new Relay(sequence, requester, requestSequence, target.Id, context.Now, patience));
         context.Send(target.ToPeer(), new Ping(sequence, context.Piggyback(target.Id)));
     }
 
-    /// <summary>Reports to the requesters which members did not answer in time.</summary>
-    public void Advance(IProbeContext context) => _relays.FindAll(relay => relay.Deadline <= context.Now)
-        .ForEach(relay => Fail(relay, isRefused: false, context));
+    /// <summary>Pings a member for this node's gossip. The link may be broken, so the ping carries no updates.</summary>
+    public void StartForLink(Member target, TimeSpan patience, IProbeContext context)
+    {
+        _relays.RemoveAll(relay => relay.IsForLink && relay.Target == target.Id);
+        _relays.Add(new Relay(LinkSequence, Requester: default, RequestSequence: 0, target.Id, context.Now, patience));
+        context.Send(target.ToPeer(), new Ping(LinkSequence, []));
+    }
 
-    /// <summary>Reports an answer to the requester.</summary>
+    /// <summary>Reports to the requesters which members did not answer in time.</summary>
+    public void Advance(IProbeContext context)
+    {
+        foreach (Relay relay in _relays.FindAll(relay => relay.Deadline <= context.Now))
+        {
+            if (context.Pace.Explains(context.Now - relay.Started))
+            {
+                // The answer may be waiting in this process.
+                relay.Deadline = context.Now + relay.Patience;
+            }
+            else
+            {
+                Fail(relay, isRefused: false, context);
+            }
+        }
+    }
+
+    /// <summary>Reports an answer to the requester. Gossip sees every answer itself.</summary>
     public void Receive(NodeId target, Ack message, IProbeContext context)
     {
-        if (_relays.Find(one => one.Sequence == message.Sequence && one.Target == target) is { } relay)
+        if (_relays.Find(one => one.Sequence == message.Sequence && one.Target == target) is not { } relay)
         {
-            _relays.Remove(relay);
+            return;
+        }
+
+        _relays.Remove(relay);
+        if (!relay.IsForLink)
+        {
             context.Send(relay.Requester, new Ack(relay.RequestSequence, context.Piggyback(NodeId.None)));
         }
     }
 
-    /// <summary>Reports a refused connection to the requesters; after another signal, pings once more.</summary>
+    /// <summary>Reports a refused connection to the other nodes; after another signal, pings once more.</summary>
     /// <returns>Whether there was a ping to this member.</returns>
     public bool OnSignal(Member member, bool isRefused, IProbeContext context)
     {
-        Relay[] relays = [.. _relays.Where(relay => relay.Target == member.Id)];
+        Relay[] relays = [.. _relays.Where(relay => relay.Target == member.Id && !relay.IsForLink)];
         foreach (Relay relay in relays)
         {
             if (isRefused)
@@ -78,21 +109,32 @@ internal sealed class ProbeRelays
         return relays.Length > 0;
     }
 
-    /// <summary>Drops the pings to a member that is gone.</summary>
-    public void Forget(NodeId target) => _relays.RemoveAll(relay => relay.Target == target);
+    /// <summary>Drops the pings for other nodes to a member that is gone. Gossip gets a result in any case.</summary>
+    public void Forget(NodeId target) => _relays.RemoveAll(relay => relay.Target == target && !relay.IsForLink);
 
-    /// <summary>Drops all pings.</summary>
-    public void Clear() => _relays.Clear();
+    /// <summary>Drops all pings for other nodes.</summary>
+    public void Clear() => _relays.RemoveAll(static relay => !relay.IsForLink);
 
     private void Fail(Relay relay, bool isRefused, IProbeContext context)
     {
         _relays.Remove(relay);
-        context.Send(relay.Requester, new Nack(relay.RequestSequence, isRefused, context.Piggyback(NodeId.None)));
+        if (relay.IsForLink)
+        {
+            context.OnLinkSilent(relay.Target);
+        }
+        else
+        {
+            context.Send(relay.Requester, new Nack(relay.RequestSequence, isRefused, context.Piggyback(NodeId.None)));
+        }
     }
 
     private sealed record Relay(
-        uint Sequence, Peer Requester, uint RequestSequence, NodeId Target, MonotonicTime Deadline)
+        uint Sequence, Peer Requester, uint RequestSequence, NodeId Target, MonotonicTime Started, TimeSpan Patience)
     {
+        public MonotonicTime Deadline { get; set; } = Started + Patience;
+
         public bool IsRepeated { get; set; }
+
+        public bool IsForLink => Requester == default;
     }
 }

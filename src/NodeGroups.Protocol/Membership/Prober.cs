@@ -62,6 +62,8 @@ internal sealed class Prober(
 
     private int Patience => 1 + LocalHealth;
 
+    private TimeSpan RelayPatience => (settings.ProbeInterval - settings.ProbeTimeout) * 0.8;
+
     private bool IsBusy => _probes.Count * Patience >= VerificationLimit;
 
     /// <summary>Starts to probe at a random moment of the first interval, so that nodes do not probe in step.</summary>
@@ -186,14 +188,16 @@ internal sealed class Prober(
         }
         else if (table.Find(message.Target) is { IsPresent: true } target && !_relays.IsFull)
         {
-            TimeSpan patience = (settings.ProbeInterval - settings.ProbeTimeout) * 0.8;
-            _relays.Start(from, message.Sequence, target, ++_sequence, patience, context);
+            _relays.Start(from, message.Sequence, target, ++_sequence, RelayPatience, context);
         }
         else
         {
             context.Send(from, new Nack(message.Sequence, false, context.Piggyback(message.Target)));
         }
     }
+
+    /// <summary>Finds out whether a member answers without helpers. That makes no member a suspect.</summary>
+    public void QueryLink(Member member, IProbeContext context) => _relays.StartForLink(member, RelayPatience, context);
 
     /// <summary>Records that a member's data has arrived, behind which its answer may wait.</summary>
     public void OnData(NodeId sender)

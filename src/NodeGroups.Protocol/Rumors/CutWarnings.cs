@@ -68,7 +68,7 @@ internal sealed class CutWarnings(GroupScope group)
         {
             (NodeId member, MonotonicTime at, bool isQueried) = _departures[i];
             bool isReached = links.HasReceivedSince(member, at);
-            if (!isReached && !isQueried)
+            if (!isReached && (!isQueried || links.IsQueryOpen(member)))
             {
                 // Its own notice may be on its way. If it has left only the group, it sends none, but answers.
                 links.Query(member);

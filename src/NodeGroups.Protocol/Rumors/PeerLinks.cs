@@ -6,21 +6,25 @@ namespace NodeGroups.Gossip;
 /// <summary>Knows which members this node reaches directly, and times the checks of all groups.</summary>
 /// <remarks>
 /// A member that answers only through helpers stays alive, but gossip has no helpers. The probes of membership show
-/// most links to work at no cost. The others are queried with the same ping, which every release answers: once for all
+/// most links to work at no cost. The <see cref="Prober"/> queries the others, and says which are silent: once for all
 /// groups, and without a sign of a fault only one link for every ten probes.
 /// </remarks>
-internal sealed class PeerLinks(GossipSettings settings, TimeSpan probeInterval, MemberTable table, IEffects effects)
+internal sealed class PeerLinks(GossipSettings settings, TimeSpan probeInterval, MemberTable table, Action<Member> query)
 {
     private const int ProbesPerQuery = 10;
-
-    /// <summary>Far from the sequences of probes and of discovery, so that membership ignores the answer.</summary>
-    private static readonly Ping s_query = new(1u << 31, []);
 
     private readonly Dictionary<NodeId, Link> _links = [];
     private (NodeId Peer, MonotonicTime AnsweredAt)? _quietest;
     private MonotonicTime _lastRoutine;
     private MonotonicTime? _largeAt;
     private MonotonicTime _now;
+
+    private enum QueryState
+    {
+        None,
+        Open,
+        Unanswered,
+    }
 
     /// <summary>Gets the shortest time between checks.</summary>
     public TimeSpan Interval { get; } = TimeSpan.Max(settings.IdleRepairInterval / 4, settings.RepairInterval);
@@ -44,15 +48,24 @@ internal sealed class PeerLinks(GossipSettings settings, TimeSpan probeInterval,
         link.HasLeft = member.Status == MemberStatus.Left;
 
         // A member that leaves answers no more queries.
-        if (isAnswer || !link.IsQueried || link.HasLeft)
+        if (isAnswer || link.Query == QueryState.None || link.HasLeft)
         {
             link.AnsweredAt = now;
-            link.IsQueried = false;
+            link.Query = QueryState.None;
             link.Misses = 0;
         }
     }
 
-    /// <summary>Starts a check if one is due. Unanswered queries of the last one count as missed.</summary>
+    /// <summary>Records that a query has no answer. One that comes before the next check still counts.</summary>
+    public void OnSilent(NodeId peer)
+    {
+        if (_links.GetValueOrDefault(peer) is { Query: QueryState.Open } link)
+        {
+            link.Query = QueryState.Unanswered;
+        }
+    }
+
+    /// <summary>Starts a check if one is due. Unanswered queries count as missed.</summary>
     public bool TryStartCheck(MonotonicTime now)
     {
         if (now - _now < Interval)
@@ -68,8 +81,13 @@ internal sealed class PeerLinks(GossipSettings settings, TimeSpan probeInterval,
 
         foreach ((NodeId peer, Link link) in _links)
         {
-            link.Misses = link.IsQueried ? link.Misses + 1 : 0;
-            link.IsQueried = false;
+            if (link.Query == QueryState.Open)
+            {
+                continue;
+            }
+
+            link.Misses = link.Query == QueryState.Unanswered ? link.Misses + 1 : 0;
+            link.Query = QueryState.None;
             if (link.Misses > 0)
             {
                 link.MissedAt = now;
@@ -109,10 +127,10 @@ internal sealed class PeerLinks(GossipSettings settings, TimeSpan probeInterval,
     /// <summary>Pings a peer, at most once in a check.</summary>
     public void Query(NodeId peer)
     {
-        if (table.Find(peer) is { IsPresent: true } member && Get(peer) is { IsQueried: false } link)
+        if (table.Find(peer) is { IsPresent: true } member && Get(peer) is { Query: QueryState.None } link)
         {
-            link.IsQueried = true;
-            effects.Send(member.ToPeer(), s_query);
+            link.Query = QueryState.Open;
+            query(member);
         }
     }
 
@@ -121,6 +139,9 @@ internal sealed class PeerLinks(GossipSettings settings, TimeSpan probeInterval,
 
     /// <summary>Gets when a peer last answered; zero if that was long ago.</summary>
     public MonotonicTime AnsweredAt(NodeId peer) => _links.GetValueOrDefault(peer)?.AnsweredAt ?? default;
+
+    /// <summary>Returns whether a query of a peer has no result yet.</summary>
+    public bool IsQueryOpen(NodeId peer) => _links.GetValueOrDefault(peer)?.Query == QueryState.Open;
 
     /// <summary>Returns whether a peer has missed a query within the last idle interval.</summary>
     public bool HasMissedLately(NodeId peer) =>
@@ -154,7 +175,7 @@ internal sealed class PeerLinks(GossipSettings settings, TimeSpan probeInterval,
 
         public bool HasLeft { get; set; }
 
-        public bool IsQueried { get; set; }
+        public QueryState Query { get; set; }
 
         public int Misses { get; set; }
     }

@@ -8,6 +8,7 @@ internal sealed class ProberTests : IProbeContext
     private readonly List<(Peer To, ProtocolMessage Message)> _sent = [];
     private readonly List<(NodeId Target, int Confirmations, int Refusals, bool Hard)> _suspicions = [];
     private readonly List<NodeId> _answered = [];
+    private readonly List<NodeId> _silentLinks = [];
     private readonly List<(NodeId Target, TimeSpan RoundTrip)> _measured = [];
     private readonly NodeCounters _counters = new();
     private MemberTable _table = new(99);
@@ -15,7 +16,9 @@ internal sealed class ProberTests : IProbeContext
 
     MonotonicTime IProbeContext.Now => Now;
 
-    OwnPace IProbeContext.Pace => default;
+    OwnPace IProbeContext.Pace => Pace;
+
+    private OwnPace Pace { get; set; }
 
     private MonotonicTime Now { get; set; }
 
@@ -25,6 +28,8 @@ internal sealed class ProberTests : IProbeContext
         _sent.Clear();
         _suspicions.Clear();
         _answered.Clear();
+        _silentLinks.Clear();
+        Pace = default;
         _table = new MemberTable(99);
         _connected = new ConnectedPeers();
         Now = MonotonicTime.Zero;
@@ -42,6 +47,40 @@ internal sealed class ProberTests : IProbeContext
 
         Assert.That(_sent.Select(sent => sent.To.Id.Low), Is.EquivalentTo(new[] { 2UL, 3UL, 4UL, 5UL, 6UL }));
         Assert.That(_answered, Has.Count.EqualTo(5));
+    }
+
+    [Test]
+    public void Late_node_should_report_silence_to_another_node_and_to_gossip_only_after_its_allowance()
+    {
+        Prober prober = Create(3);
+        Pace = new OwnPace(Delay: TimeSpan.FromSeconds(0.25), Spell: TimeSpan.FromSeconds(10));
+        prober.Receive(LoneMachine.Record(2).ToPeer(), new PingRequest(7, LoneMachine.Id(3), []), this);
+        prober.QueryLink(LoneMachine.Record(2), this);
+
+        AdvanceBy(prober, 3.9);
+        Assert.That(_sent.Select(static sent => sent.Message), Has.None.TypeOf<Nack>());
+        Assert.That(_silentLinks, Is.Empty);
+
+        AdvanceBy(prober, 0.5);
+        Assert.That(_sent.Select(static sent => sent.Message), Has.One.TypeOf<Nack>());
+        Assert.That(_silentLinks, Is.EqualTo([LoneMachine.Id(2)]));
+    }
+
+    [Test]
+    public void Query_of_a_link_should_end_with_its_answer_or_a_report_also_after_a_pause_or_a_death()
+    {
+        Prober prober = Create(3);
+        prober.QueryLink(LoneMachine.Record(2), this);
+        prober.QueryLink(LoneMachine.Record(3), this);
+
+        prober.Receive(_sent[0].To, new Ack(((Ping)_sent[0].Message).Sequence, []), this);
+        prober.Resume(Now);
+        prober.Forget(LoneMachine.Id(3));
+        Assert.That(_sent, Has.Count.EqualTo(2));
+        AdvanceBy(prober, 0.45);
+
+        Assert.That(_silentLinks, Is.EqualTo([LoneMachine.Id(3)]));
+        Assert.That(_suspicions, Is.Empty);
     }
 
     [Test]
@@ -228,6 +267,8 @@ internal sealed class ProberTests : IProbeContext
     void IProbeContext.OnMissed(NodeId target)
     {
     }
+
+    void IProbeContext.OnLinkSilent(NodeId target) => _silentLinks.Add(target);
 
     private Prober Create(int members, bool isConnected = true)
     {

@@ -13,12 +13,13 @@ internal sealed class CheckingNode
     private readonly MemberTable _table = new(ProtocolLimits.Members);
     private readonly Dictionary<NodeId, int> _numbers = [];
     private readonly GroupName _group;
+    private readonly List<NodeId> _queried = [];
     private IReadOnlyList<Member> _view = [];
 
     public CheckingNode(int members, string group = "g")
     {
         _group = group;
-        Links = new PeerLinks(Probe.Settings.Gossip, Probe.Settings.Membership.ProbeInterval, _table, Probe);
+        Links = new PeerLinks(Probe.Settings.Gossip, Probe.Settings.Membership.ProbeInterval, _table, Query);
         SetView(Enumerable.Range(0, members));
     }
 
@@ -27,6 +28,9 @@ internal sealed class CheckingNode
     public PeerLinks Links { get; }
 
     public HashSet<int> Unreachable { get; } = [];
+
+    /// <summary>Gets or sets whether queries have no result yet, as in a late process.</summary>
+    public bool IsLate { get; set; }
 
     public double Seconds { get; set; }
 
@@ -75,8 +79,20 @@ internal sealed class CheckingNode
     public int[] ReceiversOf<T>() =>
         [.. Probe.Sent.Where(static sent => sent.Message is T).Select(sent => _numbers[sent.To.Id])];
 
+    private void Query(Member member)
+    {
+        _queried.Add(member.Id);
+        ((IEffects)Probe).Send(member.ToPeer(), new Ping(1, []));
+    }
+
     private void Check()
     {
+        if (!IsLate)
+        {
+            _queried.ForEach(Links.OnSilent);
+            _queried.Clear();
+        }
+
         int earlierPings = ReceiversOf<Ping>().Length;
         Assert.That(Links.TryStartCheck(Now), Is.True);
         Probe.Engine.Check(Links, Now);

@@ -38,6 +38,20 @@ internal sealed class PeerLinksTests
     }
 
     [Test]
+    public void Query_should_count_as_missed_only_when_the_prober_says_so()
+    {
+        CheckingNode node = new(members: 2) { Unreachable = { 1 }, IsLate = true };
+        node.Links.Query(GossipProbe.IdOf(1));
+
+        node.Run(10);
+        Assert.That(node.Links.MissesOf(GossipProbe.IdOf(1)), Is.Zero);
+
+        node.IsLate = false;
+        node.Run(2.5);
+        Assert.That(node.Links.MissesOf(GossipProbe.IdOf(1)), Is.EqualTo(1));
+    }
+
+    [Test]
     public void Check_should_ping_a_member_once_and_a_former_one_never()
     {
         CheckingNode node = new(members: 3);
