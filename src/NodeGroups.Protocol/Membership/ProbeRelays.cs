@@ -51,7 +51,6 @@ internal sealed class ProbeRelays
     /// <summary>Pings a member for this node's gossip. The link may be broken, so the ping carries no updates.</summary>
     public void StartForLink(Member target, TimeSpan patience, IProbeContext context)
     {
-        _relays.RemoveAll(relay => relay.IsForLink && relay.Target == target.Id);
         _relays.Add(new Relay(LinkSequence, Requester: default, RequestSequence: 0, target.Id, context.Now, patience));
         context.Send(target.ToPeer(), new Ping(LinkSequence, []));
     }

@@ -84,6 +84,21 @@ internal sealed class ProberTests : IProbeContext
     }
 
     [Test]
+    public void Broken_connection_should_repeat_a_helpers_ping_to_that_member_and_no_query_of_a_link()
+    {
+        Prober prober = Create(4);
+        prober.Receive(LoneMachine.Record(2).ToPeer(), new PingRequest(7, LoneMachine.Id(3), []), this);
+        prober.QueryLink(LoneMachine.Record(4), this);
+        _sent.Clear();
+
+        prober.Investigate(LoneMachine.Record(4), PeerSignal.Reset, this);
+        prober.Investigate(LoneMachine.Record(3), PeerSignal.Reset, this);
+
+        Assert.That(_sent.Select(static sent => sent.To.Id), Is.EqualTo([LoneMachine.Id(4), LoneMachine.Id(3)]));
+        Assert.That(_sent.Select(static sent => ((Ping)sent.Message).Sequence), Is.EqualTo([2, 1]));
+    }
+
+    [Test]
     public void Prober_should_wait_a_period_more_for_the_first_answer_of_a_member_it_has_never_met()
     {
         Prober prober = Create(2, isConnected: false);

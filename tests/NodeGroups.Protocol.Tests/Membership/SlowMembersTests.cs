@@ -131,6 +131,33 @@ internal sealed class SlowMembersTests
         Assert.That(Slow, Is.Empty);
     }
 
+    [Test]
+    public void Member_should_be_slow_once_however_often_it_reports_and_not_after_its_end()
+    {
+        Run(seconds: 10);
+        _node.Receive(LoneMachine.Record(3).ToPeer(), SlownessReport.Message);
+        _node.Receive(LoneMachine.Record(3).ToPeer(), SlownessReport.Message);
+        Assert.That(Slow, Is.EqualTo([3]));
+
+        _node.Execute(new ReportPeerSignal(LoneMachine.Record(3).ToPeer(), PeerSignal.Ended));
+
+        Assert.That(Slow, Is.Empty);
+        Assert.That(_node.Machine.Slow.Count, Is.EqualTo(2));
+    }
+
+    [Test]
+    public void Member_that_the_table_has_dropped_should_be_forgotten()
+    {
+        SlowMembers slow = _node.Machine.Slow;
+        slow.OnReturned(LoneMachine.Id(77));
+
+        slow.Forget();
+        slow.OnProbed(LoneMachine.Id(2), TimeSpan.Zero);
+
+        Assert.That(Slow, Is.Empty);
+        Assert.That(slow.Count, Is.EqualTo(1));
+    }
+
     private void Run(int seconds)
     {
         for (int step = 0; step < seconds * 1000 / StepMilliseconds; step++)
