@@ -7,6 +7,8 @@ namespace NodeGroups.Campaign;
 /// <summary>The concurrent requests of one instance.</summary>
 internal sealed class SessionClients(SessionRun run, INode node, TimeProvider clock, IDistributedCache cache) : BackgroundService
 {
+    private const int PagesInRequest = 4;
+
     private static readonly TimeSpan s_writeLimit = TimeSpan.FromSeconds(3);
 
     /// <summary>The time after its own pause in which an instance may still be catching up.</summary>
@@ -17,7 +19,10 @@ internal sealed class SessionClients(SessionRun run, INode node, TimeProvider cl
     private TimeSpan Now => _referee.Cluster.Elapsed;
 
     protected override Task ExecuteAsync(CancellationToken stoppingToken) => Task.WhenAll(
-        RepeatAsync(WriteAsync, stoppingToken), RepeatAsync(WriteAsync, stoppingToken), RepeatAsync(ReadAsync, stoppingToken));
+        RepeatAsync(WriteAsync, stoppingToken),
+        RepeatAsync(WriteAsync, stoppingToken),
+        RepeatAsync(ReadAsync, stoppingToken),
+        run.Full is { } full ? RepeatAsync(() => CrawlAsync(full), stoppingToken) : Task.CompletedTask);
 
     private async Task RepeatAsync(Func<Task> request, CancellationToken stopping)
     {
@@ -71,6 +76,19 @@ internal sealed class SessionClients(SessionRun run, INode node, TimeProvider cl
         if (run.Survivor?.Name == node.Name)
         {
             await cache.RefreshAsync(SessionRun.Busy);
+        }
+
+        if (run.Full is { } full)
+        {
+            await full.ReadAsync(node.Name, cache, run.IsCut);
+        }
+    }
+
+    private async Task CrawlAsync(FullCacheRules full)
+    {
+        for (int i = 0; i < PagesInRequest && full.IsCrawling && run.Survivor?.Name == node.Name; i++)
+        {
+            await full.CrawlAsync(cache);
         }
     }
 }

@@ -5,10 +5,10 @@ namespace NodeGroups.Campaign;
 
 /// <summary>Writes and reads the distributed cache, and holds its rule: a read returns the last confirmed write or a
 /// later one. The referee's numbers serve as the time.</summary>
-internal sealed class SessionRule(Referee referee)
+/// <param name="referee">The referee.</param>
+/// <param name="largeBytes">The size of the few values that take several pages.</param>
+internal sealed class SessionRule(Referee referee, int largeBytes = 600_000)
 {
-    private const int SeveralPages = 600_000;
-
     private readonly List<Write> _writes = [];
     private long _excusedUntil;
 
@@ -24,7 +24,7 @@ internal sealed class SessionRule(Referee referee)
     {
         Write write = new(key, referee.NextNumber(), referee.Random.Next(5) == 0, referee.Cluster.Elapsed);
         _writes.Add(write);
-        byte[] value = new byte[referee.Random.Next(100) == 0 ? SeveralPages : 100];
+        byte[] value = new byte[referee.Random.Next(100) == 0 ? largeBytes : 100];
         BinaryPrimitives.WriteInt64LittleEndian(value.AsSpan(^sizeof(long)), write.Start);
         await (write.IsRemoval ? cache.RemoveAsync(key) : cache.SetAsync(key, value));
         write.End = referee.NextNumber();

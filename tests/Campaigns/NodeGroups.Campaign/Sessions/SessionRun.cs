@@ -16,7 +16,11 @@ internal sealed class SessionRun(Referee referee)
 
     public Referee Referee => referee;
 
-    public SessionRule Rule { get; } = new(referee);
+    /// <summary>Gets the rule of the clients' writes. Their values must fit into a full cache.</summary>
+    public SessionRule Rule => field ??= Full is null ? new SessionRule(referee) : new SessionRule(referee, largeBytes: 280_000);
+
+    /// <summary>Gets the rules of a full cache, which the even seeds have; otherwise null.</summary>
+    public FullCacheRules? Full { get; } = referee.Cluster.Seed % 2 == 0 ? new FullCacheRules(referee) : null;
 
     /// <summary>Gets or sets the instance that the present faults spare.</summary>
     public TestHost? Survivor { get; set; }

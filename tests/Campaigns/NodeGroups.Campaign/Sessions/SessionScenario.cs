@@ -7,7 +7,7 @@ using NodeGroups.Testing;
 namespace NodeGroups.Campaign;
 
 /// <summary>The distributed cache with concurrent clients, while up to all but one of its instances freeze, die or
-/// restart. Some rounds also have cuts.</summary>
+/// restart. Some rounds also have cuts, and half of the seeds a full cache.</summary>
 internal sealed class SessionScenario(TestCluster cluster, Referee referee, SessionRun run)
 {
     private const int StepsInRound = 3;
@@ -27,6 +27,9 @@ internal sealed class SessionScenario(TestCluster cluster, Referee referee, Sess
     /// <summary>Gets the time in which an instance that has paused stops being slow: 15 probe intervals, after the
     /// seconds in which it still says so itself.</summary>
     private TimeSpan Probation => TimeSpan.FromSeconds(_preset == MembershipPreset.Wan ? 90 : 25);
+
+    /// <summary>Gets whether an instance can lack what another has, and so not tell it of a removal.</summary>
+    private bool IsCutWhileFull => run is { IsCut: true, Full: not null };
 
     public static Task RunAsync(TestCluster cluster, FaultPlan plan)
     {
@@ -48,7 +51,12 @@ internal sealed class SessionScenario(TestCluster cluster, Referee referee, Sess
         cluster.Always(referee.AllRulesHold);
         for (int i = plan.Hosts ?? referee.Choose([2, 3, 3, 3, 4, 5]); i > 0; i--)
         {
-            (await cluster.StartAsync($"web{i}", AddInstance)).ClockOffset = referee.Draw(-0.5, 0.5);
+            await StartAsync($"web{i}");
+        }
+
+        if (run.Full is not null)
+        {
+            await run.Full.FillAsync(CacheOf(cluster.Hosts[0]));
         }
 
         while (cluster.Elapsed < plan.Duration)
@@ -57,10 +65,21 @@ internal sealed class SessionScenario(TestCluster cluster, Referee referee, Sess
             await CheckAtRestAsync();
         }
 
+        if (run.Full is not null)
+        {
+            await run.Full.DeployAsync(StartAsync);
+        }
+
         await CheckMemoryAsync();
     }
 
-    private void AddInstance(IHostApplicationBuilder host)
+    private async Task StartAsync(string name)
+    {
+        long limit = run.Full is null ? 128 << 20 : referee.Choose([FullCacheRules.SmallLimit, FullCacheRules.LargeLimit]);
+        (await cluster.StartAsync(name, host => AddInstance(host, limit))).ClockOffset = referee.Draw(-0.5, 0.5);
+    }
+
+    private void AddInstance(IHostApplicationBuilder host, long bytesLimit)
     {
         NodeOptions preset = _preset switch
         {
@@ -70,7 +89,8 @@ internal sealed class SessionScenario(TestCluster cluster, Referee referee, Sess
         };
         host.Services.AddNodeGroups(options =>
             (options.Membership, options.Gossip, options.Transport) = (preset.Membership, preset.Gossip, preset.Transport));
-        host.Services.AddNodeGroupsDistributedCache().AddSingleton(run).AddHostedService<SessionClients>();
+        host.Services.AddNodeGroupsDistributedCache(cache => cache.BytesLimit = bytesLimit)
+            .AddSingleton(run).AddHostedService<SessionClients>();
     }
 
     private async Task RunRoundAsync()
@@ -82,6 +102,11 @@ internal sealed class SessionScenario(TestCluster cluster, Referee referee, Sess
             await CacheOf(referee.Choose(cluster.Hosts)).SetAsync(key, [1], s_sliding);
         }
 
+        if (run.Full is not null)
+        {
+            await run.Full.StartRoundAsync(CacheOf(referee.Choose(cluster.Hosts)));
+        }
+
         run.HasLoad = true;
         for (int step = 1; step <= StepsInRound; step++)
         {
@@ -89,14 +114,14 @@ internal sealed class SessionScenario(TestCluster cluster, Referee referee, Sess
             referee.Random.Shuffle(hosts);
             run.Survivor = hosts[0];
             await CacheOf(hosts[0]).GetAsync(SessionRun.Busy);
-            int victims = run.HasOneVictim ? 1 : referee.Random.Next(1, hosts.Length);
-            Task removed = step == StepsInRound ? RemoveTicketAsync(hosts[0]) : Task.CompletedTask;
-            await Task.WhenAll([removed, .. hosts[1..(victims + 1)].Select(FailAsync)]);
-
-            // The next survivor has to be serving, and a write must not meet two single victims.
-            await cluster.DelayAsync(run.HasOneVictim ? TimeSpan.FromSeconds(3) : referee.Draw(0.001, 1));
-            await cluster.UntilAsync(() => hosts.All(static host => IsServing(host) || IsLeftBehind(host)), s_catchingUp);
+            bool isLast = step == StepsInRound;
+            await (run.Full?.RunStepAsync(hosts[0], run.IsCut, () => RunStepAsync(hosts, isLast)) ?? RunStepAsync(hosts, isLast));
             await cluster.UntilAsync(() => hosts.All(IsServing), Probation);
+        }
+
+        if (run is { Full: not null, IsCut: false })
+        {
+            await run.Full.EndRoundAsync();
         }
 
         run.HasLoad = false;
@@ -104,6 +129,19 @@ internal sealed class SessionScenario(TestCluster cluster, Referee referee, Sess
         {
             await RequireAsync(SessionRun.Busy, isPresent: true, "it was read all the time");
         }
+    }
+
+    /// <summary>Lets some hosts fail, but not the first.</summary>
+    private async Task RunStepAsync(TestHost[] hosts, bool removesTicket)
+    {
+        int victims = run.HasOneVictim ? 1 : referee.Random.Next(1, hosts.Length);
+        Task removed = removesTicket ? RemoveTicketAsync(hosts[0]) : Task.CompletedTask;
+        await Task.WhenAll([removed, .. hosts[1..(victims + 1)].Select(FailAsync)]);
+
+        // The next survivor has to be serving, and a write must not meet two single victims.
+        await cluster.DelayAsync(run.HasOneVictim ? TimeSpan.FromSeconds(3) : referee.Draw(0.001, 1));
+        await cluster.UntilAsync(() => hosts.All(static host => IsServing(host) || IsLeftBehind(host)), s_catchingUp);
+        run.Full?.IsCrawling = false;
     }
 
     private async Task RemoveTicketAsync(TestHost host)
@@ -166,12 +204,17 @@ internal sealed class SessionScenario(TestCluster cluster, Referee referee, Sess
         }
 
         long?[][] copies = await Task.WhenAll(cluster.Hosts.Select(host => run.Rule.ReadAllAsync(host.Name, CacheOf(host))));
-        if (!copies.All(copy => copy.SequenceEqual(copies[0])))
+        IEnumerable<long?> VersionsOf(int key) => copies.Select(copy => copy[key]).Where(one => one is not null || !IsCutWhileFull);
+        if (Enumerable.Range(0, SessionRule.Keys.Length).Any(key => VersionsOf(key).Distinct().Count() > 1))
         {
             referee.Report($"The copies differ at rest: {string.Join(" | ", copies.Select(static copy => string.Join(',', copy)))}");
         }
 
-        await RequireAsync(SessionRun.Ticket, isPresent: false, "it was removed");
+        if (!IsCutWhileFull)
+        {
+            await RequireAsync(SessionRun.Ticket, isPresent: false, "it was removed");
+        }
+
         await RequireAsync(SessionRun.Idle, isPresent: false, "it was not read");
     }
 
@@ -189,12 +232,13 @@ internal sealed class SessionScenario(TestCluster cluster, Referee referee, Sess
     /// <summary>Most seeds spend the hour with one instance, because the pulls would take most of the run.</summary>
     private async Task CheckMemoryAsync()
     {
+        TestHost[] hosts = [.. cluster.Hosts.Where(static host => host.IsRunning)];
         int staying = cluster.Seed % 25 == 0 ? 2 : 1;
-        await Task.WhenAll(SessionRule.Keys.Select(key => CacheOf(cluster.Hosts[^1]).SetAsync(key, new byte[100], s_sliding)));
-        await Task.WhenAll(cluster.Hosts.Skip(staying).Select(cluster.StopAsync));
-        await Task.WhenAll(cluster.Hosts.Take(staying).Select(static host => host.Get<SessionClients>().StopAsync(default)));
+        await Task.WhenAll(SessionRule.Keys.Select(key => CacheOf(hosts[^1]).SetAsync(key, new byte[100], s_sliding)));
+        await Task.WhenAll(hosts.Skip(staying).Select(cluster.StopAsync));
+        await Task.WhenAll(hosts.Take(staying).Select(static host => host.Get<SessionClients>().StopAsync(default)));
         await cluster.DelayAsync(TimeSpan.FromMinutes(61));
-        foreach (CacheFigures left in cluster.Hosts.Take(staying).Select(static host => host.Get<CacheStarter>().Figures))
+        foreach (CacheFigures left in hosts.Take(staying).Select(static host => host.Get<CacheStarter>().Figures))
         {
             if (left.Bytes != 0 || left.Writers > staying)
             {
