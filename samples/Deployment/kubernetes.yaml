@@ -76,6 +76,8 @@ spec:
               value: /run/secrets/nodegroups/key
             - name: NodeGroups__DataFolder # shared values survive a restart of all pods
               value: /var/lib/orders
+            - name: NodeGroups__Gossip__Large__BytesLimit # 128 MiB: a third of the heap that the memory limit allows
+              value: "134217728"
           ports:
             - name: nodes
               containerPort: 7400

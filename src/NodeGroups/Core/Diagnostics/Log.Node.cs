@@ -42,6 +42,11 @@ internal static partial class NodeLog
         + "return the address at which it listens, with the port in use.")]
     public static partial void AddressIncomplete(ILogger logger, string part);
 
+    [LoggerMessage(1072, LogLevel.Warning,
+        "Large messages may take {Limit} MiB, but the heap of this process only {Heap} MiB. Keep Gossip.Large.BytesLimit "
+        + "below half of the heap, or the process may run out of memory.")]
+    public static partial void LargeLimitTooHigh(ILogger logger, long limit, long heap);
+
     [LoggerMessage(1003, LogLevel.Information, "Stopped.{Detail}")]
     public static partial void Stopped(ILogger logger, string detail);
 

@@ -29,6 +29,15 @@ internal sealed class NoticeLog
         }
     }
 
+    /// <summary>Warns if large messages can take more than half of the heap.</summary>
+    public void CheckLargeLimit(long bytesLimit, long heapLimit)
+    {
+        if (bytesLimit > heapLimit / 2)
+        {
+            NodeLog.LargeLimitTooHigh(_logger, bytesLimit >> 20, heapLimit >> 20);
+        }
+    }
+
     /// <summary>Writes the lines that wait to be merged with others.</summary>
     public void Flush()
     {

@@ -20,6 +20,7 @@ internal sealed class RuntimeEffects(
         new(CallResult.Unreachable, "This node failed to send the call.", default);
 
     private readonly DeadMembers _dead = new();
+    private bool _hasHadTransfer;
 
     /// <summary>Publishes the first views of the machine, which has started.</summary>
     public void OnStarted()
@@ -109,8 +110,17 @@ internal sealed class RuntimeEffects(
 
     public void Published(long token, RumorId rumor) => runtime.OnPublished(token, rumor);
 
-    public void TransferChanged(TransferProgress progress) =>
+    public void TransferChanged(TransferProgress progress)
+    {
         groups.GetOrAdd(progress.Rumor.Group).Transfers.Publish(progress);
+
+        // Not at the start: the default exceeds many containers whose applications have no large messages.
+        if (!_hasHadTransfer)
+        {
+            _hasHadTransfer = true;
+            notices.CheckLargeLimit(runtime.Machine.Settings.Gossip.Large.BytesLimit, runtime.Platform.HeapLimit);
+        }
+    }
 
     public void Invoke(in Peer caller, CallRequest request)
     {

@@ -31,6 +31,9 @@ internal abstract class Platform
     /// <summary>Gets whether it is known that no work waits in the pool's queue.</summary>
     public virtual bool IsPoolIdle => false;
 
+    /// <summary>Gets the most memory that the heap can take, which follows a container's limit.</summary>
+    public virtual long HeapLimit => long.MaxValue;
+
     /// <summary>Gets the disk of the data folder.</summary>
     public abstract IDisk Disk { get; }
 

@@ -39,6 +39,8 @@ internal sealed class ProcessPlatform : Platform
 
     public override string DrawSecret(int digits) => RandomNumberGenerator.GetHexString(digits, lowercase: true);
 
+    public override long HeapLimit => GC.GetGCMemoryInfo().TotalAvailableMemoryBytes;
+
     public override ProcessFigures ReadFigures()
     {
         long used = GC.GetTotalMemory(forceFullCollection: false);
