@@ -24,13 +24,16 @@ internal sealed class Arguments
           values get MAP KEY          prints a value's JSON
           values set MAP KEY JSON     sets a value on all members
           values remove MAP KEY       removes it
+          cache                       entries, bytes and limit of the distributed cache
+          cache clear --prefix TEXT   removes its entries whose keys start so
+          cache clear --all           removes all its entries, and so ends all sessions
           key new                     prints a new cluster key
           key show FILE               prints the ids of its keys; takes --cluster
 
         NODE is a name, an address, or an id or its start. If a group has the name of
         a node, write: call --group GROUP METHOD [JSON]
         values takes --group GROUP (default: all). Write -- before a KEY that looks
-        like an option.
+        like an option. cache takes --name NAME (default: default).
 
         Options:
           --node HOST:PORT   the node to connect to; also behind a port forward
@@ -53,10 +56,10 @@ internal sealed class Arguments
         NodeGroups__Listen, NodeGroups__SeedsFolder and NodeGroups__Security__*.
 
         Exit codes: 0 done, 1 status found a failed node, a call failed, a value is
-        missing or refused or a write is not confirmed, 2 wrong usage, 3 no connection
-        to the node or its values are incomplete, 4 it refuses or is too old, 5 the
-        output cannot be written. members only lists: it ends with 0 also if some have
-        failed.
+        missing or refused, a write is not confirmed or an instance of the cache has
+        not answered, 2 wrong usage, 3 no connection to the node or its values are
+        incomplete, 4 it refuses or is too old, 5 the output cannot be written. members
+        only lists: it ends with 0 also if some have failed.
 
         """;
 
@@ -71,16 +74,17 @@ internal sealed class Arguments
         ["send"] = ["GROUP", "TOPIC", "JSON"],
         ["stop"] = ["NODE"],
         ["values"] = [], // They depend on the first; see ValueCommands.UsageOf.
+        ["cache"] = ["[clear]"],
         ["key"] = ["new|show", "[FILE]"],
     };
 
-    private static readonly string[] s_flags = ["--json", "--check", "--help", "--version"];
+    private static readonly string[] s_flags = ["--json", "--check", "--all", "--help", "--version"];
 
     private static readonly string[] s_certificate =
         ["--certificate-file", "--certificate-key-file", "--authority-file"];
 
     private static readonly string[] s_options =
-        ["--node", "--seeds-folder", "--cluster", "--group", "--key-file", "--timeout", .. s_certificate];
+        ["--node", "--seeds-folder", "--cluster", "--group", "--key-file", "--timeout", "--name", "--prefix", .. s_certificate];
 
     /// <summary>The variables of an application that the command uses.</summary>
     private static readonly string[] s_longVariables =
@@ -171,6 +175,11 @@ internal sealed class Arguments
         : "default";
 
     public string? Group => _options.TryGetValue("--group", out string? name) ? CheckName("--group", name) : null;
+
+    public string CacheName => _options.TryGetValue("--name", out string? name) ? CheckName("--name", name) : "default";
+
+    /// <summary>Gets the start of the keys to remove, as it was typed; null if there is none.</summary>
+    public string? Prefix => _options.GetValueOrDefault("--prefix");
 
     public TimeSpan Timeout => Filled("--timeout") is not { } text ? TimeSpan.FromSeconds(5)
         : double.TryParse(text, NumberStyles.AllowDecimalPoint, CultureInfo.InvariantCulture, out double seconds)
@@ -283,6 +292,7 @@ internal sealed class Arguments
             throw ToolException.Usage("Only values set takes --check.");
         }
 
+        CheckCacheOptions();
         if (Group is not null)
         {
             values = Command switch
@@ -295,9 +305,37 @@ internal sealed class Arguments
 
         int needed = values.Count(static value => value[0] != '[');
         if (_values.Count - 1 < needed || _values.Count - 1 > values.Length
-            || (Command == "key" && !KeyCommands.Accepts(this[0], this[1])))
+            || (Command == "key" && !KeyCommands.Accepts(this[0], this[1]))
+            || (Command == "cache" && this[0] is not (null or "clear")))
         {
             throw ToolException.Usage($"Write: {string.Join(' ', values.Prepend(Command).Prepend("nodegroups"))}");
+        }
+    }
+
+    /// <exception cref="ToolException">Another command has them, or they do not say what to remove.</exception>
+    private void CheckCacheOptions()
+    {
+        bool removesAll = _options.ContainsKey("--all");
+        if (Command != "cache" && _options.ContainsKey("--name"))
+        {
+            throw ToolException.Usage("Only cache takes --name.");
+        }
+
+        if ((Command, this[0]) is not ("cache", "clear"))
+        {
+            if (removesAll || Prefix is not null)
+            {
+                throw ToolException.Usage("Only cache clear takes --prefix and --all.");
+            }
+        }
+        else if (removesAll == (Prefix is not null))
+        {
+            throw ToolException.Usage("Write either cache clear --prefix TEXT, or cache clear --all, which ends all sessions.");
+        }
+        else if (Prefix is "")
+        {
+            // A script's variable that is not set must not empty the cache.
+            throw ToolException.Usage("--prefix is empty. To remove all entries and end all sessions, write --all.");
         }
     }
 }

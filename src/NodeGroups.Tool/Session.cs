@@ -127,13 +127,26 @@ internal sealed class Session(MemberClient client, Arguments arguments, Output o
     /// <param name="addProperties">Writes the request's other properties.</param>
     /// <param name="timeout">How long to wait for the reply.</param>
     /// <param name="cancellationToken">Cancels the call.</param>
-    public async Task<JsonElement> CallValuesAsync(
+    public Task<JsonElement> CallValuesAsync(
+        string method, Action<Utf8JsonWriter> addProperties, TimeSpan timeout, CancellationToken cancellationToken)
+    {
+        return CallNodeAsync(method, WriteRequest, timeout, cancellationToken);
+
+        void WriteRequest(Utf8JsonWriter json)
+        {
+            json.WriteString("group", arguments.Group ?? "all");
+            addProperties(json);
+        }
+    }
+
+    /// <summary>Calls a method of the library on the queried node, with an object of the properties that a function
+    /// adds.</summary>
+    public async Task<JsonElement> CallNodeAsync(
         string method, Action<Utf8JsonWriter> addProperties, TimeSpan timeout, CancellationToken cancellationToken)
     {
         byte[] request = Encoding.UTF8.GetBytes(Output.ToLine(json =>
         {
             json.WriteStartObject();
-            json.WriteString("group", arguments.Group ?? "all");
             addProperties(json);
             json.WriteEndObject();
         }));

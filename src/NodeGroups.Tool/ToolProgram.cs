@@ -91,6 +91,7 @@ internal static class ToolProgram
         "call" => CallCommands.CallAsync,
         "send" => CallCommands.SendAsync,
         "values" => ValueCommands.RunAsync,
+        "cache" => CacheCommands.RunAsync,
         _ => CallCommands.StopAsync,
     };
 }

@@ -1,4 +1,5 @@
 using Microsoft.Extensions.Logging;
+using NodeGroups.Caching;
 using NodeGroups.Channels;
 using NodeGroups.Processes;
 using NodeGroups.Protocol;
@@ -50,6 +51,7 @@ public sealed class Node : INode, INodeParts
         ClusterMethods.Register(Context, _reporter);
         ForwardMethods.Register(Context);
         ValueToolMethods.Register(Context, Values);
+        CacheToolMethods.Register(Context);
         ProcessMethods.Register(Context, ChildTable.Logger);
         foreach (Action<INode> register in options.Handlers.Values)
         {

@@ -1,0 +1,117 @@
+using NodeGroups.Protocol;
+using NodeGroups.Runtime;
+
+namespace NodeGroups.Caching;
+
+/// <summary>Finds the instances of a distributed cache among all members, and lets them remove entries.</summary>
+internal sealed class CacheInquiry
+{
+    /// <summary>Shorter than a tool waits by default.</summary>
+    private static readonly CallOptions s_query = new() { Timeout = TimeSpan.FromSeconds(4) };
+
+    /// <summary>An instance may have to catch up first, and its removals may wait for a failed one.</summary>
+    private static readonly CallOptions s_removal = new() { Timeout = TimeSpan.FromSeconds(15) };
+
+    private readonly NodeContext _context;
+    private readonly string _cache;
+    private long _removed;
+
+    /// <exception cref="ArgumentException">No cache can have this name.</exception>
+    public CacheInquiry(NodeContext context, string cache)
+    {
+        _context = context;
+        _cache = CacheNames.IsValid(cache) ? cache : throw new ArgumentException("No cache can have this name.", nameof(cache));
+    }
+
+    public async ValueTask<CacheSurvey> SurveyAsync(CancellationToken cancellationToken) =>
+        new([.. (await FindAsync(cancellationToken).ConfigureAwait(false)).Select(static one => one.Instance)]);
+
+    /// <summary>Lets each instance remove its own entries, since one with a larger limit has more. They take turns, so
+    /// that each entry is removed and counted once.</summary>
+    public async ValueTask<CacheSurvey> ClearAsync(string prefix, CancellationToken cancellationToken)
+    {
+        List<CacheInstance> instances = [];
+        foreach ((Member member, CacheInstance instance) in await FindAsync(cancellationToken).ConfigureAwait(false))
+        {
+            string? problem = instance.Problem ?? await RemoveAsync(member, prefix, cancellationToken).ConfigureAwait(false);
+            instances.Add(instance with { Problem = problem });
+        }
+
+        return new CacheSurvey([.. instances], _removed);
+    }
+
+    private static bool IsUnknown(CallFailedException exception) =>
+        exception.Error.Reason is CallResult.UnknownMethod or CallResult.UnknownService;
+
+    private static string Describe(CallError error) =>
+        error.Reason is CallResult.TimedOut or CallResult.Unreachable ? "does not answer." : $"reports: {error.Message}";
+
+    private async Task<List<(Member Member, CacheInstance Instance)>> FindAsync(CancellationToken cancellationToken)
+    {
+        Member[] members = [.. _context.Node.All.View.Members.OrderBy(static member => member.Name, StringComparer.Ordinal)];
+        CacheInstance?[] instances =
+            await Task.WhenAll(members.Select(member => QueryAsync(member, cancellationToken))).ConfigureAwait(false);
+        return [.. members.Zip(instances).Where(static one => one.Second is not null).Select(static one => (one.First, one.Second!))];
+    }
+
+    /// <returns>Null if the member has no such cache.</returns>
+    private async Task<CacheInstance?> QueryAsync(Member member, CancellationToken cancellationToken)
+    {
+        CacheInstance instance = new(member.Name, member.Address.ToString(), Size: null, Problem: null);
+        try
+        {
+            RpcMethod<Nothing, CacheSize> describe = CacheToolMethods.Describe(_cache);
+            return instance with
+            {
+                Size = await _context.Node.CallAsync(member, describe, default, s_query, cancellationToken).ConfigureAwait(false),
+            };
+        }
+        catch (CallFailedException exception) when (IsUnknown(exception))
+        {
+            return await HasOldCacheAsync(member, cancellationToken).ConfigureAwait(false)
+                ? instance with { Problem = "is too old. Upgrade it to a version after 0.1.1752." }
+                : null;
+        }
+        catch (CallFailedException exception)
+        {
+            return exception.Error.Reason == CallResult.Stopping ? null : instance with { Problem = Describe(exception.Error) };
+        }
+    }
+
+    /// <summary>An instance of 0.1.1752 serves only pulls. It refuses an empty one, which has no effect.</summary>
+    private async Task<bool> HasOldCacheAsync(Member member, CancellationToken cancellationToken)
+    {
+        RpcMethod<ReadOnlyMemory<byte>, ReadOnlyMemory<byte>> pull = new(CacheNames.Pull(_cache), BytesFormat.Instance, BytesFormat.Instance);
+        try
+        {
+            await _context.Node.CallAsync(member, pull, default, s_query, cancellationToken).ConfigureAwait(false);
+            return true;
+        }
+        catch (CallFailedException exception)
+        {
+            return !IsUnknown(exception);
+        }
+    }
+
+    /// <returns>The <see cref="CacheInstance.Problem"/>.</returns>
+    private async Task<string?> RemoveAsync(Member member, string prefix, CancellationToken cancellationToken)
+    {
+        RpcMethod<RemovalRequest, RemovedEntries> remove = CacheToolMethods.Remove(_cache);
+        try
+        {
+            for (long? next = 0; next is { } after;)
+            {
+                RemovedEntries removed = await _context.Node
+                    .CallAsync(member, remove, new RemovalRequest(prefix, after), s_removal, cancellationToken).ConfigureAwait(false);
+                _removed += removed.Count;
+                next = removed.Next;
+            }
+
+            return null;
+        }
+        catch (CallFailedException exception)
+        {
+            return Describe(exception.Error);
+        }
+    }
+}
