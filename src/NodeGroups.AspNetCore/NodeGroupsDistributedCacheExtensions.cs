@@ -39,6 +39,7 @@ public static class NodeGroupsDistributedCacheExtensions
         services.RemoveAll<IDistributedCache>().AddSingleton<IDistributedCache>(static provider => new ClusterCache(
             provider.GetRequiredService<CacheStarter>(),
             new BlockedCallers((provider.GetService<StartPlan>() ?? new StartPlan()).Platform.PoolWatch)));
+        services.AddSingleton<INodeGroupsCacheCleaner>(static provider => new CacheCleaner(provider.GetRequiredService<CacheStarter>()));
 
         // As the first service, because a new HybridCache ignores all older entries unless it can read within 4 seconds.
         services.Insert(

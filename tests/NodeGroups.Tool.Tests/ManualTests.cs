@@ -25,6 +25,9 @@ public sealed partial class ManualTests
         await cluster[0].JoinAsync("orders");
         await (await cluster[1].JoinAsync("orders")).WaitForMembersAsync(2);
         await (await cluster[0].All.GetValuesAsync(ValueMap.Create<int>("limits"))).SetAsync("eu", 50);
+        await using CachingShop? shop = arguments.StartsWith("cache", StringComparison.Ordinal)
+            ? await CachingShop.StartAsync(cluster[0])
+            : null;
         string file = Path.GetTempFileName();
         await File.WriteAllTextAsync(file, ClusterSecurity.CreateKey());
 

@@ -11,6 +11,7 @@ namespace NodeGroups.Caching;
 internal sealed class CacheStarter : IHostedLifecycleService
 {
     private readonly IServiceProvider _services;
+    private readonly HandOverTime _handOverTime;
     private readonly Lazy<Task<CacheReplica>> _start;
 
     /// <exception cref="InvalidOperationException">The container has no node.</exception>
@@ -21,9 +22,13 @@ internal sealed class CacheStarter : IHostedLifecycleService
             "AddNodeGroupsDistributedCache() needs a node, but none is registered. Add the line "
             + "builder.Services.AddNodeGroups(builder.Configuration.GetSection(\"NodeGroups\"));");
         _services = services;
+        _handOverTime = new HandOverTime(services);
+        Name = options.Name;
         _start = new(() => Background.Run(() => StartReplicaAsync(node, options)));
         Diagnostics = new CacheDiagnostics(services.GetRequiredService<ILoggerFactory>().CreateLogger("NodeGroups.Caching"));
     }
+
+    public string Name { get; }
 
     public CacheDiagnostics Diagnostics { get; }
 
@@ -52,7 +57,11 @@ internal sealed class CacheStarter : IHostedLifecycleService
 
     public Task StartedAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 
-    public Task StoppingAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+    public Task StoppingAsync(CancellationToken cancellationToken)
+    {
+        _handOverTime.OnStopping();
+        return Task.CompletedTask;
+    }
 
     public Task StopAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 
@@ -73,7 +82,14 @@ internal sealed class CacheStarter : IHostedLifecycleService
             Diagnostics.OnPlainText();
         }
 
+        if (options.BytesLimit > node.Runtime.Platform.HeapLimit / 2)
+        {
+            Diagnostics.OnLimitTooHigh(options.BytesLimit, node.Runtime.Platform.HeapLimit);
+        }
+
         CacheReplica replica = new(node, options, Diagnostics);
+        node.BeforeLeaving = limit => replica.HandOverAsync(limit ?? _handOverTime.Left);
+        CacheToolHandlers.Register(node, options, replica);
         Meter meter = _services.GetRequiredService<IMeterFactory>().Create(NodeGroupsTelemetry.SourceName);
         Diagnostics.Publish(meter, node.Name, () => replica.Figures);
         await replica.CatchUpAsync(TimeSpan.MaxValue, CancellationToken.None).ConfigureAwait(false);

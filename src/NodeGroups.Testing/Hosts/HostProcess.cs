@@ -148,8 +148,12 @@ internal sealed class HostProcess
         builder.Services.PostConfigure<MemoryDistributedCacheOptions>(options => options.Clock ??= new CacheClock(_clock));
         builder.Services.RemoveAll<TimeProvider>().AddSingleton<TimeProvider>(_clock);
         builder.Services.RemoveAll<IHostLifetime>().AddSingleton<IHostLifetime, NoLifetime>();
-        builder.Services.AddSingleton(
-            new StartPlan { Platform = platform, KnowsRunningMembers = plan.Seeds is not null });
+        builder.Services.AddSingleton(new StartPlan
+        {
+            Platform = platform,
+            KnowsRunningMembers = plan.Seeds is not null,
+            FindShutdownTimeout = () => _stopLimit,
+        });
         builder.Services.PostConfigure<HostOptions>(options =>
         {
             // The host would measure these with real timers.

@@ -28,21 +28,20 @@ internal sealed class NodeShutdown(Node node, EndBudget budget, CancellationToke
             await StopOwnedWorkAsync(work).ConfigureAwait(false);
         }
 
-        if (node.Context.BeforeLeaving is { } handOver)
-        {
-            long started = _budget.Time.GetTimestamp();
-            await handOver().WaitAsync(hurry).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            _budget = new EndBudget(Grace - _budget.Time.GetElapsedTime(started), node.ChildTable.HasAny, _budget.Time);
-        }
-
-        if (node.SeedContact is { } seeds && node.Values.Groups.Any(static group => !group.Copy.IsEmpty))
-        {
-            await seeds.RunAsync(_budget.Left(EndPart.Values) ?? TimeSpan.Zero).ConfigureAwait(false);
-        }
-
+        // The process may be killed during a long copy of the cache, so values and messages do not wait for it.
+        Task cacheHandedOver = node.Context.BeforeLeaving?.Invoke(_budget.GraceLeft / 2).WaitAsync(hurry) ?? Task.CompletedTask;
+        await ContactSeedsAsync().ConfigureAwait(false);
         Task channelsClosed = node.Channels.CloseAsync(_budget.Left(EndPart.Receipts) ?? TimeSpan.Zero);
-        await Handover.WaitAsync(node.Context, node.Values, [.. node.Context.Groups.Present], _budget, hurry)
-            .ConfigureAwait(false);
+        await HandOverAsync().ConfigureAwait(false);
+        if (!cacheHandedOver.IsCompleted)
+        {
+            await cacheHandedOver.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            _budget = new EndBudget(_budget.GraceLeft, node.ChildTable.HasAny, _budget.Time);
+
+            // Handlers have run meanwhile, and may have written more.
+            await HandOverAsync().ConfigureAwait(false);
+        }
+
         await channelsClosed.ConfigureAwait(false);
         _runtime.Post(new AnnounceLeave());
         await BoundAsync(FinishHandlersAsync(), EndPart.Handlers, "running handlers").ConfigureAwait(false);
@@ -82,6 +81,12 @@ internal sealed class NodeShutdown(Node node, EndBudget budget, CancellationToke
             NodeLog.StopFailed(node.Context.Logger, what, exception);
         }
     }
+
+    private Task ContactSeedsAsync() => node.SeedContact is { } seeds && node.Values.Groups.Any(static group => !group.Copy.IsEmpty)
+        ? seeds.RunAsync(_budget.Left(EndPart.Values) ?? TimeSpan.Zero)
+        : Task.CompletedTask;
+
+    private Task HandOverAsync() => Handover.WaitAsync(node.Context, node.Values, [.. node.Context.Groups.Present], _budget, hurry);
 
     /// <summary>Stops the work on keys while the node is still their owner, so that no member starts it too early. It
     /// may take half of the grace; the other parts divide what is left.</summary>

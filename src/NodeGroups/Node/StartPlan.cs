@@ -26,6 +26,9 @@ internal sealed record StartPlan
     /// to wait until it is found.</summary>
     public bool KnowsRunningMembers { get; init; }
 
+    /// <summary>Gets a function for the host's time to stop if its options do not have that, as in a test cluster.</summary>
+    public Func<TimeSpan>? FindShutdownTimeout { get; init; }
+
     /// <summary>Gets how long a child node awaits its introduction by its parent; see
     /// <see cref="MachineSettings.QuietLimit"/>.</summary>
     public TimeSpan QuietLimit { get; init; }

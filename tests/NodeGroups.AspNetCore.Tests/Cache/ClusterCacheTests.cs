@@ -1,6 +1,8 @@
 using Microsoft.Extensions.Caching.Distributed;
 using Microsoft.Extensions.Caching.Hybrid;
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Logging.Testing;
 using NodeGroups.Caching;
 using NodeGroups.Protocol;
 using NodeGroups.Runtime;
@@ -66,6 +68,19 @@ internal sealed class ClusterCacheTests
     }
 
     [Test]
+    public async Task Limit_above_half_of_the_heap_should_be_logged([Values] bool isAbove)
+    {
+        FakeLogCollector log = new();
+        long half = GC.GetGCMemoryInfo().TotalAvailableMemoryBytes / 2;
+        await using CacheInstances instances = new(services => services.AddSingleton<ILoggerProvider>(new FakeLoggerProvider(log))
+            .Configure<NodeGroupsCacheOptions>(options => options.BytesLimit = isAbove ? half + 1 : half));
+
+        await instances.StartAsync<INode>();
+
+        Assert.That(log.GetSnapshot().Count(static line => line.Id.Id == 1966), Is.EqualTo(isAbove ? 1 : 0));
+    }
+
+    [Test]
     public void Cache_without_a_node_should_name_the_missing_line()
     {
         using ServiceProvider services = new ServiceCollection().AddNodeGroupsDistributedCache().BuildServiceProvider();
@@ -100,8 +115,7 @@ internal sealed class ClusterCacheTests
         HybridCacheEntryOptions readOnly = new() { Flags = HybridCacheEntryFlags.DisableDistributedCacheWrite };
         Assert.That(await second.GetOrCreateAsync("tea", static _ => ValueTask.FromResult("loaded"), readOnly), Is.EqualTo("stored"));
         Assert.That(await second.GetOrCreateAsync("milk", static _ => ValueTask.FromResult("loaded"), readOnly, ["dairy"]), Is.EqualTo("loaded"));
-        await first.GetRequiredService<IDistributedCache>().SetAsync("large", new byte[600_000]);
-        await first.GetRequiredService<IDistributedCache>().SetAsync("larger", new byte[700_000]);
+        await first.GetRequiredService<IDistributedCache>().SetAsync("large", new byte[(1 << 20) - 700]);
         Assert.That(first.GetRequiredService<CacheStarter>().Figures.Entries, Is.EqualTo(2), "the last one, and the tag");
     }
 
@@ -137,22 +151,25 @@ internal sealed class ClusterCacheTests
         ValueFormat<Page> format = PullMethod.For("default").ReplyFormat;
         NodeId writer = new(1, 2);
         EntryPart part = new("key", new EntryVersion(1, 2, new EntryExpiry(3, 4, 5)), writer, 6, TimeSpan.Zero, 3, 0, new byte[3]);
-        byte[] whole = format.Write(new Page([part, part with { Length = 6 }], 7, IsComplete: false) { Known = [new(writer, 6)] });
+        Page released = new([part, part with { Length = 6 }], 7, IsComplete: false) { Known = [new(writer, 6)] };
+        byte[] whole = format.Write(released with { BytesLimit = 1, Evicted = [new(writer, 1, TimeSpan.FromSeconds(1), 1)] });
+        int releasedLength = format.Write(released).Length;
         CacheCopy copy = new(new NodeId(3, 4), 1 << 20, TimeProvider.System);
         CachePeer peer = new(default, new Follower(copy, 1000), TimeSpan.Zero);
 
         for (int place = 0; place < whole.Length; place++)
         {
-            Assert.That(format.TryRead(whole.AsMemory(0, place), out _), Is.False);
+            Assert.That(format.TryRead(whole.AsMemory(0, place), out _), Is.EqualTo(place - releasedLength is 0 or 1));
             for (int value = 0; value <= byte.MaxValue; value++)
             {
                 if (format.TryRead((byte[])[.. whole[..place], (byte)value, .. whole[(place + 1)..]], out Page? page))
                 {
-                    peer.TryTake(page!, copy, TimeSpan.Zero);
+                    peer.TryTake(page!, copy, TimeSpan.Zero, TimeSpan.Zero);
                 }
             }
         }
 
-        Assert.That(copy.Log.Bytes, Is.Positive.And.EqualTo(copy.Log.Entries.Sum(static entry => entry.Bytes)));
+        Assert.That(copy.Log.End, Is.Positive);
+        Assert.That(copy.Log.Bytes, Is.EqualTo(copy.Log.After(0).Sum(static entry => entry.Bytes)));
     }
 }

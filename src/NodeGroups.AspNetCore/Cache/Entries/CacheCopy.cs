@@ -2,45 +2,58 @@ using Microsoft.Extensions.Caching.Distributed;
 
 namespace NodeGroups.Caching;
 
-/// <summary>An instance's copy of the cache: its entries, and how far it has each writer's changes.</summary>
-/// <param name="self">This instance.</param>
-/// <param name="bytesLimit">The most memory of the entries.</param>
-/// <param name="calendar">The application's clock, which decides stamps and expiry.</param>
-internal sealed class CacheCopy(NodeId self, long bytesLimit, TimeProvider calendar)
+/// <summary>An instance's copy of the cache. It turns reads and writes into changes, and takes those of the others.</summary>
+internal sealed class CacheCopy
 {
-    private static readonly TimeSpan s_sweepInterval = TimeSpan.FromSeconds(30);
-    private static readonly TimeSpan s_sweepIntervalWhenFull = TimeSpan.FromSeconds(1);
+    /// <summary>A stamp that is further ahead comes from a wrong clock, and must not move those of all later writes.</summary>
+    private static readonly TimeSpan s_clockSkew = TimeSpan.FromMinutes(1);
 
-    private readonly Dictionary<NodeId, long> _known = [];
+    private readonly TimeProvider _calendar;
+    private LogSweep _sweep;
     private long _lastNumber;
-    private TimeSpan _sweptAt;
-    private TimeSpan _tidiedAt;
 
-    public NodeId Self => self;
+    /// <summary>A hybrid logical clock: a write beats all changes that this copy has had, also the evicted ones.</summary>
+    private long _highestStamp;
 
-    public EntryLog Log { get; } = new(bytesLimit);
+    /// <param name="self">This instance.</param>
+    /// <param name="bytesLimit">The most memory of the entries.</param>
+    /// <param name="calendar">The application's clock, which decides stamps and expiry.</param>
+    public CacheCopy(NodeId self, long bytesLimit, TimeProvider calendar)
+    {
+        Self = self;
+        Log = new EntryLog(bytesLimit);
+        SmallestLimit = bytesLimit;
+        _sweep = new LogSweep(Log);
+        _calendar = calendar;
+    }
 
-    /// <summary>Gets the number up to which this copy has had each change of a writer, or one that beats it.</summary>
-    public IReadOnlyDictionary<NodeId, long> Known => _known;
+    public NodeId Self { get; }
+
+    public EntryLog Log { get; private set; }
+
+    public WriterTable Writers => Log.Writers;
 
     /// <summary>Gets the number of this instance's latest change.</summary>
-    public long Written => _known.GetValueOrDefault(self);
+    public long Written => Writers.KnownOf(Self);
 
-    private long Date => calendar.GetUtcNow().UtcTicks;
+    /// <summary>Gets or sets the smallest limit of all instances, which is the first to evict an entry.</summary>
+    public long SmallestLimit { get; set; }
 
-    /// <summary>Returns the value of a key, and renews a sliding entry if that is due.</summary>
+    private long Date => _calendar.GetUtcNow().UtcTicks;
+
+    /// <summary>Returns the value of a key, and renews its entry if that nears its sliding expiry or its eviction.</summary>
     public byte[]? Read(string key, TimeSpan now, out bool isRenewed)
     {
         isRenewed = false;
         long date = Date;
-        if (Log.Find(key) is not { Value: { } value, Version: var version } || version.Expiry.At <= date)
+        if (Log.Find(key) is not { Value: { } value, Version: var version } entry || version.Expiry.At <= date)
         {
             return null;
         }
 
-        if (version.Expiry.NeedsRenewal(date))
+        if (version.Expiry.NeedsRenewal(date) || NearsEviction(entry))
         {
-            Change(key, value, version with { Expiry = version.Expiry.Renew(date) }, now);
+            Change(key, value, version.Renew(date), now);
             isRenewed = true;
         }
 
@@ -53,62 +66,93 @@ internal sealed class CacheCopy(NodeId self, long bytesLimit, TimeProvider calen
     {
         long date = Date;
         EntryExpiry expiry = options is null ? default : EntryExpiry.Of(options, date);
-        long stamp = Math.Max(date, (Log.Find(key)?.Version.Stamp ?? 0) + 1);
-        Change(key, value, new EntryVersion(stamp, self.Low, expiry), now);
+        long stamp = Math.Max(date, Math.Max(_highestStamp, Log.Find(key)?.Version.Stamp ?? 0) + 1);
+        Change(key, value, new EntryVersion(stamp, Self.Low, expiry), now);
     }
 
-    public void Merge(CacheEntry entry, TimeSpan now)
+    /// <summary>Removes the next values whose keys have a prefix, as many as one page can tell.</summary>
+    /// <param name="prefix">The prefix.</param>
+    /// <param name="position">The position after which to start.</param>
+    /// <param name="now">The uptime.</param>
+    public RemovedEntries RemoveNext(string prefix, long position, TimeSpan now)
     {
-        entry.OwnNumber = entry.Writer == self ? entry.Number : 0;
+        List<CacheEntry> found = [];
+        int bytes = 0;
+        foreach (CacheEntry entry in Log.After(position).Take(CacheLimits.Slice).TakeWhile(_ => bytes < CacheLimits.PageBytes))
+        {
+            position = entry.Position;
+            if (entry is { Value: not null, IsPinned: false } && entry.Key.StartsWith(prefix, StringComparison.Ordinal))
+            {
+                found.Add(entry);
+                bytes += entry.Bytes - entry.Value.Length;
+            }
+        }
+
+        // An entry that is renewed meanwhile moves to the end, so the search must reach that.
+        bool isDone = !Log.After(position).Any();
+        long date = Date;
+        found.ForEach(entry => Write(entry.Key, value: null, options: null, now));
+        return new RemovedEntries(found.Count(entry => entry.Version.Expiry.At > date), isDone ? null : position);
+    }
+
+    /// <summary>Takes a change from another instance.</summary>
+    /// <param name="entry">The change.</param>
+    /// <param name="missed">The changes that this copy has evicted and that instance may have missed; null for none.</param>
+    public void Merge(CacheEntry entry, EvictionHorizon? missed)
+    {
+        OnStamp(entry.Version.Stamp);
+        if (missed?.CoversWithRenewals(entry) == true && !entry.IsPinned && Log.Find(entry.Key) is null)
+        {
+            Writers.OnEvicted(EvictedChanges.Of(entry));
+            return;
+        }
+
+        entry.OwnNumber = entry.Writer == Self ? entry.Number : 0;
         Log.Merge(entry);
-        if (Log.IsOverLimit && now - _sweptAt >= s_sweepIntervalWhenFull)
-        {
-            Sweep(now);
-        }
-
-        Log.EvictToLimit();
     }
 
-    /// <summary>Records that this copy has all changes of a writer up to a number.</summary>
-    public void Learn(NodeId writer, long number)
+    /// <summary>Takes what another instance has evicted. If this copy has missed none of it, it loses nothing.</summary>
+    public void MergeEvictions(IEnumerable<EvictedChanges> evicted)
     {
-        if (number > _known.GetValueOrDefault(writer))
+        EvictionHorizon? missed = null;
+        foreach (EvictedChanges changes in evicted)
         {
-            _known[writer] = number;
+            OnStamp(changes.Horizon.Stamp);
+            Writers.OnChange(changes.Writer, changes.Horizon.ChangedAt);
+            if (changes.Number > Writers.KnownOf(changes.Writer))
+            {
+                // This copy will claim to have had those changes, and so has to warn others in their place.
+                Writers.OnEvicted(changes);
+                missed = changes.Horizon.Join(missed);
+            }
+        }
+
+        if (missed is { } horizon)
+        {
+            Log.EvictUpTo(horizon);
         }
     }
 
-    /// <summary>Frees expired entries and old marks if that is due, and forgets departed writers with their last
-    /// entry.</summary>
-    /// <returns>Whether it was due.</returns>
-    public bool TryTidy(TimeSpan now, IEnumerable<NodeId> present)
-    {
-        if (now - _tidiedAt < s_sweepInterval)
-        {
-            return false;
-        }
-
-        _tidiedAt = now;
-        Sweep(now);
-        HashSet<NodeId> needed = [self, .. present, .. Log.Entries.Select(static entry => entry.Writer)];
-        foreach (NodeId writer in _known.Keys.Where(writer => !needed.Contains(writer)))
-        {
-            _known.Remove(writer);
-        }
-
-        return true;
-    }
+    /// <summary>Sweeps the next slice of the log, given the changes that no instance can lack.</summary>
+    public void Sweep(TimeSpan now, LogPrefix settled) => _sweep.Advance(now, Date, settled);
 
     public void Clear()
     {
-        Log.Clear();
-        _known.Clear();
+        Log = Log.StartOver();
+        _sweep = new LogSweep(Log);
     }
 
-    private void Sweep(TimeSpan now)
+    /// <summary>Returns whether an entry has gone a third of the way, so that a read in the rest keeps it.</summary>
+    /// <remarks>A much smaller limit elsewhere counts as half of this one. Otherwise most reads would be renewals.</remarks>
+    private bool NearsEviction(CacheEntry entry) => Log.Bytes > SmallestLimit / 2 && !entry.IsPinned
+        && Log.Turnover - entry.Turnover >= Math.Max(SmallestLimit, Log.BytesLimit / 2) / 3;
+
+    private void OnStamp(long stamp)
     {
-        _sweptAt = now;
-        Log.Sweep(now, Date);
+        if (stamp > _highestStamp && stamp <= Date + s_clockSkew.Ticks)
+        {
+            _highestStamp = stamp;
+        }
     }
 
     private void Change(string key, byte[]? value, EntryVersion version, TimeSpan now)
@@ -118,17 +162,17 @@ internal sealed class CacheCopy(NodeId self, long bytesLimit, TimeProvider calen
             Key = key,
             Value = value,
             Version = version,
-            Writer = self,
+            Writer = Self,
             Number = ++_lastNumber,
             ChangedAt = now,
         };
         if (value is not null && !Log.CanHold(entry))
         {
             throw new InvalidOperationException(
-                $"The cache cannot make room for {value.Length} bytes within its BytesLimit of {bytesLimit}. Raise the limit.");
+                $"The cache cannot make room for {value.Length} bytes within its BytesLimit of {Log.BytesLimit}. Raise the limit.");
         }
 
-        Merge(entry, now);
-        Learn(self, entry.Number);
+        Merge(entry, missed: null);
+        Writers.Learn(Self, entry.Number);
     }
 }

@@ -6,7 +6,15 @@ internal sealed class CacheEntry
     /// <summary>The memory of this object, of the headers of key and value, and of the places in the tables.</summary>
     private const int OverheadBytes = 200;
 
-    public required string Key { get; init; }
+    public required string Key
+    {
+        get;
+        init
+        {
+            field = value;
+            IsPinned = value.StartsWith("__MSFT_HCT__", StringComparison.Ordinal) || value.Contains("__fc:t:", StringComparison.Ordinal);
+        }
+    }
 
     /// <summary>Gets or sets the value, whose bytes never change; null for the mark of a removal or an expiry.</summary>
     public required byte[]? Value { get; set; }
@@ -29,13 +37,12 @@ internal sealed class CacheEntry
     /// replaced; 0 for none.</summary>
     public long OwnNumber { get; set; }
 
-    /// <summary>Gets or sets whether the entry was replaced, evicted or forgotten.</summary>
-    public bool IsDropped { get; set; }
+    /// <summary>Gets or sets the <see cref="EntryLog.Turnover"/> at the time of the change.</summary>
+    public long Turnover { get; set; }
 
     public int Bytes => OverheadBytes + (Key.Length * sizeof(char)) + (Value?.Length ?? 0);
 
     /// <summary>Gets whether HybridCache or FusionCache keeps the invalidation of a tag here. Its eviction would revive
     /// what it has invalidated.</summary>
-    public bool IsPinned =>
-        Key.StartsWith("__MSFT_HCT__", StringComparison.Ordinal) || Key.Contains("__fc:t:", StringComparison.Ordinal);
+    public bool IsPinned { get; private init; }
 }

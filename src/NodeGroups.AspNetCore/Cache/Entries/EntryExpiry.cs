@@ -32,5 +32,8 @@ internal readonly record struct EntryExpiry(long At, long Latest, long Sliding)
     /// <summary>Gives an eighth more than is guaranteed, so that few reads have to send a renewal.</summary>
     public EntryExpiry Renew(long date) => this with { At = Math.Min(Latest, Add(Add(date, Sliding), Sliding / 8)) };
 
+    /// <summary>Returns for how long a change is valid at most, given the stamp of its write.</summary>
+    public TimeSpan GetLifetime(long stamp) => new(Sliding > 0 ? Math.Min(At - stamp, Add(Sliding, Sliding / 8)) : At - stamp);
+
     private static long Add(long date, long ticks) => ticks > long.MaxValue - date ? long.MaxValue : date + ticks;
 }

@@ -1,26 +1,34 @@
-using System.Runtime.InteropServices;
-
 namespace NodeGroups.Caching;
 
-/// <summary>The entries of an instance, by key and in the order of their arrival. It keeps to its limit by evicting the
-/// oldest.</summary>
-internal sealed class EntryLog(long bytesLimit)
+/// <summary>The entries of an instance: by key, in the order of their arrival, and by age. It keeps to its limit by
+/// evicting the oldest.</summary>
+/// <param name="bytesLimit">The most memory of the entries.</param>
+/// <param name="start">The position before the first entry.</param>
+internal sealed class EntryLog(long bytesLimit, long start = 0)
 {
-    /// <summary>An invalidation also covers a later entry whose factory was running at that time.</summary>
-    private static readonly TimeSpan s_longestFactory = TimeSpan.FromMinutes(10);
+    /// <summary>Bytes that only replace others count an eighth. Renewals thus cannot keep causing each other, and an entry
+    /// in use is still renewed in time while such entries take up to three quarters of the cache.</summary>
+    private const int ReplacementDivisor = 8;
 
     private readonly Dictionary<string, CacheEntry> _byKey = new(StringComparer.Ordinal);
+    private readonly SortedEntries _byArrival = new(isByAge: false);
 
-    /// <summary>Dropped entries stay in this list until they are half of it.</summary>
-    private readonly List<CacheEntry> _inOrder = [];
-    private int _nextToEvict;
-    private long _pinnedBytes;
+    /// <summary>The entries that are not pinned. The order of arrival would not do: an instance that merges late would
+    /// evict its own young entries first.</summary>
+    private readonly SortedEntries _byAge = new(isByAge: true);
+
+    public WriterTable Writers { get; } = new();
 
     /// <summary>Gets the position of the latest entry.</summary>
-    public long End { get; private set; }
+    public long End { get; private set; } = start;
+
+    public long BytesLimit => bytesLimit;
 
     /// <summary>Gets the memory of entries and marks.</summary>
     public long Bytes { get; private set; }
+
+    /// <summary>Gets the part of <see cref="Bytes"/> that cannot be evicted.</summary>
+    public long PinnedBytes { get; private set; }
 
     /// <summary>Gets the number of entries that have a value.</summary>
     public int Values { get; private set; }
@@ -28,155 +36,132 @@ internal sealed class EntryLog(long bytesLimit)
     /// <summary>Gets the number of values that were evicted.</summary>
     public long Evictions { get; private set; }
 
-    /// <summary>Gets when the youngest of the evicted changes was made; null if there is none.</summary>
-    public TimeSpan? EvictedUpTo { get; private set; }
-
-    public bool IsOverLimit => Bytes > bytesLimit;
-
-    public IEnumerable<CacheEntry> Entries => _byKey.Values;
+    /// <summary>Gets the bytes of all changes so far. What it has gained since an entry's change tells how far that entry
+    /// has moved towards its eviction.</summary>
+    public long Turnover { get; private set; }
 
     public CacheEntry? Find(string key) => _byKey.TryGetValue(key, out CacheEntry? entry) ? entry : null;
 
     /// <summary>Returns whether evictions can make room for an entry.</summary>
-    public bool CanHold(CacheEntry entry) => _pinnedBytes + entry.Bytes <= bytesLimit || Find(entry.Key)?.Bytes >= entry.Bytes;
+    public bool CanHold(CacheEntry entry) => PinnedBytes + entry.Bytes <= bytesLimit || Find(entry.Key)?.Bytes >= entry.Bytes;
 
-    /// <summary>Returns the entries beyond a position, among them dropped ones.</summary>
-    public ReadOnlySpan<CacheEntry> After(long position)
-    {
-        ReadOnlySpan<CacheEntry> all = CollectionsMarshal.AsSpan(_inOrder);
-        int index = all.BinarySearch(new SoughtPosition(position));
-        return all[(index < 0 ? ~index : index + 1)..];
-    }
+    /// <summary>Returns the entries beyond a position. The log must not change meanwhile.</summary>
+    public IEnumerable<CacheEntry> After(long position) => _byArrival.After(default, position);
 
-    /// <summary>Adds an entry, unless its key has a better one.</summary>
+    /// <summary>Adds an entry, unless its key has a better one, and evicts what exceeds the limit.</summary>
     public void Merge(CacheEntry entry)
     {
-        // Without memory, this must fail before anything has changed, or the log would lack an entry for good.
-        _inOrder.EnsureCapacity(_inOrder.Count + 1);
-        if (Find(entry.Key) is { } present)
-        {
-            if (!entry.Version.Beats(present.Version))
-            {
-                return;
-            }
-
-            entry.OwnNumber = Math.Max(entry.OwnNumber, present.OwnNumber);
-            Drop(present);
-        }
-
-        _byKey.Add(entry.Key, entry);
-        entry.Position = ++End;
-        _inOrder.Add(entry);
-        Count(entry, 1);
-        if (_inOrder.Count > 2 * _byKey.Count)
-        {
-            Compact();
-        }
-    }
-
-    public void EvictToLimit()
-    {
-        for (; IsOverLimit && _nextToEvict < _inOrder.Count; _nextToEvict++)
-        {
-            Evict(_inOrder[_nextToEvict]);
-        }
-    }
-
-    /// <summary>Evicts what is as old as another instance's evictions. That one can no longer say whether it was
-    /// replaced or removed.</summary>
-    public void EvictUpTo(TimeSpan changedAt)
-    {
-        foreach (CacheEntry entry in _inOrder.Where(entry => entry.ChangedAt <= changedAt))
-        {
-            Evict(entry);
-        }
-    }
-
-    /// <summary>Turns expired entries into marks, and forgets old marks.</summary>
-    public void Sweep(TimeSpan now, long date)
-    {
-        foreach (CacheEntry entry in _inOrder)
-        {
-            if (entry.Value is not null && entry.Version.Expiry.At <= date)
-            {
-                Count(entry, -1);
-                entry.Value = null;
-                Count(entry, 1);
-            }
-
-            if (entry is { Value: null, IsDropped: false } && now - entry.ChangedAt >= CacheLimits.Memory)
-            {
-                Drop(entry);
-            }
-        }
-
-        if (_pinnedBytes > bytesLimit / 4)
-        {
-            DropNeedlessTags(now);
-        }
-
-        Compact();
-        if (_inOrder.Count < _inOrder.Capacity / 8)
-        {
-            _inOrder.TrimExcess();
-            _byKey.TrimExcess();
-        }
-    }
-
-    public void Clear()
-    {
-        Compact();
-        _inOrder.ForEach(Drop);
-    }
-
-    /// <summary>Drops the invalidations that are older than all other values. HybridCache would keep each for years.</summary>
-    private void DropNeedlessTags(TimeSpan now)
-    {
-        TimeSpan oldest = _inOrder.Where(static entry => entry is { Value: not null, IsPinned: false })
-            .Select(static entry => entry.ChangedAt).Append(now).Min();
-        _inOrder.FindAll(entry => entry is { IsDropped: false, IsPinned: true } && entry.ChangedAt < oldest - s_longestFactory)
-            .ForEach(Drop);
-    }
-
-    private void Evict(CacheEntry entry)
-    {
-        if (entry.IsDropped || entry.IsPinned)
+        Writers.OnChange(entry.Writer, entry.ChangedAt);
+        CacheEntry? present = Find(entry.Key);
+        if (present is not null && !entry.Version.Beats(present.Version))
         {
             return;
         }
 
-        Evictions += entry.Value is null ? 0 : 1;
-        if (EvictedUpTo is null || entry.ChangedAt > EvictedUpTo)
+        CacheEntry? younger = Link(entry);
+        int replaced = Math.Min(entry.Bytes, present?.Bytes ?? 0);
+        Turnover += entry.Bytes - replaced + (replaced / ReplacementDivisor);
+        entry.Turnover = younger?.Turnover ?? Turnover;
+        if (present is not null)
         {
-            EvictedUpTo = entry.ChangedAt;
+            entry.OwnNumber = Math.Max(entry.OwnNumber, present.OwnNumber);
+            Unlink(present);
         }
 
-        Drop(entry);
+        while (Bytes > bytesLimit && _byAge.First is { } oldest)
+        {
+            Evict(oldest);
+        }
     }
 
-    private void Drop(CacheEntry entry)
+    /// <summary>Evicts what changes that this log has missed can have replaced or removed.</summary>
+    public void EvictUpTo(EvictionHorizon missed)
+    {
+        // An entry that is not known yet has just come from an instance that has had those changes.
+        List<CacheEntry> doubtful =
+        [
+            .. _byAge.After(TimeSpan.MinValue, 0)
+                .TakeWhile(entry => entry.ChangedAt <= missed.LastRenewal)
+                .Where(entry => entry.Number > Writers.KnownOf(entry.Writer) ? missed.Covers(entry) : missed.CoversWithRenewals(entry)),
+        ];
+        doubtful.ForEach(Evict);
+    }
+
+    /// <summary>Turns an entry into a mark.</summary>
+    public void FreeValue(CacheEntry entry)
     {
         Count(entry, -1);
-        _byKey.Remove(entry.Key);
-        entry.IsDropped = true;
         entry.Value = null;
+        Count(entry, 1);
     }
 
-    private void Compact()
+    /// <summary>Drops an entry that no other instance needs.</summary>
+    public void Forget(CacheEntry entry)
     {
-        _inOrder.RemoveAll(static entry => entry.IsDropped);
-        _nextToEvict = 0;
+        _byKey.Remove(entry.Key);
+        Unlink(entry);
+    }
+
+    /// <summary>Frees the table of keys if most of it is empty.</summary>
+    public void Trim()
+    {
+        if (_byKey.Count < _byKey.Capacity / 8)
+        {
+            _byKey.TrimExcess();
+        }
+    }
+
+    /// <summary>Returns an empty log that continues this one's positions and count of evictions.</summary>
+    public EntryLog StartOver() => new(bytesLimit, End) { Evictions = Evictions };
+
+    /// <returns>The next younger entry; null if there is none.</returns>
+    private CacheEntry? Link(CacheEntry entry)
+    {
+        entry.Position = End + 1;
+        CacheEntry? younger;
+        try
+        {
+            _byArrival.Add(entry);
+            younger = entry.IsPinned ? null : _byAge.Add(entry);
+            _byKey[entry.Key] = entry;
+        }
+        catch (OutOfMemoryException)
+        {
+            // The log must stay as it was, and the entry comes again.
+            _byArrival.Remove(entry);
+            _byAge.Remove(entry);
+            throw;
+        }
+
+        End = entry.Position;
+        Writers.CountEntry(entry.Writer, 1);
+        Count(entry, 1);
+        return younger;
+    }
+
+    private void Unlink(CacheEntry entry)
+    {
+        _byArrival.Remove(entry);
+        _byAge.Remove(entry);
+        Writers.CountEntry(entry.Writer, -1);
+        Count(entry, -1);
+    }
+
+    private void Evict(CacheEntry entry)
+    {
+        if (entry.Value is not null)
+        {
+            Evictions++;
+        }
+
+        Writers.OnEvicted(EvictedChanges.Of(entry));
+        Forget(entry);
     }
 
     private void Count(CacheEntry entry, int sign)
     {
         Bytes += sign * entry.Bytes;
         Values += entry.Value is null ? 0 : sign;
-        _pinnedBytes += entry.IsPinned ? sign * entry.Bytes : 0;
-    }
-
-    private readonly struct SoughtPosition(long position) : IComparable<CacheEntry>
-    {
-        public int CompareTo(CacheEntry? other) => position.CompareTo(other!.Position);
+        PinnedBytes += entry.IsPinned ? sign * entry.Bytes : 0;
     }
 }

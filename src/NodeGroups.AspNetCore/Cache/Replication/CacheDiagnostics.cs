@@ -72,6 +72,8 @@ internal sealed partial class CacheDiagnostics(ILogger logger)
 
     public void OnNotHandedOver(int entries) => LogNotHandedOver(logger, entries);
 
+    public void OnLimitTooHigh(long limit, long heap) => LogLimitTooHigh(logger, limit >> 20, heap >> 20);
+
     public void OnPlainText() => LogPlainText(logger);
 
     public void OnUnreadable(NodeAddress peer)
@@ -83,7 +85,8 @@ internal sealed partial class CacheDiagnostics(ILogger logger)
     }
 
     [LoggerMessage(1960, LogLevel.Warning,
-        "The distributed cache is full, and evicts its oldest entries, sessions included. Raise its BytesLimit on all instances.")]
+        "The distributed cache is full, and evicts the entries that were used longest ago, idle sessions included. Raise its "
+        + "BytesLimit on all instances.")]
     private static partial void LogFull(ILogger logger);
 
     [LoggerMessage(1961, LogLevel.Warning,
@@ -106,6 +109,11 @@ internal sealed partial class CacheDiagnostics(ILogger logger)
 
     [LoggerMessage(1965, LogLevel.Information, "The distributed cache keeps up with the other instances again.")]
     private static partial void LogKeepsUp(ILogger logger);
+
+    [LoggerMessage(1966, LogLevel.Warning,
+        "The distributed cache may take {Limit} MiB, but the heap of this process only {Heap} MiB. All instances fill up "
+        + "together, and may then run out of memory. Keep its BytesLimit below half of the heap.")]
+    private static partial void LogLimitTooHigh(ILogger logger, long limit, long heap);
 }
 
 /// <summary>The state of an instance's cache.</summary>

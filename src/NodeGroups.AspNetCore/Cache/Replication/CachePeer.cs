@@ -23,7 +23,19 @@ internal sealed class CachePeer(Peer node, Follower follower, TimeSpan foundAt)
     /// <summary>Gets or sets whether the last pull had a complete answer that still counts.</summary>
     public bool IsInStep { get; set; }
 
+    /// <summary>Gets or sets whether the next pull compares all writers even if it is in step.</summary>
+    public bool IsComparisonDue { get; set; }
+
     public PeerStanding Standing { get; set; }
+
+    /// <summary>Gets or sets the peer's limit; null before its first answer, and 0 for an instance of 0.1.1752.</summary>
+    public long? BytesLimit { get; set; }
+
+    /// <summary>Gets or sets when the last pull was sent that had a complete answer; null if none has had one.</summary>
+    public TimeSpan? CompleteAt { get; set; }
+
+    /// <summary>Gets the later of <see cref="SilentSince"/> and the peer's last pull.</summary>
+    public TimeSpan HeardAt => TimeSpan.Max(SilentSince, follower.PulledAt ?? SilentSince);
 
     /// <summary>Gets or sets when the peer last answered, was found, or began to be awaited.</summary>
     public TimeSpan SilentSince { get; set; } = foundAt;
@@ -52,6 +64,10 @@ internal sealed class CachePeer(Peer node, Follower follower, TimeSpan foundAt)
     /// <summary>Returns whether this instance has yet to catch up with the peer.</summary>
     public bool Blocks(TimeSpan now) => Standing == PeerStanding.Awaited && LeaseEnd <= now;
 
+    /// <summary>Returns whether the peer has a larger limit than another, or its first answer is still due.</summary>
+    public bool MayHoldMoreThan(CachePeer other, TimeSpan now) =>
+        BytesLimit is null ? other.BytesLimit is not null && now - _foundAt < CacheLimits.Lease : BytesLimit > other.BytesLimit;
+
     /// <summary>Returns whether a write of the peer may have returned that this instance lacks, other than by a cut.</summary>
     public bool MayBeAhead(TimeSpan now, Promptness promptness)
     {
@@ -67,8 +83,9 @@ internal sealed class CachePeer(Peer node, Follower follower, TimeSpan foundAt)
 
     /// <summary>Merges a page into the copy.</summary>
     /// <returns>False if a part does not continue the one before. The next pull then asks for the whole value.</returns>
-    public bool TryTake(Page page, CacheCopy copy, TimeSpan now)
+    public bool TryTake(Page page, CacheCopy copy, TimeSpan sentAt, TimeSpan now)
     {
+        EvictionHorizon? missed = page.Parts.Count > 0 ? follower.FindMissed(now) : null;
         (CacheEntry? started, int filled) = (_unfinished, Offset);
         (_unfinished, Offset) = (null, 0);
         foreach (EntryPart part in page.Parts)
@@ -87,14 +104,16 @@ internal sealed class CachePeer(Peer node, Follower follower, TimeSpan foundAt)
             }
             else
             {
-                copy.Merge(entry, now);
+                copy.Merge(entry, missed);
             }
         }
 
+        // Before the progress, which would hide what this copy has missed.
+        copy.MergeEvictions(page.ListEvicted(sentAt));
         Cursor = page.Cursor;
         foreach (WriterProgress progress in page.Known)
         {
-            copy.Learn(progress.Writer, progress.Number);
+            copy.Writers.Learn(progress.Writer, progress.Number);
         }
 
         return true;

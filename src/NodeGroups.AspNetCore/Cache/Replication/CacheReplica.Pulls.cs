@@ -33,6 +33,7 @@ internal sealed partial class CacheReplica
     private async ValueTask<Page> AnswerAsync(Pull pull, CallContext call, CancellationToken cancellationToken)
     {
         CachePeer asker;
+        bool mayWait;
         Task news;
         lock (_lock)
         {
@@ -43,30 +44,44 @@ internal sealed partial class CacheReplica
             Settle(now);
 
             // Without a lease, callers of the asker may be waiting for this answer.
-            bool mayWait = pull.IsInStep && asker.Follower.Confirmed >= _copy.Written && !WithholdsLease(asker, pull, now);
+            mayWait = pull.IsInStep && asker.Follower.Confirmed >= _copy.Written && !WithholdsLease(asker, pull, now);
             news = mayWait ? _news.Next : Task.CompletedTask;
         }
 
-        await news.ConfigureAwait(false);
-        lock (_lock)
+        while (true)
         {
-            RefuseIfClosed();
-            TimeSpan now = ReadClock();
-            bool withholdsLease = WithholdsLease(asker, pull, now);
-            Page page = asker.Follower.Answer(pull, withholdsLease, now);
-            if (!page.IsComplete && !withholdsLease && pull.HasLeaseOf(_copy.Self) && KeepsUp(asker.Follower, now))
+            await news.ConfigureAwait(false);
+            lock (_lock)
             {
-                page = asker.Follower.RenewInBacklog(page, now);
-            }
+                RefuseIfClosed();
+                TimeSpan now = ReadClock();
+                bool isIdle = pull.Cursor >= _copy.Log.End && now - asker.Follower.AnsweredAt < CacheLimits.IdleHold;
+                if (!mayWait || !isIdle || _isLeaving)
+                {
+                    return CreatePage(asker, pull, now);
+                }
 
-            return page with
-            {
-                IsBehind = asker.IsExpected,
-                HasStarted = _roster.HasStarted,
-                FindsAskerSlow = _node.IsSlow(asker.Node.Id),
-                Peers = pull.IsInStep ? [] : _roster.ListActive(now),
-            };
+                news = _news.Next;
+            }
         }
+    }
+
+    private Page CreatePage(CachePeer asker, Pull pull, TimeSpan now)
+    {
+        bool withholdsLease = WithholdsLease(asker, pull, now);
+        Page page = asker.Follower.Answer(pull, withholdsLease, now);
+        if (!page.IsComplete && !withholdsLease && pull.HasLeaseOf(_copy.Self) && KeepsUp(asker.Follower, now))
+        {
+            page = asker.Follower.RenewInBacklog(page, now);
+        }
+
+        return _roster.AddMemory(page, pull, now) with
+        {
+            IsBehind = asker.IsExpected,
+            HasStarted = _roster.HasStarted,
+            FindsAskerSlow = _node.IsSlow(asker.Node.Id),
+            Peers = pull.IsInStep ? [] : _roster.ListActive(now),
+        };
     }
 
     /// <summary>Returns whether writes stop waiting for an asker. That takes another instance which is there to confirm
@@ -165,7 +180,7 @@ internal sealed partial class CacheReplica
             {
                 next = await PullAsync(peer).ConfigureAwait(false);
             }
-            while (next == NextStep.Copy);
+            while (next == NextStep.Copy && KeepsTurn(peer));
 
             return next;
         }
@@ -184,15 +199,24 @@ internal sealed partial class CacheReplica
     {
         lock (_lock)
         {
-            if (_isCopying && !_isClosed)
+            TimeSpan now = ReadClock();
+            if ((_isCopying || _roster.HasLargerSource(peer, now)) && !_isClosed)
             {
                 // The wait for the turn is no silence of the peer.
-                PeerRoster.Await(peer, ReadClock());
+                PeerRoster.Await(peer, now);
                 return _progress.Next;
             }
 
             _isCopying = true;
             return null;
+        }
+    }
+
+    private bool KeepsTurn(CachePeer peer)
+    {
+        lock (_lock)
+        {
+            return !_roster.HasLargerSource(peer, ReadClock());
         }
     }
 
@@ -241,9 +265,9 @@ internal sealed partial class CacheReplica
             }
 
             NextStep next;
-            if (page is not null && peer.TryTake(page, _copy, now))
+            if (page is not null && peer.TryTake(page, _copy, sentAt, now))
             {
-                _roster.OnPage(peer, page, number, sentAt, now);
+                _roster.OnPage(peer, pull, page, number, sentAt, now);
                 next = peer.Blocks(now) ? NextStep.Copy
                     : peer.Standing == PeerStanding.Withholding ? NextStep.Rest
                     : NextStep.Pull;

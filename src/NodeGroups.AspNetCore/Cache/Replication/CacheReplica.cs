@@ -6,7 +6,8 @@ namespace NodeGroups.Caching;
 
 /// <summary>The cache of a running node. Reads are local, and a write returns when every instance that may answer reads
 /// has it. Thread-safe: one lock guards all its parts.</summary>
-/// <remarks>This file has what callers do. <c>CacheReplica.Pulls.cs</c> has what the instances exchange.</remarks>
+/// <remarks>This file has what callers do. <c>CacheReplica.Pulls.cs</c> has what the instances exchange, and
+/// <c>CacheReplica.Stop.cs</c> the stop.</remarks>
 [SuppressMessage("Design", "CA1001", Justification = "The node's stop ends the timer.")]
 internal sealed partial class CacheReplica
 {
@@ -26,13 +27,12 @@ internal sealed partial class CacheReplica
     /// <summary>Is raised after each tick, pull and answer.</summary>
     private readonly Signal _progress = new();
     private TimeSpan _tickedAt;
+    private TimeSpan _tidiedAt;
     private TimeSpan _awakeAt;
 
     /// <summary>When this instance last caught up, fell behind, or woke.</summary>
     private TimeSpan _turnedAt;
     private bool _hasCaughtUp;
-    private bool _isLeaving;
-    private bool _isClosed;
 
     /// <summary>Starts to copy the entries of the other instances.</summary>
     public CacheReplica(NodeContext node, NodeGroupsCacheOptions options, CacheDiagnostics diagnostics)
@@ -57,7 +57,6 @@ internal sealed partial class CacheReplica
             Tick();
         }
 
-        node.BeforeLeaving = HandOverAsync;
         node.Runtime.Stopped.Register(Close);
     }
 
@@ -69,10 +68,12 @@ internal sealed partial class CacheReplica
             {
                 EntryLog log = _copy.Log;
                 bool isServing = _hasCaughtUp && !_isClosed && _roster.MayServe(PeerRoster.NoTicket, Uptime);
-                return new CacheFigures(log.Values, log.Bytes, log.Evictions, _copy.Known.Count, isServing);
+                return new CacheFigures(log.Values, log.Bytes, log.Evictions, log.Writers.Count, isServing);
             }
         }
     }
+
+    public NodeContext Node => _node;
 
     private TimeSpan Uptime => _clock.GetElapsedTime(_started);
 
@@ -113,10 +114,16 @@ internal sealed partial class CacheReplica
             }
 
             _copy.Write(key, value, options, now);
-            _news.Raise();
-            Task confirmed = _writes.Add(_copy.Written, now);
-            _writes.Release(_roster.FindConfirmed(now), madeBy: TimeSpan.MinValue);
-            return confirmed;
+            return ConfirmAsync(now);
+        }
+    }
+
+    /// <summary>Like <see cref="TryWrite"/>, for <see cref="CacheCopy.RemoveNext"/>.</summary>
+    public (RemovedEntries Removed, Task Confirmed)? TryRemoveNext(string prefix, long position, long ticket)
+    {
+        lock (_lock)
+        {
+            return MayServe(ticket, out TimeSpan now) ? (_copy.RemoveNext(prefix, position, now), ConfirmAsync(now)) : null;
         }
     }
 
@@ -156,6 +163,15 @@ internal sealed partial class CacheReplica
         return _isClosed ? throw CreateStopped() : _roster.MayServe(ticket, now);
     }
 
+    /// <summary>Returns a task that completes when the other instances have all changes of this one so far.</summary>
+    private Task ConfirmAsync(TimeSpan now)
+    {
+        _news.Raise();
+        Task confirmed = _writes.Add(_copy.Written, now);
+        _writes.Release(_roster.FindConfirmed(now), madeBy: TimeSpan.MinValue);
+        return confirmed;
+    }
+
     /// <summary>Returns the uptime. Whatever runs first after a pause notices it here.</summary>
     private TimeSpan ReadClock()
     {
@@ -188,12 +204,9 @@ internal sealed partial class CacheReplica
             Settle(now);
             _news.Raise();
             _demand.Raise();
-            if (_hasCaughtUp && _copy.TryTidy(now, _roster.Peers.Select(static peer => peer.Node.Id)))
+            if (_hasCaughtUp)
             {
-                foreach (CachePeer peer in _roster.Peers)
-                {
-                    peer.Follower.Tidy();
-                }
+                Tidy(now);
             }
 
             evictions = _copy.Log.Evictions;
@@ -203,6 +216,22 @@ internal sealed partial class CacheReplica
 
         _diagnostics.OnStanding(isLeftBehind);
         _diagnostics.OnEvictions(evictions, Uptime);
+    }
+
+    private void Tidy(TimeSpan now)
+    {
+        _copy.Sweep(now, _roster.Marks.FindSettled(_roster.Peers, now));
+        if (now - _tidiedAt < CacheLimits.Tidying)
+        {
+            return;
+        }
+
+        _tidiedAt = now;
+        _copy.Writers.Tidy(_roster.Peers.Select(static peer => peer.Node.Id).Append(_copy.Self).ToHashSet(), now);
+        foreach (CachePeer peer in _roster.Peers)
+        {
+            peer.Follower.Tidy();
+        }
     }
 
     /// <summary>Lets the callers continue for whom the wait is over.</summary>
@@ -231,48 +260,6 @@ internal sealed partial class CacheReplica
         }
 
         _progress.Raise();
-    }
-
-    /// <summary>Waits until an instance that stays has all entries, and closes the cache. Never throws.</summary>
-    private async Task HandOverAsync()
-    {
-        long end;
-        lock (_lock)
-        {
-            _isLeaving = true;
-            end = _copy.Log.End;
-            _news.Raise();
-            _demand.Raise();
-        }
-
-        int lost = 0;
-        await WaitUntilAsync(IsOver, CacheLimits.HandOver, CancellationToken.None).ConfigureAwait(false);
-        Close();
-        if (lost > 0)
-        {
-            _diagnostics.OnNotHandedOver(lost);
-        }
-
-        bool IsOver()
-        {
-            Follower[] staying = [.. _roster.Peers.Select(static peer => peer.Follower).Where(static one => !one.IsLeaving)];
-            bool isTaken = Array.Exists(staying, one => one.Has(end) && one.Confirmed >= _copy.Written);
-            lost = isTaken || !_roster.HasMetOthers ? 0 : _copy.Log.Values;
-            return isTaken || staying.Length == 0 || _copy.Log.Bytes == 0 || _isClosed;
-        }
-    }
-
-    private void Close()
-    {
-        lock (_lock)
-        {
-            _isClosed = true;
-            _ticks.Dispose();
-            _writes.Fail(CreateStopped, madeBy: TimeSpan.MaxValue);
-            _news.Raise();
-            _demand.Raise();
-            _progress.Raise();
-        }
     }
 
     /// <returns>False if the time is over.</returns>

@@ -9,8 +9,17 @@ internal sealed class Follower(CacheCopy copy, int pageBytes)
     private readonly Dictionary<NodeId, long> _known = [];
     private Pull? _latest;
 
+    /// <summary>When the answer was given that <see cref="_latest"/> follows.</summary>
+    private TimeSpan? _answeredBeforePull;
+
     /// <summary>Gets when its last pull has arrived; null if none has.</summary>
     public TimeSpan? PulledAt { get; private set; }
+
+    /// <summary>Gets when it has got its last answer; null if it has got none.</summary>
+    public TimeSpan? AnsweredAt { get; private set; }
+
+    /// <summary>Gets the position in the log up to which it needs nothing.</summary>
+    public long Cursor => _latest?.Cursor ?? 0;
 
     /// <summary>Gets or sets until when it may serve in the belief that it has all writes of this instance.</summary>
     public TimeSpan LeaseEnd { get; set; }
@@ -26,8 +35,13 @@ internal sealed class Follower(CacheCopy copy, int pageBytes)
 
     public bool IsLeaving => _latest is { IsLeaving: true };
 
-    /// <summary>Returns whether it has all that the log had at a position.</summary>
-    public bool Has(long position) => _latest is { IsInStep: true } && _latest.Cursor >= position;
+    /// <summary>Returns whether it has all that the log had at a position, and has said so after a time. An older pull
+    /// cannot tell that it has begun to stop at the same moment.</summary>
+    public bool Has(long position, TimeSpan since) =>
+        _latest is { IsInStep: true } && _latest.Cursor >= position && _answeredBeforePull >= since;
+
+    /// <summary>Returns the horizon of the evicted changes that it may have missed; null if there are none.</summary>
+    public EvictionHorizon? FindMissed(TimeSpan now) => FindMissed(copy.Writers.ListEvicted(now));
 
     /// <summary>Returns whether it has a lease, or only lacks one because its pull may be waiting in this process.</summary>
     public bool MayRelyOnLease(TimeSpan now, Promptness promptness) => LeaseEnd > now
@@ -36,6 +50,7 @@ internal sealed class Follower(CacheCopy copy, int pageBytes)
     public void OnPull(Pull pull, TimeSpan now)
     {
         _latest = pull;
+        _answeredBeforePull = AnsweredAt;
         PulledAt = now;
         if (!pull.IsInStep)
         {
@@ -50,6 +65,7 @@ internal sealed class Follower(CacheCopy copy, int pageBytes)
 
     public Page Answer(Pull pull, bool withholdsLease, TimeSpan now)
     {
+        AnsweredAt = now;
         Page page = ReadPage(pull, now, mayDefer: pull.IsInStep);
         if (!page.IsComplete)
         {
@@ -68,13 +84,14 @@ internal sealed class Follower(CacheCopy copy, int pageBytes)
         }
 
         List<WriterProgress> known = [new(copy.Self, copy.Written)];
-        if (pull.IsInStep)
+        if (!pull.IsInStep)
         {
-            return page with { Known = known };
+            known.AddRange(copy.Writers.Known.Take(CacheLimits.Writers - 1).Select(static one => new WriterProgress(one.Writer, one.Number)));
+            return AddEvictions(page with { Known = known }, [.. copy.Writers.ListEvicted(now)], now);
         }
 
-        known.AddRange(copy.Known.Take(CacheLimits.Writers - 1).Select(static one => new WriterProgress(one.Key, one.Value)));
-        return page with { Known = known, EvictedAge = now - copy.Log.EvictedUpTo };
+        page = page with { Known = known };
+        return copy.Writers.FindEvicted(copy.Self, now) is { } own && own.Number > Confirmed ? AddEvictions(page, [own], now) : page;
     }
 
     /// <summary>Renews the lease with an incomplete page, so that a burst delays its writers, and no readers.</summary>
@@ -87,10 +104,31 @@ internal sealed class Follower(CacheCopy copy, int pageBytes)
     /// <summary>Forgets the writers that the copy has forgotten.</summary>
     public void Tidy()
     {
-        foreach (NodeId writer in _known.Keys.Where(writer => !copy.Known.ContainsKey(writer)))
+        foreach (NodeId writer in _known.Keys.Where(writer => !copy.Writers.Contains(writer)))
         {
             _known.Remove(writer);
         }
+    }
+
+    /// <summary>Adds the evictions of the writers whose changes a page claims to complete.</summary>
+    private Page AddEvictions(Page page, EvictedChanges[] evicted, TimeSpan now) => page with
+    {
+        EvictedAge = now - FindMissed(evicted)?.ChangedAt,
+        Evicted = evicted.Length <= CacheLimits.EvictedWriters ? Array.ConvertAll(evicted, one => EvictedPart.Of(one, now)) : [],
+    };
+
+    private EvictionHorizon? FindMissed(IEnumerable<EvictedChanges> evicted)
+    {
+        EvictionHorizon? missed = null;
+        foreach (EvictedChanges changes in evicted)
+        {
+            if (changes.Number > _known.GetValueOrDefault(changes.Writer))
+            {
+                missed = changes.Horizon.Join(missed);
+            }
+        }
+
+        return missed;
     }
 
     private Page ReadPage(Pull pull, TimeSpan now, bool mayDefer)
@@ -100,7 +138,7 @@ internal sealed class Follower(CacheCopy copy, int pageBytes)
         int room = pageBytes;
         foreach (CacheEntry entry in copy.Log.After(pull.Cursor))
         {
-            if (entry.IsDropped || entry.Number <= _known.GetValueOrDefault(entry.Writer))
+            if (entry.Number <= _known.GetValueOrDefault(entry.Writer))
             {
                 continue;
             }

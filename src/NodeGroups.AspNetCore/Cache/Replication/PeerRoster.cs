@@ -49,6 +49,8 @@ internal sealed class PeerRoster(CacheCopy copy, int pageBytes, Promptness promp
 
     public IReadOnlyList<CachePeer> Peers => _peers;
 
+    public MarkRetention Marks { get; } = new();
+
     /// <summary>Gets a number that changes whenever the answers under way no longer prove anything.</summary>
     public int Round { get; private set; }
 
@@ -132,6 +134,11 @@ internal sealed class PeerRoster(CacheCopy copy, int pageBytes, Promptness promp
         .. _peers.Where(peer => IsActive(peer, now)).Select(static peer => peer.Node).Take(CacheLimits.Peers),
     ];
 
+    /// <summary>Returns whether a peer with a larger limit is to be copied from first. After a complete answer, the others
+    /// would no longer send what the smaller one has evicted.</summary>
+    public bool HasLargerSource(CachePeer peer, TimeSpan now) =>
+        _peers.Exists(other => other.Blocks(now) && other.MayHoldMoreThan(peer, now));
+
     /// <summary>Returns the peer of a node, and adds it if it is new.</summary>
     public CachePeer Meet(Peer node, TimeSpan now)
     {
@@ -197,18 +204,32 @@ internal sealed class PeerRoster(CacheCopy copy, int pageBytes, Promptness promp
 
     public Pull CreatePull(CachePeer target, bool isLeaving, TimeSpan now)
     {
+        bool isInStep = target.IsInStep && !target.IsComparisonDue;
+        target.IsComparisonDue = false;
         IEnumerable<WriterProgress> known = _peers.Select(
-            peer => new WriterProgress(peer.Node.Id, copy.Known.GetValueOrDefault(peer.Node.Id), peer.LeaseEnd > now));
-        known = target.IsInStep
+            peer => new WriterProgress(peer.Node.Id, copy.Writers.KnownOf(peer.Node.Id), peer.LeaseEnd > now));
+        known = isInStep
             ? known.Append(new WriterProgress(copy.Self, copy.Written, HasLease: true))
-            : known.Concat(copy.Known.Select(static one => new WriterProgress(one.Key, one.Value)));
+            : known.Concat(copy.Writers.Known.Select(static one => new WriterProgress(one.Writer, one.Number)));
         LastPull++;
-        return new Pull(target.Cursor, target.Offset, target.IsInStep, isLeaving, [.. known.Take(CacheLimits.Writers)]);
+        return new Pull(target.Cursor, target.Offset, isInStep, isLeaving, [.. known.Take(CacheLimits.Writers)]);
     }
 
+    /// <summary>Adds to a page what the asker needs to know of this instance's memory, unless it knows that.</summary>
+    public Page AddMemory(Page page, Pull pull, TimeSpan now) => pull.IsInStep && page.Evicted.Count == 0
+        ? page
+        : page with { BytesLimit = copy.Log.BytesLimit, AbsenceAge = Marks.FindAbsenceAge(_peers, now) };
+
     /// <summary>Handles a page that the copy has taken.</summary>
-    public void OnPage(CachePeer peer, Page page, long pullNumber, TimeSpan sentAt, TimeSpan now)
+    public void OnPage(CachePeer peer, Pull pull, Page page, long pullNumber, TimeSpan sentAt, TimeSpan now)
     {
+        if (!pull.IsInStep)
+        {
+            peer.BytesLimit = page.BytesLimit;
+            Marks.OnPage(page, now);
+            UpdateSmallestLimit();
+        }
+
         HasMetOthers = true;
         if (page.HasStarted)
         {
@@ -232,18 +253,13 @@ internal sealed class PeerRoster(CacheCopy copy, int pageBytes, Promptness promp
             peer.Follower.LeaseEnd = now + CacheLimits.Lease;
         }
 
-        if (page.EvictedAge is { } age)
-        {
-            // Counted from its arrival, a late answer would evict younger entries than the peer has.
-            copy.Log.EvictUpTo(sentAt - age);
-        }
-
         peer.SilentSince = now;
         peer.HasEnded = false;
         peer.IsInStep = page.IsComplete;
         if (page.IsComplete)
         {
             peer.CompletePull = pullNumber;
+            peer.CompleteAt = sentAt;
         }
 
         if (page.IsLease)
@@ -261,6 +277,12 @@ internal sealed class PeerRoster(CacheCopy copy, int pageBytes, Promptness promp
     /// <returns>Whether to try again. If not, the peer is removed.</returns>
     public bool OnFailure(CachePeer peer, CallResult result, bool isPortClosed, TimeSpan now)
     {
+        if (peer.IsInStep)
+        {
+            // The peer's last changes may come through others, but only a comparison records that this copy has them.
+            _peers.ForEach(static other => other.IsComparisonDue = true);
+        }
+
         peer.IsInStep = false;
         peer.HasEnded = isPortClosed;
         if (isPortClosed)
@@ -289,8 +311,13 @@ internal sealed class PeerRoster(CacheCopy copy, int pageBytes, Promptness promp
             // A member can be declared dead sooner than its lease ends.
             return true;
         }
+        else if (!isPortClosed)
+        {
+            Marks.OnVanished(now);
+        }
 
         _peers.Remove(peer);
+        UpdateSmallestLimit();
         return false;
     }
 
@@ -313,6 +340,9 @@ internal sealed class PeerRoster(CacheCopy copy, int pageBytes, Promptness promp
 
     private static bool IsActive(CachePeer peer, TimeSpan now) =>
         !peer.HasEnded && now - peer.Follower.PulledAt < CacheLimits.Lease;
+
+    private void UpdateSmallestLimit() =>
+        copy.SmallestLimit = _peers.Select(static peer => peer.BytesLimit ?? 0).Where(static limit => limit > 0).Append(copy.Log.BytesLimit).Min();
 
     private bool IsSilent(CachePeer peer, TimeSpan now) =>
         peer.IsFollowed && now - peer.SilentSince >= Silence && !promptness.Pace.Explains(now - peer.SilentSince);

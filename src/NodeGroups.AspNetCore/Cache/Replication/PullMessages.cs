@@ -47,8 +47,32 @@ internal sealed record Page(IReadOnlyList<EntryPart> Parts, long Cursor, bool Is
     /// <summary>Gets the instances with which the answerer is in contact.</summary>
     public IReadOnlyList<Peer> Peers { get; init; } = [];
 
-    /// <summary>Gets the age of the youngest change that the answerer has evicted; null for none.</summary>
+    /// <summary>Gets the age of the youngest change that the answerer has evicted and the asker may have missed; null for
+    /// none. Instances of 0.1.1752 count every evicted change.</summary>
     public TimeSpan? EvictedAge { get; init; }
+
+    /// <summary>Gets the answerer's limit; 0 if the page lacks this and the following, as those of 0.1.1752 do.</summary>
+    public long BytesLimit { get; init; }
+
+    /// <summary>Gets the time since an instance has vanished in silence; null if none has.</summary>
+    public TimeSpan? AbsenceAge { get; init; }
+
+    /// <summary>Gets the evicted changes by writer. If there are none, <see cref="EvictedAge"/> alone counts.</summary>
+    public IReadOnlyList<EvictedPart> Evicted { get; init; } = [];
+
+    /// <summary>Returns what the answerer has evicted.</summary>
+    /// <param name="sentAt">When the pull was sent. Counted from its arrival, a late answer would evict younger entries
+    /// than the answerer has.</param>
+    public IEnumerable<EvictedChanges> ListEvicted(TimeSpan sentAt) => Evicted.Count == 0 && EvictedAge is { } age
+        ? Known.Select(one => new EvictedChanges(one.Writer, one.Number, new EvictionHorizon(sentAt - age, Stamp: 0)))
+        : Evicted.Select(one => new EvictedChanges(one.Writer, one.Number, new EvictionHorizon(sentAt - one.Age, one.Stamp)));
+}
+
+/// <summary><see cref="EvictedChanges"/> on the wire.</summary>
+internal readonly record struct EvictedPart(NodeId Writer, long Number, TimeSpan Age, long Stamp)
+{
+    public static EvictedPart Of(EvictedChanges changes, TimeSpan now) =>
+        new(changes.Writer, changes.Number, now - changes.Horizon.ChangedAt, changes.Horizon.Stamp);
 }
 
 /// <summary>A <see cref="CacheEntry"/> on the wire, or a part of one that is larger than a page. A mark has no

@@ -8,13 +8,14 @@ namespace NodeGroups.Caching;
 internal static class PullMethod
 {
     private const int ProgressBytes = NodeId.SizeInBytes + 11;
+    private const int EvictedBytes = NodeId.SizeInBytes + 30;
     private const int PeerBytes = NodeId.SizeInBytes + NodeAddress.HostLengthLimit + 4;
 
     /// <summary>The limit of stamps, positions and ages, which leaves room to add to them.</summary>
     private const ulong NumberLimit = long.MaxValue / 2;
 
     public static RpcMethod<Pull, Page> For(string cache) =>
-        new($"nodegroups.cache.pull.{cache}", new PullFormat(), new PageFormat());
+        new(CacheNames.Pull(cache), new PullFormat(), new PageFormat());
 
     private static void WriteProgress(ref WireWriter writer, IReadOnlyList<WriterProgress> known)
     {
@@ -64,7 +65,8 @@ internal static class PullMethod
     private sealed class PageFormat : BinaryFormat<Page>
     {
         protected override int SizeOfList(Page value) =>
-            value.Parts.Sum(static part => part.Size) + (value.Known.Count * ProgressBytes) + (value.Peers.Count * PeerBytes);
+            value.Parts.Sum(static part => part.Size) + (value.Known.Count * ProgressBytes) + (value.Peers.Count * PeerBytes)
+            + (value.Evicted.Count * EvictedBytes);
 
         protected override void Write(ref WireWriter writer, Page value)
         {
@@ -73,7 +75,7 @@ internal static class PullMethod
             writer.WriteBoolean(value.IsLease);
             writer.WriteBoolean(value.IsBehind);
             writer.WriteBoolean(value.HasStarted);
-            writer.WriteVarint((ulong)((value.EvictedAge?.Ticks + 1) ?? 0));
+            WriteAge(ref writer, value.EvictedAge);
             WriteProgress(ref writer, value.Known);
             writer.WriteVarint((ulong)value.Peers.Count);
             foreach (Peer peer in value.Peers)
@@ -89,14 +91,60 @@ internal static class PullMethod
                 WritePart(ref writer, part);
             }
 
-            // Only if it is true, so that a page is otherwise that of 0.1.1752.
-            if (value.FindsAskerSlow)
+            // Most pages end here, as those of 0.1.1752 do.
+            if (value.FindsAskerSlow || value.BytesLimit > 0)
             {
-                writer.WriteBoolean(true);
+                writer.WriteBoolean(value.FindsAskerSlow);
+            }
+
+            if (value.BytesLimit > 0)
+            {
+                WriteMemory(ref writer, value);
             }
         }
 
-        protected override Page? Read(ref WireReader reader) =>
+        protected override Page? Read(ref WireReader reader)
+        {
+            Page? page = ReadChanges(ref reader);
+            if (page is null || !reader.TryReadVarint(long.MaxValue, out ulong limit))
+            {
+                return page;
+            }
+
+            return reader.TryReadVarint(NumberLimit, out ulong absence)
+                && reader.TryReadList(CacheLimits.EvictedWriters, NodeId.SizeInBytes, TryReadEvicted, out EvictedPart[] evicted)
+                    ? page with { BytesLimit = (long)limit, AbsenceAge = ToAge(absence), Evicted = evicted }
+                    : null;
+        }
+
+        private static void WriteAge(ref WireWriter writer, TimeSpan? age) => writer.WriteVarint((ulong)((age?.Ticks + 1) ?? 0));
+
+        private static TimeSpan? ToAge(ulong ticksAndOne) => ticksAndOne == 0 ? null : new TimeSpan((long)ticksAndOne - 1);
+
+        private static void WriteMemory(ref WireWriter writer, Page value)
+        {
+            writer.WriteVarint((ulong)value.BytesLimit);
+            WriteAge(ref writer, value.AbsenceAge);
+            writer.WriteVarint((ulong)value.Evicted.Count);
+            foreach (EvictedPart evicted in value.Evicted)
+            {
+                writer.WriteId(evicted.Writer);
+                writer.WriteVarint((ulong)evicted.Number);
+                writer.WriteVarint((ulong)evicted.Age.Ticks);
+                writer.WriteVarint((ulong)evicted.Stamp);
+            }
+        }
+
+        private static bool TryReadEvicted(ref WireReader reader, out EvictedPart evicted)
+        {
+            evicted = reader.TryReadNode(out NodeId writer) && reader.TryReadVarint(NumberLimit, out ulong number)
+                && reader.TryReadVarint(NumberLimit, out ulong age) && reader.TryReadVarint(NumberLimit, out ulong stamp)
+                    ? new EvictedPart(writer, (long)number, new TimeSpan((long)age), (long)stamp)
+                    : default;
+            return !evicted.Writer.IsNone;
+        }
+
+        private static Page? ReadChanges(ref WireReader reader) =>
             reader.TryReadVarint(NumberLimit, out ulong cursor) && reader.TryReadBoolean(out bool isComplete)
             && reader.TryReadBoolean(out bool isLease)
             && reader.TryReadBoolean(out bool isBehind) && reader.TryReadBoolean(out bool hasStarted)
@@ -113,7 +161,7 @@ internal static class PullMethod
                     FindsAskerSlow = reader.TryReadBoolean(out bool findsAskerSlow) && findsAskerSlow,
                     Known = known,
                     Peers = peers,
-                    EvictedAge = evicted == 0 ? null : new TimeSpan((long)evicted - 1),
+                    EvictedAge = ToAge(evicted),
                 }
                 : null;
 

@@ -10,6 +10,9 @@ internal sealed class EndBudget(TimeSpan? grace, bool hasChildren, TimeProvider 
 
     public TimeProvider Time => time;
 
+    /// <summary>Gets what is left of the time for the whole shutdown; null if there is none.</summary>
+    public TimeSpan? GraceLeft => grace - time.GetElapsedTime(_started);
+
     /// <summary>Gets how much longer values and receipts may take while members still advance, as on a slow
     /// link.</summary>
     public TimeSpan Overtime => grace is null ? TimeSpan.FromMinutes(5) : TimeSpan.Zero;

@@ -48,8 +48,9 @@ internal sealed class NodeContext(NodeRuntime runtime, NodeOptions options, Pend
 
     public OwnedWorkTable OwnedWork { get; } = new();
 
-    /// <summary>Gets or sets the hand-over of the distributed cache, which has its own time limit and never throws.</summary>
-    public Func<Task>? BeforeLeaving { get; set; }
+    /// <summary>Gets or sets the hand-over of the distributed cache, which never throws. It gets its share of the
+    /// node's grace, or null if it has to find its own time limit.</summary>
+    public Func<TimeSpan?, Task>? BeforeLeaving { get; set; }
 
     /// <summary>Gets whether other nodes may change this one.</summary>
     public Permission Permission { get; } = new(runtime.Machine.Settings.Id, options.Authorize);

@@ -1,0 +1,50 @@
+using NodeGroups.Protocol;
+using NodeGroups.Runtime;
+
+namespace NodeGroups.Caching;
+
+/// <summary>Serves an instance's part of <see cref="CacheToolMethods"/>.</summary>
+internal static class CacheToolHandlers
+{
+    public static void Register(NodeContext node, NodeGroupsCacheOptions options, CacheReplica replica)
+    {
+        HandlerTable handlers = node.Dispatcher.Handlers;
+        LibraryHandlers.Add(handlers, CacheToolMethods.Describe(options.Name), Describe, node.MembersAndTools);
+        LibraryHandlers.Add(
+            handlers,
+            CacheToolMethods.Remove(options.Name),
+            (request, _, cancellationToken) => RemoveAsync(replica, request, cancellationToken),
+            node.MembersAndTools);
+
+        CacheSize Describe(Nothing nothing)
+        {
+            CacheFigures figures = replica.Figures;
+            return new CacheSize(figures.Entries, figures.Bytes, options.BytesLimit, figures.Evictions);
+        }
+    }
+
+    /// <summary>Removes entries by ordinary writes, so that an absent instance cannot bring them back.</summary>
+    private static async ValueTask<RemovedEntries> RemoveAsync(
+        CacheReplica replica, RemovalRequest request, CancellationToken cancellationToken)
+    {
+        try
+        {
+            long ticket = PeerRoster.NoTicket;
+            while (true)
+            {
+                if (replica.TryRemoveNext(request.Prefix, request.After, ticket) is var (removed, confirmed))
+                {
+                    await confirmed.WaitAsync(cancellationToken).ConfigureAwait(false);
+                    return removed;
+                }
+
+                ticket = await replica.CatchUpAsync(CacheLimits.CallerWait, cancellationToken).ConfigureAwait(false);
+            }
+        }
+        catch (Exception exception) when (exception is TimeoutException or InvalidOperationException)
+        {
+            // This instance is behind, or its cache has stopped. Neither is a failure of the handler.
+            throw new CallRefusedException(CallResult.Busy, exception.Message);
+        }
+    }
+}

@@ -1,0 +1,39 @@
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
+using Microsoft.Extensions.Options;
+using NodeGroups.Protocol;
+
+namespace NodeGroups.Caching;
+
+/// <summary>Knows how much of the host's time to stop the cache may take. Thread-safe.</summary>
+internal sealed class HandOverTime(IServiceProvider services)
+{
+    /// <summary>The rest is for running handlers and the leave.</summary>
+    private const double Share = 2.0 / 3;
+
+    /// <summary>For a host without a limit.</summary>
+    private static readonly TimeSpan s_longest = TimeSpan.FromMinutes(5);
+
+    private readonly StartPlan _plan = services.GetService<StartPlan>() ?? new StartPlan();
+    private readonly TimeSpan _configured = services.GetRequiredService<IOptions<HostOptions>>().Value.ShutdownTimeout;
+    private long _stoppingSince;
+    private volatile bool _isStopping;
+
+    /// <summary>Gets what is left of the cache's share, which may be less than nothing.</summary>
+    public TimeSpan Left
+    {
+        get
+        {
+            TimeSpan whole = _plan.FindShutdownTimeout?.Invoke() ?? _configured;
+            TimeSpan share = whole < TimeSpan.Zero ? s_longest : TimeSpan.Min(whole * Share, s_longest);
+            return _isStopping ? share - _plan.Platform.Clock.GetElapsedTime(_stoppingSince) : share;
+        }
+    }
+
+    /// <summary>Records that the host has begun to stop. The node is the last of its services.</summary>
+    public void OnStopping()
+    {
+        _stoppingSince = _plan.Platform.Clock.GetTimestamp();
+        _isStopping = true;
+    }
+}

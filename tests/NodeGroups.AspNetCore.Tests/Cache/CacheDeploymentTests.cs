@@ -1,0 +1,157 @@
+using Microsoft.Extensions.Caching.Distributed;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
+using NodeGroups.Caching;
+using NodeGroups.Protocol;
+using NodeGroups.Runtime;
+using NodeGroups.Testing;
+using NodeGroups.Values;
+using static NodeGroups.AspNetCore.Tests.CacheSteps;
+
+namespace NodeGroups.AspNetCore.Tests;
+
+/// <summary>What the instances of the cache pass on to their successors.</summary>
+[Parallelizable(ParallelScope.Children)]
+internal sealed class CacheDeploymentTests
+{
+    private const string MayBeLost = "They may be lost.";
+
+    private static readonly ValueMap<int> s_limits = ValueMap.Create<int>("limits");
+
+    [Test]
+    public Task Instances_that_stop_should_wait_for_a_long_copy_from_either() => TestCluster.RunAsync(1, static async cluster =>
+    {
+        (TestHost a, TestHost b) = (await StartAsync(cluster), await StartAsync(cluster));
+        await FillAsync(a, megabytes: 6);
+        a.UploadLimit = b.UploadLimit = 500_000;
+        Task starting = StartAsync(cluster);
+        await cluster.DelayAsync(Seconds(0.5));
+
+        await Task.WhenAll(cluster.StopAsync(a), cluster.StopAsync(b), starting);
+
+        await ExpectAsync(cluster, "newest");
+        Assert.That(cluster.Transcript, Has.None.Contains(MayBeLost));
+    });
+
+    [TestCase(30, 20)]
+    [TestCase(12, 8)]
+    public Task Copy_should_leave_a_third_of_the_time_to_stop(int timeout, int expected) =>
+        TestCluster.RunAsync(1, (timeout, expected), static async (cluster, seconds) =>
+        {
+            TestHost old = await cluster.StartAsync("old", host => host.Services.AddNodeGroupsDistributedCache()
+                .Configure<HostOptions>(options => options.ShutdownTimeout = Seconds(seconds.Item1))
+                .AddHostedService(_ => new SlowStop(cluster)));
+            await FillAsync(old, megabytes: 7);
+            old.UploadLimit = 200_000;
+            Task starting = StartAsync(cluster);
+            await cluster.DelayAsync(Seconds(0.5));
+            TimeSpan start = cluster.Elapsed;
+
+            await cluster.StopAsync(old);
+
+            Assert.That((cluster.Elapsed - start).TotalSeconds, Is.InRange(seconds.Item2, seconds.Item2 + 3.5));
+            Assert.That(cluster.Transcript, Has.One.Contains(MayBeLost));
+            await starting;
+        });
+
+    /// <summary>A platform may kill the process long before the copy has ended.</summary>
+    [Test]
+    public Task Values_and_messages_should_be_handed_over_during_a_copy_and_again_after_it() =>
+        TestCluster.RunAsync(1, static async cluster =>
+        {
+            TestHost old = await StartAsync(cluster);
+            TestHost worker = await cluster.StartAsync("worker");
+            await (await old.Node.All.GetValuesAsync(s_limits)).SetAsync("eu", 50);
+            await cluster.DelayAsync(Seconds(10));
+            TaskCompletionSource copied = new();
+            ((INodeParts)old.Node).Context.BeforeLeaving = _ => copied.Task;
+
+            // Each hand-over to the frozen worker fails, and says so.
+            cluster.Pause(worker, Seconds(60));
+            Task stopping = cluster.StopAsync(old);
+            await cluster.DelayAsync(Seconds(3));
+            Assert.That(cluster.Transcript.Count(IsWarningOfValues), Is.EqualTo(1));
+            copied.SetResult();
+            await stopping;
+            Assert.That(cluster.Transcript.Count(IsWarningOfValues), Is.EqualTo(2));
+
+            static bool IsWarningOfValues(string line) =>
+                line.Contains("web0 warning", StringComparison.Ordinal) && line.Contains("values", StringComparison.Ordinal);
+        });
+
+    [Test]
+    public Task Instances_that_stop_at_the_same_moment_should_both_warn() => TestCluster.RunAsync(1, static async cluster =>
+    {
+        (TestHost a, TestHost b) = (await StartAsync(cluster), await StartAsync(cluster));
+        await Cache(a).SetStringAsync(Key, "session");
+        await cluster.DelayAsync(Seconds(1));
+
+        await Task.WhenAll(cluster.StopAsync(a), cluster.StopAsync(b));
+
+        Assert.That(cluster.Transcript, Has.Exactly(2).Contains(MayBeLost));
+    });
+
+    [Test]
+    public Task Clock_that_was_ahead_for_a_moment_should_cost_no_entry() => TestCluster.RunAsync(1, static async cluster =>
+    {
+        TestHost old = await StartAsync(cluster);
+        await Cache(old).SetStringAsync(Key, "session", new DistributedCacheEntryOptions().SetSlidingExpiration(Seconds(1200)));
+        old.ClockOffset = Seconds(3600);
+        await cluster.DelayAsync(Seconds(40));
+        old.ClockOffset = TimeSpan.Zero;
+
+        await StartAsync(cluster);
+        await cluster.StopAsync(old);
+
+        await ExpectAsync(cluster, "session");
+    });
+
+    [Test]
+    public Task Instance_with_a_small_limit_should_shrink_neither_the_others_nor_their_successors() =>
+        TestCluster.RunAsync(1, static async cluster =>
+        {
+            await cluster.StartAsync("small", static host => host.Services.AddNodeGroupsDistributedCache(static cache => cache.BytesLimit = 2 << 20));
+            TestHost large = await StartAsync(cluster);
+            await FillAsync(large, megabytes: 6);
+            long bytes = large.Get<CacheStarter>().Figures.Bytes;
+
+            await cluster.RestartAsync(cluster.Hosts[0]);
+            large.UploadLimit = 20_000_000;
+            TestHost successor = await StartAsync(cluster);
+
+            Assert.That(new[] { large.Get<CacheStarter>().Figures.Bytes, successor.Get<CacheStarter>().Figures.Bytes }, Is.All.EqualTo(bytes));
+        });
+
+    /// <summary>0.1.1752 answers each pull at every tick.</summary>
+    [Test]
+    public Task Idle_instances_should_pull_at_every_third_tick() => TestCluster.RunAsync(1, static async cluster =>
+    {
+        (TestHost a, _, _) = await StartThreeAsync(cluster);
+        await Cache(a).SetStringAsync(Key, "session");
+        await cluster.DelayAsync(Seconds(5));
+        NodeCounters counters = ((INodeParts)a.Node).Context.Runtime.Machine.Counters;
+        long before = counters.CallsStarted;
+
+        await cluster.DelayAsync(Seconds(30));
+
+        Assert.That(counters.CallsStarted - before, Is.EqualTo(2 * 30 / 0.75).Within(4));
+    });
+
+    private static async Task FillAsync(TestHost host, int megabytes)
+    {
+        for (int i = 0; i < 10 * megabytes; i++)
+        {
+            await Cache(host).SetAsync($"page-{i}", new byte[100_000]);
+        }
+
+        await Cache(host).SetStringAsync(Key, "newest");
+    }
+
+    /// <summary>Takes three seconds of the host's time to stop.</summary>
+    private sealed class SlowStop(TestCluster cluster) : IHostedService
+    {
+        public Task StartAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+
+        public Task StopAsync(CancellationToken cancellationToken) => cluster.DelayAsync(Seconds(3));
+    }
+}

@@ -1,0 +1,100 @@
+using System.Text;
+using Microsoft.Extensions.Caching.Distributed;
+using Microsoft.Extensions.Time.Testing;
+using NodeGroups.Caching;
+using NodeGroups.Protocol;
+using NodeGroups.Runtime;
+
+namespace NodeGroups.AspNetCore.Tests;
+
+/// <summary>The parts of an instance's cache without a node. The test makes each pull, and moves the clock.</summary>
+internal sealed class ManualInstance
+{
+    public const int Limit = 1 << 20;
+
+    private static readonly RpcMethod<Pull, Page> s_method = PullMethod.For("default");
+
+    private readonly FakeTimeProvider _clock;
+    private readonly Peer _self;
+
+    public ManualInstance(ulong number, FakeTimeProvider clock, long limit = Limit)
+    {
+        _clock = clock;
+        _self = new Peer(new NodeId(number, number << 32), NodeAddress.Loopback((int)number));
+        Copy = new CacheCopy(_self.Id, limit, clock);
+        Roster = new PeerRoster(Copy, CacheLimits.PageBytes, ProcessPlatform.Instance.Promptness, static _ => { });
+    }
+
+    public CacheCopy Copy { get; }
+
+    public PeerRoster Roster { get; }
+
+    /// <summary>Gets or sets whether its pages lack what those of 0.1.1752 lack.</summary>
+    public bool IsOld { get; init; }
+
+    public TimeSpan Now => _clock.GetUtcNow() - _clock.Start;
+
+    public CachePeer PeerOf(ManualInstance other) => Roster.Meet(other._self, Now);
+
+    public void Set(string key, string value, DistributedCacheEntryOptions? options = null) =>
+        Copy.Write(key, Encoding.UTF8.GetBytes(value), options ?? new DistributedCacheEntryOptions(), Now);
+
+    public void Remove(string key) => Copy.Write(key, value: null, options: null, Now);
+
+    public string? Read(string key) => Copy.Read(key, Now, out _) is { } value ? Encoding.UTF8.GetString(value) : null;
+
+    /// <summary>Returns whether it has a value or a mark for a key, which is no use of that entry.</summary>
+    public bool Holds(string key) => Copy.Log.Find(key) is not null;
+
+    /// <summary>Writes new keys with so many bytes in all, a millisecond apart.</summary>
+    public void Crawl(int bytes)
+    {
+        const int PageBytes = 20_000;
+        for (int written = 0; written < bytes; written += PageBytes)
+        {
+            _clock.Advance(TimeSpan.FromMilliseconds(1));
+            Copy.Write($"page-{_self.Address.Port}-{Copy.Written}", new byte[PageBytes], new DistributedCacheEntryOptions(), Now);
+        }
+    }
+
+    public void Sweep() => Copy.Sweep(Now, Roster.Marks.FindSettled(Roster.Peers, Now));
+
+    /// <summary>Pulls from each source until it has had a complete answer, and has confirmed that.</summary>
+    public void CatchUp(params ManualInstance[] sources)
+    {
+        foreach (ManualInstance source in sources)
+        {
+            for (int complete = 0; complete < 2;)
+            {
+                complete += Pull(source).IsComplete ? 1 : 0;
+            }
+        }
+    }
+
+    public Page Pull(ManualInstance source)
+    {
+        CachePeer peer = PeerOf(source);
+        Pull pull = Roster.CreatePull(peer, isLeaving: false, Now);
+        Assert.That(s_method.ReplyFormat.TryRead(s_method.ReplyFormat.Write(source.Answer(this, pull)), out Page? page), Is.True);
+        Assert.That(peer.TryTake(page!, Copy, sentAt: Now, Now), Is.True);
+        Roster.OnPage(peer, pull, page!, Roster.LastPull, sentAt: Now, Now);
+        return page!;
+    }
+
+    /// <summary>Lets its pulls from another instance fail until it has removed that.</summary>
+    public void Lose(ManualInstance other, CallResult result = CallResult.TimedOut, bool isPortClosed = false)
+    {
+        CachePeer peer = PeerOf(other);
+        peer.Standing = PeerStanding.GivenUp;
+        _clock.Advance(CacheLimits.Lease);
+        Assert.That(Roster.OnFailure(peer, result, isPortClosed, Now), Is.False);
+    }
+
+    private Page Answer(ManualInstance asker, Pull pull)
+    {
+        Follower follower = PeerOf(asker).Follower;
+        follower.OnPull(pull, Now);
+        Page page = follower.Answer(pull, withholdsLease: false, Now);
+        return IsOld ? page : Roster.AddMemory(page, pull, Now);
+    }
+}
