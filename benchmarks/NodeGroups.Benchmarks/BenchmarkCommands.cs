@@ -21,6 +21,7 @@ internal static class BenchmarkCommands
         BrokersCommand.Create(),
         SessionsCommand.Create(),
         SessionServer.Create(),
+        EvictionCommand.Create(),
         PeerCommand.Create(),
         ValuesCommand.Create(),
         CachesCommand.Create(),
