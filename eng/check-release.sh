@@ -15,6 +15,7 @@ rotation     a change of the cluster key under load
 recipes      the recipes for flags and workers as processes, after an upgrade from the oldest and the newest release
 deployments  20 deployments of a web application under load, from the packages and with one seed node
 sick         sessions beside a starved, throttled and exhausted instance, compared with Redis, and such an upgrade
+full         users beside a crawler that fills the distributed cache, through two deployments and an upgrade
 tool         the installed command, against a node of today and of every release
 twins        2,000 seeds of the tests that compare each integration with its framework alone
 redis        those tests with Redis as the second level, and beside its backplanes
@@ -129,6 +130,15 @@ check_sick() {
   trial sick --program artifacts/bin/SessionApp/release/SessionApp.dll --redis "$TWIN_REDIS" --out artifacts/release-check/sick
 }
 
+check_full() {
+  local app=artifacts/bin/SessionApp/release/SessionApp.dll released=$work/$newest_release
+  trial full --program "$app" --out artifacts/release-check/full
+  build_release "$newest_release"
+  cp -r tests/Hosts/SessionApp "$released/tests/Hosts/"
+  dotnet build "$released/tests/Hosts/SessionApp" -c Release -v q -nologo -p:RunAnalyzers=false
+  trial full --program "$app" --from "$released/$app" --out artifacts/release-check/full-upgrade
+}
+
 # test_with PROJECT FILTER PROPERTY...: builds apart, or it would replace the tests that the other stages run.
 test_with() {
   run_tests dotnet test "tests/$1" -c Release --artifacts-path artifacts/frameworks -p:CompileAhead=false --filter "${@:2}"
@@ -224,6 +234,7 @@ check_benchmarks() {
   run_built NodeGroups.Benchmarks links --virtual --nodes 4 --bytes 100000 --seconds 1 --beside channel
   run_built NodeGroups.Benchmarks values --nodes 3 --changes 10 --entries 16
   run_built NodeGroups.Benchmarks caches --removals 20 --keys 20 "${without_redis[@]}"
+  run_built NodeGroups.Benchmarks eviction --limit 2 --seconds 0.2
   run_built NodeGroups.Benchmarks hubs --rounds 1 --seconds 0.05 --messages 20
   run_built NodeGroups.Benchmarks hubs --rounds 1 --seconds 0.05 --messages 20 --round-trip 4
   run_built NodeGroups.Benchmarks clients --clients 30 --rounds 1 --seconds 0.05

@@ -26,6 +26,7 @@ internal static class TrialList
         RecipesCommand.Command,
         DeploymentsCommand.Command,
         SickCommand.Command,
+        FullCommand.Command,
         LongRunCommand.Command,
         StressCommand.Command,
     };

@@ -1,4 +1,5 @@
-// The application of the trial "sick". Its users count in their sessions, and two of its pages make it sick.
+// The application of the trials "sick" and "full". Its users count in their sessions, two of its pages make it sick, and
+// one fills its cache. It also compiles against 0.1.1752.
 //   --Folder FOLDER    a folder of all instances, for the keys of the cookies
 //   --Redis ADDRESS    keeps the sessions in Redis, and has no node
 using Microsoft.AspNetCore.DataProtection;
@@ -32,6 +33,9 @@ app.MapGet("/count", static async (HttpRequest request) =>
 app.MapGet("/ticket", static async (IDistributedCache cache) => await cache.GetAsync("ticket") is not null);
 app.MapGet("/sign-in", static (IDistributedCache cache) => cache.SetAsync("ticket", [1]));
 app.MapGet("/sign-out", static (IDistributedCache cache) => cache.RemoveAsync("ticket"));
+app.MapGet("/tickets/{user}", static async (IDistributedCache cache, string user) => await cache.GetAsync($"ticket-{user}") is not null);
+app.MapGet("/tickets/{user}/issue", static (IDistributedCache cache, string user) =>
+    cache.SetAsync($"ticket-{user}", new byte[1000], new DistributedCacheEntryOptions().SetAbsoluteExpiration(TimeSpan.FromDays(14))));
 app.MapGet("/cache-pages", static async (IDistributedCache cache, int count, int bytes) =>
 {
     for (int i = 0; i < count; i++)

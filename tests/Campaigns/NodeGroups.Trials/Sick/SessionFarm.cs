@@ -2,7 +2,7 @@ using System.Diagnostics;
 
 namespace NodeGroups.Trials;
 
-/// <summary>Three processes of <c>tests/Hosts/SessionApp</c> that share their sessions. The last one gets sick.</summary>
+/// <summary>Three processes of <c>tests/Hosts/SessionApp</c> that share their sessions.</summary>
 /// <param name="name">What keeps the sessions.</param>
 /// <param name="program">The path of the application.</param>
 /// <param name="redis">The address of Redis; null for our cache, with a cluster key.</param>
@@ -13,34 +13,38 @@ internal sealed class SessionFarm(string name, string program, string? redis) : 
     /// <summary>The limit in a container of 256 MiB.</summary>
     private const long HeapLimit = 192 << 20;
 
+    private static readonly TimeSpan s_draining = TimeSpan.FromSeconds(0.5);
+
     private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("nodegroups-sick-");
     private readonly string _key = ClusterSecurity.CreateKey();
+    private volatile Uri[] _urls = [];
 
     public string Name => name;
 
+    /// <summary>Gets all instances in the order of their start, also those that have been replaced.</summary>
     public List<RecipeInstance> Instances { get; } = [];
 
-    /// <summary>Gets the addresses of the instances' web servers.</summary>
-    public List<Uri> Urls { get; } = [];
+    /// <summary>Gets the addresses of the web servers that take requests.</summary>
+    public IReadOnlyList<Uri> Urls => _urls;
 
     /// <summary>Starts the instances one by one, so that all find the key for cookies that the first has made.</summary>
     public async Task StartAsync(CancellationToken end)
     {
-        for (int i = 1; i <= Size; i++)
+        for (int i = 0; i < Size; i++)
         {
-            RecipeInstance instance = Launch(i);
-            Instances.Add(instance);
-            while (!instance.HasStarted)
-            {
-                if (instance.HasCrashed)
-                {
-                    throw new RecipeFailedException($"{instance.Name} ended before it was ready.");
-                }
+            _urls = [.. _urls, await AddAsync(program, end)];
+        }
+    }
 
-                await Task.Delay(TimeSpan.FromMilliseconds(50), end);
-            }
-
-            Urls.Add(instance.Url);
+    /// <summary>Replaces the instances one by one. Each stops when its successor is ready, and has taken its
+    /// requests.</summary>
+    public async Task DeployAsync(string successor, CancellationToken end)
+    {
+        foreach (RecipeInstance old in Instances[^Size..])
+        {
+            _urls = [.. _urls[1..], await AddAsync(successor, end)];
+            await Task.Delay(s_draining, end);
+            await old.StopAsync(end);
         }
     }
 
@@ -50,7 +54,24 @@ internal sealed class SessionFarm(string name, string program, string? redis) : 
         _folder.Delete(recursive: true);
     }
 
-    private RecipeInstance Launch(int number)
+    private async Task<Uri> AddAsync(string path, CancellationToken end)
+    {
+        RecipeInstance instance = Launch(Instances.Count + 1, path);
+        Instances.Add(instance);
+        while (!instance.HasStarted)
+        {
+            if (instance.HasCrashed)
+            {
+                throw new RecipeFailedException($"{instance.Name} ended before it was ready.");
+            }
+
+            await Task.Delay(TimeSpan.FromMilliseconds(50), end);
+        }
+
+        return instance.Url;
+    }
+
+    private RecipeInstance Launch(int number, string path)
     {
         string instance = $"{name}-{number}";
         string[] store = redis is null
@@ -58,7 +79,7 @@ internal sealed class SessionFarm(string name, string program, string? redis) : 
             : [$"--Redis={redis}"];
         string[] arguments =
         [
-            program,
+            path,
             "--urls=http://127.0.0.1:0",
             $"--Folder={_folder.CreateSubdirectory("keys").FullName}",
             .. store,
