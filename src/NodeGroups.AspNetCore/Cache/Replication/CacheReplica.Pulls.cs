@@ -7,8 +7,6 @@ namespace NodeGroups.Caching;
 // Each instance keeps one pull open at every other. That one call is first copy, replication, confirmation and repair.
 internal sealed partial class CacheReplica
 {
-    private static readonly TimeSpan s_retryPause = TimeSpan.FromMilliseconds(100);
-
     private readonly RpcMethod<Pull, Page> _method;
 
     /// <summary>Ends the wait of the open pulls, after a change of this instance or a tick.</summary>
@@ -16,6 +14,9 @@ internal sealed partial class CacheReplica
 
     /// <summary>Ends the rest between two pulls without a lease, after a caller has taken a ticket or a tick.</summary>
     private readonly Signal _demand = new();
+
+    /// <summary>Ends the pause after a failed pull. The ticks that find a peer silent are thus sure to have it asked.</summary>
+    private readonly Signal _ticked = new();
 
     /// <summary>Whether a peer has the turn to send many pages. The next one then sends only what that did not have.</summary>
     private bool _isCopying;
@@ -145,7 +146,7 @@ internal sealed partial class CacheReplica
         {
             if (next == NextStep.Retry)
             {
-                await Task.Delay(s_retryPause, _clock).ConfigureAwait(false);
+                await WaitForTickAsync().ConfigureAwait(false);
             }
             else if (next == NextStep.Rest)
             {
@@ -153,6 +154,14 @@ internal sealed partial class CacheReplica
             }
 
             next = await (next == NextStep.Copy ? CopyAsync(peer) : PullAsync(peer)).ConfigureAwait(false);
+        }
+    }
+
+    private Task WaitForTickAsync()
+    {
+        lock (_lock)
+        {
+            return _isClosed ? Task.CompletedTask : _ticked.Next;
         }
     }
 

@@ -51,6 +51,7 @@ internal sealed partial class CacheReplica
             _writes.Fail(CreateStopped, madeBy: TimeSpan.MaxValue);
             _news.Raise();
             _demand.Raise();
+            _ticked.Raise();
             _progress.Raise();
         }
     }

@@ -204,6 +204,7 @@ internal sealed partial class CacheReplica
             Settle(now);
             _news.Raise();
             _demand.Raise();
+            _ticked.Raise();
             if (_hasCaughtUp)
             {
                 Tidy(now);
