@@ -10,6 +10,35 @@ namespace NodeGroups.AspNetCore.Tests;
 [Parallelizable(ParallelScope.Children)]
 internal sealed class SickCacheTests
 {
+    [TestCase(125_000, 150_000)]
+    [TestCase(20_000, 20_000)]
+    public Task Instance_that_writes_more_than_its_link_carries_should_lose_no_update(int upload, int bytes) =>
+        TestCluster.RunAsync(1, (upload, bytes), static async (cluster, sizes) =>
+        {
+            (TestHost healthy, _, _) = await StartThreeAsync(cluster);
+            TestHost thin = await StartAsync(cluster);
+            thin.UploadLimit = sizes.Item1;
+            Task counting = CountAsync();
+            while (!counting.IsCompleted)
+            {
+                await Cache(thin).SetAsync("page", new byte[sizes.Item2]);
+                await cluster.DelayAsync(Seconds(1));
+            }
+
+            await counting;
+
+            async Task CountAsync()
+            {
+                await Cache(healthy).SetAsync(Key, [0]);
+                for (byte count = 0; count < 30; count++)
+                {
+                    IDistributedCache cache = Cache(count % 2 == 0 ? thin : healthy);
+                    Assert.That(await cache.GetAsync(Key), Is.EqualTo([count]));
+                    await cache.SetAsync(Key, [(byte)(count + 1)]);
+                }
+            }
+        });
+
     [Test]
     [Sweep]
     public Task Starved_instance_should_read_nothing_old([Values(3, 0.3, 1.5, 10)] double delay, [Values(2, 3)] int count) =>

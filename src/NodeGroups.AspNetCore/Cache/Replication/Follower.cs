@@ -7,6 +7,7 @@ namespace NodeGroups.Caching;
 internal sealed class Follower(CacheCopy copy, int pageBytes)
 {
     private readonly Dictionary<NodeId, long> _known = [];
+    private readonly PageSize _size = new(pageBytes);
     private Pull? _latest;
 
     /// <summary>When the answer was given that <see cref="_latest"/> follows.</summary>
@@ -49,6 +50,7 @@ internal sealed class Follower(CacheCopy copy, int pageBytes)
 
     public void OnPull(Pull pull, TimeSpan now)
     {
+        _size.OnPull(hasArrived: pull.IsInStep || (pull.Cursor, pull.Offset) != (_latest?.Cursor, _latest?.Offset), now);
         _latest = pull;
         _answeredBeforePull = AnsweredAt;
         PulledAt = now;
@@ -67,10 +69,16 @@ internal sealed class Follower(CacheCopy copy, int pageBytes)
     {
         AnsweredAt = now;
         Page page = ReadPage(pull, now, mayDefer: pull.IsInStep);
-        if (!page.IsComplete)
+        if (!page.IsComplete && pull.IsInStep)
         {
             // A deferred entry holds the cursor back, so the next page would be this one again.
-            return pull.IsInStep ? ReadPage(pull, now, mayDefer: false) : page;
+            page = ReadPage(pull, now, mayDefer: false);
+        }
+
+        _size.OnSent(page, now);
+        if (!page.IsComplete)
+        {
+            return page;
         }
 
         IsLeaseWithheld = withholdsLease;
@@ -135,7 +143,7 @@ internal sealed class Follower(CacheCopy copy, int pageBytes)
     {
         List<EntryPart> parts = [];
         long cursor = copy.Log.End;
-        int room = pageBytes;
+        int room = 0;
         foreach (CacheEntry entry in copy.Log.After(pull.Cursor))
         {
             if (entry.Number <= _known.GetValueOrDefault(entry.Writer))
@@ -151,6 +159,11 @@ internal sealed class Follower(CacheCopy copy, int pageBytes)
 
             bool isContinued = entry.Position == pull.Cursor + 1 && pull.Offset < entry.Value?.Length;
             EntryPart part = EntryPart.Of(entry, isContinued ? pull.Offset : 0, now);
+            if (parts.Count == 0)
+            {
+                room = _size.GetRoom(entry.Key);
+            }
+
             room -= part.Size;
             if (room < 0)
             {
