@@ -10,6 +10,25 @@ namespace NodeGroups.AspNetCore.Tests;
 [Parallelizable(ParallelScope.Children)]
 internal sealed class SickCacheTests
 {
+    [Test]
+    public Task Link_that_counts_as_cut_should_be_logged_but_not_a_frozen_instance([Values] bool isFrozen) =>
+        TestCluster.RunAsync(1, isFrozen, static async (cluster, freezes) =>
+        {
+            (TestHost a, TestHost b) = (await StartAsync(cluster), await StartAsync(cluster));
+            if (freezes)
+            {
+                cluster.Pause(b, Seconds(60));
+            }
+            else
+            {
+                cluster.Latency = Seconds(1.2);
+            }
+
+            await cluster.DelayAsync(Seconds(30));
+
+            Assert.That(cluster.Transcript, Has.Exactly(freezes ? 0 : 1).Contains($"{a.Name} warning: The instance at {b.Address}"));
+        });
+
     [TestCase(125_000, 150_000)]
     [TestCase(20_000, 20_000)]
     public Task Instance_that_writes_more_than_its_link_carries_should_lose_no_update(int upload, int bytes) =>

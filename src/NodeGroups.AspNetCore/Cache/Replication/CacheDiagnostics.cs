@@ -13,6 +13,7 @@ internal sealed partial class CacheDiagnostics(ILogger logger)
 
     private long _waits;
     private long _evictions;
+    private long _minuteOfLateAnswer;
     private TimeSpan _fullUntil;
     private volatile bool _isFull;
     private bool _isLeftBehind;
@@ -72,6 +73,16 @@ internal sealed partial class CacheDiagnostics(ILogger logger)
 
     public void OnNotHandedOver(int entries) => LogNotHandedOver(logger, entries);
 
+    /// <summary>Takes a repeated pull that has timed out although the peer's own pulls arrive.</summary>
+    public void OnLateAnswer(NodeAddress peer, TimeSpan now)
+    {
+        long minute = 1 + (long)now.TotalMinutes;
+        if (Interlocked.Exchange(ref _minuteOfLateAnswer, minute) != minute)
+        {
+            LogLateAnswer(logger, peer);
+        }
+    }
+
     public void OnLimitTooHigh(long limit, long heap) => LogLimitTooHigh(logger, limit >> 20, heap >> 20);
 
     public void OnPlainText() => LogPlainText(logger);
@@ -114,6 +125,11 @@ internal sealed partial class CacheDiagnostics(ILogger logger)
         "The distributed cache may take {Limit} MiB, but the heap of this process only {Heap} MiB. All instances fill up "
         + "together, and may then run out of memory. Keep its BytesLimit below half of the heap.")]
     private static partial void LogLimitTooHigh(ILogger logger, long limit, long heap);
+
+    [LoggerMessage(1967, LogLevel.Warning,
+        "The instance at {Peer} is running, but its answers to the distributed cache do not arrive in time. If the network "
+        + "is the cause, each of both serves its own copy, as in a cut. Check their load and the link between them.")]
+    private static partial void LogLateAnswer(ILogger logger, NodeAddress peer);
 }
 
 /// <summary>The state of an instance's cache.</summary>

@@ -261,6 +261,11 @@ internal sealed partial class CacheReplica
 
         bool isPortClosed = result == CallResult.Unreachable
             && (_node.Transport as IInspectableTransport)?.ProblemAt(peer.Node.Address) == IInspectableTransport.IsClosedPort;
+        if (result == CallResult.TimedOut && !pull.IsInStep && HasPulledSince(peer, sentAt))
+        {
+            _diagnostics.OnLateAnswer(peer.Node.Address, Uptime);
+        }
+
         lock (_lock)
         {
             peer.PatientPull = null;
@@ -288,6 +293,14 @@ internal sealed partial class CacheReplica
 
             Settle(now);
             return next;
+        }
+    }
+
+    private bool HasPulledSince(CachePeer peer, TimeSpan time)
+    {
+        lock (_lock)
+        {
+            return peer.Follower.PulledAt > time;
         }
     }
 
