@@ -64,8 +64,9 @@ internal sealed class ManualInstance
     {
         foreach (ManualInstance source in sources)
         {
-            for (int complete = 0; complete < 2;)
+            for (int complete = 0, pulls = 0; complete < 2; pulls++)
             {
+                Assert.That(pulls, Is.LessThan(100));
                 complete += Pull(source).IsComplete ? 1 : 0;
             }
         }

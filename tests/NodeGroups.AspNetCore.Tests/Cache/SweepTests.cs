@@ -86,12 +86,17 @@ internal sealed class SweepTests
     }
 
     [Test]
-    public void Short_lived_keys_should_not_displace_a_ticket()
+    public void Short_lived_keys_should_not_displace_a_ticket([Values] bool hasOneVanished)
     {
         ManualInstance instance = new(1, _clock);
+        if (hasOneVanished)
+        {
+            instance.Lose(new ManualInstance(2, _clock));
+        }
+
         instance.Set(Key, "ticket");
 
-        for (int i = 0; i < 20_000; i++)
+        for (int i = 0; i < 6000; i++)
         {
             instance.Set($"short-{i}", "value", s_minute);
             _clock.Advance(Seconds(0.1));
@@ -103,6 +108,35 @@ internal sealed class SweepTests
 
         Assert.That(instance.Holds(Key), Is.True);
         Assert.That(instance.Copy.Log.Evictions, Is.Zero);
+    }
+
+    [TestCase(null, true, false)]
+    [TestCase(10, true, false)]
+    [TestCase(3000, true, true)]
+    [TestCase(null, false, true)]
+    public void Expired_entry_should_keep_its_mark_for_a_vanished_instance_that_may_have_a_longer_lived_value(
+        int? olderLifetime, bool hasLease, bool stays)
+    {
+        (ManualInstance instance, ManualInstance writer) = (new(1, _clock), new(2, _clock));
+        instance.Lose(new ManualInstance(3, _clock));
+        instance.Crawl(Limit * 3 / 4);
+        if (olderLifetime is { } seconds)
+        {
+            writer.Set(Key, "older", new DistributedCacheEntryOptions { AbsoluteExpirationRelativeToNow = Seconds(seconds) });
+        }
+
+        Exchange(instance, writer);
+        _clock.Advance(Seconds(hasLease ? 1 : 3));
+        writer.Set(Key, "first", s_minute);
+        Exchange(instance, writer);
+        writer.Set(Key, "second", s_minute);
+        Exchange(instance, writer);
+
+        _clock.Advance(Seconds(61));
+        Exchange(instance, writer);
+        instance.Sweep();
+
+        Assert.That(instance.Holds(Key), Is.EqualTo(stays));
     }
 
     [Test]

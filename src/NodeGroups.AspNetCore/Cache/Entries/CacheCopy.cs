@@ -133,8 +133,8 @@ internal sealed class CacheCopy
         }
     }
 
-    /// <summary>Sweeps the next slice of the log, given the changes that no instance can lack.</summary>
-    public void Sweep(TimeSpan now, LogPrefix settled) => _sweep.Advance(now, Date, settled);
+    /// <summary>Sweeps the next slice of the log, given the changes that the other instances have.</summary>
+    public void Sweep(TimeSpan now, SettledChanges settled) => _sweep.Advance(now, Date, settled);
 
     public void Clear()
     {
@@ -165,6 +165,7 @@ internal sealed class CacheCopy
             Writer = Self,
             Number = ++_lastNumber,
             ChangedAt = now,
+            MayHideValue = value is null,
         };
         if (value is not null && !Log.CanHold(entry))
         {

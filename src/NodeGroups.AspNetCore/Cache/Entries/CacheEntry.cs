@@ -40,6 +40,10 @@ internal sealed class CacheEntry
     /// <summary>Gets or sets the <see cref="EntryLog.Turnover"/> at the time of the change.</summary>
     public long Turnover { get; set; }
 
+    /// <summary>Gets or sets whether an absent instance may have a value of this key that expires later than this
+    /// change, and so needs its mark.</summary>
+    public bool MayHideValue { get; set; }
+
     public int Bytes => OverheadBytes + (Key.Length * sizeof(char)) + (Value?.Length ?? 0);
 
     /// <summary>Gets whether HybridCache or FusionCache keeps the invalidation of a tag here. Its eviction would revive

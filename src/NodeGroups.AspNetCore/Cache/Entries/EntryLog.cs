@@ -65,6 +65,7 @@ internal sealed class EntryLog(long bytesLimit, long start = 0)
         if (present is not null)
         {
             entry.OwnNumber = Math.Max(entry.OwnNumber, present.OwnNumber);
+            entry.MayHideValue |= present.MayHideValue || CanOutlive(present.Version, entry.Version);
             Unlink(present);
         }
 
@@ -113,6 +114,10 @@ internal sealed class EntryLog(long bytesLimit, long start = 0)
 
     /// <summary>Returns an empty log that continues this one's positions and count of evictions.</summary>
     public EntryLog StartOver() => new(bytesLimit, End) { Evictions = Evictions };
+
+    /// <summary>An earlier version of the same write expires sooner, and its renewal is no revival.</summary>
+    private static bool CanOutlive(in EntryVersion older, in EntryVersion newer) =>
+        older.Stamp != newer.Stamp && older.Expiry.Latest > newer.Expiry.At;
 
     /// <returns>The next younger entry; null if there is none.</returns>
     private CacheEntry? Link(CacheEntry entry)

@@ -21,11 +21,11 @@ internal sealed class LogSweep(EntryLog log)
     /// <summary>Sweeps the next slice.</summary>
     /// <param name="now">The uptime.</param>
     /// <param name="date">The application's date.</param>
-    /// <param name="settled">The changes that no instance can lack.</param>
-    public void Advance(TimeSpan now, long date, LogPrefix settled)
+    /// <param name="settled">The changes that the other instances have.</param>
+    public void Advance(TimeSpan now, long date, SettledChanges settled)
     {
         // With room to spare, marks also stay for an instance that this one has never met.
-        LogPrefix needlessMarks = log.Bytes > log.BytesLimit / 2 ? settled : default;
+        SettledChanges trusted = log.Bytes > log.BytesLimit / 2 ? settled : default;
         _needless.Clear();
         foreach (CacheEntry entry in log.After(_position).Take(CacheLimits.Slice))
         {
@@ -37,7 +37,7 @@ internal sealed class LogSweep(EntryLog log)
 
             if (entry.Value is null)
             {
-                AddIf(now - entry.ChangedAt >= CacheLimits.Memory || needlessMarks.Contains(entry), entry);
+                AddIf(now - entry.ChangedAt >= CacheLimits.Memory || trusted.NeedsNoMark(entry), entry);
             }
             else if (entry.IsPinned)
             {

@@ -104,6 +104,8 @@ internal sealed class CachePeer(Peer node, Follower follower, TimeSpan foundAt)
             }
             else
             {
+                // Without a lease, this copy may not have had what the change has replaced.
+                entry.MayHideValue = entry.Value is null || LeaseEnd <= now;
                 copy.Merge(entry, missed);
             }
         }

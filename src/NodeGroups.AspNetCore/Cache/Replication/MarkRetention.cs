@@ -30,14 +30,8 @@ internal sealed class MarkRetention
     public TimeSpan? FindAbsenceAge(IReadOnlyList<CachePeer> peers, TimeSpan now) =>
         peers.Any(peer => !peer.HasEnded && now - peer.HeardAt >= CacheLimits.Lease) ? TimeSpan.Zero : now - _absentAt;
 
-    /// <summary>Returns the changes that all instances have had for a while.</summary>
-    public LogPrefix FindSettled(IReadOnlyList<CachePeer> peers, TimeSpan now)
+    public SettledChanges FindSettled(IReadOnlyList<CachePeer> peers, TimeSpan now)
     {
-        if (now - _absentAt < CacheLimits.Memory)
-        {
-            return default;
-        }
-
         long position = long.MaxValue;
         TimeSpan completeAt = now;
         foreach (CachePeer peer in peers)
@@ -51,6 +45,6 @@ internal sealed class MarkRetention
             completeAt = TimeSpan.Min(completeAt, at);
         }
 
-        return new LogPrefix(position, completeAt - s_settling);
+        return new SettledChanges(new LogPrefix(position, completeAt - s_settling), IsAnyAbsent: now - _absentAt < CacheLimits.Memory);
     }
 }

@@ -1,0 +1,9 @@
+namespace NodeGroups.Caching;
+
+/// <summary>The changes that all present instances have had for a while. The default has none.</summary>
+/// <param name="Changes">Those changes.</param>
+/// <param name="IsAnyAbsent">Whether an instance has vanished that may return without them.</param>
+internal readonly record struct SettledChanges(LogPrefix Changes, bool IsAnyAbsent)
+{
+    public bool NeedsNoMark(CacheEntry mark) => Changes.Contains(mark) && !(IsAnyAbsent && mark.MayHideValue);
+}
