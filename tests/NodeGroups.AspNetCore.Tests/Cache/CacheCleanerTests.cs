@@ -61,6 +61,24 @@ internal sealed class CacheCleanerTests
     });
 
     [Test]
+    public Task Clear_should_name_an_instance_behind_a_cut_for_a_while_and_no_killed_one() => TestCluster.RunAsync(1, static async cluster =>
+    {
+        (TestHost a, TestHost cutOff, TestHost killed) = await StartThreeAsync(cluster);
+        INodeGroupsCacheCleaner cleaner = a.Get<INodeGroupsCacheCleaner>();
+        cluster.Kill(killed);
+        await cluster.UntilAsync(() => a.Node.All.View.Members.Count == 2, Seconds(60));
+        cluster.Cut(a, cutOff);
+        await cluster.DelayAsync(Seconds(60));
+
+        await Assert.ThatAsync(
+            () => cleaner.ClearAllAsync(),
+            Throws.InvalidOperationException.With.Message.Contains(cutOff.Name).And.Message.Not.Contains(killed.Name));
+
+        await cluster.DelayAsync(Seconds(300));
+        Assert.That(await cleaner.ClearAllAsync(), Is.Zero);
+    });
+
+    [Test]
     public Task Clear_should_name_frozen_and_old_instances_and_still_remove_what_it_can() => TestCluster.RunAsync(1, static async cluster =>
     {
         (TestHost a, TestHost frozen) = (await StartAsync(cluster), await StartAsync(cluster));

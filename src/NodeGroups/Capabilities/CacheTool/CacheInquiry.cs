@@ -1,4 +1,5 @@
 using NodeGroups.Protocol;
+using NodeGroups.Protocol.Membership;
 using NodeGroups.Runtime;
 
 namespace NodeGroups.Caching;
@@ -11,6 +12,10 @@ internal sealed class CacheInquiry
 
     /// <summary>An instance may have to catch up first, and its removals may wait for a failed one.</summary>
     private static readonly CallOptions s_removal = new() { Timeout = TimeSpan.FromSeconds(15) };
+
+    /// <summary>The time for which a member that was declared dead may still serve its copy, as behind a cut. Without an
+    /// end, a machine that has crashed would fail every request.</summary>
+    private static readonly TimeSpan s_recentLoss = TimeSpan.FromMinutes(5);
 
     private readonly NodeContext _context;
     private readonly string _cache;
@@ -51,8 +56,18 @@ internal sealed class CacheInquiry
         Member[] members = [.. _context.Node.All.View.Members.OrderBy(static member => member.Name, StringComparer.Ordinal)];
         CacheInstance?[] instances =
             await Task.WhenAll(members.Select(member => QueryAsync(member, cancellationToken))).ConfigureAwait(false);
-        return [.. members.Zip(instances).Where(static one => one.Second is not null).Select(static one => (one.First, one.Second!))];
+        return
+        [
+            .. members.Zip(instances).Where(static one => one.Second is not null).Select(static one => (one.First, one.Second!)),
+            .. FindLost(),
+        ];
     }
+
+    private IEnumerable<(Member Member, CacheInstance Instance)> FindLost() => _context.History.Losses
+        .Where(loss => loss.Cause.StartsWith(MemberTransitions.Unanswered, StringComparison.Ordinal)
+            && _context.Options.TimeProvider.GetElapsedTime(loss.At) < s_recentLoss)
+        .Select(static loss => (loss.Member, new CacheInstance(
+            loss.Member.Name, loss.Member.Address.ToString(), Size: null, Problem: "has failed lately, and may still be running.")));
 
     /// <returns>Null if the member has no such cache.</returns>
     private async Task<CacheInstance?> QueryAsync(Member member, CancellationToken cancellationToken)
