@@ -328,7 +328,7 @@ internal sealed class Arguments
                 throw ToolException.Usage("Only cache clear takes --prefix and --all.");
             }
         }
-        else if (removesAll == (Prefix is not null))
+        else if (removesAll == (Prefix is not null) || Prefix is "--all")
         {
             throw ToolException.Usage("Write either cache clear --prefix TEXT, or cache clear --all, which ends all sessions.");
         }

@@ -59,7 +59,12 @@ internal static class CacheCommands
         }
 
         string entries = removed == 1 ? "1 entry" : $"{removed.ToString(CultureInfo.InvariantCulture)} entries";
-        session.Output.Line(session.Arguments.Prefix is null ? $"Removed {entries}. All sessions have ended." : $"Removed {entries}.");
+        session.Output.Line(session.Arguments.Prefix switch
+        {
+            null => $"Removed {entries}. All sessions have ended.",
+            [.., '*'] when removed == 0 => "Removed 0 entries. A prefix has no wildcards, so leave the * out.",
+            _ => $"Removed {entries}.",
+        });
     }
 
     private static void PrintSizes(Output output, JsonElement[] instances)

@@ -35,6 +35,9 @@ public sealed class CacheTests
         await using ToolCluster cluster = await ToolCluster.StartAsync(1);
         await using CachingShop shop = await CachingShop.StartAsync(cluster[0]);
 
+        ToolRun pattern = await ToolRun.OfAsync(cluster[0], "cache", "clear", "--prefix", "pages:*");
+        Assert.That(pattern.Output, Does.Contain("no wildcards"));
+
         ToolRun pages = await ToolRun.OfAsync(cluster[0], "cache", "clear", "--prefix", "pages:", "--json");
         Assert.That(pages.Json.Single().GetProperty("removed").GetInt32(), Is.EqualTo(2));
         Assert.That(await shop.Cache.GetAsync("pages:tea"), Is.Null);
@@ -74,6 +77,7 @@ public sealed class CacheTests
     [TestCase("cache", "clear", "--prefix=")]
     [TestCase("cache", "clear", "--all", "--prefix", "pages:")]
     [TestCase("cache", "clear", "pages:", "--all")]
+    [TestCase("cache", "clear", "--prefix", "--all")]
     [TestCase("cache", "flush")]
     [TestCase("cache", "--all")]
     [TestCase("status", "--name", "orders")]
