@@ -7,9 +7,6 @@ namespace NodeGroups.Protocol.Membership;
 internal sealed class MemberTransitions(
     MembershipState state, UpdateSpread updates, Prober prober, Joiner joiner, SlowMembers slow) : IProbeContext
 {
-    /// <summary>The start of the cause of each death after which the member may still run.</summary>
-    public const string Unanswered = "it did not answer";
-
     private const string Advice =
         "Check its process, its machine and the network. If it still runs, it returns by itself.";
 
@@ -184,8 +181,8 @@ internal sealed class MemberTransitions(
 
     private static string Describe(DeathCause cause) => cause switch
     {
-        DeathCause.Silence => Unanswered + " in time. " + Advice,
-        DeathCause.Hearsay => Unanswered + " other members. " + Advice,
+        DeathCause.Silence => "it did not answer in time. " + Advice,
+        DeathCause.Hearsay => "it did not answer other members. " + Advice,
         DeathCause.Replaced => "another process has its address now.",
         _ => "its process has ended.",
     };

@@ -1,6 +1,6 @@
 using NodeGroups.Protocol;
-using NodeGroups.Protocol.Membership;
 using NodeGroups.Runtime;
+using NodeGroups.Transport;
 
 namespace NodeGroups.Caching;
 
@@ -53,23 +53,22 @@ internal sealed class CacheInquiry
 
     private async Task<List<(Member Member, CacheInstance Instance)>> FindAsync(CancellationToken cancellationToken)
     {
-        Member[] members = [.. _context.Node.All.View.Members.OrderBy(static member => member.Name, StringComparer.Ordinal)];
+        IEnumerable<Member> lost = _context.History.Losses
+            .Where(loss => _context.Options.TimeProvider.GetElapsedTime(loss.At) < s_recentLoss).Select(static loss => loss.Member);
+        Member[] members =
+        [
+            .. _context.Node.All.View.Members.UnionBy(lost, static member => member.Id).OrderBy(static member => member.Name, StringComparer.Ordinal),
+        ];
         CacheInstance?[] instances =
             await Task.WhenAll(members.Select(member => QueryAsync(member, cancellationToken))).ConfigureAwait(false);
-        return
-        [
-            .. members.Zip(instances).Where(static one => one.Second is not null).Select(static one => (one.First, one.Second!)),
-            .. FindLost(),
-        ];
+        return [.. members.Zip(instances).Where(static one => one.Second is not null).Select(static one => (one.First, one.Second!))];
     }
 
-    private IEnumerable<(Member Member, CacheInstance Instance)> FindLost() => _context.History.Losses
-        .Where(loss => loss.Cause.StartsWith(MemberTransitions.Unanswered, StringComparison.Ordinal)
-            && _context.Options.TimeProvider.GetElapsedTime(loss.At) < s_recentLoss)
-        .Select(static loss => (loss.Member, new CacheInstance(
-            loss.Member.Name, loss.Member.Address.ToString(), Size: null, Problem: "has failed lately, and may still be running.")));
+    private bool HasEnded(Member member, CallResult result) => result == CallResult.Stopping
+        || (result == CallResult.Unreachable
+            && (_context.Transport as IInspectableTransport)?.ProblemAt(member.Address) == IInspectableTransport.IsClosedPort);
 
-    /// <returns>Null if the member has no such cache.</returns>
+    /// <returns>Null if the member has no such cache, or has ended.</returns>
     private async Task<CacheInstance?> QueryAsync(Member member, CancellationToken cancellationToken)
     {
         CacheInstance instance = new(member.Name, member.Address.ToString(), Size: null, Problem: null);
@@ -78,7 +77,7 @@ internal sealed class CacheInquiry
             RpcMethod<Nothing, CacheSize> describe = CacheToolMethods.Describe(_cache);
             return instance with
             {
-                Size = await _context.Node.CallAsync(member, describe, default, s_query, cancellationToken).ConfigureAwait(false),
+                Size = await _context.CallAsync(member.ToPeer(), describe, default, s_query, cancellationToken).ConfigureAwait(false),
             };
         }
         catch (CallFailedException exception) when (IsUnknown(exception))
@@ -89,7 +88,7 @@ internal sealed class CacheInquiry
         }
         catch (CallFailedException exception)
         {
-            return exception.Error.Reason == CallResult.Stopping ? null : instance with { Problem = Describe(exception.Error) };
+            return HasEnded(member, exception.Error.Reason) ? null : instance with { Problem = Describe(exception.Error) };
         }
     }
 
@@ -99,7 +98,7 @@ internal sealed class CacheInquiry
         RpcMethod<ReadOnlyMemory<byte>, ReadOnlyMemory<byte>> pull = new(CacheNames.Pull(_cache), BytesFormat.Instance, BytesFormat.Instance);
         try
         {
-            await _context.Node.CallAsync(member, pull, default, s_query, cancellationToken).ConfigureAwait(false);
+            await _context.CallAsync(member.ToPeer(), pull, default, s_query, cancellationToken).ConfigureAwait(false);
             return true;
         }
         catch (CallFailedException exception)
@@ -116,8 +115,8 @@ internal sealed class CacheInquiry
         {
             for (long? next = 0; next is { } after;)
             {
-                RemovedEntries removed = await _context.Node
-                    .CallAsync(member, remove, new RemovalRequest(prefix, after), s_removal, cancellationToken).ConfigureAwait(false);
+                RemovedEntries removed = await _context
+                    .CallAsync(member.ToPeer(), remove, new RemovalRequest(prefix, after), s_removal, cancellationToken).ConfigureAwait(false);
                 _removed += removed.Count;
                 next = removed.Next;
             }
