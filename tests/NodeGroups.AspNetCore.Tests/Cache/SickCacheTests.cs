@@ -123,12 +123,17 @@ internal sealed class SickCacheTests
         });
 
     [Test]
-    public Task Instance_behind_a_thin_link_should_hold_up_no_other() => TestCluster.RunAsync(1, static async cluster =>
+    public Task Instance_behind_a_thin_link_should_hold_up_no_other([Values(1000, 1500)] int upload) => TestCluster.RunAsync(1, upload, static async (cluster, limit) =>
     {
         TestHost[] hosts = await StartManyAsync(cluster, 4);
         await cluster.DelayAsync(Seconds(5));
-        hosts[3].UploadLimit = 2000;
-        await cluster.DelayAsync(Seconds(20));
+        hosts[3].UploadLimit = limit;
+
+        // An idle cache would not fill the link.
+        for (TimeSpan end = cluster.Elapsed + Seconds(20); cluster.Elapsed < end;)
+        {
+            await Task.WhenAll(Cache(hosts[0]).SetStringAsync(Key, "early"), cluster.DelayAsync(Seconds(0.25)));
+        }
 
         for (int i = 0; i < 60; i++)
         {

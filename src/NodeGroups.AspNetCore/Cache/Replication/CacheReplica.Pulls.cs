@@ -305,9 +305,11 @@ internal sealed partial class CacheReplica
     }
 
     /// <summary>Returns whether this instance agrees that it is the slow one. A peer behind a bad link takes its own delay
-    /// for ours, and if it withheld its lease, every caller here would wait for it. So it takes two prompt ones.</summary>
+    /// for ours, and if it withheld its lease, every caller here would wait for it. So it takes two, of which one
+    /// is prompt. Not both, because behind a bad link, this instance blames some of its peers.</summary>
     private bool AdmitsSlowness() => _promptness.Pace is { IsSlow: true } or { IsLate: true }
-        || _roster.Peers.Count(peer => peer.FindsThisSlow && !_node.IsSlow(peer.Node.Id)) >= 2;
+        || (_roster.Peers.Count(static peer => peer.FindsThisSlow) >= 2
+            && _roster.Peers.Any(peer => peer.FindsThisSlow && !_node.IsSlow(peer.Node.Id)));
 
     /// <summary>Chooses the time-out of a pull. One that a late instance cannot meet would make a cut of its delay.</summary>
     private TimeSpan ChooseTimeout(CachePeer peer, TimeSpan now)
