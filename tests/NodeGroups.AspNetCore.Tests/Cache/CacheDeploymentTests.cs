@@ -69,7 +69,7 @@ internal sealed class CacheDeploymentTests
             // Each hand-over to the frozen worker fails, and says so.
             cluster.Pause(worker, Seconds(60));
             Task stopping = cluster.StopAsync(old);
-            await cluster.DelayAsync(Seconds(3));
+            await cluster.DelayAsync(Seconds(4.5));
             Assert.That(cluster.Transcript.Count(IsWarningOfValues), Is.EqualTo(1));
             copied.SetResult();
             await stopping;

@@ -119,7 +119,7 @@ internal sealed class CacheHistoryTests
             (TestHost a, TestHost b, TestHost c) = await StartThreeAsync(cluster);
             await Cache(a).SetStringAsync(Key, "old");
             cluster.Cut([b], [a, c]);
-            await cluster.DelayAsync(Seconds(0.3));
+            await cluster.DelayAsync(Seconds(0.9));
             Task replaced = Cache(a).SetStringAsync(Key, "replaced");
             await cluster.DelayAsync(Seconds(0.01));
             _ = Cache(c).SetStringAsync(Key, "new");

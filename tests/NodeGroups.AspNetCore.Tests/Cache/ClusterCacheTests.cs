@@ -115,7 +115,7 @@ internal sealed class ClusterCacheTests
         HybridCacheEntryOptions readOnly = new() { Flags = HybridCacheEntryFlags.DisableDistributedCacheWrite };
         Assert.That(await second.GetOrCreateAsync("tea", static _ => ValueTask.FromResult("loaded"), readOnly), Is.EqualTo("stored"));
         Assert.That(await second.GetOrCreateAsync("milk", static _ => ValueTask.FromResult("loaded"), readOnly, ["dairy"]), Is.EqualTo("loaded"));
-        await first.GetRequiredService<IDistributedCache>().SetAsync("large", new byte[(1 << 20) - 700]);
+        await first.GetRequiredService<IDistributedCache>().SetAsync("large", new byte[(1 << 20) - (isFusionCache ? 700 : 500)]);
         Assert.That(first.GetRequiredService<CacheStarter>().Figures.Entries, Is.EqualTo(2), "the last one, and the tag");
     }
 

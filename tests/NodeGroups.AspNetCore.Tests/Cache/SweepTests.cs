@@ -120,6 +120,7 @@ internal sealed class SweepTests
         (ManualInstance instance, ManualInstance writer) = (new(1, _clock), new(2, _clock));
         instance.Lose(new ManualInstance(3, _clock));
         instance.Crawl(Limit * 3 / 4);
+        Exchange(instance, writer);
         if (olderLifetime is { } seconds)
         {
             writer.Set(Key, "older", new DistributedCacheEntryOptions { AbsoluteExpirationRelativeToNow = Seconds(seconds) });

@@ -1,28 +1,28 @@
-using NodeGroups.Protocol;
-
 namespace NodeGroups.Caching;
 
 /// <summary>Chooses the size of the pages for one follower, so that each arrives well within a lease.</summary>
 /// <remarks>On a thin link, whole pages would outlast their pulls and be sent again and again, so that both sides would
-/// take the link for cut. Only the time that a page adds to the round trip counts, because smaller ones would not help a
-/// distant or slow instance.</remarks>
+/// take the link for cut. But smaller ones would not help a distant or slow instance. So a page that takes long is
+/// followed by a tiny one, and only the difference counts.</remarks>
 /// <param name="most">The size on a fast link.</param>
 internal sealed class PageSize(int most)
 {
+    private const int Tiny = 1 << 10;
     private const int Least = 2 << 10;
-    private const int First = 16 << 10;
+    private const int Growth = 8;
 
-    private static readonly TimeSpan s_prompt = CacheLimits.Tick / 2;
-    private static readonly TimeSpan s_late = CacheLimits.Tick * 2;
+    /// <summary>The time that a page should add to the round trip.</summary>
+    private static readonly TimeSpan s_target = CacheLimits.Tick;
 
-    private int _bytes = First;
+    private int _bytes = 2 * Least;
     private (int Bytes, TimeSpan At)? _sent;
 
-    /// <summary>The time from a page to the next pull that no size explains; null before the first.</summary>
-    private TimeSpan? _roundTrip;
+    /// <summary>The page that has taken long, until the tiny one has shown why.</summary>
+    private (int Bytes, TimeSpan Taken)? _slow;
+    private TimeSpan _roundTrip;
 
     /// <summary>Returns the room in a page. Its first key is extra, since that alone can exceed a small one.</summary>
-    public int GetRoom(string firstKey) => Math.Min(most, _bytes + (firstKey.Length * sizeof(char)));
+    public int GetRoom(string firstKey) => Math.Min(most, (_slow is null ? _bytes : Tiny) + (firstKey.Length * sizeof(char)));
 
     public void OnSent(Page page, TimeSpan now) => _sent = (page.Parts.Sum(static part => part.Size), now);
 
@@ -35,29 +35,37 @@ internal sealed class PageSize(int most)
         }
 
         _sent = null;
+        TimeSpan taken = now - at;
         if (!hasArrived)
         {
-            ShrinkIfCause(bytes, divisor: 4);
-            return;
+            Resize(bytes, added: CacheLimits.Lease);
         }
-
-        TimeSpan taken = now - at;
-        _roundTrip = bytes <= 2 * Least ? taken : TimeSpan.Min(taken, _roundTrip ?? taken);
-        if (taken - _roundTrip > s_late)
+        else if (_slow is { } slow)
         {
-            ShrinkIfCause(bytes, divisor: 2);
+            _roundTrip = taken;
+            _slow = null;
+            Resize(slow.Bytes, slow.Taken - taken);
         }
-        else if (taken - _roundTrip < s_prompt)
+        else if (bytes <= Tiny)
         {
-            _bytes = Math.Clamp(2 * bytes, _bytes, Math.Max(_bytes, most));
+            _roundTrip = taken;
+        }
+        else if (taken - _roundTrip > s_target / 2)
+        {
+            _slow = (bytes, taken);
+        }
+        else
+        {
+            Resize(bytes, taken - _roundTrip);
         }
     }
 
-    private void ShrinkIfCause(int bytes, int divisor)
+    private void Resize(int bytes, TimeSpan added)
     {
-        if (bytes > Least)
+        double fitting = added * Growth <= s_target ? Growth * bytes : bytes * (s_target / added);
+        if (bytes > Tiny && (fitting > _bytes || added > s_target))
         {
-            _bytes = Math.Max(Least, bytes / divisor);
+            _bytes = (int)Math.Max(Least, Math.Min(fitting, most));
         }
     }
 }
