@@ -1,5 +1,6 @@
 using Microsoft.Extensions.Caching.Distributed;
 using Microsoft.Extensions.Time.Testing;
+using NodeGroups.Caching;
 using static NodeGroups.AspNetCore.Tests.CacheSteps;
 using static NodeGroups.AspNetCore.Tests.ManualInstance;
 
@@ -40,6 +41,41 @@ internal sealed class EvictionTests
         Assert.That(writer.Copy.Log.Evictions, Is.GreaterThan(150));
         _clock.Advance(Seconds(3601));
         Assert.That(writer.Read("used"), absolute is null && sliding is null ? Is.Not.Null : Is.Null);
+    }
+
+    [Test]
+    public void Read_should_not_renew_an_entry_that_has_time_and_room()
+    {
+        ManualInstance instance = new(1, _clock);
+        instance.Set("endless", "entry", new DistributedCacheEntryOptions { SlidingExpiration = TimeSpan.MaxValue });
+        instance.Set("sliding", "entry", new DistributedCacheEntryOptions { SlidingExpiration = Seconds(80) });
+        _clock.Advance(Seconds(9));
+
+        Assert.That((instance.Read("endless"), instance.Read("sliding")), Is.EqualTo(("entry", "entry")));
+        Assert.That(instance.Copy.Written, Is.EqualTo(2));
+    }
+
+    [Test]
+    public void Removal_by_prefix_should_reach_an_entry_that_is_renewed_meanwhile_and_no_other_key()
+    {
+        ManualInstance instance = new(1, _clock, 4 * Limit);
+        instance.Set("other", "entry");
+        for (int i = 0; i < 2000; i++)
+        {
+            instance.Set($"page-{i}", "entry", new DistributedCacheEntryOptions { SlidingExpiration = Seconds(80) });
+        }
+
+        _clock.Advance(Seconds(20));
+        int removed = 0;
+        int steps = 0;
+        for (long? next = 0; next is { } position && steps < 10; steps++)
+        {
+            RemovedEntries step = instance.Copy.RemoveNext("page-", position, instance.Now);
+            (removed, next) = (removed + step.Count, step.Next);
+            instance.Read("page-1999");
+        }
+
+        Assert.That((removed, steps, instance.Copy.Log.Values), Is.EqualTo((2000, 2, 1)));
     }
 
     [Test]

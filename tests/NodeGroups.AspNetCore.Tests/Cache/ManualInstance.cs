@@ -4,6 +4,7 @@ using Microsoft.Extensions.Time.Testing;
 using NodeGroups.Caching;
 using NodeGroups.Protocol;
 using NodeGroups.Runtime;
+using NodeGroups.Tests;
 
 namespace NodeGroups.AspNetCore.Tests;
 
@@ -16,13 +17,15 @@ internal sealed class ManualInstance
 
     private readonly FakeTimeProvider _clock;
     private readonly Peer _self;
+    private readonly Promptness _promptness;
 
     public ManualInstance(ulong number, FakeTimeProvider clock, long limit = Limit)
     {
         _clock = clock;
         _self = new Peer(new NodeId(number, number << 32), NodeAddress.Loopback((int)number));
         Copy = new CacheCopy(_self.Id, limit, clock);
-        Roster = new PeerRoster(Copy, CacheLimits.PageBytes, ProcessPlatform.Instance.Promptness, static _ => { });
+        _promptness = new PlatformWithClock(clock) { Pool = static _ => { } }.Promptness;
+        Roster = new PeerRoster(Copy, CacheLimits.PageBytes, _promptness, static peer => peer.IsFollowed = true);
     }
 
     public CacheCopy Copy { get; }
@@ -31,6 +34,20 @@ internal sealed class ManualInstance
 
     /// <summary>Gets or sets whether its pages lack what those of 0.1.1752 lack.</summary>
     public bool IsOld { get; init; }
+
+    /// <summary>Gets or sets whether its pages say that it has not had its first copy.</summary>
+    public bool IsStarting { get; set; }
+
+    /// <summary>Gets or sets the instance to which it gives no lease.</summary>
+    public ManualInstance? FindsSlow { get; set; }
+
+    /// <summary>Gets whether its pages name the instances that pull from it.</summary>
+    public bool NamesPeers { get; init; }
+
+    public bool Serves => Roster.MayServe(PeerRoster.NoTicket, Now);
+
+    /// <summary>Gets whether all its writes may return.</summary>
+    public bool IsConfirmed => Roster.FindConfirmed(Now) >= Copy.Written;
 
     public TimeSpan Now => _clock.GetUtcNow() - _clock.Start;
 
@@ -56,6 +73,9 @@ internal sealed class ManualInstance
             Copy.Write($"page-{_self.Address.Port}-{Copy.Written}", new byte[PageBytes], new DistributedCacheEntryOptions(), Now);
         }
     }
+
+    /// <summary>Starves its pool from now on, so that it takes no silence as evidence.</summary>
+    public void Starve() => _promptness.Check(TimeSpan.FromSeconds(10));
 
     public void Sweep() => Copy.Sweep(Now, Roster.Marks.FindSettled(Roster.Peers, Now));
 
@@ -93,9 +113,14 @@ internal sealed class ManualInstance
 
     private Page Answer(ManualInstance asker, Pull pull)
     {
-        Follower follower = PeerOf(asker).Follower;
-        follower.OnPull(pull, Now);
-        Page page = follower.Answer(pull, withholdsLease: false, Now);
+        CachePeer peer = PeerOf(asker);
+        peer.Follower.OnPull(pull, Now);
+        Page page = peer.Follower.Answer(pull, withholdsLease: asker == FindsSlow, Now) with
+        {
+            IsBehind = peer.IsExpected,
+            HasStarted = !IsStarting,
+            Peers = NamesPeers ? Roster.ListActive(Now) : [],
+        };
         return IsOld ? page : Roster.AddMemory(page, pull, Now);
     }
 }

@@ -162,6 +162,33 @@ internal sealed class SweepTests
     }
 
     [Test]
+    public void Key_whose_mark_has_gone_should_keep_its_next_value()
+    {
+        ManualInstance instance = new(1, _clock);
+        FindLifetimeOfMark(instance);
+
+        instance.Set(Key, "again");
+        instance.Sweep();
+
+        Assert.That(instance.Read(Key), Is.EqualTo("again"));
+    }
+
+    [Test]
+    public void Entry_without_an_absolute_expiry_should_keep_no_tag_by_its_use()
+    {
+        ManualInstance instance = new(1, _clock);
+        instance.Set(Key, "session", new DistributedCacheEntryOptions { SlidingExpiration = Seconds(1200) });
+        instance.Set("__MSFT_HCT__tag", new string('x', Limit / 3));
+        _clock.Advance(Seconds(1000));
+        instance.Read(Key);
+
+        instance.Sweep();
+        instance.Sweep();
+
+        Assert.That(instance.Holds("__MSFT_HCT__tag"), Is.False);
+    }
+
+    [Test]
     public void Sweep_should_take_a_slice_at_a_time()
     {
         ManualInstance instance = new(1, _clock, 8 * Limit);

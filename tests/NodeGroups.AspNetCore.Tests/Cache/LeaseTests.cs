@@ -1,0 +1,309 @@
+using Microsoft.Extensions.Time.Testing;
+using NodeGroups.Caching;
+using NodeGroups.Protocol;
+using static NodeGroups.AspNetCore.Tests.CacheSteps;
+
+namespace NodeGroups.AspNetCore.Tests;
+
+/// <summary>When an instance may serve, and when its writes may return. Three instances are in step at first.</summary>
+[FixtureLifeCycle(LifeCycle.InstancePerTestCase)]
+internal sealed class LeaseTests
+{
+    private readonly FakeTimeProvider _clock = new();
+    private readonly ManualInstance _a;
+    private readonly ManualInstance _b;
+    private readonly ManualInstance _c;
+
+    public LeaseTests()
+    {
+        _a = new ManualInstance(1, _clock) { NamesPeers = true };
+        _b = new ManualInstance(2, _clock);
+        _c = new ManualInstance(3, _clock);
+        _a.CatchUp(_b, _c);
+        _b.CatchUp(_a, _c);
+        _c.CatchUp(_a, _b);
+        Assert.That(new[] { _a.Serves, _b.Serves, _c.Serves }, Is.All.True);
+    }
+
+    [Test]
+    public void New_instance_should_wait_for_those_that_an_answer_names_unless_they_are_gone()
+    {
+        ManualInstance joining = new(4, _clock);
+        _a.Roster.OnFailure(_a.PeerOf(_c), CallResult.Stopping, isPortClosed: false, _a.Now);
+
+        joining.CatchUp(_a);
+        Assert.That(joining.Serves, Is.False);
+
+        joining.CatchUp(_b);
+        Assert.That(joining.Serves, Is.True);
+    }
+
+    [Test]
+    public void New_instance_that_meets_only_starting_ones_should_wait_for_a_running_one()
+    {
+        (ManualInstance first, ManualInstance second) = (new(4, _clock), new(5, _clock) { IsStarting = true });
+
+        first.CatchUp(second);
+        Assert.That(first.Serves, Is.False);
+
+        _clock.Advance(CacheLimits.Gathering);
+        first.CatchUp(second);
+        Assert.That(first.Serves, Is.True);
+    }
+
+    [Test]
+    public void Instance_that_wakes_should_wait_for_each_peer_and_trust_no_answer_under_way()
+    {
+        int round = _a.Roster.Round;
+
+        Pause(_a, seconds: 1.5);
+
+        Assert.That(_a.Roster.Round, Is.Not.EqualTo(round));
+        _a.CatchUp(_b);
+        Assert.That(_a.Serves, Is.False);
+        _a.CatchUp(_c);
+        Assert.That(_a.Serves, Is.True);
+    }
+
+    [Test]
+    public void Instance_that_wakes_should_wait_for_a_peer_that_has_either_answered_or_pulled([Values] bool answers, [Values] bool pulls)
+    {
+        _clock.Advance(Seconds(5));
+        _b.CatchUp(answers ? [_a, _c] : [_a]);
+        _c.CatchUp(pulls ? [_b] : []);
+
+        Pause(_b, seconds: 1.5);
+        _b.CatchUp(_a);
+
+        Assert.That(_b.Serves, Is.EqualTo(!answers && !pulls));
+    }
+
+    [Test]
+    public void Instance_whose_peers_have_ended_during_a_long_pause_should_look_for_their_successors()
+    {
+        Pause(_a, seconds: 4);
+        _a.Roster.OnFailure(_a.PeerOf(_b), CallResult.Unreachable, isPortClosed: true, _a.Now);
+        _a.Roster.OnFailure(_a.PeerOf(_c), CallResult.Unreachable, isPortClosed: true, _a.Now);
+
+        Assert.That(_a.Serves, Is.False);
+        _clock.Advance(CacheLimits.Search);
+        Assert.That(_a.Serves, Is.True);
+    }
+
+    [Test]
+    public void Instance_that_was_paused_for_an_hour_should_copy_anew_unless_it_is_alone([Values] bool isAlone)
+    {
+        ManualInstance paused = isAlone ? new(4, _clock) : _a;
+        paused.Set("own", "entry");
+        _b.Set(Key, "entry");
+        _a.CatchUp(_b);
+
+        Pause(paused, seconds: 3600);
+        _a.CatchUp(_b);
+
+        Assert.That(paused.Holds("own"), Is.EqualTo(isAlone));
+        Assert.That(_a.Holds(Key), Is.True);
+    }
+
+    [Test]
+    public void Peer_that_is_given_up_should_make_the_instance_ask_the_others_again_for_its_last_writes()
+    {
+        Pause(_a, seconds: 1.5);
+        _clock.Advance(CacheLimits.Silence - Seconds(0.1));
+        _a.CatchUp(_b);
+        _a.Roster.GiveUpSilent(_a.Now);
+        Assert.That(_a.PeerOf(_c).Standing, Is.EqualTo(PeerStanding.Awaited));
+        int round = _a.Roster.Round;
+
+        _clock.Advance(Seconds(0.1));
+        _a.Roster.GiveUpSilent(_a.Now);
+
+        Assert.That((_a.Serves, _a.Roster.Round), Is.EqualTo((false, round + 1)));
+        _a.CatchUp(_b);
+        Assert.That(_a.Serves, Is.True);
+    }
+
+    [TestCase(false, true)]
+    [TestCase(true, true)]
+    [TestCase(false, false)]
+    public void Silence_should_count_only_for_a_prompt_instance_that_asks(bool isStarved, bool asks)
+    {
+        _a.PeerOf(_c).IsFollowed = asks;
+        if (isStarved)
+        {
+            _a.Starve();
+        }
+
+        _clock.Advance(Seconds(1));
+        Assert.That(_a.Serves, Is.True);
+        _clock.Advance(Seconds(4));
+        _a.CatchUp(_b);
+        Assert.That(_a.Serves, Is.EqualTo(asks && !isStarved));
+
+        PeerRoster.Await(_a.PeerOf(_c), _a.Now);
+        _clock.Advance(CacheLimits.Silence);
+        _a.Roster.GiveUpSilent(_a.Now);
+        Assert.That(_a.PeerOf(_c).Standing == PeerStanding.GivenUp, Is.EqualTo(asks && !isStarved));
+    }
+
+    [Test]
+    public void Call_without_a_lease_should_need_an_answer_to_a_later_pull()
+    {
+        _b.FindsSlow = _a;
+        _clock.Advance(CacheLimits.Lease);
+        _a.CatchUp(_b, _c);
+        long ticket = _a.Roster.LastPull;
+        Assert.That(_a.Roster.MayServe(ticket, _a.Now), Is.False);
+
+        _a.Pull(_b);
+
+        Assert.That(_a.Roster.MayServe(ticket, _a.Now), Is.True);
+    }
+
+    [TestCase(1.9, false, false)]
+    [TestCase(2.0, false, true)]
+    [TestCase(2.0, true, false)]
+    public void Write_should_wait_for_each_lease_and_longer_in_a_starved_instance(double seconds, bool isStarved, bool returns)
+    {
+        _a.Set(Key, "entry");
+        if (isStarved)
+        {
+            _a.Starve();
+        }
+
+        _clock.Advance(Seconds(seconds));
+        _b.CatchUp(_a);
+
+        Assert.That(_a.IsConfirmed, Is.EqualTo(returns));
+    }
+
+    [Test]
+    public void Write_should_wait_for_a_slow_instance_only_while_that_is_its_last([Values] bool isStarved)
+    {
+        _a.FindsSlow = _c;
+        _a.PeerOf(new ManualInstance(4, _clock));
+        _clock.Advance(CacheLimits.Lease);
+        _c.CatchUp(_a);
+        if (isStarved)
+        {
+            _a.Starve();
+        }
+
+        _a.Set(Key, "first");
+        _b.CatchUp(_a);
+        Assert.That(_a.IsConfirmed, Is.True);
+
+        _a.Roster.OnFailure(_a.PeerOf(_b), CallResult.Unreachable, isPortClosed: true, _a.Now);
+        Assert.That(_a.IsConfirmed, Is.False);
+        _clock.Advance(CacheLimits.Lease);
+        Assert.That(_a.IsConfirmed, Is.True);
+    }
+
+    [Test]
+    public void Write_should_wait_for_a_peer_that_serves_without_having_pulled([Values] bool doesItWait)
+    {
+        ManualInstance other = new(4, _clock);
+        _clock.Advance(CacheLimits.Lease);
+        Assert.That(doesItWait || other.Serves, Is.True);
+
+        _b.Pull(other);
+        _b.Set(Key, "entry");
+
+        Assert.That(_b.IsConfirmed, Is.EqualTo(doesItWait));
+    }
+
+    [TestCase(CallResult.TimedOut, 1.9, true)]
+    [TestCase(CallResult.TimedOut, 2.0, false)]
+    [TestCase(CallResult.Busy, 2.0, true)]
+    [TestCase(CallResult.UnknownMethod, 2.0, true)]
+    [TestCase(CallResult.Stopping, 0, false)]
+    public void Peer_outside_the_view_should_stay_while_it_has_a_lease_or_answers(CallResult result, double seconds, bool stays)
+    {
+        _clock.Advance(Seconds(seconds));
+
+        Assert.That(_a.Roster.OnFailure(_a.PeerOf(_b), result, isPortClosed: false, _a.Now), Is.EqualTo(stays));
+        Assert.That(_a.Roster.Peers, Has.Count.EqualTo(stays ? 2 : 1));
+    }
+
+    [Test]
+    public void Change_should_come_from_its_writer_alone_unless_it_has_replaced_an_unconfirmed_write()
+    {
+        _a.Set("replaced", "unconfirmed");
+        _clock.Advance(Seconds(0.1));
+        _b.Set("replaced", "later");
+        _b.Set(Key, "entry");
+        _a.CatchUp(_b);
+
+        _c.Pull(_a);
+        Assert.That((_c.Read("replaced"), _c.Holds(Key)), Is.EqualTo(("later", false)));
+
+        _clock.Advance(CacheLimits.Lease);
+        _c.Pull(_a);
+        Assert.That(_c.Holds(Key), Is.True);
+    }
+
+    [Test]
+    public void Instance_that_has_emptied_itself_should_get_the_changes_of_a_departed_writer_again()
+    {
+        _c.Set(Key, "entry");
+        _a.CatchUp(_c);
+        _b.CatchUp(_c, _a);
+        _b.Lose(_c, CallResult.Stopping);
+        _b.CatchUp(_a);
+
+        Pause(_b, seconds: 3600);
+        _b.CatchUp(_a);
+
+        Assert.That(_b.Holds(Key), Is.True);
+    }
+
+    [Test]
+    public void Large_value_should_arrive_whole_behind_a_deferred_change_although_it_is_replaced_on_its_way()
+    {
+        _b.Set("deferred", "entry");
+        _a.CatchUp(_b);
+        _a.Set(Key, new string('x', 600_000));
+        Assert.That(_c.Pull(_a).IsComplete, Is.False);
+        Assert.That((_c.Holds("deferred"), _c.Holds(Key)), Is.EqualTo((true, false)));
+        _c.Pull(_a);
+
+        _a.Set(Key, new string('y', 600_000));
+        _c.CatchUp(_a);
+
+        Assert.That(_c.Read(Key), Is.EqualTo(new string('y', 600_000)));
+    }
+
+    [TestCase(0, 6)]
+    [TestCase(1, 5)]
+    public void Part_that_does_not_continue_the_last_one_should_be_refused(int gap, int length)
+    {
+        EntryPart first = new(Key, new EntryVersion(1, 1, new EntryExpiry(long.MaxValue, 0, 0)), _b.Copy.Self, 1, default, 5, 0, new byte[2]);
+        CachePeer peer = _a.PeerOf(_b);
+        peer.TryTake(new Page([first], 0, IsComplete: false), _a.Copy, _a.Now, _a.Now);
+
+        Page next = new([first with { Offset = 2 + gap, Length = length }], 0, IsComplete: false);
+
+        Assert.That(peer.TryTake(next, _a.Copy, _a.Now, _a.Now), Is.False);
+    }
+
+    [Test]
+    public void Instance_that_stops_should_believe_only_a_complete_copy_that_is_confirmed_afterwards()
+    {
+        Follower follower = _a.PeerOf(_b).Follower;
+        _clock.Advance(Seconds(0.1));
+        TimeSpan stop = _a.Now;
+        _b.Pull(_a);
+        Assert.That(follower.Has(_a.Copy.Log.End, stop), Is.False);
+
+        _b.Pull(_a);
+        Assert.That(follower.Has(_a.Copy.Log.End, stop), Is.True);
+        Assert.That(follower.Has(_a.Copy.Log.End + 1, stop), Is.False);
+    }
+
+    private void Pause(ManualInstance instance, double seconds)
+    {
+        TimeSpan since = instance.Now;
+        _clock.Advance(Seconds(seconds));
+        instance.Roster.OnPause(since, instance.Now);
+    }
+}
