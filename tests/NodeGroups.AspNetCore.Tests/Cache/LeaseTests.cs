@@ -146,6 +146,25 @@ internal sealed class LeaseTests
         Assert.That(_a.PeerOf(_c).Standing == PeerStanding.GivenUp, Is.EqualTo(asks && !isStarved));
     }
 
+    /// <summary>The campaign <c>sick</c> found this with the seed 14.</summary>
+    [Test]
+    public void Backlog_without_a_lease_should_hold_up_callers_for_long_only_on_a_fast_link([Values] bool isLinkThin)
+    {
+        _b.Set(Key, new string('x', 900_000));
+        Pause(_a, seconds: 1.5);
+
+        for (int i = 0; i < 6; i++)
+        {
+            _a.Roster.GiveUpSilent(_a.Now);
+            _a.CatchUp(_c);
+            int bytes = _a.Pull(_b).Parts.Sum(static part => part.Size);
+            _clock.Advance(Seconds(isLinkThin ? 0.5 + (bytes / 5000.0) : 0.9));
+        }
+
+        Assert.That(_a.Holds(Key), Is.False);
+        Assert.That(_a.Serves, Is.EqualTo(isLinkThin));
+    }
+
     [Test]
     public void Call_without_a_lease_should_need_an_answer_to_a_later_pull()
     {

@@ -73,7 +73,7 @@ internal sealed partial class CacheDiagnostics(ILogger logger)
 
     public void OnNotHandedOver(int entries) => LogNotHandedOver(logger, entries);
 
-    /// <summary>Takes a repeated pull that has timed out although the peer's own pulls arrive.</summary>
+    /// <summary>Takes a pull that has timed out or has had a trickle, although the peer's own pulls arrive.</summary>
     public void OnLateAnswer(NodeAddress peer, TimeSpan now)
     {
         long minute = 1 + (long)now.TotalMinutes;

@@ -261,7 +261,7 @@ internal sealed partial class CacheReplica
 
         bool isPortClosed = result == CallResult.Unreachable
             && (_node.Transport as IInspectableTransport)?.ProblemAt(peer.Node.Address) == IInspectableTransport.IsClosedPort;
-        if (result == CallResult.TimedOut && !pull.IsInStep && HasPulledSince(peer, sentAt))
+        if (!pull.IsInStep && (result == CallResult.TimedOut || page?.IsTrickle == true) && IsRunning(peer, sentAt))
         {
             _diagnostics.OnLateAnswer(peer.Node.Address, Uptime);
         }
@@ -296,7 +296,8 @@ internal sealed partial class CacheReplica
         }
     }
 
-    private bool HasPulledSince(CachePeer peer, TimeSpan time)
+    /// <summary>Returns whether a pull of the peer has arrived since a time.</summary>
+    private bool IsRunning(CachePeer peer, TimeSpan time)
     {
         lock (_lock)
         {

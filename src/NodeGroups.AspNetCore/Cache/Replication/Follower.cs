@@ -78,7 +78,7 @@ internal sealed class Follower(CacheCopy copy, int pageBytes)
         _size.OnSent(page, now);
         if (!page.IsComplete)
         {
-            return page;
+            return page with { IsLinkThin = _size.IsLinkThin };
         }
 
         IsLeaseWithheld = withholdsLease;

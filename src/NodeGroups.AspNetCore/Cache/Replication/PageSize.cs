@@ -21,6 +21,9 @@ internal sealed class PageSize(int most)
     private (int Bytes, TimeSpan Taken)? _slow;
     private TimeSpan _roundTrip;
 
+    /// <summary>Gets whether the link would take longer than a lease for a whole page.</summary>
+    public bool IsLinkThin { get; private set; }
+
     /// <summary>Returns the room in a page. Its first key is extra, since that alone can exceed a small one.</summary>
     public int GetRoom(string firstKey) => Math.Min(most, (_slow is null ? _bytes : Tiny) + (firstKey.Length * sizeof(char)));
 
@@ -66,6 +69,7 @@ internal sealed class PageSize(int most)
         if (bytes > Tiny && (fitting > _bytes || added > s_target))
         {
             _bytes = (int)Math.Max(Least, Math.Min(fitting, most));
+            IsLinkThin = added * Growth > s_target && fitting * (CacheLimits.Lease / s_target) < most;
         }
     }
 }

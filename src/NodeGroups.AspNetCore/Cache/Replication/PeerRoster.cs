@@ -253,9 +253,15 @@ internal sealed class PeerRoster(CacheCopy copy, int pageBytes, Promptness promp
             peer.Follower.LeaseEnd = now + CacheLimits.Lease;
         }
 
-        peer.SilentSince = now;
         peer.HasEnded = false;
         peer.IsInStep = page.IsComplete;
+        if (page.IsTrickle)
+        {
+            // Without a lease, such a link counts as cut. Otherwise one instance could hold up the callers of all.
+            return;
+        }
+
+        peer.SilentSince = now;
         if (page.IsComplete)
         {
             peer.CompletePull = pullNumber;

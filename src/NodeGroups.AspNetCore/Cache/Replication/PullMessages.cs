@@ -60,6 +60,12 @@ internal sealed record Page(IReadOnlyList<EntryPart> Parts, long Cursor, bool Is
     /// <summary>Gets the evicted changes by writer. If there are none, <see cref="EvictedAge"/> alone counts.</summary>
     public IReadOnlyList<EvictedPart> Evicted { get; init; } = [];
 
+    /// <summary>Gets whether the page is incomplete, and the rest comes slowly.</summary>
+    public bool IsLinkThin { get; init; }
+
+    /// <summary>Gets whether callers could wait for minutes for the rest, so that the page is as good as none.</summary>
+    public bool IsTrickle => IsLinkThin && !IsLease;
+
     /// <summary>Returns what the answerer has evicted.</summary>
     /// <param name="sentAt">When the pull was sent. Counted from its arrival, a late answer would evict younger entries
     /// than the answerer has.</param>

@@ -111,9 +111,9 @@ internal static class PullMethod
                 return page;
             }
 
-            return reader.TryReadVarint(NumberLimit, out ulong absence)
+            return reader.TryReadVarint(NumberLimit, out ulong absence) && reader.TryReadBoolean(out bool isLinkThin)
                 && reader.TryReadList(CacheLimits.EvictedWriters, NodeId.SizeInBytes, TryReadEvicted, out EvictedPart[] evicted)
-                    ? page with { BytesLimit = (long)limit, AbsenceAge = ToAge(absence), Evicted = evicted }
+                    ? page with { BytesLimit = (long)limit, AbsenceAge = ToAge(absence), IsLinkThin = isLinkThin, Evicted = evicted }
                     : null;
         }
 
@@ -125,6 +125,7 @@ internal static class PullMethod
         {
             writer.WriteVarint((ulong)value.BytesLimit);
             WriteAge(ref writer, value.AbsenceAge);
+            writer.WriteBoolean(value.IsLinkThin);
             writer.WriteVarint((ulong)value.Evicted.Count);
             foreach (EvictedPart evicted in value.Evicted)
             {
