@@ -92,6 +92,9 @@ internal sealed class EvictionTests
             small.CatchUp(reader);
             Assert.That(small.Holds(Key), Is.True);
         }
+
+        reader.Lose(small);
+        Assert.That(reader.Copy.SmallestLimit, Is.EqualTo(3 * Limit));
     }
 
     [TestCase(0.45)]

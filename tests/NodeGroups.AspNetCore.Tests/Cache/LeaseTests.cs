@@ -165,6 +165,65 @@ internal sealed class LeaseTests
         Assert.That(_a.Serves, Is.EqualTo(isLinkThin));
     }
 
+    /// <summary>The campaign <c>sick</c> found this with the seed 572.</summary>
+    [Test]
+    public void Slow_instance_should_ask_the_others_after_one_has_left_whose_writes_did_not_wait([Values] bool doesOtherWithhold)
+    {
+        _b.FindsSlow = _a;
+        _clock.Advance(CacheLimits.Lease);
+        _a.CatchUp(_b, _c);
+        _c.FindsSlow = doesOtherWithhold ? _a : null;
+        _a.CatchUp(_c);
+
+        _a.Roster.OnFailure(_a.PeerOf(_b), CallResult.Stopping, isPortClosed: false, _a.Now);
+
+        long ticket = _a.Roster.LastPull;
+        Assert.That(_a.Roster.MayServe(ticket, _a.Now), Is.False);
+        _a.Pull(_c);
+        Assert.That(_a.Roster.MayServe(ticket, _a.Now), Is.True);
+    }
+
+    [Test]
+    public void Peer_that_leaves_within_its_lease_should_hold_up_no_caller()
+    {
+        _b.FindsSlow = _a;
+        _a.CatchUp(_b);
+        Assert.That(_a.Serves, Is.True);
+
+        _a.Roster.OnFailure(_a.PeerOf(_b), CallResult.Stopping, isPortClosed: false, _a.Now);
+
+        Assert.That(_a.Serves, Is.True);
+    }
+
+    [Test]
+    public void New_instance_should_wait_longer_for_a_silent_one_than_a_running_instance_does()
+    {
+        ManualInstance joining = new(4, _clock);
+        joining.PeerOf(_a);
+
+        _clock.Advance(CacheLimits.SilenceAtStart - Seconds(0.1));
+        joining.Roster.GiveUpSilent(joining.Now);
+        Assert.That(joining.Serves, Is.False);
+
+        _clock.Advance(Seconds(0.1));
+        joining.Roster.GiveUpSilent(joining.Now);
+        Assert.That(joining.Serves, Is.True);
+    }
+
+    [Test]
+    public void Pull_should_name_a_departed_writer_only_if_it_is_not_in_step([Values] bool isInStep)
+    {
+        _c.Set(Key, "entry");
+        _a.CatchUp(_c);
+        _a.Lose(_c, CallResult.Stopping);
+        _a.CatchUp(_b);
+        _a.PeerOf(_b).IsInStep = isInStep;
+
+        Pull pull = _a.Roster.CreatePull(_a.PeerOf(_b), isLeaving: false, _a.Now);
+
+        Assert.That(pull.Known.Any(progress => progress.Writer == _c.Copy.Self), Is.EqualTo(!isInStep));
+    }
+
     [Test]
     public void Call_without_a_lease_should_need_an_answer_to_a_later_pull()
     {

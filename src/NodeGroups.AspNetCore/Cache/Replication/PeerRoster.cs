@@ -362,12 +362,16 @@ internal sealed class PeerRoster(CacheCopy copy, int pageBytes, Promptness promp
             return;
         }
 
-        // Only the others have the peer's last writes now, and may have got them after their answers. Those that
-        // withhold their lease are asked by each caller anyway.
+        // Only the others have the peer's last writes now, and may have got them after their answers.
         Round++;
-        foreach (CachePeer other in _peers.Where(static other => other.Standing != PeerStanding.Withholding))
+        foreach (CachePeer other in _peers)
         {
-            if (!other.Blocks(now) && IsAnswering(other, now))
+            if (other.Standing == PeerStanding.Withholding)
+            {
+                // Each caller asks it, but not while its last lease runs.
+                other.LeaseEnd = default;
+            }
+            else if (!other.Blocks(now) && IsAnswering(other, now))
             {
                 Await(other, now);
             }
