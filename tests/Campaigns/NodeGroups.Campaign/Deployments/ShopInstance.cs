@@ -21,6 +21,8 @@ internal sealed class ShopInstance(
 
     public ShopChannel Channel => channel;
 
+    public ShopCache Cache => cache;
+
     public ShopHub Hub => hub;
 
     public bool HasValues => _values!.Entries.Count > 0;
