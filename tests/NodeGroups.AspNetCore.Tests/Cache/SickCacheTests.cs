@@ -144,6 +144,24 @@ internal sealed class SickCacheTests
         await ExpectAsync(cluster, "59");
     });
 
+    /// <summary>The campaign <c>sick</c> found this with the seed 1930.</summary>
+    [Test]
+    public Task Slow_instance_should_keep_the_lease_of_one_that_it_finds_slow() => TestCluster.RunAsync(1, static async cluster =>
+    {
+        (TestHost starved, _, TestHost thin) = await StartThreeAsync(cluster);
+        cluster.Pause(thin, Seconds(20));
+        await cluster.DelayAsync(Seconds(15));
+        starved.Starve(Seconds(0.05));
+        await cluster.DelayAsync(Seconds(9));
+        thin.UploadLimit = 1000;
+
+        for (int i = 0; i < 20; i++)
+        {
+            await cluster.DelayAsync(Seconds(0.25));
+            await Cache(starved).GetAsync(Key).WaitAsync(Seconds(0.25), cluster.Clock);
+        }
+    });
+
     [Test]
     public Task Instance_without_a_lease_should_not_pull_without_a_pause() => TestCluster.RunAsync(1, static async cluster =>
     {

@@ -246,7 +246,7 @@ internal sealed partial class CacheReplica
 
             sentAt = ReadClock();
             round = _roster.Round;
-            pull = _roster.CreatePull(peer, _isLeaving, sentAt) with { NeedsNoLease = AdmitsSlowness() };
+            pull = _roster.CreatePull(peer, _isLeaving, sentAt) with { NeedsNoLease = AdmitsSlownessTo(peer) };
             number = _roster.LastPull;
             timeout = ChooseTimeout(peer, sentAt);
             abandoned = peer.PatientPull?.Abandon.Token ?? CancellationToken.None;
@@ -305,12 +305,20 @@ internal sealed partial class CacheReplica
         }
     }
 
-    /// <summary>Returns whether this instance agrees that it is the slow one. A peer behind a bad link takes its own delay
-    /// for ours, and if it withheld its lease, every caller here would wait for it. So it takes two, of which one
-    /// is prompt. Not both, because behind a bad link, this instance blames some of its peers.</summary>
-    private bool AdmitsSlowness() => _promptness.Pace is { IsSlow: true } or { IsLate: true }
-        || (_roster.Peers.Count(static peer => peer.FindsThisSlow) >= 2
-            && _roster.Peers.Any(peer => peer.FindsThisSlow && !_node.IsSlow(peer.Node.Id)));
+    /// <summary>Returns whether this instance agrees that it is the slow one of two. If it did so wrongly, every caller here
+    /// would wait for the slower one.</summary>
+    private bool AdmitsSlownessTo(CachePeer target)
+    {
+        if (_promptness.Pace is { IsSlow: true } or { IsLate: true } && !_node.IsSlow(target.Node.Id))
+        {
+            return true;
+        }
+
+        // A peer behind a bad link takes its own delay for ours, so it takes two. Only one of them must seem prompt, because
+        // behind a bad link, this instance blames some of its peers.
+        return _roster.Peers.Count(static peer => peer.FindsThisSlow) >= 2
+            && _roster.Peers.Any(peer => peer.FindsThisSlow && !_node.IsSlow(peer.Node.Id));
+    }
 
     /// <summary>Chooses the time-out of a pull. One that a late instance cannot meet would make a cut of its delay.</summary>
     private TimeSpan ChooseTimeout(CachePeer peer, TimeSpan now)
