@@ -261,7 +261,7 @@ internal sealed partial class CacheReplica
 
         bool isPortClosed = result == CallResult.Unreachable
             && (_node.Transport as IInspectableTransport)?.ProblemAt(peer.Node.Address) == IInspectableTransport.IsClosedPort;
-        if (!pull.IsInStep && (result == CallResult.TimedOut || page?.IsTrickle == true) && IsRunning(peer, sentAt))
+        if (!pull.IsInStep && IsRunningBehindCut(peer, page, result, sentAt))
         {
             _diagnostics.OnLateAnswer(peer.Node.Address, Uptime);
         }
@@ -296,12 +296,15 @@ internal sealed partial class CacheReplica
         }
     }
 
-    /// <summary>Returns whether a pull of the peer has arrived since a time.</summary>
-    private bool IsRunning(CachePeer peer, TimeSpan time)
+    /// <summary>Returns whether this instance does without a peer from which it still hears.</summary>
+    private bool IsRunningBehindCut(CachePeer peer, Page? page, CallResult result, TimeSpan sentAt)
     {
         lock (_lock)
         {
-            return peer.Follower.PulledAt > time;
+            // A single page can seem to trickle, as after this instance has waited for its turn to copy.
+            return page is null
+                ? result == CallResult.TimedOut && peer.Follower.PulledAt > sentAt
+                : page.IsTrickle && peer.Standing == PeerStanding.GivenUp;
         }
     }
 
