@@ -26,11 +26,16 @@ internal sealed class FullCacheRules(Referee referee)
 
     private int _pages;
     private int _pagesBeforeRound;
+    private int _pagesAtRead;
     private string _ticket = "revoked";
     private bool _isTicketRemoved;
 
     /// <summary>Gets or sets whether the survivor writes pages.</summary>
     public bool IsCrawling { get; set; }
+
+    /// <summary>Gets whether the entries that the survivor has read last are still in use. That ends with half of the
+    /// limit, of which the clients' large values take a part.</summary>
+    public bool HasRoomForPage => (_pages - _pagesAtRead) * PageBytes < SmallLimit / 3;
 
     private IEnumerable<TestHost> Running => referee.Cluster.Hosts.Where(static host => host.IsRunning);
 
@@ -87,6 +92,8 @@ internal sealed class FullCacheRules(Referee referee)
             }
         }
     }
+
+    public void OnSurvivorReads() => _pagesAtRead = _pages;
 
     /// <summary>Reads the entries that are in use.</summary>
     public async Task ReadAsync(string reader, IDistributedCache cache, bool isCut)

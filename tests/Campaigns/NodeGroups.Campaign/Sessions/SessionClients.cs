@@ -76,6 +76,7 @@ internal sealed class SessionClients(SessionRun run, INode node, TimeProvider cl
         if (run.Survivor?.Name == node.Name)
         {
             await cache.RefreshAsync(SessionRun.Busy);
+            run.Full?.OnSurvivorReads();
         }
 
         if (run.Full is { } full)
@@ -86,7 +87,7 @@ internal sealed class SessionClients(SessionRun run, INode node, TimeProvider cl
 
     private async Task CrawlAsync(FullCacheRules full)
     {
-        for (int i = 0; i < PagesInRequest && full.IsCrawling && run.Survivor?.Name == node.Name; i++)
+        for (int i = 0; i < PagesInRequest && full is { IsCrawling: true, HasRoomForPage: true } && run.Survivor?.Name == node.Name; i++)
         {
             await full.CrawlAsync(cache);
         }
