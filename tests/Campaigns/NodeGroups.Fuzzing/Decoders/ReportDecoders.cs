@@ -1,3 +1,4 @@
+using NodeGroups.Caching;
 using NodeGroups.Protocol;
 using NodeGroups.Runtime;
 using NodeGroups.Values;
@@ -31,6 +32,12 @@ internal static class ReportDecoders
         PayloadDecoders.Of(
             "forwarded-message", ForwardMethods.Send.RequestFormat, [new ForwardedMessage("orders", "news", [1, 2])]),
         PayloadDecoders.Of("rumor-id", ForwardMethods.Send.ReplyFormat, [new RumorId("orders", s_id, 7)]),
+        PayloadDecoders.Of("cache-query", CacheToolMethods.Survey.RequestFormat, [new CacheQuery("default")]),
+        PayloadDecoders.Of("cache-clearing", CacheToolMethods.Clear.RequestFormat, [new CacheClearing("default", "pages:")]),
+        PayloadDecoders.Of(
+            "cache-survey",
+            CacheToolMethods.Survey.ReplyFormat,
+            [new CacheSurvey([new CacheInstance("n1", "10.0.0.1:7400", new CacheSize(1, 2, 3, 4), Problem: null)], Removed: 1)]),
         PayloadDecoders.Of("value-query", ValueToolMethods.Read.RequestFormat, [new ValueQuery("all", "limits", "eu")]),
         PayloadDecoders.Of(
             "value-page",
