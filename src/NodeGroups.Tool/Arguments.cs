@@ -58,8 +58,8 @@ internal sealed class Arguments
         Exit codes: 0 done, 1 status found a failed node, a call failed, a value is
         missing or refused, a write is not confirmed or an instance of the cache has
         not answered, 2 wrong usage, 3 no connection to the node or its values are
-        incomplete, 4 it refuses or is too old, 5 the output cannot be written. members
-        only lists: it ends with 0 also if some have failed.
+        incomplete, 4 it refuses or is too old, 5 the output cannot be written.
+        members only lists: it ends with 0 also if some have failed.
 
         """;
 
