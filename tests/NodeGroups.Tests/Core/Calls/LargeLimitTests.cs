@@ -22,10 +22,12 @@ internal sealed class LargeLimitTests
         Topic<ReadOnlyMemory<byte>> files = Topic.CreateBytes("files");
         await using ISubscription<ReadOnlyMemory<byte>> subscription = receiver.All.Subscribe(files);
         await sender.All.WaitForMembersAsync(2);
+        await receiver.FlushLogAsync();
         Assert.That(log.Has(LimitTooHigh), Is.False);
 
         await sender.All.GossipAsync(files, new byte[2 * large.ThresholdBytes]);
         await subscription.FirstAsync();
+        await receiver.FlushLogAsync();
 
         Assert.That(log.Has(LimitTooHigh), Is.EqualTo(isAbove));
     }
