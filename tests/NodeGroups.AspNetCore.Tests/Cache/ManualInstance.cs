@@ -92,13 +92,19 @@ internal sealed class ManualInstance
         }
     }
 
-    public Page Pull(ManualInstance source)
+    /// <summary>Makes one pull.</summary>
+    /// <param name="source">The instance that answers.</param>
+    /// <param name="meanwhile">What happens while the answer is under way.</param>
+    public Page Pull(ManualInstance source, Action? meanwhile = null)
     {
         CachePeer peer = PeerOf(source);
-        Pull pull = Roster.CreatePull(peer, isLeaving: false, Now);
+        TimeSpan sentAt = Now;
+        Pull pull = Roster.CreatePull(peer, isLeaving: false, sentAt);
+        long number = Roster.LastPull;
         Assert.That(s_method.ReplyFormat.TryRead(s_method.ReplyFormat.Write(source.Answer(this, pull)), out Page? page), Is.True);
-        Assert.That(peer.TryTake(page!, Copy, sentAt: Now, Now), Is.True);
-        Roster.OnPage(peer, pull, page!, Roster.LastPull, sentAt: Now, Now);
+        meanwhile?.Invoke();
+        Assert.That(peer.TryTake(page!, Copy, sentAt, Now), Is.True);
+        Roster.OnPage(peer, pull, page!, number, sentAt, Now);
         return page!;
     }
 

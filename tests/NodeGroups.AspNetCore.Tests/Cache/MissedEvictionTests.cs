@@ -92,6 +92,32 @@ internal sealed class MissedEvictionTests
         Assert.That(new[] { frozen.Holds("own"), full.Holds("own") }, Is.All.True);
     }
 
+    /// <summary>The whole cache is replaced while the renewal travels, and its sender may confirm that first.</summary>
+    [Test]
+    public void Renewal_that_arrives_after_the_eviction_of_its_removal_should_be_dropped(
+        [Values(0, 1.9)] double transit, [Values] bool isOvertaken)
+    {
+        (ManualInstance reader, ManualInstance full) = (new(1, _clock, 4 * Limit), new(2, _clock));
+        ManualInstance remover = new(3, _clock, 4 * Limit);
+        remover.Set(Key, "ticket", new DistributedCacheEntryOptions { SlidingExpiration = Seconds(80) });
+        _clock.Advance(Seconds(20));
+        reader.CatchUp(remover, full);
+        full.CatchUp(remover, reader);
+        remover.Remove(Key);
+        remover.Crawl(2 * Limit);
+        full.CatchUp(remover);
+        _clock.Advance(Seconds(1));
+        reader.Read(Key);
+
+        full.Pull(reader, meanwhile: () =>
+        {
+            _clock.Advance(Seconds(transit));
+            reader.CatchUp(isOvertaken ? [remover, full] : []);
+        });
+
+        Assert.That(full.Holds(Key), Is.False);
+    }
+
     [Test]
     public void Old_changes_of_a_frozen_instance_should_be_taken_only_if_they_are_tags_or_beat_an_entry()
     {

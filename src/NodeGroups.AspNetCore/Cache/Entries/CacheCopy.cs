@@ -98,10 +98,11 @@ internal sealed class CacheCopy
     /// <summary>Takes a change from another instance.</summary>
     /// <param name="entry">The change.</param>
     /// <param name="missed">The changes that this copy has evicted and that instance may have missed; null for none.</param>
-    public void Merge(CacheEntry entry, EvictionHorizon? missed)
+    /// <param name="transit">The longest time for which the change can have travelled.</param>
+    public void Merge(CacheEntry entry, EvictionHorizon? missed, TimeSpan transit)
     {
         OnStamp(entry.Version.Stamp);
-        if (missed?.CoversWithRenewals(entry) == true && !entry.IsPinned && Log.Find(entry.Key) is null)
+        if (missed?.CoversWithRenewals(entry, transit) == true && !entry.IsPinned && Log.Find(entry.Key) is null)
         {
             Writers.OnEvicted(EvictedChanges.Of(entry));
             return;
@@ -173,7 +174,7 @@ internal sealed class CacheCopy
                 $"The cache cannot make room for {value.Length} bytes within its BytesLimit of {Log.BytesLimit}. Raise the limit.");
         }
 
-        Merge(entry, missed: null);
+        Merge(entry, missed: null, transit: TimeSpan.Zero);
         Writers.Learn(Self, entry.Number);
     }
 }

@@ -14,8 +14,10 @@ internal readonly record struct EvictionHorizon(TimeSpan ChangedAt, long Stamp)
     public bool Covers(CacheEntry entry) => entry.ChangedAt <= ChangedAt;
 
     /// <summary>Like <see cref="Covers"/>, for an entry of an instance that has missed the changes.</summary>
-    public bool CoversWithRenewals(CacheEntry entry) =>
-        Covers(entry) || (entry.Version.Stamp < Stamp && entry.ChangedAt <= LastRenewal);
+    /// <param name="entry">The entry.</param>
+    /// <param name="transit">The longest time for which it can have travelled, and by which it seems too young.</param>
+    public bool CoversWithRenewals(CacheEntry entry, TimeSpan transit = default) =>
+        Covers(entry) || (entry.Version.Stamp < Stamp && entry.ChangedAt - transit <= LastRenewal);
 
     public EvictionHorizon Join(EvictionHorizon? other) =>
         other is { } second ? new EvictionHorizon(TimeSpan.Max(ChangedAt, second.ChangedAt), Math.Max(Stamp, second.Stamp)) : this;

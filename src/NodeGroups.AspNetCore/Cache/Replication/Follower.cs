@@ -7,6 +7,9 @@ namespace NodeGroups.Caching;
 internal sealed class Follower(CacheCopy copy, int pageBytes)
 {
     private readonly Dictionary<NodeId, long> _known = [];
+
+    /// <summary>What it had when this instance last pulled from it. Its own later pull can overtake its answer.</summary>
+    private readonly Dictionary<NodeId, long> _knownAtRequest = [];
     private readonly PageSize _size = new(pageBytes);
     private Pull? _latest;
 
@@ -41,12 +44,23 @@ internal sealed class Follower(CacheCopy copy, int pageBytes)
     public bool Has(long position, TimeSpan since) =>
         _latest is { IsInStep: true } && _latest.Cursor >= position && _answeredBeforePull >= since;
 
-    /// <summary>Returns the horizon of the evicted changes that it may have missed; null if there are none.</summary>
-    public EvictionHorizon? FindMissed(TimeSpan now) => FindMissed(copy.Writers.ListEvicted(now));
+    /// <summary>Returns the horizon of the evicted changes that it may have lacked when it gave its latest answer; null if
+    /// there are none.</summary>
+    public EvictionHorizon? FindMissed(TimeSpan now) => FindMissed(copy.Writers.ListEvicted(now), _knownAtRequest);
 
     /// <summary>Returns whether it has a lease, or only lacks one because its pull may be waiting in this process.</summary>
     public bool MayRelyOnLease(TimeSpan now, Promptness promptness) => LeaseEnd > now
         || (LeaseEnd != default && !IsLeaseWithheld && promptness.Pace.Explains(now - LeaseEnd + CacheLimits.Lease));
+
+    /// <summary>Records that this instance pulls from it.</summary>
+    public void OnRequest()
+    {
+        _knownAtRequest.Clear();
+        foreach ((NodeId writer, long number) in _known)
+        {
+            _knownAtRequest.Add(writer, number);
+        }
+    }
 
     public void OnPull(Pull pull, TimeSpan now)
     {
@@ -121,16 +135,16 @@ internal sealed class Follower(CacheCopy copy, int pageBytes)
     /// <summary>Adds the evictions of the writers whose changes a page claims to complete.</summary>
     private Page AddEvictions(Page page, EvictedChanges[] evicted, TimeSpan now) => page with
     {
-        EvictedAge = now - FindMissed(evicted)?.ChangedAt,
+        EvictedAge = now - FindMissed(evicted, _known)?.ChangedAt,
         Evicted = evicted.Length <= CacheLimits.EvictedWriters ? Array.ConvertAll(evicted, one => EvictedPart.Of(one, now)) : [],
     };
 
-    private EvictionHorizon? FindMissed(IEnumerable<EvictedChanges> evicted)
+    private static EvictionHorizon? FindMissed(IEnumerable<EvictedChanges> evicted, Dictionary<NodeId, long> known)
     {
         EvictionHorizon? missed = null;
         foreach (EvictedChanges changes in evicted)
         {
-            if (changes.Number > _known.GetValueOrDefault(changes.Writer))
+            if (changes.Number > known.GetValueOrDefault(changes.Writer))
             {
                 missed = changes.Horizon.Join(missed);
             }

@@ -206,6 +206,7 @@ internal sealed class PeerRoster(CacheCopy copy, int pageBytes, Promptness promp
     {
         bool isInStep = target.IsInStep && !target.IsComparisonDue;
         target.IsComparisonDue = false;
+        target.Follower.OnRequest();
         IEnumerable<WriterProgress> known = _peers.Select(
             peer => new WriterProgress(peer.Node.Id, copy.Writers.KnownOf(peer.Node.Id), peer.LeaseEnd > now));
         known = isInStep
