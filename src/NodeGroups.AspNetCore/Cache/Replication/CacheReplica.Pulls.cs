@@ -1,6 +1,5 @@
 using NodeGroups.Protocol;
 using NodeGroups.Runtime;
-using NodeGroups.Transport;
 
 namespace NodeGroups.Caching;
 
@@ -259,8 +258,7 @@ internal sealed partial class CacheReplica
             result = CallResult.Stopping;
         }
 
-        bool isPortClosed = result == CallResult.Unreachable
-            && (_node.Transport as IInspectableTransport)?.ProblemAt(peer.Node.Address) == IInspectableTransport.IsClosedPort;
+        bool isPortClosed = _node.HasFoundPortClosed(peer.Node.Address, result);
         if (!pull.IsInStep && IsRunningBehindCut(peer, page, result, sentAt))
         {
             _diagnostics.OnLateAnswer(peer.Node.Address, Uptime);

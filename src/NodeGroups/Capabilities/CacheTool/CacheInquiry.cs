@@ -1,6 +1,5 @@
 using NodeGroups.Protocol;
 using NodeGroups.Runtime;
-using NodeGroups.Transport;
 
 namespace NodeGroups.Caching;
 
@@ -12,10 +11,6 @@ internal sealed class CacheInquiry
 
     /// <summary>An instance may have to catch up first, and its removals may wait for a failed one.</summary>
     private static readonly CallOptions s_removal = new() { Timeout = TimeSpan.FromSeconds(15) };
-
-    /// <summary>The time for which a member that was declared dead may still serve its copy, as behind a cut. Without an
-    /// end, a machine that has crashed would fail every request.</summary>
-    private static readonly TimeSpan s_recentLoss = TimeSpan.FromMinutes(5);
 
     private readonly NodeContext _context;
     private readonly string _cache;
@@ -53,20 +48,19 @@ internal sealed class CacheInquiry
 
     private async Task<List<(Member Member, CacheInstance Instance)>> FindAsync(CancellationToken cancellationToken)
     {
-        IEnumerable<Member> lost = _context.History.Losses
-            .Where(loss => _context.Options.TimeProvider.GetElapsedTime(loss.At) < s_recentLoss).Select(static loss => loss.Member);
         Member[] members =
         [
-            .. _context.Node.All.View.Members.UnionBy(lost, static member => member.Id).OrderBy(static member => member.Name, StringComparer.Ordinal),
+            .. _context.Node.All.View.Members
+                .UnionBy(_context.History.RecentLosses, static member => member.Id)
+                .OrderBy(static member => member.Name, StringComparer.Ordinal),
         ];
         CacheInstance?[] instances =
             await Task.WhenAll(members.Select(member => QueryAsync(member, cancellationToken))).ConfigureAwait(false);
         return [.. members.Zip(instances).Where(static one => one.Second is not null).Select(static one => (one.First, one.Second!))];
     }
 
-    private bool HasEnded(Member member, CallResult result) => result == CallResult.Stopping
-        || (result == CallResult.Unreachable
-            && (_context.Transport as IInspectableTransport)?.ProblemAt(member.Address) == IInspectableTransport.IsClosedPort);
+    private bool HasEnded(Member member, CallResult result) =>
+        result == CallResult.Stopping || _context.HasFoundPortClosed(member.Address, result);
 
     /// <returns>Null if the member has no such cache, or has ended.</returns>
     private async Task<CacheInstance?> QueryAsync(Member member, CancellationToken cancellationToken)

@@ -11,6 +11,10 @@ internal sealed class MemberHistory(TimeProvider time, TimeSpan detectionTime)
 {
     private const int ChangeLimit = 200;
 
+    /// <summary>The time for which a member that was declared dead may well be running behind a stall or a cut. Without
+    /// an end, a machine that has crashed would count for ever.</summary>
+    private static readonly TimeSpan s_recentLoss = TimeSpan.FromMinutes(5);
+
     private readonly Lock _lock = new();
     private readonly Queue<Change> _changes = new();
     private long _changeCount;
@@ -51,6 +55,10 @@ internal sealed class MemberHistory(TimeProvider time, TimeSpan detectionTime)
             }
         }
     }
+
+    /// <summary>Gets the failed members that may still be running.</summary>
+    public IEnumerable<Member> RecentLosses =>
+        Losses.Where(loss => time.GetElapsedTime(loss.At) < s_recentLoss).Select(static loss => loss.Member);
 
     /// <summary>Returns since when a present member has had its status; null if it is unknown.</summary>
     public TimeSpan? SinceOf(NodeId member)

@@ -75,6 +75,10 @@ internal sealed class NodeContext(NodeRuntime runtime, NodeOptions options, Pend
     /// <inheritdoc cref="INodeLoop.IsSlow"/>
     public bool IsSlow(NodeId member) => runtime.IsSlow(member);
 
+    /// <summary>Returns whether a call has failed because no process listens at its address.</summary>
+    public bool HasFoundPortClosed(NodeAddress address, CallResult result) => result == CallResult.Unreachable
+        && (Transport as IInspectableTransport)?.ProblemAt(address) == IInspectableTransport.IsClosedPort;
+
     /// <summary>Refuses new groups, subscriptions, handlers and children. Calls and gossip go on, as running handlers
     /// may need them.</summary>
     public void Stop()

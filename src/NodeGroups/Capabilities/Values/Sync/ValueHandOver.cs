@@ -12,9 +12,6 @@ internal sealed class ValueHandOver(ValuePeers peers, ValueCopy copy, ValueIntak
 
     private static readonly TimeSpan s_answerTime = TimeSpan.FromMilliseconds(250);
 
-    /// <summary>The time for which a member that was declared dead may well be running behind a stall or a cut.</summary>
-    private static readonly TimeSpan s_recentLoss = TimeSpan.FromMinutes(5);
-
     private readonly NodeContext _context = peers.Context;
     private readonly OrderedDictionary<NodeId, Attempt> _attempts = [];
 
@@ -72,7 +69,7 @@ internal sealed class ValueHandOver(ValuePeers peers, ValueCopy copy, ValueIntak
         {
             ValueLog.NotHandedOver(copy.Report.Logger, copy.Group, count);
         }
-        else if (count > 0 && (_context.Node.All.View.Members.Any(Continues) || HasLostMemberLately()))
+        else if (count > 0 && (_context.Node.All.View.Members.Any(Continues) || _context.History.RecentLosses.Any()))
         {
             ValueLog.LastCopyDropped(copy.Report.Logger, copy.Group, count);
         }
@@ -83,9 +80,6 @@ internal sealed class ValueHandOver(ValuePeers peers, ValueCopy copy, ValueIntak
 
         bool Continues(Member member) => member.Id != _context.Id && !(_context.IsStopping && HasDeclined(member));
     }
-
-    private bool HasLostMemberLately() =>
-        _context.History.Losses.Any(loss => _context.Options.TimeProvider.GetElapsedTime(loss.At) < s_recentLoss);
 
     private bool HasDeclined(Member member) => _attempts.GetValueOrDefault(member.Id)?.IsConfirmed == false;
 
