@@ -140,7 +140,7 @@ internal sealed class OwnTransportTests
         using AwaitedLog log = new();
         await using MemoryCluster cluster = new();
 
-        await cluster.StartAsync("node", options =>
+        Node node = await cluster.StartAsync("node", options =>
         {
             options.LoggerFactory = log;
             options.Advertise = advertise is null ? null : NodeAddress.Parse(advertise);
@@ -149,6 +149,7 @@ internal sealed class OwnTransportTests
                 ClaimedAddress = local is null ? NodeAddress.None : NodeAddress.Parse(local),
             };
         });
+        await node.FlushLogAsync();
 
         Assert.That(log.Has(1071), Is.EqualTo(isReported));
     }
