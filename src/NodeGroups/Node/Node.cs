@@ -20,7 +20,6 @@ public sealed class Node : INode, INodeParts
     private readonly ClusterReporter _reporter;
     private readonly Lock _ending = new();
     private readonly TaskCompletionSource _stopped = new(TaskCreationOptions.RunContinuationsAsynchronously);
-    private Task _receiving = Task.CompletedTask;
     private Task? _disposing;
     private ReadyFile? _readyFile;
 
@@ -107,6 +106,9 @@ public sealed class Node : INode, INodeParts
     internal ChildTable ChildTable { get; }
 
     internal MeasuredNode Measured { get; }
+
+    /// <summary>Gets the loop of received frames.</summary>
+    internal Task Receiving { get; private set; } = Task.CompletedTask;
 
     /// <summary>Gets or sets the last search for seed nodes before the node leaves; null for none.</summary>
     internal SeedContact? SeedContact { get; set; }
@@ -199,7 +201,7 @@ public sealed class Node : INode, INodeParts
     }
 
     /// <inheritdoc/>
-    public NodeHealth GetHealth() => HealthReader.Read(this, hasEndedReceiving: _receiving.IsCompleted);
+    public NodeHealth GetHealth() => HealthReader.Read(this, hasEndedReceiving: Receiving.IsCompleted);
 
     /// <summary>Stops the node without leaving the cluster, as if its process had died. For tests and
     /// demonstrations.</summary>
@@ -234,7 +236,7 @@ public sealed class Node : INode, INodeParts
         Runtime.MetricTag = RuntimeDiagnostics.Add(Measured);
         Values.OnRunning();
         publish?.Invoke(this);
-        _receiving = _pump.RunAsync(Runtime.Stopped);
+        Receiving = _pump.RunAsync(Runtime.Stopped);
     }
 
     /// <summary>Creates the file that shows that the node is ready, if the options name one.</summary>
@@ -257,6 +259,23 @@ public sealed class Node : INode, INodeParts
     /// grace.</param>
     internal Task StopAsync(TimeSpan? grace, CancellationToken hurry = default) =>
         EndAsync(graceful: true, grace, hurry);
+
+    /// <summary>Stops the loop, and the timers of the parts that have no stop of their own.</summary>
+    internal void CloseLoop()
+    {
+        Runtime.Close();
+        _callbacks.Dispose();
+        _reporter.Dispose();
+    }
+
+    /// <summary>Writes the last log lines, and completes <see cref="Stopped"/>.</summary>
+    internal async Task ReportStoppedAsync()
+    {
+        NodeLog.Stopped(
+            Context.Logger, Runtime.Joined.Task.IsCompleted ? string.Empty : " It had not joined a cluster.");
+        await _loggers.FlushAsync().ConfigureAwait(false);
+        _stopped.TrySetResult();
+    }
 
     /// <summary>Waits until the log lines so far are written, however long that takes. Tests call it before they read
     /// the log: the start and the stop wait too briefly for a busy machine.</summary>
@@ -308,42 +327,11 @@ public sealed class Node : INode, INodeParts
             {
                 Context.Stop();
                 _readyFile?.Close();
-                EndBudget budget = new(grace, hasChildren: ChildTable.HasAny, Context.Options.TimeProvider);
-                NodeShutdown shutdown = new(this, budget, hurry) { Grace = grace };
-                _disposing = Background.Run(() => EndOnceAsync(graceful, shutdown));
+                EndBudget budget = new(grace, hasChildren: ChildTable.HasAny, Context.Options.TimeProvider, hurry);
+                _disposing = Background.Run(() => new NodeShutdown(this, budget).RunAsync(graceful));
             }
 
             return _disposing;
         }
-    }
-
-    private async Task EndOnceAsync(bool graceful, NodeShutdown shutdown)
-    {
-        Ledgers.Stop();
-        if (graceful)
-        {
-            await shutdown.LeaveAsync().ConfigureAwait(false);
-        }
-        else
-        {
-            _ = Channels.CloseAsync(TimeSpan.Zero);
-            _ = Context.Dispatcher.StopAsync();
-            _ = Ledgers.EndServicesAsync();
-        }
-
-        RuntimeDiagnostics.Remove(Id);
-        Task storing = Values.CloseAsync();
-        Runtime.Sender.Failures.OnClosing();
-        Task closing = Context.Transport.DisposeAsync().AsTask();
-        await shutdown.BoundAsync(closing, EndPart.Transport, "the transport").ConfigureAwait(false);
-        Runtime.Close();
-        _callbacks.Dispose();
-        _reporter.Dispose();
-        await shutdown.BoundAsync(_receiving, EndPart.Receiver, "the receiver").ConfigureAwait(false);
-        await shutdown.BoundAsync(storing, EndPart.Receiver, "the data folder").ConfigureAwait(false);
-        NodeLog.Stopped(
-            Context.Logger, Runtime.Joined.Task.IsCompleted ? string.Empty : " It had not joined a cluster.");
-        await _loggers.FlushAsync().ConfigureAwait(false);
-        _stopped.TrySetResult();
     }
 }

@@ -3,74 +3,106 @@ using NodeGroups.Runtime;
 
 namespace NodeGroups;
 
-/// <summary>Shuts a node down gracefully: it announces that it leaves, so that other nodes stop calling it, then
-/// finishes its work.</summary>
-/// <param name="node">The node.</param>
-/// <param name="budget">The time for each part.</param>
-/// <param name="hurry">Cancels waiting for work on keys and for handlers. If it cannot be cancelled, they have their
-/// share of the time.</param>
-internal sealed class NodeShutdown(Node node, EndBudget budget, CancellationToken hurry)
+/// <summary>The order in which a node stops, and the reason for each step's place. No step throws.</summary>
+/// <param name="node">The node. It has deleted its ready file, and accepts no new groups, handlers or children.</param>
+/// <param name="budget">The time for each step.</param>
+internal sealed class NodeShutdown(Node node, EndBudget budget)
 {
     /// <summary>The time in which a caller has to confirm that it knows of the shutdown.</summary>
     private static readonly TimeSpan s_confirmationLimit = TimeSpan.FromSeconds(1);
 
     private readonly NodeRuntime _runtime = node.Runtime;
-    private EndBudget _budget = budget;
 
-    /// <summary>Gets the limit for the whole; null for the usual limit of each part.</summary>
-    public TimeSpan? Grace { get; init; }
+    /// <summary>Stops the node.</summary>
+    /// <param name="graceful">Whether it leaves the cluster. If not, it acts as if its process had died.</param>
+    public async Task RunAsync(bool graceful)
+    {
+        // 1. No schedule and no change of the ledger starts further work.
+        node.Ledgers.Stop();
+        if (graceful)
+        {
+            await LeaveAsync().ConfigureAwait(false);
+        }
+        else
+        {
+            _ = node.Channels.CloseAsync(TimeSpan.Zero);
+            _ = node.Context.Dispatcher.StopAsync();
+            _ = node.Ledgers.EndServicesAsync();
+        }
 
-    /// <summary>Runs all parts except closing the transport. Never throws.</summary>
+        // 9. The transport sends what is queued, for which it needs the loop. The data folder closes beside it.
+        RuntimeDiagnostics.Remove(node.Id);
+        Task storing = node.Values.CloseAsync();
+        _runtime.Sender.Failures.OnClosing();
+        await BoundAsync(node.Context.Transport.DisposeAsync().AsTask(), EndPart.Transport, "the transport").ConfigureAwait(false);
+
+        // 10. The loop ends all that still waits for it. The log is last, so that it has the lines of every step.
+        node.CloseLoop();
+        await BoundAsync(node.Receiving, EndPart.Receiver, "the receiver").ConfigureAwait(false);
+        await BoundAsync(storing, EndPart.Receiver, "the data folder").ConfigureAwait(false);
+        await node.ReportStoppedAsync().ConfigureAwait(false);
+    }
+
+    /// <summary>Takes the steps that other members notice.</summary>
     public async Task LeaveAsync()
     {
+        // 2. The work on keys stops while this node is still their owner, so that no member starts it too early.
         if (node.Context.OwnedWork.Close() is { Length: > 0 } work)
         {
             await StopOwnedWorkAsync(work).ConfigureAwait(false);
+            budget.DivideRest(node.ChildTable.HasAny);
         }
 
-        // The process may be killed during a long copy of the cache, so values and messages do not wait for it.
-        Task cacheHandedOver = node.Context.BeforeLeaving?.Invoke(_budget.GraceLeft / 2).WaitAsync(hurry) ?? Task.CompletedTask;
+        // 3. Others take over what only this node has, while they still count it as a member. The process may be killed
+        //    during a long copy of the cache, so values, messages and channels do not wait for that.
+        Task cacheHandedOver = node.Context.BeforeLeaving?.Invoke(budget.Left(EndPart.Cache)).WaitAsync(budget.Hurry) ?? Task.CompletedTask;
         await ContactSeedsAsync().ConfigureAwait(false);
-        Task channelsClosed = node.Channels.CloseAsync(_budget.Left(EndPart.Receipts) ?? TimeSpan.Zero);
+        Task channelsClosed = node.Channels.CloseAsync(budget.Left(EndPart.Receipts) ?? TimeSpan.Zero);
         await HandOverAsync().ConfigureAwait(false);
+
+        // 4. Handlers may have written more during a long copy of the cache.
         if (!cacheHandedOver.IsCompleted)
         {
             await cacheHandedOver.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            _budget = new EndBudget(_budget.GraceLeft, node.ChildTable.HasAny, _budget.Time);
-
-            // Handlers have run meanwhile, and may have written more.
+            budget.DivideRest(node.ChildTable.HasAny);
             await HandOverAsync().ConfigureAwait(false);
         }
 
         await channelsClosed.ConfigureAwait(false);
+
+        // 5. The others stop calling this node before its handlers finish, so that no call is lost.
         _runtime.Post(new AnnounceLeave());
         await BoundAsync(FinishHandlersAsync(), EndPart.Handlers, "running handlers").ConfigureAwait(false);
+
+        // 6. Services end after the handlers that use them, and may still make calls.
         await BoundAsync(node.Ledgers.EndServicesAsync(), EndPart.Services, "services").ConfigureAwait(false);
         node.Context.RefuseCalls();
-        await BoundAsync(node.ChildTable.EndAsync(_budget.Left(EndPart.Children)), null, "the children")
-            .ConfigureAwait(false);
 
-        // Before the port is free: a successor at the same address has a file of the same name.
+        // 7. Children stop after the handlers and services that call them.
+        await BoundAsync(node.ChildTable.EndAsync(budget.Left(EndPart.Children)), null, "the children").ConfigureAwait(false);
+
+        // 8. The node leaves. Its file in the seeds folder goes before the port is free, because a successor at the same
+        //    address has a file of the same name.
         Task unlisted = node.SeedFolderEntry?.RemoveAsync() ?? Task.CompletedTask;
         _runtime.Post(new LeaveCluster());
         await BoundAsync(_runtime.LeaveCompleted.Task, EndPart.Leaving, "the leave message").ConfigureAwait(false);
         await BoundAsync(unlisted, EndPart.Leaving, "the seeds folder").ConfigureAwait(false);
     }
 
-    /// <summary>Waits for a part, and logs if it fails or exceeds its time. Never throws.</summary>
+    /// <summary>Waits for a part, and logs if it fails or exceeds its time.</summary>
     /// <param name="task">The part's work.</param>
     /// <param name="part">The part; null if the work has its own time limit.</param>
     /// <param name="what">The part's name in the log.</param>
-    public async Task BoundAsync(Task task, EndPart? part, string what)
+    private async Task BoundAsync(Task task, EndPart? part, string what)
     {
-        TimeSpan limit = part is { } one ? _budget.Left(one) ?? Timeout.InfiniteTimeSpan : Timeout.InfiniteTimeSpan;
-        bool isForHandlers = part == EndPart.Handlers && hurry.CanBeCanceled;
+        TimeSpan limit = part is { } one ? budget.Left(one) ?? Timeout.InfiniteTimeSpan : Timeout.InfiniteTimeSpan;
+        bool isForHandlers = part == EndPart.Handlers && budget.Hurry.CanBeCanceled;
         try
         {
             await task.WaitAsync(
                 isForHandlers ? Timeout.InfiniteTimeSpan : limit,
-                _budget.Time,
-                isForHandlers ? hurry : CancellationToken.None).ConfigureAwait(false);
+                budget.Time,
+                isForHandlers ? budget.Hurry : CancellationToken.None).ConfigureAwait(false);
         }
         catch (Exception) when (!task.IsCompleted)
         {
@@ -83,26 +115,20 @@ internal sealed class NodeShutdown(Node node, EndBudget budget, CancellationToke
     }
 
     private Task ContactSeedsAsync() => node.SeedContact is { } seeds && node.Values.Groups.Any(static group => !group.Copy.IsEmpty)
-        ? seeds.RunAsync(_budget.Left(EndPart.Values) ?? TimeSpan.Zero)
+        ? seeds.RunAsync(budget.Left(EndPart.Values) ?? TimeSpan.Zero)
         : Task.CompletedTask;
 
-    private Task HandOverAsync() => Handover.WaitAsync(node.Context, node.Values, [.. node.Context.Groups.Present], _budget, hurry);
+    private Task HandOverAsync() => Handover.WaitAsync(node.Context, node.Values, [.. node.Context.Groups.Present], budget);
 
-    /// <summary>Stops the work on keys while the node is still their owner, so that no member starts it too early. It
-    /// may take half of the grace; the other parts divide what is left.</summary>
     private async Task StopOwnedWorkAsync(IOwnedWork[] work)
     {
-        TimeProvider time = _budget.Time;
-        long started = time.GetTimestamp();
         Task stopping = Task.WhenAll(work.Select(static one => one.StopAsync()));
-        await stopping.WaitAsync(Grace / 2 ?? Timeout.InfiniteTimeSpan, time, hurry)
-            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        TimeSpan limit = budget.Left(EndPart.OwnedWork) ?? Timeout.InfiniteTimeSpan;
+        await stopping.WaitAsync(limit, budget.Time, budget.Hurry).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         if (!stopping.IsCompleted)
         {
             NodeLog.StopForced(node.Context.Logger, "the work on its keys");
         }
-
-        _budget = new EndBudget(Grace - time.GetElapsedTime(started), node.ChildTable.HasAny, time);
     }
 
     /// <summary>Accepts calls until all recent callers know that this node leaves, then waits for running

@@ -14,7 +14,7 @@ internal sealed class NodeShutdownTests
         await HangAsync(node, mayEnd.Task, cluster.Token);
         WaitingTimes time = new();
         EndBudget budget = new(TimeSpan.FromSeconds(10), hasChildren: false, time);
-        Task leaving = new NodeShutdown(node, budget, CancellationToken.None).LeaveAsync();
+        Task leaving = new NodeShutdown(node, budget).LeaveAsync();
 
         List<double> waits = [];
         foreach (EndPart _ in new[] { EndPart.Handlers, EndPart.Services })

@@ -91,9 +91,7 @@ internal sealed class GroupValues : IDisposable
     }
 
     /// <summary>Makes sure that a member that stays has all entries, or warns.</summary>
-    /// <param name="budget">The time limits.</param>
-    /// <param name="hurry">Cancels waiting beyond the usual time.</param>
-    public async Task HandOverAsync(EndBudget budget, CancellationToken hurry)
+    public async Task HandOverAsync(EndBudget budget)
     {
         Server.OnLeaving(true);
         if (Copy.Read(static table => table.Newest) == 0)
@@ -104,7 +102,7 @@ internal sealed class GroupValues : IDisposable
         // The store takes no entries before the first copy.
         ValueHandOver handOver = new(Peers, Copy, Intake);
         TimeSpan limit = budget.Left(EndPart.Values) ?? TimeSpan.Zero;
-        if (!await handOver.RunAsync(limit, budget.Overtime, hurry).ConfigureAwait(false)
+        if (!await handOver.RunAsync(limit, budget.Overtime, budget.Hurry).ConfigureAwait(false)
             && !(_hasStore && Copy.HasFirstCopy))
         {
             handOver.ReportLoss();

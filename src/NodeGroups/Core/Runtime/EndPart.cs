@@ -1,12 +1,18 @@
 namespace NodeGroups.Runtime;
 
-/// <summary>The parts of a node's shutdown, in their order.</summary>
+/// <summary>The parts of a node's shutdown that have a time limit, in their order.</summary>
 internal enum EndPart
 {
-    /// <summary>Another member takes over this node's shared values.</summary>
+    /// <summary>The work on this node's keys stops.</summary>
+    OwnedWork,
+
+    /// <summary>Other instances copy the distributed cache.</summary>
+    Cache,
+
+    /// <summary>The node contacts its seed nodes, and another member takes over its shared values.</summary>
     Values,
 
-    /// <summary>Other members confirm the messages that this node published last.</summary>
+    /// <summary>Other members confirm the last messages that this node has published, or sent in channels.</summary>
     Receipts,
 
     /// <summary>Handlers finish. Calls are still accepted from nodes that do not know yet that this one
@@ -25,6 +31,6 @@ internal enum EndPart
     /// <summary>The transport sends what is queued, and closes.</summary>
     Transport,
 
-    /// <summary>The loop of received frames ends.</summary>
+    /// <summary>The loop of received frames ends, and the data folder closes.</summary>
     Receiver,
 }

@@ -13,17 +13,11 @@ internal static class Handover
     /// <param name="values">The node's shared values.</param>
     /// <param name="groups">The groups that it leaves.</param>
     /// <param name="budget">The time limits.</param>
-    /// <param name="hurry">Cancels waiting beyond the usual time.</param>
-    public static async Task WaitAsync(
-        NodeContext context,
-        ValueKeeper values,
-        GroupState[] groups,
-        EndBudget budget,
-        CancellationToken hurry = default)
+    public static async Task WaitAsync(NodeContext context, ValueKeeper values, GroupState[] groups, EndBudget budget)
     {
         NodeRuntime runtime = context.Runtime;
         Task valuesHanded = Task.WhenAll(
-            groups.Select(group => values.Find(group.Name)?.HandOverAsync(budget, hurry) ?? Task.CompletedTask));
+            groups.Select(group => values.Find(group.Name)?.HandOverAsync(budget) ?? Task.CompletedTask));
         Task<RumorId>[] receipts = [.. groups.Select(group => AwaitReceipts(runtime, group.Name))];
 
         // A publication is among the transfers only after the loop has processed it.
@@ -31,7 +25,7 @@ internal static class Handover
         Task received = Task.WhenAll(receipts);
         await received.WaitAsync(budget.Left(EndPart.Receipts) ?? TimeSpan.Zero, budget.Time, CancellationToken.None)
             .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        await received.WaitAsync(budget.Overtime, budget.Time, hurry)
+        await received.WaitAsync(budget.Overtime, budget.Time, budget.Hurry)
             .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         await valuesHanded.ConfigureAwait(false);
         foreach ((GroupState group, Task<RumorId> confirmed) in groups.Zip(receipts))

@@ -28,7 +28,7 @@ internal sealed class EndBudgetTests
         DateTimeOffset start = time.GetUtcNow();
         EndBudget budget = new(TimeSpan.FromSeconds(10), hasChildren, time);
         List<double> given = [];
-        foreach (EndPart part in Enum.GetValues<EndPart>())
+        foreach (EndPart part in Enum.GetValues<EndPart>().Except([EndPart.OwnedWork, EndPart.Cache]))
         {
             TimeSpan left = budget.Left(part)!.Value;
             given.Add(Math.Round(left.TotalSeconds, 3));
@@ -46,6 +46,20 @@ internal sealed class EndBudgetTests
         EndBudget budget = new(TimeSpan.FromSeconds(10), hasChildren: false, time);
         time.Advance(TimeSpan.FromSeconds(11));
         Assert.That(Enum.GetValues<EndPart>().Select(budget.Left), Is.All.EqualTo(TimeSpan.Zero));
+    }
+
+    [Test]
+    public void Parts_without_a_fixed_share_should_get_half_of_what_is_left()
+    {
+        FakeTimeProvider time = new();
+        EndBudget budget = new(TimeSpan.FromSeconds(10), hasChildren: false, time);
+        Assert.That(budget.Left(EndPart.OwnedWork), Is.EqualTo(TimeSpan.FromSeconds(5)));
+
+        time.Advance(TimeSpan.FromSeconds(2));
+        budget.DivideRest(hasChildren: true);
+
+        Assert.That(budget.Left(EndPart.Cache), Is.EqualTo(TimeSpan.FromSeconds(4)));
+        Assert.That(budget.Left(EndPart.Receipts), Is.EqualTo(TimeSpan.FromSeconds(0.8)));
     }
 
     [TestCase(true, 7)]
