@@ -41,7 +41,7 @@ public static class NodeGroupsDistributedCacheExtensions
             new BlockedCallers((provider.GetService<StartPlan>() ?? new StartPlan()).Platform.PoolWatch)));
         services.AddSingleton<INodeGroupsCacheCleaner>(static provider => new CacheCleaner(provider.GetRequiredService<CacheStarter>()));
 
-        // As the first service, because a new HybridCache ignores all older entries unless it can read within 4 seconds.
+        // As the first service, so that the others find the cache copied.
         services.Insert(
             0, ServiceDescriptor.Singleton<IHostedService, CacheStarter>(static provider => provider.GetRequiredService<CacheStarter>()));
         services.AddSingleton<IStartupFilter, EarlySessionCommit>();

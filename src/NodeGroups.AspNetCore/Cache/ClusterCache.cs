@@ -89,6 +89,12 @@ internal sealed class ClusterCache(CacheStarter starter, BlockedCallers blocked)
     private ValueTask<byte[]?> ReadAsync(string key, CancellationToken token)
     {
         CheckKey(key);
+        if (key.StartsWith(CacheEntry.HybridTagPrefix, StringComparison.Ordinal))
+        {
+            // HybridCache cancels this after four seconds, and then ignores all older entries for the life of the process.
+            token = CancellationToken.None;
+        }
+
         token.ThrowIfCancellationRequested();
         return starter.Replica is { IsCompletedSuccessfully: true } started
             && started.Result.TryRead(key, PeerRoster.NoTicket, out byte[]? value)

@@ -3,6 +3,9 @@ namespace NodeGroups.Caching;
 /// <summary>The latest change of a key: a write, a renewal or a removal.</summary>
 internal sealed class CacheEntry
 {
+    /// <summary>The start of the keys under which HybridCache keeps the invalidations of tags.</summary>
+    public const string HybridTagPrefix = "__MSFT_HCT__";
+
     /// <summary>The memory of this object, of the headers of key and value, and of the places in the tables.</summary>
     private const int OverheadBytes = 200;
 
@@ -12,7 +15,7 @@ internal sealed class CacheEntry
         init
         {
             field = value;
-            IsPinned = value.StartsWith("__MSFT_HCT__", StringComparison.Ordinal) || value.Contains("__fc:t:", StringComparison.Ordinal);
+            IsPinned = value.StartsWith(HybridTagPrefix, StringComparison.Ordinal) || value.Contains("__fc:t:", StringComparison.Ordinal);
         }
     }
 
