@@ -1,6 +1,5 @@
 using System.Diagnostics.Metrics;
 using Microsoft.Extensions.DependencyInjection;
-using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using NodeGroups.Runtime;
 using NodeGroups.Transport;
@@ -8,69 +7,69 @@ using NodeGroups.Transport;
 namespace NodeGroups.Caching;
 
 /// <summary>Starts the node and copies the cache, before the host's other services or at the first use. Thread-safe.</summary>
-internal sealed class CacheStarter : IHostedLifecycleService
+internal sealed class CacheStarter : NodeLifecycleService
 {
-    private readonly IServiceProvider _services;
+    private readonly NodeGroupsCacheOptions _options;
+    private readonly IMeterFactory _meters;
     private readonly HandOverTime _handOverTime;
-    private readonly Lazy<Task<CacheReplica>> _start;
+    private readonly CacheDiagnostics _ownDiagnostics;
+    private readonly SharedStart _shared;
 
     /// <exception cref="InvalidOperationException">The container has no node.</exception>
     public CacheStarter(IServiceProvider services, NodeGroupsCacheOptions options)
+        : base(services, "AddNodeGroupsDistributedCache()")
     {
         options.Validate();
-        NodeStarter node = services.GetService<NodeStarter>() ?? throw new InvalidOperationException(
-            "AddNodeGroupsDistributedCache() needs a node, but none is registered. Add the line "
-            + "builder.Services.AddNodeGroups(builder.Configuration.GetSection(\"NodeGroups\"));");
-        _services = services;
+        _options = options;
+        _shared = Starter.Shared.GetOrAdd(typeof(CacheStarter), static () => new SharedStart());
+        _meters = services.GetRequiredService<IMeterFactory>();
         _handOverTime = new HandOverTime(services);
-        Name = options.Name;
-        _start = new(() => Background.Run(() => StartReplicaAsync(node, options)));
-        Diagnostics = new CacheDiagnostics(services.GetRequiredService<ILoggerFactory>().CreateLogger("NodeGroups.Caching"));
+        _ownDiagnostics = new CacheDiagnostics(services.GetRequiredService<ILoggerFactory>().CreateLogger("NodeGroups.Caching"));
     }
 
-    public string Name { get; }
+    public string Name => First._options.Name;
 
-    public CacheDiagnostics Diagnostics { get; }
+    public CacheDiagnostics Diagnostics => First._ownDiagnostics;
 
-    /// <summary>Gets the cache once it has its first copy.</summary>
-    public Task<CacheReplica> Replica => _start.Value;
+    /// <summary>Gets the cache once it has its first copy. After a start that has failed, this starts it again.</summary>
+    public Task<CacheReplica> Replica => _shared.Replica is { IsCompletedSuccessfully: true } started ? started : StartReplica();
 
     /// <summary>Gets the cache's state, without starting it.</summary>
-    public CacheFigures Figures => _start is { IsValueCreated: true, Value.IsCompletedSuccessfully: true }
-        ? Replica.Result.Figures
-        : default;
+    public CacheFigures Figures => _shared.Replica is { IsCompletedSuccessfully: true } started ? started.Result.Figures : default;
 
-    public async Task StartingAsync(CancellationToken cancellationToken)
-    {
-        try
-        {
-            await Replica.WaitAsync(cancellationToken).ConfigureAwait(false);
-        }
-        catch (OperationCanceledException)
-            when (_services.GetService<IHostApplicationLifetime>()?.ApplicationStopping.IsCancellationRequested == true)
-        {
-            await _services.GetRequiredService<AbandonedStart>().AbandonAsync().ConfigureAwait(false);
-        }
-    }
+    /// <summary>Gets the starter of the container that has started the cache.</summary>
+    private CacheStarter First => _shared.Starter ?? this;
 
-    public Task StartAsync(CancellationToken cancellationToken) => Task.CompletedTask;
-
-    public Task StartedAsync(CancellationToken cancellationToken) => Task.CompletedTask;
-
-    public Task StoppingAsync(CancellationToken cancellationToken)
+    public override Task StoppingAsync(CancellationToken cancellationToken)
     {
         _handOverTime.OnStopping();
         return Task.CompletedTask;
     }
 
-    public Task StopAsync(CancellationToken cancellationToken) => Task.CompletedTask;
-
-    public Task StoppedAsync(CancellationToken cancellationToken) => Task.CompletedTask;
-
-    private async Task<CacheReplica> StartReplicaAsync(NodeStarter starter, NodeGroupsCacheOptions options)
+    protected override Task OnNodeStartedAsync(CancellationToken cancellationToken)
     {
-        INode started = await starter.StartAsync(awaitsPredecessor: true, CancellationToken.None).ConfigureAwait(false);
-        NodeContext node = ((INodeParts)started).Context;
+        _shared.HostTime = _handOverTime;
+        return Replica.WaitAsync(cancellationToken);
+    }
+
+    private Task<CacheReplica> StartReplica()
+    {
+        lock (_shared)
+        {
+            if (_shared.Replica is null or { IsFaulted: true } or { IsCanceled: true })
+            {
+                _shared.Starter = this;
+                _shared.Replica = Background.Run(StartReplicaAsync);
+            }
+
+            return _shared.Replica;
+        }
+    }
+
+    private async Task<CacheReplica> StartReplicaAsync()
+    {
+        await Starter.StartAsync(StartCause.Cache, CancellationToken.None).ConfigureAwait(false);
+        NodeContext node = Starter.Shared.Running.Context;
         if (node.Options.Transport.FrameBytes < CacheLimits.FrameBytes)
         {
             throw new NodeOptionsException($"The distributed cache needs a Transport.FrameBytes of at least {CacheLimits.FrameBytes}.");
@@ -82,17 +81,24 @@ internal sealed class CacheStarter : IHostedLifecycleService
             Diagnostics.OnPlainText();
         }
 
-        if (options.BytesLimit > node.Runtime.Platform.HeapLimit / 2)
+        if (_options.BytesLimit > node.Runtime.Platform.HeapLimit / 2)
         {
-            Diagnostics.OnLimitTooHigh(options.BytesLimit, node.Runtime.Platform.HeapLimit);
+            Diagnostics.OnLimitTooHigh(_options.BytesLimit, node.Runtime.Platform.HeapLimit);
         }
 
-        CacheReplica replica = new(node, options, Diagnostics);
-        node.BeforeLeaving = limit => replica.HandOverAsync(limit ?? _handOverTime.Left);
-        CacheToolHandlers.Register(node, options, replica);
-        Meter meter = _services.GetRequiredService<IMeterFactory>().Create(NodeGroupsTelemetry.SourceName);
-        Diagnostics.Publish(meter, node.Name, () => replica.Figures);
+        CacheReplica replica = new(node, _options, Diagnostics);
+        node.BeforeLeaving = limit => replica.HandOverAsync(limit ?? (_shared.HostTime ?? _handOverTime).Left);
+        CacheToolHandlers.Register(node, _options, replica);
+        Diagnostics.Publish(_meters.Create(NodeGroupsTelemetry.SourceName), node.Name, () => replica.Figures);
         await replica.CatchUpAsync(TimeSpan.MaxValue, CancellationToken.None).ConfigureAwait(false);
         return replica;
+    }
+
+    /// <summary>A node has one cache, for all containers that share it.</summary>
+    private sealed class SharedStart
+    {
+        public volatile Task<CacheReplica>? Replica;
+        public volatile CacheStarter? Starter;
+        public volatile HandOverTime? HostTime;
     }
 }

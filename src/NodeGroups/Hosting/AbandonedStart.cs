@@ -14,20 +14,20 @@ internal sealed class AbandonedStart
 
     public bool HasHappened => _abandoned.Task.IsCompleted;
 
-    /// <summary>Adds this class once, and wraps the host if there is one.</summary>
-    public static void AddTo(IServiceCollection services)
+    /// <summary>Adds this class, and wraps the host if there is one.</summary>
+    /// <param name="services">The services.</param>
+    /// <param name="onHostCreated">Gets the host's container.</param>
+    public static void AddTo(IServiceCollection services, Action<IServiceProvider> onHostCreated)
     {
-        if (services.Any(static service => service.ServiceType == typeof(AbandonedStart)))
-        {
-            return;
-        }
-
         services.AddSingleton(static _ => new AbandonedStart());
         if (services.LastOrDefault(static service => service.ServiceType == typeof(IHost) && !service.IsKeyedService)
             is { ImplementationFactory: { } create } host)
         {
-            services[services.IndexOf(host)] = ServiceDescriptor.Singleton<IHost>(
-                provider => new WatchingHost((IHost)create(provider), provider.GetRequiredService<AbandonedStart>()));
+            services[services.IndexOf(host)] = ServiceDescriptor.Singleton<IHost>(provider =>
+            {
+                onHostCreated(provider);
+                return new WatchingHost((IHost)create(provider), provider.GetRequiredService<AbandonedStart>());
+            });
         }
     }
 
@@ -57,7 +57,7 @@ internal sealed class AbandonedStart
         /// <summary>Stops only the node after an abandoned start: the host would stop services that never
         /// started.</summary>
         public Task StopAsync(CancellationToken cancellationToken = default) => start.HasHappened
-            ? Services.GetRequiredService<NodeStarter>().StopAsync(hurry: cancellationToken)
+            ? Services.GetRequiredService<NodeStarter>().Shared.StopAsync(hurry: cancellationToken)
             : host.StopAsync(cancellationToken);
 
         public void Dispose() => host.Dispose();

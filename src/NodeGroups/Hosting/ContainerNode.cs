@@ -4,8 +4,11 @@ using NodeGroups.Runtime;
 namespace NodeGroups;
 
 /// <summary>The container's <see cref="INode"/>. It exists before the node, to which it forwards each member.</summary>
-internal sealed class ContainerNode(NodeStarter starter) : INode, INodeParts
+/// <remarks>Those of two containers are equal if they share their node.</remarks>
+internal sealed class ContainerNode(NodeStarter starter) : INode, INodeParts, IDisposable
 {
+    private ApplicationNode Shared => starter.Shared;
+
     public NodeContext Context => ((INodeParts)starter.Running).Context;
 
     public NodeId Id => starter.Running.Id;
@@ -65,7 +68,17 @@ internal sealed class ContainerNode(NodeStarter starter) : INode, INodeParts
     public NodeHealth GetHealth() => starter.Current?.GetHealth()
         ?? new NodeHealth(IsReady: false, IsLive: true, IsAlone: false, "The node has not started.");
 
-    public Task WhenStartedAsync(CancellationToken cancellationToken) => starter.WhenStartedAsync(cancellationToken);
+    public Task WhenStartedAsync(CancellationToken cancellationToken) => Shared.WhenStartedAsync(cancellationToken);
+
+    public Task EnsureStartedAsync(CancellationToken cancellationToken) => starter.StartAsync(StartCause.Send, cancellationToken);
+
+    public void HandOverAtStop(Func<INode?, CancellationToken, Task> handOver) => Shared.HandOverAtStop(handOver);
 
     public ValueTask DisposeAsync() => starter.DisposeAsync();
+
+    public void Dispose() => ((IDisposable)starter).Dispose();
+
+    public override bool Equals(object? obj) => obj is ContainerNode other && other.Shared == Shared;
+
+    public override int GetHashCode() => Shared.GetHashCode();
 }

@@ -17,7 +17,7 @@ public static class NodeGroupsServiceCollectionExtensions
     /// <returns>The same services.</returns>
     /// <remarks>
     /// A host starts the node before all hosted services and stops it after them, in any order of registration. Without
-    /// a host, await <see cref="StartNodeAsync"/>, and dispose the container with <c>await using</c>. You can resolve
+    /// a host, await <see cref="StartNodeAsync"/>, and dispose the container. You can resolve
     /// <see cref="INode"/> at any time, but its members throw <see cref="InvalidOperationException"/> until the node
     /// has started. The container's <see cref="TimeProvider"/> and <see cref="ILoggerFactory"/> are the defaults.
     /// Variables such as <c>NODEGROUPS_SEEDS</c> or <c>NodeGroups__Seeds</c> set what the application does not.
@@ -41,15 +41,20 @@ public static class NodeGroupsServiceCollectionExtensions
         ArgumentNullException.ThrowIfNull(services);
         ArgumentNullException.ThrowIfNull(configure);
         services.AddSingleton(new NodeOptionsSetup(configure));
-        services.TryAddSingleton(provider =>
+        if (services.All(static service => service.ServiceType != typeof(NodeStarter)))
         {
-            NodeOptions options = Configure(provider);
-            options.HasUnreadSetup = services.Any(IsOptionsSetup);
-            return new NodeStarter(options, provider.GetService<StartPlan>() ?? new StartPlan());
-        });
+            NodeRegistration registration = new();
+            services.AddSingleton(provider =>
+            {
+                NodeOptions options = Configure(provider);
+                options.HasUnreadSetup = services.Any(IsOptionsSetup);
+                return registration.CreateStarter(new NodeSetup(provider, options, provider.GetService<StartPlan>() ?? new StartPlan()));
+            });
+            AbandonedStart.AddTo(services, registration.OnHostCreated);
+        }
+
         services.TryAddSingleton(static provider => provider.GetRequiredService<NodeStarter>().Node);
         services.TryAddEnumerable(ServiceDescriptor.Singleton<IHostedService, HostedNodeService>());
-        AbandonedStart.AddTo(services);
         return services;
     }
 

@@ -1,26 +1,20 @@
+using System.Diagnostics.CodeAnalysis;
+
 namespace NodeGroups;
 
 /// <summary>Starts the container's node, once. Thread-safe.</summary>
 /// <remarks>
 /// A host starts the node before the hosted services. An application without a host awaits
 /// <see cref="StartAsync(CancellationToken)"/> or
-/// <see cref="NodeGroupsServiceCollectionExtensions.StartNodeAsync"/>.
+/// <see cref="NodeGroupsServiceCollectionExtensions.StartNodeAsync"/>. All containers that are built from the services of
+/// one host share one node.
 /// </remarks>
-public sealed class NodeStarter : IAsyncDisposable
+public sealed class NodeStarter : IAsyncDisposable, IDisposable
 {
-    private readonly NodeOptions _options;
-    private readonly StartPlan _plan;
-    private readonly Lock _lock = new();
-    private readonly CancellationTokenSource _ending = new();
-    private readonly TaskCompletionSource<bool> _hasStarted = new(TaskCreationOptions.RunContinuationsAsynchronously);
-    private Task<Node>? _starting;
-    private INode? _created;
-    private volatile bool _disposed;
-
-    internal NodeStarter(NodeOptions options, StartPlan plan)
+    internal NodeStarter(ApplicationNode shared, NodeSetup setup)
     {
-        _options = options;
-        _plan = plan with { Created = node => Volatile.Write(ref _created, node) };
+        Shared = shared;
+        Setup = setup;
         Node = new ContainerNode(this);
     }
 
@@ -28,37 +22,15 @@ public sealed class NodeStarter : IAsyncDisposable
     /// <remarks>Until the node has started, its members throw <see cref="InvalidOperationException"/>.</remarks>
     public INode Node { get; }
 
-    /// <summary>The running node.</summary>
-    /// <exception cref="InvalidOperationException">The node has not started.</exception>
-    /// <exception cref="ObjectDisposedException">The container was disposed before the node had started.</exception>
-    internal INode Running
-    {
-        get
-        {
-            if (Current is { } node)
-            {
-                return node;
-            }
+    internal ApplicationNode Shared { get; }
 
-            ObjectDisposedException.ThrowIf(_disposed, typeof(INode));
-            throw new InvalidOperationException(
-                "The node has not started. A host starts it before the hosted services, so use it from StartAsync or "
-                + "ExecuteAsync on and not in a constructor. Without a host, await services.StartNodeAsync() first.");
-        }
-    }
+    internal NodeSetup Setup { get; }
 
-    /// <summary>The running node, or the one that is joining: other members may already call its handlers, which need
-    /// the node. Null before and after a start that failed.</summary>
-    internal INode? Current
-    {
-        get
-        {
-            Task<Node>? starting = Volatile.Read(ref _starting);
-            return starting is { IsCompletedSuccessfully: true } ? starting.Result
-                : starting?.IsCompleted == true ? null
-                : Volatile.Read(ref _created);
-        }
-    }
+    /// <inheritdoc cref="ApplicationNode.Running"/>
+    internal INode Running => Shared.Running;
+
+    /// <inheritdoc cref="ApplicationNode.Current"/>
+    internal INode? Current => Shared.Current;
 
     /// <summary>Starts the node unless it has started. After a failure, another call tries again.</summary>
     /// <param name="cancellationToken">Cancels the start. If another call has started the node, it cancels
@@ -70,78 +42,22 @@ public sealed class NodeStarter : IAsyncDisposable
     /// <exception cref="JoinFailedException">No seed node answered in time.</exception>
     /// <exception cref="OperationCanceledException"><paramref name="cancellationToken"/> was cancelled.</exception>
     /// <exception cref="ObjectDisposedException">The container was disposed.</exception>
-    public Task<INode> StartAsync(CancellationToken cancellationToken = default) =>
-        StartAsync(awaitsPredecessor: false, cancellationToken);
-
-    /// <summary>Stops the node, or cancels its start.</summary>
-    /// <returns>A task that completes when the node has stopped.</returns>
-    public async ValueTask DisposeAsync() => await StopAsync(CancellationToken.None).ConfigureAwait(false);
-
-    internal async Task<INode> StartAsync(bool awaitsPredecessor, CancellationToken cancellationToken)
+    public async Task<INode> StartAsync(CancellationToken cancellationToken = default)
     {
-        Task<Node> starting;
-        lock (_lock)
-        {
-            ObjectDisposedException.ThrowIf(_disposed, this);
-            if (_starting is null || _starting.IsFaulted || _starting.IsCanceled)
-            {
-                Volatile.Write(ref _created, null); // the node of a failed start has stopped
-                _starting = StartOnceAsync(_plan with { AwaitsPredecessor = awaitsPredecessor }, cancellationToken);
-            }
-
-            starting = _starting;
-        }
-
-        await starting.WaitAsync(cancellationToken).ConfigureAwait(false);
+        await StartAsync(StartCause.Call, cancellationToken).ConfigureAwait(false);
         return Node;
     }
 
-    /// <summary>Waits until a start has succeeded.</summary>
-    /// <exception cref="ObjectDisposedException">The container was disposed before that.</exception>
-    internal async Task WhenStartedAsync(CancellationToken cancellationToken)
-    {
-        bool hasStarted = await _hasStarted.Task.WaitAsync(cancellationToken).ConfigureAwait(false);
-        ObjectDisposedException.ThrowIf(!hasStarted, typeof(INode));
-    }
+    /// <summary>Stops the node, or cancels its start. A node that is shared with the host's container keeps
+    /// running.</summary>
+    /// <returns>A task that completes when the node has stopped.</returns>
+    public async ValueTask DisposeAsync() => await Shared.RemoveContainerAsync(Setup).ConfigureAwait(false);
 
-    /// <inheritdoc cref="DisposeAsync"/>
-    /// <param name="hurry">Cancels waiting for running handlers. Without it, they have two seconds.</param>
-    internal async Task StopAsync(CancellationToken hurry)
-    {
-        Task<Node>? starting;
-        lock (_lock)
-        {
-            _disposed = true;
-            starting = _starting;
-        }
+    /// <summary>Blocks, as the disposal of a host does.</summary>
+    [SuppressMessage("Design", "CA1063", Justification = "Only a container is meant to call it.")]
+    void IDisposable.Dispose() => Shared.RemoveContainerAsync(Setup).GetAwaiter().GetResult();
 
-        _hasStarted.TrySetResult(false);
-        if (starting is null)
-        {
-            return;
-        }
-
-        await _ending.CancelAsync().ConfigureAwait(false);
-        await ((Task)starting).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        if (starting.IsCompletedSuccessfully)
-        {
-            await starting.Result.StopAsync(grace: null, hurry).ConfigureAwait(false);
-        }
-    }
-
-    private async Task<Node> StartOnceAsync(StartPlan plan, CancellationToken cancellationToken)
-    {
-        using CancellationTokenSource either =
-            CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, _ending.Token);
-        try
-        {
-            Node node = await NodeStart.RunAsync(_options, plan, either.Token).ConfigureAwait(false);
-            _hasStarted.TrySetResult(true);
-            return node;
-        }
-        catch (OperationCanceledException exception) when (cancellationToken.IsCancellationRequested)
-        {
-            throw new OperationCanceledException(exception.Message, exception.InnerException, cancellationToken);
-        }
-    }
+    /// <inheritdoc cref="ApplicationNode.StartAsync"/>
+    internal Task StartAsync(StartCause cause, CancellationToken cancellationToken) =>
+        Shared.StartAsync(Setup, cause, cancellationToken);
 }

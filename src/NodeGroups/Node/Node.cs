@@ -52,9 +52,9 @@ public sealed class Node : INode, INodeParts
         ValueToolMethods.Register(Context, Values);
         CacheToolMethods.Register(Context);
         ProcessMethods.Register(Context, ChildTable.Logger);
-        foreach (Action<INode> register in options.Handlers.Values)
+        foreach (Func<Handler> create in options.Handlers.Values)
         {
-            register(this);
+            Context.Dispatcher.Handlers.Add(create());
         }
     }
 
@@ -245,7 +245,7 @@ public sealed class Node : INode, INodeParts
     {
         lock (_ending)
         {
-            if (_disposing is null && !string.IsNullOrWhiteSpace(Context.Options.ReadyFile))
+            if (_disposing is null && _readyFile is null && !string.IsNullOrWhiteSpace(Context.Options.ReadyFile))
             {
                 _readyFile = new ReadyFile(
                     Context.Options.ReadyFile, () => GetHealth().IsReady, Context.Options.TimeProvider);
@@ -297,6 +297,7 @@ public sealed class Node : INode, INodeParts
         SubscriptionTable subscriptions = new(options.Gossip, time, new UnreadableLog(logger, time, all));
         HandlerDispatcher dispatcher = new(
             loop,
+            settings.Id,
             options,
             options.LoggerFactory.CreateLogger(LogCategories.Calls),
             caller => (transport as IInspectableTransport)?.ProvenNameOf(caller));

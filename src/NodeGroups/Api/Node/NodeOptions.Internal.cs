@@ -1,3 +1,4 @@
+using NodeGroups.Runtime;
 using NodeGroups.Transport;
 
 namespace NodeGroups;
@@ -43,11 +44,15 @@ public sealed partial class NodeOptions
     /// <summary>Gets what the configuration sets in place of <see cref="Security"/>; null for nothing.</summary>
     internal ConfiguredSecurity? ConfiguredSecurity { get; private set; }
 
-    /// <summary>Gets actions that register the handlers on a new node, by method.</summary>
-    internal Dictionary<string, Action<INode>> Handlers { get; private set; } = [];
+    /// <summary>Gets functions that create the handlers for a new node, by method.</summary>
+    internal Dictionary<string, Func<Handler>> Handlers { get; private set; } = [];
 
     /// <summary>Gets or sets whether nodes without a key are accepted, wherever this node's key comes from.</summary>
     internal bool AllowsInsecurePeers { get; set; }
+
+    /// <summary>Gets whether there is any way to find other nodes.</summary>
+    internal bool NamesOtherNodes => Seeds.Count + SeedSources.Count > 0 || UnreadableSeeds.Any()
+        || !string.IsNullOrWhiteSpace(SeedsFile) || !string.IsNullOrWhiteSpace(SeedsFolder);
 
     /// <summary>Sets <see cref="Advertise"/> from a text, which is checked when the port listened at is
     /// known.</summary>

@@ -31,6 +31,10 @@ internal static partial class NodeLog
         + "is a defect of NodeGroups: report the exception.")]
     public static partial void LoopFailed(ILogger logger, string what, Exception exception);
 
+    [LoggerMessage(1063, LogLevel.Warning,
+        "This process ends before its node has started, and could not reach the cluster to publish its changes. {Cause}")]
+    public static partial void NotHandedOver(ILogger logger, string cause);
+
     [LoggerMessage(1070, LogLevel.Error,
         "The transport has delivered a frame without the id of its sender. The node drops all such frames, and logs "
         + "only this one. Correct the transport: exchange context.NodeId in its handshake, and name it in each "

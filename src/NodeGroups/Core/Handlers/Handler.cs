@@ -14,6 +14,9 @@ internal abstract class Handler(string method, bool isBuiltIn, bool isGossiped =
 
     public bool IsGossiped => isGossiped;
 
+    /// <summary>Gets the gate that only this handler's calls pass; null for none.</summary>
+    public HandlerGate? Gate { get; init; }
+
     /// <summary>The invocations by applications.</summary>
     public HandlerLine Line { get; } = new(isNested: false);
 

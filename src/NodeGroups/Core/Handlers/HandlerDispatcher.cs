@@ -6,17 +6,21 @@ namespace NodeGroups.Runtime;
 /// <summary>Runs handlers on the thread pool: a limited number at a time, while a limited number waits. Further calls
 /// are refused as busy.</summary>
 /// <param name="loop">The node's loop.</param>
+/// <param name="self">The node.</param>
 /// <param name="options">The node's options.</param>
 /// <param name="logger">The log of calls.</param>
 /// <param name="findName">Returns the name that a caller has proved; null for none.</param>
 internal sealed class HandlerDispatcher(
-    INodeLoop loop, NodeOptions options, ILogger logger, Func<NodeId, string?> findName) : IPoolUser
+    INodeLoop loop, NodeId self, NodeOptions options, ILogger logger, Func<NodeId, string?> findName) : IPoolUser
 {
     /// <summary>The most ended calls whose objects are kept.</summary>
     private const int EndedLimit = 1024;
 
     private static readonly RawReply s_stopping = new(CallResult.Stopping, "The node is stopping.", default);
     private static readonly RawReply s_busy = new(CallResult.Busy, "The node runs too many calls.", default);
+
+    /// <summary>Every release takes this reason to mean that the handler has not run.</summary>
+    private static readonly RawReply s_starting = new(CallResult.Busy, "The application is starting.", default);
 
     private readonly InvocationTable _invocations = new(options);
     private readonly WorkQueue<Invocation> _work = new(
@@ -33,6 +37,9 @@ internal sealed class HandlerDispatcher(
     public INodeLoop Loop => loop;
 
     public HandlerTable Handlers { get; } = new();
+
+    /// <summary>Gets or sets the gate before all handlers of the application; null for none.</summary>
+    public HandlerGate? Gate { get; set; }
 
     public InvocationLog Log { get; } = new(loop, logger, options.TimeProvider);
 
@@ -52,6 +59,12 @@ internal sealed class HandlerDispatcher(
         if (Handlers.Find(request.Group, request.Method) is not { } handler)
         {
             Refuse(caller, request.CallId, null, Explain(request.Group, request.Method));
+            return;
+        }
+
+        if (FindClosedGate(handler, caller.Id) is not null)
+        {
+            Refuse(caller, request.CallId, request.Method, s_starting);
             return;
         }
 
@@ -83,6 +96,12 @@ internal sealed class HandlerDispatcher(
         {
             // A node that forwards a rumor can write any origin into it, and it may be as large as many frames.
             Drop(context, "The library serves it to direct calls only, of one frame.");
+            return;
+        }
+
+        if (FindClosedGate(handler, rumor.Origin) is { } gate)
+        {
+            Hold(gate, rumor, context);
             return;
         }
 
@@ -214,6 +233,27 @@ internal sealed class HandlerDispatcher(
         }
 
         _poolWatch?.ForgetIdle();
+    }
+
+    /// <summary>The node's own calls pass, because the application's start may wait for them.</summary>
+    private HandlerGate? FindClosedGate(Handler handler, NodeId caller)
+    {
+        HandlerGate? gate = Gate is { IsOpen: false } ? Gate : handler.Gate;
+        return gate is { IsOpen: false } && !handler.IsBuiltIn && caller != self ? gate : null;
+    }
+
+    private void Hold(HandlerGate gate, RumorMessage rumor, CallContext context)
+    {
+        if (!gate.TryHold(Resume, options.HandlerQueueLimit))
+        {
+            Drop(context, "Too many calls wait for the application's start.");
+        }
+
+        void Resume()
+        {
+            Invoke(rumor, context.CallerAddress);
+            StartHeld();
+        }
     }
 
     private RawReply Explain(GroupName group, string method) =>

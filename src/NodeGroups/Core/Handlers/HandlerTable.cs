@@ -61,6 +61,9 @@ internal sealed class HandlerTable
         return new Registration(this, handler, group);
     }
 
+    /// <summary>Registers a handler for the node, in place of that which its method may have.</summary>
+    public void Set(Handler handler) => _handlers[(default, handler.Method)] = handler;
+
     private sealed class Registration(HandlerTable table, Handler handler, GroupName group) : IDisposable
     {
         public void Dispose()

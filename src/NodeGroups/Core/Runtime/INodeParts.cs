@@ -9,4 +9,12 @@ internal interface INodeParts
 
     /// <summary>Waits for the start. Only a container's node exists before that.</summary>
     Task WhenStartedAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+
+    /// <summary>Starts the node unless it has started, and waits for that.</summary>
+    Task EnsureStartedAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+
+    /// <summary>Adds work for the end of the node's container.</summary>
+    void HandOverAtStop(Func<INode?, CancellationToken, Task> handOver)
+    {
+    }
 }

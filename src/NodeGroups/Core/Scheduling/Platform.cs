@@ -49,6 +49,9 @@ internal abstract class Platform
     public virtual void QueueWork(IThreadPoolWorkItem work) =>
         ThreadPool.UnsafeQueueUserWorkItem(work, preferLocal: false);
 
+    /// <summary>Runs work when the process exits in order, unless the result is disposed before.</summary>
+    public virtual IDisposable? AtExit(Func<Task> work) => null;
+
     /// <summary>Draws a number for ids and generators. It need not be secret.</summary>
     public abstract ulong DrawSeed();
 

@@ -26,6 +26,8 @@ internal sealed class ProcessPlatform : Platform
     public override void StartThread(string name, Action code) =>
         new Thread(code.Invoke) { IsBackground = true, Name = name }.UnsafeStart();
 
+    public override IDisposable AtExit(Func<Task> work) => new ProcessExit(work);
+
     /// <summary>Draws a random number from a GUID. This does not load the cryptography library, which would take longer
     /// than to create a node.</summary>
     public override ulong DrawSeed()

@@ -1,0 +1,51 @@
+namespace NodeGroups.Runtime;
+
+/// <summary>Keeps other nodes' calls from handlers whose application is still starting. It opens once.
+/// Thread-safe.</summary>
+/// <remarks>A caller can try another member, so its call is refused. A gossiped call has no second chance, so it waits
+/// here, where it takes no place of a running handler.</remarks>
+internal sealed class HandlerGate
+{
+    private readonly Lock _lock = new();
+    private readonly TaskCompletionSource _opened = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly Queue<Action> _waiting = new();
+
+    public bool IsOpen => _opened.Task.IsCompleted;
+
+    public Task Opened => _opened.Task;
+
+    /// <summary>Starts a call when the gate opens, or at once if it has opened meanwhile.</summary>
+    /// <returns>False if as many calls as the limit wait already.</returns>
+    public bool TryHold(Action start, int limit)
+    {
+        lock (_lock)
+        {
+            if (!IsOpen)
+            {
+                if (_waiting.Count >= limit)
+                {
+                    return false;
+                }
+
+                _waiting.Enqueue(start);
+                return true;
+            }
+        }
+
+        start();
+        return true;
+    }
+
+    public void Open()
+    {
+        Action[] waiting;
+        lock (_lock)
+        {
+            _opened.TrySetResult();
+            waiting = [.. _waiting];
+            _waiting.Clear();
+        }
+
+        Array.ForEach(waiting, static start => start());
+    }
+}

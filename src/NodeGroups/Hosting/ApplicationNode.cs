@@ -1,0 +1,309 @@
+using System.Diagnostics.CodeAnalysis;
+using NodeGroups.Runtime;
+
+namespace NodeGroups;
+
+/// <summary>The node of an application's containers, from before its start to its stop. Every <see cref="StartCause"/>
+/// leads here. Thread-safe.</summary>
+[SuppressMessage("Design", "CA1001", Justification = "The source has no timer, and a start that is ending uses it.")]
+internal sealed class ApplicationNode
+{
+    private readonly Lock _lock = new();
+    private readonly CancellationTokenSource _ending = new();
+    private readonly TaskCompletionSource<bool> _hasStarted = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly TaskCompletionSource _stopped = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly HashSet<NodeSetup> _containers = new(ReferenceEqualityComparer.Instance);
+    private readonly Dictionary<object, object> _parts = [];
+    private readonly LastHandOvers _handOvers = new();
+
+    /// <summary>Is closed while only <see cref="StartCause.Send"/> has started the node.</summary>
+    private readonly HandlerGate _serving = new();
+
+    /// <summary>That of the host's container. Until there is one, that of the container which has started the node.</summary>
+    private NodeSetup _setup;
+    private bool _hasHost;
+    private bool _hasHostStarted;
+    private Task<Node>? _starting;
+    private Node? _created;
+    private IDisposable? _exitWatch;
+    private volatile bool _hasEnded;
+
+    public ApplicationNode(NodeSetup first)
+    {
+        _setup = first;
+        _containers.Add(first);
+    }
+
+    /// <summary>Gets whether the stop has begun.</summary>
+    public bool HasEnded => _hasEnded;
+
+    /// <summary>Gets the running node.</summary>
+    /// <exception cref="InvalidOperationException">The node has not started.</exception>
+    /// <exception cref="ObjectDisposedException">The container was disposed before the node had started.</exception>
+    public Node Running
+    {
+        get
+        {
+            if (Current is { } node)
+            {
+                return node;
+            }
+
+            ObjectDisposedException.ThrowIf(_hasEnded, typeof(INode));
+            throw new InvalidOperationException(
+                "The node has not started. A host starts it before the hosted services, so use it from StartAsync or "
+                + "ExecuteAsync on and not in a constructor. Without a host, await services.StartNodeAsync() first.");
+        }
+    }
+
+    /// <summary>Gets the running node, or the one that is joining: other members may already call its handlers, which need
+    /// the node. Null before and after a start that failed.</summary>
+    public Node? Current
+    {
+        get
+        {
+            Task<Node>? starting = Volatile.Read(ref _starting);
+            return starting is { IsCompletedSuccessfully: true } ? starting.Result
+                : starting?.IsCompleted == true ? null
+                : Volatile.Read(ref _created);
+        }
+    }
+
+    /// <returns>False if the stop has begun.</returns>
+    public bool TryAddContainer(NodeSetup container)
+    {
+        lock (_lock)
+        {
+            return !_hasEnded && _containers.Add(container);
+        }
+    }
+
+    /// <summary>Stops the node with the host's container, or with the last one if there is no host.</summary>
+    public Task RemoveContainerAsync(NodeSetup container)
+    {
+        lock (_lock)
+        {
+            _containers.Remove(container);
+            if (_hasHost ? !ReferenceEquals(container, _setup) : _containers.Count > 0)
+            {
+                if (!_containers.Contains(_setup))
+                {
+                    _setup = _containers.FirstOrDefault() ?? _setup;
+                }
+
+                return Task.CompletedTask;
+            }
+        }
+
+        return StopAsync(hurry: CancellationToken.None);
+    }
+
+    /// <summary>Returns what all containers share under a key, and creates it for the first.</summary>
+    public T GetOrAdd<T>(object key, Func<T> create)
+        where T : class
+    {
+        lock (_lock)
+        {
+            _parts.TryAdd(key, create());
+            return (T)_parts[key];
+        }
+    }
+
+    /// <summary>Takes the options and services of the host's container. A node that runs already only gets its
+    /// handlers.</summary>
+    public void UseHost(NodeSetup host)
+    {
+        lock (_lock)
+        {
+            if (!_hasHost)
+            {
+                _hasHost = true;
+                _setup = host;
+                if (Current is { } node && !_hasEnded)
+                {
+                    AddHandlers(node);
+                }
+            }
+        }
+    }
+
+    /// <summary>Starts the node unless it has started. After a failure, another call tries again.</summary>
+    /// <param name="container">The container that needs the node.</param>
+    /// <param name="cause">The cause.</param>
+    /// <param name="cancellationToken">Cancels waiting. It cancels the start only if that is the application's own
+    /// wish, and not just one of its operations.</param>
+    public async Task StartAsync(NodeSetup container, StartCause cause, CancellationToken cancellationToken)
+    {
+        bool isApplication = cause is StartCause.Host or StartCause.Call;
+        if (cause == StartCause.Host)
+        {
+            UseHost(container);
+        }
+
+        Task<Node> starting;
+        lock (_lock)
+        {
+            if (cause == StartCause.Send && _starting is { IsCompletedSuccessfully: true })
+            {
+                // Also after the stop, which the operation reports in its own way.
+                return;
+            }
+
+            ObjectDisposedException.ThrowIf(_hasEnded, typeof(NodeStarter));
+            if (_starting is null or { IsFaulted: true } or { IsCanceled: true })
+            {
+                _setup = _hasHost ? _setup : container;
+                Volatile.Write(ref _created, null); // the node of a failed start has stopped
+                _starting = StartOnceAsync(cause, isApplication ? cancellationToken : CancellationToken.None);
+            }
+
+            starting = _starting;
+            _hasHostStarted |= cause == StartCause.Host;
+            UpdateExitWatch();
+        }
+
+        if (cause != StartCause.Send)
+        {
+            _serving.Open();
+        }
+
+        Node node = await starting.WaitAsync(cancellationToken).ConfigureAwait(false);
+        if (_serving.IsOpen)
+        {
+            node.ShowReady();
+        }
+    }
+
+    /// <summary>Lets the node serve, whatever has started it or will.</summary>
+    public void OnApplicationStarted(NodeSetup host)
+    {
+        UseHost(host);
+        _serving.Open();
+        if (Current is { HasStarted: true } node)
+        {
+            node.ShowReady();
+        }
+    }
+
+    /// <summary>Waits until a start has succeeded.</summary>
+    /// <exception cref="ObjectDisposedException">The container was disposed before that.</exception>
+    public async Task WhenStartedAsync(CancellationToken cancellationToken)
+    {
+        bool hasStarted = await _hasStarted.Task.WaitAsync(cancellationToken).ConfigureAwait(false);
+        ObjectDisposedException.ThrowIf(!hasStarted, typeof(INode));
+    }
+
+    /// <inheritdoc cref="NodeStartExtensions.HandOverAtStop"/>
+    public void HandOverAtStop(Func<INode?, CancellationToken, Task> handOver)
+    {
+        lock (_lock)
+        {
+            _handOvers.Add(handOver);
+            UpdateExitWatch();
+        }
+    }
+
+    /// <summary>Stops the node, or cancels its start.</summary>
+    /// <param name="hurry">Cancels waiting for the application's code. Without it, each step has its usual time.</param>
+    public Task StopAsync(CancellationToken hurry)
+    {
+        lock (_lock)
+        {
+            if (_hasEnded)
+            {
+                return _stopped.Task;
+            }
+
+            _hasEnded = true;
+        }
+
+        return StopOnceAsync(hurry);
+    }
+
+    private async Task<Node> StartOnceAsync(StartCause cause, CancellationToken cancellationToken)
+    {
+        StartPlan plan = _setup.Plan with
+        {
+            Created = node => OnCreated((Node)node),
+            AwaitsPredecessor = cause != StartCause.Call,
+            IsHosted = cause == StartCause.Send,
+        };
+        using CancellationTokenSource either = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, _ending.Token);
+        try
+        {
+            Node node = await NodeStart.RunAsync(_setup.Options, plan, either.Token).ConfigureAwait(false);
+            _hasStarted.TrySetResult(true);
+            return node;
+        }
+        catch (OperationCanceledException exception) when (cancellationToken.IsCancellationRequested)
+        {
+            throw new OperationCanceledException(exception.Message, exception.InnerException, cancellationToken);
+        }
+
+        void OnCreated(Node node)
+        {
+            lock (_lock)
+            {
+                node.Context.Dispatcher.Gate = cause == StartCause.Send ? _serving : null;
+                AddHandlers(node);
+                Volatile.Write(ref _created, node);
+            }
+        }
+    }
+
+    private void AddHandlers(Node node)
+    {
+        foreach (Func<Handler> create in _setup.Options.Handlers.Values)
+        {
+            node.Context.Dispatcher.Handlers.Set(create());
+        }
+    }
+
+    private async Task StopOnceAsync(CancellationToken hurry)
+    {
+        try
+        {
+            if (_starting is { } starting)
+            {
+                await _ending.CancelAsync().ConfigureAwait(false);
+                await ((Task)starting).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            }
+
+            if (Current is { } node)
+            {
+                await _handOvers.RunAsync(node, hurry).ConfigureAwait(false);
+                await node.StopAsync(grace: null, hurry).ConfigureAwait(false);
+            }
+            else
+            {
+                await _handOvers.RunWithoutNodeAsync(_setup, hurry).ConfigureAwait(false);
+            }
+        }
+        finally
+        {
+            _hasStarted.TrySetResult(false);
+            _exitWatch?.Dispose();
+            _stopped.SetResult();
+        }
+    }
+
+    /// <summary>A job may just return. Its node would then count as crashed, and all caches would clear themselves. A host
+    /// that has started stops the node itself.</summary>
+    private void UpdateExitWatch()
+    {
+        if (_hasHostStarted)
+        {
+            _exitWatch?.Dispose();
+        }
+        else if (!_hasEnded)
+        {
+            _exitWatch ??= _setup.Plan.Platform.AtExit(ExitAsync);
+        }
+    }
+
+    private async Task ExitAsync()
+    {
+        await StopAsync(hurry: CancellationToken.None).ConfigureAwait(false);
+        await _handOvers.WaitForLogAsync(_setup.Plan.Platform.Clock).ConfigureAwait(false);
+    }
+}

@@ -1,0 +1,86 @@
+using System.Collections.Concurrent;
+using NodeGroups.Runtime;
+
+namespace NodeGroups;
+
+/// <summary>Lets integrations publish what they have queued, before their container's node ends. Thread-safe.</summary>
+internal sealed class LastHandOvers
+{
+    /// <summary>The time for all of it, unless a host has its own. A job must end even if no instance runs.</summary>
+    private static readonly TimeSpan s_limit = TimeSpan.FromSeconds(5);
+
+    /// <summary>The time in which a console's logger writes a line, on a thread that does not keep the process alive.</summary>
+    private static readonly TimeSpan s_logTime = TimeSpan.FromMilliseconds(250);
+
+    private readonly ConcurrentQueue<Func<INode?, CancellationToken, Task>> _handOvers = new();
+    private volatile bool _hasFailed;
+
+    public void Add(Func<INode?, CancellationToken, Task> handOver) => _handOvers.Enqueue(handOver);
+
+    /// <summary>Hands over to a running node. Never throws.</summary>
+    public async Task RunAsync(Node node, CancellationToken hurry)
+    {
+        if (_handOvers.IsEmpty)
+        {
+            return;
+        }
+
+        using CancellationTokenSource usual = new(s_limit, node.Runtime.Platform.Clock);
+        CancellationToken over = hurry.CanBeCanceled ? hurry : usual.Token;
+        await node.Context.Loops.ObserveAsync("publishing what was queued", CallAsync(node, over)).WaitAsync(over)
+            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+    }
+
+    /// <summary>Hands over to a short-lived node, because the application's own has never run. Never throws.</summary>
+    public async Task RunWithoutNodeAsync(NodeSetup setup, CancellationToken hurry)
+    {
+        if (_handOvers.IsEmpty || !setup.Options.NamesOtherNodes)
+        {
+            return;
+        }
+
+        Node node;
+        try
+        {
+            node = await NodeStart.RunAsync(CreateShortLived(setup.Options), setup.Plan, hurry).ConfigureAwait(false);
+        }
+        catch (Exception exception)
+        {
+            _hasFailed = true;
+            RuntimeDiagnostics.Guard(
+                exception, cause => NodeLog.NotHandedOver(setup.Options.LoggerFactory.CreateLogger(LogCategories.Node), cause.Message));
+            await CallAsync(node: null, new CancellationToken(canceled: true)).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            return;
+        }
+
+        await RunAsync(node, hurry).ConfigureAwait(false);
+        await node.StopAsync(grace: s_limit, hurry).ConfigureAwait(false);
+    }
+
+    /// <summary>Lets a warning reach the log of a process that exits.</summary>
+    public Task WaitForLogAsync(TimeProvider clock) => _hasFailed ? Task.Delay(s_logTime, clock) : Task.CompletedTask;
+
+    /// <summary>A job has the settings of production, and may run beside an instance. So its node takes nothing that the
+    /// instance has, and offers nothing.</summary>
+    private static NodeOptions CreateShortLived(NodeOptions configured)
+    {
+        NodeOptions options = configured.Copy();
+
+        // The copy has it among its sources.
+        options.SeedsFile = null;
+        options.Listen = options.Listen.WithPort(0);
+        options.Advertise = options.Advertise?.WithPort(0);
+        options.IsSeed = false;
+        options.JoinTimeout = s_limit;
+        options.MinimumMembers = 1;
+        options.DataFolder = null;
+        options.ReadyFile = null;
+        options.Handlers.Clear();
+        options.Services.Clear();
+        options.Tags.Clear();
+        return options;
+    }
+
+    private async Task CallAsync(Node? node, CancellationToken over) =>
+        await Task.WhenAll(_handOvers.Select(async handOver => await handOver(node, over).ConfigureAwait(false))).ConfigureAwait(false);
+}

@@ -1,0 +1,47 @@
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
+
+namespace NodeGroups;
+
+/// <summary>A hosted service that needs the container's node before other services start. Whichever of them comes first
+/// starts it.</summary>
+/// <param name="services">The container.</param>
+/// <param name="user">The method that has registered the service, for the error if there is no node.</param>
+internal abstract class NodeLifecycleService(IServiceProvider services, string user) : IHostedLifecycleService
+{
+    private bool _hasStarted;
+
+    protected NodeStarter Starter { get; } = services.GetService<NodeStarter>() ?? throw new InvalidOperationException(
+        $"{user} needs a node, but none is registered. Add the line "
+        + "builder.Services.AddNodeGroups(builder.Configuration.GetSection(\"NodeGroups\"));");
+
+    /// <summary>Starts the node and this service. If the host stops meanwhile, its start ends here.</summary>
+    public async Task StartingAsync(CancellationToken cancellationToken)
+    {
+        try
+        {
+            await Starter.StartAsync(StartCause.Host, cancellationToken).ConfigureAwait(false);
+            await OnNodeStartedAsync(cancellationToken).ConfigureAwait(false);
+            _hasStarted = true;
+        }
+        catch (OperationCanceledException)
+            when (services.GetService<IHostApplicationLifetime>()?.ApplicationStopping.IsCancellationRequested == true)
+        {
+            _hasStarted = true;
+            await services.GetRequiredService<AbandonedStart>().AbandonAsync().ConfigureAwait(false);
+        }
+    }
+
+    /// <summary><c>WebHost</c> and decorators of <see cref="IHostedService"/> know no earlier step.</summary>
+    public Task StartAsync(CancellationToken cancellationToken) => _hasStarted ? Task.CompletedTask : StartingAsync(cancellationToken);
+
+    public Task StartedAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+
+    public virtual Task StoppingAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+
+    public Task StopAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+
+    public virtual Task StoppedAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+
+    protected virtual Task OnNodeStartedAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+}
