@@ -2,8 +2,6 @@ using Microsoft.AspNetCore.SignalR;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Diagnostics.Metrics.Testing;
 using Microsoft.Extensions.Hosting;
-using Microsoft.Extensions.Logging;
-using Microsoft.Extensions.Time.Testing;
 using NodeGroups.Channels;
 
 namespace NodeGroups.SignalR.Tests;
@@ -56,22 +54,16 @@ internal sealed class BadInputTests
     }
 
     [Test]
-    public async Task Send_or_connection_that_waits_long_for_the_start_should_cause_a_warning([Values] bool isSend)
+    public async Task Send_or_connection_without_a_host_should_start_the_node([Values] bool isSend)
     {
-        FakeTimeProvider time = new();
-        TaskCompletionSource<string> warning = new(TaskCreationOptions.RunContinuationsAsynchronously);
         ServiceCollection services = [];
-        services.AddSingleton<TimeProvider>(time).AddNodeGroups(static _ => { }).AddSignalR().AddNodeGroups();
-        services.AddLogging(logging => logging.SetMinimumLevel(LogLevel.Warning)
-            .AddFakeLogging(options => options.OutputSink = line => warning.TrySetResult(line)));
+        services.AddLogging().AddNodeGroups(static _ => { }).AddSignalR().AddNodeGroups();
         await using ServiceProvider worker = services.BuildServiceProvider();
 
         HubLifetimeManager<ChatHub> manager = worker.GetRequiredService<HubLifetimeManager<ChatHub>>();
-        Task waiting = isSend ? manager.SendAllAsync("Say", []) : manager.OnConnectedAsync(new StandIn("early"));
-        time.Advance(TimeSpan.FromSeconds(5));
+        await (isSend ? manager.SendAllAsync("Say", []) : manager.OnConnectedAsync(new StandIn("early")));
 
-        Assert.That(await warning.Task, Does.Contain("waits for the node's start"));
-        Assert.That(waiting.IsCompleted, Is.False);
+        Assert.That(worker.GetRequiredService<INode>().WhenStartedAsync().IsCompletedSuccessfully, Is.True);
     }
 
     [Test]

@@ -24,7 +24,6 @@ internal sealed partial class HubReport(string hub, INode node, ILogger logger, 
 
     private int _hasLoggedUnreadable;
     private int _hasLoggedProtocol;
-    private int _hasLoggedWaiting;
     private int _hasLoggedStop;
 
     public void OnSent(int copies, int skipped)
@@ -50,14 +49,6 @@ internal sealed partial class HubReport(string hub, INode node, ILogger logger, 
         if (Interlocked.Exchange(ref _hasLoggedProtocol, 1) == 0)
         {
             LogProtocolMissing(logger, hub, protocol);
-        }
-    }
-
-    public void OnWaitingForStart()
-    {
-        if (Interlocked.Exchange(ref _hasLoggedWaiting, 1) == 0)
-        {
-            LogWaitingForStart(logger, hub);
         }
     }
 
@@ -109,11 +100,6 @@ internal sealed partial class HubReport(string hub, INode node, ILogger logger, 
 
     [LoggerMessage(1823, LogLevel.Debug, "Writing to the connection {ConnectionId} of hub {Hub} failed.")]
     private static partial void LogWriteFailed(ILogger logger, string connectionId, string hub, Exception exception);
-
-    [LoggerMessage(1824, LogLevel.Warning,
-        "A call or a connection of hub {Hub} waits for the node's start. That never comes if you await a send before "
-        + "the host starts, or if a test has removed the hosted services.")]
-    private static partial void LogWaitingForStart(ILogger logger, string hub);
 
     [LoggerMessage(1825, LogLevel.Warning,
         "A message of hub {Hub} reaches no other server, because the node has stopped. Further ones are only counted. "

@@ -1,12 +1,9 @@
-using Microsoft.AspNetCore.SignalR;
-using Microsoft.Extensions.Options;
 using NodeGroups.Channels;
 
 namespace NodeGroups.SignalR;
 
 /// <summary>The parts that connect one hub with the other servers. It hands each note of theirs to its part.</summary>
-internal sealed class Backplane<THub> : IChannelReceiver, IAsyncDisposable, IDisposable
-    where THub : Hub
+internal sealed class Backplane : IChannelReceiver, IAsyncDisposable
 {
     private readonly HubReport _report;
     private readonly HubChannel _channel;
@@ -14,19 +11,16 @@ internal sealed class Backplane<THub> : IChannelReceiver, IAsyncDisposable, IDis
     private readonly ReceivedMutes _mutes;
     private readonly ServerList _servers = new();
 
-    public Backplane(
-        BackplaneSetup setup,
-        IHubProtocolResolver resolver,
-        IOptions<HubOptions> allOptions,
-        IOptions<HubOptions<THub>> hubOptions)
+    /// <param name="setup">What it takes from the container.</param>
+    /// <param name="hub">The hub's name.</param>
+    /// <param name="protocols">The hub's protocols.</param>
+    /// <param name="earlierClosed">Completes when the node has no earlier backplane of the hub.</param>
+    public Backplane(BackplaneSetup setup, string hub, HubProtocols protocols, Task earlierClosed)
     {
-        // Unlike FullName, this has no versions of assemblies in the name of a generic hub.
-        string hub = typeof(THub).ToString();
-        HubProtocols protocols = new(
-            resolver, hubOptions.Value.SupportedProtocols ?? allOptions.Value.SupportedProtocols);
+        Protocols = protocols;
         ConnectionTable connections = new();
         _report = new HubReport(hub, setup.Node, setup.Logger, setup.Meter);
-        _channel = new HubChannel(setup.Node, hub, _report, setup.Time);
+        _channel = new HubChannel(setup.Node, hub);
         _requests = new ServerRequests(_channel, setup.Time);
         _mutes = new ReceivedMutes(setup.Time);
         GrantedMutes grants = new(connections, _channel, _requests, setup.Time);
@@ -35,8 +29,10 @@ internal sealed class Backplane<THub> : IChannelReceiver, IAsyncDisposable, IDis
         Groups = new GroupChanges(connections, grants, _channel, _servers, Role, _requests, _report, setup.Time);
         Invoker = new ClientInvoker(connections, protocols, Results, _channel, _servers, _requests);
         Presence = new PresenceSearch(connections, _channel, _servers, _requests);
-        _channel.Open(this, Role.Announce);
+        _channel.Open(this, Role.Announce, earlierClosed);
     }
+
+    public HubProtocols Protocols { get; }
 
     public OwnRole Role { get; }
 
@@ -120,9 +116,6 @@ internal sealed class Backplane<THub> : IChannelReceiver, IAsyncDisposable, IDis
         await _channel.DisposeAsync().ConfigureAwait(false);
         _requests.AbandonAll();
     }
-
-    /// <summary>Closes in the background, for a container that is not disposed asynchronously.</summary>
-    public void Dispose() => _ = DisposeAsync().AsTask();
 
     private void Confirm(Member sender, Request request)
     {

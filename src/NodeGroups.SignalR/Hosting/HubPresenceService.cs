@@ -3,15 +3,15 @@ using Microsoft.AspNetCore.SignalR;
 namespace NodeGroups.SignalR;
 
 /// <summary>The container's <see cref="IHubPresence{THub}"/>.</summary>
-internal sealed class HubPresenceService<THub>(Backplane<THub> backplane) : IHubPresence<THub>
+internal sealed class HubPresenceService<THub>(HubBackplane<THub> backplane) : IHubPresence<THub>
     where THub : Hub
 {
     public Task<HubPresence> GetAllAsync(CancellationToken cancellationToken) =>
-        backplane.Presence.FindAsync(RouteKey.All, cancellationToken);
+        backplane.Value.Presence.FindAsync(RouteKey.All, cancellationToken);
 
     public Task<HubPresence> GetUserAsync(string userId, CancellationToken cancellationToken) =>
-        backplane.Presence.FindAsync(RouteKey.User(userId), cancellationToken);
+        backplane.Value.Presence.FindAsync(RouteKey.User(userId), cancellationToken);
 
     public Task<HubPresence> GetGroupAsync(string groupName, CancellationToken cancellationToken) =>
-        backplane.Presence.FindAsync(RouteKey.Group(groupName), cancellationToken);
+        backplane.Value.Presence.FindAsync(RouteKey.Group(groupName), cancellationToken);
 }

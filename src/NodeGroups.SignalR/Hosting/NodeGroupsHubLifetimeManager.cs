@@ -6,21 +6,23 @@ namespace NodeGroups.SignalR;
 
 /// <summary>The backplane as SignalR sees it. It checks the arguments, and hands each call to the part for
 /// it.</summary>
-internal sealed class NodeGroupsHubLifetimeManager<THub>(Backplane<THub> backplane) : HubLifetimeManager<THub>
+internal sealed class NodeGroupsHubLifetimeManager<THub>(HubBackplane<THub> backplane) : HubLifetimeManager<THub>
     where THub : Hub
 {
-    public void OnMapped() => _ = backplane.Role.BecomeServerAsync();
+    private readonly Backplane _backplane = backplane.Value;
+
+    public void OnMapped() => _ = _backplane.Role.BecomeServerAsync();
 
     public override Task OnConnectedAsync(HubConnectionContext connection)
     {
         ArgumentNullException.ThrowIfNull(connection);
-        return backplane.Groups.ConnectAsync(connection);
+        return _backplane.Groups.ConnectAsync(connection);
     }
 
     public override Task OnDisconnectedAsync(HubConnectionContext connection)
     {
         ArgumentNullException.ThrowIfNull(connection);
-        backplane.Groups.Disconnect(connection);
+        _backplane.Groups.Disconnect(connection);
         return Task.CompletedTask;
     }
 
@@ -41,7 +43,7 @@ internal sealed class NodeGroupsHubLifetimeManager<THub>(Backplane<THub> backpla
         Task sending = SendAsync([RouteKey.Connection(connectionId)], [], methodName, args, cancellationToken);
 
         // SignalR writes such a message too, and then throws. That is what ends a loop of sends to the caller.
-        return cancellationToken.IsCancellationRequested && backplane.Router.IsOpenHere(connectionId)
+        return cancellationToken.IsCancellationRequested && _backplane.Router.IsOpenHere(connectionId)
             ? Task.FromCanceled(cancellationToken)
             : sending;
     }
@@ -96,19 +98,19 @@ internal sealed class NodeGroupsHubLifetimeManager<THub>(Backplane<THub> backpla
     {
         ArgumentNullException.ThrowIfNull(connectionId);
         ArgumentNullException.ThrowIfNull(methodName);
-        return backplane.Invoker.InvokeAsync<T>(connectionId, methodName, args ?? [], cancellationToken);
+        return _backplane.Invoker.InvokeAsync<T>(connectionId, methodName, args ?? [], cancellationToken);
     }
 
     public override Task SetConnectionResultAsync(string connectionId, CompletionMessage result)
     {
         ArgumentNullException.ThrowIfNull(connectionId);
         ArgumentNullException.ThrowIfNull(result);
-        backplane.Results.Complete(connectionId, result);
+        _backplane.Results.Complete(connectionId, result);
         return Task.CompletedTask;
     }
 
     public override bool TryGetReturnType(string invocationId, [NotNullWhen(true)] out Type? type) =>
-        (type = backplane.Results.FindReturnType(invocationId)) is not null;
+        (type = _backplane.Results.FindReturnType(invocationId)) is not null;
 
     /// <summary>Null names no client, as with Redis: a caller without a connection, or a missing user.</summary>
     private static string[] Copy(IReadOnlyList<string?>? names) => names is null ? [] : [.. names.OfType<string>()];
@@ -124,7 +126,7 @@ internal sealed class NodeGroupsHubLifetimeManager<THub>(Backplane<THub> backpla
     {
         ArgumentNullException.ThrowIfNull(methodName);
         InvocationMessage message = new(methodName, args ?? []);
-        return WaitAsync(backplane.Router.SendAsync(keys, excluded, message), cancellationToken);
+        return WaitAsync(_backplane.Router.SendAsync(keys, excluded, message), cancellationToken);
     }
 
     private Task ChangeGroupAsync(
@@ -133,6 +135,6 @@ internal sealed class NodeGroupsHubLifetimeManager<THub>(Backplane<THub> backpla
         ArgumentNullException.ThrowIfNull(connectionId);
         ArgumentNullException.ThrowIfNull(groupName);
         return WaitAsync(
-            backplane.Groups.ChangeAsync(new GroupChange(connectionId, groupName, isJoin)), cancellationToken);
+            _backplane.Groups.ChangeAsync(new GroupChange(connectionId, groupName, isJoin)), cancellationToken);
     }
 }

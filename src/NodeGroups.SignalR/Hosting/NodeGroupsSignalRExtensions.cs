@@ -24,7 +24,8 @@ public static class NodeGroupsSignalRExtensions
 
         services.AddSingleton(provider => new BackplaneSetup(services, provider));
         services.AddHostedService(static provider => provider.GetRequiredService<BackplaneSetup>());
-        services.AddSingleton(typeof(Backplane<>));
+        services.AddSingleton(new SharedBackplanes());
+        services.AddSingleton(typeof(HubBackplane<>));
         services.AddSingleton(typeof(HubLifetimeManager<>), typeof(NodeGroupsHubLifetimeManager<>));
         services.TryAddSingleton(typeof(IHubPresence<>), typeof(HubPresenceService<>));
 

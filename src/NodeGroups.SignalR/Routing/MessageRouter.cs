@@ -48,10 +48,8 @@ internal sealed class MessageRouter(
         Deliver(delivery, sender);
     }
 
-    /// <summary>Takes the send's place in the order, and warns if the channel does not open.</summary>
-    private Task SendLaterAsync(LocalConnection[] named, Delivery delivery, byte[] note) => Task.WhenAll(
-        channel.UseAsync(open => SendAsync(open, named, delivery, note)),
-        channel.GetAsync(CancellationToken.None).AsTask());
+    private Task SendLaterAsync(LocalConnection[] named, Delivery delivery, byte[] note) =>
+        channel.UseAsync(open => SendAsync(open, named, delivery, note));
 
     private Task SendAsync(INodeChannel open, LocalConnection[] named, Delivery delivery, byte[] note)
     {

@@ -3,15 +3,12 @@ using NodeGroups.Channels;
 namespace NodeGroups.SignalR;
 
 /// <summary>The channel of a hub. SignalR creates a hub's backplane before the node starts, so this keeps early sends
-/// in their order until the channel is open. Thread-safe.</summary>
+/// in their order until the channel is open. They start the node, because the host may be waiting for them.
+/// Thread-safe.</summary>
 /// <param name="node">The node.</param>
 /// <param name="hub">The hub's name.</param>
-/// <param name="report">The hub's log.</param>
-/// <param name="time">The clock.</param>
-internal sealed class HubChannel(INode node, string hub, HubReport report, TimeProvider time) : IAsyncDisposable
+internal sealed class HubChannel(INode node, string hub) : IAsyncDisposable
 {
-    private static readonly TimeSpan s_startWarningDelay = TimeSpan.FromSeconds(5);
-
     /// <summary>Senders wait for a server that is a moment behind a burst. A slower one falls behind alone.</summary>
     private static readonly NodeChannelOptions s_options = new() { LagLimit = TimeSpan.FromSeconds(1) };
 
@@ -40,28 +37,47 @@ internal sealed class HubChannel(INode node, string hub, HubReport report, TimeP
     /// <summary>Opens the channel in the background, when the node has started.</summary>
     /// <param name="receiver">Receives the notes of other servers.</param>
     /// <param name="onOpen">Runs before the early sends.</param>
-    public void Open(IChannelReceiver receiver, Action<INodeChannel> onOpen) => _ = OpenAsync(receiver, onOpen);
+    /// <param name="earlierClosed">Completes when the node has no earlier channel of the hub.</param>
+    public void Open(IChannelReceiver receiver, Action<INodeChannel> onOpen, Task earlierClosed) =>
+        _ = OpenAsync(receiver, onOpen, earlierClosed);
 
-    /// <summary>Runs an action when the channel is open, after those that were given earlier.</summary>
+    /// <summary>Runs an action when the channel is open, after those that were given earlier. If the node's start fails,
+    /// this throws its exception, and the action never runs.</summary>
     /// <exception cref="ObjectDisposedException">The node has stopped before that.</exception>
     public Task UseAsync(Func<INodeChannel, Task> action)
     {
         TaskCompletionSource<Task> started = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        Action run = () => started.SetResult(RunAsync());
+        bool isEarly;
         lock (_lock)
         {
-            if (_opening is null)
+            isEarly = _opening is null;
+            if (isEarly)
             {
-                _early.Add(() => started.SetResult(RunAsync()));
-                return started.Task.Unwrap();
+                _early.Add(run);
             }
         }
 
-        return RunAsync();
+        return isEarly ? RunLaterAsync() : RunAsync();
 
         async Task RunAsync() => await action(await _opening!.ConfigureAwait(false)).ConfigureAwait(false);
+
+        async Task RunLaterAsync()
+        {
+            try
+            {
+                await node.EnsureStartedAsync().ConfigureAwait(false);
+            }
+            catch (Exception) when (!TryWithdraw(run))
+            {
+                // Another start has succeeded meanwhile, or the channel has ended.
+            }
+
+            await started.Task.Unwrap().ConfigureAwait(false);
+        }
     }
 
-    /// <summary>Waits until the channel is open, and warns if that takes long.</summary>
+    /// <summary>Waits until the channel is open. If the node's start fails, this throws its exception.</summary>
     /// <exception cref="ObjectDisposedException">The node has stopped before that.</exception>
     public async ValueTask<INodeChannel> GetAsync(CancellationToken cancellationToken)
     {
@@ -70,8 +86,7 @@ internal sealed class HubChannel(INode node, string hub, HubReport report, TimeP
             return open;
         }
 
-        using ITimer warning =
-            time.CreateTimer(_ => report.OnWaitingForStart(), null, s_startWarningDelay, Timeout.InfiniteTimeSpan);
+        await node.EnsureStartedAsync(cancellationToken).ConfigureAwait(false);
         return await _opened.Task.WaitAsync(cancellationToken).ConfigureAwait(false)
             ?? await _opening!.ConfigureAwait(false);
     }
@@ -113,8 +128,17 @@ internal sealed class HubChannel(INode node, string hub, HubReport report, TimeP
             .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
 
-    private async Task OpenAsync(IChannelReceiver receiver, Action<INodeChannel> onOpen)
+    private bool TryWithdraw(Action early)
     {
+        lock (_lock)
+        {
+            return _early.Remove(early);
+        }
+    }
+
+    private async Task OpenAsync(IChannelReceiver receiver, Action<INodeChannel> onOpen, Task earlierClosed)
+    {
+        await earlierClosed.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         Task<INodeChannel> opening = node.OpenChannelAsync(NameFor(hub), receiver, s_options, _closing.Token).AsTask();
         await ((Task)opening).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         INodeChannel? channel = opening.IsCompletedSuccessfully ? await opening.ConfigureAwait(false) : null;

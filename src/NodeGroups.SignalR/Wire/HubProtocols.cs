@@ -9,20 +9,23 @@ namespace NodeGroups.SignalR;
 /// <param name="supported">The names of those that the hub supports; null for all.</param>
 internal sealed class HubProtocols(IHubProtocolResolver resolver, IList<string>? supported)
 {
-    private readonly IHubProtocol[] _protocols = supported is null
+    private volatile IHubProtocol[] _protocols = supported is null
         ? [.. resolver.AllProtocols]
         : [.. supported.Select(name => resolver.GetProtocol(name, null)).OfType<IHubProtocol>().Distinct()];
 
     public static SerializedMessage Serialize(HubMessage message, IHubProtocol protocol) =>
         new(protocol.Name, protocol.GetMessageBytes(message));
 
+    public void ReplaceBy(HubProtocols other) => _protocols = other._protocols;
+
     /// <summary>Serializes a message once for each protocol, because the sender does not know the clients.</summary>
     public SerializedMessage[] Serialize(HubMessage message)
     {
-        SerializedMessage[] payloads = new SerializedMessage[_protocols.Length];
+        IHubProtocol[] protocols = _protocols;
+        SerializedMessage[] payloads = new SerializedMessage[protocols.Length];
         for (int i = 0; i < payloads.Length; i++)
         {
-            payloads[i] = Serialize(message, _protocols[i]);
+            payloads[i] = Serialize(message, protocols[i]);
         }
 
         return payloads;
