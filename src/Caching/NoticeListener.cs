@@ -38,6 +38,9 @@ internal sealed class NoticeListener : IDisposable
     /// <inheritdoc cref="NoticeInbox.OnCacheFailed"/>
     public void OnCacheFailed(Exception exception) => _inbox.OnCacheFailed(exception);
 
+    /// <summary>Takes the notice of another cache on this node.</summary>
+    public void Receive(Notice notice) => _inbox.Add(notice);
+
     /// <summary>Stops listening. The source has no timer, and stays usable for the loops that are ending.</summary>
     public void Dispose() => _stop.Cancel();
 

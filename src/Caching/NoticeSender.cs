@@ -9,6 +9,7 @@ internal sealed class NoticeSender
     private readonly NoticeQueue _queue;
     private readonly TaskCompletionSource _opened = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private volatile Topic<ReadOnlyMemory<byte>>? _topic;
+    private bool _hasSent;
 
     public NoticeSender(CacheContext context)
     {
@@ -29,7 +30,7 @@ internal sealed class NoticeSender
     /// <summary>Queues a notice. If there is no room, all caches will clear themselves instead.</summary>
     public void Send(Notice notice)
     {
-        if (!_queue.TryAdd(notice))
+        if (!TryAdd(notice))
         {
             _context.Reports.OnUnsent(_queue.ReplaceWithClear() + 1, DropReasons.Overflow, exception: null);
         }
@@ -41,7 +42,7 @@ internal sealed class NoticeSender
     {
         while (IsOpen && !cancellationToken.IsCancellationRequested && notice.Size <= NoticeQueue.BytesLimit)
         {
-            if (_queue.TryAdd(notice))
+            if (TryAdd(notice))
             {
                 return;
             }
@@ -53,12 +54,43 @@ internal sealed class NoticeSender
         Send(notice);
     }
 
-    /// <summary>Waits until the node has all notices, or the token is cancelled.</summary>
-    public async Task FlushAsync(CancellationToken cancellationToken)
+    private bool TryAdd(Notice notice)
     {
-        while (IsOpen && !cancellationToken.IsCancellationRequested && _queue.WhenProgressed() is { } progress)
+        // Not earlier, because a job that has changed nothing needs no node.
+        if (!Volatile.Read(ref _hasSent) && !Interlocked.Exchange(ref _hasSent, true))
         {
-            await progress.WaitAsync(cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            _context.Node.HandOverAtStop(HandOverAsync);
+        }
+
+        return _queue.TryAdd(notice);
+    }
+
+    /// <summary>Waits until a node has all notices, or the token is cancelled.</summary>
+    private async Task HandOverAsync(INode? node, CancellationToken cancellationToken)
+    {
+        if (_context.Started.IsCompleted)
+        {
+            while (IsOpen && !cancellationToken.IsCancellationRequested && _queue.WhenProgressed() is { } progress)
+            {
+                await progress.WaitAsync(cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            }
+
+            return;
+        }
+
+        // The container's node has never started, so the drain still waits for it.
+        List<Notice> batch = [];
+        while (_queue.TryTake(batch))
+        {
+            if (node is null || _topic is null)
+            {
+                _context.Reports.OnStopped(batch.Count);
+            }
+            else
+            {
+                await node.All.GossipAsync(_topic, Notice.Write(batch), cancellationToken).ConfigureAwait(false);
+                _context.Reports.OnPublished(batch.Count);
+            }
         }
     }
 

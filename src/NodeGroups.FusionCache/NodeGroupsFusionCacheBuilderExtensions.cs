@@ -34,7 +34,7 @@ public static class NodeGroupsFusionCacheBuilderExtensions
         // A cache does not show its options. The builder completes this object before it asks for the backplane.
         FusionCacheOptions? cacheOptions = null;
         builder.Services.AddSingleton<IHostedService>(
-            provider => new CacheLifetime(() => Find(Resolve(provider, builder.CacheName), builder).Sender));
+            provider => new CacheLifetime(() => Check(Resolve(provider, builder.CacheName), builder)));
         return builder
             .WithOptions(built =>
             {
@@ -55,6 +55,16 @@ public static class NodeGroupsFusionCacheBuilderExtensions
 
     private static IFusionCache Resolve(IServiceProvider provider, string name) =>
         provider.GetRequiredService<IFusionCacheProvider>().GetCache(name);
+
+    /// <summary>All containers share one cache. If an earlier one has disposed it, it has no backplane, and says so itself at
+    /// its first use.</summary>
+    private static void Check(IFusionCache cache, IFusionCacheBuilder builder)
+    {
+        if (cache.Backplane is not (null or NodeGroupsBackplane))
+        {
+            throw SecondBackplane(builder);
+        }
+    }
 
     private static NodeGroupsBackplane Find(IFusionCache cache, IFusionCacheBuilder builder) =>
         cache.Backplane as NodeGroupsBackplane ?? throw SecondBackplane(builder);

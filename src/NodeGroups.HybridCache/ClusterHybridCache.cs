@@ -13,10 +13,13 @@ internal class ClusterHybridCache : HybridCache, ILocalCache, IDisposable
     private readonly CacheContext _context;
     private readonly NoticeListener _listener;
     private readonly GuardedReads _reads;
+    private readonly string _name;
+    private SiblingCaches? _siblings;
 
     public ClusterHybridCache(InnerCache inner, string name, CacheContext context)
     {
         (_inner, _context) = (inner, context);
+        _name = name;
         Sender = new NoticeSender(context);
         _reads = new GuardedReads(this, inner, context);
         _listener = new NoticeListener(context, Sender, this);
@@ -115,8 +118,21 @@ internal class ClusterHybridCache : HybridCache, ILocalCache, IDisposable
             null => ChangeTagAsync(tag, cancellationToken),
         };
 
+    public void Join(SiblingCaches siblings)
+    {
+        _siblings = siblings;
+        siblings.Add(this);
+    }
+
+    /// <summary>Returns whether another cache has the same node and topic.</summary>
+    public bool IsSameAs(ClusterHybridCache other) => _name == other._name && _context.Node.Equals(other._context.Node);
+
+    /// <inheritdoc cref="NoticeListener.Receive(Notice)"/>
+    public void Receive(Notice notice) => _listener.Receive(notice);
+
     public void Dispose()
     {
+        _siblings?.Remove(this);
         _listener.Dispose();
         _inner.Dispose();
     }
@@ -187,8 +203,12 @@ internal class ClusterHybridCache : HybridCache, ILocalCache, IDisposable
         }
     }
 
-    private ValueTask PublishAsync(NoticeKind kind, string text, long began, CancellationToken cancellationToken) =>
-        Sender.SendAsync(TextNotices.Create(kind, text) with { Times = (began, _context.Now) }, cancellationToken);
+    private ValueTask PublishAsync(NoticeKind kind, string text, long began, CancellationToken cancellationToken)
+    {
+        Notice notice = TextNotices.Create(kind, text) with { Times = (began, _context.Now) };
+        _siblings?.Notify(this, notice);
+        return Sender.SendAsync(notice, cancellationToken);
+    }
 
     /// <summary>Removes a fill whose write has reached the second level after the change that has outdated it.</summary>
     private async Task TakeBackAsync(string key, FillWrite write)

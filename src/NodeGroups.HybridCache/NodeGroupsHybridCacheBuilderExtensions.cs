@@ -40,15 +40,16 @@ public static class NodeGroupsHybridCacheBuilderExtensions
     private static void Connect(IServiceCollection services, ServiceDescriptor cache)
     {
         int place = services.IndexOf(cache);
+        SiblingCaches siblings = new();
         if (cache.ServiceKey == KeyedService.AnyKey)
         {
-            services[place] = new Connected(cache, (provider, key) => Wrap(cache, provider, key));
+            services[place] = new Connected(cache, (provider, key) => Wrap(cache, provider, key, siblings));
             return;
         }
 
         // The wrapper has a registration of its own, because a decorator may take the place of the cache's.
         services.AddKeyedSingleton(
-            cache, (provider, _) => new Wrapper(() => Wrap(cache, provider, cache.ServiceKey)));
+            cache, (provider, _) => new Wrapper(() => Wrap(cache, provider, cache.ServiceKey, siblings)));
         Connected connected = new(cache, (provider, _) => provider.GetRequiredKeyedService<Wrapper>(cache).Value);
         services[place] = connected;
         services.AddSingleton<IHostedService>(provider => new CacheLifetime(() =>
@@ -59,16 +60,18 @@ public static class NodeGroupsHybridCacheBuilderExtensions
                 && services.Contains(connected)
                 && services.Last(one => one.ServiceType == typeof(HybridCache) && Equals(one.ServiceKey, cache.ServiceKey))
                     is not Connected;
-            return !isReplaced ? wrapper.Value.Sender : throw new InvalidOperationException(
+            _ = !isReplaced ? wrapper.Value : throw new InvalidOperationException(
                 $"Another HybridCache was registered after {Line}, and replaces that cache. Remove one of the two.");
         }));
     }
 
-    private static ClusterHybridCache Wrap(ServiceDescriptor cache, IServiceProvider provider, object? key)
+    private static ClusterHybridCache Wrap(ServiceDescriptor cache, IServiceProvider provider, object? key, SiblingCaches siblings)
     {
         string name = key is null ? nameof(HybridCache) : $"{nameof(HybridCache)}:{key}";
         CacheContext context = CacheContext.Create(provider, name, Line);
-        return ContextOverload.CreateCache(new InnerCache(cache, provider, key, context), name, context);
+        ClusterHybridCache wrapper = ContextOverload.CreateCache(new InnerCache(cache, provider, key, context), name, context);
+        wrapper.Join(siblings);
+        return wrapper;
     }
 
     private sealed class Wrapper(Func<ClusterHybridCache> create) : Lazy<ClusterHybridCache>(create);
