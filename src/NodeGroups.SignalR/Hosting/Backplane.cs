@@ -111,6 +111,18 @@ internal sealed class Backplane : IChannelReceiver, IAsyncDisposable
         Role.Forget(member);
     }
 
+    public void OnRecipientLost(Member recipient, bool hasFailed)
+    {
+        if (hasFailed)
+        {
+            _requests.Abandon(recipient);
+        }
+        else
+        {
+            _requests.AnswerNotFound(recipient);
+        }
+    }
+
     public async ValueTask DisposeAsync()
     {
         await _channel.DisposeAsync().ConfigureAwait(false);

@@ -82,8 +82,7 @@ internal sealed class ClientInvoker(
         INodeChannel open = channel.Current!;
 
         // A failed server is not asked: it would invoke its client when it returns, long after this call has thrown.
-        ILookup<bool, Member> byFailure =
-            serverList.In(open).ToLookup(server => channel.GetState(server) == ServerState.Failed);
+        ILookup<bool, Member> byFailure = serverList.In(open).ToLookup(channel.HasFailed);
         Member[] servers = [.. byFailure[false]];
         try
         {

@@ -12,7 +12,7 @@ internal sealed class PresenceSearch(
     {
         INodeChannel open = await channel.GetAsync(cancellationToken).ConfigureAwait(false);
         IReadOnlyList<Member> servers = serverList.In(open);
-        Answer?[] answers = await Task.WhenAll(servers.Select(server => channel.GetState(server) != ServerState.Failed
+        Answer?[] answers = await Task.WhenAll(servers.Select(server => !channel.HasFailed(server)
             ? requests.AskAsync(server, new PresenceQuery(key), s_limit, cancellationToken)
             : Task.FromResult<Answer?>(null))).ConfigureAwait(false);
 

@@ -91,26 +91,18 @@ internal sealed class HubChannel(INode node, string hub) : IAsyncDisposable
             ?? await _opening!.ConfigureAwait(false);
     }
 
-    /// <summary>Tells whether a node can answer. The channel must be open.</summary>
-    public ServerState GetState(Member server)
-    {
-        INodeChannel open = _open!;
-        if (open.Members.Any(member => member.Id == server.Id))
-        {
-            return ServerState.Member;
-        }
-
-        if (!open.Recipients.Any(recipient => recipient.Id == server.Id))
-        {
-            return ServerState.Gone;
-        }
-
-        return node.All.View.Contains(server.Id) ? ServerState.Joining : ServerState.Failed;
-    }
+    /// <summary>Returns whether a node was declared dead in the last minute, and may only be cut off.</summary>
+    public bool HasFailed(Member server) => _open is { } open && open.Members.All(member => member.Id != server.Id)
+        && open.Recipients.Any(recipient => recipient.Id == server.Id) && !node.All.View.Contains(server.Id);
 
     /// <summary>Queues a note in its order, without waiting for room.</summary>
     /// <exception cref="ArgumentException">The note is too large.</exception>
-    public void Post(Member server, Note note) => _ = PostAsync(server, NoteWriter.Write(note));
+    public void Post(Member server, Note note) => _ = PostAsync(server, note);
+
+    /// <summary>Queues a note in its order.</summary>
+    /// <returns>False if the node lacks the channel, has left or failed long ago, or if this channel has closed.</returns>
+    /// <exception cref="ArgumentException">The note is too large.</exception>
+    public Task<bool> PostAsync(Member server, Note note) => PostAsync(server, NoteWriter.Write(note));
 
     public async ValueTask DisposeAsync()
     {
@@ -121,11 +113,13 @@ internal sealed class HubChannel(INode node, string hub) : IAsyncDisposable
         }
     }
 
-    private async Task PostAsync(Member server, byte[] note)
+    private async Task<bool> PostAsync(Member server, byte[] note)
     {
         // If the channel has closed, the server learns that from the channel, and expects no more notes.
-        await UseAsync(channel => channel.SendAsync(server, note).AsTask())
+        bool isQueued = false;
+        await UseAsync(async channel => isQueued = await channel.SendAsync(server, note).ConfigureAwait(false))
             .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        return isQueued;
     }
 
     private bool TryWithdraw(Action early)

@@ -5,8 +5,6 @@ internal sealed class ServerRequests(HubChannel channel, TimeProvider time)
 {
     private const int Limit = 1_000_000;
 
-    private static readonly TimeSpan s_greetingInterval = TimeSpan.FromMilliseconds(20);
-
     private readonly Lock _lock = new();
     private readonly Dictionary<long, OpenRequest> _open = [];
     private long _lastId;
@@ -30,12 +28,12 @@ internal sealed class ServerRequests(HubChannel channel, TimeProvider time)
 
         try
         {
-            channel.Post(server, new Request(id, question));
+            _ = EndUnlessQueuedAsync(channel.PostAsync(server, new Request(id, question)), id, request);
 
-            // Only now, so that a loss is either seen here or reported later.
-            if (channel.Current is not null)
+            // Only now, so that a failure is either seen here or reported later.
+            if (channel.HasFailed(server))
             {
-                _ = EndUnlessMemberAsync(server, id, request);
+                request.TrySetResult(null);
             }
 
             await ((Task)request.Task).WaitAsync(limit, time, cancellationToken)
@@ -106,20 +104,24 @@ internal sealed class ServerRequests(HubChannel channel, TimeProvider time)
 
     public void AbandonAll() => Abandon(static _ => true);
 
-    /// <summary>Waits for the greeting of a joining node, and ends the request if no answer can come. This has to poll,
-    /// because the channel reports only the loss of a member.</summary>
-    private async Task EndUnlessMemberAsync(Member server, long id, OpenRequest request)
+    /// <summary>Ends the requests to a node that lacks the channel, and so has no connection.</summary>
+    public void AnswerNotFound(Member node)
     {
-        ServerState state = channel.GetState(server);
-        while (state == ServerState.Joining && !request.Task.IsCompleted)
+        lock (_lock)
         {
-            await Task.Delay(s_greetingInterval, time).ConfigureAwait(false);
-            state = channel.GetState(server);
+            foreach ((long id, OpenRequest request) in _open.Where(one => one.Value.Server == node.Id))
+            {
+                request.TrySetResult(new Answer(id, IsFound: false));
+            }
         }
+    }
 
-        if (state != ServerState.Member)
+    /// <summary>The end of a link ends its questions. This ends one that has found no link.</summary>
+    private static async Task EndUnlessQueuedAsync(Task<bool> posting, long id, OpenRequest request)
+    {
+        if (!await posting.ConfigureAwait(false))
         {
-            request.TrySetResult(state == ServerState.Gone ? new Answer(id, IsFound: false) : null);
+            request.TrySetResult(new Answer(id, IsFound: false));
         }
     }
 

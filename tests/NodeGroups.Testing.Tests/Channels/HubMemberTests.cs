@@ -1,4 +1,5 @@
 using Microsoft.AspNetCore.SignalR;
+using Microsoft.Extensions.DependencyInjection;
 using NodeGroups.SignalR;
 using static NodeGroups.Testing.Tests.HubSteps;
 
@@ -22,6 +23,46 @@ internal sealed class HubMemberTests
             await AssertNoServerIsSilentAsync(a);
             await joining;
         });
+
+    [Test]
+    public Task Invocation_should_end_although_servers_join_meanwhile() => TestCluster.RunAsync(1, static async cluster =>
+    {
+        TestHost a = await cluster.StartServerAsync("a");
+        List<Task> invocations = [];
+
+        for (int i = 0; i < 4; i++)
+        {
+            // It first answers that it lacks the channel, and opens that a moment later.
+            Task<TestHost> joining = cluster.StartAsync($"b{i}", static host => host.Services.AddSignalR().AddNodeGroups());
+            await cluster.UntilAsync(() => a.Sees().Contains($"b{i}"));
+            for (int step = 0; step < 20; step++)
+            {
+                invocations.Add(a.Hub().InvokeConnectionAsync<int>("closed", "Ask", [], CancellationToken.None));
+                await cluster.DelayAsync(Seconds(0.0002));
+            }
+
+            (await joining).Get<HubConnectionHandler<Hub>>();
+            await cluster.DelayAsync(Seconds(1));
+        }
+
+        Assert.That(invocations.Select(static one => one.Exception?.InnerException), Is.All.TypeOf<IOException>());
+    });
+
+    [Test]
+    public Task Invocation_should_end_if_a_joining_node_fails_before_it_answers() => TestCluster.RunAsync(1, static async cluster =>
+    {
+        TestHost a = await cluster.StartServerAsync("a");
+        cluster.Latency = Seconds(0.1);
+        Task joining = cluster.StartAsync("b");
+        await cluster.UntilAsync(() => a.Sees().Contains("b"));
+        await cluster.DelayAsync(Seconds(0.001));
+
+        Task invoking = a.Hub().InvokeConnectionAsync<int>("closed", "Ask", [], CancellationToken.None);
+        cluster.Crash(cluster.Hosts[1]);
+
+        await Assert.ThatAsync(() => invoking.WaitAsync(Seconds(30), cluster.Clock), Throws.TypeOf<HubException>());
+        await joining.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+    });
 
     [Test]
     [Sweep]

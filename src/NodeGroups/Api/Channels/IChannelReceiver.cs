@@ -19,4 +19,14 @@ public interface IChannelReceiver
     /// it.</summary>
     /// <param name="member">The member. One that has failed can return, and its messages then continue.</param>
     void OnMemberLost(Member member);
+
+    /// <summary>Reports that one of the <see cref="INodeChannel.Recipients"/> that is no member is lost. Expect no answer
+    /// from it.</summary>
+    /// <param name="recipient">The node. It can still open the channel later.</param>
+    /// <param name="hasFailed">True if it has failed, and may only be cut off. False if it has said that it lacks the
+    /// channel, or has left; what was queued for it is dropped then.</param>
+    /// <remarks>The default implementation does nothing.</remarks>
+    void OnRecipientLost(Member recipient, bool hasFailed)
+    {
+    }
 }

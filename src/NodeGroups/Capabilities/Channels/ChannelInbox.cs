@@ -22,7 +22,7 @@ internal sealed class ChannelInbox(ulong token, Member member, IChannelReceiver 
     private ulong _expected;
     private ulong _progress;
     private bool _isReading;
-    private bool _owesLoss;
+    private LinkLoss _owedLoss;
     private bool _owesGap;
 
     /// <summary>The start of a message that spans batches. For the reading thread.</summary>
@@ -122,7 +122,7 @@ internal sealed class ChannelInbox(ulong token, Member member, IChannelReceiver 
                 _isReading = false;
             }
 
-            Report(isLost: false, hasGap: true);
+            Report(LinkLoss.None, hasGap: true);
             throw;
         }
 
@@ -133,11 +133,11 @@ internal sealed class ChannelInbox(ulong token, Member member, IChannelReceiver 
     }
 
     /// <summary>Reports the member's loss, a gap, or both, before its next message.</summary>
-    public void Report(bool isLost, bool hasGap)
+    public void Report(LinkLoss loss, bool hasGap)
     {
         lock (_lock)
         {
-            _owesLoss |= isLost;
+            _owedLoss = loss > _owedLoss ? loss : _owedLoss;
             _owesGap |= hasGap;
             if (_isReading)
             {
@@ -196,12 +196,12 @@ internal sealed class ChannelInbox(ulong token, Member member, IChannelReceiver 
     {
         while (true)
         {
-            bool isLost;
+            LinkLoss loss;
             bool hasGap;
             lock (_lock)
             {
-                (isLost, hasGap, _owesLoss, _owesGap) = (_owesLoss, _owesGap, false, false);
-                if (!isLost && !hasGap)
+                (loss, hasGap, _owedLoss, _owesGap) = (_owedLoss, _owesGap, LinkLoss.None, false);
+                if (loss == LinkLoss.None && !hasGap)
                 {
                     _isReading = !endsReading;
                     if (endsReading && _early.Remove(_expected, out TaskCompletionSource? turn))
@@ -213,9 +213,13 @@ internal sealed class ChannelInbox(ulong token, Member member, IChannelReceiver 
                 }
             }
 
-            if (isLost)
+            if (loss == LinkLoss.Member)
             {
                 receiver.OnMemberLost(Member);
+            }
+            else if (loss != LinkLoss.None)
+            {
+                receiver.OnRecipientLost(Member, hasFailed: loss == LinkLoss.Failed);
             }
 
             if (hasGap)

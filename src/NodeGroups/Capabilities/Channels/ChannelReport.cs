@@ -45,6 +45,9 @@ internal sealed class ChannelReport : IChannelReceiver
     public void OnMemberLost(Member member) =>
         Run(member, default, static (receiver, member, _) => receiver.OnMemberLost(member));
 
+    public void OnRecipientLost(Member recipient, bool hasFailed) =>
+        Run(recipient, default, (receiver, node, _) => receiver.OnRecipientLost(node, hasFailed));
+
     /// <summary>Reports messages that a member has not confirmed in time.</summary>
     public void OnDropped(Member member, int messages)
     {

@@ -36,6 +36,22 @@ internal sealed class ChannelRoster(
     private HashSet<NodeId> _awaited = [];
     private TaskCompletionSource? _seenAll;
 
+    private enum LinkStanding
+    {
+        /// <summary>The node has not said yet whether it has the channel.</summary>
+        Joining,
+        Member,
+
+        /// <summary>The node is out of view, and may return.</summary>
+        Failed,
+
+        /// <summary>The link has ended, because the node has left or lacks the channel.</summary>
+        Closed,
+
+        /// <summary>The link has ended in the node's absence, or with this node's channel.</summary>
+        GivenUp,
+    }
+
     public LinkSnapshot Snapshot => _snapshot;
 
     /// <summary>Follows a change of the view of all nodes.</summary>
@@ -134,7 +150,7 @@ internal sealed class ChannelRoster(
             if (_givenUp.Remove(link.Member.Id) || earlier != 0)
             {
                 // One end has started again, and has dropped what it had queued.
-                link.Inbox.Report(isLost: entry.IsMember, hasGap: true);
+                link.Inbox.Report(entry.IsMember ? LinkLoss.Member : LinkLoss.None, hasGap: true);
             }
 
             Review();
@@ -200,7 +216,7 @@ internal sealed class ChannelRoster(
     {
         ChannelLink link = entry.Link;
         _entries.Remove(link.Member.Id);
-        SetMember(entry, false);
+        SetStanding(entry, entry.HasClosed ? LinkStanding.Closed : LinkStanding.GivenUp);
         int messages = link.End();
         if (entry.HasClosed)
         {
@@ -218,14 +234,21 @@ internal sealed class ChannelRoster(
         report.OnDropped(link.Member, messages);
     }
 
-    private static void SetMember(Entry entry, bool isMember)
+    /// <summary>Reports every change after which no answer can come, so that no question outlives its link.</summary>
+    private static void SetStanding(Entry entry, LinkStanding standing)
     {
-        if (entry.IsMember && !isMember)
+        LinkLoss loss = (entry.Standing, standing) switch
         {
-            entry.Link.Inbox.Report(isLost: true, hasGap: false);
+            (LinkStanding.Member, not LinkStanding.Member) => LinkLoss.Member,
+            (LinkStanding.Joining, LinkStanding.Failed) or (_, LinkStanding.GivenUp) => LinkLoss.Failed,
+            (_, LinkStanding.Closed) => LinkLoss.Closed,
+            _ => LinkLoss.None,
+        };
+        entry.Standing = standing;
+        if (loss != LinkLoss.None)
+        {
+            entry.Link.Inbox.Report(loss, hasGap: false);
         }
-
-        entry.IsMember = isMember;
     }
 
     /// <summary>Decides who is a member now, and publishes the result.</summary>
@@ -233,7 +256,7 @@ internal sealed class ChannelRoster(
     {
         TimeProvider time = context.Options.TimeProvider;
         List<Entry> ended = [];
-        List<(Entry Entry, bool IsMember)> kept = [];
+        List<(Entry Entry, LinkStanding Standing)> kept = [];
         foreach (Entry entry in _entries.Values)
         {
             Member? seen = _view?.Find(entry.Link.Member.Id);
@@ -248,19 +271,23 @@ internal sealed class ChannelRoster(
             {
                 ended.Add(entry);
             }
+            else if (isPresent)
+            {
+                kept.Add((entry, entry.Link.Outbox.ReceiverToken != 0 ? LinkStanding.Member : LinkStanding.Joining));
+            }
             else
             {
-                kept.Add((entry, isPresent && entry.Link.Outbox.ReceiverToken != 0));
+                kept.Add((entry, LinkStanding.Failed));
             }
         }
 
         // First the lists, then the reports: whoever has read a member from the lists must still hear of its loss.
         _snapshot = new LinkSnapshot(
             kept.ToDictionary(static one => one.Entry.Link.Member.Id, static one => one.Entry.Link),
-            [.. kept.Where(static one => one.IsMember).Select(static one => one.Entry.Link.Member)],
+            [.. kept.Where(static one => one.Standing == LinkStanding.Member).Select(static one => one.Entry.Link.Member)],
             [.. kept.Select(static one => one.Entry.Link.Member)]);
         ended.ForEach(End);
-        kept.ForEach(static one => SetMember(one.Entry, one.IsMember));
+        kept.ForEach(static one => SetStanding(one.Entry, one.Standing));
         _awaited.RemoveWhere(id => _entries.ContainsKey(id) || _view?.Contains(id) == true);
         if (_awaited.Count == 0)
         {
@@ -294,7 +321,9 @@ internal sealed class ChannelRoster(
 
         public long Started => started;
 
-        public bool IsMember { get; set; }
+        public LinkStanding Standing { get; set; }
+
+        public bool IsMember => Standing == LinkStanding.Member;
 
         /// <summary>Gets or sets whether the node has left, or has said that it has no channel.</summary>
         public bool HasClosed { get; set; }

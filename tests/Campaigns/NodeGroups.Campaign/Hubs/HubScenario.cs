@@ -6,7 +6,8 @@ using NodeGroups.Testing;
 namespace NodeGroups.Campaign;
 
 /// <summary>Runs a channel and a SignalR hub under random faults. Messages arrive once and in order, or a gap is
-/// reported, and a client misses no message that was sent after it had joined the group.</summary>
+/// reported, and a client misses no message that was sent after it had joined the group. Every operation
+/// ends.</summary>
 internal sealed class HubScenario(TestCluster cluster, FaultPlan plan)
 {
     private static readonly string[] s_groups = ["red", "green", "blue"];
@@ -20,6 +21,8 @@ internal sealed class HubScenario(TestCluster cluster, FaultPlan plan)
     /// <summary>The servers that have all known each other. Only between them a message must arrive.</summary>
     private HubServer[] _acquainted = [];
     private bool _isCalm;
+
+    private OpenOperations Operations => field ??= new OpenOperations(_referee);
 
     private HubServer[] Running =>
         [.. cluster.Hosts.Where(static host => host.IsRunning).Select(static host => host.Get<HubServer>())];
@@ -36,6 +39,7 @@ internal sealed class HubScenario(TestCluster cluster, FaultPlan plan)
         {
             await cluster.StartAsync($"h{i}", host =>
             {
+                _ = AskDuringJoinAsync();
                 GapLog gaps = new();
                 host.Logging.AddProvider(new ErrorWatch(_referee)).AddProvider(gaps);
                 host.Services.AddSignalR().AddNodeGroups();
@@ -64,6 +68,7 @@ internal sealed class HubScenario(TestCluster cluster, FaultPlan plan)
                 }
 
                 _ = ChangeGroupAsync();
+                AskOnce();
                 Array.ForEach(Array.FindAll(Running, IsAwake), static server => server.Numbers.SendSome());
             }
 
@@ -84,7 +89,26 @@ internal sealed class HubScenario(TestCluster cluster, FaultPlan plan)
             Array.ForEach(server.Clients, client => client.CheckArrival(servers));
         }
 
+        Operations.CheckEnded(servers);
         _acquainted = servers;
+    }
+
+    /// <summary>Asks at the worst moments: while a starting node is in view, and has not opened its channel.</summary>
+    private async Task AskDuringJoinAsync()
+    {
+        for (int i = 0; i < 20; i++)
+        {
+            await cluster.DelayAsync(cluster.Latency / 2);
+            AskOnce();
+        }
+    }
+
+    private void AskOnce()
+    {
+        if (Array.FindAll(_acquainted, IsAwake) is { Length: > 0 } servers)
+        {
+            Operations.Ask(_referee.Choose(servers));
+        }
     }
 
     /// <summary>Lets a client join or leave a group at the worst moment: while its server mutes a sender.</summary>
@@ -132,7 +156,7 @@ internal sealed class HubScenario(TestCluster cluster, FaultPlan plan)
 
         HubLifetimeManager<Hub> manager = sender.Manager;
         string method = $"{message.Number}";
-        _ = group is null ? manager.SendAllAsync(method, []) : manager.SendGroupAsync(group, method, []);
+        Operations.Add(sender, "a send", group is null ? manager.SendAllAsync(method, []) : manager.SendGroupAsync(group, method, []));
     }
 
     private bool IsAwake(HubServer server) => !server.IsStopping && Running.Contains(server)
