@@ -16,6 +16,10 @@ internal sealed class VirtualRun
     private readonly TestCluster _cluster;
     private RunResult? _result;
 
+    /// <summary>Whether the pool's last work came only from reading conditions, as <c>GetHealth</c> posts to a node's
+    /// loop. Another check would cause the same work, and no time would ever pass.</summary>
+    private bool _hasChecked;
+
     /// <summary>Creates a run.</summary>
     /// <param name="seed">The seed.</param>
     /// <param name="echo">Receives each line of the transcript at once; null for nothing.</param>
@@ -54,14 +58,16 @@ internal sealed class VirtualRun
     /// <summary>Takes the next step, as the pool has no work.</summary>
     public void Step()
     {
-        _cluster.Conditions.Check();
+        bool hasSettled = !_hasChecked && _cluster.Conditions.Check();
+        _hasChecked = false;
         if (_world.Failure.IsCompleted)
         {
             End(failure: null);
         }
         else if (ThreadPool.PendingWorkItemCount > 0)
         {
-            // A condition was met, and the scenario continues at this time.
+            // If a condition was met, the scenario continues at this time.
+            _hasChecked = !hasSettled;
         }
         else if (!_clock.FireNext())
         {

@@ -46,8 +46,10 @@ internal sealed class Conditions(Action<Exception> fail)
         return true;
     });
 
-    public void Check()
+    /// <returns>Whether a condition was met, or has failed.</returns>
+    public bool Check()
     {
+        bool hasSettled = false;
         lock (_lock)
         {
             foreach (Condition condition in _conditions)
@@ -55,9 +57,12 @@ internal sealed class Conditions(Action<Exception> fail)
                 if (condition.IsSettled())
                 {
                     condition.Dispose();
+                    hasSettled = true;
                 }
             }
         }
+
+        return hasSettled;
     }
 
     private Condition Add(Func<bool> isSettled)
