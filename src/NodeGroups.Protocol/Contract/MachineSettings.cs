@@ -66,6 +66,10 @@ public sealed record MachineSettings
     /// <value>Null by default: there is no such clock.</value>
     public TimeSpan? SharedClockOffset { get; init; }
 
+    /// <summary>Gets how long the application had run when this node's time was zero. Older rumors are its history.</summary>
+    /// <value>Null by default: no rumor is history.</value>
+    internal TimeSpan? ApplicationAge { get; init; }
+
     /// <summary>Gets how long running members have to find a seed node before it starts a cluster.</summary>
     internal TimeSpan ListeningTime { get; init; }
 

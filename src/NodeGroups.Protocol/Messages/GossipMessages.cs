@@ -41,6 +41,9 @@ public sealed record RumorMessage(
     /// <summary>Gets the rumor's id.</summary>
     public RumorId Id => new(Group, Origin, Sequence);
 
+    /// <summary>Gets whether it is known to be older than the receiver's application. This does not travel.</summary>
+    internal bool IsHistory { get; init; }
+
     /// <summary>Replaces the payload by a copy, so that the buffer in which it arrived can be released.</summary>
     internal void MovePayload(ReadOnlyMemory<byte> copy) => _payload = copy;
 }

@@ -25,7 +25,7 @@ internal sealed class GroupEffects(
     public GroupCounters Totals { get; } = new();
 
     /// <summary>Returns whether receivers need to know the age of rumors.</summary>
-    public bool IsOld(in RunPart rumors, MonotonicTime now) => rumors.Run.AgeAt(now) >= _young;
+    public bool IsOld(in RunPart rumors, MonotonicTime now) => rumors.Run.KnownAgeAt(now) >= _young;
 
     /// <summary>Sends a message without payload.</summary>
     public void Send(int member, GossipEnvelope message) => Send(peers.Members[member], message);
@@ -150,7 +150,7 @@ internal sealed class GroupEffects(
     private void SendAges(int member, List<RunPart> rumors, MonotonicTime now)
     {
         IEnumerable<RumorAge> all = rumors.SelectMany(part => Enumerable.Range(0, part.Count)
-            .Select(index => new RumorAge(part[index].Sequence, part.Run.AgeAt(now))));
+            .Select(index => new RumorAge(part[index].Sequence, part.Run.KnownAgeAt(now))));
         foreach (RumorAge[] ages in all.Chunk(ProtocolLimits.AgesPerMessage))
         {
             Send(member, new GossipAges(peers.Group, rumors[0].Run.Origin.Origin, ages));

@@ -39,6 +39,11 @@ internal sealed class RumorIntake(
             int count = IsEachChecked ? 1 : log.Window.CountAlike(next.Sequence, next.Count);
             ArrivedRumors arrived = repair.Missing.Complete(log.Origin, next.Sequence, count, sender.Id, now);
             (RumorSlice rumors, rest) = next.Split(arrived.Count);
+            if (IsHistory(arrived.Age, rumors.First.Hops, now))
+            {
+                rumors = rumors.With(rumors.First with { IsHistory = true });
+            }
+
             RumorMessage first = rumors.First;
             RumorHeader header = new(first.Id, sender.Id, first.Hops, 0, arrived.IsRepair, first.Route);
             if (first.Sequence <= log.History && IsPushedPayload(first, arrived) && !log.Window.Knows(first.Sequence))
@@ -66,7 +71,7 @@ internal sealed class RumorIntake(
                 continue;
             }
 
-            StoreAndForward(log, rumors, header, waited + arrived.Age, now);
+            StoreAndForward(log, rumors, header, arrived.Age, waited, now);
             delivery.Deliver(log, rumors);
             if (LargeKind.IsLarge(first.Kind) && group.Peers.IsMember)
             {
@@ -84,6 +89,11 @@ internal sealed class RumorIntake(
 
     private static bool IsPushedPayload(RumorMessage rumor, ArrivedRumors arrived) =>
         LargeKind.IsLarge(rumor.Kind) && !arrived.IsRepair && arrived.Age == TimeSpan.Zero;
+
+    /// <summary>Compares two spans of time, and no two clocks. An application may skip its history, so in doubt a rumor is
+    /// none: the age lacks the time in transit, and each hop may have rounded it up by a millisecond.</summary>
+    private bool IsHistory(TimeSpan age, int hops, MonotonicTime now) => age > TimeSpan.Zero
+        && age - TimeSpan.FromMilliseconds(hops) > now - MonotonicTime.Zero + group.Node.Settings.ApplicationAge;
 
     /// <summary>Finds or adds the origin of rumors; null, and counted, if they are refused.</summary>
     private OriginLog? FindOrigin(in RumorSlice rumors, MonotonicTime now)
@@ -105,7 +115,7 @@ internal sealed class RumorIntake(
     }
 
     private void StoreAndForward(
-        OriginLog log, in RumorSlice rumors, in RumorHeader header, TimeSpan age, MonotonicTime now)
+        OriginLog log, in RumorSlice rumors, in RumorHeader header, TimeSpan age, TimeSpan waited, MonotonicTime now)
     {
         if (header.IsRepair)
         {
@@ -121,7 +131,10 @@ internal sealed class RumorIntake(
         // The store takes as many at a time as fit one of its blocks.
         for (RumorSlice? rest = rumors; rest is { } next;)
         {
-            RunPart stored = _store.Add(next, log, age, now);
+            RunPart stored = _store.Add(next, log, age + waited, now);
+
+            // After a longer pause, members must not retain what may be that old.
+            stored.Run.GuessedAge = waited < group.Settings.Retention ? waited : TimeSpan.Zero;
             repair.OnStored(stored, header.IsRepair, now);
             strategy.OnRumors(header with { Id = next.First.Id }, stored, now);
             rest = next.Split(stored.Count).After;

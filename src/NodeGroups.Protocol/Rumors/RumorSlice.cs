@@ -39,6 +39,9 @@ internal readonly struct RumorSlice
         return (new RumorSlice(start), new RumorSlice(after!));
     }
 
+    /// <summary>Returns the same rumors with another description.</summary>
+    public RumorSlice With(RumorMessage first) => Run is null ? new RumorSlice(first) : new RumorSlice(Run with { First = first });
+
     /// <summary>Returns the same rumors in memory that is not used again.</summary>
     public RumorSlice Copy() => Run is null ? this : new RumorSlice(Run with { Payloads = Run.Payloads.ToArray() });
 

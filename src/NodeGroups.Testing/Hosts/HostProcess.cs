@@ -25,6 +25,7 @@ internal sealed class HostProcess
     private readonly World _world;
     private readonly string _name;
     private readonly HostClock _clock;
+    private readonly long _createdAt;
     private readonly ProcessSleep _sleep;
     private readonly ProcessNetwork _network;
     private readonly DiskAccess _disk;
@@ -48,6 +49,7 @@ internal sealed class HostProcess
     {
         (_world, _name) = (world, plan.Name);
         _clock = new HostClock(world.Clock, plan.ClockOffset, () => plan.Endpoint.Lag);
+        _createdAt = _clock.GetTimestamp();
         _sleep = new ProcessSleep(world, plan, _clock);
         _network = new ProcessNetwork(world.Network, plan.Endpoint);
         _disk = new DiskAccess(plan.Disk, _clock, plan.Random.Split("disk"));
@@ -169,6 +171,7 @@ internal sealed class HostProcess
             options.TransportFactory = _network;
             (options.Listen, options.Advertise) = (plan.Endpoint.Address, null);
             options.ReadyFile = null;
+            options.RegisteredAt = _createdAt;
             if (plan.Seeds is null)
             {
                 return;

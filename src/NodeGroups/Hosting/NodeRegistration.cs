@@ -1,5 +1,6 @@
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
+using NodeGroups.Runtime;
 
 namespace NodeGroups;
 
@@ -10,6 +11,7 @@ namespace NodeGroups;
 internal sealed class NodeRegistration
 {
     private readonly Lock _lock = new();
+    private readonly long _registeredAt = ProcessPlatform.Instance.Clock.GetTimestamp();
     private ApplicationNode? _shared;
     private volatile IServiceProvider? _host;
 
@@ -33,6 +35,12 @@ internal sealed class NodeRegistration
 
     public NodeStarter CreateStarter(NodeSetup setup)
     {
+        // An application that loads its data before Run must not skip the changes since then.
+        if (setup.Plan.Platform == ProcessPlatform.Instance)
+        {
+            setup.Options.RegisteredAt = _registeredAt;
+        }
+
         if (setup.Services.GetService<IHostApplicationLifetime>() is not { } lifetime)
         {
             return new NodeStarter(new ApplicationNode(setup), setup);

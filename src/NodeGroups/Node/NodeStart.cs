@@ -22,10 +22,12 @@ internal static class NodeStart
         NodeOptions options, StartPlan plan, CancellationToken cancellationToken)
     {
         ArgumentNullException.ThrowIfNull(options);
+        long called = plan.Platform.Clock.GetTimestamp();
         (ClusterSecurity? security, NodeAddress? advertise) = StartCheck.Run(options);
         cancellationToken.ThrowIfCancellationRequested();
         NodeId id = NodeId.Create(new DeterministicRandom(plan.Platform.DrawSeed()));
         options = options.Copy();
+        options.RegisteredAt ??= called;
         NodeTime time = NodeTime.Of(options.TimeProvider, plan.Platform);
         NodeLoggerFactory loggers = new(
             options.LoggerFactory,

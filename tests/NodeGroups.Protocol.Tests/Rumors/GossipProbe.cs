@@ -7,7 +7,12 @@ namespace NodeGroups.Tests.Gossip;
 internal sealed class GossipProbe : IEffects
 {
     public GossipProbe(
-        int index, GossipSettings? settings = null, ulong seed = 1, int runBytes = 0, bool awaitsReceipts = true)
+        int index,
+        GossipSettings? settings = null,
+        ulong seed = 1,
+        int runBytes = 0,
+        bool awaitsReceipts = true,
+        TimeSpan? applicationAge = null)
     {
         Id = IdOf(index);
         Settings = new MachineSettings
@@ -18,6 +23,7 @@ internal sealed class GossipProbe : IEffects
             RandomSeed = seed,
             RunBytes = runBytes,
             AwaitsReceipts = awaitsReceipts,
+            ApplicationAge = applicationAge,
             Gossip = settings ?? new GossipSettings(),
         };
         DeterministicRandom random = new DeterministicRandom(seed).Split((ulong)index);

@@ -50,6 +50,10 @@ internal sealed class StoredRun
     /// origin.</summary>
     public long Born { get; private set; }
 
+    /// <summary>Gets or sets the part of their age that is only an upper limit, because they may have waited for a paused
+    /// process.</summary>
+    public TimeSpan GuessedAge { get; set; }
+
     /// <summary>Gets or sets a value indicating whether this node has sent one to a member.</summary>
     public bool IsSent { get; set; }
 
@@ -66,6 +70,7 @@ internal sealed class StoredRun
     public void Set(RumorMessage message, ulong sequence, OriginLog origin, TimeSpan age, MonotonicTime arrived)
     {
         IsSent = false;
+        GuessedAge = TimeSpan.Zero;
         Origin = origin;
         Sequence = sequence;
         Hops = message.Hops;
@@ -133,6 +138,9 @@ internal sealed class StoredRun
 
     /// <summary>Gets the time since their publication.</summary>
     public TimeSpan AgeAt(MonotonicTime now) => new(now.Ticks - Born);
+
+    /// <summary>Gets the age that members are told. With a guess in it, they could take a new rumor for history.</summary>
+    public TimeSpan KnownAgeAt(MonotonicTime now) => AgeAt(now) - GuessedAge;
 
     private int IndexOf(ulong sequence) => (int)(long)(sequence - Sequence) + _removed;
 }

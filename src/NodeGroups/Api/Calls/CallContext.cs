@@ -21,6 +21,10 @@ public readonly record struct CallContext(
     /// invocation.</value>
     public string? CallerName { get; init; }
 
+    /// <summary>Gets a value indicating whether a gossiped invocation is known to be older than this application; see
+    /// <see cref="Rumor{T}.IsHistory"/>.</summary>
+    public bool IsHistory { get; init; }
+
     /// <summary>Gets how many hops a gossiped invocation made.</summary>
     internal int Hops { get; init; }
 }

@@ -8,16 +8,44 @@ namespace NodeGroups;
 /// directly from its publisher.</param>
 public sealed record Rumor<T>(T Value, RumorId Id, int Hops)
 {
+    /// <summary>What few messages have; null if all of it has its default. So the others take no memory for it.</summary>
+    private Rare? _rare;
+
     /// <summary>Gets the node that published the message.</summary>
     public NodeId Origin => Id.Origin;
 
     /// <summary>Gets how many messages the subscription dropped between the previous one and this one.</summary>
     /// <value>0 unless the reader was too slow.</value>
-    public long DroppedBefore { get; init; }
+    public long DroppedBefore
+    {
+        get => _rare?.DroppedBefore ?? 0;
+        init => _rare = value == DroppedBefore ? _rare : Rare.OrNull((_rare ?? Rare.None) with { DroppedBefore = value });
+    }
 
     /// <summary>Gets how many earlier messages of the same origin, on any topic of the group, this node has given up
     /// since the subscription's previous message from that origin.</summary>
     /// <value>0 unless messages could not be repaired in time. If thousands of gaps wait for the reader, a loss can be
     /// told with an earlier message than the one that follows it.</value>
-    public long LostBefore { get; init; }
+    public long LostBefore
+    {
+        get => _rare?.LostBefore ?? 0;
+        init => _rare = value == LostBefore ? _rare : Rare.OrNull((_rare ?? Rare.None) with { LostBefore = value });
+    }
+
+    /// <summary>Gets a value indicating whether the message is known to be older than this application. A node that joins
+    /// gets the messages of the last minute.</summary>
+    /// <value>True if it was published before the application registered its node, or called <see cref="Node.StartAsync"/>.
+    /// In doubt it is false, as for a message that is only a moment older.</value>
+    public bool IsHistory
+    {
+        get => _rare?.IsHistory ?? false;
+        init => _rare = value == IsHistory ? _rare : Rare.OrNull((_rare ?? Rare.None) with { IsHistory = value });
+    }
+
+    private sealed record Rare(long DroppedBefore, long LostBefore, bool IsHistory)
+    {
+        public static Rare None { get; } = new(0, 0, false);
+
+        public static Rare? OrNull(Rare rare) => rare == None ? null : rare;
+    }
 }

@@ -50,6 +50,10 @@ public sealed partial class NodeOptions
     /// <summary>Gets or sets whether nodes without a key are accepted, wherever this node's key comes from.</summary>
     internal bool AllowsInsecurePeers { get; set; }
 
+    /// <summary>Gets or sets when the application registered or started its node, as a timestamp of the platform's clock.
+    /// Older messages are its history.</summary>
+    internal long? RegisteredAt { get; set; }
+
     /// <summary>Gets whether there is any way to find other nodes.</summary>
     internal bool NamesOtherNodes => Seeds.Count + SeedSources.Count > 0 || UnreadableSeeds.Any()
         || !string.IsNullOrWhiteSpace(SeedsFile) || !string.IsNullOrWhiteSpace(SeedsFolder);

@@ -83,7 +83,11 @@ internal sealed class HandlerDispatcher(
 
     public void Invoke(RumorMessage rumor, NodeAddress origin)
     {
-        CallContext context = new(rumor.Origin, origin, rumor.Group, rumor.Topic, rumor.Id) { Hops = rumor.Hops };
+        CallContext context = new(rumor.Origin, origin, rumor.Group, rumor.Topic, rumor.Id)
+        {
+            Hops = rumor.Hops,
+            IsHistory = rumor.IsHistory,
+        };
         bool isReserved = ReservedNames.Contains(rumor.Topic);
         if (Handlers.Find(rumor.Group, rumor.Topic) is not { } handler)
         {

@@ -33,7 +33,11 @@ internal sealed class NodeRuntime : INodeLoop, IDisposable
         _timeProvider = time;
         _origin = _timeProvider.GetTimestamp();
         Failures = new InputFailures(logger, _timeProvider);
-        Machine = new NodeMachine(settings with { SharedClockOffset = time.ToShared(_origin) });
+        Machine = new NodeMachine(settings with
+        {
+            SharedClockOffset = time.ToShared(_origin),
+            ApplicationAge = options.RegisteredAt is { } registered ? time.Platform.Clock.GetElapsedTime(registered) : null,
+        });
         MetricTag = new(NodeGroupsTelemetry.NodeTag, settings.Name);
         PayloadLimit = options.Transport.FrameBytes - 1024;
         Sender = new FrameSender(transport, _timeProvider, new SendFailures(logger, time, dials), _stopped.Token);

@@ -34,6 +34,7 @@ internal sealed class Subscription<T>(
                 {
                     DroppedBefore = TakeDropped(),
                     LostBefore = TakeLost(id),
+                    IsHistory = rumor.First.IsHistory,
                 };
             }
 
