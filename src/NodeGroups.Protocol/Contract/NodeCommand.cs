@@ -57,6 +57,9 @@ public sealed record PublishRumor(
     /// a missing one.</summary>
     /// <value>Empty by default.</value>
     public ReadOnlyMemory<byte> Description { get; init; }
+
+    /// <summary>Gets the trace context that travels with the rumor; null for none.</summary>
+    internal string? TraceParent { get; init; }
 }
 
 /// <summary>Asks the members of a group to confirm all that this node has published, as it is about to leave.

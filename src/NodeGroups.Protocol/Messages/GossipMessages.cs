@@ -44,6 +44,9 @@ public sealed record RumorMessage(
     /// <summary>Gets whether it is known to be older than the receiver's application. This does not travel.</summary>
     internal bool IsHistory { get; init; }
 
+    /// <summary>Gets the trace context of its publication; null for none. It travels as a <see cref="RumorTrace"/>.</summary>
+    internal string? TraceParent { get; init; }
+
     /// <summary>Replaces the payload by a copy, so that the buffer in which it arrived can be released.</summary>
     internal void MovePayload(ReadOnlyMemory<byte> copy) => _payload = copy;
 }

@@ -199,6 +199,9 @@ internal sealed class GossipGroup : ITransferGroup
             case GossipAges ages:
                 _repair.Receive(from.Id, ages, now);
                 break;
+            case RumorTrace trace:
+                _intake.Receive(trace);
+                break;
             case GossipChunk chunk:
                 _transfers.Receive(from.Id, chunk, now);
                 if (_store.FindOrigin(chunk.Origin) is { } origin)

@@ -64,7 +64,7 @@ internal sealed class GroupEffects(
     public void SendToAll(in RunPart rumors, MonotonicTime now)
     {
         GossipMembers members = peers.Members;
-        if (members.DoAllKnowStreams() && !IsOld(rumors, now) && outbox.Takes(rumors))
+        if (members.DoAllKnowStreams() && !IsOld(rumors, now) && rumors.Run.TraceParent is null && outbox.Takes(rumors))
         {
             counters.PayloadsSent += rumors.Count * members.PeerCount;
             rumors.Run.IsSent = true;
@@ -153,12 +153,18 @@ internal sealed class GroupEffects(
             .Select(index => new RumorAge(part[index].Sequence, part.Run.KnownAgeAt(now))));
         foreach (RumorAge[] ages in all.Chunk(ProtocolLimits.AgesPerMessage))
         {
-            Send(member, new GossipAges(peers.Group, rumors[0].Run.Origin.Origin, ages));
-            if (!outbox.IsEmpty)
-            {
-                // In a run that waits already, the rumors would overtake their ages.
-                peers.Members.StreamOf(member).OutboxPlace = -1;
-            }
+            SendAhead(member, new GossipAges(peers.Group, rumors[0].Run.Origin.Origin, ages));
+        }
+    }
+
+    /// <summary>Sends a message about rumors that follow.</summary>
+    private void SendAhead(int member, GossipEnvelope message)
+    {
+        Send(member, message);
+        if (!outbox.IsEmpty)
+        {
+            // In a run that waits already, the rumors would overtake it.
+            peers.Members.StreamOf(member).OutboxPlace = -1;
         }
     }
 
@@ -185,6 +191,11 @@ internal sealed class GroupEffects(
         counters.PayloadsSent += rumors.Count;
         counters.PayloadsRepaired += isRepair ? rumors.Count : 0;
         rumors.Run.IsSent = true;
+        if (rumors.Run.TraceParent is { } trace)
+        {
+            SendAhead(member, new RumorTrace(peers.Group, rumors.Run.Origin.Origin, rumors.Sequence, trace));
+        }
+
         if (!TryGather(member, rumors))
         {
             for (int i = 0; i < rumors.Count; i++)

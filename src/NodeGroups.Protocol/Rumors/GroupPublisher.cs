@@ -37,7 +37,7 @@ internal sealed class GroupPublisher(
             return null;
         }
 
-        (RumorMessage rumor, RunPart stored) = StoreAndDeliver(kind, topic, payload, description: default, now);
+        (RumorMessage rumor, RunPart stored) = StoreAndDeliver(kind, topic, payload, description: default, trace: null, now);
         Send(rumor, stored, payload.Length, now);
         return rumor.Id;
     }
@@ -61,7 +61,7 @@ internal sealed class GroupPublisher(
     public RumorMessage Spread(PublishRumor command, ReadOnlyMemory<byte> description, MonotonicTime now)
     {
         (RumorMessage rumor, RunPart stored) =
-            StoreAndDeliver(command.Kind, command.Topic, command.Payload, description, now);
+            StoreAndDeliver(command.Kind, command.Topic, command.Payload, description, command.TraceParent, now);
         _shell.Published(command.Token, rumor.Id);
 
         // Members fetch a large payload at their own pace, so it counts like the largest small one.
@@ -85,10 +85,10 @@ internal sealed class GroupPublisher(
 
     /// <returns>The rumor to send, and its place in the store.</returns>
     private (RumorMessage Rumor, RunPart Stored) StoreAndDeliver(
-        RumorKind kind, string topic, ReadOnlyMemory<byte> payload, ReadOnlyMemory<byte> description, MonotonicTime now)
+        RumorKind kind, string topic, ReadOnlyMemory<byte> payload, ReadOnlyMemory<byte> description, string? trace, MonotonicTime now)
     {
         OriginLog log = _store.GetOrigin(_peers.Self, now)!;
-        RumorMessage whole = new(_peers.Group, _peers.Self, ++_store.Published, 0, kind, topic, payload);
+        RumorMessage whole = new(_peers.Group, _peers.Self, ++_store.Published, 0, kind, topic, payload) { TraceParent = trace };
         RumorMessage rumor = description.IsEmpty
             ? whole
             : whole with { Kind = LargeKind.Of(kind), Payload = description };

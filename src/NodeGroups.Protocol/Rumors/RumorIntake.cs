@@ -2,7 +2,7 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups.Gossip;
 
-/// <summary>Takes received rumors into a group. <see cref="Receive"/> is their whole path.</summary>
+/// <summary>Takes received rumors into a group. <see cref="Receive(in Peer, in RumorSlice, TimeSpan, MonotonicTime)"/> is their whole path.</summary>
 internal sealed class RumorIntake(
     GroupScope group,
     GroupRepair repair,
@@ -15,10 +15,14 @@ internal sealed class RumorIntake(
 
     private readonly RumorStore _store = group.Store;
     private readonly NodeCounters _counters = group.Counters;
+    private AnnouncedTraces? _traces;
 
     /// <summary>Gets a value indicating whether the limit of payloads is so low that one in a run can exceed
     /// it.</summary>
     private bool IsEachChecked => group.Settings.PayloadBytesLimit < ProtocolLimits.RunPayloadBytes;
+
+    /// <summary>Keeps a trace until its rumor arrives.</summary>
+    public void Receive(RumorTrace trace) => (_traces ??= new AnnouncedTraces(_store)).Add(trace);
 
     /// <summary>Checks, stores, forwards, delivers and confirms the rumors of one message.</summary>
     /// <param name="sender">The sender.</param>
@@ -35,13 +39,15 @@ internal sealed class RumorIntake(
         repair.OnContact(log, received.Sequence, sender.Id);
         for (RumorSlice? rest = received; rest is { } next;)
         {
-            // Rumors go on together as far as they are alike: new or known, requested or not, and of one age.
+            // Rumors go on together as far as they are alike: new or known, requested or not, of one age and trace.
             int count = IsEachChecked ? 1 : log.Window.CountAlike(next.Sequence, next.Count);
+            string? trace = _traces?.Take(log.Origin, next.Sequence, ref count);
             ArrivedRumors arrived = repair.Missing.Complete(log.Origin, next.Sequence, count, sender.Id, now);
             (RumorSlice rumors, rest) = next.Split(arrived.Count);
-            if (IsHistory(arrived.Age, rumors.First.Hops, now))
+            bool isHistory = IsHistory(arrived.Age, rumors.First.Hops, now);
+            if (isHistory || trace is not null)
             {
-                rumors = rumors.With(rumors.First with { IsHistory = true });
+                rumors = rumors.With(rumors.First with { IsHistory = isHistory, TraceParent = trace });
             }
 
             RumorMessage first = rumors.First;

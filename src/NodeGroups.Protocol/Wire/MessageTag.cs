@@ -27,6 +27,7 @@ internal enum MessageTag : byte
     Receipt = 28,
     FloorsRequest = 29,
     Floors = 30,
+    RumorTrace = 31,
     CallRequest = 32,
     CallReply = 33,
     CallCancel = 34,

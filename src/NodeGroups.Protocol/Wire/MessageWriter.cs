@@ -15,6 +15,7 @@ internal static class MessageWriter
         GossipControl m => 64L + m.Group.Value.Length,
         GossipPull m => 48L + m.Group.Value.Length + ((long)WireLimits.VarintBytes * m.Sequences.Count),
         GossipAges m => 48L + m.Group.Value.Length + (2L * WireLimits.VarintBytes * m.Ages.Count),
+        RumorTrace m => 48L + m.Group.Value.Length + m.TraceParent.Length,
         GossipDigest m => Bound(m),
         FloorsRequest m => 16L + m.Group.Value.Length,
         Floors m => Bound(AsDigest(m)) + WireLimits.VarintBytes,
@@ -105,6 +106,12 @@ internal static class MessageWriter
             case GossipAges m:
                 WriteAges(ref writer, m);
                 return MessageTag.GossipAges;
+            case RumorTrace m:
+                WireLimits.Require(!m.Origin.IsNone && m.Sequence > 0 && WireLimits.IsTraceParent(m.TraceParent));
+                writer.WriteId(m.Origin);
+                writer.WriteVarint(m.Sequence);
+                writer.WriteAscii(m.TraceParent);
+                return MessageTag.RumorTrace;
             case GossipChunk or GossipChunkPull or GossipChunkDigest:
                 return ChunkMessageFormat.Write(ref writer, message);
             case FloorsRequest:

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.Diagnostics;
 using System.Globalization;
 using System.Text.Json;
 
@@ -176,6 +177,8 @@ internal sealed class BusyNode : IAsyncDisposable
     {
         while (!_ending.IsCancellationRequested)
         {
+            // Released nodes must also receive the messages that carry a trace.
+            using Activity? trace = _published % 2 == 0 ? RecordedTraces.Start() : null;
             await _readers.GossipAsync(s_news, ++_published);
             await PauseAsync(2 * s_pause);
         }

@@ -47,6 +47,7 @@ internal static class SampleMessages
         yield return new Receipt("orders", 1152);
         yield return new FloorsRequest("orders");
         yield return new Floors("orders", true, [new DigestEntry(new NodeId(3, 4), 5, 9, [2])]);
+        yield return new RumorTrace("orders", new NodeId(3, 4), 5, "00-0af7651916cd43dd8448eb211c80319c-b7ad6b7169203331-01");
         yield return new TableHash(0x0102030405060708, 1000);
         yield return new ClusterSample([member.Id, Other], [member.Address, bare.Address]);
         yield return new JoinQueued(true);

@@ -1,3 +1,5 @@
+using System.Diagnostics;
+
 namespace NodeGroups;
 
 /// <summary>A message received by gossip.</summary>
@@ -42,9 +44,18 @@ public sealed record Rumor<T>(T Value, RumorId Id, int Hops)
         init => _rare = value == IsHistory ? _rare : Rare.OrNull((_rare ?? Rare.None) with { IsHistory = value });
     }
 
-    private sealed record Rare(long DroppedBefore, long LostBefore, bool IsHistory)
+    /// <summary>Gets the activity that published the message, as the parent for one that processes it.</summary>
+    /// <value>The default value unless the publisher recorded a trace. A node of 0.1.1752 or older forwards a message
+    /// without it.</value>
+    public ActivityContext TraceContext
     {
-        public static Rare None { get; } = new(0, 0, false);
+        get => _rare?.TraceContext ?? default;
+        init => _rare = value == TraceContext ? _rare : Rare.OrNull((_rare ?? Rare.None) with { TraceContext = value });
+    }
+
+    private sealed record Rare(long DroppedBefore, long LostBefore, bool IsHistory, ActivityContext TraceContext)
+    {
+        public static Rare None { get; } = new(0, 0, false, default);
 
         public static Rare? OrNull(Rare rare) => rare == None ? null : rare;
     }

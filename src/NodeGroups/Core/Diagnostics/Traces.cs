@@ -12,6 +12,10 @@ internal static class Traces
     /// <summary>Gets whether a publication that starts here is traced: only as part of an activity.</summary>
     public static bool ArePublicationsTraced => Activity.Current is not null && HasListeners;
 
+    /// <summary>Reads a trace context from another node; the default value if it is none.</summary>
+    public static ActivityContext Parse(string traceParent) =>
+        ActivityContext.TryParse(traceParent, null, isRemote: true, out ActivityContext context) ? context : default;
+
     /// <summary>Starts the activity of a call. Returns null if there is no listener, or if the call belongs to the
     /// library and not to an activity of the application.</summary>
     public static Activity? StartCall(string method, GroupName group, NodeAddress server)

@@ -28,7 +28,7 @@ internal sealed class RumorPublisher(NodeContext context)
         if (cancellationToken.IsCancellationRequested || context.IsStopping || FindCongested(group) is not null
             || runtime.TryPublish(group, kind, topic, payload) is not { } id)
         {
-            return PublishOnceAsync(group, kind, topic, payload, cancellationToken);
+            return PublishOnceAsync(group, kind, topic, payload, trace: null, cancellationToken);
         }
 
         return ThreadTurn.IsDue(ref _publications) ? TakeTurnAsync(id) : new ValueTask<RumorId>(id);
@@ -46,7 +46,9 @@ internal sealed class RumorPublisher(NodeContext context)
         Activity? activity = Traces.StartPublication(group, kind, topic);
         try
         {
-            RumorId id = await PublishOnceAsync(group, kind, topic, payload, cancellationToken).ConfigureAwait(false);
+            // A trace that is not recorded costs the message nothing.
+            string? trace = activity is { Recorded: true, IdFormat: ActivityIdFormat.W3C } ? activity.Id : null;
+            RumorId id = await PublishOnceAsync(group, kind, topic, payload, trace, cancellationToken).ConfigureAwait(false);
             Traces.End(activity, id);
             return id;
         }
@@ -58,7 +60,7 @@ internal sealed class RumorPublisher(NodeContext context)
     }
 
     private async ValueTask<RumorId> PublishOnceAsync(
-        GroupName group, RumorKind kind, string topic, byte[] payload, CancellationToken cancellationToken)
+        GroupName group, RumorKind kind, string topic, byte[] payload, string? trace, CancellationToken cancellationToken)
     {
         context.ThrowIfStopped();
         NodeRuntime runtime = context.Runtime;
@@ -83,7 +85,7 @@ internal sealed class RumorPublisher(NodeContext context)
         long token = runtime.Publications.Add(published);
         try
         {
-            PublishRumor command = new(token, group, kind, topic, payload) { Description = description };
+            PublishRumor command = new(token, group, kind, topic, payload) { Description = description, TraceParent = trace };
             await runtime.PostAsync(command, cancellationToken).ConfigureAwait(false);
         }
         catch (OperationCanceledException)

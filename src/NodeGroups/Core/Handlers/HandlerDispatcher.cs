@@ -109,7 +109,7 @@ internal sealed class HandlerDispatcher(
             return;
         }
 
-        Invocation invocation = new Invocation(this).Prepare(handler, context, 0, rumor.Payload);
+        Invocation invocation = new Invocation(this).Prepare(handler, context, 0, rumor.Payload, rumor.TraceParent ?? string.Empty);
         if (Accept(invocation) is { } refusal)
         {
             Drop(context, refusal.ErrorText);

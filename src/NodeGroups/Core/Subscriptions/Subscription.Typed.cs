@@ -30,12 +30,13 @@ internal sealed class Subscription<T>(
             if (Read(rumor.Payload, out T? value) is not { } cause)
             {
                 RumorId id = rumor.Id;
-                return new Rumor<T>(value!, id, rumor.First.Hops)
+                Rumor<T> message = new(value!, id, rumor.First.Hops)
                 {
                     DroppedBefore = TakeDropped(),
                     LostBefore = TakeLost(id),
                     IsHistory = rumor.First.IsHistory,
                 };
+                return rumor.First.TraceParent is { } trace ? message with { TraceContext = Traces.Parse(trace) } : message;
             }
 
             long count = CountUnreadable();
