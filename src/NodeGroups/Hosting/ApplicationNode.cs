@@ -12,9 +12,10 @@ internal sealed class ApplicationNode
     private readonly CancellationTokenSource _ending = new();
     private readonly TaskCompletionSource<bool> _hasStarted = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly TaskCompletionSource _stopped = new(TaskCreationOptions.RunContinuationsAsynchronously);
-    private readonly HashSet<NodeSetup> _containers = new(ReferenceEqualityComparer.Instance);
+    private readonly HashSet<NodeSetup> _containers = [];
     private readonly Dictionary<object, object> _parts = [];
     private readonly LastHandOvers _handOvers = new();
+    private readonly ApplicationScopes _scopes = new();
 
     /// <summary>Is closed while only <see cref="StartCause.Send"/> has started the node.</summary>
     private readonly HandlerGate _serving = new();
@@ -25,6 +26,7 @@ internal sealed class ApplicationNode
     private bool _hasHostStarted;
     private Task<Node>? _starting;
     private Node? _created;
+    private volatile ApplicationHandlers? _handlers;
     private IDisposable? _exitWatch;
     private volatile bool _hasEnded;
 
@@ -84,7 +86,7 @@ internal sealed class ApplicationNode
         lock (_lock)
         {
             _containers.Remove(container);
-            if (_hasHost ? !ReferenceEquals(container, _setup) : _containers.Count > 0)
+            if (_hasHost ? container != _setup : _containers.Count > 0)
             {
                 if (!_containers.Contains(_setup))
                 {
@@ -119,9 +121,9 @@ internal sealed class ApplicationNode
             {
                 _hasHost = true;
                 _setup = host;
-                if (Current is { } node && !_hasEnded)
+                if (Current is not null && !_hasEnded)
                 {
-                    AddHandlers(node);
+                    _handlers!.Add(host.Services, host.Options);
                 }
             }
         }
@@ -135,6 +137,11 @@ internal sealed class ApplicationNode
     public async Task StartAsync(NodeSetup container, StartCause cause, CancellationToken cancellationToken)
     {
         bool isApplication = cause is StartCause.Host or StartCause.Call;
+        if (isApplication && !_hasEnded)
+        {
+            ApplicationHandlers.Check(container.Services, container.Options);
+        }
+
         if (cause == StartCause.Host)
         {
             UseHost(container);
@@ -172,6 +179,17 @@ internal sealed class ApplicationNode
         {
             node.ShowReady();
         }
+
+        if (isApplication)
+        {
+            await _handlers!.JoinGroupsAsync().WaitAsync(cancellationToken).ConfigureAwait(false);
+        }
+
+        // Without a host, the application's start ends here.
+        if (cause == StartCause.Call && container.Lifetime is null)
+        {
+            _scopes.Started.Open();
+        }
     }
 
     /// <summary>Lets the node serve, whatever has started it or will.</summary>
@@ -179,6 +197,7 @@ internal sealed class ApplicationNode
     {
         UseHost(host);
         _serving.Open();
+        _scopes.Started.Open();
         if (Current is { HasStarted: true } node)
         {
             node.ShowReady();
@@ -245,17 +264,10 @@ internal sealed class ApplicationNode
             lock (_lock)
             {
                 node.Context.Dispatcher.Gate = cause == StartCause.Send ? _serving : null;
-                AddHandlers(node);
+                _handlers = new ApplicationHandlers(node, _scopes);
+                _handlers.Add(_setup.Services, _setup.Options);
                 Volatile.Write(ref _created, node);
             }
-        }
-    }
-
-    private void AddHandlers(Node node)
-    {
-        foreach (Func<Handler> create in _setup.Options.Handlers.Values)
-        {
-            node.Context.Dispatcher.Handlers.Set(create());
         }
     }
 
@@ -271,6 +283,8 @@ internal sealed class ApplicationNode
 
             if (Current is { } node)
             {
+                // Subscribers may change a cache, whose notices need the node.
+                await _handlers!.StopAsync(hurry).ConfigureAwait(false);
                 await _handOvers.RunAsync(node, hurry).ConfigureAwait(false);
                 await node.StopAsync(grace: null, hurry).ConfigureAwait(false);
             }

@@ -29,8 +29,8 @@ public static class NodeGroupsServiceCollectionExtensions
         return services.AddNodeGroups((_, options) => configure(options));
     }
 
-    /// <summary>Adds a node whose options or handlers need services of the container:
-    /// <c>options.Handle(price, (item, call, token) => provider.GetRequiredService&lt;Prices&gt;()...)</c>.</summary>
+    /// <summary>Adds a node whose options need services of the container. For a handler that needs one, use
+    /// <c>AddNodeGroupsHandler</c>, which gives each call a scope.</summary>
     /// <param name="services">The services.</param>
     /// <param name="configure">Sets options when the node is first resolved. Handlers should resolve services,
     /// <see cref="INode"/> included, when they run.</param>
@@ -48,7 +48,7 @@ public static class NodeGroupsServiceCollectionExtensions
             {
                 NodeOptions options = Configure(provider);
                 options.HasUnreadSetup = services.Any(IsOptionsSetup);
-                return registration.CreateStarter(new NodeSetup(provider, options, provider.GetService<StartPlan>() ?? new StartPlan()));
+                return registration.CreateStarter(new NodeSetup(provider, options));
             });
             AbandonedStart.AddTo(services, registration.OnHostCreated);
         }

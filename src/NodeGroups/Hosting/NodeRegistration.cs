@@ -1,5 +1,4 @@
 using Microsoft.Extensions.DependencyInjection;
-using Microsoft.Extensions.Hosting;
 using NodeGroups.Runtime;
 
 namespace NodeGroups;
@@ -41,7 +40,7 @@ internal sealed class NodeRegistration
             setup.Options.RegisteredAt = _registeredAt;
         }
 
-        if (setup.Services.GetService<IHostApplicationLifetime>() is not { } lifetime)
+        if (setup.Lifetime is not { } lifetime)
         {
             return new NodeStarter(new ApplicationNode(setup), setup);
         }

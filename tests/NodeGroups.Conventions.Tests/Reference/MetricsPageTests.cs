@@ -1,4 +1,5 @@
 using System.Diagnostics.Metrics;
+using Microsoft.Extensions.DependencyInjection;
 using Names = NodeGroups.NodeGroupsTelemetry;
 
 namespace NodeGroups.Conventions.Tests;
@@ -36,6 +37,12 @@ public sealed class MetricsPageTests
         await recorder.WaitForAsync(Names.ServerCallDuration, "error.type");
         await recorder.WaitForAsync(Names.ClientCallDuration, "error.type");
         await CacheMeasurements.MakeAsync(server, client, recorder);
+
+        await using ServiceProvider application = new ServiceCollection().AddNodeGroups(static _ => { })
+            .AddNodeGroupsSubscriber(topic, (INode _, Rumor<ReadOnlyMemory<byte>> _, CancellationToken _) => throw new InvalidDataException())
+            .BuildServiceProvider();
+        await (await application.StartNodeAsync()).All.GossipAsync(topic, new byte[1]);
+        await recorder.WaitForAsync(Names.SubscribersFailed, Names.NodeTag);
 
         recorder.Observe();
         _instruments = [.. recorder.Instruments];

@@ -114,6 +114,9 @@ public static class NodeGroupsTelemetry
     /// <summary>Counter: handlers that threw, by <see cref="MethodTag"/>.</summary>
     public const string HandlersFailed = "nodegroups.handlers.failed";
 
+    /// <summary>Counter: runs of subscribers that threw, by <see cref="TopicTag"/>.</summary>
+    public const string SubscribersFailed = "nodegroups.subscribers.failed";
+
     /// <summary>Histogram, in seconds: starts of child nodes, by <see cref="StatusTag"/>.</summary>
     public const string SpawnDuration = "nodegroups.spawn.duration";
 

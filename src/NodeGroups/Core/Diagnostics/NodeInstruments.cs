@@ -32,6 +32,7 @@ internal sealed class NodeInstruments : IDisposable
         ProbeDuration = Time(Names.ProbeDuration, "Time until a probed member answered itself.", s_buckets);
         SpawnDuration = Time(Names.SpawnDuration, "Spawns of child nodes.", s_buckets);
         HandlersFailed = _meter.CreateCounter<long>(Names.HandlersFailed, "{run}", "Runs of handlers that threw.");
+        SubscribersFailed = _meter.CreateCounter<long>(Names.SubscribersFailed, "{run}", "Runs of subscribers that threw.");
         _meter.CreateObservableGauge(
             Names.Members, () => MeasureBy(Names.StatusTag, CountMembers), "{member}", "Members by status.");
         _meter.CreateObservableGauge(
@@ -68,6 +69,8 @@ internal sealed class NodeInstruments : IDisposable
     public Histogram<double> SpawnDuration { get; }
 
     public Counter<long> HandlersFailed { get; }
+
+    public Counter<long> SubscribersFailed { get; }
 
     public ActivitySource Activities { get; } = new(Names.SourceName, AssemblyVersions.Library);
 

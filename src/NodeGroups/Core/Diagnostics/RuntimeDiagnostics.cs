@@ -63,6 +63,15 @@ internal static class RuntimeDiagnostics
         }
     }
 
+    public static void SubscriberFailed(KeyValuePair<string, object?> node, string topic)
+    {
+        if (Instruments is { SubscribersFailed: { Enabled: true } failed })
+        {
+            Guard((failed, node, topic), static run => run.failed.Add(
+                1, new KeyValuePair<string, object?>(NodeGroupsTelemetry.TopicTag, run.topic), run.node));
+        }
+    }
+
     /// <summary>Records the round trip of a probe, on the thread pool, as the node's loop calls this.</summary>
     public static void ProbeAnswered(KeyValuePair<string, object?> node, TimeSpan roundTrip)
     {

@@ -58,6 +58,22 @@ internal static class Traces
         return activity ?? (hasParent ? PassingTrace.Start(call.Method, parent) : null);
     }
 
+    /// <summary>Starts the activity of a subscriber. Without a listener, the publisher's trace still passes through.</summary>
+    /// <returns>Null if there is neither.</returns>
+    public static Activity? StartSubscriber(string topic, in RumorId message, ActivityContext parent)
+    {
+        Activity? activity = null;
+        if (HasListeners)
+        {
+            List<KeyValuePair<string, object?>> tags = [new(NodeGroupsTelemetry.TopicTag, topic)];
+            AddMessage(tags, "process", message.Group);
+            tags.Add(new(ConventionTags.MessageId, message.ToString()));
+            activity = Start($"process {message.Group}", ActivityKind.Consumer, parent, tags);
+        }
+
+        return activity ?? (parent == default ? null : PassingTrace.Start(topic, parent));
+    }
+
     /// <summary>Starts the activity of a publication.</summary>
     /// <param name="group">The group.</param>
     /// <param name="kind">What is published.</param>
@@ -93,7 +109,7 @@ internal static class Traces
         End(activity);
     }
 
-    /// <summary>Ends the activity of a publication that failed, if there is one.</summary>
+    /// <summary>Ends the activity of a publication or subscriber that failed, if there is one.</summary>
     public static void End(Activity? activity, Exception exception)
     {
         Fail(activity, exception.GetType().FullName);
@@ -106,7 +122,7 @@ internal static class Traces
         activity?.SetStatus(ActivityStatusCode.Error, activity.StatusDescription ?? error);
     }
 
-    private static void End(Activity? activity)
+    public static void End(Activity? activity)
     {
         if (activity is not null)
         {

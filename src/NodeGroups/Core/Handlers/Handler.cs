@@ -17,6 +17,9 @@ internal abstract class Handler(string method, bool isBuiltIn, bool isGossiped =
     /// <summary>Gets the gate that only this handler's calls pass; null for none.</summary>
     public HandlerGate? Gate { get; init; }
 
+    /// <summary>Gets whether gossiped calls from before the application's start do not reach it.</summary>
+    public bool SkipsHistory { get; init; }
+
     /// <summary>The invocations by applications.</summary>
     public HandlerLine Line { get; } = new(isNested: false);
 
@@ -35,6 +38,40 @@ internal abstract class Handler(string method, bool isBuiltIn, bool isGossiped =
         CancellationToken cancellationToken);
 }
 
+/// <summary>A handler that reads and writes the types of its method.</summary>
+internal abstract class TypedHandler<TRequest, TReply>(RpcMethod<TRequest, TReply> method, bool isGossiped = false)
+    : Handler(method.Name, ReservedNames.Contains(method.Name), isGossiped)
+{
+    /// <returns>Null, or the reply to an argument that cannot be read.</returns>
+    protected RawReply? Read(ReadOnlyMemory<byte> payload, out TRequest? request)
+    {
+        if (method.RequestFormat.Read(payload, out request) is not { } cause)
+        {
+            return null;
+        }
+
+        string type = ExceptionText.NameOf(typeof(TRequest));
+        string problem = $"The argument could not be read as {type}: {ExceptionText.Describe(cause)}";
+        return new RawReply(CallResult.BadArgument, problem, default);
+    }
+
+    /// <summary>Writes the result. If that fails, the exception tells the caller that the handler ran.</summary>
+    protected RawReply Write(TReply reply, PayloadBuffer? buffer)
+    {
+        try
+        {
+            ReadOnlyMemory<byte> bytes = buffer is null ? method.ReplyFormat.Write(reply) : method.ReplyFormat.Write(reply, buffer);
+            return new RawReply(CallResult.Replied, string.Empty, bytes);
+        }
+        catch (Exception exception) when (exception.GetType() != typeof(OutOfMemoryException))
+        {
+            string type = ExceptionText.NameOf(typeof(TReply));
+            throw new InvalidOperationException(
+                $"The value could not be written as {type}: {ExceptionText.Describe(exception)}", exception);
+        }
+    }
+}
+
 /// <summary>A registered handler.</summary>
 /// <param name="method">The method.</param>
 /// <param name="handler">The function that serves it.</param>
@@ -45,7 +82,7 @@ internal sealed class Handler<TRequest, TReply>(
     Func<TRequest, CallContext, CancellationToken, ValueTask<TReply>> handler,
     bool isGossiped = false,
     Permission? permission = null)
-    : Handler(method.Name, ReservedNames.Contains(method.Name), isGossiped)
+    : TypedHandler<TRequest, TReply>(method, isGossiped)
 {
     /// <inheritdoc/>
     public override async ValueTask<RawReply> RunAsync(
@@ -55,29 +92,11 @@ internal sealed class Handler<TRequest, TReply>(
         CancellationToken cancellationToken)
     {
         permission?.Demand(context);
-        if (method.RequestFormat.Read(payload, out TRequest? request) is { } cause)
+        if (Read(payload, out TRequest? request) is { } refusal)
         {
-            string type = ExceptionText.NameOf(typeof(TRequest));
-            string problem = $"The argument could not be read as {type}: {ExceptionText.Describe(cause)}";
-            return new RawReply(CallResult.BadArgument, problem, default);
+            return refusal;
         }
 
-        TReply reply = await handler(request!, context, cancellationToken).ConfigureAwait(false);
-        return new RawReply(CallResult.Replied, string.Empty, Write(reply, buffer));
-    }
-
-    /// <summary>Writes the result. If that fails, the exception tells the caller that the handler ran.</summary>
-    private ReadOnlyMemory<byte> Write(TReply reply, PayloadBuffer? buffer)
-    {
-        try
-        {
-            return buffer is null ? method.ReplyFormat.Write(reply) : method.ReplyFormat.Write(reply, buffer);
-        }
-        catch (Exception exception) when (exception.GetType() != typeof(OutOfMemoryException))
-        {
-            string type = ExceptionText.NameOf(typeof(TReply));
-            throw new InvalidOperationException(
-                $"The value could not be written as {type}: {ExceptionText.Describe(exception)}", exception);
-        }
+        return Write(await handler(request!, context, cancellationToken).ConfigureAwait(false), buffer);
     }
 }

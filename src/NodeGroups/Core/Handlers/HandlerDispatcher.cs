@@ -103,6 +103,11 @@ internal sealed class HandlerDispatcher(
             return;
         }
 
+        if (handler.SkipsHistory && rumor.IsHistory)
+        {
+            return;
+        }
+
         if (FindClosedGate(handler, rumor.Origin) is { } gate)
         {
             Hold(gate, rumor, context);

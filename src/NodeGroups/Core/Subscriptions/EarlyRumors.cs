@@ -71,6 +71,13 @@ internal sealed class EarlyRumors(GossipSettings settings, TimeProvider timeProv
         return taken;
     }
 
+    /// <summary>Returns the rumors of a topic in their order of arrival, and keeps them.</summary>
+    public List<RumorMessage> Peek(TopicKey topic)
+    {
+        Expire();
+        return [.. _topics.GetValueOrDefault(topic)?.Rumors.Select(static node => node.Value.Rumor) ?? []];
+    }
+
     /// <inheritdoc cref="EvictionCounts.Take"/>
     public long TakeEvicted(TopicKey topic) => _evictions.Take(topic);
 

@@ -16,6 +16,8 @@ internal sealed class ReaderPressure(GroupState group, INodeLoop loop, GossipSet
     private readonly Dictionary<Subscription, (long Since, long Advanced)> _behind = [];
     private bool _isWatching;
 
+    public bool HoldsPublishers => group.Options.SlowReceivers == SlowReceiverPolicy.HoldPublishers;
+
     /// <summary>Gets how many bytes may still arrive after publishers have been stopped: the retention, and what each
     /// member may have of its own large payloads.</summary>
     public double UnderwayBytes =>

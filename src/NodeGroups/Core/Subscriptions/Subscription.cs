@@ -36,6 +36,10 @@ internal abstract class Subscription
 
     public TopicKey Key { get; }
 
+    /// <summary>Gets whether the library has made it for a subscriber, before the application could subscribe. Such a one
+    /// leaves early rumors to the application's first, and follows options that the group gets later.</summary>
+    public bool IsSubscriber { get; init; }
+
     protected SubscriptionTable Table { get; }
 
     public long Dropped => _buffer.Dropped;
@@ -119,7 +123,7 @@ internal abstract class Subscription
         {
             if (!IsBehind)
             {
-                if (_hasEnded || !IsFilling)
+                if (_hasEnded || !IsFilling || (IsSubscriber && !_pressure.HoldsPublishers))
                 {
                     _mark.ResetBelowUsual(Fill);
                     return;

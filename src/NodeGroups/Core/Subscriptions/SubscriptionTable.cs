@@ -1,12 +1,11 @@
 using System.Collections.Concurrent;
-using System.Diagnostics.CodeAnalysis;
 using NodeGroups.Protocol;
 
 namespace NodeGroups.Runtime;
 
 /// <summary>The subscriptions of a node. Thread-safe; delivery takes no lock.</summary>
 /// <remarks>The first subscription of a topic also gets the rumors that arrived before it, and learns of the
-/// losses among them.</remarks>
+/// losses among them. Those of subscribers do not count for that, and stand last in their topic's array.</remarks>
 /// <param name="settings">How long and how much to retain.</param>
 /// <param name="timeProvider">The clock.</param>
 /// <param name="unreadable">Reports messages that a subscription cannot read.</param>
@@ -52,15 +51,26 @@ internal sealed class SubscriptionTable(GossipSettings settings, TimeProvider ti
         {
             ObjectDisposedException.ThrowIf(_ended, typeof(INode));
             TopicKey key = subscription.Key;
-            if (!_former.Remove(key) && !_subscriptions.ContainsKey(key))
+            Subscription[] present = _subscriptions.GetValueOrDefault(key, []);
+
+            // Early rumors come before the subscription is in the table, so that no newer rumor overtakes them.
+            if (subscription.IsSubscriber)
             {
                 _losses.Tell(subscription);
+                _early.Peek(key).ForEach(subscription.Offer);
+            }
+            else
+            {
+                if (!_former.Remove(key) && !HasOrdinary(present))
+                {
+                    _losses.Tell(subscription);
+                }
+
+                _early.Take(key.Group, key.Topic).ForEach(subscription.Offer);
+                subscription.CountEvicted(_early.TakeEvicted(key));
             }
 
-            // Before the subscription is in the table, so that no newer rumor overtakes these.
-            _early.Take(key.Group, key.Topic).ForEach(subscription.Offer);
-            subscription.CountEvicted(_early.TakeEvicted(key));
-            _subscriptions[key] = [.. _subscriptions.GetValueOrDefault(key, []), subscription];
+            _subscriptions[key] = [.. present.Append(subscription).OrderBy(static one => one.IsSubscriber)];
         }
 
         subscription.UpdatePressure();
@@ -77,24 +87,28 @@ internal sealed class SubscriptionTable(GossipSettings settings, TimeProvider ti
             }
 
             Subscription[] left = Array.FindAll(present, other => !ReferenceEquals(other, subscription));
+            if (HasOrdinary(present) && !HasOrdinary(left))
+            {
+                _former.Add(key);
+                ExpireLater();
+            }
+
             if (left.Length > 0)
             {
                 _subscriptions[key] = left;
-                return;
             }
-
-            _former.Add(key);
-            _subscriptions.TryRemove(key, out _);
-            ExpireLater();
+            else
+            {
+                _subscriptions.TryRemove(key, out _);
+            }
         }
     }
 
     public void Deliver(RumorMessage rumor)
     {
-        if (!_subscriptions.TryGetValue(TopicKey.Of(rumor), out Subscription[]? subscriptions)
-            && !TryFind(rumor, out subscriptions))
+        if (!_subscriptions.TryGetValue(TopicKey.Of(rumor), out Subscription[]? subscriptions) || !HasOrdinary(subscriptions))
         {
-            return;
+            subscriptions = FindOrKeep(rumor);
         }
 
         foreach (Subscription subscription in subscriptions)
@@ -104,10 +118,10 @@ internal sealed class SubscriptionTable(GossipSettings settings, TimeProvider ti
         }
     }
 
-    /// <summary>Delivers a run if its topic has subscriptions.</summary>
+    /// <summary>Delivers a run if its topic has an ordinary subscription.</summary>
     public bool TryDeliver(RumorRun run)
     {
-        if (!_subscriptions.TryGetValue(TopicKey.Of(run.First), out Subscription[]? subscriptions))
+        if (!_subscriptions.TryGetValue(TopicKey.Of(run.First), out Subscription[]? subscriptions) || !HasOrdinary(subscriptions))
         {
             return false;
         }
@@ -173,23 +187,21 @@ internal sealed class SubscriptionTable(GossipSettings settings, TimeProvider ti
         .ThenBy(static topic => topic.Key.Topic, StringComparer.Ordinal)
         .SelectMany(static topic => topic.Value);
 
-    /// <summary>Finds subscriptions that have just been added, or else keeps a rumor for the first one.</summary>
-    private bool TryFind(RumorMessage rumor, [NotNullWhen(true)] out Subscription[]? subscriptions)
+    private static bool HasOrdinary(Subscription[] subscriptions) => subscriptions is [{ IsSubscriber: false }, ..];
+
+    /// <summary>Finds a rumor's subscriptions. Unless an ordinary one has just been added, keeps it for the first.</summary>
+    private Subscription[] FindOrKeep(RumorMessage rumor)
     {
         using (_lock.EnterScope())
         {
-            if (_subscriptions.TryGetValue(TopicKey.Of(rumor), out subscriptions))
-            {
-                return true;
-            }
-
-            if (!_ended && !_former.Renew(TopicKey.Of(rumor)))
+            Subscription[] subscriptions = _subscriptions.GetValueOrDefault(TopicKey.Of(rumor), []);
+            if (!HasOrdinary(subscriptions) && !_ended && !_former.Renew(TopicKey.Of(rumor)))
             {
                 _early.Add(rumor);
                 ExpireLater();
             }
 
-            return false;
+            return subscriptions;
         }
     }
 

@@ -1,0 +1,145 @@
+using System.Diagnostics.CodeAnalysis;
+using Microsoft.Extensions.DependencyInjection;
+
+namespace NodeGroups.Runtime;
+
+/// <summary>The handlers and subscribers that an application has registered in its container, on one node.
+/// Thread-safe.</summary>
+/// <param name="node">The node, which need not have joined yet.</param>
+/// <param name="scopes">What they run in.</param>
+[SuppressMessage("Design", "CA1001", Justification = "The source has no timer, and the loops that are ending use it.")]
+internal sealed class ApplicationHandlers(Node node, ApplicationScopes scopes)
+{
+    /// <summary>As long as running handlers have at the stop of a node without a host.</summary>
+    private static readonly TimeSpan s_stopLimit = TimeSpan.FromSeconds(2);
+
+    private readonly Lock _lock = new();
+    private readonly CancellationTokenSource _stop = new();
+    private readonly OrderedDictionary<SubscriberRegistration, Task> _subscribers = [];
+    private readonly Dictionary<GroupName, Task> _joins = [];
+
+    /// <summary>Checks what would otherwise fail only at the first call or message.</summary>
+    /// <exception cref="InvalidOperationException">A service is missing, or a method has two handlers.</exception>
+    public static void Check(IServiceProvider services, NodeOptions options)
+    {
+        IServiceProviderIsService? known = services.GetService<IServiceProviderIsService>();
+        Dictionary<string, string> served = options.Handlers.Keys.ToDictionary(static method => method, static _ => "one in the node's options");
+        foreach (HandlerRegistration handler in services.GetServices<HandlerRegistration>())
+        {
+            string description = $"one with the service {ExceptionText.NameOf(handler.Service)}";
+            if (!served.TryAdd(handler.Method, description))
+            {
+                throw new InvalidOperationException(
+                    $"The method '{handler.Method}' has two handlers: {served[handler.Method]}, and {description}. Remove one of them.");
+            }
+
+            ThrowIfMissing(handler.Service, $"The handler of the method '{handler.Method}'");
+        }
+
+        foreach (SubscriberRegistration subscriber in services.GetServices<SubscriberRegistration>())
+        {
+            ThrowIfMissing(subscriber.Service, $"A subscriber of the topic '{subscriber.Topic}'");
+        }
+
+        void ThrowIfMissing(Type service, string user)
+        {
+            if (known?.IsService(service) == false)
+            {
+                string name = ExceptionText.NameOf(service);
+                throw new InvalidOperationException(
+                    $"{user} needs the service {name}, which is not registered. Add a line such as services.AddScoped<{name}>().");
+            }
+        }
+    }
+
+    /// <summary>Adds those of a container. If another container has come before, this one's services take over.</summary>
+    public void Add(IServiceProvider services, NodeOptions options)
+    {
+        scopes.Use(services);
+        HandlerTable table = node.Context.Dispatcher.Handlers;
+        foreach (Func<Handler> create in options.Handlers.Values)
+        {
+            table.Set(create());
+        }
+
+        foreach (HandlerRegistration handler in services.GetServices<HandlerRegistration>())
+        {
+            table.Set(handler.Create(scopes));
+        }
+
+        lock (_lock)
+        {
+            foreach (SubscriberRegistration subscriber in services.GetServices<SubscriberRegistration>().Except([.. _subscribers.Keys]))
+            {
+                Func<CancellationToken, Task> read = subscriber.Subscribe(node.Context, scopes);
+                _subscribers.Add(subscriber, Background.Run(() => RunAsync(subscriber.Group, read)));
+            }
+        }
+    }
+
+    /// <summary>Joins the groups of the subscribers.</summary>
+    public Task JoinGroupsAsync()
+    {
+        lock (_lock)
+        {
+            return Task.WhenAll(_subscribers.Keys.Select(subscriber => JoinAsync(subscriber.Group)));
+        }
+    }
+
+    /// <summary>Cancels the subscribers, and waits for the messages that they have. Never throws.</summary>
+    /// <param name="hurry">Ends the wait. Without it, that takes at most two seconds.</param>
+    public async Task StopAsync(CancellationToken hurry)
+    {
+        Task running;
+        lock (_lock)
+        {
+            if (_subscribers.Count == 0)
+            {
+                return;
+            }
+
+            running = Task.WhenAll(_subscribers.Values);
+        }
+
+        Background.Cancel(_stop);
+        await running.WaitAsync(hurry.CanBeCanceled ? Timeout.InfiniteTimeSpan : s_stopLimit, node.Runtime.Platform.Clock, hurry)
+            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        if (!running.IsCompleted)
+        {
+            NodeLog.StopForced(node.Context.Logger, "running subscribers");
+        }
+    }
+
+    private async Task RunAsync(GroupName group, Func<CancellationToken, Task> read)
+    {
+        using CancellationTokenSource stop = CancellationTokenSource.CreateLinkedTokenSource(_stop.Token, node.Runtime.Stopped);
+        await scopes.Started.Opened.WaitAsync(stop.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        if (!stop.IsCancellationRequested)
+        {
+            // The host's start has done this, unless a test has removed the hosted services.
+            await node.Context.Loops.ObserveAsync("joining the group of a subscriber", JoinAsync(group)).ConfigureAwait(false);
+        }
+
+        await read(stop.Token).ConfigureAwait(false);
+    }
+
+    private Task JoinAsync(GroupName group)
+    {
+        lock (_lock)
+        {
+            if (!group.IsReserved && !_joins.ContainsKey(group))
+            {
+                _joins.Add(group, Background.Run(JoinOnceAsync));
+            }
+
+            return _joins.GetValueOrDefault(group, Task.CompletedTask);
+        }
+
+        async Task JoinOnceAsync()
+        {
+            // Only a member of the cluster can take the options that the group has there.
+            await node.Runtime.Joined.Task.WaitAsync(_stop.Token).ConfigureAwait(false);
+            await node.JoinAsync(group, options: null, _stop.Token).ConfigureAwait(false);
+        }
+    }
+}

@@ -1,0 +1,175 @@
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.DependencyInjection.Extensions;
+using Microsoft.Extensions.Hosting;
+using NodeGroups.Delivery;
+using NodeGroups.Runtime;
+
+namespace NodeGroups;
+
+/// <summary>Adds handlers and subscribers that get a service of the container, from a scope for each call or message. The
+/// application also needs <c>AddNodeGroups</c>, before or after them.</summary>
+public static class NodeGroupsHandlerExtensions
+{
+    /// <summary>Serves a method: <c>(Prices prices, PriceQuery query, CancellationToken stop) => prices.GetAsync(query, stop)</c>.</summary>
+    /// <typeparam name="TService">The service, which the container must have.</typeparam>
+    /// <typeparam name="TRequest">The argument's type.</typeparam>
+    /// <typeparam name="TReply">The result's type.</typeparam>
+    /// <param name="services">The services.</param>
+    /// <param name="method">The method.</param>
+    /// <param name="handler">The handler.</param>
+    /// <returns>The same services.</returns>
+    /// <remarks>It serves other nodes from the end of the application's start until they know of the node's departure.
+    /// An earlier call ends as <see cref="Protocol.CallResult.Busy"/>, so that <c>CallAnyAsync</c> tries another member. A gossiped
+    /// call waits for the start instead, and is skipped if it is older than the application. The host does not start if
+    /// the service is not registered, or if the method has another handler.</remarks>
+    /// <exception cref="ArgumentException">The method's name is reserved (<c>nodegroups.</c>...).</exception>
+    public static IServiceCollection AddNodeGroupsHandler<TService, TRequest, TReply>(
+        this IServiceCollection services,
+        RpcMethod<TRequest, TReply> method,
+        Func<TService, TRequest, CancellationToken, Task<TReply>> handler)
+        where TService : notnull
+    {
+        ArgumentNullException.ThrowIfNull(handler);
+        return Add(services, method, (TService service, TRequest request, CallContext _, CancellationToken stop) =>
+            new ValueTask<TReply>(handler(service, request, stop)));
+    }
+
+    /// <summary>Serves a method with a handler that also gets the call.</summary>
+    /// <typeparam name="TService">The service, which the container must have.</typeparam>
+    /// <typeparam name="TRequest">The argument's type.</typeparam>
+    /// <typeparam name="TReply">The result's type.</typeparam>
+    /// <param name="services">The services.</param>
+    /// <param name="method">The method.</param>
+    /// <param name="handler">The handler.</param>
+    /// <returns>The same services.</returns>
+    /// <exception cref="ArgumentException">The method's name is reserved (<c>nodegroups.</c>...).</exception>
+    public static IServiceCollection AddNodeGroupsHandler<TService, TRequest, TReply>(
+        this IServiceCollection services,
+        RpcMethod<TRequest, TReply> method,
+        Func<TService, TRequest, CallContext, CancellationToken, Task<TReply>> handler)
+        where TService : notnull
+    {
+        ArgumentNullException.ThrowIfNull(handler);
+        return Add(services, method, (TService service, TRequest request, CallContext call, CancellationToken stop) =>
+            new ValueTask<TReply>(handler(service, request, call, stop)));
+    }
+
+    /// <summary>Serves a method with a handler that does not wait.</summary>
+    /// <typeparam name="TService">The service, which the container must have.</typeparam>
+    /// <typeparam name="TRequest">The argument's type.</typeparam>
+    /// <typeparam name="TReply">The result's type.</typeparam>
+    /// <param name="services">The services.</param>
+    /// <param name="method">The method.</param>
+    /// <param name="handler">The handler.</param>
+    /// <returns>The same services.</returns>
+    /// <exception cref="ArgumentException">The method's name is reserved (<c>nodegroups.</c>...).</exception>
+    public static IServiceCollection AddNodeGroupsHandler<TService, TRequest, TReply>(
+        this IServiceCollection services,
+        RpcMethod<TRequest, TReply> method,
+        Func<TService, TRequest, TReply> handler)
+        where TService : notnull
+    {
+        ArgumentNullException.ThrowIfNull(handler);
+        return Add(services, method, (TService service, TRequest request, CallContext _, CancellationToken _) =>
+            new ValueTask<TReply>(handler(service, request)));
+    }
+
+    /// <summary>Serves a method without a result.</summary>
+    /// <typeparam name="TService">The service, which the container must have.</typeparam>
+    /// <typeparam name="TRequest">The argument's type.</typeparam>
+    /// <param name="services">The services.</param>
+    /// <param name="method">The method.</param>
+    /// <param name="handler">The handler.</param>
+    /// <returns>The same services.</returns>
+    /// <exception cref="ArgumentException">The method's name is reserved (<c>nodegroups.</c>...).</exception>
+    public static IServiceCollection AddNodeGroupsHandler<TService, TRequest>(
+        this IServiceCollection services,
+        RpcMethod<TRequest, Nothing> method,
+        Func<TService, TRequest, CancellationToken, Task> handler)
+        where TService : notnull
+    {
+        ArgumentNullException.ThrowIfNull(handler);
+        return Add(services, method, (TService service, TRequest request, CallContext _, CancellationToken stop) =>
+            WithoutResultAsync(handler(service, request, stop)));
+    }
+
+    /// <summary>Serves a method without a result, with a handler that also gets the call.</summary>
+    /// <typeparam name="TService">The service, which the container must have.</typeparam>
+    /// <typeparam name="TRequest">The argument's type.</typeparam>
+    /// <param name="services">The services.</param>
+    /// <param name="method">The method.</param>
+    /// <param name="handler">The handler.</param>
+    /// <returns>The same services.</returns>
+    /// <exception cref="ArgumentException">The method's name is reserved (<c>nodegroups.</c>...).</exception>
+    public static IServiceCollection AddNodeGroupsHandler<TService, TRequest>(
+        this IServiceCollection services,
+        RpcMethod<TRequest, Nothing> method,
+        Func<TService, TRequest, CallContext, CancellationToken, Task> handler)
+        where TService : notnull
+    {
+        ArgumentNullException.ThrowIfNull(handler);
+        return Add(services, method, (TService service, TRequest request, CallContext call, CancellationToken stop) =>
+            WithoutResultAsync(handler(service, request, call, stop)));
+    }
+
+    /// <summary>Receives the messages of a topic:
+    /// <c>(Catalog catalog, Rumor&lt;Change&gt; change, CancellationToken stop) => catalog.ApplyAsync(change.Value, stop)</c>.</summary>
+    /// <typeparam name="TService">The service, which the container must have.</typeparam>
+    /// <typeparam name="T">The message's type.</typeparam>
+    /// <param name="services">The services.</param>
+    /// <param name="topic">The topic. Each of its subscribers gets every message.</param>
+    /// <param name="subscriber">The subscriber. Its token is cancelled when the node stops.</param>
+    /// <param name="configure">Sets options.</param>
+    /// <returns>The same services.</returns>
+    /// <remarks>It gets the messages one at a time and in their order, from the end of the application's start until the
+    /// node stops. An exception is logged and counted, and the next message follows. The host does not start if the
+    /// service is not registered.</remarks>
+    /// <exception cref="ArgumentException">The options have no group.</exception>
+    public static IServiceCollection AddNodeGroupsSubscriber<TService, T>(
+        this IServiceCollection services,
+        Topic<T> topic,
+        Func<TService, Rumor<T>, CancellationToken, Task> subscriber,
+        Action<SubscriberOptions<TService>>? configure = null)
+        where TService : notnull
+    {
+        ArgumentNullException.ThrowIfNull(services);
+        ArgumentNullException.ThrowIfNull(topic);
+        ArgumentNullException.ThrowIfNull(subscriber);
+        SubscriberOptions<TService> options = new();
+        configure?.Invoke(options);
+        if (options.Group.IsNone)
+        {
+            throw new ArgumentException("A subscriber's Group must be a name, such as \"orders\".", nameof(configure));
+        }
+
+        return RequireNode(services).AddSingleton<SubscriberRegistration>(new SubscriberRegistration<TService, T>(topic, subscriber, options));
+    }
+
+    private static IServiceCollection Add<TService, TRequest, TReply>(
+        IServiceCollection services,
+        RpcMethod<TRequest, TReply> method,
+        Func<TService, TRequest, CallContext, CancellationToken, ValueTask<TReply>> handler)
+        where TService : notnull
+    {
+        ArgumentNullException.ThrowIfNull(services);
+        ArgumentNullException.ThrowIfNull(method);
+        ReservedNames.ThrowIfReserved(method.Name);
+        return RequireNode(services).AddSingleton(new HandlerRegistration(
+            method.Name,
+            typeof(TService),
+            scopes => new ScopedHandler<TService, TRequest, TReply>(method, handler, scopes) { Gate = scopes.Started, SkipsHistory = true }));
+    }
+
+    /// <summary>Lets the host's start fail if there is no node.</summary>
+    private static IServiceCollection RequireNode(IServiceCollection services)
+    {
+        services.TryAddEnumerable(ServiceDescriptor.Singleton<IHostedService, HostedNodeService>());
+        return services;
+    }
+
+    private static async ValueTask<Nothing> WithoutResultAsync(Task handling)
+    {
+        await handling.ConfigureAwait(false);
+        return default;
+    }
+}

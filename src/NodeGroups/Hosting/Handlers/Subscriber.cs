@@ -1,0 +1,130 @@
+using System.Diagnostics;
+using System.Diagnostics.CodeAnalysis;
+using Microsoft.Extensions.DependencyInjection;
+using NodeGroups.Delivery;
+
+namespace NodeGroups.Runtime;
+
+/// <summary>One call of <c>AddNodeGroupsSubscriber</c>.</summary>
+/// <param name="topic">The topic's name.</param>
+/// <param name="group">The group.</param>
+/// <param name="service">The subscriber's service.</param>
+internal abstract class SubscriberRegistration(string topic, GroupName group, Type service)
+{
+    public string Topic => topic;
+
+    public GroupName Group => group;
+
+    public Type Service => service;
+
+    /// <summary>Subscribes at once.</summary>
+    /// <returns>A function that passes the messages on until its token is cancelled or the node stops. It never
+    /// fails.</returns>
+    public abstract Func<CancellationToken, Task> Subscribe(NodeContext context, ApplicationScopes scopes);
+}
+
+/// <inheritdoc cref="SubscriberRegistration"/>
+internal sealed class SubscriberRegistration<TService, T>(
+    Topic<T> topic, Func<TService, Rumor<T>, CancellationToken, Task> receive, SubscriberOptions<TService> options)
+    : SubscriberRegistration(topic.Name, options.Group, typeof(TService))
+    where TService : notnull
+{
+    public override Func<CancellationToken, Task> Subscribe(NodeContext context, ApplicationScopes scopes)
+    {
+        ReaderPressure pressure =
+            context.Groups.GetOrAdd(Group).GetPressure(context.Runtime, context.Options.Gossip, context.Options.TimeProvider);
+        Subscription<T> subscription = new(context.Subscriptions, Group, topic, new SubscriptionOptions(), pressure) { IsSubscriber = true };
+        context.Subscriptions.Add(subscription);
+        return new Subscriber<TService, T>(subscription, receive, options, context, scopes).RunAsync;
+    }
+}
+
+/// <summary>Passes the messages and losses of a subscription to a service, one at a time and each in a scope of its
+/// own.</summary>
+[SuppressMessage("Design", "CA1001", Justification = "The semaphore has no handle.")]
+internal sealed class Subscriber<TService, T>(
+    Subscription<T> subscription,
+    Func<TService, Rumor<T>, CancellationToken, Task> receive,
+    SubscriberOptions<TService> options,
+    NodeContext context,
+    ApplicationScopes scopes)
+    where TService : notnull
+{
+    private readonly SemaphoreSlim _turn = new(1);
+    private readonly SubscriberDiagnostics _diagnostics = new(context, subscription.Topic.Name, typeof(TService));
+
+    public async Task RunAsync(CancellationToken stop)
+    {
+        await Task.WhenAll(
+            context.Loops.RunAsync("reporting the losses of a subscriber", () => ReportLossesAsync(stop), stop),
+            context.Loops.RunAsync("running a subscriber", () => ReadAsync(stop), stop)).ConfigureAwait(false);
+
+        // Unread messages must not hold publishers while the node stops.
+        await subscription.DisposeAsync().ConfigureAwait(false);
+    }
+
+    private async Task ReadAsync(CancellationToken stop)
+    {
+        await foreach (Rumor<T> message in subscription.WithCancellation(stop).ConfigureAwait(false))
+        {
+            if (options.IncludesHistory || !message.IsHistory)
+            {
+                await ReceiveAsync(message, stop).ConfigureAwait(false);
+            }
+        }
+    }
+
+    /// <summary>A method of its own, so that no activity stays current for the next message.</summary>
+    private async Task ReceiveAsync(Rumor<T> message, CancellationToken stop)
+    {
+        Activity? activity = Traces.StartSubscriber(subscription.Topic.Name, message.Id, message.TraceContext);
+        if (await CallAsync(receive, message, stop).ConfigureAwait(false) is { } exception)
+        {
+            _diagnostics.OnMessageFailed(message.Id, exception);
+            Traces.End(activity, exception);
+        }
+        else
+        {
+            Traces.End(activity);
+        }
+    }
+
+    private async Task ReportLossesAsync(CancellationToken stop)
+    {
+        await foreach (LossReport report in subscription.WatchLossAsync(stop).ConfigureAwait(false))
+        {
+            _diagnostics.OnLoss(report);
+            if (options.OnLoss is { } onLoss && await CallAsync(onLoss, report, stop).ConfigureAwait(false) is { } exception)
+            {
+                _diagnostics.OnLossFailed(exception);
+            }
+        }
+    }
+
+    /// <returns>The exception of the application's code; null if there was none, or only the stop has caused it.</returns>
+    private async ValueTask<Exception?> CallAsync<TArgument>(
+        Func<TService, TArgument, CancellationToken, Task> function, TArgument argument, CancellationToken stop)
+    {
+        await _turn.WaitAsync(CancellationToken.None).ConfigureAwait(false);
+        try
+        {
+            if (!stop.IsCancellationRequested && scopes.TryCreate() is { } scope)
+            {
+                await using (scope.ConfigureAwait(false))
+                {
+                    await function(scope.ServiceProvider.GetRequiredService<TService>(), argument, stop).ConfigureAwait(false);
+                }
+            }
+
+            return null;
+        }
+        catch (Exception exception)
+        {
+            return exception is OperationCanceledException && stop.IsCancellationRequested ? null : exception;
+        }
+        finally
+        {
+            _turn.Release();
+        }
+    }
+}

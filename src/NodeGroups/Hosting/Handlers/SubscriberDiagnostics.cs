@@ -1,0 +1,65 @@
+using Microsoft.Extensions.Logging;
+using NodeGroups.Delivery;
+using NodeGroups.Transport;
+
+namespace NodeGroups.Runtime;
+
+/// <summary>The log lines and metrics of one subscriber: 1220 to 1229. Never throws. Thread-safe.</summary>
+internal sealed partial class SubscriberDiagnostics
+{
+    private readonly NodeRuntime _runtime;
+    private readonly ILogger _logger;
+    private readonly RateLimitedLog _lines;
+    private readonly string _topic;
+    private readonly string _service;
+
+    public SubscriberDiagnostics(NodeContext context, string topic, Type service)
+    {
+        _runtime = context.Runtime;
+        _logger = context.Logger;
+        _topic = topic;
+        _service = ExceptionText.NameOf(service);
+        _lines = new RateLimitedLog(context.Options.TimeProvider, count => LogLeftOut(_logger, count, _service, _topic));
+    }
+
+    public void OnMessageFailed(RumorId message, Exception exception)
+    {
+        RuntimeDiagnostics.SubscriberFailed(_runtime.MetricTag, _topic);
+        if (_lines.TryAcquire())
+        {
+            LogMessageFailed(_logger, _service, _topic, message, exception);
+        }
+    }
+
+    public void OnLossFailed(Exception exception)
+    {
+        RuntimeDiagnostics.SubscriberFailed(_runtime.MetricTag, _topic);
+        if (_lines.TryAcquire())
+        {
+            LogLossFailed(_logger, _service, _topic, exception);
+        }
+    }
+
+    /// <summary>The node counts these, and logs the other causes of a report itself.</summary>
+    public void OnLoss(LossReport report)
+    {
+        if (report.Dropped + report.Lost > 0 && _lines.TryAcquire())
+        {
+            LogLoss(_logger, _service, _topic, report.Dropped, report.Lost);
+        }
+    }
+
+    [LoggerMessage(1220, LogLevel.Error, "The subscriber {Service} of topic {Topic} threw at message {Message}, and continues with the next.")]
+    private static partial void LogMessageFailed(ILogger logger, string service, string topic, RumorId message, Exception exception);
+
+    [LoggerMessage(1221, LogLevel.Error, "OnLoss of the subscriber {Service} of topic {Topic} threw.")]
+    private static partial void LogLossFailed(ILogger logger, string service, string topic, Exception exception);
+
+    [LoggerMessage(1222, LogLevel.Warning,
+        "The subscriber {Service} of topic {Topic} has missed messages: {Dropped} because it is too slow, and up to {Lost} that "
+        + "never reached this node.")]
+    private static partial void LogLoss(ILogger logger, string service, string topic, long dropped, long lost);
+
+    [LoggerMessage(1223, LogLevel.Warning, "Left out {Count} lines about the subscriber {Service} of topic {Topic}.")]
+    private static partial void LogLeftOut(ILogger logger, long count, string service, string topic);
+}

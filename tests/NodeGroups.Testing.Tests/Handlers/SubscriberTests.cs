@@ -1,0 +1,205 @@
+using System.Diagnostics;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
+using NodeGroups.Delivery;
+
+namespace NodeGroups.Testing.Tests;
+
+/// <summary>The subscribers of <c>AddNodeGroupsSubscriber</c>, from the application's start to its stop.</summary>
+internal sealed class SubscriberTests
+{
+    [Test]
+    public Task Subscribers_should_each_get_all_in_order_and_survive_an_exception() => TestCluster.RunAsync(1, static async cluster =>
+    {
+        INode publisher = (await cluster.StartAsync("publisher")).Node;
+        List<string> second = [];
+        TestHost web = await cluster.StartAsync("web", host => AddDesk(host).AddNodeGroupsSubscriber(
+            Desk.News, (INode _, Rumor<string> news, CancellationToken _) => Task.Run(() => second.Add(news.Value), CancellationToken.None)));
+
+        await publisher.All.GossipAsync(Desk.News, "slow");
+        RumorId bad = await publisher.All.GossipAsync(Desk.News, "bad");
+        await publisher.All.GossipAsync(Desk.News, "next");
+        await cluster.DelayAsync(Seconds(1));
+        Assert.That(second, Is.EqualTo(["slow", "bad", "next"]));
+        await cluster.DelayAsync(Seconds(5));
+
+        Assert.That(web.Get<List<string>>(), Is.EqualTo(["slow", "slow done", "disposed", "bad", "disposed", "next", "disposed"]));
+        Assert.That(cluster.Transcript, Has.One.Contains($"The subscriber Desk of topic news threw at message {bad}"));
+        Assert.That(web.IsRunning, Is.True);
+    });
+
+    [Test]
+    public Task Subscriber_should_get_what_came_during_the_start_and_leave_all_to_the_first_subscription(
+        [Values] bool includesHistory, [Values("all", "orders")] string group) =>
+        TestCluster.RunAsync(1, (includesHistory, group), static async (cluster, arguments) =>
+        {
+            INode publisher = (await cluster.StartAsync("publisher")).Node;
+            IGroup published = arguments.Item2 == "all" ? publisher.All : await publisher.JoinAsync(arguments.Item2);
+            await published.GossipAsync(Desk.News, "history");
+            await cluster.DelayAsync(Seconds(1));
+            Task<TestHost> starting = cluster.StartAsync("web", host =>
+            {
+                AddDesk(host, options => (options.IncludesHistory, options.Group) = arguments);
+                Desk.WarmUp(host, seconds: 5);
+            });
+            await cluster.DelayAsync(Seconds(2));
+            await published.GossipAsync(Desk.News, "early");
+            await cluster.DelayAsync(Seconds(1));
+            Assert.That(Desk.JournalOf(cluster.Hosts[1]), Is.Empty);
+
+            TestHost web = await starting;
+            await published.GossipAsync(Desk.News, "late");
+            await cluster.DelayAsync(Seconds(1));
+            await using ISubscription<string> first = web.Node.Groups.Find(arguments.Item2)!.Subscribe(Desk.News);
+
+            Assert.That(Desk.JournalOf(web), Is.EqualTo(arguments.Item1 ? ["history", "early", "late"] : new[] { "early", "late" }));
+            Assert.That(
+                await first.Take(3).Select(static news => (news.Value, news.IsHistory)).ToArrayAsync(),
+                Is.EqualTo([("history", true), ("early", false), ("late", false)]));
+        });
+
+    [Test]
+    public Task What_a_cut_has_delayed_should_be_no_history_and_what_it_has_lost_should_be_reported_between_messages() =>
+        TestCluster.RunAsync(1, static async cluster =>
+        {
+            TestHost publisher = await cluster.StartAsync("publisher");
+            TestHost web = await cluster.StartAsync("web", static host => AddDesk(host, static options =>
+                options.OnLoss = static (desk, report, stop) => desk.WriteAsync(report.Lost > 0 ? "slow loss" : "bad", stop)));
+            await cluster.DelayAsync(Seconds(5));
+            cluster.Cut(publisher, web);
+            await publisher.Node.All.GossipAsync(Desk.News, "lost");
+            await cluster.DelayAsync(Seconds(70));
+            await publisher.Node.All.GossipAsync(Desk.News, "slow news");
+            await cluster.DelayAsync(Seconds(10));
+
+            cluster.Heal();
+            await cluster.DelayAsync(Seconds(40));
+
+            Assert.That(
+                Desk.JournalOf(web).Where(static line => line != "bad"),
+                Is.EqualTo(["slow loss", "slow loss done", "slow news", "slow news done"])
+                    .Or.EqualTo(new[] { "slow news", "slow news done", "slow loss", "slow loss done" }));
+            Assert.That(cluster.Transcript, Has.One.Contains("0 because it is too slow, and up to 1 that never reached this node"));
+            Assert.That(cluster.Transcript, Has.Some.Contains("OnLoss of the subscriber Desk of topic news threw."));
+        });
+
+    [Test]
+    [Category("Slow")]
+    public Task Slow_subscriber_should_report_its_drops_unless_its_group_holds_publishers([Values] bool holds) =>
+        TestCluster.RunAsync(1, holds, static async (cluster, holds) =>
+        {
+            const int Count = 140_000;
+            GroupOptions options = new() { SlowReceivers = holds ? SlowReceiverPolicy.HoldPublishers : default };
+            IGroup orders = await (await cluster.StartAsync("publisher")).Node.JoinAsync("orders", options);
+            long received = 0;
+            long dropped = 0;
+            TestHost web = await cluster.StartAsync("web", host => host.Services.AddNodeGroupsSubscriber(
+                Desk.News,
+                (TimeProvider time, Rumor<string> _, CancellationToken stop) => ++received % 100 == 0 ? Task.Delay(Seconds(0.1), time, stop) : Task.CompletedTask,
+                subscriber =>
+                {
+                    subscriber.Group = "orders";
+                    subscriber.OnLoss = (_, report, _) => Task.FromResult(dropped += report.Dropped);
+                }));
+
+            // The options come after the subscriber's own join.
+            await web.Node.JoinAsync("orders", options);
+            await orders.WaitForMembersAsync(2);
+            for (int i = 0; i < Count; i++)
+            {
+                await orders.GossipAsync(Desk.News, "");
+            }
+
+            await cluster.UntilAsync(() => received + dropped == Count);
+            Assert.That(dropped, holds ? Is.Zero : Is.Positive);
+        });
+
+    [Test]
+    public Task Stop_should_cancel_a_subscriber_and_wait_for_it_before_the_node_leaves() => TestCluster.RunAsync(1, static async cluster =>
+    {
+        List<string> steps = [];
+        TestHost web = await cluster.StartAsync("web", host => host.Services.AddNodeGroupsSubscriber(
+            Desk.News, async (INode node, Rumor<string> _, CancellationToken stop) =>
+            {
+                await Task.Delay(Timeout.InfiniteTimeSpan, cluster.Clock, stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+                await cluster.DelayAsync(Seconds(10));
+                steps.Add($"ready: {node.GetHealth().IsReady}");
+                stop.ThrowIfCancellationRequested();
+            }));
+        await web.Node.All.GossipAsync(Desk.News, "first");
+        await web.Node.All.GossipAsync(Desk.News, "second");
+        await cluster.DelayAsync(Seconds(1));
+
+        await cluster.StopAsync(web);
+
+        Assert.That(steps, Is.EqualTo(["ready: True"]));
+        Assert.That(cluster.Transcript, Has.None.Contains("threw"));
+    });
+
+    [Test]
+    public Task Request_should_be_one_trace_with_a_span_on_every_instance([Values("broadcast", "tree")] string strategy, [Values(10, 1_000_000)] int bytes) =>
+        TestCluster.RunAsync(1, (strategy, bytes), static async (cluster, arguments) =>
+        {
+            List<Activity> spans = [];
+            using ActivitySource web = new("web");
+            using ActivityListener listener = new()
+            {
+                ShouldListenTo = static _ => true,
+                Sample = static (ref ActivityCreationOptions<ActivityContext> _) => ActivitySamplingResult.AllDataAndRecorded,
+                ActivityStopped = spans.Add,
+            };
+            ActivitySource.AddActivityListener(listener);
+            for (int i = 0; i < 8; i++)
+            {
+                await cluster.StartAsync($"web{i}", host => AddDesk(host)
+                    .AddNodeGroupsHandler(Desk.Ask, static (Desk _, string text) => "")
+                    .AddNodeGroups(options => options.GroupDefaults = new GroupOptions
+                    {
+                        Strategy = arguments.Item1 == "tree" ? GossipStrategies.Tree() : GossipStrategies.Broadcast,
+                        Fanout = Fanout.Constant(2),
+                    }));
+            }
+
+            await cluster.DelayAsync(Seconds(5));
+            IGroup all = cluster.Hosts[0].Node.All;
+            ActivityTraceId trace;
+            using (Activity request = web.StartActivity("request")!)
+            {
+                trace = request.TraceId;
+                await all.GossipAsync(Desk.News, new string('x', arguments.Item2));
+                await all.GossipCallAsync(Desk.Ask, "traced");
+            }
+
+            await all.GossipAsync(Desk.News, "outside");
+            await cluster.DelayAsync(Seconds(5));
+
+            Activity[] consumers = [.. spans.Where(span => span.Kind == ActivityKind.Consumer && span.TraceId == trace)];
+            Assert.That(consumers.CountBy(static span => span.DisplayName).ToDictionary(), Is.EqualTo(new Dictionary<string, int> { ["process all"] = 8, ["ask"] = 8 }));
+            Assert.That(consumers.Select(static span => span.ParentSpanId), Is.All.AnyOf([.. spans.Where(static span => span.Kind == ActivityKind.Producer).Select(static span => (object)span.SpanId)]));
+            Assert.That(spans.Count(static span => span.DisplayName == "process all" && span.ParentSpanId == default), Is.EqualTo(8));
+        });
+
+    [Test]
+    public Task Trace_that_is_not_recorded_should_not_travel() => TestCluster.RunAsync(1, static async cluster =>
+    {
+        using ActivitySource web = new("web");
+        using ActivityListener listener = new()
+        {
+            ShouldListenTo = static _ => true,
+            Sample = static (ref ActivityCreationOptions<ActivityContext> _) => ActivitySamplingResult.PropagationData,
+        };
+        ActivitySource.AddActivityListener(listener);
+        INode publisher = (await cluster.StartAsync("publisher")).Node;
+        await using ISubscription<string> news = (await cluster.StartAsync("web")).Node.All.Subscribe(Desk.News);
+
+        using (web.StartActivity("request"))
+        {
+            await publisher.All.GossipAsync(Desk.News, "");
+        }
+
+        Assert.That((await news.FirstAsync()).TraceContext, Is.Default);
+    });
+
+    private static IServiceCollection AddDesk(IHostApplicationBuilder host, Action<SubscriberOptions<Desk>>? configure = null) => Desk.AddTo(host)
+        .AddNodeGroupsSubscriber(Desk.News, static (Desk desk, Rumor<string> news, CancellationToken stop) => desk.WriteAsync(news.Value, stop), configure);
+}
