@@ -1,3 +1,4 @@
+using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using NodeGroups.Values;
@@ -26,20 +27,52 @@ public static class SharedConfigurationExtensions
         this IHostApplicationBuilder builder, params string[] sections)
     {
         ArgumentNullException.ThrowIfNull(builder);
+        if (AddSections(builder.Properties, sections) is { } shared)
+        {
+            SharedSettingsProvider provider = new();
+            builder.Configuration.Add(provider);
+            Register(builder.Services, builder.Configuration.Build(), provider, shared);
+        }
+
+        return builder;
+    }
+
+    /// <summary>Does the same for an application on <c>Host.CreateDefaultBuilder</c>, such as one with a <c>Startup</c>
+    /// class.</summary>
+    /// <inheritdoc cref="AddSharedConfiguration(IHostApplicationBuilder, string[])"/>
+    public static IHostBuilder AddSharedConfiguration(this IHostBuilder builder, params string[] sections)
+    {
+        ArgumentNullException.ThrowIfNull(builder);
+        if (AddSections(builder.Properties, sections) is { } shared)
+        {
+            SharedSettingsProvider provider = new();
+            builder.ConfigureAppConfiguration((_, configuration) => configuration.Add(provider));
+            builder.ConfigureServices((host, services) => Register(services, (IConfigurationRoot)host.Configuration, provider, shared));
+        }
+
+        return builder;
+    }
+
+    /// <returns>The sections at the first call for a builder, and null at further ones.</returns>
+    private static SharedSections? AddSections(IDictionary<object, object> properties, string[] sections)
+    {
         SharedSections.ThrowIfInvalid(sections);
-        if (builder.Properties.TryGetValue(typeof(SharedSections), out object? earlier))
+        if (properties.TryGetValue(typeof(SharedSections), out object? earlier))
         {
             ((SharedSections)earlier).Add(sections);
-            return builder;
+            return null;
         }
 
         SharedSections shared = new();
         shared.Add(sections);
-        builder.Properties[typeof(SharedSections)] = shared;
+        properties[typeof(SharedSections)] = shared;
+        return shared;
+    }
 
-        SharedSettingsProvider provider = new(builder.Configuration.Build());
-        builder.Configuration.Add(provider);
-        IServiceCollection registrations = builder.Services;
+    private static void Register(
+        IServiceCollection registrations, IConfigurationRoot configuration, SharedSettingsProvider provider, SharedSections shared)
+    {
+        provider.Root = configuration;
         TrialOptions.Register(registrations, provider);
         registrations.AddHostedService(services =>
         {
@@ -48,6 +81,5 @@ public static class SharedConfigurationExtensions
             return new SharedSettingsService(
                 services, shared, provider, () => new SettingTrial(provider, options, flags));
         });
-        return builder;
     }
 }

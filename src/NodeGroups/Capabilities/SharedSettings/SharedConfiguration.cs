@@ -2,7 +2,7 @@ using System.Text.Json;
 
 namespace NodeGroups.Values;
 
-/// <summary>Names the settings that <see cref="SharedConfigurationExtensions.AddSharedConfiguration"/>
+/// <summary>Names the settings that <c>AddSharedConfiguration</c>
 /// follows.</summary>
 public static class SharedConfiguration
 {

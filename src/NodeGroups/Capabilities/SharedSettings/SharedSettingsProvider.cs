@@ -13,16 +13,14 @@ internal sealed class SharedSettingsProvider : ConfigurationProvider, IConfigura
     private volatile Trial? _trial;
     private volatile CompletedLayer? _completed;
 
-    /// <param name="root">The configuration to which this provider is added.</param>
-    public SharedSettingsProvider(IConfigurationRoot root)
+    public SharedSettingsProvider()
     {
-        Root = root;
-
         // That library reads Data by reflection, and keeps the object. So it has to be a view that knows of trials.
         Data = new SettingDataView(ReadWholeFlags, path => OwnTrial?.Reads?.Texts.Add(path));
     }
 
-    public IConfigurationRoot Root { get; }
+    /// <summary>Gets or sets the configuration to which this provider was added. It is set before the first setting.</summary>
+    public IConfigurationRoot Root { get; set; } = new ConfigurationRoot([]);
 
     /// <summary>Gets whether this thread is within <see cref="Pretend"/>.</summary>
     public bool IsOnTrial => OwnTrial is not null;
