@@ -22,6 +22,7 @@ internal sealed partial class CacheReports
     private bool _hasLoggedUnsent;
     private bool _hasLoggedStop;
     private bool _hasLoggedKeptFill;
+    private bool _hasLoggedFormat;
 
     public CacheReports(string name, Func<string?> nodeName, ILoggerFactory? loggers, IMeterFactory? meters)
     {
@@ -104,6 +105,14 @@ internal sealed partial class CacheReports
         OnDropped(notices, DropReasons.Stopped);
     }
 
+    public void OnUnknownFormat(int version)
+    {
+        if (IsFirst(ref _hasLoggedFormat))
+        {
+            LogUnknownFormat(Logger, Name, version);
+        }
+    }
+
     public void OnLoopFailed(string what, Exception exception) => LogLoopFailed(Logger, Name, what, exception);
 
     private static bool IsFirst(ref bool hasLogged) => !Interlocked.Exchange(ref hasLogged, true);
@@ -137,6 +146,11 @@ internal sealed partial class CacheReports
         "The cache {Cache} could not take an outdated value out of its second level, where it stays until it expires. "
         + "Further cases are only counted.")]
     private static partial void LogTakingBackFailed(ILogger logger, string cache, Exception exception);
+
+    [LoggerMessage(1907, LogLevel.Warning,
+        "The second level of the cache {Cache} has an entry in version {Version} of HybridCache's format, whose tags "
+        + "NodeGroups cannot read. After a missed removal of a tag, such entries can stay. Update NodeGroups.HybridCache.")]
+    private static partial void LogUnknownFormat(ILogger logger, string cache, int version);
 
     private void Count(Counter<long> counter, int amount, string tag, string value)
     {

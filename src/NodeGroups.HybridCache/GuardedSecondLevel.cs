@@ -69,6 +69,11 @@ internal class GuardedSecondLevel(
     private ValueTask OnFoundAsync(Load load, ReadOnlySpan<byte> entry, CancellationToken token)
     {
         load.Tags = StoredFormat.ReadTags(entry);
+        if (StoredFormat.HasUnknownVersion(entry))
+        {
+            context.Reports.OnUnknownFormat(entry[1]);
+        }
+
         return refreshTags(load.Tags ?? [], token);
     }
 

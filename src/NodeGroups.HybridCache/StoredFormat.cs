@@ -20,6 +20,9 @@ internal static class StoredFormat
         ? Math.Clamp(BinaryPrimitives.ReadInt64LittleEndian(stored), 0, DateTimeOffset.MaxValue.UtcTicks)
         : null;
 
+    /// <summary>Returns whether an entry has HybridCache's mark, but a version that we cannot read.</summary>
+    public static bool HasUnknownVersion(ReadOnlySpan<byte> entry) => entry is [3, not (1 or 2), ..];
+
     /// <returns>The tags of an entry; null if it ends before them, or has an unknown format.</returns>
     public static string[]? ReadTags(ReadOnlySpan<byte> entry)
     {

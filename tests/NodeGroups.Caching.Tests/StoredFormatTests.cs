@@ -18,6 +18,12 @@ internal sealed class StoredFormatTests
     public void Entry_of_an_unknown_version_should_have_unknown_tags() =>
         Assert.That(StoredFormat.ReadTags([3, 3, .. new byte[30]]), Is.Null);
 
+    [TestCase(3, 2, ExpectedResult = false)]
+    [TestCase(3, 3, ExpectedResult = true)]
+    [TestCase(7, 3, ExpectedResult = false)]
+    public bool Only_an_entry_of_HybridCache_should_count_as_an_unknown_version(byte mark, byte version) =>
+        StoredFormat.HasUnknownVersion([mark, version, 0]);
+
     [Test]
     public void Entry_that_claims_billions_of_tags_should_have_unknown_tags() =>
         Assert.That(StoredFormat.ReadTags([3, 1, .. new byte[13], 0xFF, 0xFF, 0xFF, 0xFF, 0x7F, 3, .. "tea"u8]), Is.Null);
