@@ -1,4 +1,5 @@
 using System.Runtime.CompilerServices;
+using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using NodeGroups.Protocol;
@@ -140,42 +141,38 @@ public sealed partial class TestCluster : IAsyncDisposable
         ArgumentNullException.ThrowIfNull(name);
         ArgumentNullException.ThrowIfNull(create);
         ArgumentNullException.ThrowIfNull(build);
-        setup ??= new TestHostSetup();
-        if (setup.Address is { } address && !NodeOptionsValidator.IsSeed(address))
-        {
-            throw new ArgumentException("The address needs a host and a port, as in 10.0.0.1:7400.", nameof(setup));
-        }
+        return await StartHostAsync(name, Build, setup ?? new TestHostSetup()).ConfigureAwait(false);
 
-        if (!NameRules.IsValid(name))
-        {
-            throw new ArgumentException($"A host's name must have {NodeOptionsValidator.NameRule}.", nameof(name));
-        }
-
-        TestHost host;
-        lock (_lock)
-        {
-            ObjectDisposedException.ThrowIf(_hasEnded, this);
-            if (Array.Exists(_hosts, other => other.Name == name))
-            {
-                throw new ArgumentException(
-                    $"There is a host {name} already. Choose another name, or call RestartAsync.", nameof(name));
-            }
-
-            ThrowIfInUse(setup.Address);
-            host = new TestHost(_world, name, Build, setup);
-            _hosts = [.. _hosts, host];
-        }
-
-        _world.Log($"start {name}");
-        await StartProcessAsync(host).ConfigureAwait(false);
-        return host;
-
-        IHost Build(Action<IHostApplicationBuilder> addSurroundings)
+        Task<IHost> Build(Action<IServiceCollection> addSurroundings)
         {
             TBuilder builder = create();
-            addSurroundings(builder);
-            return build(builder);
+            addSurroundings(builder.Services);
+            return Task.FromResult(build(builder));
         }
+    }
+
+    /// <summary>Starts a host that runs an application's own <c>Program.cs</c>, unchanged.</summary>
+    /// <typeparam name="TProgram">Any type of the application's assembly, such as <c>Program</c>.</typeparam>
+    /// <param name="name">The name of the host and of its node.</param>
+    /// <param name="configure">Changes the application's services after its own registrations, as for fakes.</param>
+    /// <param name="arguments">Arguments for its command line, such as <c>--ConnectionStrings:Shop=…</c>.</param>
+    /// <param name="setup">The host's address, and whether it keeps its seed nodes; null for the defaults.</param>
+    /// <returns>The host, once its node has joined and its hosted services have started.</returns>
+    /// <remarks>Its <c>Main</c> runs up to the start of its host, and again for each restart. That start throws
+    /// <see cref="HostAbortedException"/> into the program, and the cluster runs the host. The environment is
+    /// <c>Development</c>, and the content root is the folder of the tests. A web application runs on the server of the
+    /// package <c>Microsoft.AspNetCore.TestHost</c>, which the tests must have.</remarks>
+    /// <exception cref="ArgumentException">The name or the address is not valid, another host has the name, or the assembly
+    /// is no program.</exception>
+    /// <exception cref="InvalidOperationException">The program has ended without starting a host, or the process of another
+    /// host has the address.</exception>
+    /// <exception cref="OperationCanceledException">The host was crashed, killed or stopped meanwhile.</exception>
+    public async Task<TestHost> StartAsync<TProgram>(
+        string name, Action<IServiceCollection>? configure = null, IEnumerable<string>? arguments = null, TestHostSetup? setup = null)
+    {
+        ArgumentNullException.ThrowIfNull(name);
+        ProgramApplication program = new(typeof(TProgram).Assembly, arguments ?? [], configure);
+        return await StartHostAsync(name, program.BuildAsync, setup ?? new TestHostSetup()).ConfigureAwait(false);
     }
 
     /// <summary>Stops a host in order: its services stop, and its node leaves the cluster. A paused host stops when it
@@ -295,6 +292,38 @@ public sealed partial class TestCluster : IAsyncDisposable
     {
         _hasEnded = true;
         Array.ForEach(_hosts, static host => host.Process?.Die(PeerSignal.None));
+    }
+
+    private async Task<TestHost> StartHostAsync(string name, HostApplication application, TestHostSetup setup)
+    {
+        if (setup.Address is { } address && !NodeOptionsValidator.IsSeed(address))
+        {
+            throw new ArgumentException("The address needs a host and a port, as in 10.0.0.1:7400.", nameof(setup));
+        }
+
+        if (!NameRules.IsValid(name))
+        {
+            throw new ArgumentException($"A host's name must have {NodeOptionsValidator.NameRule}.", nameof(name));
+        }
+
+        TestHost host;
+        lock (_lock)
+        {
+            ObjectDisposedException.ThrowIf(_hasEnded, this);
+            if (Array.Exists(_hosts, other => other.Name == name))
+            {
+                throw new ArgumentException(
+                    $"There is a host {name} already. Choose another name, or call RestartAsync.", nameof(name));
+            }
+
+            ThrowIfInUse(setup.Address);
+            host = new TestHost(_world, name, application, setup);
+            _hosts = [.. _hosts, host];
+        }
+
+        _world.Log($"start {name}");
+        await StartProcessAsync(host).ConfigureAwait(false);
+        return host;
     }
 
     private Task StartProcessAsync(TestHost host)

@@ -13,6 +13,7 @@ internal static class HousekeepingTimers
         "Microsoft.AspNetCore.SignalR.Core", // limits handshakes
         "Microsoft.AspNetCore.Http.Connections.Client", // limits the closing of a connection
         "Microsoft.AspNetCore.SignalR.Client.Core", // limits handshakes, and pings
+        "OpenTelemetry", // looks for a file that switches its own diagnostics on
     ];
 
     /// <summary>Returns whether this thread is starting such a timer.</summary>

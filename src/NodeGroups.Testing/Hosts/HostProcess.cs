@@ -30,7 +30,7 @@ internal sealed class HostProcess
     private readonly ProcessNetwork _network;
     private readonly DiskAccess _disk;
     private readonly TranscriptLoggers _loggers;
-    private readonly IHost _host;
+    private readonly Task<IHost> _building;
     private readonly TaskCompletionSource _died = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly TaskCompletionSource _stopRequested = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly TaskCompletionSource _started = new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -54,10 +54,11 @@ internal sealed class HostProcess
         _network = new ProcessNetwork(world.Network, plan.Endpoint);
         _disk = new DiskAccess(plan.Disk, _clock, plan.Random.Split("disk"));
         _loggers = new TranscriptLoggers(world.Transcript, plan.Name);
-        _host = plan.Application(builder => AddSurroundings(builder, plan));
+        _building = plan.Application(services => AddSurroundings(services, plan));
     }
 
-    public IServiceProvider Services => _host.Services;
+    /// <summary>Gets the application's services; null until it has been built.</summary>
+    public IServiceProvider? Services => _building.IsCompletedSuccessfully ? _building.Result.Services : null;
 
     /// <summary>Gets whether the application has started, and has neither died nor been asked to stop.</summary>
     public bool IsRunning => _started.Task.IsCompletedSuccessfully && !HasDied && !_stopRequested.Task.IsCompleted;
@@ -135,28 +136,28 @@ internal sealed class HostProcess
     }
 
     /// <summary>Sets clock, network, disk and log, after the application's registrations so that they win.</summary>
-    private void AddSurroundings(IHostApplicationBuilder builder, HostPlan plan)
+    private void AddSurroundings(IServiceCollection services, HostPlan plan)
     {
         HostPlatform platform = new(_clock, plan.Random, _disk, _world, plan.Endpoint);
 
         // The console's logger has a thread of its own.
-        if (builder.Services.FirstOrDefault(static one => one.ImplementationType == typeof(ConsoleLoggerProvider)) is { } console)
+        if (services.FirstOrDefault(static one => one.ImplementationType == typeof(ConsoleLoggerProvider)) is { } console)
         {
-            builder.Services.Remove(console);
+            services.Remove(console);
         }
 
-        builder.Logging.AddProvider(_loggers);
-        builder.Services.PostConfigure<MemoryCacheOptions>(options => options.Clock ??= new CacheClock(_clock));
-        builder.Services.PostConfigure<MemoryDistributedCacheOptions>(options => options.Clock ??= new CacheClock(_clock));
-        builder.Services.RemoveAll<TimeProvider>().AddSingleton<TimeProvider>(_clock);
-        builder.Services.RemoveAll<IHostLifetime>().AddSingleton<IHostLifetime, NoLifetime>();
-        builder.Services.AddSingleton(new StartPlan
+        services.AddSingleton<ILoggerProvider>(_loggers);
+        services.PostConfigure<MemoryCacheOptions>(options => options.Clock ??= new CacheClock(_clock));
+        services.PostConfigure<MemoryDistributedCacheOptions>(options => options.Clock ??= new CacheClock(_clock));
+        services.RemoveAll<TimeProvider>().AddSingleton<TimeProvider>(_clock);
+        services.RemoveAll<IHostLifetime>().AddSingleton<IHostLifetime, NoLifetime>();
+        services.AddSingleton(new StartPlan
         {
             Platform = platform,
             KnowsRunningMembers = plan.Seeds is not null,
             FindShutdownTimeout = () => _stopLimit,
         });
-        builder.Services.PostConfigure<HostOptions>(options =>
+        services.PostConfigure<HostOptions>(options =>
         {
             // The host would measure these with real timers.
             (_startLimit, options.StartupTimeout) = (options.StartupTimeout, Timeout.InfiniteTimeSpan);
@@ -164,7 +165,7 @@ internal sealed class HostProcess
             _stopsOnException =
                 options.BackgroundServiceExceptionBehavior is BackgroundServiceExceptionBehavior.StopHost;
         });
-        builder.Services.AddNodeGroups(options =>
+        services.AddNodeGroups(options =>
         {
             options.Name = plan.Name;
             options.TimeProvider = _clock;
@@ -189,16 +190,28 @@ internal sealed class HostProcess
     /// process that is paused or dead takes none of these steps.</summary>
     private async Task LiveAsync()
     {
-        IHostApplicationLifetime lifetime = Services.GetRequiredService<IHostApplicationLifetime>();
-        CancellationTokenRegistration following = lifetime.ApplicationStopping.Register(OnStopping);
+        IHost host;
+        try
+        {
+            host = await _building.ConfigureAwait(false);
+        }
+        catch (Exception exception)
+        {
+            Exit(failure: null);
+            _started.SetException(exception);
+            return;
+        }
+
+        IHostApplicationLifetime lifetime = host.Services.GetRequiredService<IHostApplicationLifetime>();
+        CancellationTokenRegistration following = lifetime.ApplicationStopping.Register(() => OnStopping(host));
         Task stopping = SignalStopAsync(lifetime);
-        ExceptionDispatchInfo? startFailure = await TryAsync(StartHostAsync, _startLimit).ConfigureAwait(false);
+        ExceptionDispatchInfo? startFailure = await TryAsync(token => StartHostAsync(host, token), _startLimit).ConfigureAwait(false);
         ExceptionDispatchInfo? failure = null;
         if (startFailure is null)
         {
             _started.SetResult();
             await stopping.ConfigureAwait(false);
-            failure = await TryAsync(_host.StopAsync, _stopLimit).ConfigureAwait(false);
+            failure = await TryAsync(host.StopAsync, _stopLimit).ConfigureAwait(false);
         }
         else if (startFailure.SourceException is OperationCanceledException && _stopRequested.Task.IsCompleted)
         {
@@ -209,8 +222,16 @@ internal sealed class HostProcess
         // After a start that has failed, the disposal cancels services, which the host takes for their failure.
         following.Unregister();
         ExceptionDispatchInfo? disposalFailure = await TryAsync(
-            _ => ((IAsyncDisposable)_host).DisposeAsync().AsTask(), Timeout.InfiniteTimeSpan).ConfigureAwait(false);
-        failure ??= disposalFailure;
+            _ => ((IAsyncDisposable)host).DisposeAsync().AsTask(), Timeout.InfiniteTimeSpan).ConfigureAwait(false);
+        Exit(failure ?? disposalFailure);
+        if (startFailure is not null)
+        {
+            _started.SetException(startFailure.SourceException);
+        }
+    }
+
+    private void Exit(ExceptionDispatchInfo? failure)
+    {
         _loggers.Mute();
         _sleep.Exit();
         _network.End(PeerSignal.Reset);
@@ -222,16 +243,12 @@ internal sealed class HostProcess
         }
 
         _exited.SetResult(failure);
-        if (startFailure is not null)
-        {
-            _started.SetException(startFailure.SourceException);
-        }
     }
 
-    private async Task StartHostAsync(CancellationToken cancellationToken)
+    private static async Task StartHostAsync(IHost host, CancellationToken cancellationToken)
     {
-        await _host.StartAsync(cancellationToken).ConfigureAwait(false);
-        if (Services.GetRequiredService<AbandonedStart>().HasHappened)
+        await host.StartAsync(cancellationToken).ConfigureAwait(false);
+        if (host.Services.GetRequiredService<AbandonedStart>().HasHappened)
         {
             throw new OperationCanceledException("It waited for the cluster.");
         }
@@ -263,7 +280,7 @@ internal sealed class HostProcess
 
     /// <summary>Follows an application that stops itself. If a service has thrown, the run fails, so that the test
     /// shows the exception and not what is missing afterwards.</summary>
-    private void OnStopping()
+    private void OnStopping(IHost host)
     {
         if (_stopRequested.Task.IsCompleted || HasDied)
         {
@@ -275,7 +292,7 @@ internal sealed class HostProcess
 
         // A service that is cancelled has failed only if the host says so, as the stop itself cancels services, too.
         Exception? logged = _loggers.ServiceFailure;
-        BackgroundService? failed = Services.GetServices<IHostedService>().OfType<BackgroundService>().FirstOrDefault(
+        BackgroundService? failed = host.Services.GetServices<IHostedService>().OfType<BackgroundService>().FirstOrDefault(
             service => service.ExecuteTask is { } task && (task.IsFaulted || (task.IsCanceled && logged is not null)));
         if (failed is not null && _stopsOnException)
         {
