@@ -59,12 +59,12 @@ internal class ClusterHybridCache : HybridCache, ILocalCache, IDisposable
         Func<TState, TContext, CancellationToken, ValueTask<T>> factory,
         HybridCacheEntryOptions? options,
         IEnumerable<string>? tags,
-        CancellationToken cancellationToken) => _reads.GetOrCreateAsync(
+        CancellationToken cancellationToken) => _reads.GetOrCreateAsync<TState, T>(
             key,
             state,
             factory,
             static (factory, state, entryContext, token) =>
-                ((Func<TState, TContext, CancellationToken, ValueTask<T>>)factory)(state, (TContext)entryContext!, token),
+                ((Func<TState, TContext, CancellationToken, ValueTask<T>>)factory)((TState)state!, (TContext)entryContext!, token),
             options,
             tags,
             cancellationToken);

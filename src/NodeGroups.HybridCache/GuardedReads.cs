@@ -4,8 +4,7 @@ using Microsoft.Extensions.Caching.Hybrid;
 namespace NodeGroups.Caching;
 
 /// <summary>Calls the application's factory, which is of either overload of <c>GetOrCreateAsync</c>.</summary>
-internal delegate ValueTask<T> FactoryCall<in TState, T>(
-    Delegate factory, TState state, object? entryContext, CancellationToken token);
+internal delegate ValueTask<T> FactoryCall<T>(Delegate factory, object? state, object? entryContext, CancellationToken token);
 
 /// <summary>Reads through a cache so that the value of a factory which an invalidation has overtaken is not stored, nor
 /// given to a caller who came after the invalidation.</summary>
@@ -23,21 +22,23 @@ internal sealed class GuardedReads(ClusterHybridCache outer, InnerCache inner, C
         string key,
         TState state,
         Delegate factory,
-        FactoryCall<TState, T>? callWithContext,
+        FactoryCall<T>? callWithContext,
         HybridCacheEntryOptions? options,
         IEnumerable<string>? tags,
         CancellationToken token)
     {
         // The tags are enumerated again later.
         tags = tags is null or IReadOnlyCollection<string> ? tags : [.. tags];
-        Read<TState, T> read = new(this, inner.History.Latest, key, tags, state, factory, callWithContext);
+        FactoryCall<T> call = callWithContext ?? (static (factory, state, _, token) =>
+            ((Func<TState, CancellationToken, ValueTask<T>>)factory)((TState)state!, token));
+        Read<T> read = new(this, inner.History.Latest, key, tags, state, factory, call, TakesContext: callWithContext is not null);
         ValueTask<T> reading = StartAsync(read, options, token);
         return reading.IsCompletedSuccessfully ? reading : FinishAsync(reading, read, options, token);
     }
 
-    private ValueTask<T> StartAsync<TState, T>(
-        in Read<TState, T> read, HybridCacheEntryOptions? options, CancellationToken token) =>
-        read.CallWithContext is null
+    private ValueTask<T> StartAsync<T>(
+        in Read<T> read, HybridCacheEntryOptions? options, CancellationToken token) =>
+        !read.TakesContext
             ? inner.Cache.GetOrCreateAsync(
                 read.Key,
                 read,
@@ -54,8 +55,8 @@ internal sealed class GuardedReads(ClusterHybridCache outer, InnerCache inner, C
                 read.Tags,
                 token);
 
-    private async ValueTask<T> FinishAsync<TState, T>(
-        ValueTask<T> reading, Read<TState, T> read, HybridCacheEntryOptions? options, CancellationToken token)
+    private async ValueTask<T> FinishAsync<T>(
+        ValueTask<T> reading, Read<T> read, HybridCacheEntryOptions? options, CancellationToken token)
     {
         while (true)
         {
@@ -85,7 +86,7 @@ internal sealed class GuardedReads(ClusterHybridCache outer, InnerCache inner, C
         s_uncached);
 
     /// <summary>It must not be <c>async</c>; see <see cref="Load"/>.</summary>
-    private ValueTask<T> FillAsync<TState, T>(in Read<TState, T> read, object? entryContext, CancellationToken token)
+    private ValueTask<T> FillAsync<T>(in Read<T> read, object? entryContext, CancellationToken token)
     {
         // HybridCache runs the factory for a null key, and stores nothing.
         if (read.Key is null)
@@ -101,8 +102,8 @@ internal sealed class GuardedReads(ClusterHybridCache outer, InnerCache inner, C
         return GuardAsync(read, load.MakeCurrent(), entryContext, token);
     }
 
-    private async ValueTask<T> GuardAsync<TState, T>(
-        Read<TState, T> read, Load load, object? entryContext, CancellationToken token)
+    private async ValueTask<T> GuardAsync<T>(
+        Read<T> read, Load load, object? entryContext, CancellationToken token)
     {
         T value;
         bool isOvertaken;
@@ -121,18 +122,19 @@ internal sealed class GuardedReads(ClusterHybridCache outer, InnerCache inner, C
 
     /// <summary>One call. <c>Number</c> is that of the last invalidation before it. Both overloads use this type, since
     /// calls that share a factory must agree on the type of its state.</summary>
-    private readonly record struct Read<TState, T>(
+    /// <remarks>It must not have the type of the caller's state. Our own cache could be the inner one, so that type would
+    /// grow without end, and the native compiler then refuses this whole assembly.</remarks>
+    private readonly record struct Read<T>(
         GuardedReads Owner,
         long Number,
         string Key,
         IEnumerable<string>? Tags,
-        TState State,
+        object? State,
         Delegate Factory,
-        FactoryCall<TState, T>? CallWithContext)
+        FactoryCall<T> Call,
+        bool TakesContext)
     {
-        public ValueTask<T> RunFactoryAsync(object? entryContext, CancellationToken token) => CallWithContext is null
-            ? ((Func<TState, CancellationToken, ValueTask<T>>)Factory)(State, token)
-            : CallWithContext(Factory, State, entryContext, token);
+        public ValueTask<T> RunFactoryAsync(object? entryContext, CancellationToken token) => Call(Factory, State, entryContext, token);
     }
 
     /// <summary>Carries a value past the cache.</summary>
