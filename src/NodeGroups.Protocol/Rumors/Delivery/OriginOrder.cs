@@ -153,7 +153,7 @@ internal sealed class OriginOrder(GroupScope group, OriginLog log, WaitingRumors
         {
             group.Effects.Deliver(new RumorSlice(whole));
         }
-        else if (description.Sequence > log.History)
+        else if (description.Sequence > log.History && !description.IsHistory)
         {
             group.Effects.Lose(description.Origin, new SequenceRange(description.Sequence, description.Sequence));
         }
