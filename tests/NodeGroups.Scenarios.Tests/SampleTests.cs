@@ -42,6 +42,16 @@ internal sealed class SampleTests
     }
 
     [Test]
+    public async Task Every_integration_should_work_on_the_newest_extensions_and_in_a_job_that_just_returns()
+    {
+        using SampleProgram program = new("EveryIntegration");
+
+        (int exitCode, string output) = await program.EndAsync(Token);
+
+        Assert.That((exitCode, output.Contains("All work.", StringComparison.Ordinal)), Is.EqualTo((0, true)), output);
+    }
+
+    [Test]
     public async Task Standalone_node_should_run_until_its_input_ends()
     {
         using SampleProgram program = new("StandaloneNode", "--stdin", "watch");
