@@ -3,6 +3,7 @@ using System.CommandLine.Help;
 using NodeGroups.Benchmarks.Backplanes;
 using NodeGroups.Benchmarks.Brokers;
 using NodeGroups.Benchmarks.Caches;
+using NodeGroups.Benchmarks.Calls;
 using NodeGroups.Benchmarks.Carriers;
 using NodeGroups.Benchmarks.Links;
 using NodeGroups.Benchmarks.Peers;
@@ -23,6 +24,7 @@ internal static class BenchmarkCommands
         SessionServer.Create(),
         EvictionCommand.Create(),
         PeerCommand.Create(),
+        HandlersCommand.Create(),
         ValuesCommand.Create(),
         CachesCommand.Create(),
         HubsCommand.Create(),
