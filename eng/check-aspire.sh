@@ -1,7 +1,8 @@
 #!/usr/bin/env bash
 # Starts a built Aspire app host at free ports, and waits until a page of its project has greetings of three replicas.
-# With --traces, the dashboard must then have a trace of NodeGroups.
-# Usage: eng/check-aspire.sh APPHOST.dll PATH [--traces]
+# With --traces, the dashboard must then have one trace in which each replica has processed a message. That needs jq.
+# With PICTURE, Chromium takes a picture of that trace.
+# Usage: eng/check-aspire.sh APPHOST.dll PATH [--traces [PICTURE]]
 set -euo pipefail
 
 ports=()
@@ -19,15 +20,34 @@ ASPNETCORE_URLS=$dashboard ASPIRE_DASHBOARD_OTLP_ENDPOINT_URL=http://127.0.0.1:$
 host=$!
 trap 'kill "$host"; wait "$host"' EXIT
 
-# await_lines COUNT PATTERN URL: waits until so many lines of the answer match, for as long as the app host runs.
-await_lines() {
+# await COMMAND...: repeats a command until it succeeds, for as long as the app host runs.
+await() {
   local deadline=$((SECONDS + 180))
-  until [ "$(curl --silent --max-time 10 "$3" | grep -c -- "$2")" -ge "$1" ]; do
+  until "$@"; do
     kill -0 "$host"
-    [ "$SECONDS" -lt "$deadline" ] || { echo "$3 has fewer than $1 lines with '$2'."; return 1; }
+    [ "$SECONDS" -lt "$deadline" ] || { echo "$1 has never succeeded."; return 1; }
     sleep 0.5
   done
 }
 
-await_lines 3 '^Hello ' "$page"
-[ "${3-}" != --traces ] || await_lines 1 '"name": *"NodeGroups"' "$dashboard/api/telemetry/traces"
+has_three_greetings() {
+  [ "$(curl --silent --max-time 10 "$page" | grep -c '^Hello ')" -ge 3 ]
+}
+
+# Sets trace to the id of the latest trace that has the request, and a subscriber's span from each replica.
+find_trace() {
+  trace=$(curl --silent --max-time 10 "$dashboard/api/telemetry/traces" | jq -er '
+    [.data.resourceSpans[] | .resource as $replica | .scopeSpans[].spans[] | . + { $replica }]
+    | group_by(.traceId)
+    | map(select(any(.name | endswith("HttpRequestIn")) and (map(select(.name == "process all").replica) | unique | length) == 3))
+    | max_by(.[0].startTimeUnixNano)[0].traceId')
+}
+
+await has_three_greetings
+[ "${3-}" = --traces ] || exit 0
+
+# A first request mostly shows the compiler at work. The replicas export their spans every few seconds.
+[ -z "${4-}" ] || { for _ in 1 2 3; do has_three_greetings; done; sleep 10; }
+await find_trace
+[ -z "${4-}" ] || "${NODEGROUPS_BROWSER:-chromium}" --headless --no-sandbox --disable-gpu --disable-background-networking \
+  --disable-component-update --hide-scrollbars --window-size=1100,620 --timeout=10000 --screenshot="$4" "$dashboard/traces/detail/$trace"

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Uses the packed NodeGroups.Testing in new test projects outside the tree. Each runs the first test of docs/testing.md,
-# the unchanged GreeterService of samples/HostedNode under a cut and a crash, and a scenario whose assertion fails.
+# a hosted service under a cut and a crash, and a scenario whose assertion fails.
 # With coverage, the lines that only the run's own process has executed must count as covered.
 # Usage: eng/check-testing.sh [--packages FOLDER] [FRAMEWORK[:COVERAGE]]...
 #   FOLDER     has the packages of one version; without it, the tree is packed
@@ -72,7 +72,7 @@ create() {
   fi
 
   mkdir App Tests
-  cp "$root/samples/HostedNode/GreeterService.cs" App
+  cp "$root/tests/NodeGroups.Testing.Tests/GreeterService.cs" App
   project App/App.csproj '' '<InternalsVisibleTo Include="Tests" />' "NodeGroups/$version"
   # shellcheck disable=SC2086 # several packages
   project Tests/Tests.csproj "$output" \

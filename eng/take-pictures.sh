@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# Takes the pictures in docs/pictures: the live page of samples/Dashboard after one of its workers has failed, and
-# samples/Chat after one of its instances was killed.
+# Takes the pictures in docs/pictures: the live page of samples/Dashboard after one of its workers has failed,
+# samples/Chat after one of its instances was killed, and a trace of samples/Aspire.
 # It needs Chromium; NODEGROUPS_BROWSER names one that is not on the path.
 set -euo pipefail
 cd "$(dirname "$0")/.."
@@ -27,3 +27,6 @@ wait "$pid"
 
 NODEGROUPS_CHAT_PICTURE=$PWD/docs/pictures/chat.png \
   dotnet test tests/NodeGroups.Browser.Tests -c Release --filter ChatTests
+
+dotnet build samples/Aspire/AppHost -c Release -v q -nologo
+eng/check-aspire.sh artifacts/bin/AppHost/release/AppHost.dll / --traces docs/pictures/trace.png

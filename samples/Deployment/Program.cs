@@ -19,8 +19,8 @@ RpcMethod<string, string> greet = RpcMethod.Create<string, string>("greet");
 
 WebApplicationBuilder builder = WebApplication.CreateBuilder(args);
 builder.Logging.AddFilter("Microsoft.AspNetCore", LogLevel.Warning); // or each probe is logged
-builder.Services.AddNodeGroups(builder.Configuration.GetSection("NodeGroups"), options => options.Handle(
-    greet, (name, call, ct) => ValueTask.FromResult($"{options.Name} greets {name}")));
+builder.Services.AddNodeGroups(builder.Configuration.GetSection("NodeGroups"));
+builder.Services.AddNodeGroupsHandler(greet, (INode node, string name) => $"{node.Name} greets {name}");
 builder.Services.AddHealthChecks().AddNodeGroups();
 builder.Services.AddAuthentication().AddScheme<AuthenticationSchemeOptions, OperatorAuthentication>("operator", null);
 builder.Services.AddAuthorization();

@@ -17,8 +17,8 @@ await using INode outside = await Node.StartAsync(new NodeOptions { Name = "outs
 
 HostApplicationBuilder builder = Host.CreateApplicationBuilder(args);
 builder.Logging.SetMinimumLevel(LogLevel.Warning);
-builder.Services.AddSingleton(greet);
-builder.Services.AddHostedService<GreeterService>();
+builder.Services.AddScoped<Greeter>();
+builder.Services.AddNodeGroupsHandler(greet, (Greeter greeter, string name) => greeter.Greet(name));
 builder.Services.AddNodeGroups(options =>
 {
     options.Name = "hosted";
@@ -29,7 +29,6 @@ await host.StartAsync(limit.Token);
 
 Member hosted = (await outside.All.WaitForMembersAsync(2, limit.Token)).Members.First(one => one.Id != outside.Id);
 Console.WriteLine($"outside sees {hosted.Name}");
-await outside.All.WaitForViewAsync(view => view.Find(hosted.Id)?.Groups.Contains("greeters") == true, limit.Token);
 string text = await outside.CallAsync(hosted, greet, "outside", limit.Token);
 Console.WriteLine($"hosted answers: {text}");
 

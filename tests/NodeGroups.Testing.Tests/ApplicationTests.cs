@@ -1,4 +1,3 @@
-using HostedNode;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
@@ -9,7 +8,7 @@ namespace NodeGroups.Testing.Tests;
 public sealed class ApplicationTests
 {
     [Test]
-    public Task Greeter_of_the_sample_should_run_unchanged() => TestCluster.RunAsync(seed: 1, static async cluster =>
+    public Task Hosted_service_should_run_unchanged() => TestCluster.RunAsync(seed: 1, static async cluster =>
     {
         RpcMethod<string, string> greet = RpcMethod.Create<string, string>("greeter.greet");
         TestHost outside = await cluster.StartAsync("outside");

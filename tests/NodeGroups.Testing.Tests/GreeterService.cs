@@ -1,7 +1,6 @@
 using Microsoft.Extensions.Hosting;
-using NodeGroups;
 
-namespace HostedNode;
+namespace NodeGroups.Testing.Tests;
 
 /// <summary>Handles a method and joins a group with the host's node, which runs before this service starts.</summary>
 internal sealed class GreeterService(INode node, RpcMethod<string, string> greet) : IHostedService
