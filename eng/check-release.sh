@@ -31,7 +31,7 @@ campaigns    a short run of each campaign that no test runs
 planted-bugs one planted bug for each campaign, which that campaign must find
 experiments  a short run of each experiment, and of the trial split
 benchmarks   a short run of each benchmark
-native       the host and the cluster sample as native programs
+native       the host, the cluster sample and an application with every integration as native programs
 image        the tests of the category ReleaseCheck: the Dockerfile of samples/Deployment, and the nginx of the manual
 site         the manual and the API as a site
 tutorial     the tutorial, and the examples of hosting and deployment, as typed
@@ -43,6 +43,7 @@ net11        the quick tests on the runtime of .NET 11
 windows      the tests of the package NodeGroups on the Windows runtime under Wine, but for those with TLS
 workflow     actionlint
 testing      the package NodeGroups.Testing in a new test project
+blazor       the Blazor template of the SDK, with our lines, on three hosts of a test cluster
 feeds        a restore on a machine with two package sources'
 
 check_upgrades() {
@@ -231,6 +232,7 @@ check_benchmarks() {
   local without_redis=()
   (install_programs redis-server) || without_redis=(--without-redis)
   run_built NodeGroups.Benchmarks peers --nodes 4 --callers 2 --rounds 1 --warm-up 0.2
+  run_built NodeGroups.Benchmarks handlers --rounds 1 --seconds 0.1
   run_built NodeGroups.Benchmarks links --virtual --nodes 4 --bytes 100000 --seconds 1 --beside channel
   run_built NodeGroups.Benchmarks values --nodes 3 --changes 10 --entries 16
   run_built NodeGroups.Benchmarks caches --removals 20 --keys 20 "${without_redis[@]}"
@@ -257,6 +259,11 @@ check_native() {
     dotnet publish "samples/$sample" -c Release -p:PublishAot=true --artifacts-path artifacts/native -o "$work/$sample"
   done
   "$work/Cluster/Cluster" --mode processes --nodes 20
+
+  dotnet publish tests/Hosts/EveryIntegration -c Release -p:PublishAot=true --artifacts-path artifacts/native \
+    -o "$work/EveryIntegration" | tee "$work/compiler.log"
+  [ "$(grep -cE 'IL[0-9]{4}: (Assembly .)?NodeGroups|will always throw' "$work/compiler.log")" -eq 0 ]
+  "$work/EveryIntegration/EveryIntegration"
 
   # The host runs until its input is closed.
   coproc host { exec "$work/StandaloneNode/nodegroups-node" --stdin watch; }
@@ -304,7 +311,7 @@ check_unchanged() {
 }
 
 check_aspire() {
-  install_programs curl
+  install_programs curl jq
   dotnet build samples/Aspire/AppHost -c Release
   dotnet build samples/Aspire/Shop -c Release --no-dependencies -p:Analyze=true
   dotnet build samples/Aspire/AppHost -c Release --no-dependencies -p:Analyze=true
@@ -335,6 +342,12 @@ check_workflow() {
 check_testing() {
   pack_as_readme_says
   eng/check-testing.sh --packages "$work/home/packages" xunit2:coverlet
+}
+
+check_blazor() {
+  pack_as_readme_says
+  mkdir "$work/blazor"
+  as_new_user eng/check-blazor.sh "$work/blazor"
 }
 
 # All packages are in the cache after the build, so neither source is asked.
