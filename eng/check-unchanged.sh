@@ -49,7 +49,7 @@ check_document() {
   for package in Microsoft.AspNetCore.OpenApi Microsoft.Extensions.ApiDescription.Server; do
     dotnet add Shop package "$package" --version "$aspnet" --no-restore
   done
-  sed -i 's/^builder.Services.AddHostedService/builder.Services.AddOpenApi();\n&/' Shop/Program.cs
+  sed -i 's/^builder.Services.AddScoped/builder.Services.AddOpenApi();\n&/' Shop/Program.cs
   sed -i 's/"Security"/"Seeds": ["127.0.0.1:1"], "MinimumMembers": 2, "DataFolder": "data", &/' Shop/appsettings.json
   rm Shop/cluster.key
   dotnet build Shop

@@ -18,6 +18,7 @@
 - href: groups.md
 - href: calls.md
 - href: gossip.md
+- href: handlers.md
 - href: channels.md
 - href: strategies.md
 - href: transports.md
