@@ -133,7 +133,7 @@ internal sealed class SubscriberTests
         await cluster.StopAsync(web);
 
         Assert.That(steps, Is.EqualTo(["ready: True"]));
-        Assert.That(cluster.Transcript, Has.None.Contains("threw"));
+        Assert.That(cluster.Transcript, Has.None.Contains("threw").And.One.Contains("Messages that it has not read: 1."));
     });
 
     [Test]

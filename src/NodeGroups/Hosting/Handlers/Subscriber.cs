@@ -60,6 +60,7 @@ internal sealed class Subscriber<TService, T>(
             context.Loops.RunAsync("running a subscriber", () => ReadAsync(stop), stop)).ConfigureAwait(false);
 
         // Unread messages must not hold publishers while the node stops.
+        _diagnostics.OnStopped(subscription.Unread);
         await subscription.DisposeAsync().ConfigureAwait(false);
     }
 

@@ -49,6 +49,15 @@ internal sealed partial class SubscriberDiagnostics
         }
     }
 
+    /// <summary>No warning, because under a steady stream each deployment would cause one.</summary>
+    public void OnStopped(int unread)
+    {
+        if (unread > 0)
+        {
+            LogStopped(_logger, _service, _topic, unread);
+        }
+    }
+
     [LoggerMessage(1220, LogLevel.Error, "The subscriber {Service} of topic {Topic} threw at message {Message}, and continues with the next.")]
     private static partial void LogMessageFailed(ILogger logger, string service, string topic, RumorId message, Exception exception);
 
@@ -62,4 +71,7 @@ internal sealed partial class SubscriberDiagnostics
 
     [LoggerMessage(1223, LogLevel.Warning, "Left out {Count} lines about the subscriber {Service} of topic {Topic}.")]
     private static partial void LogLeftOut(ILogger logger, long count, string service, string topic);
+
+    [LoggerMessage(1224, LogLevel.Information, "The subscriber {Service} of topic {Topic} has stopped. Messages that it has not read: {Count}.")]
+    private static partial void LogStopped(ILogger logger, string service, string topic, int count);
 }
