@@ -54,7 +54,8 @@ internal sealed class ApplicationNode
             ObjectDisposedException.ThrowIf(_hasEnded, typeof(INode));
             throw new InvalidOperationException(
                 "The node has not started. A host starts it before the hosted services, so use it from StartAsync or "
-                + "ExecuteAsync on and not in a constructor. Without a host, await services.StartNodeAsync() first.");
+                + "ExecuteAsync on and not in a constructor. Before Run, await node.EnsureStartedAsync() first. Without a "
+                + "host, await services.StartNodeAsync() first.");
         }
     }
 
