@@ -47,7 +47,7 @@ await has_three_greetings
 [ "${3-}" = --traces ] || exit 0
 
 # A first request mostly shows the compiler at work. The replicas export their spans every few seconds.
-[ -z "${4-}" ] || { for _ in 1 2 3; do has_three_greetings; done; sleep 10; }
+[ -z "${4-}" ] || { for _ in {1..30}; do has_three_greetings; done; sleep 10; }
 await find_trace
-[ -z "${4-}" ] || "${NODEGROUPS_BROWSER:-chromium}" --headless --no-sandbox --disable-gpu --disable-background-networking \
-  --disable-component-update --hide-scrollbars --window-size=1100,620 --timeout=10000 --screenshot="$4" "$dashboard/traces/detail/$trace"
+[ -z "${4-}" ] || dotnet run "$(dirname "$0")/take-picture.cs" -- \
+  "$(command -v "${NODEGROUPS_BROWSER:-chromium}")" "$dashboard/traces/detail/$trace" greet "$4"
