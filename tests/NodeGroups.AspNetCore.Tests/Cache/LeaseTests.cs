@@ -378,6 +378,19 @@ internal sealed class LeaseTests
         Assert.That(follower.Has(_a.Copy.Log.End + 1, stop), Is.False);
     }
 
+    [Test]
+    public void Instance_that_wakes_should_not_give_a_peer_up_for_one_failed_pull()
+    {
+        Pause(_a, seconds: 3);
+
+        _a.Roster.OnFailure(_a.PeerOf(_b), CallResult.Unreachable, isPortClosed: false, _a.Now);
+        _a.CatchUp(_c);
+        Assert.That(_a.Serves, Is.False);
+
+        _a.CatchUp(_b);
+        Assert.That(_a.Serves, Is.True);
+    }
+
     private void Pause(ManualInstance instance, double seconds)
     {
         TimeSpan since = instance.Now;

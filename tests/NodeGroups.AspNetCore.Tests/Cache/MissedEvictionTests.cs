@@ -92,6 +92,27 @@ internal sealed class MissedEvictionTests
         Assert.That(new[] { frozen.Holds("own"), full.Holds("own") }, Is.All.True);
     }
 
+    [Test]
+    public void Renewal_of_an_instance_that_has_missed_nothing_should_return_an_evicted_entry()
+    {
+        (ManualInstance reader, ManualInstance full) = (new(1, _clock, 4 * Limit), new(2, _clock));
+        reader.Set(Key, "ticket", new DistributedCacheEntryOptions { SlidingExpiration = Seconds(80) });
+        full.CatchUp(reader);
+        _clock.Advance(Seconds(21));
+        for (int i = 0; i < 4; i++)
+        {
+            full.Crawl(Limit / 2);
+            reader.CatchUp(full);
+        }
+
+        Assert.That(full.Holds(Key), Is.False);
+
+        reader.Read(Key);
+        full.CatchUp(reader);
+
+        Assert.That(full.Read(Key), Is.EqualTo("ticket"));
+    }
+
     /// <summary>The whole cache is replaced while the renewal travels, and its sender may confirm that first.</summary>
     [Test]
     public void Renewal_that_arrives_after_the_eviction_of_its_removal_should_be_dropped(

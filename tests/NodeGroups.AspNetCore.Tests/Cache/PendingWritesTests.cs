@@ -1,0 +1,39 @@
+using NodeGroups.Caching;
+using static NodeGroups.AspNetCore.Tests.CacheSteps;
+
+namespace NodeGroups.AspNetCore.Tests;
+
+/// <summary>Three writes wait, each made at the second of its number.</summary>
+internal sealed class PendingWritesTests
+{
+    [TestCase(0, 0, ExpectedResult = 0)]
+    [TestCase(2, 0, ExpectedResult = 2)]
+    [TestCase(0, 1, ExpectedResult = 1)]
+    [TestCase(1, 3, ExpectedResult = 3)]
+    public long Write_should_return_only_if_it_is_confirmed_or_old_enough(long confirmed, int madeBy)
+    {
+        (PendingWrites writes, Task[] callers) = AddThree();
+
+        writes.Release(confirmed, Seconds(madeBy));
+
+        Assert.That(callers.Count(static caller => caller.IsCompletedSuccessfully), Is.EqualTo(writes.Released));
+        return writes.Released;
+    }
+
+    [Test]
+    public void Only_the_writes_that_are_old_enough_should_fail()
+    {
+        (PendingWrites writes, Task[] callers) = AddThree();
+
+        writes.Fail(static () => new TimeoutException(), madeBy: Seconds(2));
+
+        Assert.That(callers.Select(static caller => caller.Exception?.InnerException is TimeoutException), Is.EqualTo([true, true, false]));
+        Assert.That((writes.Released, writes.FindOldest(Seconds(3))), Is.EqualTo((0L, (long?)3)));
+    }
+
+    private static (PendingWrites Writes, Task[] Callers) AddThree()
+    {
+        PendingWrites writes = new();
+        return (writes, [writes.Add(1, Seconds(1)), writes.Add(2, Seconds(2)), writes.Add(3, Seconds(3))]);
+    }
+}
