@@ -52,9 +52,9 @@ public sealed class Node : INode, INodeParts
         ValueToolMethods.Register(Context, Values);
         CacheToolMethods.Register(Context);
         ProcessMethods.Register(Context, ChildTable.Logger);
-        foreach (Func<Handler> create in options.Handlers.Values)
+        foreach (Action<IHandlerTarget> register in options.Handlers.Values)
         {
-            Context.Dispatcher.Handlers.Add(create());
+            register(Context.Dispatcher.Handlers);
         }
     }
 

@@ -1,4 +1,3 @@
-using NodeGroups.Runtime;
 using NodeGroups.Transport;
 
 namespace NodeGroups;
@@ -44,8 +43,8 @@ public sealed partial class NodeOptions
     /// <summary>Gets what the configuration sets in place of <see cref="Security"/>; null for nothing.</summary>
     internal ConfiguredSecurity? ConfiguredSecurity { get; private set; }
 
-    /// <summary>Gets functions that create the handlers for a new node, by method.</summary>
-    internal Dictionary<string, Func<Handler>> Handlers { get; private set; } = [];
+    /// <summary>Gets actions that give a new node its handlers, by method.</summary>
+    internal Dictionary<string, Action<IHandlerTarget>> Handlers { get; private set; } = [];
 
     /// <summary>Gets or sets whether nodes without a key are accepted, wherever this node's key comes from.</summary>
     internal bool AllowsInsecurePeers { get; set; }

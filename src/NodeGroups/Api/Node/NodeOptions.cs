@@ -283,7 +283,7 @@ public sealed partial class NodeOptions
         ArgumentNullException.ThrowIfNull(method);
         ArgumentNullException.ThrowIfNull(handler);
         ReservedNames.ThrowIfReserved(method.Name);
-        if (!Handlers.TryAdd(method.Name, () => new Handler<TRequest, TReply>(method, handler)))
+        if (!Handlers.TryAdd(method.Name, target => target.Set(method, handler)))
         {
             throw new InvalidOperationException($"The method '{method.Name}' has a handler in these options already.");
         }

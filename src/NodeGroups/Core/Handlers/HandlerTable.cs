@@ -5,7 +5,7 @@ namespace NodeGroups.Runtime;
 
 /// <summary>The handlers of a node: its own, and those of the services of its groups. Thread-safe.</summary>
 /// <remarks>A call through a group finds the handler of the group first, then that of the node.</remarks>
-internal sealed class HandlerTable
+internal sealed class HandlerTable : IHandlerTarget
 {
     private readonly ConcurrentDictionary<(GroupName Group, string Method), Handler> _handlers = new();
     private int _grouped;
@@ -63,6 +63,9 @@ internal sealed class HandlerTable
 
     /// <summary>Registers a handler for the node, in place of that which its method may have.</summary>
     public void Set(Handler handler) => _handlers[(default, handler.Method)] = handler;
+
+    public void Set<TRequest, TReply>(RpcMethod<TRequest, TReply> method, Func<TRequest, CallContext, CancellationToken, ValueTask<TReply>> handler) =>
+        Set(new Handler<TRequest, TReply>(method, handler));
 
     private sealed class Registration(HandlerTable table, Handler handler, GroupName group) : IDisposable
     {

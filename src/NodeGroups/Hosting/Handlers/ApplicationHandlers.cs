@@ -57,9 +57,9 @@ internal sealed class ApplicationHandlers(Node node, ApplicationScopes scopes)
     {
         scopes.Use(services);
         HandlerTable table = node.Context.Dispatcher.Handlers;
-        foreach (Func<Handler> create in options.Handlers.Values)
+        foreach (Action<IHandlerTarget> register in options.Handlers.Values)
         {
-            table.Set(create());
+            register(table);
         }
 
         foreach (HandlerRegistration handler in services.GetServices<HandlerRegistration>())
