@@ -66,7 +66,7 @@ internal sealed class CacheHistoryTests
         });
 
     [Test]
-    public Task New_instances_that_meet_each_other_first_should_not_start_empty() => TestCluster.RunAsync(1, static async cluster =>
+    public Task New_instances_that_meet_each_other_first_should_not_start_empty() => TestCluster.RunManyAsync(Enumerable.Range(1, 20), static async cluster =>
     {
         TestHost old = await StartAsync(cluster);
         await Cache(old).SetStringAsync(Key, "session");

@@ -87,7 +87,7 @@ internal sealed class PeerRoster(CacheCopy copy, int pageBytes, Promptness promp
     /// <summary>Returns whether this instance knows the others, and has had all that they had a moment ago.</summary>
     public bool HasCaughtUp(TimeSpan now)
     {
-        if (_recovery is not null && _search == Search.Looking && now < _searchEnd)
+        if (_recovery is not null && _search != Search.Found && now < _searchEnd)
         {
             return false;
         }
@@ -307,6 +307,12 @@ internal sealed class PeerRoster(CacheCopy copy, int pageBytes, Promptness promp
         if (isLost || result == CallResult.Stopping)
         {
             GiveUp(peer, now);
+        }
+
+        if (hasNoCache && _search == Search.Alone && !HasStarted)
+        {
+            // It may be a new instance that has just joined, and whose first pull follows in a moment.
+            _searchEnd = now + CacheLimits.Tick;
         }
 
         if (hasNoCache || result == CallResult.Stopping)
