@@ -1,4 +1,5 @@
 using System.Diagnostics.CodeAnalysis;
+using System.Runtime.ExceptionServices;
 using NodeGroups.Runtime;
 
 namespace NodeGroups;
@@ -29,6 +30,9 @@ internal sealed class ApplicationNode
     private volatile ApplicationHandlers? _handlers;
     private IDisposable? _exitWatch;
     private volatile bool _hasEnded;
+
+    /// <summary>Why a job's node runs in place of the configured one; null if none does.</summary>
+    private volatile ExceptionDispatchInfo? _displacement;
 
     public ApplicationNode(NodeSetup first)
     {
@@ -176,6 +180,11 @@ internal sealed class ApplicationNode
         }
 
         Node node = await starting.WaitAsync(cancellationToken).ConfigureAwait(false);
+        if (isApplication)
+        {
+            _displacement?.Throw();
+        }
+
         if (_serving.IsOpen)
         {
             node.ShowReady();
@@ -242,33 +251,62 @@ internal sealed class ApplicationNode
 
     private async Task<Node> StartOnceAsync(StartCause cause, CancellationToken cancellationToken)
     {
-        StartPlan plan = _setup.Plan with
+        NodeSetup setup = _setup;
+        StartPlan plan = setup.Plan with
         {
-            Created = node => OnCreated((Node)node),
+            Created = node => OnCreated((Node)node, gate: cause == StartCause.Send ? _serving : null),
             AwaitsPredecessor = cause != StartCause.Call,
             IsHosted = cause == StartCause.Send,
         };
         using CancellationTokenSource either = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, _ending.Token);
+        Node started;
         try
         {
-            Node node = await NodeStart.RunAsync(_setup.Options, plan, either.Token).ConfigureAwait(false);
-            _hasStarted.TrySetResult(true);
-            return node;
+            started = await NodeStart.RunAsync(setup.Options, plan, either.Token).ConfigureAwait(false);
         }
         catch (OperationCanceledException exception) when (cancellationToken.IsCancellationRequested)
         {
             throw new OperationCanceledException(exception.Message, exception.InnerException, cancellationToken);
         }
-
-        void OnCreated(Node node)
+        catch (Exception exception)
+            when (cause is StartCause.Send or StartCause.Cache && PredecessorWait.IsInUse(exception) && setup.Options.NamesOtherNodes)
         {
-            lock (_lock)
-            {
-                node.Context.Dispatcher.Gate = cause == StartCause.Send ? _serving : null;
-                _handlers = new ApplicationHandlers(node, _scopes);
-                _handlers.Add(_setup.Services, _setup.Options);
-                Volatile.Write(ref _created, node);
-            }
+            started = await StartForJobAsync(setup.Options, plan, ExceptionDispatchInfo.Capture(exception)).ConfigureAwait(false);
+        }
+
+        _hasStarted.TrySetResult(true);
+        return started;
+    }
+
+    /// <summary>Whoever has kept the port or the data folder for so long is no predecessor, but an instance beside which this
+    /// process runs. That is right for a job, and an error for an application that goes on to start.</summary>
+    private async Task<Node> StartForJobAsync(NodeOptions configured, StartPlan plan, ExceptionDispatchInfo inUse)
+    {
+        try
+        {
+            // This gate never opens.
+            plan = plan with { Created = node => OnCreated((Node)node, new HandlerGate()) };
+            Node started = await NodeStart.RunAsync(JobOptions.From(configured), plan, _ending.Token).ConfigureAwait(false);
+            _displacement = inUse;
+            NodeLog.RunsAsJob(started.Context.Logger);
+            return started;
+        }
+        catch (JoinFailedException)
+        {
+            // It is no instance, then.
+            inUse.Throw();
+            throw;
+        }
+    }
+
+    private void OnCreated(Node node, HandlerGate? gate)
+    {
+        lock (_lock)
+        {
+            node.Context.Dispatcher.Gate = gate;
+            _handlers = new ApplicationHandlers(node, _scopes);
+            _handlers.Add(_setup.Services, _setup.Options);
+            Volatile.Write(ref _created, node);
         }
     }
 

@@ -6,9 +6,6 @@ namespace NodeGroups;
 /// <summary>Lets integrations publish what they have queued, before their container's node ends. Thread-safe.</summary>
 internal sealed class LastHandOvers
 {
-    /// <summary>The time for all of it, unless a host has its own. A job must end even if no instance runs.</summary>
-    private static readonly TimeSpan s_limit = TimeSpan.FromSeconds(5);
-
     /// <summary>The time in which a console's logger writes a line, on a thread that does not keep the process alive.</summary>
     private static readonly TimeSpan s_logTime = TimeSpan.FromMilliseconds(250);
 
@@ -25,7 +22,7 @@ internal sealed class LastHandOvers
             return;
         }
 
-        using CancellationTokenSource usual = new(s_limit, node.Runtime.Platform.Clock);
+        using CancellationTokenSource usual = new(JobOptions.Patience, node.Runtime.Platform.Clock);
         CancellationToken over = hurry.CanBeCanceled ? hurry : usual.Token;
         await node.Context.Loops.ObserveAsync("publishing what was queued", CallAsync(node, over)).WaitAsync(over)
             .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
@@ -42,7 +39,7 @@ internal sealed class LastHandOvers
         Node node;
         try
         {
-            node = await NodeStart.RunAsync(CreateShortLived(setup.Options), setup.Plan, hurry).ConfigureAwait(false);
+            node = await NodeStart.RunAsync(JobOptions.From(setup.Options), setup.Plan, hurry).ConfigureAwait(false);
         }
         catch (Exception exception)
         {
@@ -54,32 +51,11 @@ internal sealed class LastHandOvers
         }
 
         await RunAsync(node, hurry).ConfigureAwait(false);
-        await node.StopAsync(grace: s_limit, hurry).ConfigureAwait(false);
+        await node.StopAsync(grace: JobOptions.Patience, hurry).ConfigureAwait(false);
     }
 
     /// <summary>Lets a warning reach the log of a process that exits.</summary>
     public Task WaitForLogAsync(TimeProvider clock) => _hasFailed ? Task.Delay(s_logTime, clock) : Task.CompletedTask;
-
-    /// <summary>A job has the settings of production, and may run beside an instance. So its node takes nothing that the
-    /// instance has, and offers nothing.</summary>
-    private static NodeOptions CreateShortLived(NodeOptions configured)
-    {
-        NodeOptions options = configured.Copy();
-
-        // The copy has it among its sources.
-        options.SeedsFile = null;
-        options.Listen = options.Listen.WithPort(0);
-        options.Advertise = options.Advertise?.WithPort(0);
-        options.IsSeed = false;
-        options.JoinTimeout = s_limit;
-        options.MinimumMembers = 1;
-        options.DataFolder = null;
-        options.ReadyFile = null;
-        options.Handlers.Clear();
-        options.Services.Clear();
-        options.Tags.Clear();
-        return options;
-    }
 
     private async Task CallAsync(Node? node, CancellationToken over) =>
         await Task.WhenAll(_handOvers.Select(async handOver => await handOver(node, over).ConfigureAwait(false))).ConfigureAwait(false);

@@ -23,7 +23,8 @@ public static class NodeStartExtensions
     /// <param name="cancellationToken">Cancels waiting, but not the start.</param>
     /// <returns>A task after which the node's members can be used. After a failure, another call tries again.</returns>
     /// <remarks>Until the host starts or <c>StartNodeAsync</c> is called, such a node serves no other node with a handler
-    /// of the application, and writes no ready file. Like a host, it waits for a port or data folder in use.</remarks>
+    /// of the application, and writes no ready file. Like a host, it waits for a port or data folder in use. If an
+    /// instance keeps them, the process continues as a job, with a node at a free port, and its host cannot start.</remarks>
     /// <exception cref="NodeOptionsException">The options are not valid.</exception>
     /// <exception cref="TransportException">The address is in use or not available.</exception>
     /// <exception cref="Values.DataFolderException">The data folder cannot be used.</exception>

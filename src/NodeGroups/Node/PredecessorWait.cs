@@ -39,6 +39,6 @@ internal sealed class PredecessorWait(TimeSpan limit, TimeProvider clock, ILogge
         }
     }
 
-    private static bool IsInUse(Exception exception) => exception is DataFolderException { IsInUse: true }
+    public static bool IsInUse(Exception exception) => exception is DataFolderException { IsInUse: true }
         or TransportException { InnerException: SocketException { SocketErrorCode: SocketError.AddressAlreadyInUse } };
 }

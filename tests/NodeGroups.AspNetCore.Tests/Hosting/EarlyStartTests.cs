@@ -5,6 +5,7 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using NodeGroups.Protocol;
 using NodeGroups.Testing;
+using NodeGroups.Values;
 using static NodeGroups.AspNetCore.Tests.Integration;
 
 namespace NodeGroups.AspNetCore.Tests;
@@ -124,6 +125,46 @@ internal sealed class EarlyStartTests
                 if (!hasFolder && listen.Port != 0)
                 {
                     options.Seeds.Add(listen);
+                }
+            });
+            return builder.Build();
+        }
+    }
+
+    [Test]
+    public async Task Job_that_needs_its_node_should_reach_the_instance_that_has_its_port_but_not_run_its_host(
+        [Values("hub", "distributed cache")] string name, [Values] bool hasFolder)
+    {
+        NodeAddress listen = NodeAddress.Loopback();
+        await using TestCluster waits = TestCluster.Start();
+        using IHost running = BuildWithProductionSettings();
+        await running.StartAsync();
+        listen = NodeOf(running.Services).Address;
+        Integration integration = Array.Find(All, one => one.Name == name)!;
+        Func<bool> hasArrived = await integration.ExpectAsync(running.Services, "price");
+        using IHost job = BuildWithProductionSettings();
+
+        await integration.ChangeAsync(job.Services, "price");
+
+        await waits.UntilAsync(hasArrived);
+        CallFailedException? refusal = Assert.ThrowsAsync<CallFailedException>(
+            () => NodeOf(running.Services).CallAsync(NodeOf(job.Services).Address, s_echo, 1).AsTask());
+        Assert.That(refusal!.Error.Reason, Is.EqualTo(CallResult.Busy));
+        await Assert.ThatAsync(() => job.StartAsync(), Throws.TypeOf(hasFolder ? typeof(DataFolderException) : typeof(TransportException)));
+
+        IHost BuildWithProductionSettings()
+        {
+            HostApplicationBuilder builder = Host.CreateEmptyApplicationBuilder(null);
+            builder.Services.AddNodeGroupsDistributedCache().AddSignalR().AddNodeGroups();
+            builder.Services.AddNodeGroups(options =>
+            {
+                options.Listen = listen;
+                options.DataFolder = hasFolder ? Path.Combine(_folder.FullName, "data") : null;
+                options.Handle(s_echo, static (number, _, _) => ValueTask.FromResult(number));
+                if (listen.Port != 0)
+                {
+                    options.Seeds.Add(listen);
+                    options.JoinTimeout = TimeSpan.FromSeconds(1);
                 }
             });
             return builder.Build();

@@ -35,6 +35,11 @@ internal static partial class NodeLog
         "This process ends before its node has started, and could not reach the cluster to publish its changes. {Cause}")]
     public static partial void NotHandedOver(ILogger logger, string cause);
 
+    [LoggerMessage(1064, LogLevel.Information,
+        "The port or the data folder is still in use, so this process continues as a job, with a node at a free port. It "
+        + "cannot run its host.")]
+    public static partial void RunsAsJob(ILogger logger);
+
     [LoggerMessage(1070, LogLevel.Error,
         "The transport has delivered a frame without the id of its sender. The node drops all such frames, and logs "
         + "only this one. Correct the transport: exchange context.NodeId in its handshake, and name it in each "
