@@ -24,7 +24,8 @@ internal sealed class CacheStarter : NodeLifecycleService
         _shared = Starter.Shared.GetOrAdd(typeof(CacheStarter), static () => new SharedStart());
         _meters = services.GetRequiredService<IMeterFactory>();
         _handOverTime = new HandOverTime(services);
-        _ownDiagnostics = new CacheDiagnostics(services.GetRequiredService<ILoggerFactory>().CreateLogger("NodeGroups.Caching"));
+        ILoggerFactory loggers = Starter.Shared.FollowHost(services.GetRequiredService<ILoggerFactory>());
+        _ownDiagnostics = new CacheDiagnostics(loggers.CreateLogger("NodeGroups.Caching"));
     }
 
     public string Name => First._options.Name;

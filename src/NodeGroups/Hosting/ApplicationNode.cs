@@ -1,5 +1,6 @@
 using System.Diagnostics.CodeAnalysis;
 using System.Runtime.ExceptionServices;
+using Microsoft.Extensions.Logging;
 using NodeGroups.Runtime;
 
 namespace NodeGroups;
@@ -24,6 +25,7 @@ internal sealed class ApplicationNode
     /// <summary>That of the host's container. Until there is one, that of the container which has started the node.</summary>
     private NodeSetup _setup;
     private bool _hasHost;
+    private volatile ILoggerFactory? _hostLoggers;
     private bool _hasHostStarted;
     private Task<Node>? _starting;
     private Node? _created;
@@ -116,8 +118,12 @@ internal sealed class ApplicationNode
         }
     }
 
+    /// <summary>Returns loggers for something that one container creates for all.</summary>
+    public ILoggerFactory FollowHost(ILoggerFactory own) =>
+        _hasHost || _setup.Lifetime is null ? own : new EarlyLoggerFactory(own, () => _hostLoggers);
+
     /// <summary>Takes the options and services of the host's container. A node that runs already only gets its
-    /// handlers.</summary>
+    /// handlers and its log.</summary>
     public void UseHost(NodeSetup host)
     {
         lock (_lock)
@@ -126,6 +132,7 @@ internal sealed class ApplicationNode
             {
                 _hasHost = true;
                 _setup = host;
+                _hostLoggers = host.Options.LoggerFactory;
                 if (Current is not null && !_hasEnded)
                 {
                     _handlers!.Add(host.Services, host.Options);
@@ -257,6 +264,7 @@ internal sealed class ApplicationNode
             Created = node => OnCreated((Node)node, gate: cause == StartCause.Send ? _serving : null),
             AwaitsPredecessor = cause != StartCause.Call,
             IsHosted = cause == StartCause.Send,
+            Loggers = FollowHost(setup.Options.LoggerFactory),
         };
         using CancellationTokenSource either = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, _ending.Token);
         Node started;

@@ -30,7 +30,7 @@ internal static class NodeStart
         options.RegisteredAt ??= called;
         NodeTime time = NodeTime.Of(options.TimeProvider, plan.Platform);
         NodeLoggerFactory loggers = new(
-            options.LoggerFactory,
+            plan.Loggers ?? options.LoggerFactory,
             $"{options.Name}({id.ToShortString()})",
             time,
             time.Platform.Clock,

@@ -1,3 +1,4 @@
+using Microsoft.Extensions.Logging;
 using NodeGroups.Protocol;
 using NodeGroups.Runtime;
 using NodeGroups.Transport;
@@ -12,6 +13,9 @@ internal sealed record StartPlan
 
     /// <summary>Gets the resolver of host names.</summary>
     public HostResolver Resolver { get; init; } = HostResolver.Default;
+
+    /// <summary>Gets the loggers in place of those of the options; null for none.</summary>
+    public ILoggerFactory? Loggers { get; init; }
 
     /// <summary>Gets an action that receives the node before it joins, when its handlers may already need it.</summary>
     public Action<INode>? Created { get; init; }

@@ -189,6 +189,27 @@ internal sealed class EarlyStartTests
     }
 
     [Test]
+    public async Task Node_that_an_earlier_container_has_started_should_write_to_the_log_of_the_host([Values] bool isDisposed)
+    {
+        HostApplicationBuilder builder = Host.CreateEmptyApplicationBuilder(null);
+        builder.Services.AddFakeLogging().AddNodeGroups(options => options.TransportFactory = _network);
+        await using ServiceProvider earlier = builder.Services.BuildServiceProvider();
+        await NodeOf(earlier).EnsureStartedAsync();
+        using IHost host = builder.Build();
+        if (isDisposed)
+        {
+            await earlier.DisposeAsync();
+        }
+
+        await host.StartAsync();
+        Node node = host.Services.GetRequiredService<NodeStarter>().Shared.Running;
+        await host.StopAsync();
+        await node.FlushLogAsync();
+
+        Assert.That(host.Services.GetFakeLogCollector().GetSnapshot().Select(static line => line.Id.Id), Has.Member(1003));
+    }
+
+    [Test]
     public async Task Containers_without_a_host_should_each_have_a_node()
     {
         IServiceCollection services = new ServiceCollection().AddNodeGroups(options => options.TransportFactory = _network);
