@@ -8,6 +8,9 @@ namespace NodeGroups;
 /// <param name="Message">Text for people, at most 1 KiB. It comes from the called member, so do not trust it.</param>
 public sealed record CallError(ReplyStatus Status, CallResult Reason, string Message)
 {
+    /// <summary>Gets whether the member does not serve the method at all. Any other member's error says more.</summary>
+    internal bool LacksHandler => Reason is CallResult.UnknownMethod or CallResult.UnknownService;
+
     /// <summary>Returns text for people.</summary>
     /// <returns>For example <c>Faulted (HandlerFailed): InvalidOperationException: no stock</c>.</returns>
     public override string ToString()

@@ -16,7 +16,8 @@ public static class GroupExtensions
     /// applies.</param>
     /// <param name="cancellationToken">Cancels the calls and the handlers.</param>
     /// <returns>The first result.</returns>
-    /// <exception cref="CallFailedException">No member replied. The exception holds the first error.</exception>
+    /// <exception cref="CallFailedException">No member replied. The exception holds the first error, where possible of a
+    /// member that serves the method.</exception>
     /// <exception cref="UnknownGroupException">This node no longer knows the group.</exception>
     /// <exception cref="OperationCanceledException"><paramref name="cancellationToken"/> was cancelled.</exception>
     /// <exception cref="ObjectDisposedException">The node is stopping or has stopped.</exception>
@@ -38,7 +39,10 @@ public static class GroupExtensions
                 return value;
             }
 
-            failed ??= reply;
+            if (failed is null || (failed.Error!.LacksHandler && !reply.Error!.LacksHandler))
+            {
+                failed = reply;
+            }
         }
 
         throw failed is null

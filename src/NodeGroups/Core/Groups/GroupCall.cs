@@ -85,7 +85,11 @@ internal sealed class GroupCall(Caller caller, GroupState group)
                 return value;
             }
 
-            failure = new CallFailedException(reply.Error!, member.Id, member.Address);
+            if (failure is null || !reply.Error!.LacksHandler)
+            {
+                failure = new CallFailedException(reply.Error!, member.Id, member.Address);
+            }
+
             if (!MayTryAnother(raw.Result))
             {
                 break;

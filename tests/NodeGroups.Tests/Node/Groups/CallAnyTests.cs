@@ -59,6 +59,19 @@ internal sealed class CallAnyTests
     }
 
     [Test]
+    public void Failure_should_be_that_of_the_member_with_the_handler([Range(1, 3)] int place)
+    {
+        PendingCalls calls = new(ProcessPlatform.Instance, StrictGuard.Create(), static () => { });
+        int attempts = 0;
+        AnsweringLoop loop = new(call => calls.End(
+            call.Token, new RawReply(++attempts == place ? CallResult.Busy : CallResult.UnknownMethod, string.Empty, default)));
+
+        CallError error = FailureOf(new GroupCall(new Caller(loop, calls), CreateGroup(3)));
+
+        Assert.That(error.Reason, Is.EqualTo(CallResult.Busy));
+    }
+
+    [Test]
     public void All_attempts_should_share_one_deadline()
     {
         PendingCalls calls = new(ProcessPlatform.Instance, StrictGuard.Create(), static () => { });

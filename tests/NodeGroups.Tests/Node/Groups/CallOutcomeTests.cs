@@ -118,6 +118,19 @@ internal sealed class CallOutcomeTests
     }
 
     [Test]
+    public async Task Call_first_should_report_the_failure_of_the_member_with_the_handler()
+    {
+        await using MemoryCluster cluster = new();
+        Node[] nodes = await cluster.StartManyAsync(3);
+        nodes[2].Handle(Methods.Echo, (_, _, _) => throw new InvalidOperationException("half done"));
+
+        CallFailedException? failure = Assert.ThrowsAsync<CallFailedException>(async () =>
+            await nodes[0].All.CallFirstAsync(Methods.Echo, 1, null, cluster.Token));
+
+        Assert.That(failure!.Error.Reason, Is.EqualTo(CallResult.HandlerFailed));
+    }
+
+    [Test]
     public async Task Call_any_should_try_no_other_member_when_the_call_may_have_run()
     {
         await using MemoryCluster cluster = new();
