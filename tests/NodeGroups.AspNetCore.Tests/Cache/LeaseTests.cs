@@ -52,6 +52,18 @@ internal sealed class LeaseTests
     }
 
     [Test]
+    public void First_instance_should_wait_a_tick_for_a_member_whose_cache_may_be_starting()
+    {
+        (ManualInstance first, ManualInstance second) = (new(4, _clock), new(5, _clock));
+
+        first.Roster.OnFailure(first.PeerOf(second), CallResult.UnknownMethod, isPortClosed: false, first.Now);
+        Assert.That(first.Serves, Is.False);
+
+        _clock.Advance(CacheLimits.Tick);
+        Assert.That(first.Serves, Is.True);
+    }
+
+    [Test]
     public void Instance_that_wakes_should_wait_for_each_peer_and_trust_no_answer_under_way()
     {
         int round = _a.Roster.Round;
