@@ -51,6 +51,19 @@ public sealed partial class TestCluster
         set => _world.Network.CutsEndConnections = value;
     }
 
+    /// <summary>Returns the link that the hosts of two zones share. It has no limit and no delay until you set them.</summary>
+    /// <param name="zone">A <see cref="TestHostSetup.Zone"/>, which need not have a host yet.</param>
+    /// <param name="otherZone">Another one.</param>
+    /// <returns>The link, which is the same for both orders.</returns>
+    /// <exception cref="ArgumentException">A name is empty, or both are the same.</exception>
+    public TestZoneLink LinkBetween(string zone, string otherZone)
+    {
+        ArgumentException.ThrowIfNullOrWhiteSpace(zone);
+        ArgumentException.ThrowIfNullOrWhiteSpace(otherZone);
+        return _world.Network.FindLink(zone, otherZone)
+            ?? throw new ArgumentException($"A link needs two zones, but both are '{zone}'.", nameof(otherZone));
+    }
+
     /// <summary>Cuts the network between two hosts, in both directions. Each still reaches all other hosts.</summary>
     /// <param name="one">A host.</param>
     /// <param name="other">Another host.</param>

@@ -301,6 +301,11 @@ public sealed partial class TestCluster : IAsyncDisposable
             throw new ArgumentException("The address needs a host and a port, as in 10.0.0.1:7400.", nameof(setup));
         }
 
+        if (setup.Zone is { } zone && string.IsNullOrWhiteSpace(zone))
+        {
+            throw new ArgumentException("The zone needs a name. Leave it null for a host without one.", nameof(setup));
+        }
+
         if (!NameRules.IsValid(name))
         {
             throw new ArgumentException($"A host's name must have {NodeOptionsValidator.NameRule}.", nameof(name));

@@ -22,7 +22,7 @@ public sealed class TestHost
         Name = name;
         _application = application;
         _keepsSeeds = setup.KeepsSeeds;
-        Endpoint = world.Network.AddEndpoint(setup.Address);
+        Endpoint = world.Network.AddEndpoint(setup.Address, setup.Zone);
     }
 
     /// <summary>Gets the name of the host and of its node.</summary>
@@ -30,6 +30,9 @@ public sealed class TestHost
 
     /// <summary>Gets the address of the host's node.</summary>
     public NodeAddress Address => Endpoint.Address;
+
+    /// <summary>Gets the host's <see cref="TestHostSetup.Zone"/>; null if it has none.</summary>
+    public string? Zone => Endpoint.Zone;
 
     /// <summary>Gets whether the application has started, and has not been stopped, crashed or killed since. A paused
     /// host counts as running.</summary>

@@ -9,6 +9,12 @@ public sealed class TestHostSetup
     /// next container. The new host has its own disk, and none of the other host's cuts.</remarks>
     public NodeAddress? Address { get; init; }
 
+    /// <summary>Gets the host's zone, such as a site or a data centre. The hosts of two zones share the
+    /// <see cref="TestCluster.LinkBetween">link between them</see>.</summary>
+    /// <value>Null by default: the host's frames pass no such link.</value>
+    /// <remarks>It shapes only the network, and changes no option of the node.</remarks>
+    public string? Zone { get; init; }
+
     /// <summary>Gets whether the node keeps the seed nodes and seed sources that the application gives it, as in
     /// production.</summary>
     /// <value>False by default: the cluster replaces them by the addresses of its hosts.</value>

@@ -10,10 +10,10 @@ internal sealed class ConnectionEnd
     private bool _isClosed;
     private bool _otherKnowsOfClose;
 
-    private ConnectionEnd(TransportPeer peer)
+    private ConnectionEnd(TransportPeer peer, TransportPeer other)
     {
         _peer = peer;
-        Wire = new Wire(Owner.Network, this);
+        Wire = new Wire(this, other.Owner.Endpoint);
     }
 
     public TestTransport Owner => _peer.Owner;
@@ -25,7 +25,7 @@ internal sealed class ConnectionEnd
 
     public static (ConnectionEnd One, ConnectionEnd Other) Connect(TransportPeer one, TransportPeer other)
     {
-        (ConnectionEnd first, ConnectionEnd second) = (new(one), new(other));
+        (ConnectionEnd first, ConnectionEnd second) = (new(one, other), new(other, one));
         (first.Other, second.Other) = (second, first);
         return (first, second);
     }

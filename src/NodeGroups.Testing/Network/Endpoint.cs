@@ -3,12 +3,14 @@ using NodeGroups.Protocol;
 namespace NodeGroups.Testing;
 
 /// <summary>A host's place in the network. It outlives the host's processes. The network's lock guards it.</summary>
-internal sealed class Endpoint(NodeAddress address, Uplink uplink)
+internal sealed class Endpoint(NodeAddress address, string? zone, Uplink uplink)
 {
     /// <summary>The wires on which frames may wait for this host's slow process.</summary>
     private readonly List<Wire> _delayed = [];
 
     public NodeAddress Address => address;
+
+    public string? Zone => zone;
 
     public Uplink Uplink => uplink;
 

@@ -17,6 +17,7 @@ internal sealed class TestNetwork(TimeProvider clock, DeterministicRandom random
     private readonly List<Endpoint> _endpoints = [];
     private readonly Dictionary<NodeAddress, Endpoint> _byAddress = [];
     private readonly List<Wire> _blocked = [];
+    private readonly Dictionary<(string First, string Second), TestZoneLink> _zoneLinks = [];
 
     /// <summary>Gets the one lock of all endpoints, transports and connections.</summary>
     public Lock Lock { get; } = new();
@@ -34,11 +35,11 @@ internal sealed class TestNetwork(TimeProvider clock, DeterministicRandom random
     public TimeSpan Now => clock.GetElapsedTime(0);
 
     /// <summary>Adds an endpoint at an address, or at one that no endpoint has had.</summary>
-    public Endpoint AddEndpoint(NodeAddress? address)
+    public Endpoint AddEndpoint(NodeAddress? address, string? zone)
     {
         lock (Lock)
         {
-            Endpoint endpoint = new(address ?? FindUnusedAddress(), new Uplink(this));
+            Endpoint endpoint = new(address ?? FindUnusedAddress(), zone, new Uplink(this));
             _endpoints.Add(endpoint);
             _byAddress.TryAdd(endpoint.Address, endpoint);
             return endpoint;
@@ -84,6 +85,26 @@ internal sealed class TestNetwork(TimeProvider clock, DeterministicRandom random
 
     /// <summary>Returns the endpoint at an address. The caller holds the lock.</summary>
     public Endpoint? Find(NodeAddress address) => _byAddress.GetValueOrDefault(address);
+
+    /// <summary>Returns the link between two zones; null within a zone, and for a host without one.</summary>
+    public TestZoneLink? FindLink(string? one, string? other)
+    {
+        if (one is null || other is null || one == other)
+        {
+            return null;
+        }
+
+        (string First, string Second) zones = string.CompareOrdinal(one, other) < 0 ? (one, other) : (other, one);
+        lock (Lock)
+        {
+            if (!_zoneLinks.TryGetValue(zones, out TestZoneLink? link))
+            {
+                _zoneLinks.Add(zones, link = new TestZoneLink(this, zones.First, zones.Second));
+            }
+
+            return link;
+        }
+    }
 
     /// <summary>Draws whether a frame is lost. The caller holds the lock.</summary>
     public bool DrawLoss() => Loss > 0 && random.NextDouble() < Loss;

@@ -112,8 +112,12 @@ internal sealed class TransportPeer(TestTransport owner, NodeAddress address)
     }
 
     /// <summary>Looks for the answer to a dial, a round trip after a pause.</summary>
-    private void Dial(long started, TimeSpan pause) =>
-        _dial = After(pause + (2 * owner.Network.DrawLatency()), () => EndDial(started));
+    private void Dial(long started, TimeSpan pause)
+    {
+        TestNetwork network = owner.Network;
+        TimeSpan distance = network.FindLink(owner.Endpoint.Zone, network.Find(address)?.Zone)?.Delay ?? TimeSpan.Zero;
+        _dial = After(pause + (2 * (network.DrawLatency() + distance)), () => EndDial(started));
+    }
 
     private void EndDial(long started)
     {

@@ -1,13 +1,13 @@
 namespace NodeGroups.Testing;
 
-/// <summary>The link by which a host sends. If it has a limit, the host's connections take turns, so that a full one
-/// does not hold up the others. The network's lock guards it.</summary>
+/// <summary>The link by which a host sends, or a zone to another. If it has a limit, its connections take turns, so that a
+/// full one does not hold up the others. The network's lock guards it.</summary>
 internal sealed class Uplink(TestNetwork network)
 {
     /// <summary>The bytes that a connection sends before the next one may.</summary>
     private const int BurstBytes = 8 * 1024;
 
-    private readonly Queue<Wire> _waiting = new();
+    private readonly Queue<Passage> _waiting = new();
     private ITimer? _timer;
     private int _burst;
     private TimeSpan _burstEnd;
@@ -31,15 +31,15 @@ internal sealed class Uplink(TestNetwork network)
 
     public long BytesSent { get; set; }
 
-    /// <summary>Lets a wire take turns until it has nothing unsent.</summary>
-    public void Add(Wire wire)
+    /// <summary>Lets a connection take turns until it has nothing unsent.</summary>
+    public void Add(Passage passage)
     {
-        if (_waiting.Contains(wire))
+        if (_waiting.Contains(passage))
         {
             return;
         }
 
-        _waiting.Enqueue(wire);
+        _waiting.Enqueue(passage);
         if (_waiting.Count == 1)
         {
             _burstEnd = network.Now;
@@ -68,12 +68,12 @@ internal sealed class Uplink(TestNetwork network)
     {
         while (_burstEnd <= network.Now)
         {
-            // The wire stays in the queue meanwhile, since it may send more.
+            // The connection stays in the queue meanwhile, since it may send more.
             _waiting.Peek().OnUploaded(_burst);
-            Wire wire = _waiting.Dequeue();
-            if (wire.UnsentBytes > 0)
+            Passage passage = _waiting.Dequeue();
+            if (passage.UnsentBytes > 0)
             {
-                _waiting.Enqueue(wire);
+                _waiting.Enqueue(passage);
             }
 
             if (_waiting.Count == 0)

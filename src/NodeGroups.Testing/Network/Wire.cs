@@ -5,9 +5,7 @@ namespace NodeGroups.Testing;
 
 /// <summary>One direction of a connection. As in TCP, what is sent arrives later and in order, and a cut holds it back
 /// until it heals. The network's lock guards it.</summary>
-/// <param name="network">The network.</param>
-/// <param name="sender">The end that sends.</param>
-internal sealed class Wire(TestNetwork network, ConnectionEnd sender)
+internal sealed class Wire
 {
     /// <summary>The bytes that may be on their way, as in the buffers of two sockets.</summary>
     private const int WindowBytes = 2 * 1024 * 1024;
@@ -16,65 +14,61 @@ internal sealed class Wire(TestNetwork network, ConnectionEnd sender)
     /// link.</summary>
     private const int UnsentLimit = 256 * 1024;
 
-    private readonly Queue<Segment> _unsent = new();
+    /// <summary>The same for a link between zones, whose router has one buffer for all connections.</summary>
+    private const int UncrossedLimit = 64 * 1024;
+
+    private readonly TestNetwork _network;
+    private readonly ConnectionEnd _sender;
+    private readonly Passage _upload;
+    private readonly Passage? _crossing;
+    private readonly TestZoneLink? _zoneLink;
     private readonly Queue<Segment> _segments = new();
     private ITimer? _timer;
     private int _bytes;
 
-    /// <summary>The bytes of the first unsent segment that have been uploaded.</summary>
-    private int _uploaded;
-
     /// <summary>Whether the timer is set for the first segment, or the network keeps this wire as blocked.</summary>
     private bool _isWaiting;
 
-    public bool IsEmpty => _segments.Count == 0 && _unsent.Count == 0;
+    /// <param name="sender">The end that sends.</param>
+    /// <param name="target">The endpoint that receives.</param>
+    public Wire(ConnectionEnd sender, Endpoint target)
+    {
+        Endpoint source = sender.Owner.Endpoint;
+        (_network, _sender) = (sender.Owner.Network, sender);
+        _zoneLink = _network.FindLink(source.Zone, target.Zone);
+        _crossing = _zoneLink is null ? null : new Passage(_zoneLink.From(source.Zone!), Add, sender.OnArrived);
+        _upload = new Passage(source.Uplink, _crossing is null ? Add : _crossing.Send, sender.OnArrived);
+    }
 
-    public bool HasRoom => _bytes < WindowBytes && UnsentBytes < UnsentLimit;
+    public bool IsEmpty => _segments.Count == 0 && _upload.IsEmpty && _crossing?.IsEmpty != false;
 
-    /// <summary>Gets the bytes that wait for the sender's <see cref="Uplink"/>.</summary>
-    public int UnsentBytes { get; private set; }
+    public bool HasRoom => _bytes < WindowBytes && _upload.UnsentBytes < UnsentLimit && (_crossing?.UnsentBytes ?? 0) < UncrossedLimit;
 
-    private bool IsOpen => sender.Owner.Endpoint.Reaches(sender.Other.Owner.Endpoint);
+    private bool IsOpen => _sender.Owner.Endpoint.Reaches(_sender.Other.Owner.Endpoint);
 
-    private TimeSpan Now => network.Now;
+    private TimeSpan Now => _network.Now;
 
     public void Send(SendChunk frames)
     {
-        network.Transcript.Record(frames.Memory.Span);
+        _network.Transcript.Record(frames.Memory.Span);
         _bytes += frames.Length;
-        Upload(new Segment(frames, PeerSignal.None));
+        _upload.Send(new Segment(frames, PeerSignal.None));
     }
 
     /// <summary>Sends the end of the connection, behind the frames.</summary>
-    public void Send(PeerSignal end) => Upload(new Segment(default, end));
-
-    /// <summary>Puts the segments on their way whose last byte has left the sender.</summary>
-    public void OnUploaded(int bytes)
-    {
-        bytes = Math.Min(bytes, UnsentBytes);
-        UnsentBytes -= bytes;
-        _uploaded += bytes;
-        while (_unsent.TryPeek(out Segment segment) && segment.Frames.Length <= _uploaded)
-        {
-            _uploaded -= segment.Frames.Length;
-            Add(_unsent.Dequeue());
-        }
-
-        sender.OnArrived();
-    }
+    public void Send(PeerSignal end) => _upload.Send(new Segment(default, end));
 
     /// <summary>Drops all that has not arrived.</summary>
     public void Clear()
     {
-        while (_segments.TryDequeue(out Segment segment) || _unsent.TryDequeue(out segment))
+        while (_segments.TryDequeue(out Segment segment))
         {
-            if (segment.End == PeerSignal.None)
-            {
-                segment.Frames.Return();
-            }
+            segment.Drop();
         }
 
-        (_bytes, _uploaded, UnsentBytes) = (0, 0, 0);
+        _upload.Clear();
+        _crossing?.Clear();
+        _bytes = 0;
     }
 
     /// <summary>Continues after a block, if the route is open again.</summary>
@@ -89,7 +83,7 @@ internal sealed class Wire(TestNetwork network, ConnectionEnd sender)
 
         if (IsOpen)
         {
-            Wait(network.DrawLatency());
+            Wait(DrawLatency());
         }
 
         return IsOpen;
@@ -112,25 +106,12 @@ internal sealed class Wire(TestNetwork network, ConnectionEnd sender)
         }
     }
 
-    private void Upload(Segment segment)
-    {
-        Uplink uplink = sender.Owner.Endpoint.Uplink;
-        uplink.BytesSent += segment.Frames.Length;
-        if (_unsent.Count == 0 && (uplink.Limit is null || segment.End != PeerSignal.None))
-        {
-            Add(segment);
-            return;
-        }
-
-        _unsent.Enqueue(segment);
-        UnsentBytes += segment.Frames.Length;
-        uplink.Add(this);
-    }
+    private TimeSpan DrawLatency() => _network.DrawLatency() + (_zoneLink?.Delay ?? TimeSpan.Zero);
 
     private void Add(Segment segment)
     {
-        TimeSpan delay = sender.Other.Owner.Endpoint.Delay(this);
-        TimeSpan time = network.DrawLatency() + delay;
+        TimeSpan delay = _sender.Other.Owner.Endpoint.Delay(this);
+        TimeSpan time = DrawLatency() + delay;
         _segments.Enqueue(segment with { Due = Now + time, Delay = delay });
         if (!_isWaiting)
         {
@@ -141,7 +122,7 @@ internal sealed class Wire(TestNetwork network, ConnectionEnd sender)
     private void Wait(TimeSpan time)
     {
         _isWaiting = true;
-        _timer ??= network.CreateTimer(Arrive);
+        _timer ??= _network.CreateTimer(Arrive);
         _timer.Change(time > TimeSpan.Zero ? time : TimeSpan.Zero, Timeout.InfiniteTimeSpan);
     }
 
@@ -149,7 +130,7 @@ internal sealed class Wire(TestNetwork network, ConnectionEnd sender)
     {
         if (!IsOpen && _segments.Count > 0)
         {
-            network.Block(this);
+            _network.Block(this);
             return;
         }
 
@@ -158,7 +139,7 @@ internal sealed class Wire(TestNetwork network, ConnectionEnd sender)
         {
             _segments.Dequeue();
             _bytes -= segment.Frames.Length;
-            sender.Other.Receive(segment.Frames, segment.End);
+            _sender.Other.Receive(segment.Frames, segment.End);
         }
 
         _isWaiting = false;
@@ -167,9 +148,6 @@ internal sealed class Wire(TestNetwork network, ConnectionEnd sender)
             Wait(next.Due - now);
         }
 
-        sender.OnArrived();
+        _sender.OnArrived();
     }
-
-    /// <summary>Frames, or the end of the connection. It is due after a delay in the receiver's process.</summary>
-    private readonly record struct Segment(SendChunk Frames, PeerSignal End, TimeSpan Due = default, TimeSpan Delay = default);
 }
