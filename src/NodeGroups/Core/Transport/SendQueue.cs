@@ -1,3 +1,5 @@
+using NodeGroups.Protocol;
+
 namespace NodeGroups.Transport;
 
 /// <summary>The frames for one peer in two lanes, and the senders that wait for room. Frames of membership are taken
@@ -7,6 +9,7 @@ internal sealed class SendQueue(TransportLimits limits, TransportCounters counte
     private readonly SendLane _membership = new(limits.MembershipQueueBytes);
     private readonly SendLane _bulk = new(limits.SendQueueBytes);
     private readonly SendWaiters _waiters = new();
+    private AbandonedRequests? _abandoned;
 
     public bool IsEmpty => _membership.Bytes + _bulk.Bytes == 0;
 
@@ -14,8 +17,20 @@ internal sealed class SendQueue(TransportLimits limits, TransportCounters counte
     public bool HasBulk => _bulk.Bytes > 0;
 
     /// <summary>Copies a frame into its lane unless the lane is full or other senders wait for it.</summary>
-    public bool TryAdd(ReadOnlySpan<byte> frame, bool membership) =>
-        membership ? _membership.TryAdd(frame) : _waiters.IsEmpty && _bulk.TryAdd(frame);
+    public bool TryAdd(ReadOnlySpan<byte> frame, bool membership)
+    {
+        if (membership)
+        {
+            return _membership.TryAdd(frame);
+        }
+
+        if (HasBulk && CallKey.Of(frame, MessageTag.CallCancel) is { } ended)
+        {
+            (_abandoned ??= new AbandonedRequests()).Add(ended);
+        }
+
+        return _waiters.IsEmpty && _bulk.TryAdd(frame);
+    }
 
     /// <summary>Keeps a frame of the application until there is room. Senders are served in their order.</summary>
     /// <returns>False if there is room already.</returns>
@@ -30,16 +45,7 @@ internal sealed class SendQueue(TransportLimits limits, TransportCounters counte
         return true;
     }
 
-    public bool TryTake(out SendChunk chunk)
-    {
-        if (!_membership.TryTake(out chunk) && !_bulk.TryTake(out chunk))
-        {
-            return false;
-        }
-
-        _waiters.Admit(_bulk);
-        return true;
-    }
+    public bool TryTake(out SendChunk chunk) => _membership.TryTake(out chunk) || TryTakeBulk(out chunk);
 
     /// <summary>Moves all frames and senders to another queue.</summary>
     public void MoveTo(SendQueue other)
@@ -47,6 +53,7 @@ internal sealed class SendQueue(TransportLimits limits, TransportCounters counte
         _membership.MoveTo(other._membership);
         _bulk.MoveTo(other._bulk);
         _waiters.MoveTo(other._waiters);
+        _abandoned?.MoveTo(other._abandoned ??= new AbandonedRequests());
         other._waiters.Admit(other._bulk);
     }
 
@@ -68,5 +75,27 @@ internal sealed class SendQueue(TransportLimits limits, TransportCounters counte
         // Counted first: a sender that continues finds its frame counted.
         counters.Dropped(reason, queued + _waiters.CountWaiting());
         _waiters.Release();
+    }
+
+    private bool TryTakeBulk(out SendChunk chunk)
+    {
+        while (_bulk.TryTake(out chunk))
+        {
+            _waiters.Admit(_bulk);
+            if (_abandoned is not null)
+            {
+                chunk = _abandoned.RemoveFrom(chunk);
+                _abandoned = HasBulk && !_abandoned.IsEmpty ? _abandoned : null;
+            }
+
+            if (chunk.Frames > 0)
+            {
+                return true;
+            }
+
+            chunk.Return();
+        }
+
+        return false;
     }
 }
