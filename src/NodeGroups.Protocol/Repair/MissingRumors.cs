@@ -17,11 +17,16 @@ internal sealed class MissingRumors(GossipSettings settings, GossipDelays delays
 {
     private const int Limit = 16_384;
     private const int DoublingsLimit = 6;
+
+    private static readonly Comparer<(long Ticks, ulong Sequence)> s_newestFirst = Comparer<(long Ticks, ulong Sequence)>.Create(
+        static (one, other) => (one.Ticks, other.Sequence).CompareTo((other.Ticks, one.Sequence)));
+
     private readonly Dictionary<(NodeId Origin, ulong Sequence), MissingRumor> _missing = [];
     private readonly PriorityQueue<(NodeId Origin, ulong Sequence), long> _queue = new();
 
-    /// <summary>The history has its own queue, since it is requested in batches, and the oldest first.</summary>
-    private readonly PriorityQueue<NodeId, (long Ticks, ulong Sequence)> _history = new();
+    /// <summary>The history has its own queue, since it is requested in batches. The newest comes first, so that
+    /// what is given up lies at the old end.</summary>
+    private readonly PriorityQueue<NodeId, (long Ticks, ulong Sequence)> _history = new(s_newestFirst);
 
     private QueuedStreams? _queued;
 

@@ -12,7 +12,7 @@ internal sealed class MissingRequests(
     GroupEffects effects)
 {
     private const int Limit = 4096;
-    private static readonly TimeSpan s_stallTimeout = TimeSpan.FromSeconds(3);
+    private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(3);
     private readonly List<(int Holder, NodeId Origin, ulong Sequence)> _due = [];
     private readonly List<ulong> _sequences = [];
 
@@ -34,7 +34,7 @@ internal sealed class MissingRequests(
             history.Start(now);
             while (history.HasRoom && missing.TryTakeHistory(now, out NodeId origin, out ulong sequence, out NodeId holder))
             {
-                GiveUpIfOrphaned(origin, sequence, now);
+                GiveUpIfInTheWay(origin, sequence, now);
                 if (TryAdd(origin, sequence, holder, now))
                 {
                     history.Add(origin, sequence);
@@ -58,15 +58,24 @@ internal sealed class MissingRequests(
         _due.Clear();
     }
 
-    /// <summary>History can leave with the members that had it, and then nobody reports it as gone. The origin's later
-    /// rumors would wait for it as long as rumors are retained.</summary>
-    private void GiveUpIfOrphaned(NodeId origin, ulong sequence, MonotonicTime now)
+    /// <summary>Gives history up for the sake of the origin's later rumors, which wait behind it.</summary>
+    private void GiveUpIfInTheWay(NodeId origin, ulong sequence, MonotonicTime now)
     {
-        TimeSpan stalled = now - MonotonicTime.Max(history.LastArrival, missing.MissingSince(origin, sequence));
-        if (stalled >= s_stallTimeout && peers.Find(origin) < 0 && store.IsMissing(origin, sequence)
-            && store.FindOrigin(origin) is { } log)
+        if (now - missing.MissingSince(origin, sequence) < s_patience || !store.IsMissing(origin, sequence)
+            || store.FindOrigin(origin) is not { } log)
         {
+            return;
+        }
+
+        if (peers.Find(origin) < 0 && now - history.LastArrival >= s_patience)
+        {
+            // It has left with the members that had it, and so nobody reports it as gone.
             delivery.GiveUp(log, log.History);
+        }
+        else if (log.Order is not null && log.Window.Top > log.History)
+        {
+            // Not what is younger than the application. That may have loaded its data before, and relies on the changes.
+            delivery.GiveUp(log, Math.Min(log.History, log.BeforeApplication));
         }
     }
 

@@ -45,6 +45,11 @@ internal sealed class RumorIntake(
             ArrivedRumors arrived = repair.Missing.Complete(log.Origin, next.Sequence, count, sender.Id, now);
             (RumorSlice rumors, rest) = next.Split(arrived.Count);
             bool isHistory = IsHistory(arrived.Age, rumors.First.Hops, now);
+            if (isHistory)
+            {
+                log.BeforeApplication = Math.Max(log.BeforeApplication, rumors.Last);
+            }
+
             if (isHistory || trace is not null)
             {
                 rumors = rumors.With(rumors.First with { IsHistory = isHistory, TraceParent = trace });

@@ -176,9 +176,19 @@ public sealed class DeliveryOrderTests
         probe.SetView(s_broadcast, 0, 1);
 
         probe.Receive(1, origin.SentOf<GossipDigest>().Single());
-        probe.Engine.Advance(GossipProbe.At(0.01));
 
-        Assert.That(probe.SentOf<GossipPull>().Min(static pull => pull.Sequences[0]), Is.EqualTo(first));
+        // History comes in batches, and the oldest last.
+        List<ulong> requested = [];
+        for (double seconds = 0.01; seconds < 0.2; seconds += 0.01)
+        {
+            probe.Sent.Clear();
+            probe.Engine.Advance(GossipProbe.At(seconds));
+            ulong[] batch = [.. probe.SentOf<GossipPull>().SelectMany(static pull => pull.Sequences)];
+            requested.AddRange(batch);
+            Array.ForEach(batch, sequence => probe.Receive(1, GossipProbe.Rumor(1, sequence), seconds));
+        }
+
+        Assert.That(requested.Min(), Is.EqualTo(first));
     }
 
     /// <summary>Starts a node that knows that nothing was published before.</summary>

@@ -28,6 +28,64 @@ internal sealed class HistoryTests
             Assert.That(cluster.Transcript.Where(static line => line.Contains("is suspected")), Is.Empty);
         });
 
+    [TestCase(1, 100)]
+    [TestCase(3, 60)]
+    [Sweep]
+    public Task Join_during_a_stream_should_hold_neither_the_publisher_nor_new_messages(int joiners, int perSecond) =>
+        TestCluster.RunAsync(1, (joiners, perSecond), static async (cluster, given) =>
+        {
+            Listener[] old = await Listener.StartManyAsync(cluster, 4);
+            Array.ForEach(old, static one => one.Host.UploadLimit = 2_500_000);
+            TimeSpan longestWait = default;
+            TimeSpan longestDelay = default;
+            Task publishing = PublishAsync();
+            await cluster.DelayAsync(Seconds(60));
+
+            int[] received = await Task.WhenAll(Enumerable.Range(0, given.joiners).Select(_ => JoinAsync()));
+
+            await publishing;
+            Assert.That(longestWait, Is.LessThan(Seconds(3)));
+            Assert.That(longestDelay, Is.LessThan(Seconds(5)));
+            Assert.That(received, Is.All.AtLeast(29 * given.perSecond));
+
+            async Task PublishAsync()
+            {
+                for (int left = 90 * given.perSecond; left > 0; left--)
+                {
+                    byte[] message = new byte[4000];
+                    BitConverter.TryWriteBytes(message, cluster.Elapsed.Ticks);
+                    message[^1] = left == 1 ? (byte)1 : (byte)0;
+                    TimeSpan wait = await cluster.MeasureAsync(() => old[0].Group.GossipAsync(Listener.Blobs, message).AsTask());
+                    longestWait = wait > longestWait ? wait : longestWait;
+                    await cluster.DelayAsync(Seconds(1.0 / given.perSecond));
+                }
+            }
+
+            async Task<int> JoinAsync()
+            {
+                TimeSpan started = cluster.Elapsed;
+                Listener next = await Listener.StartAsync(cluster);
+                int count = 0;
+                await foreach (Rumor<ReadOnlyMemory<byte>> message in next.Subscription)
+                {
+                    TimeSpan published = new(BitConverter.ToInt64(message.Value.Span));
+                    if (published > started)
+                    {
+                        count++;
+                        longestDelay = cluster.Elapsed - published > longestDelay ? cluster.Elapsed - published : longestDelay;
+                    }
+
+                    if (message.Value.Span[^1] == 1)
+                    {
+                        break;
+                    }
+                }
+
+                Assert.That(next.Subscription.Lost, Is.Zero);
+                return count;
+            }
+        });
+
     [TestCase(1)]
     [TestCase(2)]
     [Sweep]

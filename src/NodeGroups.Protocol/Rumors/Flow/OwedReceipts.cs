@@ -63,7 +63,8 @@ internal sealed class OwedReceipts
             return null;
         }
 
-        _complete = Math.Max(_complete, window.Floor);
+        // Nobody is owed history, so the origin must not wait for it.
+        _complete = Math.Max(_complete, Math.Max(window.Floor, window.CountFrom - 1));
         while (window.Knows(_complete + 1))
         {
             _complete++;

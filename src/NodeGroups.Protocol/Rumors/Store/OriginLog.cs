@@ -31,6 +31,9 @@ internal sealed class OriginLog(NodeId origin, int windowSize)
     /// <summary>Gets the last rumor that was published before this node took part.</summary>
     public ulong History => Window.CountFrom - 1;
 
+    /// <summary>Gets or sets the last rumor that is known to be older than the application, too.</summary>
+    public ulong BeforeApplication { get; set; }
+
     /// <summary>Gets or sets the highest number that a request or digest has shown to exist.</summary>
     public ulong Highest { get; set; }
 
