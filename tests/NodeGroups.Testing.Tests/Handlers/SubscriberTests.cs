@@ -115,6 +115,32 @@ internal sealed class SubscriberTests
         });
 
     [Test]
+    [Category("Slow")]
+    public Task Subscriber_that_hangs_should_have_all_its_drops_logged_and_be_named_at_the_stop() => TestCluster.RunAsync(1, static async cluster =>
+    {
+        const int Count = 140_000;
+        TestHost web = await cluster.StartAsync("web", static host => host.Services.AddNodeGroupsSubscriber(
+            Desk.News,
+            static (INode _, Rumor<string> _, CancellationToken _) => new TaskCompletionSource().Task,
+            static subscriber => subscriber.OnLoss = static (_, _, _) => Task.CompletedTask));
+        for (int i = 0; i < Count; i++)
+        {
+            await web.Node.All.GossipAsync(Desk.News, "");
+            await (i % 1000 == 0 ? cluster.DelayAsync(Seconds(0.1)) : Task.CompletedTask);
+        }
+
+        await cluster.DelayAsync(Seconds(2));
+        await cluster.StopAsync(web);
+
+        int dropped = ReadNumber(cluster.Transcript.Last(static line => line.Contains("has missed messages")), "So far: ");
+        int unread = ReadNumber(cluster.Transcript.Single(static line => line.Contains("INode of topic news still runs")), "not read: ");
+        Assert.That(1 + dropped + unread, Is.EqualTo(Count));
+
+        static int ReadNumber(string line, string label) =>
+            int.Parse([.. line.Split(label)[1].TakeWhile(char.IsAsciiDigit)], provider: null);
+    });
+
+    [Test]
     public Task Stop_should_cancel_a_subscriber_and_wait_for_it_before_the_node_leaves() => TestCluster.RunAsync(1, static async cluster =>
     {
         List<string> steps = [];

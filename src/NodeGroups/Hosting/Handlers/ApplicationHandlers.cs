@@ -15,7 +15,7 @@ internal sealed class ApplicationHandlers(Node node, ApplicationScopes scopes)
 
     private readonly Lock _lock = new();
     private readonly CancellationTokenSource _stop = new();
-    private readonly OrderedDictionary<SubscriberRegistration, Task> _subscribers = [];
+    private readonly OrderedDictionary<SubscriberRegistration, (ISubscriber Subscriber, Task Running)> _subscribers = [];
     private readonly Dictionary<GroupName, Task> _joins = [];
 
     /// <summary>Checks what would otherwise fail only at the first call or message.</summary>
@@ -71,8 +71,8 @@ internal sealed class ApplicationHandlers(Node node, ApplicationScopes scopes)
         {
             foreach (SubscriberRegistration subscriber in services.GetServices<SubscriberRegistration>().Except([.. _subscribers.Keys]))
             {
-                Func<CancellationToken, Task> read = subscriber.Subscribe(node.Context, scopes);
-                _subscribers.Add(subscriber, Background.Run(() => RunAsync(subscriber.Group, read)));
+                ISubscriber reader = subscriber.Subscribe(node.Context, scopes);
+                _subscribers.Add(subscriber, (reader, Background.Run(() => RunAsync(subscriber.Group, reader))));
             }
         }
     }
@@ -90,27 +90,28 @@ internal sealed class ApplicationHandlers(Node node, ApplicationScopes scopes)
     /// <param name="hurry">Ends the wait. Without it, that takes at most two seconds.</param>
     public async Task StopAsync(CancellationToken hurry)
     {
-        Task running;
+        (ISubscriber Subscriber, Task Running)[] subscribers;
         lock (_lock)
         {
-            if (_subscribers.Count == 0)
-            {
-                return;
-            }
+            subscribers = [.. _subscribers.Values];
+        }
 
-            running = Task.WhenAll(_subscribers.Values);
+        if (subscribers.Length == 0)
+        {
+            return;
         }
 
         Background.Cancel(_stop);
-        await running.WaitAsync(hurry.CanBeCanceled ? Timeout.InfiniteTimeSpan : s_stopLimit, node.Runtime.Platform.Clock, hurry)
+        await Task.WhenAll(subscribers.Select(static one => one.Running))
+            .WaitAsync(hurry.CanBeCanceled ? Timeout.InfiniteTimeSpan : s_stopLimit, node.Runtime.Platform.Clock, hurry)
             .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        if (!running.IsCompleted)
+        foreach ((ISubscriber subscriber, _) in subscribers.Where(static one => !one.Running.IsCompleted))
         {
-            NodeLog.StopForced(node.Context.Logger, "running subscribers");
+            subscriber.OnAbandoned();
         }
     }
 
-    private async Task RunAsync(GroupName group, Func<CancellationToken, Task> read)
+    private async Task RunAsync(GroupName group, ISubscriber subscriber)
     {
         using CancellationTokenSource stop = CancellationTokenSource.CreateLinkedTokenSource(_stop.Token, node.Runtime.Stopped);
         await scopes.Started.Opened.WaitAsync(stop.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
@@ -120,7 +121,7 @@ internal sealed class ApplicationHandlers(Node node, ApplicationScopes scopes)
             await node.Context.Loops.ObserveAsync("joining the group of a subscriber", JoinAsync(group)).ConfigureAwait(false);
         }
 
-        await read(stop.Token).ConfigureAwait(false);
+        await subscriber.RunAsync(stop.Token).ConfigureAwait(false);
     }
 
     private Task JoinAsync(GroupName group)

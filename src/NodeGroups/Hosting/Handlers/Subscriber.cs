@@ -18,9 +18,17 @@ internal abstract class SubscriberRegistration(string topic, GroupName group, Ty
     public Type Service => service;
 
     /// <summary>Subscribes at once.</summary>
-    /// <returns>A function that passes the messages on until its token is cancelled or the node stops. It never
-    /// fails.</returns>
-    public abstract Func<CancellationToken, Task> Subscribe(NodeContext context, ApplicationScopes scopes);
+    public abstract ISubscriber Subscribe(NodeContext context, ApplicationScopes scopes);
+}
+
+/// <summary>A subscriber that has its subscription.</summary>
+internal interface ISubscriber
+{
+    /// <summary>Passes the messages on until the token is cancelled or the node stops. Never fails.</summary>
+    Task RunAsync(CancellationToken stop);
+
+    /// <summary>Reports that the node stops without waiting for it any longer.</summary>
+    void OnAbandoned();
 }
 
 /// <inheritdoc cref="SubscriberRegistration"/>
@@ -29,13 +37,13 @@ internal sealed class SubscriberRegistration<TService, T>(
     : SubscriberRegistration(topic.Name, options.Group, typeof(TService))
     where TService : notnull
 {
-    public override Func<CancellationToken, Task> Subscribe(NodeContext context, ApplicationScopes scopes)
+    public override ISubscriber Subscribe(NodeContext context, ApplicationScopes scopes)
     {
         ReaderPressure pressure =
             context.Groups.GetOrAdd(Group).GetPressure(context.Runtime, context.Options.Gossip, context.Options.TimeProvider);
         Subscription<T> subscription = new(context.Subscriptions, Group, topic, new SubscriptionOptions(), pressure) { IsSubscriber = true };
         context.Subscriptions.Add(subscription);
-        return new Subscriber<TService, T>(subscription, receive, options, context, scopes).RunAsync;
+        return new Subscriber<TService, T>(subscription, receive, options, context, scopes);
     }
 }
 
@@ -47,15 +55,20 @@ internal sealed class Subscriber<TService, T>(
     Func<TService, Rumor<T>, CancellationToken, Task> receive,
     SubscriberOptions<TService> options,
     NodeContext context,
-    ApplicationScopes scopes)
+    ApplicationScopes scopes) : ISubscriber
     where TService : notnull
 {
+    /// <summary>The time between two lines about losses. None is left out, so the last one has the totals.</summary>
+    private static readonly TimeSpan s_lossPause = TimeSpan.FromSeconds(1);
+
     private readonly SemaphoreSlim _turn = new(1);
     private readonly SubscriberDiagnostics _diagnostics = new(context, subscription.Topic.Name, typeof(TService));
 
     public async Task RunAsync(CancellationToken stop)
     {
+        // The log has a loop of its own, because OnLoss waits for a message, which may hang.
         await Task.WhenAll(
+            context.Loops.RunAsync("logging the losses of a subscriber", () => LogLossesAsync(stop), stop),
             context.Loops.RunAsync("reporting the losses of a subscriber", () => ReportLossesAsync(stop), stop),
             context.Loops.RunAsync("running a subscriber", () => ReadAsync(stop), stop)).ConfigureAwait(false);
 
@@ -63,6 +76,8 @@ internal sealed class Subscriber<TService, T>(
         _diagnostics.OnStopped(subscription.Unread);
         await subscription.DisposeAsync().ConfigureAwait(false);
     }
+
+    public void OnAbandoned() => _diagnostics.OnAbandoned(subscription.Unread);
 
     private async Task ReadAsync(CancellationToken stop)
     {
@@ -90,11 +105,23 @@ internal sealed class Subscriber<TService, T>(
         }
     }
 
+    private async Task LogLossesAsync(CancellationToken stop)
+    {
+        await foreach (LossReport report in subscription.WatchLossAsync(stop).ConfigureAwait(false))
+        {
+            // The node logs the other causes of a report itself.
+            if (report.Dropped + report.Lost > 0)
+            {
+                _diagnostics.OnLoss(subscription.Dropped, subscription.Lost);
+                await Task.Delay(s_lossPause, context.Options.TimeProvider, stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            }
+        }
+    }
+
     private async Task ReportLossesAsync(CancellationToken stop)
     {
         await foreach (LossReport report in subscription.WatchLossAsync(stop).ConfigureAwait(false))
         {
-            _diagnostics.OnLoss(report);
             if (options.OnLoss is { } onLoss && await CallAsync(onLoss, report, stop).ConfigureAwait(false) is { } exception)
             {
                 _diagnostics.OnLossFailed(exception);

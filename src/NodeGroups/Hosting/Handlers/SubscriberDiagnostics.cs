@@ -1,5 +1,4 @@
 using Microsoft.Extensions.Logging;
-using NodeGroups.Delivery;
 using NodeGroups.Transport;
 
 namespace NodeGroups.Runtime;
@@ -40,14 +39,9 @@ internal sealed partial class SubscriberDiagnostics
         }
     }
 
-    /// <summary>The node counts these, and logs the other causes of a report itself.</summary>
-    public void OnLoss(LossReport report)
-    {
-        if (report.Dropped + report.Lost > 0 && _lines.TryAcquire())
-        {
-            LogLoss(_logger, _service, _topic, report.Dropped, report.Lost);
-        }
-    }
+    public void OnLoss(long dropped, long lost) => LogLoss(_logger, _service, _topic, dropped, lost);
+
+    public void OnAbandoned(int unread) => LogAbandoned(_logger, _service, _topic, unread);
 
     /// <summary>No warning, because under a steady stream each deployment would cause one.</summary>
     public void OnStopped(int unread)
@@ -65,8 +59,8 @@ internal sealed partial class SubscriberDiagnostics
     private static partial void LogLossFailed(ILogger logger, string service, string topic, Exception exception);
 
     [LoggerMessage(1222, LogLevel.Warning,
-        "The subscriber {Service} of topic {Topic} has missed messages: {Dropped} because it is too slow, and up to {Lost} that "
-        + "never reached this node.")]
+        "The subscriber {Service} of topic {Topic} has missed messages. So far: {Dropped} because it is too slow, and up to "
+        + "{Lost} that never reached this node.")]
     private static partial void LogLoss(ILogger logger, string service, string topic, long dropped, long lost);
 
     [LoggerMessage(1223, LogLevel.Warning, "Left out {Count} lines about the subscriber {Service} of topic {Topic}.")]
@@ -74,4 +68,9 @@ internal sealed partial class SubscriberDiagnostics
 
     [LoggerMessage(1224, LogLevel.Information, "The subscriber {Service} of topic {Topic} has stopped. Messages that it has not read: {Count}.")]
     private static partial void LogStopped(ILogger logger, string service, string topic, int count);
+
+    [LoggerMessage(1225, LogLevel.Warning,
+        "The node stops while the subscriber {Service} of topic {Topic} still runs. Pass its token on to what it awaits. "
+        + "Messages that it has not read: {Count}.")]
+    private static partial void LogAbandoned(ILogger logger, string service, string topic, int count);
 }
