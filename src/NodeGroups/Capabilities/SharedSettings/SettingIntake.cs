@@ -21,6 +21,9 @@ internal sealed class SettingIntake(
     private volatile SettingOutcome _outcome = new(new([]), new Dictionary<SharedSetting, SettingObjection>());
     private SettingMaps? _maps;
 
+    /// <summary>What a listener has thrown with the old settings, too. Another test would only show those again.</summary>
+    private string? _constantFailure;
+
     public SettingOutcome Outcome => _outcome;
 
     /// <summary>Gets whether the last <see cref="CatchUp"/> has thrown, so that changes may count as seen although they
@@ -133,19 +136,26 @@ internal sealed class SettingIntake(
     {
         if (provider.Publish(next.Layer) is not { } exception)
         {
+            _constantFailure = null;
             return null;
         }
 
-        if (provider.Publish(accepted.Layer) is null)
+        string failure = ExceptionText.Describe(exception);
+        if (failure != _constantFailure)
         {
-            // It is not tried again, because each further attempt would show the value to the application again.
-            return new SettingObjection(ExceptionText.Describe(exception), IsVeto: true);
+            if (provider.Publish(accepted.Layer) is null)
+            {
+                // It is not tried again, because each further attempt would show the value to the application again.
+                return new SettingObjection(failure, IsVeto: true);
+            }
+
+            _constantFailure = failure;
+            _ = provider.Publish(next.Layer);
         }
 
-        _ = provider.Publish(next.Layer);
         if (_lines.TryAcquire())
         {
-            SharedSettingsLog.ReloadFails(copy.Report.Logger, PrintableText.From(ExceptionText.Describe(exception)));
+            SharedSettingsLog.ReloadFails(copy.Report.Logger, PrintableText.From(failure));
         }
 
         return null;

@@ -210,4 +210,24 @@ internal sealed class WrongSettingTests
         Assert.That((application.Current.Max, application.Report.RejectedSettings), Is.EqualTo((100, 0)));
         Assert.That(await application.ReadLogAsync(1742), Is.Not.Empty.And.All.Contains("Always."));
     }
+
+    [Test]
+    public async Task Listener_that_is_known_to_throw_always_should_not_make_others_see_an_old_value_again()
+    {
+        await using SharedApplication application = new();
+        application.AddLimits();
+        await application.StartAsync();
+        List<int> seen = [];
+        application.Services.GetRequiredService<IOptionsMonitor<Limits>>().OnChange(limits =>
+        {
+            seen.Add(limits.Max);
+            throw new InvalidOperationException("Always.");
+        });
+        await application.SetAsync("Limits:Max", "100");
+        seen.Clear();
+
+        await application.SetAsync("Limits:Max", "200");
+
+        Assert.That(seen, Is.Not.Empty.And.All.EqualTo(200));
+    }
 }
