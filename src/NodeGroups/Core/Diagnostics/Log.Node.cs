@@ -35,9 +35,9 @@ internal static partial class NodeLog
         "This process ends before its node has started, and could not reach the cluster to publish its changes. {Cause}")]
     public static partial void NotHandedOver(ILogger logger, string cause);
 
-    [LoggerMessage(1064, LogLevel.Information,
+    [LoggerMessage(1064, LogLevel.Warning,
         "The port or the data folder is still in use, so this process continues as a job, with a node at a free port. It "
-        + "cannot run its host.")]
+        + "cannot run its host. To spare a job this wait, give it port 0 in Listen and no DataFolder.")]
     public static partial void RunsAsJob(ILogger logger);
 
     [LoggerMessage(1070, LogLevel.Error,
