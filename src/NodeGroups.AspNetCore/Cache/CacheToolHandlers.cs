@@ -6,14 +6,22 @@ namespace NodeGroups.Caching;
 /// <summary>Serves an instance's part of <see cref="CacheToolMethods"/>.</summary>
 internal static class CacheToolHandlers
 {
-    public static void Register(NodeContext node, NodeGroupsCacheOptions options, CacheReplica replica)
+    public static void Register(NodeContext node, NodeGroupsCacheOptions options, CacheReplica replica, CacheDiagnostics diagnostics)
     {
         HandlerTable handlers = node.Dispatcher.Handlers;
         LibraryHandlers.Add(handlers, CacheToolMethods.Describe(options.Name), Describe, node.MembersAndTools);
         LibraryHandlers.Add(
             handlers,
             CacheToolMethods.Remove(options.Name),
-            (request, _, cancellationToken) => RemoveAsync(replica, request, cancellationToken),
+            (request, call, cancellationToken) =>
+            {
+                if (request.After == 0)
+                {
+                    diagnostics.OnClear(call.CallerAddress, isAll: request.Prefix.Length == 0);
+                }
+
+                return RemoveAsync(replica, request, cancellationToken);
+            },
             node.MembersAndTools);
 
         CacheSize Describe(Nothing nothing)

@@ -58,6 +58,7 @@ internal sealed class CacheCleanerTests
         Assert.That(await small.Get<INodeGroupsCacheCleaner>().ClearAllAsync(), Is.EqualTo(3));
 
         await ExpectAsync(cluster, null);
+        await cluster.UntilAsync(() => cluster.Transcript.Count(static line => line.Contains("removes all entries")) == 2);
     });
 
     [Test]

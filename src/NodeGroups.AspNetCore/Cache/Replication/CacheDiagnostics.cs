@@ -85,6 +85,8 @@ internal sealed partial class CacheDiagnostics(ILogger logger)
 
     public void OnLimitTooHigh(long limit, long heap) => LogLimitTooHigh(logger, limit >> 20, heap >> 20);
 
+    public void OnClear(NodeAddress asker, bool isAll) => LogClear(logger, isAll ? "all entries" : "the entries with a prefix", asker);
+
     public void OnPlainText() => LogPlainText(logger);
 
     public void OnUnreadable(NodeAddress peer)
@@ -130,6 +132,9 @@ internal sealed partial class CacheDiagnostics(ILogger logger)
         "The instance at {Peer} is running, but its answers to the distributed cache do not arrive in time. If the network "
         + "is the cause, each of both serves its own copy, as in a cut. Check their load and the link between them.")]
     private static partial void LogLateAnswer(ILogger logger, NodeAddress peer);
+
+    [LoggerMessage(1968, LogLevel.Information, "The distributed cache removes {Entries}, at a request that came through the node at {Asker}.")]
+    private static partial void LogClear(ILogger logger, string entries, NodeAddress asker);
 }
 
 /// <summary>The state of an instance's cache.</summary>
