@@ -53,6 +53,9 @@ internal sealed class MissingRumors(GossipSettings settings, GossipDelays delays
     /// <summary>Gets the streams whose rumors are not requested while they advance.</summary>
     public QueuedStreams Queued => _queued ??= new QueuedStreams();
 
+    /// <summary>Gets the function that tells until when a rumor, missing since a time, may stand in its origin's queue.</summary>
+    public Func<NodeId, ulong, MonotonicTime, MonotonicTime>? QueuedUntil { get; init; }
+
     /// <summary>Gets how long a strategy has time to request a rumor before repair does.</summary>
     private TimeSpan StrategyTime => 20 * settings.RepairInterval;
 
@@ -300,6 +303,18 @@ internal sealed class MissingRumors(GossipSettings settings, GossipDelays delays
     /// <summary>Returns when a peer first mentioned a rumor that is in the table.</summary>
     public MonotonicTime MissingSince(NodeId origin, ulong sequence) => _missing[(origin, sequence)].FirstMentioned;
 
+    /// <summary>Returns for how long a rumor has been known that its origin sends now; null if that may answer a
+    /// request.</summary>
+    public TimeSpan? FindLag(NodeId origin, ulong sequence, MonotonicTime now)
+    {
+        if (_missing.Count == 0 || !_missing.TryGetValue((origin, sequence), out MissingRumor entry))
+        {
+            return TimeSpan.Zero;
+        }
+
+        return entry.IsHistory || entry.RequestedFrom == origin || entry.RequestedBefore == origin ? null : now - entry.FirstMentioned;
+    }
+
     /// <summary>Forgets a rumor that has arrived or is lost.</summary>
     public void Forget(NodeId origin, ulong sequence) => _missing.Remove((origin, sequence));
 
@@ -328,9 +343,10 @@ internal sealed class MissingRumors(GossipSettings settings, GossipDelays delays
             entry.Due = MonotonicTime.Max(entry.Due, entry.FirstMentioned + Waits.Arrival);
         }
 
-        if (_queued is not null && entry is { HasArrived: false, IsHistory: false, IsUrgent: false })
+        if (entry is { HasArrived: false, IsHistory: false, IsUrgent: false })
         {
-            entry.Due = MonotonicTime.Max(entry.Due, _queued.OverdueAt(name.Origin, entry.FirstMentioned));
+            entry.Due = MonotonicTime.Max(entry.Due, _queued?.OverdueAt(name.Origin, entry.FirstMentioned) ?? entry.Due);
+            entry.Due = MonotonicTime.Max(entry.Due, QueuedUntil?.Invoke(name.Origin, name.Sequence, entry.FirstMentioned) ?? entry.Due);
         }
 
         if (entry.Due > now)

@@ -20,6 +20,12 @@ internal sealed record GossipNode(
     /// <summary>Gets the test for a member that is among the <see cref="SlowMembers"/>, or suspected.</summary>
     public Predicate<NodeId> IsSlow { get; init; } = static _ => false;
 
+    /// <summary>Gets what this node has published in all groups.</summary>
+    public PublishedBytes Published { get; } = new();
+
+    /// <summary>Gets the origins whose copies wait in long queues.</summary>
+    public OriginLags Lags { get; } = new();
+
     /// <summary>Gets the messages that have gathered.</summary>
     public Outbox Outbox { get; } = new(Settings.RunBytes, Effects);
 

@@ -18,6 +18,11 @@ internal sealed class GroupRepair
     /// <summary>The number of members that get the last rumors of a node that leaves; some may leave, too.</summary>
     private const int Heirs = 3;
 
+    /// <summary>Multiples of a short queue; see <see cref="QueueFill.OfShort"/>. A publisher's own stream fills one.</summary>
+    private const double LongestQueueForAnswers = 2;
+    private const double LongestQueueForDigests = 0.25;
+
+    private readonly Func<int, QueueFill> _readQueue;
     private readonly GossipSettings _settings;
     private readonly NodeCounters _counters;
     private readonly GroupPeers _peers;
@@ -46,12 +51,18 @@ internal sealed class GroupRepair
 
     public GroupRepair(GroupScope group, GroupDelivery delivery, DeterministicRandom random)
     {
+        _readQueue = group.ReadQueue;
         _settings = group.Settings;
         _counters = group.Counters;
         _peers = group.Peers;
         _store = group.Store;
         _effects = group.Effects;
-        Missing = new MissingRumors(_settings, group.Delays, group.Node.IsSlow);
+        Missing = new MissingRumors(_settings, group.Delays, group.Node.IsSlow)
+        {
+            // A connection keeps the order, so what the origin's copies have passed stands in no queue.
+            QueuedUntil = (origin, sequence, since) =>
+                sequence > _store.FindOrigin(origin)?.LastDirect ? group.Node.Lags.OverdueAt(origin, since) : since,
+        };
         _schedule = new RepairSchedule(_settings, group.Delays, Missing, random.Split("repair"));
         _exchange = new DigestExchange(group, Missing, delivery);
         _partners = new RepairPartners(_peers, group.Node, random.Split("partners"));
@@ -189,7 +200,13 @@ internal sealed class GroupRepair
     public void OnSignOfLoss(MonotonicTime now) => _schedule.OnSignOfLoss(now);
 
     /// <summary>Opens a comparison with a member.</summary>
-    public void SendDigest(int member) => _effects.Send(member, _exchange.Write(wantsReply: true));
+    public void SendDigest(int member)
+    {
+        if (!IsLinkFull(member))
+        {
+            _effects.Send(member, _exchange.Write(wantsReply: true));
+        }
+    }
 
     /// <summary>Sends due requests, and compares digests if a round is due.</summary>
     public void Advance(MonotonicTime now)
@@ -239,7 +256,7 @@ internal sealed class GroupRepair
         }
 
         Compare(from, digest.Entries, isOffer: true, now);
-        if (digest.WantsReply && _exchange.HasMore)
+        if (digest.WantsReply && _exchange.HasMore && !IsLinkFull(from))
         {
             _effects.Send(from, _exchange.Write(wantsReply: false));
         }
@@ -263,11 +280,16 @@ internal sealed class GroupRepair
     }
 
     /// <summary>Sends the requested rumors that are retained, up to a number of bytes in each interval, and a digest if
-    /// some are gone.</summary>
+    /// some are gone. Behind a thin link, they may stand in a long queue already, and the member asks again.</summary>
     public void Receive(int from, GossipPull pull, MonotonicTime now)
     {
         OnSignOfLoss(now);
         CompareSoon(now);
+        if (_readQueue(from) is { IsThin: true, OfShort: >= LongestQueueForAnswers })
+        {
+            return;
+        }
+
         if (now >= _budgetEnd)
         {
             _budgetEnd = now + _settings.RepairInterval;
@@ -343,6 +365,9 @@ internal sealed class GroupRepair
         _witnesses.Stop();
         _latest = default;
     }
+
+    /// <summary>A digest would be outdated when it arrives, and those of many groups could fill a thin link alone.</summary>
+    private bool IsLinkFull(int member) => _readQueue(member) is { IsThin: true, OfShort: >= LongestQueueForDigests };
 
     private void Compare(int from, IReadOnlyList<DigestEntry> entries, bool isOffer, MonotonicTime now)
     {

@@ -29,4 +29,17 @@ internal sealed class GroupScope
     public GroupEffects Effects { get; }
 
     public RumorStore Store { get; }
+
+    /// <summary>Returns how much waits for a member. A suspected one may never take it, so its queue has to be seen to
+    /// drain. But that is enough, because probes are late on a full link.</summary>
+    public QueueFill ReadQueue(int member)
+    {
+        if (member == Peers.Members.SelfIndex || Node.Settings.ReadQueue is not { } read)
+        {
+            return default;
+        }
+
+        QueueFill fill = read(Peers.Members[member].Address);
+        return fill.IsSteady || !Peers.Members.IsSuspected(member) ? fill : default;
+    }
 }

@@ -37,6 +37,11 @@ internal sealed class RumorIntake(
         }
 
         repair.OnContact(log, received.Sequence, sender.Id);
+        if (sender.Id == log.Origin)
+        {
+            MeasureLag(log, received, now);
+        }
+
         for (RumorSlice? rest = received; rest is { } next;)
         {
             // Rumors go on together as far as they are alike: new or known, requested or not, of one age and trace.
@@ -100,6 +105,25 @@ internal sealed class RumorIntake(
 
     private static bool IsPushedPayload(RumorMessage rumor, ArrivedRumors arrived) =>
         LargeKind.IsLarge(rumor.Kind) && !arrived.IsRepair && arrived.Age == TimeSpan.Zero;
+
+    /// <summary>Records how much later than the first news of them the origin's own copies arrive.</summary>
+    private void MeasureLag(OriginLog log, in RumorSlice rumors, MonotonicTime now)
+    {
+        // On the other routes of Auto, the origin's next rumors may come through any member.
+        bool isRelayed = RumorRoute.TryRead(rumors.First.Route, out RumorRoute route) && route.Strategy != PlannedStrategy.Broadcast;
+        if (isRelayed || rumors.Last <= log.LastDirect || repair.Missing.FindLag(log.Origin, rumors.Sequence, now) is not { } lag)
+        {
+            return;
+        }
+
+        if (log.Window.Knows(rumors.Sequence) && log.Find(rumors.Sequence) is { } repaired)
+        {
+            lag = TimeSpan.Max(lag, now - repaired.Run.Arrived);
+        }
+
+        log.LastDirect = rumors.Last;
+        group.Node.Lags.OnArrived(log.Origin, lag, now);
+    }
 
     /// <summary>Compares two spans of time, and no two clocks. An application may skip its history, so in doubt a rumor is
     /// none: the age lacks the time in transit, and each hop may have rounded it up by a millisecond.</summary>

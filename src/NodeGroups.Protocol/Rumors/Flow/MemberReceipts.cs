@@ -279,14 +279,15 @@ internal sealed class MemberReceipts(GroupScope group)
         }
     }
 
-    /// <summary>Stops to await the silent members until they have kept up for a while.</summary>
+    /// <summary>Stops to await the silent members until they have kept up for a while. One whose request still
+    /// stands in this node's queue is not silent.</summary>
     public void LeaveSilentBehind(MonotonicTime now)
     {
         IsAnySilent = false;
         for (int member = 0; member < Members.Count; member++)
         {
             ref StreamPeer peer = ref Members.StreamOf(member);
-            peer.IsLeftBehind |= peer.Confirmed < _requested && IsSilent(peer, now);
+            peer.IsLeftBehind |= peer.Confirmed < _requested && IsSilent(peer, now) && group.ReadQueue(member).OfShort < 1;
         }
     }
 

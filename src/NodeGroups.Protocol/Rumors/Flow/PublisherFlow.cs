@@ -21,6 +21,7 @@ internal sealed class PublisherFlow(GroupScope group)
     private readonly GossipSettings _settings = group.Settings;
     private readonly RumorStore _store = group.Store;
     private readonly UnconfirmedSteps _steps = new(group);
+    private readonly OwnQueues _queues = new(group);
     private readonly Queue<PublishRumor> _waiting = new();
     private readonly Dictionary<NodeId, Hold> _holders = [];
     private MonotonicTime _waitEnd = MonotonicTime.Never;
@@ -43,6 +44,11 @@ internal sealed class PublisherFlow(GroupScope group)
         if (_steps.MustWait(now))
         {
             return new PublicationWait(WaitReason.Unconfirmed, _steps.NextCheck);
+        }
+
+        if (_steps.IsEnabled && _queues.FindWait(now) is { } nextLook)
+        {
+            return new PublicationWait(WaitReason.Queued, nextLook);
         }
 
         if (_store.IsFull && !_store.IsOldestConfirmed && group.Peers.Members.PeerCount > 0
@@ -82,7 +88,11 @@ internal sealed class PublisherFlow(GroupScope group)
     public void Configure(GroupGossipOptions options) => _steps.IsPatient = options.AwaitsSilentMembers;
 
     /// <summary>Counts a rumor that this node has published.</summary>
-    public void OnPublished(int payloadBytes, MonotonicTime now) => _steps.OnPublished(payloadBytes, now);
+    public void OnPublished(int payloadBytes, MonotonicTime now)
+    {
+        _steps.OnPublished(payloadBytes, now);
+        _queues.OnPublished(payloadBytes);
+    }
 
     /// <summary>Records a member's receipt.</summary>
     public void Receive(int member, Receipt receipt, MonotonicTime now) => _steps.Receive(member, receipt, now);

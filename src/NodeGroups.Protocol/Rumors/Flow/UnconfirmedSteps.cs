@@ -69,7 +69,8 @@ internal sealed class UnconfirmedSteps(GroupScope group)
     /// <summary>Gets when <see cref="Check"/> is due.</summary>
     public MonotonicTime NextCheck { get; private set; } = MonotonicTime.Never;
 
-    private bool IsEnabled => group.Node.Settings.AwaitsReceipts && group.Settings.MinimumRetention > TimeSpan.Zero
+    /// <summary>Gets a value indicating whether this node waits for the group at all.</summary>
+    public bool IsEnabled => group.Node.Settings.AwaitsReceipts && group.Settings.MinimumRetention > TimeSpan.Zero
         && group.Peers.IsMember && group.Peers.Members.Count > 1;
 
     /// <summary>Gets a value indicating whether the window applies. Simulated nodes without runs need no time for their

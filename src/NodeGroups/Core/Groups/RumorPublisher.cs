@@ -25,7 +25,7 @@ internal sealed class RumorPublisher(NodeContext context)
         }
 
         NodeRuntime runtime = context.Runtime;
-        if (cancellationToken.IsCancellationRequested || context.IsStopping || FindCongested(group) is not null
+        if (cancellationToken.IsCancellationRequested || context.IsStopping
             || runtime.TryPublish(group, kind, topic, payload) is not { } id)
         {
             return PublishOnceAsync(group, kind, topic, payload, trace: null, cancellationToken);
@@ -75,12 +75,6 @@ internal sealed class RumorPublisher(NodeContext context)
 
         cancellationToken.ThrowIfCancellationRequested();
         ReadOnlyMemory<byte> description = LargePayload.Describe(payload, settings);
-        if (FindCongested(group) is { } congested)
-        {
-            await runtime.Sender.Backlogs.PacePublicationAsync(congested, context.Id, context.IsSlow, cancellationToken)
-                .ConfigureAwait(false);
-        }
-
         TaskCompletionSource<RumorId> published = new(TaskCreationOptions.RunContinuationsAsynchronously);
         long token = runtime.Publications.Add(published);
         try
@@ -103,14 +97,6 @@ internal sealed class RumorPublisher(NodeContext context)
         return id.Sequence != 0 ? id
             : id.Group.IsNone ? throw Explain(group)
             : throw new InvalidOperationException($"Too many publications in {group} wait for slow receivers.");
-    }
-
-    /// <summary>Returns the group if the queues of its members hold publications back, and null otherwise.</summary>
-    private GroupState? FindCongested(GroupName group)
-    {
-        PeerBacklogs backlogs = context.Runtime.Sender.Backlogs;
-        return backlogs.IsAnyFull && context.Groups.Find(group) is { } state
-            && backlogs.HoldsPublication(state.View, context.Id, context.IsSlow) ? state : null;
     }
 
     private UnknownGroupException Explain(GroupName group) => context.Groups.Find(group) is not null

@@ -33,14 +33,15 @@ internal sealed class NodeRuntime : INodeLoop, IDisposable
         _timeProvider = time;
         _origin = _timeProvider.GetTimestamp();
         Failures = new InputFailures(logger, _timeProvider);
+        Sender = new FrameSender(transport, _timeProvider, new SendFailures(logger, time, dials), _stopped.Token);
         Machine = new NodeMachine(settings with
         {
+            ReadQueue = transport is IInspectableTransport own ? own.FillAt : Sender.Backlogs.FillAt,
             SharedClockOffset = time.ToShared(_origin),
             ApplicationAge = options.RegisteredAt is { } registered ? time.Platform.Clock.GetElapsedTime(registered) : null,
         });
         MetricTag = new(NodeGroupsTelemetry.NodeTag, settings.Name);
         PayloadLimit = options.Transport.FrameBytes - 1024;
-        Sender = new FrameSender(transport, _timeProvider, new SendFailures(logger, time, dials), _stopped.Token);
         Random = new SharedRandom(settings.RandomSeed);
         _gossip = new GossipFlush(this, Loops);
         _slowMembers = new SlowMemberLog(Machine, logger);

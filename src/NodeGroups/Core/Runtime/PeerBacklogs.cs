@@ -1,6 +1,8 @@
+using NodeGroups.Protocol;
+
 namespace NodeGroups.Runtime;
 
-/// <summary>Counts for each peer the frames that wait for room in its queue, and slows down those who would add to
+/// <summary>Counts for each peer the frames that wait for room in its queue, and slows down the calls that would add to
 /// them. A full queue concerns only its own peer. Thread-safe.</summary>
 internal sealed class PeerBacklogs(TimeProvider time)
 {
@@ -11,8 +13,8 @@ internal sealed class PeerBacklogs(TimeProvider time)
     /// <summary>The longest that a call waits for its target's queue.</summary>
     public static readonly TimeSpan CallPause = TimeSpan.FromMilliseconds(50);
 
-    /// <summary>The longest that a publication waits for the queues of its group.</summary>
-    public static readonly TimeSpan Patience = TimeSpan.FromMilliseconds(200);
+    /// <summary>The time without a finished send after which a queue stands still.</summary>
+    public static readonly TimeSpan Stall = TimeSpan.FromMilliseconds(200);
 
     private readonly Lock _lock = new();
     private readonly Dictionary<NodeAddress, Backlog> _peers = [];
@@ -47,7 +49,7 @@ internal sealed class PeerBacklogs(TimeProvider time)
         {
             if (!_peers.TryGetValue(peer, out Backlog? backlog))
             {
-                _peers.Add(peer, backlog = new Backlog());
+                _peers.Add(peer, backlog = new Backlog { MovedAt = time.GetTimestamp() });
             }
 
             _total++;
@@ -62,6 +64,7 @@ internal sealed class PeerBacklogs(TimeProvider time)
         lock (_lock)
         {
             Backlog backlog = _peers[peer];
+            backlog.MovedAt = time.GetTimestamp();
             _total--;
             if (backlog.Frames-- == FullFrom)
             {
@@ -81,62 +84,36 @@ internal sealed class PeerBacklogs(TimeProvider time)
     /// <summary>Returns whether a call has to wait, because its target's queue is full.</summary>
     public bool HoldsCall(NodeAddress target) => HasReached(target, FullFrom);
 
-    /// <summary>Returns whether a publication has to wait, because most other members have full queues. Those of
-    /// slow and suspected members do not count: flow control waits for them if they would lose something.</summary>
-    public bool HoldsPublication(GroupView view, NodeId self, Predicate<NodeId> isSlow)
+    /// <summary>Measures the queue of an application's transport, which shows only by the sends that wait.</summary>
+    public QueueFill FillAt(NodeAddress peer)
     {
-        int others = view.Members.Count - (view.Contains(self) ? 1 : 0);
-        if (2 * Volatile.Read(ref _fullQueues) <= others)
-        {
-            return false;
-        }
-
-        int full = 0;
         lock (_lock)
         {
-            foreach (Member member in view.AsSpan())
-            {
-                if (_peers.GetValueOrDefault(member.Address) is { Frames: >= FullFrom }
-                    && member.Status != MemberStatus.Suspect && !isSlow(member.Id))
-                {
-                    full++;
-                }
-            }
+            double fill = _peers.TryGetValue(peer, out Backlog? backlog) && time.GetElapsedTime(backlog.MovedAt) < Stall
+                ? (double)backlog.Frames / FullFrom
+                : 0;
+            return new QueueFill(fill, fill, IsSteady: true);
         }
-
-        return 2 * full > others;
     }
 
     /// <summary>Waits while <see cref="HoldsCall"/> is true, at most for <see cref="CallPause"/>.</summary>
     public ValueTask PaceCallAsync(NodeAddress target, CancellationToken cancellationToken) =>
-        IsAnyFull ? WaitAsync(target, HoldsCall, CallPause, cancellationToken) : default;
+        IsAnyFull ? WaitAsync(target, cancellationToken) : default;
 
-    /// <summary>Waits while <see cref="HoldsPublication"/> is true, at most for <see cref="Patience"/>.</summary>
-    public ValueTask PacePublicationAsync(
-        GroupState group, NodeId self, Predicate<NodeId> isSlow, CancellationToken cancellationToken) =>
-        WaitAsync(
-            (Backlogs: this, Group: group, Self: self, IsSlow: isSlow),
-            static state => state.Backlogs.HoldsPublication(state.Group.View, state.Self, state.IsSlow),
-            Patience,
-            cancellationToken);
-
-    private async ValueTask WaitAsync<TState>(
-        TState state, Func<TState, bool> isHeld, TimeSpan limit, CancellationToken cancellationToken)
+    private async ValueTask WaitAsync(NodeAddress target, CancellationToken cancellationToken)
     {
         long started = time.GetTimestamp();
-        for (TimeSpan left = limit; left > TimeSpan.Zero; left = limit - time.GetElapsedTime(started))
+        for (TimeSpan left = CallPause; left > TimeSpan.Zero; left = CallPause - time.GetElapsedTime(started))
         {
             // The signal is taken before the check, so that room which appears between the two is not missed.
             Task room = WhenRoom();
-            if (!isHeld(state))
+            if (!HoldsCall(target))
             {
                 return;
             }
 
-            // No signal tells that a member has become slow or a view has changed, so the check is repeated. Timers
-            // count whole milliseconds.
-            double pause = Math.Ceiling(Math.Min(left.TotalMilliseconds, CallPause.TotalMilliseconds));
-            await room.WaitAsync(TimeSpan.FromMilliseconds(pause), time, cancellationToken)
+            // Timers count whole milliseconds.
+            await room.WaitAsync(TimeSpan.FromMilliseconds(Math.Ceiling(left.TotalMilliseconds)), time, cancellationToken)
                 .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             cancellationToken.ThrowIfCancellationRequested();
         }
@@ -153,5 +130,7 @@ internal sealed class PeerBacklogs(TimeProvider time)
     private sealed class Backlog
     {
         public int Frames { get; set; }
+
+        public long MovedAt { get; set; }
     }
 }

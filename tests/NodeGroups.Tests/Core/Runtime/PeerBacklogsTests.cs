@@ -6,42 +6,19 @@ namespace NodeGroups.Tests.Runtime;
 /// <summary>Who waits for whose full queue. Member 1 is this node.</summary>
 internal sealed class PeerBacklogsTests
 {
-    private static readonly NodeId s_self = new(1, 1);
-
-    [TestCase(2, 1, true)]
-    [TestCase(3, 1, false)]
-    [TestCase(4, 1, false)]
-    [TestCase(4, 2, true)]
-    public void Publication_should_be_held_only_by_most_other_members(int members, int full, bool isHeld)
-    {
-        PeerBacklogs backlogs = new(new FakeTimeProvider());
-        Fill(backlogs, [.. Enumerable.Range(2, full), 98, 99]);
-
-        Assert.That(backlogs.HoldsPublication(GroupOf(members).View, s_self, IsNoneSlow), Is.EqualTo(isHeld));
-    }
-
     [Test]
-    public async Task Full_queue_should_hold_a_publication_only_for_a_while()
+    public void Waiting_sends_should_count_as_a_full_queue_only_while_some_finish()
     {
         FakeTimeProvider time = new();
         PeerBacklogs backlogs = new(time);
         Fill(backlogs, 2, 2);
-        Task paced = backlogs.PacePublicationAsync(GroupOf(2), s_self, IsNoneSlow, CancellationToken.None).AsTask();
-        Assert.That(paced.IsCompleted, Is.False);
+        Assert.That((backlogs.FillAt(AddressOf(2)).OfSafe, backlogs.FillAt(AddressOf(3)).OfSafe), Is.EqualTo((2.0, 0.0)));
 
-        time.Advance(PeerBacklogs.Patience);
+        time.Advance(PeerBacklogs.Stall);
+        Assert.That(backlogs.FillAt(AddressOf(2)).OfSafe, Is.Zero);
 
-        await paced;
-    }
-
-    [TestCase(MemberStatus.Alive, true)]
-    [TestCase(MemberStatus.Suspect, false)]
-    public void Queue_of_a_slow_or_suspected_member_should_hold_no_publication(MemberStatus status, bool isSlow)
-    {
-        PeerBacklogs backlogs = new(new FakeTimeProvider());
-        Fill(backlogs, 2);
-
-        Assert.That(backlogs.HoldsPublication(GroupOf(2, status).View, s_self, _ => isSlow), Is.False);
+        backlogs.Remove(AddressOf(2));
+        Assert.That(backlogs.FillAt(AddressOf(2)).OfSafe, Is.GreaterThan(1));
     }
 
     [Test]
@@ -74,8 +51,6 @@ internal sealed class PeerBacklogsTests
         Assert.That(answer, Is.EqualTo("here"));
     }
 
-    private static bool IsNoneSlow(NodeId member) => false;
-
     private static NodeAddress AddressOf(int member) => new($"n{member}", 7400);
 
     private static void Fill(PeerBacklogs backlogs, params int[] members)
@@ -84,14 +59,5 @@ internal sealed class PeerBacklogsTests
         {
             backlogs.Add(AddressOf(member));
         }
-    }
-
-    private static GroupState GroupOf(int count, MemberStatus status = MemberStatus.Alive)
-    {
-        Member[] members = [.. Enumerable.Range(1, count).Select(i =>
-            new Member(new NodeId((ulong)i, (ulong)i), $"n{i}", AddressOf(i), status, 0, []))];
-        GroupState group = new("g", new GroupOptions());
-        group.Publish(new GroupView("g", 1, members), [], known: true);
-        return group;
     }
 }

@@ -1,0 +1,17 @@
+namespace NodeGroups.Protocol;
+
+/// <summary>A sum of bytes that fades with their age.</summary>
+/// <param name="memory">The age at which a byte counts for about a third.</param>
+internal struct RecentBytes(TimeSpan memory)
+{
+    private TimeSpan _addedAt;
+
+    /// <summary>Gets the sum as of the last <see cref="Add"/>.</summary>
+    public double Sum { get; private set; }
+
+    public void Add(long bytes, TimeSpan now)
+    {
+        Sum = (Sum * Math.Exp(-Math.Max(0, (now - _addedAt) / memory))) + bytes;
+        _addedAt = now;
+    }
+}

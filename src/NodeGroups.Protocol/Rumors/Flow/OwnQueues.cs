@@ -1,0 +1,69 @@
+using NodeGroups.Protocol;
+
+namespace NodeGroups.Gossip;
+
+/// <summary>Holds a group's publications while this node's queues to its members are long.</summary>
+/// <remarks>A group's window sees only its own rumors. With many groups, or beside calls and channels, each window can be
+/// small while the queues hold more than the link carries in the time of the retention.</remarks>
+internal sealed class OwnQueues(GroupScope group)
+{
+    /// <summary>What the node may publish before a group reads the queues again.</summary>
+    private const int UncheckedBytes = 16 * 1024;
+
+    private static readonly TimeSpan s_shortestPause = TimeSpan.FromMilliseconds(1);
+    private static readonly TimeSpan s_longestPause = TimeSpan.FromMilliseconds(50);
+
+    private readonly PublishedBytes _published = new();
+    private long _checkAt;
+    private MonotonicTime? _heldSince;
+
+    public void OnPublished(int payloadBytes)
+    {
+        _published.Add(payloadBytes);
+        group.Node.Published.Add(payloadBytes);
+    }
+
+    /// <summary>Returns when to look again; null if a publication may pass.</summary>
+    public MonotonicTime? FindWait(MonotonicTime now)
+    {
+        if (group.Node.Published.Total < _checkAt)
+        {
+            return null;
+        }
+
+        bool isLight = _published.IsLight(now);
+
+        // A light node has not filled the queues, and one member's would only keep its rumors from the others.
+        if (group.Node.Published.IsLight(now) || !AreFull(allowed: isLight ? 2 : 1))
+        {
+            _checkAt = group.Node.Published.Total + UncheckedBytes;
+            _heldSince = null;
+            return null;
+        }
+
+        // No event tells of room. A long wait shows a slow link, whose queues outlast a long pause.
+        _heldSince ??= now;
+        return now + TimeSpan.Max(s_shortestPause, TimeSpan.Min((now - _heldSince.Value) / 4, s_longestPause));
+    }
+
+    /// <summary>Returns whether most queues are long, or one is about to cost its member rumors.</summary>
+    /// <param name="allowed">The multiple of the usual limits. Heavy groups stop first, so that light ones find
+    /// room.</param>
+    private bool AreFull(double allowed)
+    {
+        GossipMembers members = group.Peers.Members;
+        int longQueues = 0;
+        for (int member = 0; member < members.Count; member++)
+        {
+            QueueFill fill = group.ReadQueue(member);
+            if (fill.OfSafe >= allowed)
+            {
+                return true;
+            }
+
+            longQueues += fill.OfShort >= allowed ? 1 : 0;
+        }
+
+        return 2 * longQueues > members.PeerCount;
+    }
+}

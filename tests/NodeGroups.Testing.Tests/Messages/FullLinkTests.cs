@@ -1,0 +1,82 @@
+namespace NodeGroups.Testing.Tests;
+
+/// <summary>A publisher that offers more than a link carries, which many groups or several members share.</summary>
+internal sealed class FullLinkTests
+{
+    [TestCase(3, 100, 4, 125_000)]
+    [TestCase(3, 100, 25, 1_250_000)]
+    [TestCase(7, 40, 8, 500_000)]
+    [Sweep]
+    public Task Many_groups_should_lose_nothing_on_a_full_upload(int members, int groups, int count, int upload) =>
+        TestCluster.RunAsync(1, (members, groups, count, upload), static async (cluster, given) =>
+        {
+            Listener[][] byGroup = await StartAsync(cluster, given.groups, new string?[given.members]);
+            cluster.Hosts[0].UploadLimit = given.upload;
+
+            TimeSpan rest = await PublishAsync(cluster, byGroup, given.count, bytes: 30_000);
+
+            Assert.That(rest, Is.LessThan(Seconds(10)));
+            Assert.That(cluster.Hosts[0].BytesSent, Is.LessThan(1.2 * (given.members - 1) * given.groups * given.count * 30_000));
+        });
+
+    [TestCase(2, 1, 700, 1_250_000)]
+    [TestCase(2, 1, 400, 125_000)]
+    [TestCase(2, 100, 5, 125_000)]
+    [TestCase(3, 1, 700, 1_250_000)]
+    [Sweep]
+    public Task Burst_should_cross_to_a_smaller_site_about_once_for_each_member(int far, int groups, int count, int limit) =>
+        TestCluster.RunAsync(1, (far, groups, count, limit), static async (cluster, given) =>
+        {
+            string[] zones = [.. Enumerable.Repeat("near", given.far + 1), .. Enumerable.Repeat("far", given.far)];
+            Listener[][] byGroup = await StartAsync(cluster, given.groups, zones);
+            TestZoneLink link = cluster.LinkBetween("near", "far");
+            link.Limit = given.limit;
+            long before = link.BytesSent;
+
+            await PublishAsync(cluster, byGroup, given.count, bytes: 20_000);
+
+            double copies = (link.BytesSent - before) / (given.groups * given.count * 20_000.0);
+            Assert.That(copies, Is.LessThan(1.5 * given.far));
+        });
+
+    private static async Task<Listener[][]> StartAsync(TestCluster cluster, int groups, string?[] zones)
+    {
+        foreach (string? zone in zones)
+        {
+            await cluster.StartAsync($"w{cluster.Hosts.Count + 1}", configure: null, new TestHostSetup { Zone = zone });
+        }
+
+        Listener[][] byGroup = new Listener[groups][];
+        for (int i = 0; i < groups; i++)
+        {
+            string name = $"group-{i}";
+            byGroup[i] = await Task.WhenAll(cluster.Hosts.Select(async host =>
+            {
+                IGroup group = await host.Node.JoinAsync(name);
+                Listener listener = new(host, group, group.Subscribe(Listener.Blobs));
+                _ = listener.ReadAsync(cluster);
+                return listener;
+            }));
+        }
+
+        await cluster.DelayAsync(Seconds(5));
+        return byGroup;
+    }
+
+    /// <summary>Lets the first host publish in all groups side by side, and demands that all members get everything.</summary>
+    /// <returns>The time from the last publication to the last arrival.</returns>
+    private static async Task<TimeSpan> PublishAsync(TestCluster cluster, Listener[][] byGroup, int count, int bytes)
+    {
+        Listener[] all = [.. byGroup.SelectMany(static members => members)];
+        await Task.WhenAll(byGroup.Select(members => members[0].PublishAsync(count, bytes)));
+        TimeSpan published = cluster.Elapsed;
+        while (cluster.Elapsed - published < Seconds(150) && all.Any(one => one.Received + one.Subscription.Lost < count))
+        {
+            await cluster.DelayAsync(Seconds(0.5));
+        }
+
+        Assert.That(all.Sum(one => count - one.Received), Is.Zero);
+        Assert.That(cluster.Transcript.Where(static line => line.Contains("is declared dead:")), Is.Empty);
+        return cluster.Elapsed - published;
+    }
+}
