@@ -20,6 +20,19 @@ internal sealed class PendingWritesTests
         return writes.Released;
     }
 
+    [TestCase(0, 0, 0, ExpectedResult = false)]
+    [TestCase(1, 1, 3, ExpectedResult = true)]
+    [TestCase(1, 2, 3, ExpectedResult = false)]
+    [TestCase(1, 2, 1, ExpectedResult = true)]
+    [TestCase(2, 3, 3, ExpectedResult = true)]
+    public bool Instance_should_keep_up_only_with_every_returned_write_and_unless_it_alone_holds_one_up(long confirmed, long highest, int madeBy)
+    {
+        (PendingWrites writes, _) = AddThree();
+        writes.Release(1, TimeSpan.MinValue);
+
+        return writes.KeepsUp(confirmed, highest, Seconds(madeBy));
+    }
+
     [Test]
     public void Only_the_writes_that_are_old_enough_should_fail()
     {

@@ -95,14 +95,8 @@ internal sealed partial class CacheReplica
     private bool HasPromptFollower(TimeSpan now) => _roster.Peers.Any(
         peer => peer.Follower.LeaseEnd > now && !peer.Follower.IsLeaving && !_node.IsSlow(peer.Node.Id));
 
-    /// <summary>Returns whether a follower has all writes that have returned, and holds up none that another one has.
-    /// One slow instance has to lose its lease, but a writer must not leave all behind.</summary>
-    private bool KeepsUp(Follower follower, TimeSpan now)
-    {
-        long? waiting = _writes.FindOldest(madeBy: now - CacheLimits.Tick);
-        bool isOvertaken = follower.Confirmed < waiting && _roster.Peers.Any(peer => peer.Follower.Confirmed >= waiting);
-        return follower.Confirmed >= _writes.Released && !isOvertaken;
-    }
+    private bool KeepsUp(Follower follower, TimeSpan now) => _writes.KeepsUp(
+        follower.Confirmed, highest: _roster.Peers.Max(static peer => peer.Follower.Confirmed), madeBy: now - CacheLimits.Tick);
 
     private void RefuseIfClosed()
     {

@@ -11,6 +11,18 @@ internal sealed class PendingWrites
     /// <summary>Returns the number of the oldest waiting write, if that was made by a time.</summary>
     public long? FindOldest(TimeSpan madeBy) => _writes.TryPeek(out var write) && write.Since <= madeBy ? write.Number : null;
 
+    /// <summary>Returns whether an instance has all writes that have returned, and holds up none that another one has. One
+    /// slow instance has to lose its lease, but a writer must not leave all behind.</summary>
+    /// <param name="confirmed">The number up to which it has the writes.</param>
+    /// <param name="highest">The highest such number of all instances.</param>
+    /// <param name="madeBy">Later writes do not count as held up.</param>
+    public bool KeepsUp(long confirmed, long highest, TimeSpan madeBy)
+    {
+        long? waiting = FindOldest(madeBy);
+        bool isOvertaken = confirmed < waiting && highest >= waiting;
+        return confirmed >= Released && !isOvertaken;
+    }
+
     public Task Add(long number, TimeSpan now)
     {
         TaskCompletionSource done = new(TaskCreationOptions.RunContinuationsAsynchronously);
