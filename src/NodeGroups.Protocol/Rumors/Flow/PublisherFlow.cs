@@ -131,10 +131,12 @@ internal sealed class PublisherFlow(GroupScope group)
 
         TimeSpan idle = TimeSpan.FromMilliseconds((long)Math.Min(kind - HoldKind.Reading, uint.MaxValue));
         _holders[member] = new Hold(now, idle, now + HoldTime);
-        if (_waiting.Count > 0 && now - _waitStart >= HoldTime / 2 && idle < _settings.HoldLimit)
+        bool hasWaitedLong = _waiting.Count > 0 && now - _waitStart >= HoldTime / 2;
+        if ((hasWaitedLong || _steps.IsWindowShrunk(now)) && idle < _settings.HoldLimit)
         {
-            // A window passes between a release and the next hold. Readers need this long for it, so it is too large.
-            _steps.ShrinkWindow();
+            // A window passes between a release and the next hold. Readers need this long for it, so it is too large. Its
+            // receipts are prompt, so it would grow again with each release.
+            _steps.ShrinkWindow(until: now + HoldTime);
         }
     }
 

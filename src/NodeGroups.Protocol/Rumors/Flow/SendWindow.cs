@@ -26,6 +26,7 @@ internal sealed class SendWindow(double smallest)
     private TimeSpan? _shortest;
     private MonotonicTime _shortestAt;
     private TimeSpan _detour;
+    private MonotonicTime _smallestUntil = MonotonicTime.Zero;
 
     /// <summary>Gets the size; 0 before the first <see cref="Restart"/>.</summary>
     public double Size { get; private set; }
@@ -58,8 +59,11 @@ internal sealed class SendWindow(double smallest)
         Size = Size == 0 ? size : Math.Min(Size, size);
     }
 
-    /// <summary>Returns to the smallest window.</summary>
-    public void Shrink() => Size = smallest;
+    /// <summary>Returns to the smallest window, and keeps it until a time.</summary>
+    public void Shrink(MonotonicTime until) => (Size, _smallestUntil) = (smallest, until);
+
+    /// <summary>Returns whether the window is kept small after <see cref="Shrink"/>.</summary>
+    public bool IsShrunk(MonotonicTime now) => now < _smallestUntil;
 
     /// <summary>Records that the publisher waits for receipts. That proves the size unless they are late.</summary>
     public void OnFilled(MonotonicTime now) => _filled = (StepTime <= Target ? Size : 0, now);
@@ -77,6 +81,6 @@ internal sealed class SendWindow(double smallest)
         }
 
         StepTime = TimeSpan.Max(time, (0.75 * StepTime) + (0.25 * time));
-        Size = Math.Max(smallest, Math.Min(ceiling, Size * (time <= Target ? Growth : Reduction)));
+        Size = Math.Max(smallest, Math.Min(ceiling, Size * (time <= Target && !IsShrunk(now) ? Growth : Reduction)));
     }
 }

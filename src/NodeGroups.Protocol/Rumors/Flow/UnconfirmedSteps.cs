@@ -221,7 +221,10 @@ internal sealed class UnconfirmedSteps(GroupScope group)
     public bool KeepsUp(int member, MonotonicTime now) => _receipts.KeepsUp(member, now);
 
     /// <inheritdoc cref="SendWindow.Shrink"/>
-    public void ShrinkWindow() => _window.Shrink();
+    public void ShrinkWindow(MonotonicTime until) => _window.Shrink(until);
+
+    /// <inheritdoc cref="SendWindow.IsShrunk"/>
+    public bool IsWindowShrunk(MonotonicTime now) => _window.IsShrunk(now);
 
     /// <summary>Looks for silent members, and repeats overdue requests.</summary>
     public void Check(MonotonicTime now)
