@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Options;
@@ -217,17 +218,16 @@ internal sealed class WrongSettingTests
         await using SharedApplication application = new();
         application.AddLimits();
         await application.StartAsync();
-        List<int> seen = [];
+        ConcurrentQueue<int> seen = new();
         application.Services.GetRequiredService<IOptionsMonitor<Limits>>().OnChange(limits =>
         {
-            seen.Add(limits.Max);
+            seen.Enqueue(limits.Max);
             throw new InvalidOperationException("Always.");
         });
         await application.SetAsync("Limits:Max", "100");
-        seen.Clear();
 
         await application.SetAsync("Limits:Max", "200");
 
-        Assert.That(seen, Is.Not.Empty.And.All.EqualTo(200));
+        Assert.That(seen.SkipWhile(static max => max != 200), Is.Not.Empty.And.All.EqualTo(200));
     }
 }
