@@ -28,8 +28,6 @@ internal sealed class MissingRumors(GossipSettings settings, GossipDelays delays
     /// what is given up lies at the old end.</summary>
     private readonly PriorityQueue<NodeId, (long Ticks, ulong Sequence)> _history = new(s_newestFirst);
 
-    private QueuedStreams? _queued;
-
     /// <summary>Gets the number of missing rumors.</summary>
     public int Count => _missing.Count;
 
@@ -50,10 +48,7 @@ internal sealed class MissingRumors(GossipSettings settings, GossipDelays delays
     /// <summary>Gets those that members may soon not retain any more.</summary>
     public LateRumors Late { get; } = new();
 
-    /// <summary>Gets the streams whose rumors are not requested while they advance.</summary>
-    public QueuedStreams Queued => _queued ??= new QueuedStreams();
-
-    /// <summary>Gets the function that tells until when a rumor, missing since a time, may stand in its origin's queue.</summary>
+    /// <summary>Gets the function that tells until when a rumor, missing since a time, may stand in a queue.</summary>
     public Func<NodeId, ulong, MonotonicTime, MonotonicTime>? QueuedUntil { get; init; }
 
     /// <summary>Gets how long a strategy has time to request a rumor before repair does.</summary>
@@ -303,16 +298,16 @@ internal sealed class MissingRumors(GossipSettings settings, GossipDelays delays
     /// <summary>Returns when a peer first mentioned a rumor that is in the table.</summary>
     public MonotonicTime MissingSince(NodeId origin, ulong sequence) => _missing[(origin, sequence)].FirstMentioned;
 
-    /// <summary>Returns for how long a rumor has been known that its origin sends now; null if that may answer a
+    /// <summary>Returns for how long a rumor has been known that a peer sends now; null if that may answer a
     /// request.</summary>
-    public TimeSpan? FindLag(NodeId origin, ulong sequence, MonotonicTime now)
+    public TimeSpan? FindLag(NodeId origin, ulong sequence, NodeId from, MonotonicTime now)
     {
         if (_missing.Count == 0 || !_missing.TryGetValue((origin, sequence), out MissingRumor entry))
         {
             return TimeSpan.Zero;
         }
 
-        return entry.IsHistory || entry.RequestedFrom == origin || entry.RequestedBefore == origin ? null : now - entry.FirstMentioned;
+        return entry.IsHistory || entry.RequestedFrom == from || entry.RequestedBefore == from ? null : now - entry.FirstMentioned;
     }
 
     /// <summary>Forgets a rumor that has arrived or is lost.</summary>
@@ -345,7 +340,6 @@ internal sealed class MissingRumors(GossipSettings settings, GossipDelays delays
 
         if (entry is { HasArrived: false, IsHistory: false, IsUrgent: false })
         {
-            entry.Due = MonotonicTime.Max(entry.Due, _queued?.OverdueAt(name.Origin, entry.FirstMentioned) ?? entry.Due);
             entry.Due = MonotonicTime.Max(entry.Due, QueuedUntil?.Invoke(name.Origin, name.Sequence, entry.FirstMentioned) ?? entry.Due);
         }
 

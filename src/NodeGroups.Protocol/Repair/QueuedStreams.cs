@@ -2,8 +2,11 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups.Gossip;
 
-/// <summary>The origins whose streams fill the links and still advance here. What is missing of them stands in a queue,
+/// <summary>The origins whose streams fill a link and still advance here. What is missing of them stands in a queue,
 /// which the answer to a request would only lengthen.</summary>
+/// <remarks>A stream shows that by its route, if its origin knows of the full link. Otherwise its copies arrive long after
+/// other members have had them, as across a link between two sites. All groups share this table, because they share the
+/// connections, and a single one may have too few rumors to notice.</remarks>
 internal sealed class QueuedStreams
 {
     /// <summary>For how many stall times a rumor may be missing. A forwarder that trickles must not hold up its children
@@ -14,32 +17,52 @@ internal sealed class QueuedStreams
     /// than the shortest stall time.</summary>
     private const int StallIntervals = 4;
 
-    private static readonly TimeSpan s_longestStall = TimeSpan.FromSeconds(2);
+    /// <summary>The part of a lag that is remembered after the next arrival.</summary>
+    private const double LagMemory = 0.9;
 
-    /// <summary>After this time without an arrival, a rumor starts a new stream, although it has overtaken
-    /// others.</summary>
-    private static readonly TimeSpan s_memory = TimeSpan.FromSeconds(5);
+    /// <summary>After this time without an arrival, a stream has ended.</summary>
+    private static readonly TimeSpan s_longestStall = TimeSpan.FromSeconds(4);
 
     private readonly Dictionary<NodeId, Progress> _streams = [];
 
     /// <summary>Gets for how long any stream may stand still: twice what its publisher lets queue.</summary>
     public static TimeSpan ShortestStall { get; } = TimeSpan.FromMilliseconds(400);
 
-    /// <summary>Records rumors of such a stream that have arrived without a request.</summary>
+    /// <summary>Gets the lag below which the usual waits of repair suffice.</summary>
+    private static TimeSpan ShortestLag => ShortestStall / 4;
+
+    /// <summary>Records new rumors of a saturated stream, whose slices overtake each other.</summary>
     /// <param name="origin">Their origin.</param>
     /// <param name="isInOrder">Whether no earlier rumor is missing.</param>
     /// <param name="now">The time.</param>
-    public void OnArrived(NodeId origin, bool isInOrder, MonotonicTime now)
+    public void OnSlice(NodeId origin, bool isInOrder, MonotonicTime now)
     {
-        if (!_streams.TryGetValue(origin, out Progress last) || now - last.ArrivedAt > s_memory)
+        Progress last = FindOrStart(origin, now);
+        _streams[origin] = last with
         {
-            ForgetOld(now);
-            _streams[origin] = new Progress(now, now, Interval: TimeSpan.Zero);
+            ArrivedAt = now,
+            AdvancedAt = isInOrder ? now : last.AdvancedAt,
+            Interval = (0.75 * last.Interval) + (0.25 * (now - last.ArrivedAt)),
+        };
+    }
+
+    /// <summary>Records rumors whose route keeps their order.</summary>
+    /// <param name="origin">Their origin.</param>
+    /// <param name="lag">For how long this node has known of them.</param>
+    /// <param name="now">The time.</param>
+    public void OnOrdered(NodeId origin, TimeSpan lag, MonotonicTime now)
+    {
+        if (lag < ShortestLag && (_streams.Count == 0 || !_streams.ContainsKey(origin)))
+        {
             return;
         }
 
-        TimeSpan interval = (0.75 * last.Interval) + (0.25 * (now - last.ArrivedAt));
-        _streams[origin] = new Progress(now, isInOrder ? now : last.AdvancedAt, interval);
+        Progress last = FindOrStart(origin, now);
+        lag = TimeSpan.Max(lag, LagMemory * last.Lag);
+        if (lag >= ShortestLag)
+        {
+            _streams[origin] = last with { ArrivedAt = now, AdvancedAt = now, Lag = lag };
+        }
     }
 
     /// <summary>Returns the earliest time at which to request a missing rumor of an origin.</summary>
@@ -48,23 +71,32 @@ internal sealed class QueuedStreams
             ? MonotonicTime.Min(last.AdvancedAt + last.StallTime, missingSince + (LongestQueue * last.StallTime))
             : missingSince;
 
-    private void ForgetOld(MonotonicTime now)
+    private Progress FindOrStart(NodeId origin, MonotonicTime now)
     {
-        foreach ((NodeId origin, Progress last) in _streams)
+        if (_streams.TryGetValue(origin, out Progress last) && now - last.ArrivedAt <= s_longestStall)
         {
-            if (now - last.ArrivedAt > s_memory)
+            return last;
+        }
+
+        foreach ((NodeId other, Progress progress) in _streams)
+        {
+            if (now - progress.ArrivedAt > s_longestStall)
             {
-                _streams.Remove(origin);
+                _streams.Remove(other);
             }
         }
+
+        return new Progress(now, now, Interval: TimeSpan.Zero, Lag: TimeSpan.Zero);
     }
 
     /// <summary>How a stream arrives here.</summary>
     /// <param name="ArrivedAt">When its latest rumor arrived.</param>
     /// <param name="AdvancedAt">When one last arrived with no earlier one missing.</param>
-    /// <param name="Interval">The usual time between arrivals.</param>
-    private readonly record struct Progress(MonotonicTime ArrivedAt, MonotonicTime AdvancedAt, TimeSpan Interval)
+    /// <param name="Interval">The usual time between the arrivals of slices.</param>
+    /// <param name="Lag">How long after the first news of them its rumors arrive.</param>
+    private readonly record struct Progress(MonotonicTime ArrivedAt, MonotonicTime AdvancedAt, TimeSpan Interval, TimeSpan Lag)
     {
-        public TimeSpan StallTime => TimeSpan.Max(ShortestStall, TimeSpan.Min(StallIntervals * Interval, s_longestStall));
+        public TimeSpan StallTime =>
+            TimeSpan.Max(ShortestStall, TimeSpan.Min(TimeSpan.Max(StallIntervals * Interval, 2 * Lag), s_longestStall));
     }
 }

@@ -24,7 +24,7 @@ internal sealed record GossipNode(
     public PublishedBytes Published { get; } = new();
 
     /// <summary>Gets the origins whose copies wait in long queues.</summary>
-    public OriginLags Lags { get; } = new();
+    public QueuedStreams Queued { get; } = new();
 
     /// <summary>Gets the messages that have gathered.</summary>
     public Outbox Outbox { get; } = new(Settings.RunBytes, Effects);

@@ -61,7 +61,7 @@ internal sealed class GroupRepair
         {
             // A connection keeps the order, so what the origin's copies have passed stands in no queue.
             QueuedUntil = (origin, sequence, since) =>
-                sequence > _store.FindOrigin(origin)?.LastDirect ? group.Node.Lags.OverdueAt(origin, since) : since,
+                sequence > _store.FindOrigin(origin)?.LastDirect ? group.Node.Queued.OverdueAt(origin, since) : since,
         };
         _schedule = new RepairSchedule(_settings, group.Delays, Missing, random.Split("repair"));
         _exchange = new DigestExchange(group, Missing, delivery);
@@ -175,11 +175,6 @@ internal sealed class GroupRepair
         if (isRepair)
         {
             OnSignOfLoss(now);
-        }
-        else if (route.Twin is not null)
-        {
-            OriginLog log = rumors.Run.Origin;
-            Missing.Queued.OnArrived(log.Origin, isInOrder: log.Window.Floor >= rumors.Last, now);
         }
 
         if (_peers.HasOthers)

@@ -37,11 +37,7 @@ internal sealed class RumorIntake(
         }
 
         repair.OnContact(log, received.Sequence, sender.Id);
-        if (sender.Id == log.Origin)
-        {
-            MeasureLag(log, received, now);
-        }
-
+        WatchForQueues(log, received, sender.Id, now);
         for (RumorSlice? rest = received; rest is { } next;)
         {
             // Rumors go on together as far as they are alike: new or known, requested or not, of one age and trace.
@@ -106,12 +102,24 @@ internal sealed class RumorIntake(
     private static bool IsPushedPayload(RumorMessage rumor, ArrivedRumors arrived) =>
         LargeKind.IsLarge(rumor.Kind) && !arrived.IsRepair && arrived.Age == TimeSpan.Zero;
 
-    /// <summary>Records how much later than the first news of them the origin's own copies arrive.</summary>
-    private void MeasureLag(OriginLog log, in RumorSlice rumors, MonotonicTime now)
+    /// <summary>Shows <see cref="QueuedStreams"/> the copies that have come along their route, and not on request.</summary>
+    private void WatchForQueues(OriginLog log, in RumorSlice rumors, NodeId sender, MonotonicTime now)
     {
+        if (repair.Missing.FindLag(log.Origin, rumors.Sequence, sender, now) is not { } lag)
+        {
+            return;
+        }
+
+        bool hasRoute = RumorRoute.TryRead(rumors.First.Route, out RumorRoute route);
+        if (route.Twin is not null && !log.Window.Knows(rumors.Last))
+        {
+            group.Node.Queued.OnSlice(log.Origin, isInOrder: log.Window.Floor + 1 >= rumors.Sequence, now);
+            return;
+        }
+
         // On the other routes of Auto, the origin's next rumors may come through any member.
-        bool isRelayed = RumorRoute.TryRead(rumors.First.Route, out RumorRoute route) && route.Strategy != PlannedStrategy.Broadcast;
-        if (isRelayed || rumors.Last <= log.LastDirect || repair.Missing.FindLag(log.Origin, rumors.Sequence, now) is not { } lag)
+        bool keepsOrder = sender == log.Origin && (!hasRoute || route.Strategy == PlannedStrategy.Broadcast);
+        if (!keepsOrder || rumors.Last <= log.LastDirect)
         {
             return;
         }
@@ -122,7 +130,7 @@ internal sealed class RumorIntake(
         }
 
         log.LastDirect = rumors.Last;
-        group.Node.Lags.OnArrived(log.Origin, lag, now);
+        group.Node.Queued.OnOrdered(log.Origin, lag, now);
     }
 
     /// <summary>Compares two spans of time, and no two clocks. An application may skip its history, so in doubt a rumor is
