@@ -1,4 +1,5 @@
 using System.Text.Json;
+using NodeGroups.Values;
 
 namespace NodeGroups.Tool;
 
@@ -70,7 +71,10 @@ internal sealed class MemberRow(JsonElement json)
         }
     }
 
-    /// <summary>Gets the tags as <c>name=value</c>. Views and the reports of old nodes have none.</summary>
+    /// <summary>Gets its zone; empty if it has none.</summary>
+    public string Zone => json.TryGetProperty("tags", out JsonElement tags) ? Text(tags, TagRules.Zone) : string.Empty;
+
+    /// <summary>Gets the other tags as <c>name=value</c>. Views and the reports of old nodes have none.</summary>
     public string Tags
     {
         get
@@ -80,7 +84,10 @@ internal sealed class MemberRow(JsonElement json)
             {
                 foreach (JsonProperty tag in tags.EnumerateObject())
                 {
-                    pairs.Add($"{tag.Name}={tag.Value.GetString()}");
+                    if (tag.Name != TagRules.Zone)
+                    {
+                        pairs.Add($"{tag.Name}={tag.Value.GetString()}");
+                    }
                 }
             }
 

@@ -136,26 +136,29 @@ internal static class ReportCommands
         return ToolExitCode.Ok;
     }
 
-    /// <summary>Prints members as a table. It has the versions of the library if they differ, and tags if there are
-    /// any.</summary>
+    /// <summary>Prints members as a table. It has the versions of the library if they differ, and zones and tags if
+    /// there are any.</summary>
     internal static void WriteTable(List<MemberRow> members, Output output)
     {
         bool isMixed = members.Where(static member => member.Uptime != "-")
             .Select(static member => member.LibraryVersion).Distinct().Count() > 1;
+        bool hasZones = members.Exists(static member => member.Zone.Length > 0);
         bool hasTags = members.Exists(static member => member.Tags.Length > 0);
         output.Table(
             [
-                "STATE", "NAME", "ID", "ADDRESS", "UP FOR", "ANSWER", "VERSION", .. IfMixed("NODEGROUPS"), "GROUPS",
-                .. IfTagged("TAGS"),
+                "STATE", "NAME", "ID", "ADDRESS", .. IfZoned("ZONE"), "UP FOR", "ANSWER", "VERSION",
+                .. IfMixed("NODEGROUPS"), "GROUPS", .. IfTagged("TAGS"),
             ],
             members.ConvertAll(member => (string[])
             [
-                member.State, member.Name, member.ShortId, member.Address, member.Uptime, member.RoundTrip,
-                OrDash(member.Version), .. IfMixed(OrDash(member.LibraryVersion)), member.Groups,
+                member.State, member.Name, member.ShortId, member.Address, .. IfZoned(OrDash(member.Zone)), member.Uptime,
+                member.RoundTrip, OrDash(member.Version), .. IfMixed(OrDash(member.LibraryVersion)), member.Groups,
                 .. IfTagged(member.Tags),
             ]));
 
         string[] IfMixed(string text) => isMixed ? [text] : [];
+
+        string[] IfZoned(string text) => hasZones ? [text] : [];
 
         string[] IfTagged(string text) => hasTags ? [text] : [];
 

@@ -107,7 +107,7 @@ public sealed class ClusterPageTests : BrowserFixture
                 report.Members[2] with
                 {
                     Name = "web",
-                    Tags = new Dictionary<string, string> { ["zone"] = markup, ["role"] = "worker" },
+                    Tags = new Dictionary<string, string> { ["zone"] = markup, ["role"] = "worker", ["nodegroups.zone"] = markup },
                     RejectedSettings = 2,
                     FailingWork = ["mail", "report"],
                     IsSlow = true,
@@ -129,6 +129,8 @@ public sealed class ClusterPageTests : BrowserFixture
         await Expect(page.Locator("#slow-members li:visible")).ToContainTextAsync(["web answers late"]);
         await Expect(page.Locator("#members .tags").Last).ToBeVisibleAsync();
         await Expect(page.Locator("#members .tags")).ToHaveTextAsync(["", "", $"role=worker zone={markup}"]);
+        await Expect(page.Locator("#members .zone").Last).ToBeVisibleAsync();
+        await Expect(page.Locator("#members .zone")).ToHaveTextAsync(["", "", markup]);
         Assert.That(await page.Locator("img").CountAsync(), Is.Zero);
     }
 

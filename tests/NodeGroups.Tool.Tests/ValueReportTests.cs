@@ -32,6 +32,22 @@ public sealed class ValueReportTests
     }
 
     [Test]
+    public async Task Members_should_show_zones_in_a_column_of_their_own()
+    {
+        await using ToolCluster cluster = await ToolCluster.StartAsync(2, options => options.Zone = options.Name == "web-2" ? "east" : null);
+        await cluster[0].All.WaitForViewAsync(view => view.Members.Any(member => member.Tags.Count == 1));
+        ToolRun table = await ToolRun.OfAsync(cluster[0], "members");
+
+        int column = table.Lines[0].IndexOf("ZONE", StringComparison.Ordinal);
+        using (Assert.EnterMultipleScope())
+        {
+            Assert.That(table.Lines[0], Does.EndWith("GROUPS"));
+            Assert.That(table.Lines[1][column..], Does.StartWith("- "));
+            Assert.That(table.Lines[2][column..], Does.StartWith("east "));
+        }
+    }
+
+    [Test]
     public async Task Status_should_show_agreement_and_problems_but_no_keys_or_values()
     {
         await using ToolCluster cluster = await ToolCluster.StartAsync(1);

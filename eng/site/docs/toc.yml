@@ -41,6 +41,7 @@
 - href: command.md
 - href: membership.md
 - href: large-clusters.md
+- href: zones.md
 - name: Reference
 - href: reference/options.md
 - href: reference/warnings.md

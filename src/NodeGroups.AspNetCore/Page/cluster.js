@@ -5,6 +5,7 @@ const base = location.pathname.replace(/\/?$/, '/');
 const states = { Alive: ['●', 'Up'], Suspect: ['▲', 'No answer'], Dead: ['✖', 'Failed'], Left: ['○', 'Left'] };
 const worst = ['Dead', 'Suspect', 'Alive'];
 const kinds = { Joined: 'joined', Suspected: 'does not answer', Returned: 'is back', Failed: 'failed', Left: 'left' };
+const zoneTag = 'nodegroups.zone';
 const order = new Intl.Collator('en', { numeric: true });
 const find = id => document.getElementById(id);
 
@@ -67,7 +68,12 @@ function label(node) {
 
 // During an upgrade, an older instance may answer, whose report has no tags and nothing about values.
 function listTags(member) {
-  return Object.entries(member.tags ?? {}).map(([name, value]) => `${name}=${value}`).sort(order.compare);
+  return Object.entries(member.tags ?? {}).filter(([name]) => name !== zoneTag)
+    .map(([name, value]) => `${name}=${value}`).sort(order.compare);
+}
+
+function zoneOf(member) {
+  return member.tags?.[zoneTag] ?? '';
 }
 
 function findShared(report) {
@@ -235,7 +241,7 @@ function showMembers(report) {
   filter.hidden = report.members.length <= few && filter.value === '';
   const words = filter.value.trim().toLowerCase();
   const found = report.members
-    .filter(member => [member.name, member.address, ...member.groups, ...listTags(member)]
+    .filter(member => [member.name, member.address, zoneOf(member), ...member.groups, ...listTags(member)]
       .join('\n').toLowerCase().includes(words))
     .sort((one, other) => worst.indexOf(one.status) - worst.indexOf(other.status)
       || order.compare(one.name, other.name) || order.compare(one.address, other.address));
@@ -243,6 +249,7 @@ function showMembers(report) {
   const isSame = field => new Set(answered.map(member => member[field])).size < 2;
   isMixed = !isSame('version');
   find('nodes').classList.toggle('same-version', !isMixed && isSame('applicationVersion'));
+  find('nodes').classList.toggle('no-zones', !report.members.some(zoneOf));
   find('nodes').classList.toggle('no-groups', report.members.every(member => member.groups.length === 0));
   find('nodes').classList.toggle('no-tags', report.members.every(member => listTags(member).length === 0));
   const rows = found.slice(0, limits.members)
@@ -271,14 +278,14 @@ function createMember(member) {
   open.type = 'button';
   open.addEventListener('click', () => toggle(member.id));
   name.append(open, create('span', 'place'));
-  row.append(state, name, create('td', 'wide'), create('td', 'wide version'), create('td', 'wide groups'),
-    create('td', 'wide tags'), create('td', 'wide number'), create('td', 'wide number'), create('td', 'wide number'),
-    create('td', 'number'));
+  row.append(state, name, create('td', 'wide'), create('td', 'wide zone'), create('td', 'wide version'),
+    create('td', 'wide groups'), create('td', 'wide tags'), create('td', 'wide number'), create('td', 'wide number'),
+    create('td', 'wide number'), create('td', 'number'));
   return row;
 }
 
 function fillMember(row, member) {
-  const [state, name, address, version, groups, tags, uptime, calls, drops, answer] = row.children;
+  const [state, name, address, zone, version, groups, tags, uptime, calls, drops, answer] = row.children;
   const [shape, word] = states[member.status];
   state.firstElementChild.className = member.status;
   setText(state.firstElementChild, shape);
@@ -288,6 +295,7 @@ function fillMember(row, member) {
   open.setAttribute('aria-expanded', `${opened.has(member.id)}`);
   setText(place, shared.has(member.name) ? member.address : '');
   setText(address, member.address);
+  setText(zone, zoneOf(member));
   setText(version, describeVersion(member));
   setText(groups, member.groups.join(', '));
   setText(tags, listTags(member).join('\n'));
@@ -430,7 +438,7 @@ async function askMember(id) {
 function createDetails(member) {
   const row = create('tr', 'details');
   const cell = create('td');
-  cell.colSpan = 10;
+  cell.colSpan = 11;
   const all = create('a', '', 'All figures');
   all.href = `${base}member?id=${encodeURIComponent(member.id)}`;
   const last = create('p');
@@ -445,9 +453,10 @@ function fillDetails(row, member) {
   const [list, last] = row.firstElementChild.children;
   last.hidden = typeof status === 'string';
   const tags = listTags(member).join(', ');
+  const zone = zoneOf(member);
   const facts = Object.entries(typeof status === 'string'
-    ? { Status: status, Address: member.address, Groups: member.groups.join(', '), Tags: tags }
-    : describeStatus(status, tags)).filter(fact => fact[1]);
+    ? { Status: status, Address: member.address, Zone: zone, Groups: member.groups.join(', '), Tags: tags }
+    : describeStatus(status, zone, tags)).filter(fact => fact[1]);
   update(list, facts, fact => fact[0], ([title]) => {
     const pair = create('div');
     pair.append(create('dt', '', title), create('dd'));
@@ -455,10 +464,11 @@ function fillDetails(row, member) {
   }, (pair, fact) => setText(pair.lastElementChild, fact[1]));
 }
 
-function describeStatus(status, tags) {
+function describeStatus(status, zone, tags) {
   const totals = status.totals;
   return {
     Address: status.address,
+    Zone: zone,
     Version: [status.applicationVersion, status.version && `NodeGroups ${status.version}`, status.runtimeVersion]
       .filter(Boolean).join(', '),
     Process: `${status.processId}, up for ${describe(seconds(status.uptime))}`,

@@ -25,6 +25,10 @@ public sealed class Member(
     uint incarnation,
     IReadOnlyList<GroupName> groups)
 {
+    /// <summary>The tag that holds a node's zone. Released nodes cannot set it, so it also proves that a node
+    /// relays.</summary>
+    internal const string ZoneTag = "nodegroups.zone";
+
     /// <summary>Gets the node's id. A restarted node has a new one.</summary>
     public NodeId Id { get; } = id;
 
@@ -57,6 +61,9 @@ public sealed class Member(
     /// <summary>Gets a value indicating whether the member is alive or suspect, and so in views.</summary>
     [JsonIgnore]
     public bool IsPresent => Status is MemberStatus.Alive or MemberStatus.Suspect;
+
+    /// <summary>Gets the node's zone; null if it has none, or its tags have not arrived.</summary>
+    internal string? Zone => Tags.GetValueOrDefault(ZoneTag);
 
     /// <summary>Gets the id and address, to which messages can be sent.</summary>
     /// <returns>The peer.</returns>

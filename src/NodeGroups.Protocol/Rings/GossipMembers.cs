@@ -18,6 +18,8 @@ internal sealed class GossipMembers
     private PeerSampler? _sampler;
     private StreamPeer[]? _streams;
     private NodeId[]? _neighbours;
+    private ZoneMap? _zones;
+    private bool _areZonesSorted;
     private int _knowingStreams;
 
     /// <summary>Creates the table of a view.</summary>
@@ -54,6 +56,25 @@ internal sealed class GossipMembers
 
     /// <summary>Gets the rings.</summary>
     public RingTable Rings { get; }
+
+    /// <summary>Gets the members by their zones; null unless this node is a member with a zone.</summary>
+    public ZoneMap? Zones
+    {
+        get
+        {
+            if (!_areZonesSorted)
+            {
+                _zones = ZoneMap.Of(this, _view);
+                _areZonesSorted = true;
+            }
+
+            return _zones;
+        }
+    }
+
+    /// <summary>Gets the members with which this node shares the chunks of a large payload: those in its zone, if there
+    /// are several zones.</summary>
+    public GossipMembers Sharing => Zones is { Far.Length: > 0 } zones ? zones.Home : this;
 
     /// <summary>Gets a member.</summary>
     public ref readonly Peer this[int index] => ref _members[index];

@@ -34,7 +34,7 @@ internal static class StripePlan
     /// <param name="members">The members; this node is one.</param>
     /// <param name="origin">The origin.</param>
     /// <param name="sequence">The rumor's number.</param>
-    /// <param name="announcer">The node that replaces an origin which is not a member.</param>
+    /// <param name="announcer">The node from which the roots fetch if the origin is not among the members.</param>
     /// <param name="isAbsent">Returns whether a member is silent, so that others replace it as a parent.</param>
     public static Peer[] Compute(
         GossipMembers members,

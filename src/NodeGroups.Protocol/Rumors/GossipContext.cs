@@ -57,6 +57,8 @@ internal sealed class GossipContext(
 
     Fanout? IGossipContext.GroupFanout => Options.Fanout;
 
+    ZoneMap? IGossipContext.Zones => _peers.Members.Zones;
+
     public int RingCount => RingTable.RingCount;
 
     public GossipConditions Conditions => routes.ConditionsFor(Options);

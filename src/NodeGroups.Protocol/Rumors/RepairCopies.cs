@@ -37,11 +37,11 @@ internal sealed class RepairCopies
     /// stream do not request it yet, but it may be their first, or they may not know twin trees.</summary>
     private static bool IsStillQueued(in RunPart rumor, MonotonicTime now) =>
         rumor.Run.Hops == 0 && rumor.Run.AgeAt(now) < QueuedStreams.ShortestStall
-        && RumorRoute.TryRead(rumor.Run.Route, out RumorRoute route) && route.Twin is not null;
+        && RumorRoute.TryRead(rumor.Run.Route, out RumorRoute route) && route.IsSliced;
 
     private static bool IsLimited(in RunPart rumor) =>
         RumorRoute.TryRead(rumor.Run.Route, out RumorRoute route)
-        && (route.Twin is not null || rumor.Bytes > RouteChoice.CheaperThanDialBytes);
+        && (route.IsSliced || rumor.Bytes > RouteChoice.CheaperThanDialBytes);
 
     private bool TryAdd(in RunPart rumor, NodeId member, int limit, MonotonicTime now)
     {

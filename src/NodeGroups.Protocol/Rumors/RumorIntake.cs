@@ -111,14 +111,15 @@ internal sealed class RumorIntake(
         }
 
         bool hasRoute = RumorRoute.TryRead(rumors.First.Route, out RumorRoute route);
-        if (route.Twin is not null && !log.Window.Knows(rumors.Last))
+        if (route.IsSliced && !log.Window.Knows(rumors.Last))
         {
             group.Node.Queued.OnSlice(log.Origin, isInOrder: log.Window.Floor + 1 >= rumors.Sequence, now);
             return;
         }
 
         // On the other routes of Auto, the origin's next rumors may come through any member.
-        bool keepsOrder = sender == log.Origin && (!hasRoute || route.Strategy == PlannedStrategy.Broadcast);
+        bool keepsOrder = (sender == log.Origin || route.IsRelayed) && !route.IsSliced
+            && (!hasRoute || route.Strategy == PlannedStrategy.Broadcast);
         if (!keepsOrder || rumors.Last <= log.LastDirect)
         {
             return;

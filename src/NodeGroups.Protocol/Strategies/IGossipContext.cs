@@ -32,6 +32,9 @@ public interface IGossipContext
     /// <summary>Gets the number of rumors that the new one stands for; see <see cref="Gossip.IRunAware"/>.</summary>
     internal int RunLength => 1;
 
+    /// <summary>Gets the members by their zones; null if this node has none.</summary>
+    internal Gossip.ZoneMap? Zones => null;
+
     /// <summary>Returns whether all members know blocks and runs, and asks those that have not said so.</summary>
     internal bool DoAllKnowStreams() => false;
 

@@ -148,7 +148,8 @@ internal sealed class ChunkRequests(Transfer transfer)
         if (_plannedFor != members)
         {
             // A suspicion leaves the trees as they are. Moving requests then would only add to a congestion.
-            Plan(members, _plannedFor?.Rings == members.Rings ? [] : _parents, isAbsent: null);
+            bool hasSameTrees = _plannedFor?.Rings == members.Rings && _plannedFor.Sharing.Count == members.Sharing.Count;
+            Plan(members, hasSameTrees ? [] : _parents, isAbsent: null);
             _plannedFor = members;
             _strays.Clear();
             AvoidsSlow = false;
@@ -161,8 +162,10 @@ internal sealed class ChunkRequests(Transfer transfer)
     /// node.</summary>
     private void Plan(GossipMembers members, Peer[] before, Predicate<NodeId>? isAbsent)
     {
-        _parents = StripePlan.Compute(
-            members, transfer.Rumor.Origin, transfer.Rumor.Sequence, transfer.Announcer, isAbsent);
+        // The roots in each zone fetch from the origin itself. So they wait for no node whose trees span all zones.
+        NodeId origin = transfer.Rumor.Origin;
+        Peer source = members.IndexOf(origin) is >= 0 and int index ? members[index] : transfer.Announcer;
+        _parents = StripePlan.Compute(members.Sharing, origin, transfer.Rumor.Sequence, source, isAbsent);
         for (int i = 0; i < Count && before.Length > 0; i++)
         {
             NodeId last = before[i % before.Length].Id;

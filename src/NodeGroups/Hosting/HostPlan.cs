@@ -38,6 +38,7 @@ internal sealed record HostPlan(
             Advertise = start.Advertise,
             Seeds = [.. start.Seeds],
             ClusterId = start.ClusterId,
+            Zone = start.Zone,
             JoinTimeout = start.JoinTimeout,
             RandomSeed = start.RandomSeed,
             Membership = start.Membership,

@@ -88,6 +88,12 @@ internal sealed partial class HostSettings
             Rule = "is NAME=VALUE, for example role=worker",
             Read = static (host, text) => host.ReadTag(text),
         },
+        new("zone", "--zone NAME", "Zone")
+        {
+            Help = "the node's site; messages cross to each other zone once",
+            Rule = NameRule,
+            Read = static (host, text) => host._options.Zone = ReadName(text),
+        },
         new("dataFolder", "--data-folder FOLDER", "DataFolder", HostSettingKind.Folder)
         {
             Help = "stores shared values, so that they survive a restart of all nodes",

@@ -21,6 +21,7 @@ internal sealed class OptionsReader(NodeOptions options)
             ["Name"] = static (options, text) => options.Name = text,
             ["ClusterId"] = static (options, text) => options.ClusterId = text,
             ["ApplicationVersion"] = static (options, text) => options.ApplicationVersion = text,
+            ["Zone"] = static (options, text) => options.Zone = text,
             ["Listen"] = static (options, text) => options.Listen = SettingText.ReadAddress(text),
             ["Advertise"] = static (options, text) => options.ReadAdvertise(text),
             ["JoinTimeout"] = static (options, text) => options.JoinTimeout = SettingText.ReadTime(text),

@@ -74,6 +74,7 @@ internal sealed class OptionsBindingTests
     [TestCase("--join-timeout=7", "JoinTimeout", "00:00:07")]
     [TestCase("--minimum-members=7", "MinimumMembers", "7")]
     [TestCase("--ready-file=a", "ReadyFile", "a")]
+    [TestCase("--zone=a", "Zone", "a")]
     [TestCase("--allow-remote-stop", "Processes:AllowRemoteStop", "True")]
     [TestCase("--key-file=a", "Security", "False")]
     [TestCase("--allow-insecure-peers", "AllowsInsecurePeers", "True")]

@@ -65,6 +65,7 @@ internal sealed class OptionsMistakeTests
             + "ProbeInterval.")]
     [TestCase("""{ "Transport": { "FrameBytes": 10 } }""", "Node:Transport:FrameBytes: '10' is not valid: FrameBytes")]
     [TestCase("""{ "Membership": { "ProbeInterval": 0 } }""", "Node:Membership:ProbeInterval: '0' is not valid.")]
+    [TestCase("""{ "Zone": "West Europe" }""", "Node:Zone: 'West Europe' is not valid: Zone must have 1 to 128 ASCII letters")]
     [TestCase("""{ "Name": "a b" }""", "Node:Name: 'a b' is not valid: Name must have 1 to 128 ASCII letters")]
     [TestCase("""{ "MinimumMembers": 0 }""", "Node:MinimumMembers: '0' is not valid: MinimumMembers must be 1 to")]
     [TestCase("""{ "Transport": { "Connections": 0 } }""", "Node:Transport:Connections: '0' is not valid: ")]

@@ -167,7 +167,8 @@ internal sealed class MemberReceipts(GroupScope group)
         Members.StreamOf(member) is { IsAwaited: true, SilentChecks: < FirstReminder } peer && now >= peer.SlowUntil
         && !Members.IsSuspected(member);
 
-    /// <summary>Returns whether half of the awaited members have confirmed a step, and remembers that.</summary>
+    /// <summary>Returns whether half of the awaited members have confirmed a step, and one in each other zone, and
+    /// remembers that.</summary>
     /// <param name="last">The end of the step.</param>
     /// <param name="excusesSlow">Whether fewer are enough if all the others are slow.</param>
     public bool TryPass(ulong last, bool excusesSlow)
@@ -179,6 +180,11 @@ internal sealed class MemberReceipts(GroupScope group)
         }
 
         if (2 * confirming < _awaited && !(excusesSlow && confirming > 0 && IsOwedOnlyBySlow(last)))
+        {
+            return false;
+        }
+
+        if (Members.Zones is { } zones && zones.Far.Any(zone => IsBehindItsLink(zone, last)))
         {
             return false;
         }
@@ -306,6 +312,26 @@ internal sealed class MemberReceipts(GroupScope group)
 
     private static bool IsSilent(in StreamPeer peer, MonotonicTime now) =>
         peer.SilentChecks - peer.HeardAtCheck >= SilentChecks || now - peer.AdvancedAt >= s_longestWait;
+
+    /// <summary>Returns whether the link to a zone holds a step up. Only several members show that, because a single one
+    /// may be slow itself. After a suspicion, the zone may be gone.</summary>
+    private bool IsBehindItsLink(NodeId[] zone, ulong last)
+    {
+        int owing = 0;
+        foreach (NodeId id in zone)
+        {
+            int member = Members.IndexOf(id);
+            StreamPeer peer = Members.StreamOf(member);
+            if (peer.Reached >= last || Members.IsSuspected(member))
+            {
+                return false;
+            }
+
+            owing += peer.IsAwaited ? 1 : 0;
+        }
+
+        return owing > 1;
+    }
 
     private bool IsOwedOnlyBySlow(ulong last)
     {

@@ -34,7 +34,7 @@ internal sealed class OriginLog(NodeId origin, int windowSize)
     /// <summary>Gets or sets the last rumor that is known to be older than the application, too.</summary>
     public ulong BeforeApplication { get; set; }
 
-    /// <summary>Gets or sets the last rumor that the origin itself has sent here without a request.</summary>
+    /// <summary>Gets or sets the last rumor that the origin or its relay has sent here without a request.</summary>
     public ulong LastDirect { get; set; }
 
     /// <summary>Gets or sets the highest number that a request or digest has shown to exist.</summary>

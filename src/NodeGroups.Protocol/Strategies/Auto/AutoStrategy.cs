@@ -38,6 +38,12 @@ internal sealed class AutoStrategy(Fanout? fanout) : IRunAware
             isStream = _ownPace.OnRumors(context.RunLength, context.Now);
         }
 
+        if (isOrigin && ZoneRelays.Apply(context))
+        {
+            ZoneRelays.Start(rumor.Id, context.Zones!, context);
+            return;
+        }
+
         RumorRoute route = isOrigin
             ? ChooseOwn(rumor, isStream, context)
             : Read(rumor.Route, rumor.PayloadBytes, context);
@@ -105,6 +111,9 @@ internal sealed class AutoStrategy(Fanout? fanout) : IRunAware
         {
             case PlannedStrategy.Broadcast when isOrigin:
                 RingSuccessors.SendToAll(payload, context);
+                break;
+            case PlannedStrategy.Broadcast when route.IsRelayed:
+                ZoneRelays.Forward(rumor, route, context);
                 break;
             case PlannedStrategy.Ring when !rumor.IsRepair && context.MemberCount > 0:
                 int copies = isOrigin ? FirstCopies(route) : route.Fanout;

@@ -106,6 +106,14 @@ public sealed partial class NodeOptions
     /// <value>Null by default: the version of the program's assembly.</value>
     public string? ApplicationVersion { get; set; }
 
+    /// <summary>Gets or sets the node's site or availability zone. Messages then cross to each other zone once, and shared
+    /// values are confirmed from another zone.</summary>
+    /// <value>Null by default. For names, see <see cref="NameRules"/>.</value>
+    /// <remarks>Set it where the links between zones are thin or cost money. A publisher uploads one copy for each zone, so
+    /// it gets less through where its own upload is the limit. Members see the zone as the tag
+    /// <c>nodegroups.zone</c>.</remarks>
+    public string? Zone { get; set; }
+
     /// <summary>Gets the tags with which the node starts, such as its role. All nodes see them in
     /// <see cref="Member.Tags"/>.</summary>
     /// <value>None by default. At most 32, with 1 KiB of names and values. For names, see

@@ -75,8 +75,10 @@ internal static class NodeOptionsValidator
     private static string[] CheckNames(NodeOptions options) => Problems(
         (NameRules.IsValid(options.Name), $"Name must have {NameRule}."),
         (NameRules.IsValid(options.ClusterId), $"ClusterId must have {NameRule}."),
+        (options.Zone is null || NameRules.IsValid(options.Zone), $"Zone must have {NameRule}."),
         (!ClusterKey.IsIn(options.Name), $"Name {KeyAsName}"),
         (!ClusterKey.IsIn(options.ClusterId), $"ClusterId {KeyAsName}"),
+        (options.Zone is null || !ClusterKey.IsIn(options.Zone), $"Zone {KeyAsName}"),
         (!options.Listen.IsNone, "Listen must name a place, for example 127.0.0.1:7400."),
         (options.Advertise is not { IsNone: true },
             "Advertise must name a place, for example 10.0.0.5:7400, or be null."),

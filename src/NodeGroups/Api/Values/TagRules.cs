@@ -12,6 +12,9 @@ internal static class TagRules
     /// <summary>The tag of a node with a data folder. It does not count for the limits.</summary>
     public const string Stores = "nodegroups.stores";
 
+    /// <summary>The tag of a node with a zone. It does not count either.</summary>
+    public const string Zone = Member.ZoneTag;
+
     /// <summary>Returns a sentence about the first rule that tags break; null if they keep all.</summary>
     public static string? FindProblem(ICollection<KeyValuePair<string, string>> tags)
     {

@@ -159,6 +159,9 @@ internal sealed class Spawn(
         Advertise = Wildcard.Is(Listen.Host) ? node.Address.WithPort(0) : null,
         Seeds = [node.Address],
         ClusterId = _parent.ClusterId,
+
+        // A child that listens elsewhere may run on another machine.
+        Zone = Listen.Host == _parent.Listen.Host ? _parent.Zone : null,
         JoinTimeout = options.StartTimeout,
         Membership = _parent.Membership,
         Gossip = _parent.Gossip,

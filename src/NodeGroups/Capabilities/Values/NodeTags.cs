@@ -33,7 +33,7 @@ internal sealed class NodeTags(NodeContext context, GroupValues all, bool hasSto
     /// <summary>Returns the tags with which a node starts; null for none.</summary>
     public static IReadOnlyDictionary<string, string>? AtStart(NodeOptions options, bool hasStore)
     {
-        Dictionary<string, string> tags = new(WithReserved(options.Tags, hasStore));
+        Dictionary<string, string> tags = new(WithReserved(options.Tags, hasStore, options.Zone));
         return tags.Count > 0 ? tags.AsReadOnly() : null;
     }
 
@@ -117,8 +117,15 @@ internal sealed class NodeTags(NodeContext context, GroupValues all, bool hasSto
     }
 
     private static IEnumerable<KeyValuePair<string, string>> WithReserved(
-        IEnumerable<KeyValuePair<string, string>> tags, bool hasStore) =>
-        hasStore ? tags.Append(new(TagRules.Stores, "true")) : tags;
+        IEnumerable<KeyValuePair<string, string>> tags, bool hasStore, string? zone)
+    {
+        if (hasStore)
+        {
+            tags = tags.Append(new(TagRules.Stores, "true"));
+        }
+
+        return zone is null ? tags : tags.Append(new(TagRules.Zone, zone));
+    }
 
     private async Task IntroduceAsync(ValueEntry tags)
     {
@@ -202,7 +209,7 @@ internal sealed class NodeTags(NodeContext context, GroupValues all, bool hasSto
 
     private void Post()
     {
-        IEnumerable<KeyValuePair<string, string>> tags = WithReserved(_tags, hasStore);
+        IEnumerable<KeyValuePair<string, string>> tags = WithReserved(_tags, hasStore, context.Options.Zone);
 
         // Only this node writes the key, so a count orders its writes.
         EntryKey key = new(EntryKey.TagsMap, context.Id.ToString());

@@ -16,6 +16,7 @@ internal sealed class ChildStartTests
     {
         Advertise = new NodeAddress("example.org", 4000),
         Seeds = [NodeAddress.Loopback(1), new NodeAddress("::1", 2)],
+        Zone = "east",
         JoinTimeout = TimeSpan.FromDays(1.5),
         Membership = new MembershipSettings { ProbeInterval = TimeSpan.FromSeconds(3), IndirectProbes = 5 },
         Gossip = new GossipSettings { Large = new LargePayloadSettings { ChunkBytes = 4096 } },

@@ -62,6 +62,7 @@ internal sealed class LaunchOptionTests
         Node parent = await cluster.StartAsync("parent", static options =>
         {
             options.ClusterId = "bakery";
+            options.Zone = "east";
             options.Gossip = new GossipSettings { RetainedRumorsLimit = 77 };
             options.Membership = options.Membership with { ProbeInterval = TimeSpan.FromSeconds(3) };
         });
@@ -71,8 +72,8 @@ internal sealed class LaunchOptionTests
 
         NodeOptions child = await started.Task;
         Assert.That(
-            (child.ClusterId, child.Gossip.RetainedRumorsLimit, child.Membership.ProbeInterval),
-            Is.EqualTo(("bakery", 77, TimeSpan.FromSeconds(3))));
+            (child.ClusterId, child.Zone, child.Gossip.RetainedRumorsLimit, child.Membership.ProbeInterval),
+            Is.EqualTo(("bakery", "east", 77, TimeSpan.FromSeconds(3))));
     }
 
     private static NodeProcessOptions Shell(string script) =>

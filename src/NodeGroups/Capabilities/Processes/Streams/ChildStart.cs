@@ -29,6 +29,8 @@ internal sealed record ChildStart
 
     public required string ClusterId { get; init; }
 
+    public string? Zone { get; init; }
+
     public required TimeSpan JoinTimeout { get; init; }
 
     public required MembershipSettings Membership { get; init; }

@@ -20,6 +20,7 @@ internal sealed class ChildStartFormat : LineFormat<ChildStart>
             .Add("listen", value.Listen.ToString())
             .Add("advertise", value.Advertise?.ToString())
             .Add("cluster", value.ClusterId)
+            .Add("zone", value.Zone)
             .Add("join-timeout", value.JoinTimeout.ToString("c", CultureInfo.InvariantCulture))
             .Add("membership", WriteSettings(value.Membership, static () => SettingsJson.Default.MembershipSettings))
             .Add("gossip", WriteSettings(value.Gossip, static () => SettingsJson.Default.GossipSettings))
@@ -49,6 +50,7 @@ internal sealed class ChildStartFormat : LineFormat<ChildStart>
         Advertise = fields.Find<NodeAddress>("advertise"),
         Seeds = fields.All<NodeAddress>("seed"),
         ClusterId = fields.Get("cluster"),
+        Zone = fields.Find("zone"),
         JoinTimeout = fields.Get<TimeSpan>("join-timeout"),
         Membership = ReadSettings(fields.Find("membership"), static () => SettingsJson.Default.MembershipSettings),
         Gossip = ReadSettings(fields.Find("gossip"), static () => SettingsJson.Default.GossipSettings),

@@ -8,8 +8,8 @@ namespace NodeGroups.Values;
 internal readonly record struct WriteOutcome(WriteResult Result, WriteResult Possible);
 
 /// <summary>Waits until another member has a write of this node, and a disk.</summary>
-/// <remarks>One member is called at a time. Another follows if it fails or is slow, or if it cannot store the write and
-/// neither can this node.</remarks>
+/// <remarks>One member is called at a time, and one in another zone first. Another follows if it fails or is slow, or if
+/// it cannot store the write and neither can this node.</remarks>
 internal sealed class WriteConfirmation(ValuePeers peers, ValueCopy copy, ValueEntry entry)
 {
     private static readonly TimeSpan s_limit = TimeSpan.FromSeconds(2);
@@ -29,7 +29,7 @@ internal sealed class WriteConfirmation(ValuePeers peers, ValueCopy copy, ValueE
         long started = time.GetTimestamp();
         List<Member> members = peers.Choose(prefersConnected: true);
         List<Member> unasked =
-            hasStore ? [.. members] : [.. members.OrderBy(static member => !IsLikelyToStore(member))];
+            [.. members.OrderBy(member => !IsPromptInOtherZone(member)).ThenBy(member => !hasStore && !IsLikelyToStore(member))];
         if (hasStore)
         {
             _attempts.Add(new Attempt(StoreHereAsync(), CanCopy: false, CanStore: true));
@@ -61,6 +61,11 @@ internal sealed class WriteConfirmation(ValuePeers peers, ValueCopy copy, ValueE
     private static bool Stores(Member member) => member.Tags.ContainsKey(TagRules.Stores);
 
     private static bool IsLikelyToStore(Member member) => Stores(member) && member.Status == MemberStatus.Alive;
+
+    /// <summary>Returns whether a member's copy would outlast this node's zone, and is likely to come in time.</summary>
+    private bool IsPromptInOtherZone(Member member) =>
+        _context.Options.Zone is { } own && member.Zone is { } zone && zone != own
+        && MemberOrder.RankOf(member, _context.Runtime) == 0;
 
     /// <summary>Calls a member that can give what no running attempt will, or what they are late with.</summary>
     private void CallNext(List<Member> unasked, bool isLate)

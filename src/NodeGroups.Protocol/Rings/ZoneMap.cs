@@ -1,0 +1,45 @@
+using NodeGroups.Protocol;
+
+namespace NodeGroups.Gossip;
+
+/// <summary>The members of one view, sorted by their zones as a node with a zone sees them.</summary>
+internal sealed class ZoneMap
+{
+    private ZoneMap(GossipMembers home, NodeId[][] far, NodeId[] unplaced)
+    {
+        Home = home;
+        Near = [.. Enumerable.Range(1, home.Count - 1).Select(step => home[home.Reach((Ring: 0, step))].Id)];
+        Far = far;
+        Unplaced = unplaced;
+    }
+
+    /// <summary>Gets the members in this node's zone, itself included.</summary>
+    public GossipMembers Home { get; }
+
+    /// <summary>Gets the others among these, in the order in which they follow this node on the first ring.</summary>
+    public NodeId[] Near { get; }
+
+    /// <summary>Gets the members of each other zone, in that order. So each node starts with another one.</summary>
+    public NodeId[][] Far { get; }
+
+    /// <summary>Gets the members without a zone: those of 0.1.1752 or older, and those whose tags are under way.</summary>
+    public NodeId[] Unplaced { get; }
+
+    /// <summary>Sorts the members of a view; returns null unless this node is one, and has a zone.</summary>
+    public static ZoneMap? Of(GossipMembers members, GroupView view)
+    {
+        if (members.SelfIndex < 0 || view.Find(members[members.SelfIndex].Id) is not { Zone: { } own } self)
+        {
+            return null;
+        }
+
+        Member[] others =
+            [.. Enumerable.Range(1, members.Count - 1).Select(step => view.Find(members[members.Reach((Ring: 0, step))].Id)!)];
+        GroupView home = new(view.Group, view.Version, [.. view.Members.Where(member => member.Zone == own)]);
+        IEnumerable<NodeId[]> far = others.Where(member => member.Zone is { } zone && zone != own)
+            .GroupBy(static member => member.Zone, static member => member.Id)
+            .Select(static zone => zone.ToArray());
+        IEnumerable<NodeId> unplaced = others.Where(static member => member.Zone is null).Select(static member => member.Id);
+        return new ZoneMap(new GossipMembers(home, self.Id, former: null), [.. far], [.. unplaced]);
+    }
+}
