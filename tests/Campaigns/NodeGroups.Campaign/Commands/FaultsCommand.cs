@@ -12,7 +12,12 @@ internal static class FaultsCommand
     private const int BatchSeeds = 250;
 
     public static Command Create(
-        string name, string description, Func<TestCluster, FaultPlan, Task> scenario, bool hasAnySize = false)
+        string name, string description, Func<TestCluster, FaultPlan, Task> scenario, bool hasAnySize = false) =>
+        CreateWithChoice(name, description, _ => scenario, hasAnySize);
+
+    /// <summary>Creates a campaign whose scenario depends on options that the caller adds.</summary>
+    public static Command CreateWithChoice(
+        string name, string description, Func<ParseResult, Func<TestCluster, FaultPlan, Task>> choose, bool hasAnySize = false)
     {
         Option<int[]> seeds = SeedRange.CreateOption();
         Option<double> minutes = Declare.Positive("--minutes", "The virtual minutes of each seed.", 10, 1440);
@@ -29,7 +34,7 @@ internal static class FaultsCommand
         command.SetAction(arguments => RunAsync(
             arguments.GetValue(seeds) ?? SeedRange.Default,
             new Settings(
-                scenario,
+                choose(arguments),
                 FaultPlan.Dense(arguments.GetValue(minutes)) with
                 {
                     Hosts = hasAnySize && arguments.GetValue(hosts) is > 0 and int count ? count : null,

@@ -29,8 +29,13 @@ internal static class SickCommand
 
     public static Command Create()
     {
-        Command command = FaultsCommand.Create(
-            "sick", "Deploys the application of deployments while instances are slow.", SickScenario.RunAsync);
+        Option<bool> links = Declare.Flag(
+            "--links", "Makes links sick instead of instances: busy groups fill thin and shared ones, while members join.");
+        Command command = FaultsCommand.CreateWithChoice(
+            "sick",
+            "Deploys the application of deployments while instances are slow.",
+            arguments => arguments.GetValue(links) ? FullLinkScenario.RunAsync : SickScenario.RunAsync);
+        command.Add(links);
         Option<bool> ladder = Declare.Flag(
             "--ladder", "Runs no seeds, but measures the healthy instances at each degree, and fails if they miss an aim.");
         command.Add(ladder);
