@@ -118,7 +118,7 @@ internal sealed class MemberTransitions(
                 // No node has reported a death, so this one may only have missed the objection.
                 prober.VerifyUnlessBusy(member, this);
             }
-            else if (!_suspicions.IsExplainedBy(Pace, id, Now))
+            else if (_suspicions.FindSilence(id, Now) is not { } silence || !prober.IsExplained(silence, this))
             {
                 DeclareDead(member, DeathCause.Silence);
             }

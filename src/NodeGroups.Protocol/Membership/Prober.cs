@@ -34,6 +34,7 @@ internal sealed class Prober(
     /// <summary>The latest probes that their member has so far answered only through a helper.</summary>
     private readonly List<(uint Sequence, NodeId Target)> _missed = [];
     private readonly ProbeRelays _relays = new();
+    private readonly LateAnswers _late = new(settings);
     private readonly ProbeRound _round = new(self, table, random);
     private uint _sequence;
     private MonotonicTime _nextProbe = MonotonicTime.Zero;
@@ -96,6 +97,7 @@ internal sealed class Prober(
     {
         _probes.Clear();
         _relays.Clear();
+        _late.Clear();
         _nextProbe = now;
     }
 
@@ -132,6 +134,12 @@ internal sealed class Prober(
     public void Receive(in Peer from, Ack message, IProbeContext context)
     {
         NodeId sender = from.Id;
+        if (_late.OnAnswer(message.Sequence, sender, context.Now))
+        {
+            int needed = (int)(_late.FindAllowance(context.Now) / settings.ProbeInterval);
+            LocalHealth = Math.Clamp(needed, LocalHealth, LocalHealthLimit);
+        }
+
         if (_missed.Remove((message.Sequence, sender)))
         {
             counters.Network.RecordLate();
@@ -210,6 +218,11 @@ internal sealed class Prober(
             }
         }
     }
+
+    /// <summary>Returns whether an answer may only be waiting in this process or on a full link, so that a silence is no
+    /// evidence.</summary>
+    public bool IsExplained(TimeSpan silence, IProbeContext context) =>
+        context.Pace.Explains(silence) || silence < _late.FindAllowance(context.Now);
 
     /// <summary>Drops what concerns a member that is gone.</summary>
     public void Forget(NodeId id)
@@ -317,6 +330,7 @@ internal sealed class Prober(
         bool hasMet = connected.HasMet(member.Id) || connected.Near.Contains(member.Id);
         Probe probe = new(++_sequence, member.ToPeer(), context.Now, settings, patience + (hasMet ? 0 : 1));
         _probes.Add(probe);
+        _late.OnPing(probe.Sequence, member.Id, context.Now);
         counters.ProbesSent++;
         context.Send(probe.Target, new Ping(probe.Sequence, context.Piggyback(member.Id)));
         return probe;
@@ -377,8 +391,8 @@ internal sealed class Prober(
 
     private void Fail(Probe probe, IProbeContext context)
     {
-        // The answer may be waiting behind the member's data, or in this process.
-        if (!probe.IsRefused && (probe.HasSeenData || context.Pace.Explains(context.Now - probe.Started)))
+        // The answer may be waiting behind the member's data.
+        if (!probe.IsRefused && (probe.HasSeenData || IsExplained(context.Now - probe.Started, context)))
         {
             probe.Postpone(context.Now);
             return;

@@ -122,9 +122,10 @@ internal sealed class SuspicionTracker(MembershipSettings settings)
     /// <summary>Returns whether a member is under suspicion, although no probe of this node has failed.</summary>
     public bool IsHearsay(NodeId id) => Find(id) is { IsHearsay: true };
 
-    /// <summary>Returns whether a member's objection may only be waiting in this process.</summary>
-    public bool IsExplainedBy(OwnPace pace, NodeId id, MonotonicTime now) =>
-        Find(id) is { IsRefused: false } suspicion && pace.Explains(now - suspicion.Started);
+    /// <summary>Returns for how long a member has not objected; null if its port is closed, so that no delay explains
+    /// that.</summary>
+    public TimeSpan? FindSilence(NodeId id, MonotonicTime now) =>
+        Find(id) is { IsRefused: false } suspicion ? now - suspicion.Started : null;
 
     /// <summary>Takes the suspicions whose time is over, in the order of their start. One that is not removed is due
     /// again after a probe interval.</summary>

@@ -1,0 +1,58 @@
+namespace NodeGroups.Protocol.Membership;
+
+/// <summary>Learns from the answers that come too late for their probes how long the network takes at present.</summary>
+/// <remarks>A link that several members share delays the probes on all its connections, also on those without data. Each
+/// false suspicion then sends further frames across it, until these alone keep it full. A single late member shows nothing
+/// of the kind, so it takes two.</remarks>
+internal sealed class LateAnswers(MembershipSettings settings)
+{
+    private const int PingsLimit = 64;
+
+    /// <summary>The queues may still be growing, and a helper's answer crosses the link twice.</summary>
+    private const int DelaysPerSilence = 3;
+
+    /// <summary>Two probes at the worst local health.</summary>
+    private const int MemoryInIntervals = 20;
+
+    private readonly List<(uint Sequence, NodeId Target, MonotonicTime SentAt)> _unanswered = [];
+    private readonly List<(NodeId Member, TimeSpan Delay, MonotonicTime At)> _late = [];
+
+    public void OnPing(uint sequence, NodeId target, MonotonicTime now)
+    {
+        if (_unanswered.Count == PingsLimit)
+        {
+            _unanswered.RemoveAt(0);
+        }
+
+        _unanswered.Add((sequence, target, now));
+    }
+
+    /// <returns>Whether the answer is late.</returns>
+    public bool OnAnswer(uint sequence, NodeId from, MonotonicTime now)
+    {
+        int index = _unanswered.FindLastIndex(ping => ping.Sequence == sequence && ping.Target == from);
+        if (index < 0)
+        {
+            return false;
+        }
+
+        TimeSpan delay = now - _unanswered[index].SentAt;
+        _unanswered.RemoveAt(index);
+        _late.RemoveAll(answer => answer.Member == from || IsOld(answer.At, now));
+        if (delay > settings.ProbeTimeout)
+        {
+            _late.Add((from, delay, now));
+        }
+
+        return delay > settings.ProbeTimeout;
+    }
+
+    /// <summary>Returns the longest silence that the recent answers of two members can explain.</summary>
+    public TimeSpan FindAllowance(MonotonicTime now) => _late.Count < 2 ? TimeSpan.Zero : DelaysPerSilence
+        * _late.Where(answer => !IsOld(answer.At, now)).Select(static answer => answer.Delay).OrderDescending().ElementAtOrDefault(1);
+
+    /// <summary>Forgets the open pings, because this process was suspended.</summary>
+    public void Clear() => _unanswered.Clear();
+
+    private bool IsOld(MonotonicTime answeredAt, MonotonicTime now) => now - answeredAt > MemoryInIntervals * settings.ProbeInterval;
+}

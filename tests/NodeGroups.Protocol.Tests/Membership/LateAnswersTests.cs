@@ -1,0 +1,44 @@
+using NodeGroups.Protocol;
+using NodeGroups.Protocol.Membership;
+using NodeGroups.Tests.Gossip;
+
+namespace NodeGroups.Tests.Membership;
+
+public sealed class LateAnswersTests
+{
+    [TestCase(new[] { 9.0 }, 0)]
+    [TestCase(new[] { 9.0, 0.1 }, 0)]
+    [TestCase(new[] { 9.0, 2 }, 6)]
+    [TestCase(new[] { 1.0, 9, 2 }, 6)]
+    public void Second_latest_member_should_decide_which_silence_is_no_evidence(double[] delays, double expected)
+    {
+        LateAnswers answers = Answer(delays);
+
+        Assert.That(answers.FindAllowance(GossipProbe.At(10)).TotalSeconds, Is.EqualTo(expected));
+    }
+
+    [Test]
+    public void Prompt_answer_should_end_the_allowance_and_so_should_time()
+    {
+        LateAnswers answers = Answer([2, 2]);
+        Assert.That(answers.FindAllowance(GossipProbe.At(31)), Is.EqualTo(TimeSpan.Zero));
+
+        answers.OnPing(7, GossipProbe.IdOf(0), GossipProbe.At(11));
+        answers.OnAnswer(7, GossipProbe.IdOf(0), GossipProbe.At(11.01));
+
+        Assert.That(answers.FindAllowance(GossipProbe.At(12)), Is.EqualTo(TimeSpan.Zero));
+    }
+
+    /// <summary>Lets a member answer at second 10 for each delay.</summary>
+    private static LateAnswers Answer(double[] delays)
+    {
+        LateAnswers answers = new(new MembershipSettings());
+        for (int member = 0; member < delays.Length; member++)
+        {
+            answers.OnPing((uint)member, GossipProbe.IdOf(member), GossipProbe.At(10 - delays[member]));
+            answers.OnAnswer((uint)member, GossipProbe.IdOf(member), GossipProbe.At(10));
+        }
+
+        return answers;
+    }
+}
