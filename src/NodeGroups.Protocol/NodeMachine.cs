@@ -39,8 +39,9 @@ public sealed class NodeMachine
         _gossip = new GossipEngine(
             settings, Counters, _effects, id => _membership.Table.Find(id) is not null, _membership.Connected, random,
             id => _membership.Table.Find(id) is { IsPresent: true },
-            () => Pace.IsLate,
-            id => Slow.Contains(id) || _membership.Table.Find(id) is { Status: MemberStatus.Suspect });
+            () => Pace,
+            id => Slow.Contains(id) || _membership.Table.Find(id) is { Status: MemberStatus.Suspect },
+            id => Slow.FindBest(id) ?? TimeSpan.Zero);
         _links = new PeerLinks(
             settings.Gossip, settings.Membership.ProbeInterval, _membership.Table, _membership.QueryLink);
         _groups = new GroupViews(settings, _membership, _gossip, Counters, _effects);

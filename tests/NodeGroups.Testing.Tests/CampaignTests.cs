@@ -57,6 +57,15 @@ internal sealed class CampaignTests
         Assert.That(again.Reverse().Select(static run => run.Hash), Is.EqualTo(runs.Select(static run => run.Hash)));
     }
 
+    /// <summary>Each of these seeds of <c>sick --links</c> has lost messages, or members.</summary>
+    [TestCase(5, 7, 13, 35)]
+    [TestCase(2, 18, 24, 47)]
+    [TestCase(85, 100, 185, 205)]
+    [TestCase(242, 286, 345)]
+    [Category("Slow")]
+    public Task Full_links_should_lose_nothing(params int[] seeds) =>
+        TestCluster.RunManyAsync(seeds, FaultPlan.Dense(minutes: 1), FullLinkScenario.RunAsync);
+
     /// <summary>The command <c>year</c> found both cases with the seed 1. Its course changes with the library, so this
     /// scenario takes the same steps on purpose.</summary>
     [TestCase(false, TestName = "Reader_should_count_losses_of_a_publisher_that_returns_with_new_members")]

@@ -37,6 +37,9 @@ internal sealed class SlowMembers(MembershipState state)
     /// <summary>Returns whether a member is slow. Any thread may call it.</summary>
     public bool Contains(NodeId member) => Array.IndexOf(Current, member) >= 0;
 
+    /// <summary>Returns the shortest round trip to a member; null if it has answered no probe.</summary>
+    public TimeSpan? FindBest(NodeId member) => _histories.GetValueOrDefault(member)?.Best;
+
     /// <summary>Records the end of a probe.</summary>
     /// <param name="member">The probed member.</param>
     /// <param name="roundTrip">The time until its own answer; null if none came.</param>

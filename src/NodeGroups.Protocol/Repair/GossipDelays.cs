@@ -4,7 +4,7 @@ namespace NodeGroups.Gossip;
 
 /// <summary>The delays of repair: multiples of the measured latency, but at least those of the settings.</summary>
 /// <remarks>Before the first measurement, the latency is <see cref="GossipSettings.InitialLatency"/>.</remarks>
-internal sealed class GossipDelays(GossipSettings settings, LatencyEstimate latency)
+internal sealed class GossipDelays(GossipSettings settings, LatencyEstimate latency, Func<OwnPace>? readPace = null)
 {
     private (int Members, double Hops) _reach;
 
@@ -23,6 +23,10 @@ internal sealed class GossipDelays(GossipSettings settings, LatencyEstimate late
 
     /// <summary>Gets the shortest time to wait for the answer to a pull: a little more than a round trip.</summary>
     public TimeSpan Answer => TimeSpan.Max(settings.RepairInterval / 4, (2 * Mean) + (Bound / 4));
+
+    /// <summary>Gets for how long an answer may wait inside this process, if that is late. The limit leaves time for
+    /// several requests while members retain a rumor.</summary>
+    public TimeSpan InProcess => TimeSpan.Min(readPace?.Invoke().Allowance ?? TimeSpan.Zero, settings.Retention / 8);
 
     /// <summary>Gets the longest time between rounds of repair while new rumors arrive.</summary>
     public TimeSpan RepairInterval => TimeSpan.Max(settings.RepairInterval, 4 * Bound);

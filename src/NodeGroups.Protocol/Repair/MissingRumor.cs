@@ -61,6 +61,9 @@ internal struct MissingRumor
     /// <summary>Returns whether a peer's copy answers the last request.</summary>
     public readonly bool IsAnsweredBy(NodeId peer) => Requests > 0 && RequestedFrom == peer && !WasAnswered;
 
+    /// <summary>Returns whether a peer is among the last three that were said to have it.</summary>
+    public readonly bool IsHeldBy(NodeId peer) => peer == _first || peer == _second || peer == _third;
+
     /// <summary>Records a request.</summary>
     public void AddRequest(NodeId holder, MonotonicTime now) =>
         (RequestedBefore, RequestedFrom, RequestedAt, IsUrgent) = (RequestedFrom, holder, now, false);
@@ -93,7 +96,10 @@ internal struct MissingRumor
     /// <summary>Gets the peer for the next request: the last that was added, then those before, then the origin, in
     /// turn. Who sent a later rumor may lack this one, too. Slow ones come last, although they tend to be the last
     /// that mention it.</summary>
-    public readonly NodeId ChooseSource(NodeId origin, Predicate<NodeId>? isSlow)
+    /// <param name="origin">The origin.</param>
+    /// <param name="skipped">The number of turns to skip.</param>
+    /// <param name="isSlow">The test for a slow peer.</param>
+    public readonly NodeId ChooseSource(NodeId origin, int skipped, Predicate<NodeId>? isSlow)
     {
         if (IsUrgent)
         {
@@ -102,7 +108,7 @@ internal struct MissingRumor
 
         Span<NodeId> sources = [_first, _second, _third, default];
         sources[_holders] = origin;
-        int turn = Requests % Sources;
+        int turn = (Requests + skipped) % Sources;
         int slow = 0;
         foreach (NodeId source in sources[..Sources])
         {

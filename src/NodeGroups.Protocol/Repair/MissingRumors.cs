@@ -18,15 +18,17 @@ internal sealed class MissingRumors(GossipSettings settings, GossipDelays delays
     private const int Limit = 16_384;
     private const int DoublingsLimit = 6;
 
-    private static readonly Comparer<(long Ticks, ulong Sequence)> s_newestFirst = Comparer<(long Ticks, ulong Sequence)>.Create(
-        static (one, other) => (one.Ticks, other.Sequence).CompareTo((other.Ticks, one.Sequence)));
+    /// <summary>From this number on, it is cheaper to let all requests wait for a holder than to postpone each.</summary>
+    private const int Backlog = 256;
+
+    /// <summary>Decides which rumors get the room in the <see cref="RepairWindow"/>. The oldest come first, because later
+    /// ones wait for them. Of the history, the newest do, so that what is given up lies at the old end.</summary>
+    private static readonly Comparer<(long Ticks, long Rank)> s_order = Comparer<(long Ticks, long Rank)>.Create(
+        static (one, other) => one.Ticks == other.Ticks ? one.Rank.CompareTo(other.Rank) : one.Ticks.CompareTo(other.Ticks));
 
     private readonly Dictionary<(NodeId Origin, ulong Sequence), MissingRumor> _missing = [];
-    private readonly PriorityQueue<(NodeId Origin, ulong Sequence), long> _queue = new();
-
-    /// <summary>The history has its own queue, since it is requested in batches. The newest comes first, so that
-    /// what is given up lies at the old end.</summary>
-    private readonly PriorityQueue<NodeId, (long Ticks, ulong Sequence)> _history = new(s_newestFirst);
+    private readonly PriorityQueue<(NodeId Origin, ulong Sequence), (long Ticks, long Rank)> _queue = new(s_order);
+    private MonotonicTime _pausedUntil = MonotonicTime.Zero;
 
     /// <summary>Gets the number of missing rumors.</summary>
     public int Count => _missing.Count;
@@ -37,19 +39,14 @@ internal sealed class MissingRumors(GossipSettings settings, GossipDelays delays
     /// <summary>Gets when to call <see cref="TryTake"/> next.</summary>
     public MonotonicTime Next { get; private set; } = MonotonicTime.Never;
 
-    /// <summary>Gets when to call <see cref="TryTakeHistory"/> next.</summary>
-    public MonotonicTime NextHistory => _history.TryPeek(out _, out (long Ticks, ulong) due)
-        ? MonotonicTime.FromOrigin(new TimeSpan(due.Ticks))
-        : MonotonicTime.Never;
-
     /// <summary>Gets how long the node waits for rumors and answers.</summary>
     public RequestWaits Waits { get; } = new(settings, delays);
 
     /// <summary>Gets those that members may soon not retain any more.</summary>
     public LateRumors Late { get; } = new();
 
-    /// <summary>Gets the function that tells until when a rumor, missing since a time, may stand in a queue.</summary>
-    public Func<NodeId, ulong, MonotonicTime, MonotonicTime>? QueuedUntil { get; init; }
+    /// <summary>Gets or sets what can delay requests; null where no link can be full.</summary>
+    public IRequestGate? Gate { get; set; }
 
     /// <summary>Gets how long a strategy has time to request a rumor before repair does.</summary>
     private TimeSpan StrategyTime => 20 * settings.RepairInterval;
@@ -155,14 +152,29 @@ internal sealed class MissingRumors(GossipSettings settings, GossipDelays delays
         }
     }
 
+    /// <summary>Takes over a request of the strategy for which the <see cref="RepairWindow"/> has no room, unless
+    /// the strategy soon repeats it with success.</summary>
+    public void TakeOver(NodeId origin, ulong sequence, NodeId holder, MonotonicTime now)
+    {
+        Add(origin, sequence, holder, delays.Answer, now);
+        ref MissingRumor entry = ref Find(origin, sequence);
+        if (!Unsafe.IsNullRef(ref entry) && entry is { Requests: 0 } or { IsLeftToStrategy: true })
+        {
+            entry.IsLeftToStrategy = false;
+            entry.Due = MonotonicTime.Min(entry.Due, now + delays.Answer);
+            Enqueue((origin, sequence), ref entry);
+        }
+    }
+
     /// <summary>Gets a rumor that must be requested now, and the peer to request it from.</summary>
     /// <returns>False if nothing is due.</returns>
     public bool TryTake(MonotonicTime now, out NodeId origin, out ulong sequence, out NodeId holder)
     {
-        while (_queue.TryPeek(out (NodeId Origin, ulong Sequence) name, out long ticks) && ticks <= now.Ticks)
+        while (now >= _pausedUntil && _queue.TryPeek(out (NodeId Origin, ulong Sequence) name, out (long Ticks, long) due)
+            && due.Ticks <= now.Ticks)
         {
             _queue.Dequeue();
-            if (TryRequest(name, ticks, now, out holder))
+            if (TryRequest(name, due.Ticks, now, out holder))
             {
                 (origin, sequence) = name;
                 SetNext();
@@ -176,27 +188,11 @@ internal sealed class MissingRumors(GossipSettings settings, GossipDelays delays
         return false;
     }
 
-    /// <summary>Does what <see cref="TryTake"/> does, for the rumors from before this node took part.</summary>
-    public bool TryTakeHistory(MonotonicTime now, out NodeId origin, out ulong sequence, out NodeId holder)
+    /// <summary>Ends the wait for a holder, as an answer may have ended its batch.</summary>
+    public void Resume()
     {
-        while (_history.TryPeek(out origin, out (long Ticks, ulong Sequence) due) && due.Ticks <= now.Ticks)
-        {
-            _history.Dequeue();
-            sequence = due.Sequence;
-            if (TryRequest((origin, sequence), due.Ticks, now, out holder))
-            {
-                return true;
-            }
-        }
-
-        if (_history.Count == 0)
-        {
-            _history.TrimExcess();
-            SpareMemory.Release(_missing, _queue);
-        }
-
-        (origin, sequence, holder) = (default, 0, default);
-        return false;
+        _pausedUntil = MonotonicTime.Zero;
+        SetNext();
     }
 
     /// <summary>Records the arrival of consecutive rumors, as far as they are like the first.</summary>
@@ -295,6 +291,10 @@ internal sealed class MissingRumors(GossipSettings settings, GossipDelays delays
         return !Unsafe.IsNullRef(ref entry) && !entry.HasArrived;
     }
 
+    /// <summary>Returns whether a rumor is missing, and a peer is not among those that are known to have it.</summary>
+    public bool IsOfferedOnlyByOthers(NodeId origin, ulong sequence, NodeId peer) =>
+        _missing.TryGetValue((origin, sequence), out MissingRumor entry) && !entry.IsHeldBy(peer);
+
     /// <summary>Returns when a peer first mentioned a rumor that is in the table.</summary>
     public MonotonicTime MissingSince(NodeId origin, ulong sequence) => _missing[(origin, sequence)].FirstMentioned;
 
@@ -318,7 +318,6 @@ internal sealed class MissingRumors(GossipSettings settings, GossipDelays delays
     {
         _missing.Clear();
         _queue.Clear();
-        _history.Clear();
         Late.Clear();
         Next = MonotonicTime.Never;
     }
@@ -338,9 +337,9 @@ internal sealed class MissingRumors(GossipSettings settings, GossipDelays delays
             entry.Due = MonotonicTime.Max(entry.Due, entry.FirstMentioned + Waits.Arrival);
         }
 
-        if (entry is { HasArrived: false, IsHistory: false, IsUrgent: false })
+        if (Gate is not null && entry is { HasArrived: false, IsHistory: false, IsUrgent: false })
         {
-            entry.Due = MonotonicTime.Max(entry.Due, QueuedUntil?.Invoke(name.Origin, name.Sequence, entry.FirstMentioned) ?? entry.Due);
+            entry.Due = MonotonicTime.Max(entry.Due, Gate.FindQueuedUntil(name.Origin, name.Sequence, entry.FirstMentioned));
         }
 
         if (entry.Due > now)
@@ -356,12 +355,47 @@ internal sealed class MissingRumors(GossipSettings settings, GossipDelays delays
         }
 
         entry.IsLeftToStrategy = false;
-        holder = entry.ChooseSource(name.Origin, isSlow);
+        if (!TryChooseSource(name, entry, now, out holder))
+        {
+            if (_missing.Count >= Backlog && Gate!.IsAtWork(holder, now))
+            {
+                _pausedUntil = Gate.FindRetry(now);
+            }
+            else
+            {
+                entry.Due = Gate!.FindRetry(now) + (QueueTime.Of(_missing.Count) / 4);
+            }
+
+            Enqueue(name, ref entry);
+            return false;
+        }
+
         entry.AddRequest(holder, now);
         TimeSpan patience = AnswerTime * (1 << Math.Min(entry.Requests++ / entry.Sources, DoublingsLimit));
         entry.Due = now + TimeSpan.Min(patience, settings.IdleRepairInterval);
         Enqueue(name, ref entry);
         return true;
+    }
+
+    private bool TryChooseSource((NodeId Origin, ulong Sequence) name, in MissingRumor entry, MonotonicTime now, out NodeId holder)
+    {
+        holder = default;
+        for (int skipped = 0; skipped < entry.Sources; skipped++)
+        {
+            holder = entry.ChooseSource(name.Origin, skipped, isSlow);
+            if (Gate?.TryRequest(name.Origin, name.Sequence, holder, now) != false)
+            {
+                return true;
+            }
+
+            // The next source may be slow, or need a new connection.
+            if (Gate.IsAtWork(holder, now))
+            {
+                break;
+            }
+        }
+
+        return false;
     }
 
     private bool Add(
@@ -407,21 +441,15 @@ internal sealed class MissingRumors(GossipSettings settings, GossipDelays delays
     private void Enqueue((NodeId Origin, ulong Sequence) name, ref MissingRumor entry)
     {
         entry.Queued = entry.Due.Ticks;
-        if (entry is { IsHistory: true, IsUrgent: false })
-        {
-            _history.Enqueue(name.Origin, (entry.Queued, name.Sequence));
-            return;
-        }
-
-        _queue.Enqueue(name, entry.Queued);
-        Next = MonotonicTime.Min(Next, entry.Due);
+        _queue.Enqueue(name, (entry.Queued, entry.IsHistory ? long.MaxValue - (long)name.Sequence : (long)name.Sequence));
+        Next = MonotonicTime.Min(Next, MonotonicTime.Max(_pausedUntil, entry.Due));
     }
 
     private ref MissingRumor Find(NodeId origin, ulong sequence) =>
         ref CollectionsMarshal.GetValueRefOrNullRef(_missing, (origin, sequence));
 
     private void SetNext() =>
-        Next = _queue.TryPeek(out _, out long ticks)
-            ? MonotonicTime.FromOrigin(new TimeSpan(ticks))
+        Next = _queue.TryPeek(out _, out (long Ticks, long) due)
+            ? MonotonicTime.Max(_pausedUntil, MonotonicTime.FromOrigin(new TimeSpan(due.Ticks)))
             : MonotonicTime.Never;
 }

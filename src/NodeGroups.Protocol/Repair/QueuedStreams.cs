@@ -43,6 +43,7 @@ internal sealed class QueuedStreams
             ArrivedAt = now,
             AdvancedAt = isInOrder ? now : last.AdvancedAt,
             Interval = (0.75 * last.Interval) + (0.25 * (now - last.ArrivedAt)),
+            Lag = TimeSpan.Zero,
         };
     }
 
@@ -64,6 +65,10 @@ internal sealed class QueuedStreams
             _streams[origin] = last with { ArrivedAt = now, AdvancedAt = now, Lag = lag };
         }
     }
+
+    /// <summary>Returns whether an origin's stream has lately been queued.</summary>
+    public bool IsQueued(NodeId origin, MonotonicTime now) =>
+        _streams.TryGetValue(origin, out Progress last) && now - last.ArrivedAt <= s_longestStall;
 
     /// <summary>Returns the earliest time at which to request a missing rumor of an origin.</summary>
     public MonotonicTime OverdueAt(NodeId origin, MonotonicTime missingSince) =>

@@ -7,7 +7,7 @@ internal static class SpareMemory
     private const int UsualCapacity = 1024;
 
     /// <summary>Shrinks a table and its queue when both are empty and large.</summary>
-    public static void Release<TKey, TValue>(Dictionary<TKey, TValue> table, PriorityQueue<TKey, long> queue)
+    public static void Release<TKey, TValue, TOrder>(Dictionary<TKey, TValue> table, PriorityQueue<TKey, TOrder> queue)
         where TKey : notnull
     {
         if (table.Count == 0 && queue.Count == 0 && table.EnsureCapacity(0) > UsualCapacity)

@@ -54,6 +54,10 @@ internal struct StreamPeer
     /// <summary>Until when its first receipt leaves it behind, as it has just returned.</summary>
     public MonotonicTime ReturningUntil;
 
+    /// <summary>Whether it has neither fetched nor confirmed a large payload for seconds, as if it were frozen or of 0.1.1067
+    /// or older. Large payloads do not wait for it until it confirms one.</summary>
+    public bool OwesPayloadReceipt;
+
     /// <summary>Gets a value indicating whether publications wait for its receipts.</summary>
     public readonly bool IsAwaited => !IsLeftBehind && Confirmed is not null;
 }

@@ -25,6 +25,9 @@ internal sealed class ZoneMap
     /// <summary>Gets the members without a zone: those of 0.1.1752 or older, and those whose tags are under way.</summary>
     public NodeId[] Unplaced { get; }
 
+    /// <summary>Returns whether a member is known to be in another zone.</summary>
+    public bool IsFar(NodeId member) => Home.IndexOf(member) < 0 && !Unplaced.Contains(member);
+
     /// <summary>Sorts the members of a view; returns null unless this node is one, and has a zone.</summary>
     public static ZoneMap? Of(GossipMembers members, GroupView view)
     {

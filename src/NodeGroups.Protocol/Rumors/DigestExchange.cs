@@ -253,7 +253,7 @@ internal sealed class DigestExchange(GroupScope scope, MissingRumors missing, Gr
 
         // For history one peer's word is enough: nobody is owed it, and later rumors wait for it.
         delivery.GiveUp(log, Math.Min(gone, log.History));
-        if (gone > log.Window.Floor)
+        if (gone > log.Window.Floor && !MayBeUnderWay(from, log, now))
         {
             ulong floor = log.Window.Floor;
             log.Highest = Math.Max(log.Highest, gone);
@@ -262,6 +262,13 @@ internal sealed class DigestExchange(GroupScope scope, MissingRumors missing, Gr
             FoundExpired |= IsOnlyFloor(entry);
         }
     }
+
+    /// <summary>Returns whether the next rumor may still come although a peer lacks it, which may have joined later. That is
+    /// so while its origin's stream is queued, and if others have offered it. They report it themselves once it is
+    /// gone.</summary>
+    private bool MayBeUnderWay(NodeId peer, OriginLog log, MonotonicTime now) =>
+        peer != log.Origin && scope.Peers.View.Contains(log.Origin)
+        && (scope.Node.Queued.IsQueued(log.Origin, now) || missing.IsOfferedOnlyByOthers(log.Origin, log.Window.Floor + 1, peer));
 
     private void FindMissing(NodeId from, DigestEntry entry, OriginLog log, MonotonicTime now, ref int budget)
     {

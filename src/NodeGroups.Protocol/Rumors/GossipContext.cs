@@ -147,7 +147,7 @@ internal sealed class GossipContext(
                 SendPayload(index, stored);
                 break;
             case GossipMessageKind.Digest:
-                repair.SendDigest(index);
+                repair.SendDigest(index, Now);
                 break;
             case GossipMessageKind kind when kind.IsControl():
                 SendControl(index, message);
@@ -240,7 +240,15 @@ internal sealed class GossipContext(
         if (message.Kind is GossipMessageKind.Request or GossipMessageKind.Graft
             && _store.IsMissing(rumor.Origin, rumor.Sequence))
         {
-            repair.Missing.OnRequested(rumor.Origin, rumor.Sequence, _peers.Members[index].Id, Now);
+            // A graft also changes the strategy's tree, so it cannot wait.
+            Peer holder = _peers.Members[index];
+            if (!group.Node.Repairs.TryRequest(_peers, index, Now) && message.Kind == GossipMessageKind.Request)
+            {
+                repair.Missing.TakeOver(rumor.Origin, rumor.Sequence, holder.Id, Now);
+                return;
+            }
+
+            repair.Missing.OnRequested(rumor.Origin, rumor.Sequence, holder.Id, Now);
         }
 
         _effects.Send(index, new GossipControl(

@@ -12,16 +12,18 @@ internal sealed class GossipEngine(
     ConnectedPeers connected,
     DeterministicRandom random,
     Predicate<NodeId>? isPresent = null,
-    Func<bool>? isLate = null,
-    Predicate<NodeId>? isSlow = null)
+    Func<OwnPace>? readPace = null,
+    Predicate<NodeId>? isSlow = null,
+    Func<NodeId, TimeSpan>? findDistance = null)
 {
     private readonly Dictionary<GroupName, GossipGroup> _byName = [];
     private readonly List<GossipGroup> _groups = [];
     private readonly GossipNode _node = new(settings, counters, effects, isClusterMember, connected)
     {
         IsPresent = isPresent ?? isClusterMember,
-        IsLate = isLate ?? (static () => false),
+        ReadPace = readPace ?? (static () => default),
         IsSlow = isSlow ?? (static _ => false),
+        FindDistance = findDistance ?? (static _ => TimeSpan.Zero),
     };
 
     private readonly RemovedGroups _removed = new(settings.Gossip);

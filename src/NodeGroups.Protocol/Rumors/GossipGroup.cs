@@ -34,8 +34,8 @@ internal sealed class GossipGroup : ITransferGroup
         _strategy = new StrategyHost(
             new GossipContext(group, _repair, _publisherFlow, _routes, random.Split("strategy")), _effects);
         _transfers = new TransferEngine(
-            this, node.Settings, node.Counters, node.Effects, node.TransferBudget, random.Split("large"));
-        _receiverFlow = new ReceiverFlow(group, _publisherFlow, _repair.Missing);
+            this, node.Settings, node.Counters, node.Effects, node.TransferBudget, node.Payloads, random.Split("large"));
+        _receiverFlow = new ReceiverFlow(group, _publisherFlow, _repair.Missing, _delivery);
         _intake = new RumorIntake(group, _repair, _strategy, _delivery, _transfers, _receiverFlow);
         _publisher = new GroupPublisher(group, _publisherFlow, _repair, _transfers, _strategy);
         _lastReceipts = new LastReceipts(group, _publisherFlow, _transfers);
@@ -64,6 +64,8 @@ internal sealed class GossipGroup : ITransferGroup
             MonotonicTime.Min(MonotonicTime.Min(_transfers.Next, _delivery.Next), _lastReceipts.Next)));
 
     bool ITransferGroup.IsLate => _node.IsLate();
+
+    RepairWindow ITransferGroup.Ways => _node.Repairs;
 
     /// <summary>Replaces the view.</summary>
     /// <param name="change">The change.</param>
@@ -214,6 +216,9 @@ internal sealed class GossipGroup : ITransferGroup
                 _transfers.Receive(from, pull, now);
                 _lastReceipts.Check(now);
                 break;
+            case GossipChunkDigest reply when RepairWindow.IsReply(reply):
+                _node.Repairs.OnReply(from.Id, reply, now);
+                break;
             case GossipChunkDigest digest:
                 _transfers.Receive(from.Id, digest, now);
                 break;
@@ -244,12 +249,12 @@ internal sealed class GossipGroup : ITransferGroup
     public void Advance(MonotonicTime now)
     {
         _store.Expire(now);
+        _delivery.Advance(now);
         if (_receiverFlow.Next <= now)
         {
             _receiverFlow.Renew(now);
         }
 
-        _delivery.Advance(now);
         if (_publisherFlow.Next <= now)
         {
             _publisherFlow.Advance(now);

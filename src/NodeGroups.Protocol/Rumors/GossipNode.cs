@@ -14,21 +14,36 @@ internal sealed record GossipNode(
     /// <summary>Gets the test for a member of the cluster that has neither left nor died.</summary>
     public Predicate<NodeId> IsPresent { get; init; } = IsClusterMember;
 
-    /// <summary>Gets the test whether this node is late itself, so that the silence of others is no evidence.</summary>
-    public Func<bool> IsLate { get; init; } = static () => false;
+    /// <summary>Gets the function that tells how promptly this node runs.</summary>
+    public Func<OwnPace> ReadPace { get; init; } = static () => default;
 
     /// <summary>Gets the test for a member that is among the <see cref="SlowMembers"/>, or suspected.</summary>
     public Predicate<NodeId> IsSlow { get; init; } = static _ => false;
 
+    /// <summary>Gets the function that tells the shortest round trip to a member; zero if none is known.</summary>
+    public Func<NodeId, TimeSpan> FindDistance { get; init; } = static _ => TimeSpan.Zero;
+
     /// <summary>Gets what this node has published in all groups.</summary>
     public PublishedBytes Published { get; } = new();
+
+    /// <summary>Gets the holds that concern all groups.</summary>
+    public LinkHolds Holds { get; } = new();
 
     /// <summary>Gets the origins whose copies wait in long queues.</summary>
     public QueuedStreams Queued { get; } = new();
 
+    /// <summary>Gets what this node has requested in all groups.</summary>
+    public RepairWindow Repairs => field ??= new RepairWindow(this);
+
     /// <summary>Gets the messages that have gathered.</summary>
     public Outbox Outbox { get; } = new(Settings.RunBytes, Effects);
 
+    /// <summary>Gets the own large payloads that are under way.</summary>
+    public PayloadWindow Payloads { get; } = new();
+
     /// <summary>Gets the memory for large payloads.</summary>
     public TransferBudget TransferBudget { get; } = new(Settings.Gossip.Large.BytesLimit, Counters);
+
+    /// <summary>Returns whether this node is late itself, so that the silence of others is no evidence.</summary>
+    public bool IsLate() => ReadPace().IsLate;
 }

@@ -18,11 +18,10 @@ internal sealed class GroupRepair
     /// <summary>The number of members that get the last rumors of a node that leaves; some may leave, too.</summary>
     private const int Heirs = 3;
 
-    /// <summary>Multiples of a short queue; see <see cref="QueueFill.OfShort"/>. A publisher's own stream fills one.</summary>
-    private const double LongestQueueForAnswers = 2;
+    /// <summary>A part of a short queue; see <see cref="QueueFill.OfShort"/>.</summary>
     private const double LongestQueueForDigests = 0.25;
 
-    private readonly Func<int, QueueFill> _readQueue;
+    private readonly GroupScope _group;
     private readonly GossipSettings _settings;
     private readonly NodeCounters _counters;
     private readonly GroupPeers _peers;
@@ -31,7 +30,6 @@ internal sealed class GroupRepair
     private readonly RepairSchedule _schedule;
     private readonly DigestExchange _exchange;
     private readonly RepairPartners _partners;
-    private readonly HistoryBatch _history;
     private readonly MissingRequests _requests;
     private readonly FloorQueries _floors;
     private readonly GroupWitnesses _witnesses;
@@ -51,23 +49,17 @@ internal sealed class GroupRepair
 
     public GroupRepair(GroupScope group, GroupDelivery delivery, DeterministicRandom random)
     {
-        _readQueue = group.ReadQueue;
+        _group = group;
         _settings = group.Settings;
         _counters = group.Counters;
         _peers = group.Peers;
         _store = group.Store;
         _effects = group.Effects;
-        Missing = new MissingRumors(_settings, group.Delays, group.Node.IsSlow)
-        {
-            // A connection keeps the order, so what the origin's copies have passed stands in no queue.
-            QueuedUntil = (origin, sequence, since) =>
-                sequence > _store.FindOrigin(origin)?.LastDirect ? group.Node.Queued.OverdueAt(origin, since) : since,
-        };
+        Missing = new MissingRumors(_settings, group.Delays, group.Node.IsSlow);
         _schedule = new RepairSchedule(_settings, group.Delays, Missing, random.Split("repair"));
         _exchange = new DigestExchange(group, Missing, delivery);
         _partners = new RepairPartners(_peers, group.Node, random.Split("partners"));
-        _history = new HistoryBatch(group.Delays);
-        _requests = new MissingRequests(_peers, _store, Missing, _history, delivery, _effects);
+        Missing.Gate = _requests = new MissingRequests(group, Missing, delivery);
         _floors = new FloorQueries(group, new RepairPartners(_peers, group.Node, random.Split("floors")));
         _witnesses = new GroupWitnesses(group, _exchange);
     }
@@ -76,7 +68,7 @@ internal sealed class GroupRepair
     public MissingRumors Missing { get; }
 
     /// <summary>Gets when <see cref="Advance"/> is due.</summary>
-    public MonotonicTime Next => MonotonicTime.Min(MonotonicTime.Min(_schedule.Next, _requests.Next), _floors.Next);
+    public MonotonicTime Next => MonotonicTime.Min(MonotonicTime.Min(_schedule.Next, Missing.Next), _floors.Next);
 
     private RumorId Latest => new(_peers.Group, _latest.Origin, _latest.Sequence);
 
@@ -136,7 +128,7 @@ internal sealed class GroupRepair
 
     /// <summary>Fixes an origin's start at its first rumor. If there is history, which that rumor waits for, the sender
     /// is asked for it without a delay.</summary>
-    public void OnContact(OriginLog log, ulong sequence, NodeId from)
+    public void OnContact(OriginLog log, ulong sequence, NodeId from, MonotonicTime now)
     {
         if (log.HasSentRumor)
         {
@@ -148,7 +140,7 @@ internal sealed class GroupRepair
         if (Math.Min(log.History, sequence - 1) > log.Window.Floor && _peers.IsMember
             && _peers.Find(from) is >= 0 and int member)
         {
-            SendDigest(member);
+            SendDigest(member, now);
         }
     }
 
@@ -166,7 +158,6 @@ internal sealed class GroupRepair
     /// <summary>Counts new rumors, and schedules comparisons.</summary>
     public void OnStored(in RunPart rumors, bool isRepair, MonotonicTime now)
     {
-        _history.Update(_store, now);
         bool isOld = _effects.IsOld(rumors, now);
         Missing.Late.OnStored(isOld ? 0 : _store.ShareOf(rumors.Bytes, rumors.Count));
         _latest = isRepair ? _latest : (rumors.Run.Origin.Origin, rumors.Last);
@@ -174,6 +165,7 @@ internal sealed class GroupRepair
         bool hasRoute = RumorRoute.TryRead(rumors.Run.Route, out RumorRoute route);
         if (isRepair)
         {
+            _requests.OnRepaired(now);
             OnSignOfLoss(now);
         }
 
@@ -195,9 +187,9 @@ internal sealed class GroupRepair
     public void OnSignOfLoss(MonotonicTime now) => _schedule.OnSignOfLoss(now);
 
     /// <summary>Opens a comparison with a member.</summary>
-    public void SendDigest(int member)
+    public void SendDigest(int member, MonotonicTime now)
     {
-        if (!IsLinkFull(member))
+        if (!IsLinkFull(member, now))
         {
             _effects.Send(member, _exchange.Write(wantsReply: true));
         }
@@ -211,7 +203,7 @@ internal sealed class GroupRepair
             _floors.Ask(now);
         }
 
-        if (_requests.Next <= now)
+        if (Missing.Next <= now)
         {
             _requests.Send(now);
         }
@@ -251,7 +243,7 @@ internal sealed class GroupRepair
         }
 
         Compare(from, digest.Entries, isOffer: true, now);
-        if (digest.WantsReply && _exchange.HasMore && !IsLinkFull(from))
+        if (digest.WantsReply && _exchange.HasMore && !IsLinkFull(from, now))
         {
             _effects.Send(from, _exchange.Write(wantsReply: false));
         }
@@ -275,16 +267,11 @@ internal sealed class GroupRepair
     }
 
     /// <summary>Sends the requested rumors that are retained, up to a number of bytes in each interval, and a digest if
-    /// some are gone. Behind a thin link, they may stand in a long queue already, and the member asks again.</summary>
+    /// some are gone.</summary>
     public void Receive(int from, GossipPull pull, MonotonicTime now)
     {
         OnSignOfLoss(now);
         CompareSoon(now);
-        if (_readQueue(from) is { IsThin: true, OfShort: >= LongestQueueForAnswers })
-        {
-            return;
-        }
-
         if (now >= _budgetEnd)
         {
             _budgetEnd = now + _settings.RepairInterval;
@@ -362,13 +349,13 @@ internal sealed class GroupRepair
     }
 
     /// <summary>A digest would be outdated when it arrives, and those of many groups could fill a thin link alone.</summary>
-    private bool IsLinkFull(int member) => _readQueue(member) is { IsThin: true, OfShort: >= LongestQueueForDigests };
+    private bool IsLinkFull(int member, MonotonicTime now) =>
+        _group.ReadQueue(member) is { IsThin: true, OfShort: >= LongestQueueForDigests } fill && _group.Drains(member, fill, now);
 
     private void Compare(int from, IReadOnlyList<DigestEntry> entries, bool isOffer, MonotonicTime now)
     {
         NodeId peer = _peers.Members[from].Id;
         _exchange.Compare(peer, entries, isOffer, now);
-        _history.Update(_store, now);
         if (_exchange.FoundMissing)
         {
             CompareSoon(now);
@@ -398,21 +385,22 @@ internal sealed class GroupRepair
     private void RunRound(MonotonicTime now)
     {
         _copies.Expire(now);
+        _group.Node.Repairs.Review(now);
         bool isRetaining = _store.Count > 0;
         int partner = _partners.Choose(Latest, _schedule.Round, isRetaining);
         if (partner >= 0)
         {
             // A slow partner needs the digest more than any other, but its answer would come late.
-            SendDigest(partner);
+            SendDigest(partner, now);
             if (_partners.FindSubstitute(partner) is >= 0 and int substitute)
             {
-                SendDigest(substitute);
+                SendDigest(substitute, now);
             }
         }
 
         if (!_informant.IsNone && _peers.Find(_informant) is >= 0 and int informant && informant != partner)
         {
-            SendDigest(informant);
+            SendDigest(informant, now);
         }
 
         _informant = default;

@@ -10,7 +10,7 @@ internal sealed class GroupScope
         Node = node;
         Settings = node.Settings.Gossip;
         Counters = node.Counters;
-        Delays = new GossipDelays(Settings, Counters.Network.Latency);
+        Delays = new GossipDelays(Settings, Counters.Network.Latency, node.ReadPace);
         Peers = new GroupPeers(name, node.Settings.Id);
         Effects = new GroupEffects(Peers, Settings, Counters, node.Effects, node.Outbox);
         Store = new RumorStore(Settings, Peers, node.IsClusterMember) { Published = published };
@@ -30,16 +30,13 @@ internal sealed class GroupScope
 
     public RumorStore Store { get; }
 
-    /// <summary>Returns how much waits for a member. A suspected one may never take it, so its queue has to be seen to
-    /// drain. But that is enough, because probes are late on a full link.</summary>
-    public QueueFill ReadQueue(int member)
-    {
-        if (member == Peers.Members.SelfIndex || Node.Settings.ReadQueue is not { } read)
-        {
-            return default;
-        }
+    /// <summary>Returns how much waits for a member.</summary>
+    public QueueFill ReadQueue(int member) =>
+        member == Peers.Members.SelfIndex || Node.Settings.ReadQueue is not { } read ? default : read(Peers.Members[member].Address);
 
-        QueueFill fill = read(Peers.Members[member].Address);
-        return fill.IsSteady || !Peers.Members.IsSuspected(member) ? fill : default;
-    }
+    /// <summary>Returns whether it helps to wait for a member's queue. One that stands still may be a frozen member's, and a
+    /// suspected member's has to be seen to drain. But either may be at work on what the sockets have taken before.</summary>
+    public bool Drains(int member, in QueueFill fill, MonotonicTime now) =>
+        (!fill.StandsStill && (fill.IsSteady || !Peers.Members.IsSuspected(member)))
+        || Node.Holds.IsAtWork(Peers.Members[member].Id, within: fill.Pause / 2, now);
 }

@@ -2,44 +2,31 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups.Gossip;
 
-/// <summary>Requests the rumors that are overdue: one message for each holder and origin.</summary>
-internal sealed class MissingRequests(
-    GroupPeers peers,
-    RumorStore store,
-    MissingRumors missing,
-    HistoryBatch history,
-    GroupDelivery delivery,
-    GroupEffects effects)
+/// <summary>Requests the rumors that are overdue, as far as the links have room: one message for each holder and
+/// origin.</summary>
+internal sealed class MissingRequests(GroupScope group, MissingRumors missing, GroupDelivery delivery) : IRequestGate
 {
     private const int Limit = 4096;
     private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(3);
+    private readonly GroupPeers _peers = group.Peers;
+    private readonly RumorStore _store = group.Store;
     private readonly List<(int Holder, NodeId Origin, ulong Sequence)> _due = [];
     private readonly List<ulong> _sequences = [];
+    private MonotonicTime _repairedAt;
 
-    /// <summary>Gets when <see cref="Send"/> is due.</summary>
-    public MonotonicTime Next => MonotonicTime.Min(missing.Next, NextHistory);
-
-    private MonotonicTime NextHistory => MonotonicTime.Max(missing.NextHistory, history.End);
+    /// <summary>Records that a requested rumor has arrived.</summary>
+    public void OnRepaired(MonotonicTime now)
+    {
+        _repairedAt = now;
+        missing.Resume();
+    }
 
     /// <summary>Sends the requests that are due.</summary>
     public void Send(MonotonicTime now)
     {
         while (_due.Count < Limit && missing.TryTake(now, out NodeId origin, out ulong sequence, out NodeId holder))
         {
-            TryAdd(origin, sequence, holder, now);
-        }
-
-        if (NextHistory <= now)
-        {
-            history.Start(now);
-            while (history.HasRoom && missing.TryTakeHistory(now, out NodeId origin, out ulong sequence, out NodeId holder))
-            {
-                GiveUpIfInTheWay(origin, sequence, now);
-                if (TryAdd(origin, sequence, holder, now))
-                {
-                    history.Add(origin, sequence);
-                }
-            }
+            Add(origin, sequence, holder, now);
         }
 
         _due.Sort();
@@ -50,7 +37,7 @@ internal sealed class MissingRequests(
             if (i + 1 == _due.Count || (_due[i + 1].Holder, _due[i + 1].Origin) != (holder, origin)
                 || _sequences.Count == ProtocolLimits.SequencesPerPull)
             {
-                effects.Send(holder, new GossipPull(peers.Group, origin, _sequences.ToArray()));
+                group.Effects.Send(holder, new GossipPull(_peers.Group, origin, _sequences.ToArray()));
                 _sequences.Clear();
             }
         }
@@ -58,16 +45,34 @@ internal sealed class MissingRequests(
         _due.Clear();
     }
 
+    // A connection keeps the order, so what the origin's copies have passed stands in no queue.
+    MonotonicTime IRequestGate.FindQueuedUntil(NodeId origin, ulong sequence, MonotonicTime missingSince) =>
+        sequence > _store.FindOrigin(origin)?.LastDirect ? group.Node.Queued.OverdueAt(origin, missingSince) : missingSince;
+
+    bool IRequestGate.TryRequest(NodeId origin, ulong sequence, NodeId holder, MonotonicTime now)
+    {
+        GiveUpIfInTheWay(origin, sequence, now);
+        int index = _peers.Find(holder);
+
+        // Add sends no request in these cases, and has the entry corrected instead.
+        return index < 0 || !_store.IsMissing(origin, sequence)
+            || group.Node.Repairs.TryRequest(_peers, index, now);
+    }
+
+    bool IRequestGate.IsAtWork(NodeId holder, MonotonicTime now) => group.Node.Repairs.IsAtWork(holder, now);
+
+    MonotonicTime IRequestGate.FindRetry(MonotonicTime now) => group.Node.Repairs.FindRetry(now);
+
     /// <summary>Gives history up for the sake of the origin's later rumors, which wait behind it.</summary>
     private void GiveUpIfInTheWay(NodeId origin, ulong sequence, MonotonicTime now)
     {
-        if (now - missing.MissingSince(origin, sequence) < s_patience || !store.IsMissing(origin, sequence)
-            || store.FindOrigin(origin) is not { } log)
+        if (_store.FindOrigin(origin) is not { } log || sequence > log.History
+            || now - missing.MissingSince(origin, sequence) < s_patience || !_store.IsMissing(origin, sequence))
         {
             return;
         }
 
-        if (peers.Find(origin) < 0 && now - history.LastArrival >= s_patience)
+        if (_peers.Find(origin) < 0 && now - _repairedAt >= s_patience)
         {
             // It has left with the members that had it, and so nobody reports it as gone.
             delivery.GiveUp(log, log.History);
@@ -79,23 +84,20 @@ internal sealed class MissingRequests(
         }
     }
 
-    private bool TryAdd(NodeId origin, ulong sequence, NodeId holder, MonotonicTime now)
+    private void Add(NodeId origin, ulong sequence, NodeId holder, MonotonicTime now)
     {
-        int index = peers.Find(holder);
-        if (!store.IsMissing(origin, sequence))
+        int index = _peers.Find(holder);
+        if (!_store.IsMissing(origin, sequence))
         {
             missing.Forget(origin, sequence);
-        }
-        else if (index < 0 && holder != origin)
-        {
-            missing.OnHolderGone(origin, sequence, holder, now);
         }
         else if (index >= 0)
         {
             _due.Add((index, origin, sequence));
-            return true;
         }
-
-        return false;
+        else if (holder != origin)
+        {
+            missing.OnHolderGone(origin, sequence, holder, now);
+        }
     }
 }

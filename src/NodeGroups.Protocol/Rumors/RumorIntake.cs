@@ -36,7 +36,7 @@ internal sealed class RumorIntake(
             return;
         }
 
-        repair.OnContact(log, received.Sequence, sender.Id);
+        repair.OnContact(log, received.Sequence, sender.Id, now);
         WatchForQueues(log, received, sender.Id, now);
         for (RumorSlice? rest = received; rest is { } next;)
         {
@@ -45,6 +45,11 @@ internal sealed class RumorIntake(
             string? trace = _traces?.Take(log.Origin, next.Sequence, ref count);
             ArrivedRumors arrived = repair.Missing.Complete(log.Origin, next.Sequence, count, sender.Id, now);
             (RumorSlice rumors, rest) = next.Split(arrived.Count);
+            if (arrived.IsRepair)
+            {
+                group.Node.Repairs.OnAnswer(sender.Id, arrived.Count, now);
+            }
+
             bool isHistory = IsHistory(arrived.Age, rumors.First.Hops, now);
             if (isHistory)
             {

@@ -156,6 +156,7 @@ internal sealed class ChunkRequester
     public bool TryReceive(Transfer transfer, NodeId from, GossipChunk chunk, MonotonicTime now)
     {
         _silent.OnReceived(from, isChunk: true, now);
+        _group.Ways.OnChunk(from, now);
         ChunkRequests? requests = transfer.Requests;
         if (requests?.Expired.TryGetValue(chunk.Index, out ChunkRequest expired) == true && expired.IsTo(from))
         {
@@ -379,7 +380,8 @@ internal sealed class ChunkRequester
 
     private bool IsExpired(Transfer transfer, in ChunkRequest request, PeerPipe pipe, MonotonicTime now)
     {
-        bool isSilent = now - MonotonicTime.Max(request.At, pipe.LastChunk) >= Patience;
+        bool isSilent = now - MonotonicTime.Max(request.At, pipe.LastChunk) >= Patience
+            && !MayBeQueued(transfer, request, pipe, now);
         if (isSilent || FindPeer(transfer, pipe.Peer) is null)
         {
             pipe.SilentUntil = now + (2 * Patience);
@@ -387,7 +389,25 @@ internal sealed class ChunkRequester
         }
 
         return pipe.Answered - request.Order >= Math.Max(OvertakenLimit, 2 * _window.Chunks)
-            || now - request.At >= 4 * Patience;
+            || (now - request.At >= 4 * Patience && !MayBeQueued(transfer, request, pipe, now));
+    }
+
+    /// <summary>Returns whether an overdue chunk may stand in a queue: on the way from its sender, or from the origin to
+    /// that. A request elsewhere would then only add a copy. A frozen sender looks the same, but
+    /// <see cref="SilentParents"/> replaces it.</summary>
+    private bool MayBeQueued(Transfer transfer, in ChunkRequest request, PeerPipe pipe, MonotonicTime now)
+    {
+        // A peer that has not even answered a query here still sends what other groups have requested before.
+        if (pipe.LastMessage <= request.At && _group.Ways.FindLastChunk(pipe.Peer) is { } elsewhere)
+        {
+            transfer.LastMovement = MonotonicTime.Max(transfer.LastMovement, elsewhere);
+        }
+
+        MonotonicTime since = MonotonicTime.Max(MonotonicTime.Max(request.At, pipe.LastChunk), transfer.LastMovement);
+        return now - since < _settings.Gossip.Large.StallTimeout / 2
+            && (IsBlocked(pipe.Peer) || IsBlocked(transfer.Rumor.Origin));
+
+        bool IsBlocked(NodeId id) => FindPeer(transfer, id) is { } peer && !_group.Ways.TestWay(peer, _group.Name, now);
     }
 
     private PeerPipe PipeOf(NodeId peer)

@@ -17,6 +17,9 @@ internal interface ITransferGroup
     /// <summary>Returns whether membership takes a member for slow.</summary>
     bool IsSlow(NodeId member);
 
+    /// <summary>Gets what this node knows of the ways from its peers, in all groups.</summary>
+    RepairWindow Ways { get; }
+
     /// <summary>Returns whether a member holds this node's publications back.</summary>
     bool IsHeld(MonotonicTime now);
 

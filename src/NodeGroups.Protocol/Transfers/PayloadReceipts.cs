@@ -6,7 +6,7 @@ namespace NodeGroups.Gossip;
 /// next one, or leave, without waiting for a timer.</summary>
 /// <remarks>The receipt is a request that waits for no chunk, which released nodes ignore. They send none, so beside
 /// them, as after a lost receipt, the origin waits until nobody has asked for a while.</remarks>
-internal sealed class PayloadReceipts(ITransferGroup group, NodeCounters counters, IEffects effects)
+internal sealed class PayloadReceipts(ITransferGroup group, PayloadWindow window, NodeCounters counters, IEffects effects)
 {
     /// <summary>Returns whether a request is a receipt.</summary>
     public static bool IsReceipt(GossipChunkPull pull) => pull is { Waits: true, Chunks.Count: 0 };
@@ -27,10 +27,37 @@ internal sealed class PayloadReceipts(ITransferGroup group, NodeCounters counter
     /// <summary>Records a member's receipt for a payload, which may be gone.</summary>
     public void Receive(NodeId from, Transfer? transfer)
     {
-        if (transfer is { IsOwn: true } && group.Members.IndexOf(from) >= 0)
+        if (transfer is { IsOwn: true } && group.Members.IndexOf(from) is >= 0 and int member)
         {
             (transfer.ConfirmedBy ??= []).Add(from);
+            group.Members.StreamOf(member).OwesPayloadReceipt = false;
         }
+    }
+
+    /// <summary>Returns whether at least so many members still fetch an own payload, or all if there are fewer.</summary>
+    public bool AreOpen(int count, Transfer transfer, MonotonicTime now)
+    {
+        GossipMembers members = group.Members;
+        int open = 0;
+        for (int member = 0; member < members.Count; member++)
+        {
+            ref StreamPeer peer = ref members.StreamOf(member);
+            if (member == members.SelfIndex || peer.OwesPayloadReceipt || transfer.ConfirmedBy?.Contains(members[member].Id) == true)
+            {
+                continue;
+            }
+
+            if (now >= transfer.NeededUntil && !window.IsFetching(members[member].Id, now))
+            {
+                peer.OwesPayloadReceipt = true;
+            }
+            else
+            {
+                open++;
+            }
+        }
+
+        return open >= Math.Clamp(members.PeerCount, 1, count);
     }
 
     /// <summary>Returns whether all members have confirmed an own payload.</summary>

@@ -8,7 +8,6 @@ internal sealed class PeerPipe(NodeId peer)
 {
     private int _answersDue;
     private MonotonicTime _busySince;
-    private MonotonicTime _lastMessage;
 
     /// <summary>Gets the peer.</summary>
     public NodeId Peer { get; } = peer;
@@ -25,6 +24,9 @@ internal sealed class PeerPipe(NodeId peer)
     /// <summary>Gets the highest order of the requests that were answered.</summary>
     public long Answered { get; private set; }
 
+    /// <summary>Gets when the peer last sent a chunk or an answer.</summary>
+    public MonotonicTime LastMessage { get; private set; }
+
     /// <summary>Gets when the peer last sent a chunk.</summary>
     public MonotonicTime LastChunk { get; private set; }
 
@@ -32,7 +34,7 @@ internal sealed class PeerPipe(NodeId peer)
     public MonotonicTime SilentUntil { get; set; }
 
     /// <summary>Gets since when requests are outstanding and the peer sent neither chunks nor answers.</summary>
-    public MonotonicTime SilentSince => MonotonicTime.Max(_busySince, _lastMessage);
+    public MonotonicTime SilentSince => MonotonicTime.Max(_busySince, LastMessage);
 
     /// <summary>Gets when it was last queried whether it is running.</summary>
     public MonotonicTime Queried { get; private set; }
@@ -72,7 +74,7 @@ internal sealed class PeerPipe(NodeId peer)
     /// <summary>Records any chunk or digest from the peer.</summary>
     public void OnReceived(bool isChunk, MonotonicTime now)
     {
-        _lastMessage = now;
+        LastMessage = now;
         AbsentUntil = MonotonicTime.Zero;
         _answersDue -= !isChunk && IsAnswerDue ? 1 : 0;
         Answers = isChunk ? 0 : Math.Min(Answers + 1, 8);

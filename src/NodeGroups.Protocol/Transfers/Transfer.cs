@@ -11,6 +11,9 @@ internal sealed class Transfer(
     Peer announcer,
     MonotonicTime now)
 {
+    /// <summary>Gets for how long a member may still need an own payload after it has last asked for that.</summary>
+    public static TimeSpan OwnNeededFor { get; } = TimeSpan.FromSeconds(4);
+
     /// <summary>Gets the group's engine.</summary>
     public TransferEngine Owner { get; } = owner;
 
@@ -37,6 +40,12 @@ internal sealed class Transfer(
     /// <summary>Gets or sets when a new chunk last arrived; of an own payload, when one was last sent for the first
     /// time.</summary>
     public MonotonicTime LastProgress { get; set; } = now;
+
+    /// <summary>Gets or sets when a queue last moved in which its chunks stand behind those of other groups.</summary>
+    public MonotonicTime LastMovement { get; set; }
+
+    /// <summary>Gets when it last came closer to its end, by a chunk or by the movement of such a queue.</summary>
+    public MonotonicTime LastAdvance => MonotonicTime.Max(LastProgress, LastMovement);
 
     /// <summary>Gets or sets when a member last requested chunks.</summary>
     public MonotonicTime LastPull { get; set; }
@@ -68,7 +77,7 @@ internal sealed class Transfer(
 
     /// <summary>Gets until when members may still be fetching a complete payload. Those that wait for their turn notify
     /// its origin every second.</summary>
-    public MonotonicTime NeededUntil => MonotonicTime.Max(Completed, LastPull) + TimeSpan.FromSeconds(IsOwn ? 4 : 1);
+    public MonotonicTime NeededUntil => MonotonicTime.Max(Completed, LastPull) + (IsOwn ? OwnNeededFor : TimeSpan.FromSeconds(1));
 
     /// <summary>Gets a value indicating whether every chunk is here.</summary>
     public bool IsComplete => Chunks.Held.IsFull;

@@ -15,25 +15,32 @@ internal sealed class TransferEngine(
     NodeCounters counters,
     IEffects effects,
     TransferBudget budget,
+    PayloadWindow window,
     DeterministicRandom random)
 {
     private const int WaitingLimit = 1024;
     private readonly GossipSettings _settings = settings.Gossip;
     private readonly ChunkRequester _requester = new(group, settings, counters, effects, random);
     private readonly ChunkServer _server = new(group, counters, effects);
-    private readonly PayloadReceipts _receipts = new(group, counters, effects);
+    private readonly PayloadReceipts _receipts = new(group, window, counters, effects);
     private readonly Dictionary<(NodeId Origin, ulong Sequence), Transfer> _transfers = [];
     private readonly TransferQueue _waiting = new();
     private readonly List<Transfer> _complete = []; // the oldest first
     private readonly Queue<PublishRumor> _publications = new();
     private long _admittedBytes;
+    private MonotonicTime? _heldSince;
 
     /// <summary>Gets when <see cref="Advance"/> is next due.</summary>
     public MonotonicTime Next { get; private set; } = MonotonicTime.Never;
 
     private TransferQueue Active => _requester.Active;
 
-    /// <summary>Publishes a payload, at once or when there is memory for it, and then reports its name.</summary>
+    /// <summary>Gets a value indicating whether own payloads wait for the <see cref="PayloadWindow"/>, which needs
+    /// receipts and links that can be full.</summary>
+    private bool IsPaced => settings is { AwaitsReceipts: true, RunBytes: > 0 } && group.Members.SelfIndex >= 0
+        && !GroupSize.HasReceiptsOfNeighboursOnly(group.Members.Count);
+
+    /// <summary>Publishes a payload, at once or when there is room for it, and then reports its name.</summary>
     public void Publish(PublishRumor command, MonotonicTime now)
     {
         if (_publications.Count > 0 || !TryPublish(command, now))
@@ -102,6 +109,11 @@ internal sealed class TransferEngine(
         Transfer? transfer = Find(pull.Origin, pull.Sequence);
         if (!PayloadReceipts.IsReceipt(pull))
         {
+            if (transfer is { IsOwn: true })
+            {
+                window.OnPull(from.Id, now);
+            }
+
             _server.Receive(from, pull, transfer, now);
             return;
         }
@@ -160,7 +172,7 @@ internal sealed class TransferEngine(
 
             // Earlier payloads of its origin get the link first.
             MonotonicTime progress =
-                MonotonicTime.Max(transfer.LastProgress, Active.FirstOf(transfer.Rumor.Origin)!.LastProgress);
+                MonotonicTime.Max(transfer.LastAdvance, Active.FirstOf(transfer.Rumor.Origin)!.LastAdvance);
             if (now - progress < _settings.Large.StallTimeout)
             {
                 _requester.Retry(transfer, now);
@@ -253,6 +265,7 @@ internal sealed class TransferEngine(
         _transfers.Remove(transfer.Key);
         Active.Remove(transfer);
         _complete.Remove(transfer);
+        window.Remove(transfer);
         budget.Release(transfer);
     }
 
@@ -264,6 +277,9 @@ internal sealed class TransferEngine(
 
     /// <summary>Returns whether all members have an own payload.</summary>
     public bool IsConfirmed(Transfer transfer) => _receipts.AreComplete(transfer, excusesSilent: true);
+
+    /// <inheritdoc cref="PayloadReceipts.AreOpen"/>
+    public bool IsFetchedBy(int count, Transfer transfer, MonotonicTime now) => _receipts.AreOpen(count, transfer, now);
 
     /// <summary>Returns whether this node has the only copy of a chunk that members should get.</summary>
     public bool HasUnsentChunks(MonotonicTime now) => _complete.Exists(transfer => !IsDispensable(transfer, now));
@@ -307,6 +323,14 @@ internal sealed class TransferEngine(
 
     private bool TryPublish(PublishRumor command, MonotonicTime now)
     {
+        if (IsPaced && !window.HasRoom(command.Payload.Length, now))
+        {
+            _heldSince ??= now;
+            Wake(now + OwnQueues.PauseAfter(now - _heldSince.Value));
+            return false;
+        }
+
+        _heldSince = null;
         ReadOnlyMemory<byte> bytes = command.Description.IsEmpty
             ? LargePayload.Describe(command.Payload, _settings)
             : command.Description;
@@ -328,6 +352,11 @@ internal sealed class TransferEngine(
         Transfer transfer = new(this, rumor, description, new ChunkStore(description, command.Payload), default, now);
         _transfers.Add(transfer.Key, transfer);
         Keep(transfer, now);
+        if (IsPaced)
+        {
+            window.Add(transfer);
+        }
+
         transfer.Report(group.Members.PeerCount == 0 ? TransferState.Completed : TransferState.Running, effects);
         return true;
     }
@@ -342,7 +371,7 @@ internal sealed class TransferEngine(
             _requester.Claim(transfer, now);
             if (Active.FirstOf(transfer.Rumor.Origin) is { } earlier)
             {
-                transfer.LastProgress = MonotonicTime.Max(transfer.LastProgress, earlier.LastProgress);
+                transfer.LastProgress = MonotonicTime.Max(transfer.LastProgress, earlier.LastAdvance);
             }
 
             bool isLate = now - transfer.LastProgress

@@ -28,7 +28,8 @@ internal sealed class GossipProbe : IEffects
         };
         DeterministicRandom random = new DeterministicRandom(seed).Split((ulong)index);
         Engine = new GossipEngine(
-            Settings, Counters, this, ClusterMembers.Contains, Connected, random, null, () => IsLate, Slow.Contains);
+            Settings, Counters, this, ClusterMembers.Contains, Connected, random, null,
+            () => IsLate ? new OwnPace(Delay: TimeSpan.FromSeconds(1), Spell: TimeSpan.Zero) : default, Slow.Contains);
     }
 
     public NodeId Id { get; }
@@ -96,6 +97,19 @@ internal sealed class GossipProbe : IEffects
 
     public void Receive(int from, GossipEnvelope message, double seconds = 0) =>
         Engine.Receive(PeerOf(from), message, At(seconds));
+
+    /// <summary>Replies to the queries of the <see cref="RepairWindow"/> among what was sent, apart from the first
+    /// messages.</summary>
+    public void ReplyToQueries(int skipped, double seconds)
+    {
+        foreach ((Peer to, ProtocolMessage message) in Sent[skipped..])
+        {
+            if (message is GossipChunkPull query)
+            {
+                Engine.Receive(to, new GossipChunkDigest(query.Group, query.Origin, query.Sequence, []), At(seconds));
+            }
+        }
+    }
 
     public static RumorMessage Rumor(int origin, ulong sequence, int hops = 1) =>
         new("g", IdOf(origin), sequence, hops, RumorKind.Message, "t", new byte[] { 1, 2, 3 });

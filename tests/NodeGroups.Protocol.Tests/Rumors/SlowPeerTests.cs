@@ -59,7 +59,12 @@ public sealed class SlowPeerTests
         probe.Receive(2, GossipProbe.Rumor(1, 1));
         probe.Receive(3, GossipProbe.Rumor(1, 3));
 
-        AdvanceTo(probe, 0.5);
+        for (int milliseconds = 10; milliseconds <= 500; milliseconds += 10)
+        {
+            int before = probe.Sent.Count;
+            AdvanceTo(probe, milliseconds / 1000.0);
+            probe.ReplyToQueries(before, milliseconds / 1000.0);
+        }
 
         Assert.That(
             probe.Sent.Where(static one => one.Message is GossipPull).Select(static one => one.To).Take(2),

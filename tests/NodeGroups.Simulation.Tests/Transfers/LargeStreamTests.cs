@@ -70,6 +70,9 @@ public sealed class LargeStreamTests
             Large = new() { BytesLimit = 2 * Messages * Bytes },
         };
         using LargeCluster cluster = new(1, 2, settings);
+
+        // The origin lets as much be under way as was fetched lately.
+        Array.ForEach(cluster.PublishBurst(0, Bytes, 2 * Messages), cluster.RunUntilAllHave);
         cluster.Nodes[1].TimePerFrame = TimeSpan.FromMilliseconds(8);
         RumorId[] ids = cluster.PublishBurst(0, Bytes, Messages);
         TimeSpan atOrigin = cluster.Elapsed;

@@ -28,6 +28,14 @@ internal sealed class GroupDelivery(GroupScope group)
     public MonotonicTime Next =>
         _gaps.TryPeek(out Gap oldest) ? oldest.Since + group.Settings.Retention : MonotonicTime.Never;
 
+    /// <summary>Gets since when the oldest gap is known; <see cref="MonotonicTime.Never"/> if there is none.</summary>
+    public MonotonicTime OldestGap => _gaps.TryPeek(out Gap oldest) ? oldest.Since : MonotonicTime.Never;
+
+    /// <summary>Returns the origins of which rumors have been missing for some time, apart from history.</summary>
+    public IEnumerable<OriginLog> FindMissingFor(TimeSpan time, MonotonicTime now) =>
+        _gaps.TakeWhile(gap => now - gap.Since >= time).Where(static gap => gap.IsOpen && gap.Last > gap.Log.History)
+            .Select(static gap => gap.Log);
+
     /// <summary>Sets the order for the rumors that arrive from now on.</summary>
     public void Configure(GroupGossipOptions options) => _order = options.Order;
 

@@ -143,7 +143,10 @@ internal sealed class MemberReceipts(GroupScope group)
         {
             (peer.Reached, peer.AdvancedAt) = (receipt.Last, now);
             peer.Confirmed = receipt.Last > peer.Confirmed ? receipt.Last : peer.Confirmed;
-            peer.IsLeftBehind &= now - peer.KeepsUpSince < s_probation;
+
+            // Behind a full link, a member never keeps up.
+            peer.IsLeftBehind = peer.IsLeftBehind && now - peer.KeepsUpSince < s_probation && !group.Node.Holds.AreSeveral(now);
+            group.Node.Holds.OnConfirmed(Members[member].Id, now);
             ConfirmedByAny = Math.Max(ConfirmedByAny, receipt.Last);
             if (peer.Confirmed >= ConfirmedByHalf)
             {
@@ -171,7 +174,8 @@ internal sealed class MemberReceipts(GroupScope group)
     /// remembers that.</summary>
     /// <param name="last">The end of the step.</param>
     /// <param name="excusesSlow">Whether fewer are enough if all the others are slow.</param>
-    public bool TryPass(ulong last, bool excusesSlow)
+    /// <param name="now">The time.</param>
+    public bool TryPass(ulong last, bool excusesSlow, MonotonicTime now)
     {
         int confirming = 0;
         for (int member = 0; member < Members.Count; member++)
@@ -184,7 +188,7 @@ internal sealed class MemberReceipts(GroupScope group)
             return false;
         }
 
-        if (Members.Zones is { } zones && zones.Far.Any(zone => IsBehindItsLink(zone, last)))
+        if (Members.Zones is { } zones && IsAnyBehindItsLink(zones, last, now))
         {
             return false;
         }
@@ -286,14 +290,34 @@ internal sealed class MemberReceipts(GroupScope group)
     }
 
     /// <summary>Stops to await the silent members until they have kept up for a while. One whose request still
-    /// stands in this node's queue is not silent.</summary>
+    /// stands in this node's queue is not silent. Several that may share a full link count as slow instead, so that their
+    /// lag stays limited.</summary>
     public void LeaveSilentBehind(MonotonicTime now)
     {
         IsAnySilent = false;
+        int behindLink = 0;
+        for (int member = 0; member < Members.Count; member++)
+        {
+            behindLink += MayBeBehindLink(member, now) ? 1 : 0;
+        }
+
         for (int member = 0; member < Members.Count; member++)
         {
             ref StreamPeer peer = ref Members.StreamOf(member);
-            peer.IsLeftBehind |= peer.Confirmed < _requested && IsSilent(peer, now) && group.ReadQueue(member).OfShort < 1;
+            if (!(peer.Confirmed < _requested && IsSilent(peer, now))
+                || (group.ReadQueue(member) is { OfShort: >= 1 } fill && group.Drains(member, fill, now)))
+            {
+                continue;
+            }
+
+            if (behindLink > 1 && MayBeBehindLink(member, now))
+            {
+                peer.SlowUntil = MonotonicTime.Max(peer.SlowUntil, now + LinkHolds.LongestPause);
+            }
+            else
+            {
+                peer.IsLeftBehind = true;
+            }
         }
     }
 
@@ -313,24 +337,46 @@ internal sealed class MemberReceipts(GroupScope group)
     private static bool IsSilent(in StreamPeer peer, MonotonicTime now) =>
         peer.SilentChecks - peer.HeardAtCheck >= SilentChecks || now - peer.AdvancedAt >= s_longestWait;
 
+    /// <summary>Returns whether a member trails the others, but is at work in any group, or has not had the time to
+    /// show that.</summary>
+    private bool MayBeBehindLink(int member, MonotonicTime now)
+    {
+        StreamPeer peer = Members.StreamOf(member);
+        TimeSpan standstill = now - peer.AdvancedAt;
+        if (!peer.IsAwaited || peer.Confirmed >= ConfirmedByHalf || standstill >= s_longestWait)
+        {
+            return false;
+        }
+
+        return group.Node.Holds.IsAtWork(Members[member].Id, within: LinkHolds.LongestPause, now)
+            || (standstill < LinkHolds.LongestPause && !Members.IsSuspected(member));
+    }
+
+    private bool IsAnyBehindItsLink(ZoneMap zones, ulong last, MonotonicTime now) =>
+        zones.Far.Any(zone => IsBehindItsLink(zone, last, now));
+
     /// <summary>Returns whether the link to a zone holds a step up. Only several members show that, because a single one
-    /// may be slow itself. After a suspicion, the zone may be gone.</summary>
-    private bool IsBehindItsLink(NodeId[] zone, ulong last)
+    /// may be slow itself. A zone that stands still may be gone, so it counts only until its first suspicion.</summary>
+    private bool IsBehindItsLink(NodeId[] zone, ulong last, MonotonicTime now)
     {
         int owing = 0;
+        bool isAnySuspected = false;
+        bool isAnyAdvancing = false;
         foreach (NodeId id in zone)
         {
             int member = Members.IndexOf(id);
             StreamPeer peer = Members.StreamOf(member);
-            if (peer.Reached >= last || Members.IsSuspected(member))
+            if (peer.Reached >= last)
             {
                 return false;
             }
 
             owing += peer.IsAwaited ? 1 : 0;
+            isAnySuspected |= Members.IsSuspected(member);
+            isAnyAdvancing |= now - peer.AdvancedAt < s_probation;
         }
 
-        return owing > 1;
+        return owing > 1 && (isAnyAdvancing || !isAnySuspected);
     }
 
     private bool IsOwedOnlyBySlow(ulong last)

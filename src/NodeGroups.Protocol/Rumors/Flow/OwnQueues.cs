@@ -2,7 +2,8 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups.Gossip;
 
-/// <summary>Holds a group's publications while this node's queues to its members are long.</summary>
+/// <summary>Holds a group's publications while this node's queues to its members are long, or
+/// members report long ones elsewhere on the way.</summary>
 /// <remarks>A group's window sees only its own rumors. With many groups, or beside calls and channels, each window can be
 /// small while the queues hold more than the link carries in the time of the retention.</remarks>
 internal sealed class OwnQueues(GroupScope group)
@@ -16,6 +17,10 @@ internal sealed class OwnQueues(GroupScope group)
     private readonly PublishedBytes _published = new();
     private long _checkAt;
     private MonotonicTime? _heldSince;
+
+    /// <summary>Returns when to look for room again, of which no event tells. A long wait shows a slow link, whose queues
+    /// outlast a long pause.</summary>
+    public static TimeSpan PauseAfter(TimeSpan wait) => TimeSpan.Max(s_shortestPause, TimeSpan.Min(wait / 4, s_longestPause));
 
     public void OnPublished(int payloadBytes)
     {
@@ -34,36 +39,45 @@ internal sealed class OwnQueues(GroupScope group)
         bool isLight = _published.IsLight(now);
 
         // A light node has not filled the queues, and one member's would only keep its rumors from the others.
-        if (group.Node.Published.IsLight(now) || !AreFull(allowed: isLight ? 2 : 1))
+        if (group.Node.Published.IsLight(now) || !(AreFull(allowed: isLight ? 2 : 1, now) || group.Node.Holds.AreSeveral(now)))
         {
             _checkAt = group.Node.Published.Total + UncheckedBytes;
             _heldSince = null;
             return null;
         }
 
-        // No event tells of room. A long wait shows a slow link, whose queues outlast a long pause.
         _heldSince ??= now;
-        return now + TimeSpan.Max(s_shortestPause, TimeSpan.Min((now - _heldSince.Value) / 4, s_longestPause));
+        return now + PauseAfter(now - _heldSince.Value);
     }
 
-    /// <summary>Returns whether most queues are long, or one is about to cost its member rumors.</summary>
+    /// <summary>Returns whether most queues are long, or some are about to cost their members rumors.</summary>
     /// <param name="allowed">The multiple of the usual limits. Heavy groups stop first, so that light ones find
     /// room.</param>
-    private bool AreFull(double allowed)
+    /// <param name="now">The time.</param>
+    private bool AreFull(double allowed, MonotonicTime now)
     {
         GossipMembers members = group.Peers.Members;
         int longQueues = 0;
+        int draining = 0;
+        double risk = 0;
         for (int member = 0; member < members.Count; member++)
         {
             QueueFill fill = group.ReadQueue(member);
-            if (fill.OfSafe >= allowed)
+            if (Math.Max(fill.OfShort, fill.OfSafe) < allowed)
             {
-                return true;
+                continue;
             }
 
-            longQueues += fill.OfShort >= allowed ? 1 : 0;
+            longQueues++;
+            if (group.Drains(member, fill, now))
+            {
+                // Long queues may share a link, and each overrates a very slow one.
+                draining++;
+                risk += fill.OfSafe;
+            }
         }
 
-        return 2 * longQueues > members.PeerCount;
+        // A frozen member is passed over for the sake of the others. If all queues are long, there are no others.
+        return risk >= allowed || 2 * draining > members.PeerCount || longQueues == members.PeerCount;
     }
 }

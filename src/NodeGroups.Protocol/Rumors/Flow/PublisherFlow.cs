@@ -112,6 +112,15 @@ internal sealed class PublisherFlow(GroupScope group)
     /// <summary>Sets, renews or releases the hold of a member, which may be this node.</summary>
     public void SetHold(NodeId member, HoldKind kind, MonotonicTime now)
     {
+        if (kind == HoldKind.Fetching && member != group.Peers.Self)
+        {
+            group.Node.Holds.OnReceived(member, now);
+        }
+        else if (kind == HoldKind.None)
+        {
+            group.Node.Holds.OnReleased(member);
+        }
+
         // What a member that was left behind still fetches may be gone, and must not stop the others again.
         bool isIgnored = kind == HoldKind.Fetching
             && group.Peers.Find(member) is >= 0 and int index && group.Peers.Members.StreamOf(index).IsLeftBehind;

@@ -5,8 +5,8 @@ namespace NodeGroups.Gossip;
 /// <summary>Tells the origins of rumors how fast they may publish: by receipts, and by holds.</summary>
 /// <remarks>This node holds all origins, itself included, while its readers are slow, and while it misses rumors that
 /// members may soon not retain any more. It holds a single origin while much waits behind that origin's large
-/// payloads.</remarks>
-internal sealed class ReceiverFlow(GroupScope group, PublisherFlow publisher, MissingRumors missing)
+/// payloads, and while its rumors take seconds to get here.</remarks>
+internal sealed class ReceiverFlow(GroupScope group, PublisherFlow publisher, MissingRumors missing, GroupDelivery delivery)
 {
     /// <summary>How often the hold for the same late rumor is renewed before this node abandons it.</summary>
     private const int RenewalsLimit = 6;
@@ -22,6 +22,9 @@ internal sealed class ReceiverFlow(GroupScope group, PublisherFlow publisher, Mi
     /// <summary>How long no late rumor holds anybody after one was abandoned: others may never come, either.</summary>
     private static readonly TimeSpan s_truce = 30 * PublisherFlow.HoldTime;
 
+    /// <summary>For how long a rumor may be missing before its origin gets one of the <see cref="LinkHolds"/>.</summary>
+    private static readonly TimeSpan s_longestGap = TimeSpan.FromSeconds(2);
+
     private static readonly TimeSpan s_pause = PublisherFlow.HoldTime / 4;
     private static readonly TimeSpan s_pauseIfLate = PublisherFlow.HoldTime / 40;
     private readonly GroupPeers _peers = group.Peers;
@@ -33,6 +36,8 @@ internal sealed class ReceiverFlow(GroupScope group, PublisherFlow publisher, Mi
         group.Store.FindOrigin(origin)?.Receipts?.RequestedAt is not null
         && !GroupSize.HasReceiptsOfNeighboursOnly(group.Peers.Members.Count);
 
+    private readonly HashSet<OriginLog> _overdue = [];
+    private MonotonicTime _renewal = MonotonicTime.Never;
     private HoldKind _holdOfReaders;
     private (TimeSpan Idle, MonotonicTime At)? _reading;
     private bool _isSlow;
@@ -42,7 +47,10 @@ internal sealed class ReceiverFlow(GroupScope group, PublisherFlow publisher, Mi
     private MonotonicTime _truceEnd = MonotonicTime.Zero;
 
     /// <summary>Gets when to renew the holds.</summary>
-    public MonotonicTime Next { get; private set; } = MonotonicTime.Never;
+    public MonotonicTime Next => _renewal.IsNever && HasLinks ? delivery.OldestGap + s_longestGap : _renewal;
+
+    /// <summary>Gets a value indicating whether links can be full. Those of simulated nodes without runs cannot.</summary>
+    private bool HasLinks => group.Node.Settings.RunBytes > 0;
 
     private HoldKind HoldOfAll => _isSlow ? _holdOfReaders : _isLate ? HoldKind.Fetching : HoldKind.None;
 
@@ -89,7 +97,7 @@ internal sealed class ReceiverFlow(GroupScope group, PublisherFlow publisher, Mi
         if (hold != HoldKind.None && !(now - origin.HeldAt < (_isLate ? s_pauseIfLate : s_pause)))
         {
             origin.HeldAt = now;
-            Next = MonotonicTime.Min(Next, now + (PublisherFlow.HoldTime / 2));
+            _renewal = MonotonicTime.Min(_renewal, now + (PublisherFlow.HoldTime / 2));
             Send(origin, hold);
         }
     }
@@ -120,11 +128,38 @@ internal sealed class ReceiverFlow(GroupScope group, PublisherFlow publisher, Mi
     {
         _isSlow = false;
         _isLate = false;
-        Next = MonotonicTime.Never;
+        _overdue.Clear();
+        _renewal = MonotonicTime.Never;
     }
 
-    private HoldKind HoldOf(OriginLog origin) =>
-        !_isSlow && origin.Order?.BlockedShare >= BlockedShareWithoutHold ? HoldKind.Full : HoldOfAll;
+    private HoldKind HoldOf(OriginLog origin)
+    {
+        if (!_isSlow && origin.Order?.BlockedShare >= BlockedShareWithoutHold)
+        {
+            return HoldKind.Full;
+        }
+
+        return !_isSlow && _overdue.Count > 0 && _overdue.Contains(origin) ? HoldKind.Fetching : HoldOfAll;
+    }
+
+    private void FindOverdue(MonotonicTime now)
+    {
+        if (_overdue.Count == 0 && !IsAnyGapOld(now))
+        {
+            return;
+        }
+
+        // A node that is late itself knows nothing about the link.
+        HashSet<OriginLog> overdue = group.Node.IsLate() ? [] : [.. delivery.FindMissingFor(s_longestGap, now)];
+        _overdue.UnionWith(overdue);
+        _overdue.RemoveWhere(origin => !group.Node.Holds.Renew(origin.Origin, _peers.Group, overdue.Contains(origin), now));
+        foreach (OriginLog origin in _overdue)
+        {
+            origin.HeldAt ??= now;
+        }
+    }
+
+    private bool IsAnyGapOld(MonotonicTime now) => HasLinks && delivery.OldestGap + s_longestGap <= now;
 
     private bool IsAnyLate(MonotonicTime now)
     {
@@ -146,6 +181,7 @@ internal sealed class ReceiverFlow(GroupScope group, PublisherFlow publisher, Mi
             : HoldKind.Full;
         _isLate = IsAnyLate(now);
         _renewals = _isLate ? _renewals : 0;
+        FindOverdue(now);
         bool isHolding = HoldOfAll != HoldKind.None;
         publisher.SetHold(_peers.Self, HoldOfAll, now);
         foreach (OriginLog origin in _store.Origins)
@@ -159,7 +195,7 @@ internal sealed class ReceiverFlow(GroupScope group, PublisherFlow publisher, Mi
             }
         }
 
-        Next = isHolding ? now + (PublisherFlow.HoldTime / 2) : MonotonicTime.Never;
+        _renewal = isHolding || IsAnyGapOld(now) ? now + (PublisherFlow.HoldTime / 2) : MonotonicTime.Never;
     }
 
     private void SendReceipt(OriginLog log)

@@ -23,6 +23,9 @@ internal sealed class UnconfirmedSteps(GroupScope group)
     /// of others, and the rest is for the members that answer later than the first.</summary>
     private const double UncopiedRetention = 0.5;
 
+    /// <summary>What a member may owe before it has shown its rate: 16 seconds of a link of 1 Mbit/s.</summary>
+    private const double UnprovenLagBytes = 2_000_000;
+
     /// <summary>Lets the rate grow, and lets the window see late receipts before the proven rate holds the
     /// stream.</summary>
     private static readonly TimeSpan s_headroom = TimeSpan.FromMilliseconds(250);
@@ -55,8 +58,12 @@ internal sealed class UnconfirmedSteps(GroupScope group)
 
     /// <summary>The rumors that belong to no step yet; null if there are none.</summary>
     private Position? _open;
+
+    /// <summary>What all members have confirmed in about the last quarter of the retention.</summary>
+    private RecentBytes _bytesOfAll = new(group.Settings.Retention / 4);
     private double _published;
     private long _bytes;
+    private long _bytesOfHalf;
     private double _ceiling = 1;
 
     /// <summary>The latency before the stream was saturated. Its own queues must not raise the time that it may
@@ -288,7 +295,7 @@ internal sealed class UnconfirmedSteps(GroupScope group)
         _window.SetDetour(FindSlice(now) is null ? 0 : int.Log2(group.Peers.Members.Count), _unloadedLatency);
         Position confirmed = _underway.TryPeek(out Step oldest) ? oldest.Start : start;
         ProvenRate.Backlog backlog = _rate.Describe(_bytes - confirmed.Bytes, confirmed.At);
-        Step step = new(_store.Published, start, _published - confirmed.Amount, backlog, now);
+        Step step = new(_store.Published, start, _bytes, _published - confirmed.Amount, backlog, now);
         _underway.Enqueue(step);
         _uncopied.Enqueue(step);
         _receipts.Request(start.Before, now);
@@ -298,10 +305,11 @@ internal sealed class UnconfirmedSteps(GroupScope group)
 
     private bool IsFull(MonotonicTime now)
     {
-        // Any member holds the publisher before it would lose a rumor, for lack of room or by age. The other two thirds
-        // of the age are for what is published until then.
+        // Any member holds the publisher before it would lose a rumor: for lack of room, by age, or because it would need
+        // too long for what it owes.
         if (OldestOwed is { } oldest && (_published - oldest.Start.Amount >= _ceiling
-            || (HasWindow && now - oldest.Requested >= group.Settings.Retention / 3)))
+            || (HasWindow && now - oldest.Requested >= group.Settings.Retention / 3)
+            || (HasWindow && OwedBytes(oldest) >= Math.Max(UnprovenLagBytes, _bytesOfAll.Sum))))
         {
             return true;
         }
@@ -315,6 +323,9 @@ internal sealed class UnconfirmedSteps(GroupScope group)
             && (_published - next.Start.Amount >= (HasWindow ? Math.Min(_window.Size, _ceiling) : _ceiling)
                 || _bytes - next.Start.Bytes >= BytesLimit);
     }
+
+    /// <summary>Returns the bytes that half of the members have confirmed, but not all.</summary>
+    private long OwedBytes(Step oldest) => _bytesOfHalf - oldest.Start.Bytes;
 
     private void Update(MonotonicTime now)
     {
@@ -332,9 +343,10 @@ internal sealed class UnconfirmedSteps(GroupScope group)
 
         // On a full link, the receipts of a few members do not show what the others can get.
         bool excusesSlow = !_saturation.IsRemembered;
-        while (_underway.TryPeek(out Step step) && _receipts.TryPass(step.Last, excusesSlow))
+        while (_underway.TryPeek(out Step step) && _receipts.TryPass(step.Last, excusesSlow, now))
         {
             _trailing.Enqueue(_underway.Dequeue());
+            _bytesOfHalf = step.EndBytes;
             if (_receipts.IsAnyAwaited)
             {
                 TimeSpan time = now - step.Requested;
@@ -354,6 +366,7 @@ internal sealed class UnconfirmedSteps(GroupScope group)
         while (_lagging.TryPeek(out Step step) && step.Last <= _receipts.ConfirmedByAll)
         {
             _lagging.Dequeue();
+            _bytesOfAll.Add(step.EndBytes - step.Start.Bytes, now - MonotonicTime.Zero);
         }
     }
 
@@ -385,9 +398,10 @@ internal sealed class UnconfirmedSteps(GroupScope group)
     /// <summary>Consecutive rumors for which receipts were requested together.</summary>
     /// <param name="Last">The number of the last one.</param>
     /// <param name="Start">The place of the first one.</param>
+    /// <param name="EndBytes">The bytes that were published up to the last one.</param>
     /// <param name="Unconfirmed">How much was under way with the last one.</param>
     /// <param name="Backlog">The same in bytes.</param>
     /// <param name="Requested">When the receipts were requested.</param>
     private readonly record struct Step(
-        ulong Last, Position Start, double Unconfirmed, ProvenRate.Backlog Backlog, MonotonicTime Requested);
+        ulong Last, Position Start, long EndBytes, double Unconfirmed, ProvenRate.Backlog Backlog, MonotonicTime Requested);
 }

@@ -9,7 +9,7 @@ internal sealed class QueueMeter(int limit, TimeProvider clock)
 {
     private const double ShortSeconds = 0.25;
 
-    /// <summary>Far less than the retention. Several queues may share a link, and each overrates a very slow one.</summary>
+    /// <summary>Far less than the retention.</summary>
     private const double SafeSeconds = 4;
 
     /// <summary>A queue drains in whole chunks, so it shows no lower rate.</summary>
@@ -54,14 +54,14 @@ internal sealed class QueueMeter(int limit, TimeProvider clock)
         TimeSpan now = Now;
         TimeSpan pause = now - (_unmovedSince ??= now);
         bool isSteady = pause <= TimeSpan.Max(s_shortestStall, SteadyPauses * _usualPause);
-        if (!isSteady && pause.TotalSeconds > BufferedBytes / rate)
-        {
-            return default;
-        }
 
         // The rest of the queue is for light publishers, and for calls.
         double safe = Math.Min(SafeSeconds * rate, limit / 3.0);
         double brief = Math.Max(ShortSeconds * rate, SendLane.LargestChunkBytes);
-        return new QueueFill(waiting / brief, waiting / safe, isSteady, IsThin: TimeSpan.Max(pause, _usualPause) >= s_shortestStall);
+        return new QueueFill(waiting / brief, waiting / safe, isSteady, IsThin: TimeSpan.Max(pause, _usualPause) >= s_shortestStall)
+        {
+            Pause = pause,
+            StandsStill = !isSteady && pause.TotalSeconds > BufferedBytes / rate,
+        };
     }
 }

@@ -39,7 +39,7 @@ internal sealed class QueueMeterTests
         _clock.Advance(TimeSpan.FromSeconds(seconds));
 
         QueueFill fill = _meter.Read(Chunk);
-        Assert.That((fill.OfShort > 0, fill.IsSteady), Is.EqualTo((counts, isSteady)));
+        Assert.That((!fill.StandsStill, fill.IsSteady), Is.EqualTo((counts, isSteady)));
     }
 
     [Test]

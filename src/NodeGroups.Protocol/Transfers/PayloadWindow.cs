@@ -1,0 +1,89 @@
+using NodeGroups.Protocol;
+
+namespace NodeGroups.Gossip;
+
+/// <summary>Limits the large payloads of this node that members still fetch, in all groups together.</summary>
+/// <remarks>Their descriptions are so small that they pass any link at once. Members would then fetch more payloads side
+/// by side than a thin link carries before each of them counts as stalled.</remarks>
+internal sealed class PayloadWindow
+{
+    /// <summary>The second keeps the link busy while the first ends.</summary>
+    private const int SmallestCount = 2;
+
+    /// <summary>A payload does not wait for those that are so many times larger.</summary>
+    private const int OtherScale = 8;
+
+    /// <summary>A member fetches the payloads of one group in turn, but those of several groups side by side.</summary>
+    private const int FewGroups = 4;
+
+    private readonly Backlog _ofSeveral = new(members: 2);
+    private readonly Backlog _ofAny = new(members: 1);
+    private readonly Dictionary<NodeId, MonotonicTime> _pulledAt = [];
+
+    /// <summary>Returns whether a further payload may be published. A single member among others may be sick, and sets the
+    /// pace only if it lags in so many groups that it would lose payloads.</summary>
+    public bool HasRoom(long bytes, MonotonicTime now)
+    {
+        _ofSeveral.RemoveFetched(now);
+        _ofAny.RemoveFetched(now);
+        if (_ofAny.Payloads.Count == 0)
+        {
+            _pulledAt.Clear();
+        }
+
+        return _ofSeveral.HasRoom(bytes) && (_ofAny.CountGroups() <= FewGroups || _ofAny.HasRoom(bytes));
+    }
+
+    /// <summary>Records that a member has asked for any payload of this node.</summary>
+    public void OnPull(NodeId member, MonotonicTime now) => _pulledAt[member] = now;
+
+    /// <summary>Returns whether a member still fetches. It may not have asked for a later payload yet, whose description
+    /// stands behind chunks.</summary>
+    public bool IsFetching(NodeId member, MonotonicTime now) =>
+        _pulledAt.TryGetValue(member, out MonotonicTime at) && now - at < Transfer.OwnNeededFor;
+
+    public void Add(Transfer transfer)
+    {
+        _ofSeveral.Payloads.Add(transfer);
+        _ofAny.Payloads.Add(transfer);
+    }
+
+    /// <summary>Releases a payload that its group forgets.</summary>
+    public void Remove(Transfer transfer)
+    {
+        _ofSeveral.Payloads.Remove(transfer);
+        _ofAny.Payloads.Remove(transfer);
+    }
+
+    /// <summary>The payloads that a number of members still fetch. They may be as large as those that were fetched
+    /// lately.</summary>
+    private sealed class Backlog(int members)
+    {
+        private RecentBytes _fetched = new(TimeSpan.FromSeconds(4));
+
+        public List<Transfer> Payloads { get; } = [];
+
+        public int CountGroups() => Payloads.DistinctBy(static transfer => transfer.Owner).Count();
+
+        public bool HasRoom(long bytes)
+        {
+            long[] sizes = [.. Payloads.Select(static one => one.Description.TotalBytes).Where(size => size <= OtherScale * bytes)];
+            return sizes.Length < SmallestCount || sizes.Sum() < _fetched.Sum;
+        }
+
+        public void RemoveFetched(MonotonicTime now)
+        {
+            long fetched = 0;
+            for (int i = Payloads.Count - 1; i >= 0; i--)
+            {
+                if (!Payloads[i].Owner.IsFetchedBy(members, Payloads[i], now))
+                {
+                    fetched += Payloads[i].Description.TotalBytes;
+                    Payloads.RemoveAt(i);
+                }
+            }
+
+            _fetched.Add(fetched, now - MonotonicTime.Zero);
+        }
+    }
+}

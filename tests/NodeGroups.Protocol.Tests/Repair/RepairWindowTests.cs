@@ -1,0 +1,101 @@
+using NodeGroups.Protocol;
+
+namespace NodeGroups.Tests.Gossip;
+
+/// <summary>Node 0 lacks rumors of node 1, which the other members have.</summary>
+public sealed class RepairWindowTests
+{
+    private const int Missing = 1_000;
+
+    [Test]
+    public void Silent_links_should_get_two_requests_however_many_members_offer_the_rumors()
+    {
+        GossipProbe probe = Start(offering: [2, 3, 4, 5]);
+
+        AdvanceTo(probe, 10);
+
+        Assert.That(CountRequested(probe), Is.EqualTo(2));
+    }
+
+    [TestCase(2, false, true)]
+    [TestCase(500, false, false)]
+    [TestCase(500, true, true)]
+    public void Batches_should_grow_only_while_no_link_delays_the_answers(int roundTrip, bool isLate, bool grows)
+    {
+        GossipProbe probe = Start(offering: [2], isLate);
+        Queue<(int Due, Peer Holder, GossipPull Pull)> answers = [];
+
+        for (int millisecond = 1; millisecond <= 20 * roundTrip; millisecond++)
+        {
+            MonotonicTime now = GossipProbe.At(millisecond / 1000.0);
+            while (answers.TryPeek(out (int Due, Peer Holder, GossipPull Pull) next) && next.Due == millisecond)
+            {
+                foreach (ulong sequence in answers.Dequeue().Pull.Sequences)
+                {
+                    probe.Engine.Receive(next.Holder, GossipProbe.Rumor(1, sequence), now);
+                }
+            }
+
+            probe.Sent.Clear();
+            probe.Engine.Advance(now);
+            probe.Engine.Outbox.Flush();
+            foreach ((Peer to, ProtocolMessage message) in probe.Sent.Where(static one => one.Message is GossipPull))
+            {
+                answers.Enqueue((millisecond + roundTrip, to, (GossipPull)message));
+            }
+        }
+
+        Assert.That(probe.Delivered.Count, grows ? Is.EqualTo(Missing) : Is.InRange(10, 40));
+    }
+
+    [TestCase(0.01, true)]
+    [TestCase(0.3, false)]
+    public void Third_holder_should_get_a_request_only_if_the_way_to_it_is_free(double delay, bool isFree)
+    {
+        GossipProbe probe = Start(offering: [2, 3, 4]);
+        MonotonicTime now = MonotonicTime.Zero;
+        while (!probe.Sent.Exists(IsTest))
+        {
+            now = probe.Engine.NextDeadline;
+            probe.Engine.Advance(now);
+            probe.Engine.Outbox.Flush();
+        }
+
+        (Peer third, ProtocolMessage message) = probe.Sent.Find(IsTest);
+        GossipChunkPull query = (GossipChunkPull)message;
+        double replied = (now - MonotonicTime.Zero).TotalSeconds + delay;
+        AdvanceTo(probe, replied);
+        probe.Engine.Receive(third, new GossipChunkDigest("g", query.Origin, query.Sequence, []), GossipProbe.At(replied));
+        AdvanceTo(probe, 1);
+
+        Assert.That(probe.Sent.Any(one => one.Message is GossipPull && one.To == third), Is.EqualTo(isFree));
+
+        bool IsTest((Peer To, ProtocolMessage Message) sent) =>
+            sent.Message is GossipChunkPull && !probe.Sent.Exists(one => one.Message is GossipPull && one.To == sent.To);
+    }
+
+    private static GossipProbe Start(int[] offering, bool isLate = false)
+    {
+        GossipProbe probe = new(0, runBytes: 4096) { IsLate = isLate };
+        probe.SetView(new GroupGossipOptions(GossipStrategies.Broadcast, Fanout.Constant(3)), [.. Enumerable.Range(0, 6)]);
+        probe.Receive(1, GossipProbe.Rumor(1, 1));
+        probe.Delivered.Clear();
+        foreach (int member in offering)
+        {
+            probe.Receive(member, new GossipDigest("g", WantsReply: false, [new(GossipProbe.IdOf(1), 1, Missing + 1, [])]));
+        }
+
+        return probe;
+    }
+
+    private static int CountRequested(GossipProbe probe) => probe.SentOf<GossipPull>().Sum(static pull => pull.Sequences.Count);
+
+    private static void AdvanceTo(GossipProbe probe, double seconds)
+    {
+        while (probe.Engine.NextDeadline <= GossipProbe.At(seconds))
+        {
+            probe.Engine.Advance(probe.Engine.NextDeadline);
+            probe.Engine.Outbox.Flush();
+        }
+    }
+}
