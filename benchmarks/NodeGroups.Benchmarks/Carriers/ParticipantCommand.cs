@@ -44,6 +44,7 @@ internal static class ParticipantCommand
         NodeOptions options = new()
         {
             Listen = new NodeAddress(setup.Host, 0),
+            Zone = setup.Zone,
             Security = ClusterSecurity.FromKey(setup.Credential),
         };
         if (setup.Contact is not null)
@@ -77,7 +78,13 @@ internal static class ParticipantCommand
 /// <param name="Contact">The address of the broker or of the seed node; null for the first node.</param>
 /// <param name="Host">The IP address of a node.</param>
 internal sealed record ParticipantSetup(
-    CarrierKind Carrier, string Credential, string? Contact = null, string Host = "127.0.0.1");
+    CarrierKind Carrier, string Credential, string? Contact = null, string Host = "127.0.0.1")
+{
+    /// <summary>Gets a value indicating whether nodes on the hosts of a network have their site as their zone.</summary>
+    public bool HasZones { get; init; }
+
+    public string? Zone { get; init; }
+}
 
 /// <summary>A call of an <see cref="IParticipant"/> in another process. An empty one requests its usage.</summary>
 internal sealed record Order(int? Open = null, bool IsSender = false, Series? Send = null, long? Receive = null);

@@ -37,7 +37,9 @@ internal sealed class Party(IEnumerable<IParticipant> participants, Action freez
             ProcessStartInfo start = SelfStart.Create(ParticipantCommand.Name);
             network?.Place(start, host);
             processes.Add(new ParticipantProcess(new RunningProgram(start), token));
-            return processes[^1].SetUpAsync(network is null ? setup : setup with { Host = HostNetwork.AddressOf(host) });
+            return processes[^1].SetUpAsync(network is null
+                ? setup
+                : setup with { Host = HostNetwork.AddressOf(host), Zone = setup.HasZones ? network.SiteOf(host) : null });
         }
     }
 

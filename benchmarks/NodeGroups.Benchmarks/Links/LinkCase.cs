@@ -7,7 +7,7 @@ namespace NodeGroups.Benchmarks.Links;
 /// <param name="Nodes">The number of nodes.</param>
 /// <param name="Carrier">How messages travel.</param>
 /// <param name="Bytes">The size of a message.</param>
-/// <param name="Upload">The bytes a second that each node can send.</param>
+/// <param name="Upload">The bytes a second that each node can send, or that pass between two sites.</param>
 /// <param name="RoundTrip">The round trip in the test cluster.</param>
 /// <param name="Time">For how long a stream is published.</param>
 /// <param name="WarmUpStreams">The most streams before the measured one.</param>
@@ -17,6 +17,13 @@ internal sealed record LinkCase(
     private const int Singles = 5;
     private static readonly TimeSpan s_rest = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan s_betweenSingles = TimeSpan.FromMilliseconds(100);
+
+    /// <summary>Gets a value indicating whether half of the nodes are at another site, and only the link to it is
+    /// limited.</summary>
+    public bool HasTwoSites { get; init; }
+
+    /// <summary>Gets a value indicating whether the nodes know their site as their zone.</summary>
+    public bool HasZones { get; init; }
 
     /// <summary>Gets a stream. Its count is limited, because a publisher of large messages could queue far more than
     /// its link carries in that time.</summary>
@@ -36,7 +43,9 @@ internal sealed record LinkCase(
         LinkFigures running = await MeasurePhaseAsync(party, clock);
         await Task.Delay(s_rest, clock);
         party.FreezeOne();
-        return new LinkResult(warmUp, running, await MeasurePhaseAsync(party, clock));
+        LinkFigures stopped = await MeasurePhaseAsync(party, clock);
+        double laterShare = ShareOf(await party.CarryAsync(Stream));
+        return new LinkResult(warmUp, running, stopped, laterShare);
     }
 
     /// <summary>Repeats the stream until the processes hardly compile any more. Until then, their compilers share the
@@ -76,14 +85,19 @@ internal sealed record LinkCase(
         return new LinkFigures(
             singles.Median(),
             ShareOf(stream),
+            stream.Time.TotalSeconds,
             (after.BytesSent - before.BytesSent) / published / (Nodes - 1),
             after.FailedProbes - atStart.FailedProbes);
     }
 }
 
 /// <summary>The figures of the warm-up if there was one, with all members running, and with one that has just been
-/// stopped.</summary>
-internal sealed record LinkResult(LinkWarmUp? WarmUp, LinkFigures Running, LinkFigures OneStopped);
+/// stopped; and the share of a further stream after that.</summary>
+internal sealed record LinkResult(LinkWarmUp? WarmUp, LinkFigures Running, LinkFigures OneStopped, double LaterShare)
+{
+    /// <summary>Gets the seconds that the first stream after the stop has lost, compared with the later one.</summary>
+    public double Wait => Math.Max(0, OneStopped.Seconds * (1 - (OneStopped.Share / LaterShare)));
+}
 
 /// <param name="ColdShare">What each member receives of the first stream, as a share of the link.</param>
 /// <param name="Streams">The number of streams.</param>
@@ -92,6 +106,7 @@ internal sealed record LinkWarmUp(double ColdShare, int Streams, bool HasSettled
 
 /// <param name="SingleMilliseconds">The median time until all members have a single message.</param>
 /// <param name="Share">What each member receives of a stream, as a share of the link.</param>
+/// <param name="Seconds">The time of that stream.</param>
 /// <param name="Traffic">The bytes that all nodes send for the stream, as a multiple of one copy for each.</param>
 /// <param name="FailedProbes">The probes without an answer in time.</param>
-internal sealed record LinkFigures(double SingleMilliseconds, double Share, double Traffic, long FailedProbes);
+internal sealed record LinkFigures(double SingleMilliseconds, double Share, double Seconds, double Traffic, long FailedProbes);

@@ -1,4 +1,5 @@
 using System.Text.Json;
+using Microsoft.Extensions.DependencyInjection;
 using NodeGroups.Benchmarks.Carriers;
 using NodeGroups.Harness;
 using NodeGroups.Testing;
@@ -12,15 +13,16 @@ internal static class LinkRuns
 
     public static async Task<LinkResult> RunRealAsync(LinkCase given, CancellationToken cancellationToken)
     {
-        using HostNetwork network = HostNetwork.Create(given.Nodes);
-        for (int host = 0; host < given.Nodes; host++)
+        using HostNetwork network =
+            given.HasTwoSites ? HostNetwork.CreateTwoSites(given.Nodes, given.Upload) : HostNetwork.Create(given.Nodes);
+        for (int host = 0; host < given.Nodes && !given.HasTwoSites; host++)
         {
             network.LimitUpload(host, given.Upload);
         }
 
         return await Party.RunInProcessesAsync(
             given.Nodes,
-            new ParticipantSetup(given.Carrier, ClusterSecurity.CreateKey()),
+            new ParticipantSetup(given.Carrier, ClusterSecurity.CreateKey()) { HasZones = given.HasZones },
             network,
             party => given.MeasureAsync(party, TimeProvider.System),
             cancellationToken);
@@ -39,9 +41,15 @@ internal static class LinkRuns
         cluster.Latency = given.RoundTrip / 2;
         for (int i = 0; i < given.Nodes; i++)
         {
-            TestHost host = await cluster.StartAsync($"node{i}");
-            host.UploadLimit = given.Upload;
+            string site = given.HasTwoSites && 2 * i >= given.Nodes ? "far" : "near";
+            TestHost host = await cluster.StartAsync(
+                $"node{i}",
+                builder => builder.Services.AddNodeGroups(options => options.Zone = given.HasZones ? site : null),
+                new TestHostSetup { Zone = site });
+            host.UploadLimit = given.HasTwoSites ? null : given.Upload;
         }
+
+        cluster.LinkBetween("near", "far").Limit = given.Upload;
 
         Party party = new(
             cluster.Hosts.Select(host => Participant.OnNode(host.Node, given.Carrier, cluster.Clock)),

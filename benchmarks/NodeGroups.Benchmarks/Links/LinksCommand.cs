@@ -5,13 +5,13 @@ using NodeGroups.Harness;
 
 namespace NodeGroups.Benchmarks.Links;
 
-/// <summary>Compares gossip with a broadcast where each node's upload is limited.</summary>
+/// <summary>Compares gossip with a broadcast where each node's upload is limited, or the link between two sites.</summary>
 internal static class LinksCommand
 {
     private const string Heading = """
-                                            all members run                   one is stopped            warm-up
-        nodes      bytes  carrier      single  share  traffic  failed      single  share  traffic      cold  streams
-                                           ms                  probes          ms                     share
+                                            all members run                         one is stopped                    warm-up
+        nodes      bytes  carrier      single  share  traffic  failed      single  share  traffic   wait  later      cold  streams
+                                           ms                  probes          ms                      s  share     share
         """;
 
     private static readonly Option<NumberList> s_nodes =
@@ -21,7 +21,7 @@ internal static class LinksCommand
         "--bytes", "The sizes of a message.", [1_000, 60_000, 8_000_000], Participant.SmallestMessage, 8_000_000);
 
     private static readonly Option<double> s_megabits =
-        Declare.Number("--megabits", "The upload of each node, in Mbit/s.", 25.0, 1, 10_000);
+        Declare.Number("--megabits", "The upload of each node, or the link between two sites, in Mbit/s.", 25.0, 1, 10_000);
 
     private static readonly Option<double> s_seconds = Declare.Positive("--seconds", "The time of a stream.", 10, 120);
 
@@ -30,6 +30,9 @@ internal static class LinksCommand
 
     private static readonly Option<string> s_beside =
         Declare.Choice("--beside", "What to compare Auto with.", ["broadcast", "channel", "nothing"], "broadcast");
+
+    private static readonly Option<bool> s_twoSites = Declare.Flag(
+        "--two-sites", "Put half of the nodes at another site, limit only the link to it, and add a row for Auto with zones.");
 
     private static readonly Option<bool> s_virtual =
         Declare.Flag("--virtual", "Run in the test cluster. Real processes need Linux, root and iproute2.");
@@ -44,7 +47,7 @@ internal static class LinksCommand
     {
         Command command = new("links", "Compares gossip with a broadcast on limited links.")
         {
-            s_nodes, s_bytes, s_megabits, s_seconds, s_warmUp, s_beside, s_virtual, s_roundTrip, s_seed, s_plot,
+            s_nodes, s_bytes, s_megabits, s_seconds, s_warmUp, s_beside, s_twoSites, s_virtual, s_roundTrip, s_seed, s_plot,
         };
         command.SetInterruptibleAction(static (arguments, token) => RunAsync(arguments, token).GetAwaiter().GetResult());
         return command;
@@ -57,17 +60,19 @@ internal static class LinksCommand
         Dictionary<LinkCase, double> shares = [];
         foreach (LinkCase given in ListCases(arguments))
         {
-            (LinkWarmUp? warmUp, LinkFigures running, LinkFigures stopped) = await (arguments.GetValue(s_virtual)
+            LinkResult result = await (arguments.GetValue(s_virtual)
                 ? LinkRuns.RunVirtualAsync(given, arguments.GetValue(s_seed), cancellationToken)
                 : LinkRuns.RunRealAsync(given, cancellationToken));
-            shares[given] = running.Share;
-            Console.WriteLine($"{given.Nodes,5}{given.Bytes,11:N0}  {given.Carrier,-9}"
-                + $"{Format(running)}{running.FailedProbes,8}  {Format(stopped)}{Format(warmUp)}");
+            shares[given] = result.Running.Share;
+            Console.WriteLine($"{given.Nodes,5}{given.Bytes,11:N0}  {(given.HasZones ? "Zones" : given.Carrier),-9}"
+                + $"{Format(result.Running)}{result.Running.FailedProbes,8}  {Format(result.OneStopped)}"
+                + $"{result.Wait,7:N1}{result.LaterShare,7:N3}{Format(result.WarmUp)}");
         }
 
         Console.WriteLine();
         Console.WriteLine("single: until all have one message. share: what a stream gets of the link.");
         Console.WriteLine("traffic: the bytes sent for that stream, where 1 is a copy for each member.");
+        Console.WriteLine("wait: what the first stream after the stop loses, compared with a later one.");
         Console.WriteLine("warm-up: streams until the processes hardly compile any more. cold: the first of them.");
         if (arguments.GetValue(s_plot) is { } file)
         {
@@ -91,9 +96,9 @@ internal static class LinksCommand
 
         if (arguments.GetValue(s_plot) is { } file)
         {
-            LinePlot.Check(arguments.GetValue(s_beside) == "broadcast"
+            LinePlot.Check(arguments.GetValue(s_beside) == "broadcast" && !arguments.GetValue(s_twoSites)
                 ? file
-                : throw new UsageException("--plot needs --beside broadcast."));
+                : throw new UsageException("--plot needs --beside broadcast, and one site."));
         }
     }
 
@@ -102,10 +107,12 @@ internal static class LinksCommand
         CarrierKind[] carriers = Enum.TryParse(arguments.GetValue(s_beside), ignoreCase: true, out CarrierKind other)
             ? [CarrierKind.Auto, other]
             : [CarrierKind.Auto];
+        bool hasTwoSites = arguments.GetValue(s_twoSites);
         return
             from nodes in arguments.GetRequiredValue(s_nodes).Values
             from bytes in arguments.GetRequiredValue(s_bytes).Values
             from carrier in carriers
+            from hasZones in hasTwoSites && carrier == CarrierKind.Auto ? (bool[])[true, false] : [false]
             select new LinkCase(
                 nodes,
                 carrier,
@@ -113,7 +120,11 @@ internal static class LinksCommand
                 (long)(arguments.GetValue(s_megabits) * 1_000_000 / 8),
                 TimeSpan.FromMilliseconds(arguments.GetValue(s_roundTrip) ?? 1),
                 TimeSpan.FromSeconds(arguments.GetValue(s_seconds)),
-                arguments.GetValue(s_virtual) ? 0 : arguments.GetValue(s_warmUp));
+                arguments.GetValue(s_virtual) ? 0 : arguments.GetValue(s_warmUp))
+            {
+                HasTwoSites = hasTwoSites,
+                HasZones = hasZones,
+            };
     }
 
     private static string Format(LinkFigures figures) =>

@@ -25,45 +25,34 @@ public sealed class HostNetwork : IDisposable
     private readonly List<string> _names = [];
     private readonly List<string> _cuts = [];
 
-    private HostNetwork()
-    {
-    }
+    /// <summary>The first host of the second site; above all hosts if there is none.</summary>
+    private readonly int _firstFarHost;
+
+    private HostNetwork(int firstFarHost) => _firstFarHost = firstFarHost;
 
     private string Router => _prefix + "router";
+
+    private string FarRouter => _prefix + "far-router";
 
     /// <summary>Creates hosts that all reach each other.</summary>
     /// <param name="hosts">1 to 200.</param>
     /// <exception cref="UsageException">The user may not create hosts.</exception>
     /// <exception cref="IOException">The system does not allow it.</exception>
-    public static HostNetwork Create(int hosts)
-    {
-        if (!OperatingSystem.IsLinux() || !Environment.IsPrivilegedProcess)
-        {
-            throw new UsageException("This command needs Linux, root, and ip of iproute2.");
-        }
+    public static HostNetwork Create(int hosts) => Create(hosts, hosts, link: null);
 
-        HostNetwork network = new();
-        try
-        {
-            network.Add(network.Router);
-            Run(["netns", "exec", network.Router, "sh", "-c", "echo 1 > /proc/sys/net/ipv4/ip_forward"]);
-            for (int host = 0; host < hosts; host++)
-            {
-                network.Connect(host);
-            }
-
-            return network;
-        }
-        catch
-        {
-            network.Dispose();
-            throw;
-        }
-    }
+    /// <summary>Creates two sites with half of the hosts each. All their packets to each other share one link, in whose
+    /// queue they wait for up to 100 ms.</summary>
+    /// <param name="hosts">2 to 200.</param>
+    /// <param name="link">The bytes a second in each direction.</param>
+    /// <remarks>Only the hosts of the first site can be cut or removed.</remarks>
+    public static HostNetwork CreateTwoSites(int hosts, long link) => Create(hosts, (hosts + 1) / 2, link);
 
     /// <summary>Gets the IP address of a host.</summary>
     public static string AddressOf(int host) =>
         string.Create(CultureInfo.InvariantCulture, $"10.77.0.{host + 2}");
+
+    /// <summary>Returns the name of a host's site.</summary>
+    public string SiteOf(int host) => host < _firstFarHost ? "near" : "far";
 
     /// <summary>Gives a host further addresses, those of hosts that do not exist.</summary>
     public void AddAddresses(int host, IEnumerable<int> numbers)
@@ -114,11 +103,7 @@ public sealed class HostNetwork : IDisposable
     }
 
     /// <summary>Limits what a host can send. Its packets wait in one queue, for up to 100 ms.</summary>
-    public void LimitUpload(int host, long bytesPerSecond) => Run(
-    [
-        "netns", "exec", NameOf(host), "tc", "qdisc", "add", "dev", "eth0", "root", "tbf",
-        "rate", $"{bytesPerSecond}bps", "burst", $"{Math.Max(8192, bytesPerSecond / 1000)}", "latency", "100ms",
-    ]);
+    public void LimitUpload(int host, long bytesPerSecond) => Limit(NameOf(host), "eth0", bytesPerSecond);
 
     /// <summary>Drops all packets to a host, which has gone.</summary>
     public void Remove(int host) => RunAll(Router, [$"rule add to {AddressOf(host)} blackhole"]);
@@ -156,6 +141,42 @@ public sealed class HostNetwork : IDisposable
         _names.Clear();
     }
 
+    private static HostNetwork Create(int hosts, int firstFarHost, long? link)
+    {
+        if (!OperatingSystem.IsLinux() || !Environment.IsPrivilegedProcess)
+        {
+            throw new UsageException("This command needs Linux, root, and ip of iproute2.");
+        }
+
+        HostNetwork network = new(firstFarHost);
+        try
+        {
+            network.AddRouter(network.Router);
+            if (link is { } bytesPerSecond)
+            {
+                network.AddFarSite(bytesPerSecond);
+            }
+
+            for (int host = 0; host < hosts; host++)
+            {
+                network.Connect(host);
+            }
+
+            return network;
+        }
+        catch
+        {
+            network.Dispose();
+            throw;
+        }
+    }
+
+    private static void Limit(string name, string device, long bytesPerSecond) => Run(
+    [
+        "netns", "exec", name, "tc", "qdisc", "add", "dev", device, "root", "tbf",
+        "rate", $"{bytesPerSecond}bps", "burst", $"{Math.Max(8192, bytesPerSecond / 1000)}", "latency", "100ms",
+    ]);
+
     private string NameOf(int host) => string.Create(CultureInfo.InvariantCulture, $"{_prefix}{host}");
 
     private static string WireOf(int host) => string.Create(CultureInfo.InvariantCulture, $"host{host}");
@@ -167,13 +188,30 @@ public sealed class HostNetwork : IDisposable
         RunAll(name, ["link set lo up"]);
     }
 
+    private void AddRouter(string name)
+    {
+        Add(name);
+        Run(["netns", "exec", name, "sh", "-c", "echo 1 > /proc/sys/net/ipv4/ip_forward"]);
+    }
+
+    private void AddFarSite(long bytesPerSecond)
+    {
+        AddRouter(FarRouter);
+        RunAll(Router, [$"link add sites type veth peer name sites netns {FarRouter}"]);
+        foreach ((string router, int own, int other) in ((string, int, int)[])[(Router, 1, 2), (FarRouter, 2, 1)])
+        {
+            RunAll(router, [$"addr add 10.77.1.{own}/30 dev sites", "link set sites up", $"route add 10.77.0.0/24 via 10.77.1.{other}"]);
+            Limit(router, "sites", bytesPerSecond);
+        }
+    }
+
     private void Connect(int host)
     {
         string name = NameOf(host);
         string wire = WireOf(host);
         Add(name);
         RunAll(
-            Router,
+            host < _firstFarHost ? Router : FarRouter,
             [
                 $"link add {wire} type veth peer name eth0 netns {name}",
                 $"addr add {Gateway}/32 dev {wire}",
