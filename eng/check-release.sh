@@ -14,6 +14,7 @@ stages='upgrades     rolling upgrades from every release
 rotation     a change of the cluster key under load
 recipes      the recipes for flags and workers as processes, after an upgrade from the oldest and the newest release
 deployments  20 deployments of a web application under load, from the packages and with one seed node
+zones        nodes with zones beside those of the newest release, and two sites in network namespaces
 sick         sessions beside a starved, throttled and exhausted instance, compared with Redis, and such an upgrade
 full         users beside a crawler that fills the distributed cache, through two deployments and an upgrade
 tool         the installed command, against a node of today and of every release
@@ -123,6 +124,13 @@ check_redis() {
   TWIN_SEEDS=100 run_twins NodeGroups.AspNetCore.Tests NodeGroups.Caching.Tests NodeGroups.SignalR.Tests
 }
 
+check_zones() {
+  build_release "$newest_release"
+  trial upgrade --from "$released_node" --to "$upgrade_node" --zones --nodes 5 --milliseconds 25
+  require_namespaces
+  run_built NodeGroups.Benchmarks links --two-sites --nodes 6 --bytes 20000 --seconds 2 --warm-up 0 --beside nothing
+}
+
 check_sick() {
   build_release "$newest_release"
   trial upgrade --from "$released_node" --to "$upgrade_node" --throttle
@@ -156,10 +164,14 @@ check_frameworks() {
     -p:UseCurrentRuntimeIdentifier=true -p:SelfContained=true -p:RuntimeFrameworkVersion=10.0.0
 }
 
-check_network() {
+require_namespaces() {
   install_programs ip
   ip netns add "nodegroups-check-$$" || skip 'It needs Linux, root and the right to make network namespaces.'
   ip netns del "nodegroups-check-$$"
+}
+
+check_network() {
+  require_namespaces
   trial cut --hosts 6 --seconds 14
   trial cut --hosts 3 --seconds 14 --link
   trial pods
@@ -199,6 +211,7 @@ check_seeds() {
 check_campaigns() {
   run_built NodeGroups.Campaign year --days 0.01
   run_built NodeGroups.Campaign sick --ladder
+  run_built NodeGroups.Campaign sick --links --seeds 1..20 --minutes 1
   run_built NodeGroups.Campaign loss --node-hours 1
   run_built NodeGroups.Campaign speed --hours 0.2 --seeds 5
   NODEGROUPS_SEED=1 NODEGROUPS_SEEDS=1 NODEGROUPS_CASE=tree/Loss \

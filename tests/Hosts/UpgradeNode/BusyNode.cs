@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Diagnostics;
 using System.Globalization;
+using System.Text;
 using System.Text.Json;
 
 namespace NodeGroups.UpgradeHost;
@@ -13,6 +14,7 @@ internal sealed class BusyNode : IAsyncDisposable
     private static readonly Topic<int> s_news = Topic.Create<int>("upgrade.news");
     private static readonly int s_pause = ReadNumber("UPGRADE_PAUSE", 10);
     private static readonly int s_members = ReadNumber("UPGRADE_MEMBERS", 1);
+    private static readonly string? s_zone = Environment.GetEnvironmentVariable("UPGRADE_ZONE") is { Length: > 0 } zone ? zone : null;
 
     private readonly INode _node;
     private readonly Func<ValueTask> _stopNode;
@@ -51,6 +53,9 @@ internal sealed class BusyNode : IAsyncDisposable
     public static void Configure(NodeOptions options, string name, string[] seeds)
     {
         options.Name = name;
+
+        // 0.1.1752 and older have no such option.
+        typeof(NodeOptions).GetProperty("Zone")?.SetValue(options, s_zone);
         foreach (string seed in seeds)
         {
             options.Seeds.Add(NodeAddress.Parse(seed));
@@ -104,6 +109,11 @@ internal sealed class BusyNode : IAsyncDisposable
 
     private static int ReadNumber(string variable, int usual) =>
         int.Parse(Environment.GetEnvironmentVariable(variable) ?? $"{usual}", CultureInfo.InvariantCulture);
+
+    /// <summary>Writes a number as JSON with so much white space that some messages need chunks, and others a tree or
+    /// relays.</summary>
+    private static byte[] Pad(int number) => Encoding.ASCII.GetBytes(
+        $"{number}".PadRight(number % 50 == 0 ? 200_000 : number % 5 == 0 ? 20_000 : 0));
 
     /// <summary>Repair brings what is on its way; later messages do not count.</summary>
     private async Task<Dictionary<string, List<int>>> FinishReadingAsync()
@@ -179,7 +189,9 @@ internal sealed class BusyNode : IAsyncDisposable
         {
             // Released nodes must also receive the messages that carry a trace.
             using Activity? trace = _published % 2 == 0 ? RecordedTraces.Start() : null;
-            await _readers.GossipAsync(s_news, ++_published);
+            await (s_zone is null
+                ? _readers.GossipAsync(s_news, ++_published)
+                : _readers.GossipAsync(Topic.CreateBytes(s_news.Name), Pad(++_published)));
             await PauseAsync(2 * s_pause);
         }
     }

@@ -41,10 +41,13 @@ internal static class UpgradeCommand
     private static readonly Option<bool> s_throttle =
         Declare.Flag("--throttle", "Let one node at a time run for only a small part of the time. It needs Linux or macOS.");
 
+    private static readonly Option<bool> s_zones = Declare.Flag(
+        "--zones", "Put the nodes that have the option into two zones, and let all publish some large messages.");
+
     public static Experiment Command { get; } = new(
         "upgrade",
         "Replaces nodes of one version by those of another under load.",
-        [s_from, s_to, s_nodes, s_pause, s_strategy, s_milliseconds, s_oneWay, s_throttle],
+        [s_from, s_to, s_nodes, s_pause, s_strategy, s_milliseconds, s_oneWay, s_throttle, s_zones],
         RunAsync)
     {
         Details = """
@@ -69,9 +72,11 @@ internal static class UpgradeCommand
         double pause = arguments.GetValue(s_pause);
         bool isOneWay = arguments.GetValue(s_oneWay);
         bool throttles = arguments.GetValue(s_throttle);
-        if (throttles && count > FewNodes)
+        bool hasZones = arguments.GetValue(s_zones);
+        if ((throttles || hasZones) && count > FewNodes)
         {
-            throw new UsageException($"{s_throttle.Name} needs a process for each node, and so at most {FewNodes} nodes.");
+            string option = throttles ? s_throttle.Name : s_zones.Name;
+            throw new UsageException($"{option} needs a process for each node, and so at most {FewNodes} nodes.");
         }
 
         using CancellationTokenSource limit = new(s_limit + (s_limitPerNode * count));
@@ -105,10 +110,11 @@ internal static class UpgradeCommand
                 {
                     string name = $"{(versions[round] == from ? "from" : "to")}{round}-{i}";
                     (string, string) folder = ("UPGRADE_DATA_FOLDER", capabilities?.FolderOf(all.Count) ?? "");
+                    (string, string) zone = ("UPGRADE_ZONE", hasZones ? $"zone-{i % 2}" : "");
                     UpgradeNode started = shared.TryGetValue(versions[round], out RunningProgram? process)
                         ? await UpgradeNode.StartAsync(process, name, running.TakeLast(Seeds))
                         : await UpgradeNode.StartAsync(
-                            versions[round], name, running.TakeLast(Seeds), [.. variables, folder]);
+                            versions[round], name, running.TakeLast(Seeds), [.. variables, folder, zone]);
                     all.Add(started);
                     running.Add(started);
                     Task paused = Task.Delay(TimeSpan.FromSeconds(pause), limit.Token);
