@@ -7,7 +7,7 @@ namespace NodeGroups.Gossip;
 /// A time-out cannot tell a lost answer from one that stands in a queue. Behind a shared link, each repeated request then
 /// adds a copy on a further connection, until probes fail and members are declared dead. So a holder gets one batch of
 /// requests at a time, as large as its last one shows to arrive soon. And while two holders owe answers, a third gets
-/// requests only if the way to it has just been free. The same holds at all times for a holder in another zone.
+/// requests only if the way to it has just been free. So does even the first in another zone, for a few seconds.
 /// <para>A <em>query</em> settles both. It passes the same queues, so its reply shows that no answer is still under way,
 /// and how long the way is. It requests a chunk of a payload that does not exist, to which every release replies.</para>
 /// </remarks>
@@ -34,6 +34,10 @@ internal sealed class RepairWindow(GossipNode node)
     private MonotonicTime _requestedAt;
     private MonotonicTime _nextReview;
 
+    /// <summary>Gets the longest wait for a free way to another zone, and between queries. Other traffic may keep a link busy
+    /// for ever.</summary>
+    private static TimeSpan LongestPause => s_memory / 4;
+
     /// <summary>Gets the time of an answer that has not stood in a queue.</summary>
     private TimeSpan FreeAnswer => _delays.Answer + _delays.InProcess;
 
@@ -52,7 +56,8 @@ internal sealed class RepairWindow(GossipNode node)
         }
 
         Holder holder = Find(peers.Members[member], peers.Group, now);
-        bool needsTest = _owing >= UntestedHolders || peers.Members.Zones?.IsFar(holder.Peer.Id) == true;
+        bool needsTest = _owing >= UntestedHolders
+            || (now - holder.ActiveAt < LongestPause && peers.Members.Zones?.IsFar(holder.Peer.Id) == true);
         if (holder.Requested == 0 && needsTest && !TestWay(holder, now))
         {
             return false;
@@ -181,7 +186,7 @@ internal sealed class RepairWindow(GossipNode node)
         TimeSpan ownQueue = holder.Answered > 0 ? 2 * s_queueTime : TimeSpan.Zero;
         bool isFree = delay <= FreeAnswer + node.FindDistance(holder.Peer.Id) + ownQueue;
         holder.FreeUntil = isFree ? now + delay + s_queueTime : now;
-        holder.Pause = isFree ? TimeSpan.Zero : TimeSpan.Min(4 * delay, s_memory / 4);
+        holder.Pause = isFree ? TimeSpan.Zero : TimeSpan.Min(4 * delay, LongestPause);
         _owing -= Math.Sign(holder.Requested);
         holder.Requested = 0;
         holder.Answered = 0;

@@ -87,8 +87,25 @@ internal sealed class ZoneTests
                 await cluster.DelayAsync(Seconds(0.2));
             }
 
-            Assert.That(times.Max(), Is.LessThan(Seconds(1)));
+            Assert.That(times.Max(), Is.LessThan(Seconds(1.5)), "the second round of repair finds it at the latest");
             Assert.That(times.TakeLast(20), Is.All.LessThan(Seconds(0.02)), "another member is the relay");
+        });
+
+    [Test]
+    [Sweep]
+    public Task Zone_should_fetch_what_it_has_missed_across_a_link_that_stays_slow() =>
+        TestCluster.RunManyAsync([1, 2], static async cluster =>
+        {
+            Listener[] all = await StartAsync(cluster, ["a", "a", "a", "a", "a", "a", "b", "b"]);
+            await cluster.DelayAsync(Seconds(20));
+            await CarryAsync(cluster, all[0], all, count: 1, bytes: 2_000);
+            Listener relay = all[6..].Single(static one => one.LastHops == 1);
+            cluster.LinkBetween("a", "b").Delay = Seconds(0.2);
+            cluster.Crash(relay.Host);
+
+            TimeSpan time = await cluster.MeasureAsync(() => CarryAsync(cluster, all[0], [.. all.Except([relay])], 1, bytes: 2_000));
+
+            Assert.That(time, Is.LessThan(Seconds(15)));
         });
 
     [Test]
