@@ -126,7 +126,7 @@ internal sealed class HostConfigFileTests
         [
             "ip", "port", "advertise", "name", "cluster", "keyFile", "seeds", "groups", "startAction", "startArgument",
             "joinTimeoutSeconds", "minimumMembers", "readyFile", "allowInsecurePeers", "allowRemoteStop", "stdin",
-            "dataFolder", "tags", "seedsFolder", "isSeed",
+            "dataFolder", "tags", "seedsFolder", "isSeed", "zone",
         ]));
 
     private static string Tell(string config)
