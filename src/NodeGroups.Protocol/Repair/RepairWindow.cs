@@ -11,7 +11,17 @@ namespace NodeGroups.Gossip;
 /// <para>A <em>query</em> settles both. It passes the same queues, so its reply shows that no answer is still under way,
 /// and how long the way is. It requests a chunk of a payload that does not exist, to which every release replies.</para>
 /// </remarks>
-internal sealed class RepairWindow(GossipNode node)
+/// <param name="settings">The node's settings.</param>
+/// <param name="delays">Its delays.</param>
+/// <param name="isPresent">The test for a member that has neither left nor died.</param>
+/// <param name="findDistance">Tells the shortest round trip to a member.</param>
+/// <param name="send">Sends a query.</param>
+internal sealed class RepairWindow(
+    MachineSettings settings,
+    GossipDelays delays,
+    Predicate<NodeId> isPresent,
+    Func<NodeId, TimeSpan> findDistance,
+    Action<Peer, GossipEnvelope> send)
 {
     /// <summary>One of them may be frozen, or its answer lost.</summary>
     private const int UntestedHolders = 2;
@@ -27,7 +37,6 @@ internal sealed class RepairWindow(GossipNode node)
     /// <summary>After this time without a request or an answer, nothing is known of a holder any more.</summary>
     private static readonly TimeSpan s_memory = TimeSpan.FromSeconds(15);
 
-    private readonly GossipDelays _delays = new(node.Settings.Gossip, node.Counters.Network.Latency, node.ReadPace);
     private readonly Dictionary<NodeId, Holder> _holders = [];
     private int _owing;
     private ulong _lastQuery = FirstQuery;
@@ -39,25 +48,25 @@ internal sealed class RepairWindow(GossipNode node)
     private static TimeSpan LongestPause => s_memory / 4;
 
     /// <summary>Gets the time of an answer that has not stood in a queue.</summary>
-    private TimeSpan FreeAnswer => _delays.Answer + _delays.InProcess;
+    private TimeSpan FreeAnswer => delays.Answer + delays.InProcess;
 
-    private TimeSpan RoundTrip => TimeSpan.Max(_delays.Pull, _delays.Mean + _delays.Bound) + _delays.InProcess;
+    private TimeSpan RoundTrip => TimeSpan.Max(delays.Pull, delays.Mean + delays.Bound) + delays.InProcess;
 
     /// <summary>Returns whether a message is the reply to a query.</summary>
     public static bool IsReply(GossipChunkDigest digest) => digest.Sequence > FirstQuery;
 
     /// <summary>Counts the request for a rumor, unless it has to wait.</summary>
-    public bool TryRequest(GroupPeers peers, int member, MonotonicTime now)
+    public bool TryRequest(GossipMembers members, int member, GroupName group, MonotonicTime now)
     {
         // Simulated nodes without runs have no links to fill.
-        if (node.Settings.RunBytes == 0)
+        if (settings.RunBytes == 0)
         {
             return true;
         }
 
-        Holder holder = Find(peers.Members[member], peers.Group, now);
+        Holder holder = Find(members[member], group, now);
         bool needsTest = _owing >= UntestedHolders
-            || (now - holder.ActiveAt < LongestPause && peers.Members.Zones?.IsFar(holder.Peer.Id) == true);
+            || (now - holder.ActiveAt < LongestPause && members.Zones?.IsFar(holder.Peer.Id) == true);
         if (holder.Requested == 0 && needsTest && !TestWay(holder, now))
         {
             return false;
@@ -81,7 +90,7 @@ internal sealed class RepairWindow(GossipNode node)
 
     /// <summary>Returns whether the way to a peer has just been free, and otherwise starts to find that out.</summary>
     public bool TestWay(in Peer peer, GroupName group, MonotonicTime now) =>
-        node.Settings.RunBytes == 0 || TestWay(Find(peer, group, now), now);
+        settings.RunBytes == 0 || TestWay(Find(peer, group, now), now);
 
     /// <summary>Returns whether a holder that has refused a request may soon have room: its answer or reply is not
     /// overdue.</summary>
@@ -131,11 +140,11 @@ internal sealed class RepairWindow(GossipNode node)
             return;
         }
 
-        _nextReview = now + (_delays.Answer / 4);
+        _nextReview = now + (delays.Answer / 4);
         foreach ((NodeId id, Holder holder) in _holders)
         {
             MonotonicTime heardAt = MonotonicTime.Max(holder.ActiveAt, holder.ChunkAt ?? holder.ActiveAt);
-            if (now - heardAt >= s_memory || (holder.Requested > 0 && !node.IsPresent(id)))
+            if (now - heardAt >= s_memory || (holder.Requested > 0 && !isPresent(id)))
             {
                 _holders.Remove(id);
                 _owing -= Math.Sign(holder.Requested);
@@ -184,7 +193,7 @@ internal sealed class RepairWindow(GossipNode node)
 
         // A batch may itself have filled the way for as long as it is meant to.
         TimeSpan ownQueue = holder.Answered > 0 ? 2 * s_queueTime : TimeSpan.Zero;
-        bool isFree = delay <= FreeAnswer + node.FindDistance(holder.Peer.Id) + ownQueue;
+        bool isFree = delay <= FreeAnswer + findDistance(holder.Peer.Id) + ownQueue;
         holder.FreeUntil = isFree ? now + delay + s_queueTime : now;
         holder.Pause = isFree ? TimeSpan.Zero : TimeSpan.Min(4 * delay, LongestPause);
         _owing -= Math.Sign(holder.Requested);
@@ -206,8 +215,7 @@ internal sealed class RepairWindow(GossipNode node)
         ulong number = ++_lastQuery;
         holder.Query = (holder.Query ?? new OpenQuery(number, number, now)) with { Last = number };
         holder.QueriedAt = now;
-        node.Counters.GossipControlsSent++;
-        node.Outbox.Send(holder.Peer, new GossipChunkPull(holder.Group, node.Settings.Id, number, Waits: false, [0]));
+        send(holder.Peer, new GossipChunkPull(holder.Group, settings.Id, number, Waits: false, [0]));
     }
 
     /// <summary>A query and its repetitions, by their numbers, and when the first was sent.</summary>

@@ -33,7 +33,8 @@ internal sealed record GossipNode(
     public QueuedStreams Queued { get; } = new();
 
     /// <summary>Gets what this node has requested in all groups.</summary>
-    public RepairWindow Repairs => field ??= new RepairWindow(this);
+    public RepairWindow Repairs => field ??= new RepairWindow(
+        Settings, new GossipDelays(Settings.Gossip, Counters.Network.Latency, ReadPace), IsPresent, FindDistance, SendControl);
 
     /// <summary>Gets the messages that have gathered.</summary>
     public Outbox Outbox { get; } = new(Settings.RunBytes, Effects);
@@ -46,4 +47,10 @@ internal sealed record GossipNode(
 
     /// <summary>Returns whether this node is late itself, so that the silence of others is no evidence.</summary>
     public bool IsLate() => ReadPace().IsLate;
+
+    private void SendControl(Peer to, GossipEnvelope message)
+    {
+        Counters.GossipControlsSent++;
+        Outbox.Send(to, message);
+    }
 }

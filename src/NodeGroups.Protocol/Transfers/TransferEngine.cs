@@ -326,7 +326,7 @@ internal sealed class TransferEngine(
         if (IsPaced && !window.HasRoom(command.Payload.Length, now))
         {
             _heldSince ??= now;
-            Wake(now + OwnQueues.PauseAfter(now - _heldSince.Value));
+            Wake(now + Polling.PauseAfter(now - _heldSince.Value));
             return false;
         }
 

@@ -11,16 +11,9 @@ internal sealed class OwnQueues(GroupScope group)
     /// <summary>What the node may publish before a group reads the queues again.</summary>
     private const int UncheckedBytes = 16 * 1024;
 
-    private static readonly TimeSpan s_shortestPause = TimeSpan.FromMilliseconds(1);
-    private static readonly TimeSpan s_longestPause = TimeSpan.FromMilliseconds(50);
-
     private readonly PublishedBytes _published = new();
     private long _checkAt;
     private MonotonicTime? _heldSince;
-
-    /// <summary>Returns when to look for room again, of which no event tells. A long wait shows a slow link, whose queues
-    /// outlast a long pause.</summary>
-    public static TimeSpan PauseAfter(TimeSpan wait) => TimeSpan.Max(s_shortestPause, TimeSpan.Min(wait / 4, s_longestPause));
 
     public void OnPublished(int payloadBytes)
     {
@@ -47,7 +40,7 @@ internal sealed class OwnQueues(GroupScope group)
         }
 
         _heldSince ??= now;
-        return now + PauseAfter(now - _heldSince.Value);
+        return now + Polling.PauseAfter(now - _heldSince.Value);
     }
 
     /// <summary>Returns whether most queues are long, or some are about to cost their members rumors.</summary>
