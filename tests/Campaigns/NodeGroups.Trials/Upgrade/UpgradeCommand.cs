@@ -61,6 +61,9 @@ internal static class UpgradeCommand
 
             With --throttle, the sick node is the last one of a version, until just before it is replaced. So one of
             each version is sick while nodes of the other start and stop.
+
+            With --zones, the nodes run only calls, messages and values. Two zones need at least five of them, and so
+            many web applications would overload a small machine.
             """,
     };
 
@@ -81,7 +84,7 @@ internal static class UpgradeCommand
 
         using CancellationTokenSource limit = new(s_limit + (s_limitPerNode * count));
         using CapabilityRun? capabilities =
-            count > FewNodes ? null : await CapabilityRun.CreateAsync(from, to, count, limit.Token);
+            count > FewNodes || hasZones ? null : await CapabilityRun.CreateAsync(from, to, count, limit.Token);
         (string, string)[] variables =
         [
             ("UPGRADE_STRATEGY", arguments.GetValue(s_strategy) ?? ""),
