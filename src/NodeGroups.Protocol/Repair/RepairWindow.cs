@@ -11,17 +11,17 @@ namespace NodeGroups.Gossip;
 /// <para>A <em>query</em> settles both. It passes the same queues, so its reply shows that no answer is still under way,
 /// and how long the way is. It requests a chunk of a payload that does not exist, to which every release replies.</para>
 /// </remarks>
-/// <param name="settings">The node's settings.</param>
-/// <param name="delays">Its delays.</param>
+/// <param name="isEnabled">False for simulated nodes without runs, which have no links to fill.</param>
+/// <param name="delays">The node's delays.</param>
 /// <param name="isPresent">The test for a member that has neither left nor died.</param>
 /// <param name="findDistance">Tells the shortest round trip to a member.</param>
-/// <param name="send">Sends a query.</param>
+/// <param name="send">Sends a query with a number.</param>
 internal sealed class RepairWindow(
-    MachineSettings settings,
+    bool isEnabled,
     GossipDelays delays,
     Predicate<NodeId> isPresent,
     Func<NodeId, TimeSpan> findDistance,
-    Action<Peer, GossipEnvelope> send)
+    Action<Peer, GroupName, ulong> send)
 {
     /// <summary>One of them may be frozen, or its answer lost.</summary>
     private const int UntestedHolders = 2;
@@ -52,21 +52,19 @@ internal sealed class RepairWindow(
 
     private TimeSpan RoundTrip => TimeSpan.Max(delays.Pull, delays.Mean + delays.Bound) + delays.InProcess;
 
-    /// <summary>Returns whether a message is the reply to a query.</summary>
-    public static bool IsReply(GossipChunkDigest digest) => digest.Sequence > FirstQuery;
+    /// <summary>Returns whether a number is that of a query, and not of a payload.</summary>
+    public static bool IsQuery(ulong number) => number > FirstQuery;
 
     /// <summary>Counts the request for a rumor, unless it has to wait.</summary>
-    public bool TryRequest(GossipMembers members, int member, GroupName group, MonotonicTime now)
+    public bool TryRequest(in Peer to, GroupName group, bool isInOtherZone, MonotonicTime now)
     {
-        // Simulated nodes without runs have no links to fill.
-        if (settings.RunBytes == 0)
+        if (!isEnabled)
         {
             return true;
         }
 
-        Holder holder = Find(members[member], group, now);
-        bool needsTest = _owing >= UntestedHolders
-            || (now - holder.ActiveAt < LongestPause && members.Zones?.IsFar(holder.Peer.Id) == true);
+        Holder holder = Find(to, group, now);
+        bool needsTest = _owing >= UntestedHolders || (isInOtherZone && now - holder.ActiveAt < LongestPause);
         if (holder.Requested == 0 && needsTest && !TestWay(holder, now))
         {
             return false;
@@ -90,7 +88,7 @@ internal sealed class RepairWindow(
 
     /// <summary>Returns whether the way to a peer has just been free, and otherwise starts to find that out.</summary>
     public bool TestWay(in Peer peer, GroupName group, MonotonicTime now) =>
-        settings.RunBytes == 0 || TestWay(Find(peer, group, now), now);
+        !isEnabled || TestWay(Find(peer, group, now), now);
 
     /// <summary>Returns whether a holder that has refused a request may soon have room: its answer or reply is not
     /// overdue.</summary>
@@ -124,11 +122,11 @@ internal sealed class RepairWindow(
     public MonotonicTime? FindLastChunk(NodeId peer) => _holders.GetValueOrDefault(peer)?.ChunkAt;
 
     /// <summary>Records the reply to a query.</summary>
-    public void OnReply(NodeId from, GossipChunkDigest reply, MonotonicTime now)
+    public void OnReply(NodeId from, ulong number, MonotonicTime now)
     {
-        if (_holders.GetValueOrDefault(from) is { Query: { } query } holder && reply.Sequence >= query.First)
+        if (_holders.GetValueOrDefault(from) is { Query: { } query } holder && number >= query.First)
         {
-            EndBatch(holder, now - (reply.Sequence == query.Last ? holder.QueriedAt!.Value : query.SentAt), now);
+            EndBatch(holder, now - (number == query.Last ? holder.QueriedAt!.Value : query.SentAt), now);
         }
     }
 
@@ -215,7 +213,7 @@ internal sealed class RepairWindow(
         ulong number = ++_lastQuery;
         holder.Query = (holder.Query ?? new OpenQuery(number, number, now)) with { Last = number };
         holder.QueriedAt = now;
-        send(holder.Peer, new GossipChunkPull(holder.Group, settings.Id, number, Waits: false, [0]));
+        send(holder.Peer, holder.Group, number);
     }
 
     /// <summary>A query and its repetitions, by their numbers, and when the first was sent.</summary>

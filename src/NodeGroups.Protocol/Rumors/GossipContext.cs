@@ -242,7 +242,7 @@ internal sealed class GossipContext(
         {
             // A graft also changes the strategy's tree, so it cannot wait.
             Peer holder = _peers.Members[index];
-            if (!group.Node.Repairs.TryRequest(_peers.Members, index, _peers.Group, Now) && message.Kind == GossipMessageKind.Request)
+            if (!group.TryRequest(index, Now) && message.Kind == GossipMessageKind.Request)
             {
                 repair.Missing.TakeOver(rumor.Origin, rumor.Sequence, holder.Id, Now);
                 return;

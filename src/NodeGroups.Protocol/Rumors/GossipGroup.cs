@@ -216,8 +216,8 @@ internal sealed class GossipGroup : ITransferGroup
                 _transfers.Receive(from, pull, now);
                 _lastReceipts.Check(now);
                 break;
-            case GossipChunkDigest reply when RepairWindow.IsReply(reply):
-                _node.Repairs.OnReply(from.Id, reply, now);
+            case GossipChunkDigest reply when RepairWindow.IsQuery(reply.Sequence):
+                _node.Repairs.OnReply(from.Id, reply.Sequence, now);
                 break;
             case GossipChunkDigest digest:
                 _transfers.Receive(from.Id, digest, now);

@@ -34,7 +34,7 @@ internal sealed record GossipNode(
 
     /// <summary>Gets what this node has requested in all groups.</summary>
     public RepairWindow Repairs => field ??= new RepairWindow(
-        Settings, new GossipDelays(Settings.Gossip, Counters.Network.Latency, ReadPace), IsPresent, FindDistance, SendControl);
+        Settings.RunBytes > 0, new GossipDelays(Settings.Gossip, Counters.Network.Latency, ReadPace), IsPresent, FindDistance, SendQuery);
 
     /// <summary>Gets the messages that have gathered.</summary>
     public Outbox Outbox { get; } = new(Settings.RunBytes, Effects);
@@ -48,9 +48,9 @@ internal sealed record GossipNode(
     /// <summary>Returns whether this node is late itself, so that the silence of others is no evidence.</summary>
     public bool IsLate() => ReadPace().IsLate;
 
-    private void SendControl(Peer to, GossipEnvelope message)
+    private void SendQuery(Peer to, GroupName group, ulong number)
     {
         Counters.GossipControlsSent++;
-        Outbox.Send(to, message);
+        Outbox.Send(to, new GossipChunkPull(group, Settings.Id, number, Waits: false, [0]));
     }
 }

@@ -30,6 +30,13 @@ internal sealed class GroupScope
 
     public RumorStore Store { get; }
 
+    /// <inheritdoc cref="RepairWindow.TryRequest"/>
+    public bool TryRequest(int member, MonotonicTime now)
+    {
+        Peer holder = Peers.Members[member];
+        return Node.Repairs.TryRequest(holder, Peers.Group, Peers.Members.Zones?.IsFar(holder.Id) == true, now);
+    }
+
     /// <summary>Returns how much waits for a member.</summary>
     public QueueFill ReadQueue(int member) =>
         member == Peers.Members.SelfIndex || Node.Settings.ReadQueue is not { } read ? default : read(Peers.Members[member].Address);

@@ -55,8 +55,7 @@ internal sealed class MissingRequests(GroupScope group, MissingRumors missing, G
         int index = _peers.Find(holder);
 
         // Add sends no request in these cases, and has the entry corrected instead.
-        return index < 0 || !_store.IsMissing(origin, sequence)
-            || group.Node.Repairs.TryRequest(_peers.Members, index, _peers.Group, now);
+        return index < 0 || !_store.IsMissing(origin, sequence) || group.TryRequest(index, now);
     }
 
     bool IRequestGate.IsAtWork(NodeId holder, MonotonicTime now) => group.Node.Repairs.IsAtWork(holder, now);
