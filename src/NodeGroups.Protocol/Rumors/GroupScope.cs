@@ -10,7 +10,7 @@ internal sealed class GroupScope
         Node = node;
         Settings = node.Settings.Gossip;
         Counters = node.Counters;
-        Delays = new GossipDelays(Settings, Counters.Network.Latency, node.ReadPace);
+        Delays = new GossipDelays(Settings, Counters.Network.Latency);
         Peers = new GroupPeers(name, node.Settings.Id);
         Effects = new GroupEffects(Peers, Settings, Counters, node.Effects, node.Outbox);
         Store = new RumorStore(Settings, Peers, node.IsClusterMember) { Published = published };
