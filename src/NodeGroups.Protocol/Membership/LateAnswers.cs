@@ -17,6 +17,9 @@ internal sealed class LateAnswers(MembershipSettings settings)
     private readonly List<(uint Sequence, NodeId Target, MonotonicTime SentAt)> _unanswered = [];
     private readonly List<(NodeId Member, TimeSpan Delay, MonotonicTime At)> _late = [];
 
+    /// <summary>The members whose answers were overdue although they were alive.</summary>
+    private readonly RecentPeers _misjudged = new(2 * MemoryInIntervals * settings.ProbeInterval);
+
     public void OnPing(uint sequence, NodeId target, MonotonicTime now)
     {
         if (_unanswered.Count == PingsLimit)
@@ -42,10 +45,17 @@ internal sealed class LateAnswers(MembershipSettings settings)
         if (delay > settings.ProbeTimeout)
         {
             _late.Add((from, delay, now));
+            _misjudged.Mark(from, now);
         }
 
         return delay > settings.ProbeTimeout;
     }
+
+    /// <summary>Records that a member is alive although its answer is overdue.</summary>
+    public void OnMisjudged(NodeId member, MonotonicTime now) => _misjudged.Mark(member, now);
+
+    /// <summary>Returns whether silence has lately meant nothing for two members.</summary>
+    public bool IsSilenceCommon(MonotonicTime now) => _misjudged.Count(now) > 1;
 
     /// <summary>Returns the longest silence that the recent answers of two members can explain.</summary>
     public TimeSpan FindAllowance(MonotonicTime now) => _late.Count < 2 ? TimeSpan.Zero : DelaysPerSilence

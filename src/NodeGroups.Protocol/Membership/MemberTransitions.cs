@@ -10,6 +10,8 @@ internal sealed class MemberTransitions(
     private const string Advice =
         "Check its process, its machine and the network. If it still runs, it returns by itself.";
 
+    private const int PatienceOnFullLinks = 3;
+
     private readonly SuspicionTracker _suspicions = new(state.Settings);
     private readonly Queue<(Member Member, bool IsReplaced)> _lost = [];
     private readonly Queue<NodeId> _silentLinks = [];
@@ -79,6 +81,11 @@ internal sealed class MemberTransitions(
         }
         else if (before?.Status != MemberStatus.Alive)
         {
+            if (before?.Status == MemberStatus.Suspect)
+            {
+                prober.OnObjection(member.Id, Now);
+            }
+
             state.Notify(before is null ? ProtocolNoticeKind.MemberJoined : ProtocolNoticeKind.MemberRefuted, member);
         }
     }
@@ -118,7 +125,7 @@ internal sealed class MemberTransitions(
                 // No node has reported a death, so this one may only have missed the objection.
                 prober.VerifyUnlessBusy(member, this);
             }
-            else if (_suspicions.FindSilence(id, Now) is not { } silence || !prober.IsExplained(silence, this))
+            else if (_suspicions.FindSilence(id, Now) is not { } silence || !IsExplained(silence))
             {
                 DeclareDead(member, DeathCause.Silence);
             }
@@ -186,6 +193,12 @@ internal sealed class MemberTransitions(
         DeathCause.Replaced => "another process has its address now.",
         _ => "its process has ended.",
     };
+
+    /// <summary>Returns whether an objection may still be under way. On a full link, it can wait on a busy connection many
+    /// times longer than the answers that this node has measured on others.</summary>
+    private bool IsExplained(TimeSpan silence) => prober.IsExplained(silence, this)
+        || (prober.IsSilenceCommon(Now)
+            && silence < PatienceOnFullLinks * _suspicions.Timeout(state.Table.PresentCount, confirmations: 0));
 
     private Member? FindPredecessor(NodeAddress address) =>
         state.Table.FindRecentlyLeft(Now).FirstOrDefault(left => left.Member.Address == address)?.Member;

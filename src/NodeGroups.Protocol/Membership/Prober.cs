@@ -224,6 +224,12 @@ internal sealed class Prober(
     public bool IsExplained(TimeSpan silence, IProbeContext context) =>
         context.Pace.Explains(silence) || silence < _late.FindAllowance(context.Now);
 
+    /// <summary>Records that a suspected member has turned out to be alive.</summary>
+    public void OnObjection(NodeId member, MonotonicTime now) => _late.OnMisjudged(member, now);
+
+    /// <inheritdoc cref="LateAnswers.IsSilenceCommon"/>
+    public bool IsSilenceCommon(MonotonicTime now) => _late.IsSilenceCommon(now);
+
     /// <summary>Drops what concerns a member that is gone.</summary>
     public void Forget(NodeId id)
     {
@@ -394,6 +400,11 @@ internal sealed class Prober(
         // The answer may be waiting behind the member's data.
         if (!probe.IsRefused && (probe.HasSeenData || IsExplained(context.Now - probe.Started, context)))
         {
+            if (probe.HasSeenData)
+            {
+                _late.OnMisjudged(probe.Target.Id, context.Now);
+            }
+
             probe.Postpone(context.Now);
             return;
         }

@@ -205,6 +205,28 @@ internal sealed class FailureDetectionTests
         Assert.That(node.All.Members, Has.Count.EqualTo(1), "Its silence still counts.");
     }
 
+    [TestCase(1, ExpectedResult = false)]
+    [TestCase(2, ExpectedResult = true)]
+    public bool Suspicion_should_last_longer_after_several_were_false(int objections)
+    {
+        LoneMachine node = new();
+        for (int other = 3; other < 3 + objections; other++)
+        {
+            Member suspected = LoneMachine.Record(other, MemberStatus.Suspect);
+            node.HearItself(suspected);
+            node.HearItself(suspected.With(MemberStatus.Alive, suspected.Incarnation + 1));
+            node.HearItself(suspected.With(MemberStatus.Left, suspected.Incarnation + 2));
+        }
+
+        node.HearItself(LoneMachine.Record(2));
+
+        node.AdvanceTo(TimeSpan.FromSeconds(10));
+        bool isStillMember = node.All.Members.Count == 2;
+        node.AdvanceTo(TimeSpan.FromSeconds(20));
+        Assert.That(node.All.Members, Has.Count.EqualTo(1));
+        return isStillMember;
+    }
+
     [Test]
     public void Data_that_an_ended_process_has_left_should_not_delay_its_death()
     {

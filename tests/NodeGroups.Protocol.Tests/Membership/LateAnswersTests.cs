@@ -29,6 +29,12 @@ public sealed class LateAnswersTests
         Assert.That(answers.FindAllowance(GossipProbe.At(12)), Is.EqualTo(TimeSpan.Zero));
     }
 
+    [TestCase(new[] { 2.0, 0.1 }, 11, ExpectedResult = false)]
+    [TestCase(new[] { 2.0, 2, 0.1 }, 11, ExpectedResult = true)]
+    [TestCase(new[] { 2.0, 2, 0.1 }, 51, ExpectedResult = false)]
+    public bool Silence_should_be_common_for_a_while_after_two_late_members(double[] delays, int second) =>
+        Answer(delays).IsSilenceCommon(GossipProbe.At(second));
+
     /// <summary>Lets a member answer at second 10 for each delay.</summary>
     private static LateAnswers Answer(double[] delays)
     {
