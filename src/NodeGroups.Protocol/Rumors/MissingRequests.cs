@@ -55,12 +55,18 @@ internal sealed class MissingRequests(GroupScope group, MissingRumors missing, G
         int index = _peers.Find(holder);
 
         // Add sends no request in these cases, and has the entry corrected instead.
-        return index < 0 || !_store.IsMissing(origin, sequence) || group.TryRequest(index, now);
+        return index < 0 || !_store.IsMissing(origin, sequence)
+            || (IsOwnTurn(origin, sequence, holder, now) && group.TryRequest(index, now));
     }
 
     bool IRequestGate.IsAtWork(NodeId holder, MonotonicTime now) => group.Node.Repairs.IsAtWork(holder, now);
 
     MonotonicTime IRequestGate.FindRetry(MonotonicTime now) => group.Node.Repairs.FindRetry(now);
+
+    private bool IsOwnTurn(NodeId origin, ulong sequence, NodeId holder, MonotonicTime now) =>
+        _peers.Members.Zones is not { } zones || !zones.IsFar(holder) || sequence <= _store.FindOrigin(origin)?.History
+        || now - missing.MissingSince(origin, sequence) >= ZoneTurns.FindWait(
+            zones.Home.SelfIndex, usualBytes: _store.Count > 0 ? _store.Bytes / _store.Count : group.Settings.Large.ThresholdBytes);
 
     /// <summary>Gives history up for the sake of the origin's later rumors, which wait behind it.</summary>
     private void GiveUpIfInTheWay(NodeId origin, ulong sequence, MonotonicTime now)

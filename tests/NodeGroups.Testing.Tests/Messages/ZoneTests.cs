@@ -42,6 +42,25 @@ internal sealed class ZoneTests
 
     [Test]
     [Sweep]
+    public Task Zone_should_fetch_a_missed_message_across_its_link_about_once() => TestCluster.RunAsync(1, static async cluster =>
+    {
+        Listener[] all = await StartAsync(cluster, [.. Enumerable.Repeat("a", 6), .. Enumerable.Repeat("b", 10)]);
+        TestZoneLink link = cluster.LinkBetween("a", "b");
+        link.Limit = 125_000;
+        await cluster.DelayAsync(Seconds(20));
+        await CarryAsync(cluster, all[0], all, count: 1, bytes: 2_000);
+        Listener relay = all[6..].Single(static one => one.LastHops == 1);
+        cluster.Crash(relay.Host);
+        long before = link.BytesSent;
+
+        await CarryAsync(cluster, all[0], [.. all.Except([relay])], count: 1, bytes: 60_000);
+
+        await cluster.DelayAsync(Seconds(3));
+        Assert.That((link.BytesSent - before) / 60_000.0, Is.LessThan(5), "and not once for each of nine");
+    });
+
+    [Test]
+    [Sweep]
     public Task Calls_should_cross_a_link_that_a_burst_fills() => TestCluster.RunManyAsync([1, 2], static async cluster =>
     {
         Listener[] all = await StartAsync(cluster, ["near", "near", "near", "far", "far"]);

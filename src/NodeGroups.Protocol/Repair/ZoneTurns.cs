@@ -1,0 +1,21 @@
+namespace NodeGroups.Gossip;
+
+/// <summary>Lets the members of a zone request a rumor from another zone one after the other. What is late at the link is
+/// missing for all of them, and one copy is enough.</summary>
+internal static class ZoneTurns
+{
+    /// <summary>Half of 1 Mbit/s, as a copy shares the link with the stream.</summary>
+    private const double BytesPerSecond = 62_500;
+
+    private static readonly TimeSpan s_shortestTurn = TimeSpan.FromMilliseconds(125);
+    private static readonly TimeSpan s_longestWait = TimeSpan.FromSeconds(16);
+
+    /// <summary>Returns for how long a rumor has to be missing. The waits double, because each copy delays the others.</summary>
+    /// <param name="place">This node's place among the members of its zone, from 0.</param>
+    /// <param name="usualBytes">The size that the rumor is likely to have.</param>
+    public static TimeSpan FindWait(int place, long usualBytes)
+    {
+        double turn = Math.Max(s_shortestTurn.TotalSeconds, usualBytes / BytesPerSecond);
+        return place == 0 ? TimeSpan.Zero : TimeSpan.FromSeconds(Math.Min(Math.ScaleB(turn, place - 1), s_longestWait.TotalSeconds));
+    }
+}
