@@ -211,7 +211,7 @@ check_seeds() {
 check_campaigns() {
   run_built NodeGroups.Campaign year --days 0.01
   run_built NodeGroups.Campaign sick --ladder
-  run_built NodeGroups.Campaign sick --links --seeds 1..20 --minutes 1
+  run_built NodeGroups.Campaign sick --links --seeds 1..60 --minutes 1
   run_built NodeGroups.Campaign loss --node-hours 1
   run_built NodeGroups.Campaign speed --hours 0.2 --seeds 5
   NODEGROUPS_SEED=1 NODEGROUPS_SEEDS=1 NODEGROUPS_CASE=tree/Loss \

@@ -341,6 +341,11 @@ public sealed class NodeMachine
         }
 
         Counters.MessagesReceived++;
+        if (message is not GossipEnvelope)
+        {
+            _gossip.OnHeard(from.Id, message, now);
+        }
+
         if (!message.IsMembership)
         {
             _membership.OnData(from.Id);

@@ -9,9 +9,11 @@ internal struct RecentBytes(TimeSpan memory)
     /// <summary>Gets the sum as of the last <see cref="Add"/>.</summary>
     public double Sum { get; private set; }
 
+    public readonly double SumAt(TimeSpan now) => Sum * Math.Exp(-Math.Max(0, (now - _addedAt) / memory));
+
     public void Add(long bytes, TimeSpan now)
     {
-        Sum = (Sum * Math.Exp(-Math.Max(0, (now - _addedAt) / memory))) + bytes;
+        Sum = SumAt(now) + bytes;
         _addedAt = now;
     }
 }

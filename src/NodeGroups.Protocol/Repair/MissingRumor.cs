@@ -61,9 +61,6 @@ internal struct MissingRumor
     /// <summary>Returns whether a peer's copy answers the last request.</summary>
     public readonly bool IsAnsweredBy(NodeId peer) => Requests > 0 && RequestedFrom == peer && !WasAnswered;
 
-    /// <summary>Returns whether a peer is among the last three that were said to have it.</summary>
-    public readonly bool IsHeldBy(NodeId peer) => peer == _first || peer == _second || peer == _third;
-
     /// <summary>Records a request.</summary>
     public void AddRequest(NodeId holder, MonotonicTime now) =>
         (RequestedBefore, RequestedFrom, RequestedAt, IsUrgent) = (RequestedFrom, holder, now, false);

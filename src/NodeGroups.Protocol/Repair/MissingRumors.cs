@@ -291,10 +291,6 @@ internal sealed class MissingRumors(GossipSettings settings, GossipDelays delays
         return !Unsafe.IsNullRef(ref entry) && !entry.HasArrived;
     }
 
-    /// <summary>Returns whether a rumor is missing, and a peer is not among those that are known to have it.</summary>
-    public bool IsOfferedOnlyByOthers(NodeId origin, ulong sequence, NodeId peer) =>
-        _missing.TryGetValue((origin, sequence), out MissingRumor entry) && !entry.IsHeldBy(peer);
-
     /// <summary>Returns when a peer first mentioned a rumor that is in the table.</summary>
     public MonotonicTime MissingSince(NodeId origin, ulong sequence) => _missing[(origin, sequence)].FirstMentioned;
 

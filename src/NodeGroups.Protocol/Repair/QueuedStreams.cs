@@ -9,6 +9,9 @@ namespace NodeGroups.Gossip;
 /// connections, and a single one may have too few rumors to notice.</remarks>
 internal sealed class QueuedStreams
 {
+    /// <summary>How many times longer a time limit lasts while what it waits for is known to stand in queues.</summary>
+    public const int Patience = 10;
+
     /// <summary>For how many stall times a rumor may be missing. A forwarder that trickles must not hold up its children
     /// for as long as its backlog lasts.</summary>
     private const double LongestQueue = 3.75;
@@ -65,10 +68,6 @@ internal sealed class QueuedStreams
             _streams[origin] = last with { ArrivedAt = now, AdvancedAt = now, Lag = lag };
         }
     }
-
-    /// <summary>Returns whether an origin's stream has lately been queued.</summary>
-    public bool IsQueued(NodeId origin, MonotonicTime now) =>
-        _streams.TryGetValue(origin, out Progress last) && now - last.ArrivedAt <= s_longestStall;
 
     /// <summary>Returns the earliest time at which to request a missing rumor of an origin.</summary>
     public MonotonicTime OverdueAt(NodeId origin, MonotonicTime missingSince) =>

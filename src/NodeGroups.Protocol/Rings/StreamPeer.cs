@@ -29,6 +29,9 @@ internal struct StreamPeer
     /// <summary>The highest number in its receipts. <see cref="Confirmed"/> is higher if rumors were displaced.</summary>
     public ulong Reached;
 
+    /// <summary>About how many bytes it was asked to confirm, and has not.</summary>
+    public long OwedBytes;
+
     /// <summary>When its confirmed number last rose, or it started to owe a receipt.</summary>
     public MonotonicTime AdvancedAt;
 

@@ -239,21 +239,20 @@ internal sealed class DigestExchange(GroupScope scope, MissingRumors missing, Gr
     private void FindGone(NodeId from, DigestEntry entry, OriginLog log, MonotonicTime now, ref int budget)
     {
         ulong gone = Math.Min(entry.Oldest - 1, entry.Floor);
-        if (from != log.Origin && scope.Peers.View.Contains(log.Origin)
-            && log.Receipts is { } owed && now - owed.RequestedAt < scope.Settings.IdleRepairInterval)
+        if (from == log.Origin)
         {
-            // The living origin of a stream keeps what others have displaced.
-            for (ulong s = Math.Max(log.Window.Floor, owed.KeptAfter) + 1; s <= gone && budget > 0; s++, budget--)
-            {
-                FoundMissing |= !log.Window.Knows(s) && missing.AddUrgent(log.Origin, s, now);
-            }
-
-            gone = Math.Min(gone, owed.KeptAfter);
+            log.KeptAfter = Math.Max(log.KeptAfter, gone);
         }
 
         // For history one peer's word is enough: nobody is owed it, and later rumors wait for it.
         delivery.GiveUp(log, Math.Min(gone, log.History));
-        if (gone > log.Window.Floor && !MayBeUnderWay(from, log, now))
+        if (scope.FindDispensable(log, now) is var dispensable && dispensable < gone)
+        {
+            RequestFromOrigin(log, after: Math.Max(log.Window.Floor, dispensable), last: gone, now, ref budget);
+            gone = dispensable;
+        }
+
+        if (gone > log.Window.Floor)
         {
             ulong floor = log.Window.Floor;
             log.Highest = Math.Max(log.Highest, gone);
@@ -263,12 +262,16 @@ internal sealed class DigestExchange(GroupScope scope, MissingRumors missing, Gr
         }
     }
 
-    /// <summary>Returns whether the next rumor may still come although a peer lacks it, which may have joined later. That is
-    /// so while its origin's stream is queued, and if others have offered it. They report it themselves once it is
-    /// gone.</summary>
-    private bool MayBeUnderWay(NodeId peer, OriginLog log, MonotonicTime now) =>
-        peer != log.Origin && scope.Peers.View.Contains(log.Origin)
-        && (scope.Node.Queued.IsQueued(log.Origin, now) || missing.IsOfferedOnlyByOthers(log.Origin, log.Window.Floor + 1, peer));
+    /// <summary>Requests what a peer no longer retains. The origin sends it, or reports it as gone. So at least one request
+    /// is made, also after floors.</summary>
+    private void RequestFromOrigin(OriginLog log, ulong after, ulong last, MonotonicTime now, ref int budget)
+    {
+        delivery.AddGap(log, last, now);
+        for (ulong s = after + 1; s <= last && (budget > 0 || s == after + 1); s++, budget--)
+        {
+            FoundMissing |= !log.Window.Knows(s) && missing.AddUrgent(log.Origin, s, now);
+        }
+    }
 
     private void FindMissing(NodeId from, DigestEntry entry, OriginLog log, MonotonicTime now, ref int budget)
     {

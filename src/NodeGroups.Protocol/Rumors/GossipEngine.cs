@@ -149,9 +149,20 @@ internal sealed class GossipEngine(
         }
     }
 
+    /// <summary>Records any message of a peer. Simulated nodes without runs are many, and have no links to fill. They only
+    /// remember the origins of streams.</summary>
+    public void OnHeard(NodeId from, ProtocolMessage message, MonotonicTime now)
+    {
+        if (settings.RunBytes > 0 || message is ReceiptRequest)
+        {
+            _node.Heard.Mark(from, now);
+        }
+    }
+
     /// <summary>Handles a gossip message of a peer.</summary>
     public void Receive(in Peer from, GossipEnvelope message, MonotonicTime now)
     {
+        OnHeard(from.Id, message, now);
         if (FindActive(message.Group) is not { } group)
         {
             _node.Counters.MessagesDropped++;

@@ -5,6 +5,7 @@ namespace NodeGroups.Gossip;
 /// <summary>Spreads the rumors of one group: gives each input to the part that handles it.</summary>
 internal sealed class GossipGroup : ITransferGroup
 {
+    private readonly GroupScope _scope;
     private readonly GossipNode _node;
     private readonly GroupPeers _peers;
     private readonly GroupEffects _effects;
@@ -25,17 +26,18 @@ internal sealed class GossipGroup : ITransferGroup
     public GossipGroup(GroupName name, ulong published, GossipNode node, DeterministicRandom random)
     {
         GroupScope group = new(name, published, node);
-        _node = node;
+        (_scope, _node) = (group, node);
         (_peers, _effects, _store) = (group.Peers, group.Effects, group.Store);
         _delivery = new GroupDelivery(group);
         _repair = new GroupRepair(group, _delivery, random);
         _routes = new RouteReporter(_peers, group.Settings, group.Delays, node.Counters, node.Effects);
         _publisherFlow = new PublisherFlow(group);
+        _store.IsOwed = _publisherFlow.IsOwed;
         _strategy = new StrategyHost(
             new GossipContext(group, _repair, _publisherFlow, _routes, random.Split("strategy")), _effects);
         _transfers = new TransferEngine(
             this, node.Settings, node.Counters, node.Effects, node.TransferBudget, node.Payloads, random.Split("large"));
-        _receiverFlow = new ReceiverFlow(group, _publisherFlow, _repair.Missing, _delivery);
+        _receiverFlow = new ReceiverFlow(group, _publisherFlow, _repair.Missing);
         _intake = new RumorIntake(group, _repair, _strategy, _delivery, _transfers, _receiverFlow);
         _publisher = new GroupPublisher(group, _publisherFlow, _repair, _transfers, _strategy);
         _lastReceipts = new LastReceipts(group, _publisherFlow, _transfers);
@@ -62,6 +64,8 @@ internal sealed class GossipGroup : ITransferGroup
         MonotonicTime.Min(
             MonotonicTime.Min(_publisherFlow.Next, _receiverFlow.Next),
             MonotonicTime.Min(MonotonicTime.Min(_transfers.Next, _delivery.Next), _lastReceipts.Next)));
+
+    GroupView ITransferGroup.View => _peers.View;
 
     bool ITransferGroup.IsLate => _node.IsLate();
 
@@ -276,6 +280,7 @@ internal sealed class GossipGroup : ITransferGroup
     {
         _store.Expire(now);
         _repair.Check(links, now);
+        _publisherFlow.RemindOfOld(now);
     }
 
     /// <summary>Adds the number of entries of each table to that of other groups.</summary>
@@ -295,6 +300,8 @@ internal sealed class GossipGroup : ITransferGroup
         _store.FindOrigin(origin)?.Order?.Measure() ?? default;
 
     bool ITransferGroup.IsSlow(NodeId member) => member != _peers.Self && _node.IsSlow(member);
+
+    bool ITransferGroup.IsInTouch(NodeId node, MonotonicTime now) => _scope.IsInTouch(node, now);
 
     bool ITransferGroup.IsHeld(MonotonicTime now) => _publisherFlow.FindHold(now) is not null;
 

@@ -26,8 +26,14 @@ internal sealed record GossipNode(
     /// <summary>Gets what this node has published in all groups.</summary>
     public PublishedBytes Published { get; } = new();
 
-    /// <summary>Gets the holds that concern all groups.</summary>
-    public LinkHolds Holds { get; } = new();
+    /// <summary>Gets the members that have lately confirmed further rumors, in any group.</summary>
+    public RecentPeers Confirming { get; } = new(SharedWindow.LongestPause);
+
+    /// <summary>Gets the limit of what all groups have under way.</summary>
+    public SharedWindow Window => field ??= new SharedWindow(Heard);
+
+    /// <summary>Gets the peers that have sent this node anything lately.</summary>
+    public RecentPeers Heard { get; } = new(TimeSpan.Max(Settings.Gossip.Retention, SharedWindow.LongestPause));
 
     /// <summary>Gets the origins whose copies wait in long queues.</summary>
     public QueuedStreams Queued { get; } = new();

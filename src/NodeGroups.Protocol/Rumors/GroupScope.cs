@@ -30,6 +30,17 @@ internal sealed class GroupScope
 
     public RumorStore Store { get; }
 
+    /// <summary>Gets a value indicating whether links can be full. Those of simulated nodes without runs cannot.</summary>
+    public bool HasLinks => Node.Settings.RunBytes > 0;
+
+    /// <summary>Returns the number up to which missing rumors of an origin may be given up. An origin keeps what members
+    /// have not confirmed, so while it can be asked, neither the word of others nor a time limit counts.</summary>
+    public ulong FindDispensable(OriginLog log, MonotonicTime now) =>
+        IsInTouch(log.Origin, now) ? Math.Max(log.KeptAfter, log.History) : ulong.MaxValue;
+
+    /// <inheritdoc cref="ITransferGroup.IsInTouch"/>
+    public bool IsInTouch(NodeId node, MonotonicTime now) => Node.Heard.Contains(node, within: Settings.Retention, now) && Peers.View.Contains(node);
+
     /// <inheritdoc cref="RepairWindow.TryRequest"/>
     public bool TryRequest(int member, MonotonicTime now)
     {
@@ -45,5 +56,5 @@ internal sealed class GroupScope
     /// suspected member's has to be seen to drain. But either may be at work on what the sockets have taken before.</summary>
     public bool Drains(int member, in QueueFill fill, MonotonicTime now) =>
         (!fill.StandsStill && (fill.IsSteady || !Peers.Members.IsSuspected(member)))
-        || Node.Holds.IsAtWork(Peers.Members[member].Id, within: fill.Pause / 2, now);
+        || Node.Confirming.Contains(Peers.Members[member].Id, within: fill.Pause / 2, now);
 }

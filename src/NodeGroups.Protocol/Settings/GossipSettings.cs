@@ -26,7 +26,7 @@ public sealed record GossipSettings
     /// <value>32 MiB.</value>
     public long RetainedBytesLimit { get; init; } = 32 * 1024 * 1024;
 
-    /// <summary>Gets how long a rumor is kept for repair.</summary>
+    /// <summary>Gets how long a rumor is kept for repair. Its origin keeps it longer for members that still fetch it.</summary>
     /// <value>60 seconds.</value>
     public TimeSpan Retention { get; init; } = TimeSpan.FromSeconds(60);
 

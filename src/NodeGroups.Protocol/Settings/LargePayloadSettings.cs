@@ -35,7 +35,7 @@ public sealed record LargePayloadSettings
     public long BytesLimit { get; init; } = 256L * 1024 * 1024;
 
     /// <summary>Gets how long an incomplete payload is kept after its last new chunk. Then it is lost, and
-    /// counted.</summary>
+    /// counted. It is kept ten times as long while this node hears its origin.</summary>
     /// <value>30 seconds; at most one day.</value>
     public TimeSpan StallTimeout { get; init; } = TimeSpan.FromSeconds(30);
 

@@ -312,7 +312,8 @@ internal sealed class ChunkRequester
 
             requests.ProbesLeft--;
             Peer peer = ++requests.Probes % 4 == 0 ? transfer.Announcer : DrawMember();
-            if (requests.SeemsGone(_group.Members) && !requests.Holders.ContainsKey(transfer.Rumor.Origin))
+            bool isStalled = now - transfer.LastProgress >= _settings.Gossip.Large.StallTimeout / 2;
+            if ((isStalled || requests.SeemsGone(_group.Members)) && !requests.Holders.ContainsKey(transfer.Rumor.Origin))
             {
                 peer = FindPeer(transfer, transfer.Rumor.Origin) ?? peer;
             }

@@ -11,6 +11,9 @@ internal interface ITransferGroup
     /// <summary>Gets the members in the present view.</summary>
     GossipMembers Members { get; }
 
+    /// <summary>Gets the present view.</summary>
+    GroupView View { get; }
+
     /// <summary>Gets a value indicating whether this node is late itself, so that silence shows nothing.</summary>
     bool IsLate { get; }
 
@@ -19,6 +22,9 @@ internal interface ITransferGroup
 
     /// <summary>Gets what this node knows of the ways from its peers, in all groups.</summary>
     RepairWindow Ways { get; }
+
+    /// <summary>Returns whether a node is a member, and has been heard within the time of the retention.</summary>
+    bool IsInTouch(NodeId node, MonotonicTime now);
 
     /// <summary>Returns whether a member holds this node's publications back.</summary>
     bool IsHeld(MonotonicTime now);

@@ -60,6 +60,10 @@ internal sealed class PayloadReceipts(ITransferGroup group, PayloadWindow window
         return open >= Math.Clamp(members.PeerCount, 1, count);
     }
 
+    /// <summary>Returns whether an own payload is meant for a member that is still heard, and has not confirmed it.</summary>
+    public bool IsOwed(Transfer transfer, MonotonicTime now) => transfer.PublishedTo is { } view
+        && view.Members.Any(member => transfer.ConfirmedBy?.Contains(member.Id) != true && group.IsInTouch(member.Id, now));
+
     /// <summary>Returns whether all members have confirmed an own payload.</summary>
     /// <param name="transfer">The payload.</param>
     /// <param name="excusesSilent">Whether to pass over the members that its origin has left behind.</param>

@@ -18,7 +18,10 @@ internal sealed class PayloadWindow
 
     private readonly Backlog _ofSeveral = new(members: 2);
     private readonly Backlog _ofAny = new(members: 1);
-    private readonly Dictionary<NodeId, MonotonicTime> _pulledAt = [];
+    private readonly RecentPeers _pulling = new(Transfer.OwnNeededFor);
+
+    /// <summary>Gets when a member has last asked for any payload of this node.</summary>
+    public MonotonicTime LastPull { get; private set; }
 
     /// <summary>Returns whether a further payload may be published. A single member among others may be sick, and sets the
     /// pace only if it lags in so many groups that it would lose payloads.</summary>
@@ -26,21 +29,19 @@ internal sealed class PayloadWindow
     {
         _ofSeveral.RemoveFetched(now);
         _ofAny.RemoveFetched(now);
-        if (_ofAny.Payloads.Count == 0)
-        {
-            _pulledAt.Clear();
-        }
-
         return _ofSeveral.HasRoom(bytes) && (_ofAny.CountGroups() <= FewGroups || _ofAny.HasRoom(bytes));
     }
 
     /// <summary>Records that a member has asked for any payload of this node.</summary>
-    public void OnPull(NodeId member, MonotonicTime now) => _pulledAt[member] = now;
+    public void OnPull(NodeId member, MonotonicTime now)
+    {
+        _pulling.Mark(member, now);
+        LastPull = now;
+    }
 
     /// <summary>Returns whether a member still fetches. It may not have asked for a later payload yet, whose description
     /// stands behind chunks.</summary>
-    public bool IsFetching(NodeId member, MonotonicTime now) =>
-        _pulledAt.TryGetValue(member, out MonotonicTime at) && now - at < Transfer.OwnNeededFor;
+    public bool IsFetching(NodeId member, MonotonicTime now) => _pulling.Contains(member, now);
 
     public void Add(Transfer transfer)
     {

@@ -44,9 +44,6 @@ internal sealed class Transfer(
     /// <summary>Gets or sets when a queue last moved in which its chunks stand behind those of other groups.</summary>
     public MonotonicTime LastMovement { get; set; }
 
-    /// <summary>Gets when it last came closer to its end, by a chunk or by the movement of such a queue.</summary>
-    public MonotonicTime LastAdvance => MonotonicTime.Max(LastProgress, LastMovement);
-
     /// <summary>Gets or sets when a member last requested chunks.</summary>
     public MonotonicTime LastPull { get; set; }
 
@@ -65,6 +62,9 @@ internal sealed class Transfer(
 
     /// <summary>Gets or sets how many bytes had become complete at this node by then, its own included.</summary>
     public long CompletedBytes { get; set; }
+
+    /// <summary>Gets or sets the members that are to confirm an own payload; null if none does.</summary>
+    public GroupView? PublishedTo { get; set; }
 
     /// <summary>Gets or sets the members that have confirmed an own payload; null before the first.</summary>
     public HashSet<NodeId>? ConfirmedBy { get; set; }

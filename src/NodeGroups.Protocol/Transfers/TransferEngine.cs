@@ -160,11 +160,7 @@ internal sealed class TransferEngine(
     {
         Next = MonotonicTime.Never;
         PublishWaiting(now);
-        while (_complete.Count > 0 && ExpiryOf(_complete[0]) <= now)
-        {
-            Forget(_complete[0]);
-        }
-
+        Expire(now);
         AdmitWaiting(now);
         for (int i = 0; i < Active.Count;)
         {
@@ -172,8 +168,8 @@ internal sealed class TransferEngine(
 
             // Earlier payloads of its origin get the link first.
             MonotonicTime progress =
-                MonotonicTime.Max(transfer.LastAdvance, Active.FirstOf(transfer.Rumor.Origin)!.LastAdvance);
-            if (now - progress < _settings.Large.StallTimeout)
+                MonotonicTime.Max(transfer.LastProgress, Active.FirstOf(transfer.Rumor.Origin)!.LastProgress);
+            if ((now - progress) / FindPatience(transfer, now) < _settings.Large.StallTimeout)
             {
                 _requester.Retry(transfer, now);
                 Wake(transfer.NextCheck);
@@ -194,11 +190,6 @@ internal sealed class TransferEngine(
         if (Active.Count + _waiting.Count + _publications.Count > 0)
         {
             Wake(now + _settings.RepairInterval);
-        }
-
-        if (_complete.Count > 0)
-        {
-            Wake(ExpiryOf(_complete[0]));
         }
     }
 
@@ -308,10 +299,38 @@ internal sealed class TransferEngine(
 
     private Transfer? Find(NodeId origin, ulong sequence) => _transfers.GetValueOrDefault((origin, sequence));
 
-    /// <summary>Returns when a complete payload is removed. Members on slow links may fetch it for longer than rumors
-    /// are retained.</summary>
-    private MonotonicTime ExpiryOf(Transfer transfer) =>
-        MonotonicTime.Max(transfer.Completed + _settings.Retention, transfer.NeededUntil);
+    /// <summary>Removes the complete payloads that have had their time. Members on slow links may fetch one for
+    /// longer.</summary>
+    private void Expire(MonotonicTime now)
+    {
+        for (int i = 0; i < _complete.Count;)
+        {
+            Transfer transfer = _complete[i];
+            if (now - transfer.Completed < _settings.Retention)
+            {
+                Wake(transfer.Completed + _settings.Retention);
+                return;
+            }
+
+            TimeSpan idle = now - MonotonicTime.Max(transfer.Completed, window.LastPull);
+            if (now < transfer.NeededUntil || (idle / QueuedStreams.Patience < _settings.Retention && _receipts.IsOwed(transfer, now)))
+            {
+                Wake(now + Transfer.OwnNeededFor);
+                i++;
+            }
+            else
+            {
+                Forget(transfer);
+            }
+        }
+    }
+
+    /// <summary>Returns the multiple of its time limit that a payload gets. Its origin keeps it for this node, so while that
+    /// can be asked, the chunks or their requests only stand in queues.</summary>
+    private int FindPatience(Transfer transfer, MonotonicTime now) =>
+        group.IsInTouch(transfer.Rumor.Origin, now) && transfer.Requests?.IsLackedBy(transfer.Rumor.Origin) != true
+            ? QueuedStreams.Patience
+            : 1;
 
     private void PublishWaiting(MonotonicTime now)
     {
@@ -355,6 +374,7 @@ internal sealed class TransferEngine(
         if (IsPaced)
         {
             window.Add(transfer);
+            transfer.PublishedTo = group.View;
         }
 
         transfer.Report(group.Members.PeerCount == 0 ? TransferState.Completed : TransferState.Running, effects);
@@ -371,10 +391,10 @@ internal sealed class TransferEngine(
             _requester.Claim(transfer, now);
             if (Active.FirstOf(transfer.Rumor.Origin) is { } earlier)
             {
-                transfer.LastProgress = MonotonicTime.Max(transfer.LastProgress, earlier.LastAdvance);
+                transfer.LastProgress = MonotonicTime.Max(transfer.LastProgress, earlier.LastProgress);
             }
 
-            bool isLate = now - transfer.LastProgress
+            bool isLate = (now - transfer.LastProgress) / FindPatience(transfer, now)
                 >= (IsOriginMember(transfer) ? _settings.Retention : _settings.Large.StallTimeout);
             if (!isLate && !TryAdmit(transfer, now))
             {

@@ -1,3 +1,5 @@
+using Microsoft.Extensions.DependencyInjection;
+
 namespace NodeGroups.Testing.Tests;
 
 /// <summary>A publisher that offers more than a link carries, which many groups or several members share.</summary>
@@ -39,11 +41,55 @@ internal sealed class FullLinkTests
             Assert.That(copies, Is.LessThan(1.5 * given.far));
         });
 
-    private static async Task<Listener[][]> StartAsync(TestCluster cluster, int groups, string?[] zones)
+    /// <summary>Among twelve, most copies wait in the queues of forwarders, which the publisher cannot see.</summary>
+    [TestCase(20, 1)]
+    [TestCase(1, 30)]
+    [Sweep]
+    public Task Burst_should_not_queue_for_minutes_behind_forwarders(int groups, int count) =>
+        TestCluster.RunAsync(1, (groups, count), static async (cluster, given) =>
+        {
+            Listener[][] byGroup = await StartAsync(cluster, given.groups, [.. Enumerable.Repeat("near", 8), "far", "far", "far", "far"]);
+            cluster.LinkBetween("near", "far").Limit = 125_000;
+
+            TimeSpan rest = await PublishAsync(cluster, byGroup, given.count, bytes: 60_000);
+
+            Assert.That(rest, Is.LessThan(Seconds(25)));
+        });
+
+    /// <summary>The far member needs many times the retention for what the publisher may send ahead.</summary>
+    [TestCase(1, 35, 60_000)]
+    [TestCase(3, 15, 200_000)]
+    [Sweep]
+    public Task Messages_should_outlast_the_retention_while_a_member_fetches_them(int groups, int count, int bytes) =>
+        TestCluster.RunAsync(1, (groups, count, bytes), static async (cluster, given) =>
+        {
+            Listener[][] byGroup = await StartAsync(cluster, given.groups, [.. Enumerable.Repeat("near", 11), "far"], static options =>
+                options.Gossip = options.Gossip with
+                {
+                    Retention = Seconds(5),
+                    Large = options.Gossip.Large with { StallTimeout = Seconds(3) },
+                });
+            cluster.LinkBetween("near", "far").Limit = 125_000;
+
+            TimeSpan rest = await PublishAsync(cluster, byGroup, given.count, given.bytes);
+
+            Assert.That(rest, Is.GreaterThan(Seconds(10)), "or nothing had to be kept");
+            await cluster.DelayAsync(Seconds(20));
+            Listener late = await Listener.StartAsync(cluster, group: "group-0");
+            _ = late.ReadAsync(cluster);
+            await cluster.DelayAsync(Seconds(10));
+            Assert.That(late.Received, Is.Zero, "what all have is not kept any longer");
+        });
+
+    private static async Task<Listener[][]> StartAsync(
+        TestCluster cluster, int groups, string?[] zones, Action<NodeOptions>? configure = null)
     {
         foreach (string? zone in zones)
         {
-            await cluster.StartAsync($"w{cluster.Hosts.Count + 1}", configure: null, new TestHostSetup { Zone = zone });
+            await cluster.StartAsync(
+                $"w{cluster.Hosts.Count + 1}",
+                configure is null ? null : builder => builder.Services.AddNodeGroups(configure),
+                new TestHostSetup { Zone = zone });
         }
 
         Listener[][] byGroup = new Listener[groups][];

@@ -10,11 +10,11 @@ internal sealed record Listener(TestHost Host, IGroup Group, ISubscription<ReadO
     public int LastHops { get; private set; }
 
     public static async Task<Listener> StartAsync(
-        TestCluster cluster, GroupOptions? options = null, SubscriptionOptions? buffer = null)
+        TestCluster cluster, GroupOptions? options = null, SubscriptionOptions? buffer = null, string group = "orders")
     {
         TestHost host = await cluster.StartAsync($"w{cluster.Hosts.Count + 1}");
-        IGroup group = await host.Node.JoinAsync("orders", options);
-        return new Listener(host, group, group.Subscribe(Blobs, buffer));
+        IGroup joined = await host.Node.JoinAsync(group, options);
+        return new Listener(host, joined, joined.Subscribe(Blobs, buffer));
     }
 
     /// <summary>Starts listeners that read at once, and waits until all know each other.</summary>

@@ -7,8 +7,9 @@ namespace NodeGroups.Gossip;
 /// <remarks>
 /// An origin's floor is the number up to which all rumors have arrived or are given up, and in the publisher's order a
 /// message is delivered when the floor reaches it. Every rise of a floor passes this class, so no loss goes unreported.
-/// A gap is given up when peers no longer retain it, when too much waits behind it, and at the latest after
-/// <see cref="GossipSettings.Retention"/>. A shorter time would lose rumors that repair can still bring.
+/// A gap is given up when peers no longer retain it, when too much waits behind it, and after
+/// <see cref="GossipSettings.Retention"/> unless its origin keeps it. A shorter time would lose rumors that repair can still
+/// bring.
 /// </remarks>
 internal sealed class GroupDelivery(GroupScope group)
 {
@@ -27,14 +28,6 @@ internal sealed class GroupDelivery(GroupScope group)
     /// <summary>Gets when <see cref="Advance"/> is due.</summary>
     public MonotonicTime Next =>
         _gaps.TryPeek(out Gap oldest) ? oldest.Since + group.Settings.Retention : MonotonicTime.Never;
-
-    /// <summary>Gets since when the oldest gap is known; <see cref="MonotonicTime.Never"/> if there is none.</summary>
-    public MonotonicTime OldestGap => _gaps.TryPeek(out Gap oldest) ? oldest.Since : MonotonicTime.Never;
-
-    /// <summary>Returns the origins of which rumors have been missing for some time, apart from history.</summary>
-    public IEnumerable<OriginLog> FindMissingFor(TimeSpan time, MonotonicTime now) =>
-        _gaps.TakeWhile(gap => now - gap.Since >= time).Where(static gap => gap.IsOpen && gap.Last > gap.Log.History)
-            .Select(static gap => gap.Log);
 
     /// <summary>Sets the order for the rumors that arrive from now on.</summary>
     public void Configure(GroupGossipOptions options) => _order = options.Order;
@@ -149,7 +142,13 @@ internal sealed class GroupDelivery(GroupScope group)
     {
         while (_gaps.TryPeek(out Gap oldest) && (!oldest.IsOpen || Next <= now))
         {
-            GiveUp(_gaps.Dequeue().Log, oldest.Last);
+            _gaps.Dequeue();
+            bool mayBeKept = oldest.IsOpen && oldest.Round < QueuedStreams.Patience;
+            GiveUp(oldest.Log, mayBeKept ? Math.Min(oldest.Last, group.FindDispensable(oldest.Log, now)) : oldest.Last);
+            if (oldest.IsOpen)
+            {
+                _gaps.Enqueue(oldest with { Since = now, Round = oldest.Round + 1 });
+            }
         }
     }
 
@@ -181,8 +180,8 @@ internal sealed class GroupDelivery(GroupScope group)
         _lost.Clear();
     }
 
-    /// <summary>Missing rumors up to a number, and when they were known to exist.</summary>
-    private readonly record struct Gap(OriginLog Log, ulong Last, MonotonicTime Since)
+    /// <summary>Missing rumors up to a number, and since when their time limit runs, for which time.</summary>
+    private readonly record struct Gap(OriginLog Log, ulong Last, MonotonicTime Since, int Round = 1)
     {
         public bool IsOpen => Last > Log.Window.Floor;
     }

@@ -40,6 +40,7 @@ internal sealed class MemberReceipts(GroupScope group)
 
     private readonly RumorStore _store = group.Store;
     private ulong _requested;
+    private MonotonicTime _remindedAt;
     private int _awaited;
     private int _congestedChecks;
     private int _unansweredChecks;
@@ -52,6 +53,9 @@ internal sealed class MemberReceipts(GroupScope group)
 
     /// <summary>Gets the number that all awaited members but the slow ones have confirmed.</summary>
     public ulong ConfirmedByPrompt { get; private set; }
+
+    /// <summary>Gets how many awaited members have not confirmed all that half of them have.</summary>
+    public int Trailing { get; private set; }
 
     /// <summary>Gets the highest number that any member has confirmed.</summary>
     public ulong ConfirmedByAny { get; private set; }
@@ -78,16 +82,19 @@ internal sealed class MemberReceipts(GroupScope group)
 
     /// <summary>Requests receipts from all members that give them.</summary>
     /// <param name="before">The end of the step before. A new member owes nothing older.</param>
+    /// <param name="bytes">The bytes of the step.</param>
     /// <param name="now">The time.</param>
-    public void Request(ulong before, MonotonicTime now)
+    public void Request(ulong before, long bytes, MonotonicTime now)
     {
         for (int member = 0; member < Members.Count; member++)
         {
             ref StreamPeer peer = ref Members.StreamOf(member);
             peer.AdvancedAt = peer.Confirmed < _requested ? peer.AdvancedAt : now;
             peer.Confirmed = Members.GivesReceipts(member) ? peer.Confirmed ?? before : null;
+            peer.OwedBytes = peer.Confirmed is null ? 0 : (peer.Confirmed < _requested ? peer.OwedBytes : 0) + bytes;
         }
 
+        group.Node.Window.OnRequested(group.Peers);
         _requested = _store.Published;
         for (int member = 0; member < Members.Count; member++)
         {
@@ -142,11 +149,9 @@ internal sealed class MemberReceipts(GroupScope group)
         else if (receipt.Last > peer.Reached && receipt.Last <= _store.Published)
         {
             (peer.Reached, peer.AdvancedAt) = (receipt.Last, now);
-            peer.Confirmed = receipt.Last > peer.Confirmed ? receipt.Last : peer.Confirmed;
-
-            // Behind a full link, a member never keeps up.
-            peer.IsLeftBehind = peer.IsLeftBehind && now - peer.KeepsUpSince < s_probation && !group.Node.Holds.AreSeveral(now);
-            group.Node.Holds.OnConfirmed(Members[member].Id, now);
+            Confirm(member, receipt.Last, now);
+            peer.IsLeftBehind = peer.IsLeftBehind && now - peer.KeepsUpSince < s_probation;
+            group.Node.Confirming.Mark(Members[member].Id, now);
             ConfirmedByAny = Math.Max(ConfirmedByAny, receipt.Last);
             if (peer.Confirmed >= ConfirmedByHalf)
             {
@@ -169,6 +174,40 @@ internal sealed class MemberReceipts(GroupScope group)
     public bool KeepsUp(int member, MonotonicTime now) =>
         Members.StreamOf(member) is { IsAwaited: true, SilentChecks: < FirstReminder } peer && now >= peer.SlowUntil
         && !Members.IsSuspected(member);
+
+    /// <summary>Returns whether a member that is still heard has not confirmed a rumor.</summary>
+    public bool IsOwed(ulong sequence, MonotonicTime now)
+    {
+        for (int member = 0; member < Members.Count; member++)
+        {
+            if (IsOwedBy(member, sequence, now))
+            {
+                return true;
+            }
+        }
+
+        return false;
+    }
+
+    /// <summary>Repeats the requests that have long been open. They may have been lost, and members trust only an origin that
+    /// they hear to keep its rumors.</summary>
+    public void RemindOfOld(MonotonicTime now)
+    {
+        TimeSpan pause = group.Settings.Retention / 4;
+        if (_requested == 0 || now - _remindedAt < pause)
+        {
+            return;
+        }
+
+        _remindedAt = now;
+        for (int member = 0; member < Members.Count; member++)
+        {
+            if (IsOwedBy(member, _requested, now) && now - Members.StreamOf(member).AdvancedAt >= pause)
+            {
+                SendRequest(member, now);
+            }
+        }
+    }
 
     /// <summary>Returns whether half of the awaited members have confirmed a step, and one in each other zone, and
     /// remembers that.</summary>
@@ -193,7 +232,7 @@ internal sealed class MemberReceipts(GroupScope group)
             return false;
         }
 
-        (ConfirmedByHalf, _congestedChecks) = (last, 0);
+        (ConfirmedByHalf, Trailing, _congestedChecks) = (last, _awaited - confirming, 0);
         return true;
     }
 
@@ -203,6 +242,7 @@ internal sealed class MemberReceipts(GroupScope group)
         bool doAllConfirm = true;
         CanAnyConfirm = false;
         ConfirmedByPrompt = _requested;
+        Trailing = 0;
         (_awaited, ConfirmedByAll, _store.NeededAfter) = (0, _requested, ulong.MaxValue);
         for (int member = 0; member < Members.Count; member++)
         {
@@ -218,6 +258,7 @@ internal sealed class MemberReceipts(GroupScope group)
             {
                 ConfirmedByAll = Math.Min(ConfirmedByAll, confirmed);
                 _awaited++;
+                Trailing += confirmed < ConfirmedByHalf ? 1 : 0;
                 if (now >= peer.SlowUntil)
                 {
                     ConfirmedByPrompt = Math.Min(ConfirmedByPrompt, confirmed);
@@ -312,7 +353,7 @@ internal sealed class MemberReceipts(GroupScope group)
 
             if (behindLink > 1 && MayBeBehindLink(member, now))
             {
-                peer.SlowUntil = MonotonicTime.Max(peer.SlowUntil, now + LinkHolds.LongestPause);
+                peer.SlowUntil = MonotonicTime.Max(peer.SlowUntil, now + SharedWindow.LongestPause);
             }
             else
             {
@@ -326,9 +367,11 @@ internal sealed class MemberReceipts(GroupScope group)
     {
         for (int member = 0; member < Members.Count; member++)
         {
-            Members.StreamOf(member).Confirmed = null;
+            ref StreamPeer peer = ref Members.StreamOf(member);
+            (peer.Confirmed, peer.OwedBytes) = (null, 0);
         }
 
+        group.Node.Window.Remove(group.Peers);
         (IsAnySilent, _store.NeededAfter) = (false, ulong.MaxValue);
     }
 
@@ -337,7 +380,27 @@ internal sealed class MemberReceipts(GroupScope group)
     private static bool IsSilent(in StreamPeer peer, MonotonicTime now) =>
         peer.SilentChecks - peer.HeardAtCheck >= SilentChecks || now - peer.AdvancedAt >= s_longestWait;
 
-    /// <summary>Returns whether a member trails the others, but is at work in any group, or has not had the time to
+    private bool IsOwedBy(int member, ulong sequence, MonotonicTime now) =>
+        Members.StreamOf(member) is { KnowsStreams: true } peer && peer.Confirmed < Math.Min(sequence, _requested)
+        && (now - peer.AdvancedAt) / QueuedStreams.Patience < group.Settings.Retention
+        && group.IsInTouch(Members[member].Id, now);
+
+    private void Confirm(int member, ulong last, MonotonicTime now)
+    {
+        ref StreamPeer peer = ref Members.StreamOf(member);
+        if (peer.Confirmed is not { } before)
+        {
+            return;
+        }
+
+        peer.Confirmed = Math.Max(before, last);
+        long bytes = last >= _requested ? peer.OwedBytes
+            : (long)(peer.OwedBytes * ((double)(peer.Confirmed.Value - before) / Math.Max(1, _requested - before)));
+        peer.OwedBytes -= bytes;
+        group.Node.Window.OnConfirmed(Members[member].Id, bytes, now);
+    }
+
+    /// <summary>Returns whether a member trails the others, but is still heard, or has not had the time to
     /// show that.</summary>
     private bool MayBeBehindLink(int member, MonotonicTime now)
     {
@@ -348,8 +411,8 @@ internal sealed class MemberReceipts(GroupScope group)
             return false;
         }
 
-        return group.Node.Holds.IsAtWork(Members[member].Id, within: LinkHolds.LongestPause, now)
-            || (standstill < LinkHolds.LongestPause && !Members.IsSuspected(member));
+        return (peer.KnowsStreams && group.Node.Heard.Contains(Members[member].Id, SharedWindow.LongestPause, now))
+            || (standstill < SharedWindow.LongestPause && !Members.IsSuspected(member));
     }
 
     private bool IsAnyBehindItsLink(ZoneMap zones, ulong last, MonotonicTime now) =>

@@ -24,15 +24,10 @@ internal sealed class OwedReceipts
     /// <summary>Gets the time of the latest request; null if the origin has only sent a query.</summary>
     public MonotonicTime? RequestedAt { get; private set; }
 
-    /// <summary>Gets the number after which the origin keeps its rumors for this node, as of the latest
-    /// request.</summary>
-    public ulong KeptAfter { get; private set; }
-
     /// <summary>Adds a request.</summary>
     public void Add(ReceiptRequest request, MonotonicTime now)
     {
         RequestedAt = now;
-        KeptAfter = request.After;
         _isProgressDue |= request.Last == _highest;
         _highest = Math.Max(_highest, request.Last);
         _complete = Math.Max(_complete, request.After);

@@ -2,8 +2,8 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups.Gossip;
 
-/// <summary>Holds a group's publications while this node's queues to its members are long, or
-/// members report long ones elsewhere on the way.</summary>
+/// <summary>Holds a group's publications while this node's queues to its members are long, or the
+/// <see cref="SharedWindow"/> is full.</summary>
 /// <remarks>A group's window sees only its own rumors. With many groups, or beside calls and channels, each window can be
 /// small while the queues hold more than the link carries in the time of the retention.</remarks>
 internal sealed class OwnQueues(GroupScope group)
@@ -29,10 +29,11 @@ internal sealed class OwnQueues(GroupScope group)
             return null;
         }
 
-        bool isLight = _published.IsLight(now);
+        double allowed = _published.IsLight(now) ? 2 : 1;
 
         // A light node has not filled the queues, and one member's would only keep its rumors from the others.
-        if (group.Node.Published.IsLight(now) || !(AreFull(allowed: isLight ? 2 : 1, now) || group.Node.Holds.AreSeveral(now)))
+        bool isFull = !group.Node.Published.IsLight(now) && AreFull(allowed, now);
+        if (!isFull && !(group.HasLinks && group.Node.Window.IsFull(group.Peers.Members, allowed, now)))
         {
             _checkAt = group.Node.Published.Total + UncheckedBytes;
             _heldSince = null;

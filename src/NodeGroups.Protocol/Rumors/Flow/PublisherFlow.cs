@@ -103,6 +103,12 @@ internal sealed class PublisherFlow(GroupScope group)
     /// <inheritdoc cref="MemberReceipts.KeepsUp"/>
     public bool KeepsUp(int member, MonotonicTime now) => _steps.KeepsUp(member, now);
 
+    /// <inheritdoc cref="MemberReceipts.IsOwed"/>
+    public bool IsOwed(ulong sequence, MonotonicTime now) => _steps.IsOwed(sequence, now);
+
+    /// <inheritdoc cref="MemberReceipts.RemindOfOld"/>
+    public void RemindOfOld(MonotonicTime now) => _steps.RemindOfOld(now);
+
     /// <inheritdoc cref="UnconfirmedSteps.OnHeard"/>
     public void OnHeard(NodeId peer) => _steps.OnHeard(peer);
 
@@ -112,15 +118,6 @@ internal sealed class PublisherFlow(GroupScope group)
     /// <summary>Sets, renews or releases the hold of a member, which may be this node.</summary>
     public void SetHold(NodeId member, HoldKind kind, MonotonicTime now)
     {
-        if (kind == HoldKind.Fetching && member != group.Peers.Self)
-        {
-            group.Node.Holds.OnReceived(member, now);
-        }
-        else if (kind == HoldKind.None)
-        {
-            group.Node.Holds.OnReleased(member);
-        }
-
         // What a member that was left behind still fetches may be gone, and must not stop the others again.
         bool isIgnored = kind == HoldKind.Fetching
             && group.Peers.Find(member) is >= 0 and int index && group.Peers.Members.StreamOf(index).IsLeftBehind;

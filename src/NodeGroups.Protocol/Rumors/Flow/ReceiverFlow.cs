@@ -5,8 +5,8 @@ namespace NodeGroups.Gossip;
 /// <summary>Tells the origins of rumors how fast they may publish: by receipts, and by holds.</summary>
 /// <remarks>This node holds all origins, itself included, while its readers are slow, and while it misses rumors that
 /// members may soon not retain any more. It holds a single origin while much waits behind that origin's large
-/// payloads, and while its rumors take seconds to get here.</remarks>
-internal sealed class ReceiverFlow(GroupScope group, PublisherFlow publisher, MissingRumors missing, GroupDelivery delivery)
+/// payloads.</remarks>
+internal sealed class ReceiverFlow(GroupScope group, PublisherFlow publisher, MissingRumors missing)
 {
     /// <summary>How often the hold for the same late rumor is renewed before this node abandons it.</summary>
     private const int RenewalsLimit = 6;
@@ -22,9 +22,6 @@ internal sealed class ReceiverFlow(GroupScope group, PublisherFlow publisher, Mi
     /// <summary>How long no late rumor holds anybody after one was abandoned: others may never come, either.</summary>
     private static readonly TimeSpan s_truce = 30 * PublisherFlow.HoldTime;
 
-    /// <summary>For how long a rumor may be missing before its origin gets one of the <see cref="LinkHolds"/>.</summary>
-    private static readonly TimeSpan s_longestGap = TimeSpan.FromSeconds(2);
-
     private static readonly TimeSpan s_pause = PublisherFlow.HoldTime / 4;
     private static readonly TimeSpan s_pauseIfLate = PublisherFlow.HoldTime / 40;
     private readonly GroupPeers _peers = group.Peers;
@@ -36,8 +33,6 @@ internal sealed class ReceiverFlow(GroupScope group, PublisherFlow publisher, Mi
         group.Store.FindOrigin(origin)?.Receipts?.RequestedAt is not null
         && !GroupSize.HasReceiptsOfNeighboursOnly(group.Peers.Members.Count);
 
-    private readonly HashSet<OriginLog> _overdue = [];
-    private MonotonicTime _renewal = MonotonicTime.Never;
     private HoldKind _holdOfReaders;
     private (TimeSpan Idle, MonotonicTime At)? _reading;
     private bool _isSlow;
@@ -47,10 +42,7 @@ internal sealed class ReceiverFlow(GroupScope group, PublisherFlow publisher, Mi
     private MonotonicTime _truceEnd = MonotonicTime.Zero;
 
     /// <summary>Gets when to renew the holds.</summary>
-    public MonotonicTime Next => _renewal.IsNever && HasLinks ? delivery.OldestGap + s_longestGap : _renewal;
-
-    /// <summary>Gets a value indicating whether links can be full. Those of simulated nodes without runs cannot.</summary>
-    private bool HasLinks => group.Node.Settings.RunBytes > 0;
+    public MonotonicTime Next { get; private set; } = MonotonicTime.Never;
 
     private HoldKind HoldOfAll => _isSlow ? _holdOfReaders : _isLate ? HoldKind.Fetching : HoldKind.None;
 
@@ -73,6 +65,7 @@ internal sealed class ReceiverFlow(GroupScope group, PublisherFlow publisher, Mi
         {
             _store.FixStart(log, request.After + 1);
             log.Confirmed = request.Confirmed;
+            log.KeptAfter = Math.Max(log.KeptAfter, request.After);
             log.Highest = Math.Max(log.Highest, request.Last);
             (log.Receipts ??= new OwedReceipts()).Add(request, now);
             SendReceipt(log);
@@ -97,7 +90,7 @@ internal sealed class ReceiverFlow(GroupScope group, PublisherFlow publisher, Mi
         if (hold != HoldKind.None && !(now - origin.HeldAt < (_isLate ? s_pauseIfLate : s_pause)))
         {
             origin.HeldAt = now;
-            _renewal = MonotonicTime.Min(_renewal, now + (PublisherFlow.HoldTime / 2));
+            Next = MonotonicTime.Min(Next, now + (PublisherFlow.HoldTime / 2));
             Send(origin, hold);
         }
     }
@@ -128,38 +121,11 @@ internal sealed class ReceiverFlow(GroupScope group, PublisherFlow publisher, Mi
     {
         _isSlow = false;
         _isLate = false;
-        _overdue.Clear();
-        _renewal = MonotonicTime.Never;
+        Next = MonotonicTime.Never;
     }
 
-    private HoldKind HoldOf(OriginLog origin)
-    {
-        if (!_isSlow && origin.Order?.BlockedShare >= BlockedShareWithoutHold)
-        {
-            return HoldKind.Full;
-        }
-
-        return !_isSlow && _overdue.Count > 0 && _overdue.Contains(origin) ? HoldKind.Fetching : HoldOfAll;
-    }
-
-    private void FindOverdue(MonotonicTime now)
-    {
-        if (_overdue.Count == 0 && !IsAnyGapOld(now))
-        {
-            return;
-        }
-
-        // A node that is late itself knows nothing about the link.
-        HashSet<OriginLog> overdue = group.Node.IsLate() ? [] : [.. delivery.FindMissingFor(s_longestGap, now)];
-        _overdue.UnionWith(overdue);
-        _overdue.RemoveWhere(origin => !group.Node.Holds.Renew(origin.Origin, _peers.Group, overdue.Contains(origin), now));
-        foreach (OriginLog origin in _overdue)
-        {
-            origin.HeldAt ??= now;
-        }
-    }
-
-    private bool IsAnyGapOld(MonotonicTime now) => HasLinks && delivery.OldestGap + s_longestGap <= now;
+    private HoldKind HoldOf(OriginLog origin) =>
+        !_isSlow && origin.Order?.BlockedShare >= BlockedShareWithoutHold ? HoldKind.Full : HoldOfAll;
 
     private bool IsAnyLate(MonotonicTime now)
     {
@@ -181,7 +147,6 @@ internal sealed class ReceiverFlow(GroupScope group, PublisherFlow publisher, Mi
             : HoldKind.Full;
         _isLate = IsAnyLate(now);
         _renewals = _isLate ? _renewals : 0;
-        FindOverdue(now);
         bool isHolding = HoldOfAll != HoldKind.None;
         publisher.SetHold(_peers.Self, HoldOfAll, now);
         foreach (OriginLog origin in _store.Origins)
@@ -195,7 +160,7 @@ internal sealed class ReceiverFlow(GroupScope group, PublisherFlow publisher, Mi
             }
         }
 
-        _renewal = isHolding || IsAnyGapOld(now) ? now + (PublisherFlow.HoldTime / 2) : MonotonicTime.Never;
+        Next = isHolding ? now + (PublisherFlow.HoldTime / 2) : MonotonicTime.Never;
     }
 
     private void SendReceipt(OriginLog log)

@@ -23,7 +23,8 @@ internal sealed class UnconfirmedSteps(GroupScope group)
     /// of others, and the rest is for the members that answer later than the first.</summary>
     private const double UncopiedRetention = 0.5;
 
-    /// <summary>What a member may owe before it has shown its rate: 16 seconds of a link of 1 Mbit/s.</summary>
+    /// <summary>What members may owe together before they have shown their rate. They may share a link, and this is 16
+    /// seconds of 1 Mbit/s.</summary>
     private const double UnprovenLagBytes = 2_000_000;
 
     /// <summary>Lets the rate grow, and lets the window see late receipts before the proven rate holds the
@@ -178,6 +179,12 @@ internal sealed class UnconfirmedSteps(GroupScope group)
     {
         TimeSpan lag = OldestOwed is { } oldest ? now - oldest.Requested : TimeSpan.Zero;
         _receipts.Receive(member, receipt, (int)(TimeSpan.Min(lag, s_longPatience) / CheckInterval), now);
+        if (_open is { } open && lag >= s_longestLag && now - open.At >= s_longestLag)
+        {
+            // Only what a member was asked to confirm is kept for it, and the stream may have ended.
+            EndStep(open, now);
+        }
+
         Update(now);
         if (!IsAllConfirmed)
         {
@@ -226,6 +233,12 @@ internal sealed class UnconfirmedSteps(GroupScope group)
 
     /// <inheritdoc cref="MemberReceipts.KeepsUp"/>
     public bool KeepsUp(int member, MonotonicTime now) => _receipts.KeepsUp(member, now);
+
+    /// <inheritdoc cref="MemberReceipts.IsOwed"/>
+    public bool IsOwed(ulong sequence, MonotonicTime now) => _receipts.IsOwed(sequence, now);
+
+    /// <inheritdoc cref="MemberReceipts.RemindOfOld"/>
+    public void RemindOfOld(MonotonicTime now) => _receipts.RemindOfOld(now);
 
     /// <inheritdoc cref="SendWindow.Shrink"/>
     public void ShrinkWindow(MonotonicTime until) => _window.Shrink(until);
@@ -298,7 +311,7 @@ internal sealed class UnconfirmedSteps(GroupScope group)
         Step step = new(_store.Published, start, _bytes, _published - confirmed.Amount, backlog, now);
         _underway.Enqueue(step);
         _uncopied.Enqueue(step);
-        _receipts.Request(start.Before, now);
+        _receipts.Request(start.Before, _bytes - start.Bytes, now);
         ScheduleCheck(now);
         Update(now);
     }
@@ -309,7 +322,7 @@ internal sealed class UnconfirmedSteps(GroupScope group)
         // too long for what it owes.
         if (OldestOwed is { } oldest && (_published - oldest.Start.Amount >= _ceiling
             || (HasWindow && now - oldest.Requested >= group.Settings.Retention / 3)
-            || (HasWindow && OwedBytes(oldest) >= Math.Max(UnprovenLagBytes, _bytesOfAll.Sum))))
+            || (HasWindow && OwedBytes(oldest) >= Math.Max(UnprovenLagBytes / Math.Max(1, _receipts.Trailing), _bytesOfAll.Sum))))
         {
             return true;
         }

@@ -55,6 +55,9 @@ internal sealed class OriginLog(NodeId origin, int windowSize)
     /// <summary>Gets or sets the number up to which no member needs rumors any more, as receipts have shown.</summary>
     public ulong Confirmed { get; set; }
 
+    /// <summary>Gets or sets the number up to which the origin has said that it keeps nothing for this node.</summary>
+    public ulong KeptAfter { get; set; }
+
     /// <summary>Gets or sets the receipts that the origin has requested; null if it never has.</summary>
     public OwedReceipts? Receipts { get; set; }
 

@@ -25,7 +25,7 @@ internal sealed class RumorStore(GossipSettings settings, GroupPeers peers, Pred
     /// than such that are filled again.</summary>
     private readonly Stack<StoredRun> _free = new();
 
-    /// <summary>Rumors of this node that were not displaced in their turn; see <see cref="NeededAfter"/>. They are
+    /// <summary>Rumors of this node that were not removed in their turn; see <see cref="NeededAfter"/>. They are
     /// stored one by one.</summary>
     private readonly Queue<StoredRun> _needed = new();
 
@@ -40,6 +40,9 @@ internal sealed class RumorStore(GossipSettings settings, GroupPeers peers, Pred
     /// <summary>Gets or sets the number after which members may still need this node's rumors. These are displaced
     /// last, as long as they take at most half of the room.</summary>
     public ulong NeededAfter { get; set; } = ulong.MaxValue;
+
+    /// <summary>Gets or sets the test for such a rumor that a member is still fetching. It does not expire.</summary>
+    public Func<ulong, MonotonicTime, bool> IsOwed { get; set; } = static (_, _) => false;
 
     /// <summary>Gets when <see cref="Expire"/> has origins to forget.</summary>
     public MonotonicTime NextForgetting { get; private set; } = MonotonicTime.Never;
@@ -195,14 +198,22 @@ internal sealed class RumorStore(GossipSettings settings, GroupPeers peers, Pred
     /// <summary>Removes the rumors older than the retention, and the origins that have been gone for long.</summary>
     public void Expire(MonotonicTime now)
     {
-        while (_needed.TryPeek(out StoredRun? needed) && needed.AgeAt(now) >= settings.Retention)
+        while (_needed.TryPeek(out StoredRun? needed) && needed.AgeAt(now) >= settings.Retention
+            && !IsOwed(needed.Sequence, now))
         {
             Remove(TakeNeeded());
         }
 
         while (_order.Oldest is { } oldest && oldest.AgeAt(now) >= settings.Retention)
         {
-            Remove(_order.TakeOldest());
+            if (IsNeeded(oldest) && IsOwed(oldest.Sequence, now))
+            {
+                SetAside(_order.TakeOldest());
+            }
+            else
+            {
+                Remove(_order.TakeOldest());
+            }
         }
 
         if (NextForgetting <= now)
@@ -274,15 +285,22 @@ internal sealed class RumorStore(GossipSettings settings, GroupPeers peers, Pred
         {
             RemoveFirst(oldest, surplus);
         }
-        else if (oldest.Sequence > NeededAfter && oldest.Origin.Origin == peers.Self)
+        else if (IsNeeded(oldest))
         {
-            _needed.Enqueue(_order.TakeOldest());
-            _neededShare += ShareOf(oldest.BytesOf(oldest.Sequence, 1));
+            SetAside(_order.TakeOldest());
         }
         else
         {
             Remove(_order.TakeOldest(), isInUse: oldest == latest);
         }
+    }
+
+    private bool IsNeeded(StoredRun run) => run.Sequence > NeededAfter && run.Origin.Origin == peers.Self;
+
+    private void SetAside(StoredRun run)
+    {
+        _needed.Enqueue(run);
+        _neededShare += ShareOf(run.BytesOf(run.Sequence, 1));
     }
 
     private StoredRun TakeNeeded()
