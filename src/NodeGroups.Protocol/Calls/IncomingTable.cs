@@ -72,10 +72,14 @@ internal sealed class IncomingTable(MachineSettings settings, NodeCounters count
         if (Find(from.Id)?.Find(cancel.CallId) is { } invocation)
         {
             Stop(invocation);
+            return;
         }
-        else
+
+        counters.CallsDropped++;
+        if (settings.ReadQueue?.Invoke(from.Address) is { OfShort: >= 1 })
         {
-            counters.CallsDropped++;
+            // The reply may still wait in this long queue, which drops it for a refusal.
+            effects.Send(from, new CallReply(cancel.CallId, CallResult.Refused, "", default));
         }
     }
 

@@ -2,34 +2,40 @@ using System.Buffers.Binary;
 
 namespace NodeGroups.Protocol;
 
-/// <summary>Tells a call from all others that a node sends to one address.</summary>
+/// <summary>Tells a request or reply from all others that a node sends to one address.</summary>
 /// <param name="Receiver">The receiver's id, as the frame has it.</param>
 /// <param name="CallId">The call's number.</param>
-internal readonly record struct CallKey(UInt128 Receiver, ulong CallId)
+/// <param name="IsReply">Whether the receiver has made the call.</param>
+internal readonly record struct CallKey(UInt128 Receiver, ulong CallId, bool IsReply)
 {
     private const int TagPlace = 10;
     private const int ReceiverPlace = 12;
 
-    /// <summary>Reads the call of a request or a cancellation, without decoding the rest.</summary>
-    /// <returns>Null if the frame has another tag.</returns>
-    public static CallKey? Of(ReadOnlySpan<byte> frame, MessageTag tag)
+    /// <summary>Reads the call of a frame, without decoding the rest.</summary>
+    /// <param name="frame">The frame.</param>
+    /// <param name="withdraws">Whether it makes an earlier frame of that call needless. A cancellation does so for the
+    /// request, and a refusal for the reply.</param>
+    /// <returns>Null if the frame belongs to no call.</returns>
+    public static CallKey? Of(ReadOnlySpan<byte> frame, out bool withdraws)
     {
-        if (frame.Length <= FrameHeader.Size || frame[TagPlace] != (byte)tag)
+        withdraws = false;
+        if (frame.Length <= FrameHeader.Size
+            || (MessageTag)frame[TagPlace] is not ((MessageTag.CallRequest or MessageTag.CallReply or MessageTag.CallCancel) and var tag))
         {
             return null;
         }
 
+        ReadOnlySpan<byte> body = frame[FrameHeader.Size..];
         ulong callId = 0;
-        int shift = 0;
-        foreach (byte part in frame[FrameHeader.Size..Math.Min(frame.Length, FrameHeader.Size + WireLimits.VarintBytes)])
+        for (int i = 0; i < Math.Min(body.Length, WireLimits.VarintBytes); i++)
         {
-            callId |= (ulong)(part & 0x7F) << shift;
-            if (part < 0x80)
+            callId |= (ulong)(body[i] & 0x7F) << (7 * i);
+            if (body[i] < 0x80)
             {
-                return new CallKey(BinaryPrimitives.ReadUInt128LittleEndian(frame[ReceiverPlace..]), callId);
+                bool isReply = tag == MessageTag.CallReply;
+                withdraws = isReply ? body[(i + 1)..] is [(byte)CallResult.Refused, ..] : tag == MessageTag.CallCancel;
+                return new CallKey(BinaryPrimitives.ReadUInt128LittleEndian(frame[ReceiverPlace..]), callId, isReply);
             }
-
-            shift += 7;
         }
 
         return null;

@@ -10,7 +10,7 @@ internal sealed class SendQueue(TransportLimits limits, TransportCounters counte
     private readonly SendLane _bulk = new(limits.SendQueueBytes);
     private readonly SendWaiters _waiters = new();
     private readonly QueueMeter _meter = new(limits.SendQueueBytes, clock);
-    private AbandonedRequests? _abandoned;
+    private AbandonedCalls? _abandoned;
 
     public bool IsEmpty => _membership.Bytes + _bulk.Bytes == 0;
 
@@ -27,9 +27,9 @@ internal sealed class SendQueue(TransportLimits limits, TransportCounters counte
             return _membership.TryAdd(frame);
         }
 
-        if (HasBulk && CallKey.Of(frame, MessageTag.CallCancel) is { } ended)
+        if (HasBulk && CallKey.Of(frame, out bool withdraws) is { } ended && withdraws)
         {
-            (_abandoned ??= new AbandonedRequests()).Add(ended);
+            (_abandoned ??= new AbandonedCalls()).Add(ended);
         }
 
         return _waiters.IsEmpty && _bulk.TryAdd(frame);
@@ -56,7 +56,7 @@ internal sealed class SendQueue(TransportLimits limits, TransportCounters counte
         _membership.MoveTo(other._membership);
         _bulk.MoveTo(other._bulk);
         _waiters.MoveTo(other._waiters);
-        _abandoned?.MoveTo(other._abandoned ??= new AbandonedRequests());
+        _abandoned?.MoveTo(other._abandoned ??= new AbandonedCalls());
         other._waiters.Admit(other._bulk);
     }
 

@@ -3,11 +3,11 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups.Transport;
 
-/// <summary>The calls that have ended while their requests may still wait in a <see cref="SendQueue"/>. Sent all the same,
-/// those would run for nobody, and hold up the calls that follow.</summary>
-/// <remarks>Each such call sends a cancellation through the same queue. So no request needs a timer or a record, and a
-/// wrapper of the transport needs no further method.</remarks>
-internal sealed class AbandonedRequests
+/// <summary>The calls that have ended while their requests or replies may still wait in a <see cref="SendQueue"/>. Sent all
+/// the same, those would be of use to nobody, and hold up the calls that follow.</summary>
+/// <remarks>Each such call sends a cancellation or a refusal through the same queue. So no frame needs a timer or a record,
+/// and a wrapper of the transport needs no further method.</remarks>
+internal sealed class AbandonedCalls
 {
     /// <summary>More than a full queue has requests worth the search. It bounds the calls whose cancellation was
     /// dropped.</summary>
@@ -25,9 +25,9 @@ internal sealed class AbandonedRequests
         }
     }
 
-    public void MoveTo(AbandonedRequests other) => other._calls.UnionWith(_calls);
+    public void MoveTo(AbandonedCalls other) => other._calls.UnionWith(_calls);
 
-    /// <summary>Removes their requests from a chunk, and moves the other frames up.</summary>
+    /// <summary>Removes their requests and replies from a chunk, and moves the other frames up.</summary>
     public SendChunk RemoveFrom(SendChunk chunk)
     {
         int kept = 0;
@@ -36,14 +36,14 @@ internal sealed class AbandonedRequests
         {
             Span<byte> frame = rest[..BinaryPrimitives.ReadInt32LittleEndian(rest)];
             rest = rest[frame.Length..];
-            if (CallKey.Of(frame, MessageTag.CallRequest) is { } requested && _calls.Contains(requested))
+            CallKey? call = CallKey.Of(frame, out bool withdraws);
+            if (withdraws)
+            {
+                _calls.Remove(call!.Value);
+            }
+            else if (call is not null && _calls.Contains(call.Value))
             {
                 continue;
-            }
-
-            if (CallKey.Of(frame, MessageTag.CallCancel) is { } cancelled)
-            {
-                _calls.Remove(cancelled);
             }
 
             frame.CopyTo(chunk.Buffer.AsSpan(kept));
