@@ -199,6 +199,21 @@ internal sealed class ZoneTests
             Assert.That((await prices[0].SetAsync("tea", 0)).IsCopied, "a neighbour confirms instead");
         });
 
+    [Test]
+    public Task Write_should_wait_for_a_zone_whose_link_is_slow() => TestCluster.RunAsync(1, static async cluster =>
+    {
+        Listener[] all = await StartAsync(cluster, ["a", "a", "a", "a", "b", "b"]);
+        ISharedValues<int>[] prices = await Task.WhenAll(all.Select(static one => one.Group.GetValuesAsync(s_prices).AsTask()));
+        await cluster.DelayAsync(Seconds(20));
+        cluster.LinkBetween("a", "b").Delay = Seconds(0.35);
+
+        for (int price = 1; price <= 30; price++)
+        {
+            Assert.That((await prices[0].SetAsync("tea", price)).IsCopied);
+            Assert.That(prices[4..].Max(static far => far.GetValueOrDefault("tea", 0)), Is.EqualTo(price));
+        }
+    });
+
     private static async Task<Listener[]> StartAsync(TestCluster cluster, IEnumerable<string?> zones)
     {
         List<Listener> all = [];

@@ -8,8 +8,8 @@ namespace NodeGroups.Values;
 internal readonly record struct WriteOutcome(WriteResult Result, WriteResult Possible);
 
 /// <summary>Waits until another member has a write of this node, and a disk.</summary>
-/// <remarks>One member is called at a time, and one in another zone first. Another follows if it fails or is slow, or if
-/// it cannot store the write and neither can this node.</remarks>
+/// <remarks>One member is called at a time. Another follows if it fails or is slow, or if it cannot store the write and
+/// neither can this node. Those in other zones come first, and only the last try turns to this node's own.</remarks>
 internal sealed class WriteConfirmation(ValuePeers peers, ValueCopy copy, ValueEntry entry)
 {
     private static readonly TimeSpan s_limit = TimeSpan.FromSeconds(2);
@@ -18,6 +18,7 @@ internal sealed class WriteConfirmation(ValuePeers peers, ValueCopy copy, ValueE
 
     private readonly NodeContext _context = peers.Context;
     private readonly List<Attempt> _attempts = [];
+    private List<Member> _far = [];
     private bool _isCopied;
     private bool _isStored;
 
@@ -28,8 +29,9 @@ internal sealed class WriteConfirmation(ValuePeers peers, ValueCopy copy, ValueE
         TimeProvider time = _context.Options.TimeProvider;
         long started = time.GetTimestamp();
         List<Member> members = peers.Choose(prefersConnected: true);
+        _far = FindInOtherZones(members);
         List<Member> unasked =
-            [.. members.OrderBy(member => !IsPromptInOtherZone(member)).ThenBy(member => !hasStore && !IsLikelyToStore(member))];
+            [.. members.OrderBy(member => !_far.Contains(member)).ThenBy(member => !hasStore && !IsLikelyToStore(member))];
         if (hasStore)
         {
             _attempts.Add(new Attempt(StoreHereAsync(), CanCopy: false, CanStore: true));
@@ -39,7 +41,7 @@ internal sealed class WriteConfirmation(ValuePeers peers, ValueCopy copy, ValueE
         bool isLate = false;
         for (TimeSpan left = s_limit; left.TotalMilliseconds >= 1; left = s_limit - time.GetElapsedTime(started))
         {
-            CallNext(unasked, isLate);
+            CallNext(unasked, isLate, isLastTry: left <= s_patience);
             if (_attempts.Count == 0)
             {
                 break;
@@ -62,22 +64,37 @@ internal sealed class WriteConfirmation(ValuePeers peers, ValueCopy copy, ValueE
 
     private static bool IsLikelyToStore(Member member) => Stores(member) && member.Status == MemberStatus.Alive;
 
-    /// <summary>Returns whether a member's copy would outlast this node's zone, and is likely to come in time.</summary>
-    private bool IsPromptInOtherZone(Member member) =>
-        _context.Options.Zone is { } own && member.Zone is { } zone && zone != own
-        && MemberOrder.RankOf(member, _context.Runtime) == 0;
+    /// <summary>Finds the members whose copy would outlast this node's zone, and may come in time. A single slow one is
+    /// passed over as sick. If several are slow and none is prompt, the link to them is full.</summary>
+    private List<Member> FindInOtherZones(List<Member> members)
+    {
+        List<Member> far = members.FindAll(member =>
+            _context.Options.Zone is { } own && member.Zone is { } zone && zone != own && member.Status == MemberStatus.Alive);
+        List<Member> prompt = far.FindAll(member => !_context.Runtime.IsSlow(member.Id));
+        return prompt.Count == 0 && far.Count > 1 ? far : prompt;
+    }
+
+    private Member? ChooseForCopy(List<Member> unasked, bool isLastTry)
+    {
+        if (isLastTry)
+        {
+            return unasked.Find(member => !_far.Contains(member)) ?? unasked.FirstOrDefault();
+        }
+
+        return _attempts.Exists(static attempt => attempt.IsFar) ? unasked.Find(_far.Contains) : unasked.FirstOrDefault();
+    }
 
     /// <summary>Calls a member that can give what no running attempt will, or what they are late with.</summary>
-    private void CallNext(List<Member> unasked, bool isLate)
+    private void CallNext(List<Member> unasked, bool isLate, bool isLastTry)
     {
         bool lacksCopy = !_isCopied && (isLate || !_attempts.Exists(static attempt => attempt.CanCopy));
         bool lacksStore = !_isStored && (isLate || !_attempts.Exists(static attempt => attempt.CanStore));
-        if (unasked.Find(member => lacksCopy || (lacksStore && Stores(member))) is { } next)
+        if ((lacksCopy ? ChooseForCopy(unasked, isLastTry) : unasked.Find(member => lacksStore && Stores(member))) is { } next)
         {
             unasked.Remove(next);
             Task<MergeReply?> reply =
                 peers.CallAsync(next, ValueMethods.Merge, new MergeRequest(copy.Group, [entry]), s_options);
-            _attempts.Add(new Attempt(reply, CanCopy: true, Stores(next)));
+            _attempts.Add(new Attempt(reply, CanCopy: true, Stores(next), IsFar: _far.Contains(next)));
         }
     }
 
@@ -102,5 +119,5 @@ internal sealed class WriteConfirmation(ValuePeers peers, ValueCopy copy, ValueE
         return new MergeReply(IsKept: false, await copy.FlushAsync().ConfigureAwait(false), HasChanged: false);
     }
 
-    private sealed record Attempt(Task<MergeReply?> Reply, bool CanCopy, bool CanStore);
+    private sealed record Attempt(Task<MergeReply?> Reply, bool CanCopy, bool CanStore, bool IsFar = false);
 }
