@@ -32,6 +32,9 @@ internal sealed record GossipNode(
     /// <summary>Gets the limit of what all groups have under way.</summary>
     public SharedWindow Window => field ??= new SharedWindow(Heard);
 
+    /// <summary>Gets or sets the group that has waited longest for room, if it still waits.</summary>
+    public OwnQueues? LongestHeld { get; set; }
+
     /// <summary>Gets the peers that have sent this node anything lately.</summary>
     public RecentPeers Heard { get; } = new(TimeSpan.Max(Settings.Gossip.Retention, SharedWindow.LongestPause));
 

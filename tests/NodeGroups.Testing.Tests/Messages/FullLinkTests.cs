@@ -56,6 +56,28 @@ internal sealed class FullLinkTests
             Assert.That(rest, Is.LessThan(Seconds(25)));
         });
 
+    [Test]
+    [Sweep]
+    public Task Groups_should_take_turns_at_a_full_link() => TestCluster.RunAsync(1, static async cluster =>
+    {
+        Listener[][] byGroup = await StartAsync(cluster, groups: 20, ["near", "near", "near", "far", "far"]);
+        cluster.LinkBetween("near", "far").Limit = 250_000;
+        TimeSpan end = cluster.Elapsed + Seconds(60);
+
+        TimeSpan[] longest = await Task.WhenAll(byGroup.Select(async members =>
+        {
+            List<TimeSpan> waits = [];
+            while (cluster.Elapsed < end)
+            {
+                waits.Add(await cluster.MeasureAsync(() => members[0].PublishAsync(count: 1, bytes: 20_000)));
+            }
+
+            return waits.Max();
+        }));
+
+        Assert.That(longest.Max(), Is.LessThan(Seconds(15)), "one message of each group needs 3 seconds");
+    });
+
     /// <summary>The far member needs many times the retention for what the publisher may send ahead.</summary>
     [TestCase(1, 35, 60_000)]
     [TestCase(3, 15, 200_000)]

@@ -11,12 +11,22 @@ internal sealed class OwnQueues(GroupScope group)
     /// <summary>What the node may publish before a group reads the queues again.</summary>
     private const int UncheckedBytes = 16 * 1024;
 
+    /// <summary>A group of larger rumors is not light merely because it has waited for long.</summary>
+    private const int LargestLightRumor = 8 * 1024;
+
+    /// <summary>A group that has not looked again by then waits for something else, or has nothing to publish any more.</summary>
+    private static readonly TimeSpan s_lateLook = TimeSpan.FromMilliseconds(50);
+
     private readonly PublishedBytes _published = new();
+    private int _latestBytes;
     private long _checkAt;
-    private MonotonicTime? _heldSince;
+
+    /// <summary>The present wait; null if there is none.</summary>
+    private (MonotonicTime Since, MonotonicTime NextLook)? _wait;
 
     public void OnPublished(int payloadBytes)
     {
+        _latestBytes = payloadBytes;
         _published.Add(payloadBytes);
         group.Node.Published.Add(payloadBytes);
     }
@@ -29,19 +39,39 @@ internal sealed class OwnQueues(GroupScope group)
             return null;
         }
 
-        double allowed = _published.IsLight(now) ? 2 : 1;
-
-        // A light node has not filled the queues, and one member's would only keep its rumors from the others.
-        bool isFull = !group.Node.Published.IsLight(now) && AreFull(allowed, now);
-        if (!isFull && !(group.HasLinks && group.Node.Window.IsFull(group.Peers.Members, allowed, now)))
+        if (!IsFull(now) && !MustYield(now))
         {
             _checkAt = group.Node.Published.Total + UncheckedBytes;
-            _heldSince = null;
+            _wait = null;
             return null;
         }
 
-        _heldSince ??= now;
-        return now + Polling.PauseAfter(now - _heldSince.Value);
+        MonotonicTime since = _wait?.Since ?? now;
+        _wait = (since, now + Polling.PauseAfter(now - since));
+        if (!(group.Node.LongestHeld?.FindWaited(now) >= now - since))
+        {
+            group.Node.LongestHeld = this;
+        }
+
+        return _wait.Value.NextLook;
+    }
+
+    private bool IsLight(MonotonicTime now) => _latestBytes <= LargestLightRumor && _published.IsLight(now);
+
+    private TimeSpan? FindWaited(MonotonicTime now) => _wait is { } wait && now - wait.NextLook < s_lateLook ? now - wait.Since : null;
+
+    /// <summary>Returns whether the room is for a group that has waited more than twice as long. Otherwise the group whose
+    /// receipt has made the room would always take it.</summary>
+    private bool MustYield(MonotonicTime now) => group.Node.LongestHeld is { } other
+        && other.FindWaited(now) > 2 * (now - (_wait?.Since ?? now)) && !IsLight(now) && !other.IsFull(now);
+
+    private bool IsFull(MonotonicTime now)
+    {
+        double allowed = IsLight(now) ? 2 : 1;
+
+        // A light node has not filled the queues, and one member's would only keep its rumors from the others.
+        return (!group.Node.Published.IsLight(now) && AreFull(allowed, now))
+            || (group.HasLinks && group.Node.Window.IsFull(group.Peers.Members, allowed, now));
     }
 
     /// <summary>Returns whether most queues are long, or some are about to cost their members rumors.</summary>
