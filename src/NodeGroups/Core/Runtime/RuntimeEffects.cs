@@ -100,7 +100,11 @@ internal sealed class RuntimeEffects(
 
     public void DeliverRun(RumorRun run)
     {
-        if (run.First.Kind != RumorKind.Message || !subscriptions.TryDeliver(run))
+        if (run.First.Kind == RumorKind.Message)
+        {
+            subscriptions.Deliver(run);
+        }
+        else
         {
             Array.ForEach(run.ToMessages(), DeliverRumor);
         }

@@ -9,65 +9,70 @@ namespace NodeGroups.Runtime;
 /// one.</remarks>
 internal sealed class EarlyRumors(GossipSettings settings, TimeProvider timeProvider)
 {
-    private readonly LinkedList<Kept> _rumors = [];
+    /// <summary>A run expires as a whole, so its rumors have to be of about one age.</summary>
+    private static readonly TimeSpan s_longestRun = TimeSpan.FromMilliseconds(10);
+
+    private static readonly Comparer<KeptTopic> s_largestFirst = Comparer<KeptTopic>.Create(static (one, other) =>
+        one.Share != other.Share ? other.Share.CompareTo(one.Share) : one.Oldest.Arrival.CompareTo(other.Oldest.Arrival));
+
+    private readonly LinkedList<KeptRun> _runs = [];
     private readonly Dictionary<TopicKey, KeptTopic> _topics = [];
 
-    /// <summary>The topics, from the largest to the smallest. Among equals, the one with the oldest rumor is
-    /// first.</summary>
-    private readonly SortedSet<KeptTopic> _bySize = new(Comparer<KeptTopic>.Create(static (one, other) =>
-        one.Share != other.Share ? other.Share.CompareTo(one.Share) : one.Oldest.CompareTo(other.Oldest)));
+    /// <summary>The topics but <see cref="_changing"/>, from the largest to the smallest. Among equals, the one with the
+    /// oldest rumor is first.</summary>
+    private readonly SortedSet<KeptTopic> _bySize = new(s_largestFirst);
 
     private readonly EvictionCounts _evictions = new(settings, timeProvider);
+
+    /// <summary>The topic that has changed last. A stream would otherwise be sorted in for each rumor.</summary>
+    private KeptTopic? _changing;
     private long _bytes;
     private long _arrivals;
 
-    public int Count => _rumors.Count;
+    public int Count { get; private set; }
 
     /// <summary>Gets whether nothing is left that could expire.</summary>
-    public bool IsEmpty => _rumors.Count == 0 && _evictions.IsEmpty;
+    public bool IsEmpty => Count == 0 && _evictions.IsEmpty;
 
     /// <summary>Adds a rumor, and evicts from the largest topics what is beyond the limits.</summary>
     public void Add(RumorMessage rumor)
     {
         Expire();
-        TopicKey key = TopicKey.Of(rumor);
-        if (_topics.TryGetValue(key, out KeptTopic? topic))
+        long now = timeProvider.GetTimestamp();
+        KeptTopic topic = GetTopic(TopicKey.Of(rumor));
+        if (!TryContinue(topic, rumor, rumor.Sequence, rumor.Payload.Span, now))
         {
-            _bySize.Remove(topic);
-        }
-        else
-        {
-            _topics.Add(key, topic = new KeptTopic(key));
+            StartRun(topic, rumor, now);
         }
 
-        topic.Rumors.Enqueue(_rumors.AddLast(new Kept(rumor, timeProvider.GetTimestamp(), ++_arrivals)));
-        topic.Bytes += rumor.Payload.Length;
-        _bytes += rumor.Payload.Length;
-        Rank(topic);
-        while (_rumors.Count > settings.RetainedRumorsLimit || _bytes > settings.RetainedBytesLimit)
+        EvictSurplus();
+    }
+
+    /// <summary>Adds a copy of each rumor of a run, like <see cref="Add(RumorMessage)"/>.</summary>
+    public void Add(RumorRun run)
+    {
+        Expire();
+        long now = timeProvider.GetTimestamp();
+        KeptTopic topic = GetTopic(TopicKey.Of(run.First));
+        ulong sequence = run.First.Sequence;
+        for (ReadOnlySpan<byte> rest = run.Payloads.Span; !rest.IsEmpty; sequence++)
         {
-            KeptTopic largest = _bySize.Min!;
-            RemoveOldest(largest);
-            _evictions.Add(largest.Key);
+            ReadOnlySpan<byte> payload = RumorRun.Cut(ref rest);
+            if (!TryContinue(topic, run.First, sequence, payload, now))
+            {
+                StartRun(topic, run.First with { Sequence = sequence, Payload = payload.ToArray() }, now);
+            }
         }
+
+        EvictSurplus();
     }
 
     /// <summary>Removes and returns the rumors of a topic, in their order of arrival.</summary>
     public List<RumorMessage> Take(GroupName group, string topic)
     {
-        Expire();
-        List<RumorMessage> taken = [];
-        if (_topics.Remove(new TopicKey(group, topic), out KeptTopic? kept))
-        {
-            _bySize.Remove(kept);
-            _bytes -= kept.Bytes;
-            foreach (LinkedListNode<Kept> node in kept.Rumors)
-            {
-                taken.Add(node.Value.Rumor);
-                _rumors.Remove(node);
-            }
-        }
-
+        TopicKey key = new(group, topic);
+        List<RumorMessage> taken = Peek(key);
+        taken.ForEach(_ => RemoveOldest(_topics[key]));
         return taken;
     }
 
@@ -75,7 +80,13 @@ internal sealed class EarlyRumors(GossipSettings settings, TimeProvider timeProv
     public List<RumorMessage> Peek(TopicKey topic)
     {
         Expire();
-        return [.. _topics.GetValueOrDefault(topic)?.Rumors.Select(static node => node.Value.Rumor) ?? []];
+        List<RumorMessage> rumors = [];
+        foreach (LinkedListNode<KeptRun> run in _topics.GetValueOrDefault(topic)?.Runs ?? [])
+        {
+            run.Value.CopyTo(rumors);
+        }
+
+        return rumors;
     }
 
     /// <inheritdoc cref="EvictionCounts.Take"/>
@@ -85,63 +96,124 @@ internal sealed class EarlyRumors(GossipSettings settings, TimeProvider timeProv
     public void Expire()
     {
         _evictions.Expire();
-        while (_rumors.First is { } oldest && timeProvider.GetElapsedTime(oldest.Value.Came) > settings.Retention)
+        while (_runs.First?.Value is { } oldest && timeProvider.GetElapsedTime(oldest.Came) > settings.Retention)
         {
             // The oldest of all is the oldest of its topic, too.
-            RemoveOldest(_topics[TopicKey.Of(oldest.Value.Rumor)]);
+            RemoveOldest(_topics[oldest.Topic]);
         }
     }
 
     public void Clear()
     {
-        _rumors.Clear();
+        _runs.Clear();
         _topics.Clear();
         _bySize.Clear();
         _evictions.Clear();
-        _bytes = 0;
+        (_changing, Count, _bytes) = (null, 0, 0);
+    }
+
+    private KeptTopic GetTopic(TopicKey key)
+    {
+        if (!_topics.TryGetValue(key, out KeptTopic? topic))
+        {
+            _topics.Add(key, topic = new KeptTopic(key, settings));
+        }
+
+        BeginChange(topic);
+        return topic;
+    }
+
+    /// <summary>Takes a topic out of the order, in which it must not change, and sorts the one before in.</summary>
+    private void BeginChange(KeptTopic topic)
+    {
+        if (topic == _changing)
+        {
+            return;
+        }
+
+        if (topic.Count > 0)
+        {
+            _bySize.Remove(topic);
+        }
+
+        if (_changing is not null)
+        {
+            _bySize.Add(_changing);
+        }
+
+        _changing = topic;
+    }
+
+    private bool TryContinue(KeptTopic topic, RumorMessage like, ulong sequence, ReadOnlySpan<byte> payload, long now)
+    {
+        bool continues = topic.Newest is { } run && timeProvider.GetElapsedTime(run.Came, now) <= s_longestRun
+            && run.TryAdd(like, sequence, payload);
+        if (continues)
+        {
+            Resize(topic, rumors: 1, payload.Length);
+        }
+
+        return continues;
+    }
+
+    private void StartRun(KeptTopic topic, RumorMessage rumor, long now)
+    {
+        topic.Newest = new KeptRun(rumor, now, ++_arrivals);
+        topic.Runs.Enqueue(_runs.AddLast(topic.Newest));
+        Resize(topic, rumors: 1, rumor.Payload.Length);
+    }
+
+    private void EvictSurplus()
+    {
+        while (Count > settings.RetainedRumorsLimit || _bytes > settings.RetainedBytesLimit)
+        {
+            KeptTopic largest = _bySize.Min is { } sorted && (_changing is null || s_largestFirst.Compare(sorted, _changing) < 0)
+                ? sorted
+                : _changing!;
+            RemoveOldest(largest);
+            _evictions.Add(largest.Key);
+        }
     }
 
     private void RemoveOldest(KeptTopic topic)
     {
-        _bySize.Remove(topic);
-        LinkedListNode<Kept> oldest = topic.Rumors.Dequeue();
-        _rumors.Remove(oldest);
-        topic.Bytes -= oldest.Value.Rumor.Payload.Length;
-        _bytes -= oldest.Value.Rumor.Payload.Length;
-        if (topic.Rumors.Count == 0)
+        BeginChange(topic);
+        Resize(topic, rumors: -1, -topic.Oldest.RemoveOldest());
+        if (topic.Oldest.Count == 0)
+        {
+            _runs.Remove(topic.Runs.Dequeue());
+        }
+
+        if (topic.Count == 0)
         {
             _topics.Remove(topic.Key);
-        }
-        else
-        {
-            Rank(topic);
+            _changing = null;
         }
     }
 
-    /// <summary>Sorts in a topic that was taken out of the order to be changed.</summary>
-    private void Rank(KeptTopic topic)
+    private void Resize(KeptTopic topic, int rumors, int bytes)
     {
-        topic.Share = Math.Max(
-            (double)topic.Rumors.Count / settings.RetainedRumorsLimit,
-            (double)topic.Bytes / settings.RetainedBytesLimit);
-        topic.Oldest = topic.Rumors.Peek().Value.Arrival;
-        _bySize.Add(topic);
+        topic.Count += rumors;
+        topic.Bytes += bytes;
+        Count += rumors;
+        _bytes += bytes;
     }
 
-    private readonly record struct Kept(RumorMessage Rumor, long Came, long Arrival);
-
-    private sealed class KeptTopic(TopicKey key)
+    private sealed class KeptTopic(TopicKey key, GossipSettings settings)
     {
         public TopicKey Key { get; } = key;
 
-        public Queue<LinkedListNode<Kept>> Rumors { get; } = new();
+        public Queue<LinkedListNode<KeptRun>> Runs { get; } = new();
+
+        public KeptRun Oldest => Runs.Peek().Value;
+
+        public KeptRun? Newest { get; set; }
+
+        public int Count { get; set; }
 
         public long Bytes { get; set; }
 
-        /// <summary>Gets or sets its size: the larger of its shares of the two limits.</summary>
-        public double Share { get; set; }
-
-        /// <summary>Gets or sets the place of its oldest rumor in the order of arrival.</summary>
-        public long Oldest { get; set; }
+        /// <summary>Gets its size: the larger of its shares of the two limits.</summary>
+        public double Share => Math.Max((double)Count / settings.RetainedRumorsLimit, (double)Bytes / settings.RetainedBytesLimit);
     }
 }

@@ -108,7 +108,7 @@ internal sealed class SubscriptionTable(GossipSettings settings, TimeProvider ti
     {
         if (!_subscriptions.TryGetValue(TopicKey.Of(rumor), out Subscription[]? subscriptions) || !HasOrdinary(subscriptions))
         {
-            subscriptions = FindOrKeep(rumor);
+            subscriptions = FindOrKeep(rumor, run: null);
         }
 
         foreach (Subscription subscription in subscriptions)
@@ -118,12 +118,11 @@ internal sealed class SubscriptionTable(GossipSettings settings, TimeProvider ti
         }
     }
 
-    /// <summary>Delivers a run if its topic has an ordinary subscription.</summary>
-    public bool TryDeliver(RumorRun run)
+    public void Deliver(RumorRun run)
     {
         if (!_subscriptions.TryGetValue(TopicKey.Of(run.First), out Subscription[]? subscriptions) || !HasOrdinary(subscriptions))
         {
-            return false;
+            subscriptions = FindOrKeep(run.First, run);
         }
 
         foreach (Subscription subscription in subscriptions)
@@ -131,8 +130,6 @@ internal sealed class SubscriptionTable(GossipSettings settings, TimeProvider ti
             subscription.Offer(run);
             subscription.UpdatePressure();
         }
-
-        return true;
     }
 
     /// <summary>Tells all subscriptions of a group of lost rumors, as the topics of those are unknown.</summary>
@@ -189,15 +186,24 @@ internal sealed class SubscriptionTable(GossipSettings settings, TimeProvider ti
 
     private static bool HasOrdinary(Subscription[] subscriptions) => subscriptions is [{ IsSubscriber: false }, ..];
 
-    /// <summary>Finds a rumor's subscriptions. Unless an ordinary one has just been added, keeps it for the first.</summary>
-    private Subscription[] FindOrKeep(RumorMessage rumor)
+    /// <summary>Finds a rumor's subscriptions. Unless an ordinary one has just been added, keeps it for the first, or
+    /// the run that it starts.</summary>
+    private Subscription[] FindOrKeep(RumorMessage rumor, RumorRun? run)
     {
         using (_lock.EnterScope())
         {
             Subscription[] subscriptions = _subscriptions.GetValueOrDefault(TopicKey.Of(rumor), []);
             if (!HasOrdinary(subscriptions) && !_ended && !_former.Renew(TopicKey.Of(rumor)))
             {
-                _early.Add(rumor);
+                if (run is null)
+                {
+                    _early.Add(rumor);
+                }
+                else
+                {
+                    _early.Add(run);
+                }
+
                 ExpireLater();
             }
 

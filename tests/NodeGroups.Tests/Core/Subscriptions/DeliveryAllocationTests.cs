@@ -1,3 +1,7 @@
+using Microsoft.Extensions.Time.Testing;
+using NodeGroups.Protocol;
+using NodeGroups.Runtime;
+
 namespace NodeGroups.Tests;
 
 /// <summary>Counts the memory that a message allocates from its publication until two readers have it.</summary>
@@ -12,6 +16,30 @@ internal sealed class DeliveryAllocationTests
     private const int LimitBytes = 3500;
 
     private static readonly Topic<ReadOnlyMemory<byte>> s_topic = Topic.CreateBytes("test.messages");
+
+    /// <summary>A reader gets an array for each message. A node without one keeps them all for its first.</summary>
+    [Test]
+    public void Unread_stream_should_allocate_a_tenth_of_its_payloads_at_most()
+    {
+        EarlyRumors early = new(new GossipSettings(), new FakeTimeProvider());
+        byte[] payloads = [.. Enumerable.Repeat<byte[]>([190, 0, .. new byte[190]], Underway).SelectMany(static one => one)];
+        ulong published = 0;
+        Keep(40_000);
+
+        long before = GC.GetAllocatedBytesForCurrentThread();
+        Keep(40_000);
+
+        Assert.That((GC.GetAllocatedBytesForCurrentThread() - before) / 40_000, Is.LessThan(19));
+
+        void Keep(ulong count)
+        {
+            for (ulong end = published + count; published < end; published += Underway)
+            {
+                RumorMessage first = new("g", NodeId.None, published + 1, 1, RumorKind.Message, "news", default);
+                early.Add(new RumorRun(first, Underway, payloads));
+            }
+        }
+    }
 
     [Test]
     public async Task Stream_should_allocate_little_besides_its_payloads()

@@ -197,6 +197,36 @@ internal sealed class EarlyRumorTests
         Assert.That(early.IsEmpty, Is.True);
     }
 
+    /// <summary>Two origins publish in turns, alone and in runs, and the oldest rumors are evicted from within a run.</summary>
+    [Test]
+    public void Stream_should_be_kept_as_it_has_arrived([Values(1, 7, 500, 2000)] int limit)
+    {
+        FakeTimeProvider time = new();
+        EarlyRumors early = new(new GossipSettings { RetainedRumorsLimit = limit }, time);
+        NodeId[] origins = [new(1, 1), new(2, 2)];
+        List<RumorMessage> all = [];
+        for (int i = 0; i < 1000; i++)
+        {
+            byte[] payload = [.. Enumerable.Repeat((byte)i, i % 97 == 0 ? 5000 : i % 600)];
+            RumorMessage rumor = new("g", origins[i / 300 % 2], (ulong)i + 1, Hops: 1 + (i / 450), RumorKind.Message, "news", payload);
+            all.Add(rumor);
+            if (i % 2 == 0 || payload.Length > 600)
+            {
+                early.Add(rumor);
+            }
+            else
+            {
+                byte[] payloads = [(byte)payload.Length, (byte)(payload.Length >> 8), .. payload];
+                early.Add(new RumorRun(rumor with { Payload = default }, Count: 1, payloads));
+            }
+        }
+
+        Assert.That(early.Take("g", "news").Select(Describe), Is.EqualTo(all.TakeLast(limit).Select(Describe)));
+        Assert.That((early.TakeEvicted(new TopicKey("g", "news")), early.IsEmpty), Is.EqualTo((Math.Max(0, 1000 - limit), true)));
+
+        static string Describe(RumorMessage rumor) => $"{rumor.Id} {rumor.Hops} {Convert.ToHexString(rumor.Payload.Span)}";
+    }
+
     /// <summary>Advances in steps, as a timer that is set again counts from when it fired.</summary>
     private static void Advance(FakeTimeProvider time, TimeSpan by)
     {
