@@ -22,8 +22,9 @@ namespace NodeGroups.Gossip;
 /// </para>
 /// <para>
 /// A broadcast depends on no forwarder, and TCP loses nothing while its connection lasts. So unless there has been a
-/// sign of loss, the schedule is <em>relaxed</em> after one: it waits a whole interval, and backs off at once. The
-/// wake-ups for eight rounds would cost several times as much as the rumor.
+/// sign of loss, the schedule is <em>relaxed</em> after one: it has two rounds that are ten intervals apart, and backs
+/// off. The wake-ups for eight rounds would cost several times as much as the rumor, and even one for each rumor would
+/// double its frames. After a rumor with relays, it waits one interval, and backs off at once.
 /// </para>
 /// </remarks>
 internal sealed class RepairSchedule(
@@ -33,12 +34,16 @@ internal sealed class RepairSchedule(
     private const ulong PromptRounds = 12;
     private const ulong ManyDigests = 1UL << 32;
     private const int QuickShare = 20;
+    private const int IntervalsAfterBroadcast = 10;
     private static readonly TimeSpan s_lossMemory = TimeSpan.FromSeconds(3);
 
     /// <summary>An application that has set the first delay always gets it.</summary>
     private readonly bool _mayRelax = settings.FirstRepairDelay == GossipSettings.UsualFirstRepairDelay;
+
+    /// <summary>So does one that has set the interval.</summary>
+    private readonly bool _mayStretch = settings.RepairInterval == GossipSettings.UsualRepairInterval;
     private MonotonicTime _quickUntil = MonotonicTime.Zero;
-    private bool _isRelaxed;
+    private RumorPath _path;
     private TimeSpan _delay;
     private ulong _digestsReceived;
     private MonotonicTime _lastRound;
@@ -65,16 +70,19 @@ internal sealed class RepairSchedule(
         Empty,
     }
 
-    private TimeSpan FirstDelay => _isRelaxed
-        ? delays.RepairInterval
-        : TimeSpan.Max(delays.FirstRepair, TimeSpan.Min(missing.Waits.LearnedArrival, delays.RepairInterval));
+    private TimeSpan FirstDelay => _path switch
+    {
+        RumorPath.Direct => TimeSpan.Max(IntervalsAfterBroadcast * settings.RepairInterval, delays.RepairInterval),
+        RumorPath.Relayed => delays.RepairInterval,
+        _ => TimeSpan.Max(delays.FirstRepair, TimeSpan.Min(missing.Waits.LearnedArrival, delays.RepairInterval)),
+    };
 
     /// <summary>Schedules a round because this node differs from a peer, or has a first peer. It postpones
     /// none.</summary>
     public void OnDifference(MonotonicTime now)
     {
         MonotonicTime planned = Next;
-        SetRelaxed(false);
+        SetPath(RumorPath.Uncertain);
         Postpone(now);
         Next = MonotonicTime.Min(planned, Next);
     }
@@ -85,16 +93,16 @@ internal sealed class RepairSchedule(
     /// <param name="members">The number of members.</param>
     /// <param name="now">The time.</param>
     /// <param name="isOld">Whether the others have had it for long, and so send no digests for it.</param>
-    /// <param name="isBroadcast">Whether its origin has sent it to every member, and no loss is measured.</param>
-    public void OnRumor(int hops, int members, MonotonicTime now, bool isOld = false, bool isBroadcast = false)
+    /// <param name="path">How it spreads.</param>
+    public void OnRumor(int hops, int members, MonotonicTime now, bool isOld = false, RumorPath path = RumorPath.Uncertain)
     {
-        if (!isBroadcast)
+        if (path == RumorPath.Uncertain)
         {
             // A broadcast that follows must not end the rounds of this one.
             _quickUntil = MonotonicTime.Max(_quickUntil, now + delays.RepairInterval);
         }
 
-        SetRelaxed(_mayRelax && now >= _quickUntil);
+        SetPath(!_mayRelax || now < _quickUntil ? RumorPath.Uncertain : _mayStretch ? path : RumorPath.Relayed);
         TimeSpan pause = delays.RepairInterval / 4;
         _streamEnd = now - _lastRumor < pause ? now + pause : _streamEnd;
         _lastRumor = now;
@@ -105,14 +113,11 @@ internal sealed class RepairSchedule(
     }
 
     /// <summary>Returns to quick rounds for a while, also for a broadcast that has just passed.</summary>
-    public void OnSignOfLoss(MonotonicTime now)
-    {
-        _quickUntil = now + s_lossMemory;
-        if (_isRelaxed && now - _lastRumor < s_lossMemory)
-        {
-            OnDifference(now);
-        }
-    }
+    public void OnSignOfLoss(MonotonicTime now) => Quicken(now + s_lossMemory, now);
+
+    /// <summary>Starts one series of quick rounds, as a publisher may not have reached a suspected member. Further ones
+    /// would not help one that has stopped, and one that runs shows its loss by a request.</summary>
+    public void OnSuspicion(MonotonicTime now) => Quicken(now + delays.RepairInterval, now);
 
     /// <summary>Records a digest from a peer that starts an exchange.</summary>
     public void OnDigest() => _digestsReceived++;
@@ -168,7 +173,8 @@ internal sealed class RepairSchedule(
 
     private Phase PhaseAfterRound(bool isRetaining) =>
         !isRetaining ? Phase.Empty
-        : _isRelaxed ? Phase.BackingOff
+        : _path == RumorPath.Direct && Round == 1 ? Phase.First
+        : _path != RumorPath.Uncertain ? Phase.BackingOff
         : Round < FirstRounds ? Phase.First
         : FirstRounds > _digestsReceived + 1 && _delay < settings.IdleRepairInterval / QuickShare ? Phase.Quick
         : Phase.BackingOff;
@@ -182,11 +188,20 @@ internal sealed class RepairSchedule(
         _ => 4,
     };
 
-    private void SetRelaxed(bool isRelaxed)
+    private void Quicken(MonotonicTime until, MonotonicTime now)
     {
-        if (isRelaxed != _isRelaxed)
+        _quickUntil = MonotonicTime.Max(_quickUntil, until);
+        if (_path != RumorPath.Uncertain && now - _lastRumor < s_lossMemory)
         {
-            _isRelaxed = isRelaxed;
+            OnDifference(now);
+        }
+    }
+
+    private void SetPath(RumorPath path)
+    {
+        if (path != _path)
+        {
+            _path = path;
             _delay = FirstDelay;
         }
     }

@@ -87,10 +87,14 @@ internal sealed class GroupRepair
             return;
         }
 
-        // A publisher may not know a new member yet, or may not reach a suspected one.
-        if (change.Joined.Count > 0 || change.Current.Members.Any(static one => one.Status == MemberStatus.Suspect))
+        if (change.Joined.Count > 0)
         {
+            // A publisher may not know the new member yet.
             OnSignOfLoss(now);
+        }
+        else if (change.Current.Members.Any(static one => one.Status == MemberStatus.Suspect))
+        {
+            _schedule.OnSuspicion(now);
         }
 
         if (isIntroduced && (isFirst || change.Joined.Count + change.Left.Count + change.Failed.Count > 0))
@@ -172,7 +176,8 @@ internal sealed class GroupRepair
         if (_peers.HasOthers)
         {
             bool isBroadcast = hasRoute && route.Strategy == PlannedStrategy.Broadcast && _counters.MessageLoss == 0;
-            _schedule.OnRumor(rumors.Run.Hops, _peers.View.Members.Count, now, isOld, isBroadcast);
+            RumorPath path = !isBroadcast ? RumorPath.Uncertain : route.IsRelayed ? RumorPath.Relayed : RumorPath.Direct;
+            _schedule.OnRumor(rumors.Run.Hops, _peers.View.Members.Count, now, isOld, path);
         }
         else
         {

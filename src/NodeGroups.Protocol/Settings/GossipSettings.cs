@@ -61,7 +61,11 @@ public sealed record GossipSettings
 
     /// <summary>Gets the longest time between repair rounds of a group while new rumors keep arriving.</summary>
     /// <value>100 milliseconds, or four times the latency if that is more.</value>
-    public TimeSpan RepairInterval { get; init; } = TimeSpan.FromMilliseconds(100);
+    /// <remarks>With the default, rumors that <c>auto</c> has sent directly to every member are compared only once a second,
+    /// unless there is a sign of loss.</remarks>
+    public TimeSpan RepairInterval { get; init; } = UsualRepairInterval;
+
+    internal static TimeSpan UsualRepairInterval => TimeSpan.FromMilliseconds(100);
 
     /// <summary>Gets the time between repair rounds of a group that keeps rumors but gets no new ones. After a fault, a
     /// member has what it missed within about twice this time.</summary>
