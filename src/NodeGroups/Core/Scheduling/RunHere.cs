@@ -2,23 +2,23 @@ using System.Runtime.CompilerServices;
 
 namespace NodeGroups.Transport;
 
-/// <summary>Runs an item on this thread when awaited. The awaiting code continues on another thread of the
-/// pool.</summary>
-internal readonly struct RunHere(IThreadPoolWorkItem work) : ICriticalNotifyCompletion
+/// <summary>Awaits a task, and runs an item on this thread meanwhile. The awaiting code continues on another thread of the
+/// pool, even if the task has completed, so the item may block.</summary>
+internal readonly struct RunHere<T>(IThreadPoolWorkItem work, ValueTask<T> awaited) : ICriticalNotifyCompletion
 {
+    private readonly ConfiguredValueTaskAwaitable<T>.ConfiguredValueTaskAwaiter _awaiter = awaited.ConfigureAwait(false).GetAwaiter();
+
     public bool IsCompleted => false;
 
-    public RunHere GetAwaiter() => this;
+    public RunHere<T> GetAwaiter() => this;
 
-    public void GetResult()
-    {
-    }
+    public T GetResult() => _awaiter.GetResult();
 
     public void OnCompleted(Action continuation) => UnsafeOnCompleted(continuation);
 
     public void UnsafeOnCompleted(Action continuation)
     {
-        ThreadPool.UnsafeQueueUserWorkItem(static next => next(), continuation, preferLocal: false);
+        _awaiter.UnsafeOnCompleted(continuation);
         work.Execute();
     }
 }

@@ -16,7 +16,7 @@ internal sealed class RumorBuffer(int limit, long bytesLimit)
     /// <summary>Runs before which another one was put back. They are older than those in the queue.</summary>
     private readonly Stack<BufferedRun> _passed = new();
     private BufferedRun _first;
-    private TaskCompletionSource? _arrival;
+    private ReaderWakeUp? _arrival;
     private int _count;
     private long _bytes;
     private long _bytesLimit = bytesLimit;
@@ -100,7 +100,7 @@ internal sealed class RumorBuffer(int limit, long bytesLimit)
         {
             return _count > 0 ? Task.CompletedTask
                 : _hasEnded ? null
-                : (_arrival ??= new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously)).Task;
+                : (_arrival ??= new ReaderWakeUp()).AddReader();
         }
     }
 
@@ -108,7 +108,7 @@ internal sealed class RumorBuffer(int limit, long bytesLimit)
     /// <param name="discards">Whether to remove those that wait.</param>
     public void End(bool discards)
     {
-        TaskCompletionSource? arrival;
+        ReaderWakeUp? arrival;
         lock (_lock)
         {
             (_hasEnded, arrival, _arrival) = (true, _arrival, null);
@@ -119,12 +119,12 @@ internal sealed class RumorBuffer(int limit, long bytesLimit)
             }
         }
 
-        arrival?.SetResult();
+        arrival?.Start();
     }
 
     private int Add(in BufferedRun run, bool isOldest)
     {
-        TaskCompletionSource? arrival;
+        ReaderWakeUp? arrival;
         int dropped = 0;
         lock (_lock)
         {
@@ -158,7 +158,7 @@ internal sealed class RumorBuffer(int limit, long bytesLimit)
             (arrival, _arrival) = (_arrival, null);
         }
 
-        arrival?.SetResult();
+        arrival?.Start();
         return dropped;
     }
 

@@ -11,8 +11,6 @@ internal sealed class TcpConnection(
 {
     private const int SliceBytes = 65_536;
 
-    /// <summary>From this number of frames on, reading moves to another thread if their work runs here.</summary>
-    private const int LendFrom = 4;
     private readonly TaskCompletionSource _writeDone = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private TcpPeer? _peer;
     private FrameReader? _reader;
@@ -167,20 +165,19 @@ internal sealed class TcpConnection(
         Volatile.Write(ref _reader, reader);
         try
         {
+            IThreadPoolWorkItem? work = null;
             while (true)
             {
-                FrameReadResult result = await reader.ReadAsync(CancellationToken.None).ConfigureAwait(false);
+                FrameReadResult result = work is null
+                    ? await ReadNextAsync(reader).ConfigureAwait(false)
+                    : await new RunHere<FrameReadResult>(work, ReadNextAsync(reader));
+                work = null;
                 switch (result)
                 {
                     case FrameReadResult.Frames:
                         Volatile.Write(ref _lastActivity, transport.Now);
                         transport.Counters.Received(reader.FrameCount, reader.Frames.Length);
-                        if (Post(reader) is { } work)
-                        {
-                            await new RunHere(work);
-                        }
-
-                        await transport.Inbox.WaitForRoomAsync().ConfigureAwait(false);
+                        work = Post(reader);
                         break;
                     case FrameReadResult.CloseMarker:
                         _isClosedByPeer = true;
@@ -200,18 +197,24 @@ internal sealed class TcpConnection(
         }
     }
 
+    private ValueTask<FrameReadResult> ReadNextAsync(FrameReader reader)
+    {
+        ValueTask room = transport.Inbox.WaitForRoomAsync();
+        return room.IsCompletedSuccessfully ? reader.ReadAsync(CancellationToken.None) : ReadLaterAsync(room, reader);
+
+        static async ValueTask<FrameReadResult> ReadLaterAsync(ValueTask room, FrameReader reader)
+        {
+            await room.ConfigureAwait(false);
+            return await reader.ReadAsync(CancellationToken.None).ConfigureAwait(false);
+        }
+    }
+
     /// <summary>Posts frames. The reader of the inbox may process them at once, on this thread.</summary>
     /// <returns>Work that resulted, for this thread. It may be code of the application, so the connection is read by
     /// another one.</returns>
     private IThreadPoolWorkItem? Post(FrameReader reader)
     {
         InboundBatch batch = new(Remote, reader.Frames, reader.FrameCount, PeerSignal.None, IsPooled: true);
-        if (batch.Count < LendFrom)
-        {
-            transport.Inbox.Post(batch);
-            return null;
-        }
-
         ThreadLease.Open();
         try
         {

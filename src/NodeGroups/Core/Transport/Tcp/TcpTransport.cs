@@ -123,14 +123,14 @@ internal sealed class TcpTransport : IInspectableTransport, IBatchTransport
     public ValueTask SendInBatchAsync(
         NodeAddress to, ReadOnlyMemory<byte> frame, CancellationToken cancellationToken)
     {
-        _batch.Count();
+        _batch.Count(frame.Length);
         return SendAsync(to, frame, _batch, cancellationToken);
     }
 
     public bool TrySendInBatch(NodeAddress to, ReadOnlyMemory<byte> frame)
     {
         FrameRules.ThrowIfInvalid(to, frame.Span, Limits.FrameBytes);
-        _batch.Count();
+        _batch.Count(frame.Length);
         return Enqueue(to, frame.Span, FrameHeader.IsMembership(frame.Span), _batch) is null;
     }
 
