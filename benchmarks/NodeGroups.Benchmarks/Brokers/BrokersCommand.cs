@@ -6,7 +6,7 @@ using NodeGroups.Harness;
 
 namespace NodeGroups.Benchmarks.Brokers;
 
-/// <summary>Compares messages between processes with those through Redis and NATS, all over TLS.</summary>
+/// <summary>Compares messages between processes with those through Redis, NATS and a bare stream, all over TLS.</summary>
 internal static class BrokersCommand
 {
     private static readonly Option<int> s_processes =
@@ -23,7 +23,7 @@ internal static class BrokersCommand
 
     public static Command Create()
     {
-        Command command = new("brokers", "Measures messages between processes, beside Redis and NATS.")
+        Command command = new("brokers", "Measures messages between processes, beside Redis, NATS and a bare TLS stream.")
         {
             s_processes, s_rounds, s_seconds, s_redis, s_nats,
         };
@@ -41,7 +41,9 @@ internal static class BrokersCommand
             new("NodeGroups", new(CarrierKind.Auto, ClusterSecurity.CreateKey()), Server: null),
             new("Redis", new(CarrierKind.Redis, certificate.CertificateFile, redis.Address), redis),
             new("NATS", new(CarrierKind.Nats, certificate.CertificateFile, nats.Address), nats),
+            new("Floor", new(CarrierKind.Stream, certificate.CertificateFile) { KeyFile = certificate.KeyFile }, Server: null),
         ];
+        Console.WriteLine($"Redis {redis.Version}, NATS {nats.Version}. The floor is a bare TLS stream to each receiver.");
         TimeSpan time = TimeSpan.FromSeconds(arguments.GetValue(s_seconds));
         for (int round = 1; round <= arguments.GetValue(s_rounds); round++)
         {

@@ -8,6 +8,7 @@ internal enum CarrierKind
     Channel,
     Redis,
     Nats,
+    Stream,
 }
 
 /// <summary>One participant's end of a system that is measured. It lasts as long as its process.</summary>

@@ -41,6 +41,12 @@ internal static class ParticipantCommand
             return (new Participant(client, node: null, TimeProvider.System), setup.Contact);
         }
 
+        if (setup.Carrier == CarrierKind.Stream)
+        {
+            StreamCarrier stream = StreamCarrier.For(setup);
+            return (new Participant(stream, node: null, TimeProvider.System), stream.Address);
+        }
+
         NodeOptions options = new()
         {
             Listen = new NodeAddress(setup.Host, 0),
@@ -84,6 +90,9 @@ internal sealed record ParticipantSetup(
     public bool HasZones { get; init; }
 
     public string? Zone { get; init; }
+
+    /// <summary>Gets the file with the key of the certificate, for a sender that is a TLS server.</summary>
+    public string? KeyFile { get; init; }
 }
 
 /// <summary>A call of an <see cref="IParticipant"/> in another process. An empty one requests its usage.</summary>

@@ -1,15 +1,18 @@
 using System.Diagnostics;
 using System.Net;
 using System.Net.Sockets;
+using System.Text.RegularExpressions;
 using NodeGroups.Harness;
 
 namespace NodeGroups.Benchmarks.Peers;
 
 /// <summary>A server of Redis or NATS without persistence, on a free port of loopback.</summary>
-internal sealed class BrokerServer(RunningProgram running, int port) : IAsyncDisposable
+internal sealed partial class BrokerServer(RunningProgram running, int port, string? version) : IAsyncDisposable
 {
     /// <summary>Gets the address, as clients read it.</summary>
     public string Address { get; } = $"127.0.0.1:{port}";
+
+    public string Version => version ?? "of an unknown version";
 
     public TimeSpan ProcessorTime => running.Process.TotalProcessorTime;
 
@@ -56,14 +59,24 @@ internal sealed class BrokerServer(RunningProgram running, int port) : IAsyncDis
         }
 
         RunningProgram server = new(new ProcessStartInfo(program, arguments));
-        if (await server.WaitForLineAsync(line => line.Contains(readyText, StringComparison.OrdinalIgnoreCase)) is null)
+        string? version = null;
+        if (await server.WaitForLineAsync(IsReady) is null)
         {
             server.Dispose();
             throw new UsageException($"--{broker}: the program has ended before it accepted connections.");
         }
 
-        return new BrokerServer(server, port);
+        return new BrokerServer(server, port, version);
+
+        bool IsReady(string line)
+        {
+            version ??= VersionText().Match(line) is { Success: true } match ? match.Groups["version"].Value : null;
+            return line.Contains(readyText, StringComparison.OrdinalIgnoreCase);
+        }
     }
+
+    [GeneratedRegex(@"[Vv]ersion[=:] *(?<version>[\d.]+)", RegexOptions.None, matchTimeoutMilliseconds: 1000)]
+    private static partial Regex VersionText();
 
     /// <summary>Also looks in /usr/sbin, where Debian puts nats-server.</summary>
     private static string FindOnPath(string broker) =>
