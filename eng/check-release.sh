@@ -33,6 +33,7 @@ planted-bugs one planted bug for each campaign, which that campaign must find
 experiments  a short run of each experiment, and of the trial split
 benchmarks   a short run of each benchmark
 native       the host, the cluster sample and an application with every integration as native programs
+start        the methods that a web application compiles until it listens, with the lines of the manual for a faster start
 image        the tests of the category ReleaseCheck: the Dockerfile of samples/Deployment, and the nginx of the manual
 site         the manual and the API as a site
 tutorial     the tutorial, and the examples of hosting and deployment, as typed
@@ -284,6 +285,11 @@ check_native() {
   grep -m 1 '^ready {' <&"${host[0]}"
   exec {input}>&-
   wait "$pid"
+}
+
+check_start() {
+  pack_as_readme_says
+  as_new_user eng/check-start.sh "$work/Started"
 }
 
 check_image() {

@@ -5,7 +5,7 @@ WORKDIR /source
 COPY Directory.Build.props Directory.Packages.props global.json nuget.config ./
 COPY src src
 COPY samples/Deployment samples/Deployment
-RUN dotnet publish samples/Deployment -c Release -o /app -p:RunAnalyzers=false
+RUN dotnet publish samples/Deployment -c Release -o /app -p:PublishReadyToRun=true -p:RunAnalyzers=false
 
 FROM mcr.microsoft.com/dotnet/aspnet:10.0
 WORKDIR /app
