@@ -39,7 +39,8 @@ internal sealed class GroupScope
         IsInTouch(log.Origin, now) ? Math.Max(log.KeptAfter, log.History) : ulong.MaxValue;
 
     /// <inheritdoc cref="ITransferGroup.IsInTouch"/>
-    public bool IsInTouch(NodeId node, MonotonicTime now) => Node.Heard.Contains(node, within: Settings.Retention, now) && Peers.View.Contains(node);
+    public bool IsInTouch(NodeId node, MonotonicTime now) =>
+        Node.Heard.Contains(node, within: Settings.Retention, now) && Peers.View.Contains(node);
 
     /// <inheritdoc cref="RepairWindow.TryRequest"/>
     public bool TryRequest(int member, MonotonicTime now)

@@ -20,6 +20,10 @@ internal sealed class SharedWindow(RecentPeers heard)
     private static readonly TimeSpan s_longestDebt = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan s_rateMemory = TimeSpan.FromSeconds(2);
 
+    /// <summary>A sum takes a look at each member of each group. Without a further request, it can only have become
+    /// smaller.</summary>
+    private static readonly TimeSpan s_sumAge = TimeSpan.FromMilliseconds(1);
+
     private readonly HashSet<GroupPeers> _streams = [];
     private readonly Dictionary<NodeId, RecentBytes> _confirmed = [];
     private readonly Dictionary<NodeId, Debt> _debts = [];
@@ -42,7 +46,6 @@ internal sealed class SharedWindow(RecentPeers heard)
             ref RecentBytes confirmed = ref CollectionsMarshal.GetValueRefOrAddDefault(_confirmed, member, out bool isKnown);
             confirmed = isKnown ? confirmed : new RecentBytes(s_rateMemory);
             confirmed.Add(bytes, now - MonotonicTime.Zero);
-            _summedAt = null;
         }
     }
 
@@ -89,7 +92,7 @@ internal sealed class SharedWindow(RecentPeers heard)
 
     private void SumDebts(MonotonicTime now)
     {
-        if (_summedAt == now)
+        if (now - _summedAt < s_sumAge)
         {
             return;
         }

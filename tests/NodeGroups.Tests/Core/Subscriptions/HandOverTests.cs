@@ -79,7 +79,8 @@ internal sealed class HandOverTests : IAsyncDisposable
                 await blocked.WaitAsync(Token);
             }
 
-            Task<int> call = _sender.CallAsync(_receiver.Address, s_block, 1, new CallOptions { Timeout = TimeSpan.FromMinutes(2) }, Token).AsTask();
+            CallOptions patient = new() { Timeout = TimeSpan.FromMinutes(2) };
+            Task<int> call = _sender.CallAsync(_receiver.Address, s_block, 1, patient, Token).AsTask();
             await blocked.WaitAsync(Token);
             await _sender.All.GossipAsync(s_other, 7, Token);
 
