@@ -62,7 +62,7 @@ internal sealed class CampaignTests
     [TestCase(2, 18, 24, 47)]
     [TestCase(85, 100, 185, 205)]
     [TestCase(242, 286, 345)]
-    [TestCase(240, 535, 664)]
+    [TestCase(240, 535, 664, 1186)]
     [Category("Slow")]
     public Task Full_links_should_lose_nothing(params int[] seeds) =>
         TestCluster.RunManyAsync(seeds, FaultPlan.Dense(minutes: 1), FullLinkScenario.RunAsync);

@@ -20,6 +20,9 @@ internal sealed class LateAnswers(MembershipSettings settings)
     /// <summary>The members whose answers were overdue although they were alive.</summary>
     private readonly RecentPeers _misjudged = new(2 * MemoryInIntervals * settings.ProbeInterval);
 
+    /// <summary>Those among them that have even been suspected.</summary>
+    private readonly RecentPeers _objecting = new(2 * MemoryInIntervals * settings.ProbeInterval);
+
     public void OnPing(uint sequence, NodeId target, MonotonicTime now)
     {
         if (_unanswered.Count == PingsLimit)
@@ -54,8 +57,16 @@ internal sealed class LateAnswers(MembershipSettings settings)
     /// <summary>Records that a member is alive although its answer is overdue.</summary>
     public void OnMisjudged(NodeId member, MonotonicTime now) => _misjudged.Mark(member, now);
 
-    /// <summary>Returns whether silence has lately meant nothing for two members.</summary>
-    public bool IsSilenceCommon(MonotonicTime now) => _misjudged.Count(now) > 1;
+    /// <summary>Records that a suspected member has turned out to be alive.</summary>
+    public void OnObjection(NodeId member, MonotonicTime now)
+    {
+        _misjudged.Mark(member, now);
+        _objecting.Mark(member, now);
+    }
+
+    /// <summary>Returns whether silence has lately meant nothing: for a member itself, whose upload may be full, or for two
+    /// others.</summary>
+    public bool IsSilenceCommon(NodeId member, MonotonicTime now) => _objecting.Contains(member, now) || _misjudged.Count(now) > 1;
 
     /// <summary>Returns the longest silence that the recent answers of two members can explain.</summary>
     public TimeSpan FindAllowance(MonotonicTime now) => _late.Count < 2 ? TimeSpan.Zero : DelaysPerSilence

@@ -125,7 +125,7 @@ internal sealed class MemberTransitions(
                 // No node has reported a death, so this one may only have missed the objection.
                 prober.VerifyUnlessBusy(member, this);
             }
-            else if (_suspicions.FindSilence(id, Now) is not { } silence || !IsExplained(silence))
+            else if (_suspicions.FindSilence(id, Now) is not { } silence || !IsExplained(id, silence))
             {
                 DeclareDead(member, DeathCause.Silence);
             }
@@ -196,8 +196,8 @@ internal sealed class MemberTransitions(
 
     /// <summary>Returns whether an objection may still be under way. On a full link, it can wait on a busy connection many
     /// times longer than the answers that this node has measured on others.</summary>
-    private bool IsExplained(TimeSpan silence) => prober.IsExplained(silence, this)
-        || (prober.IsSilenceCommon(Now)
+    private bool IsExplained(NodeId member, TimeSpan silence) => prober.IsExplained(silence, this)
+        || (prober.IsSilenceCommon(member, Now)
             && silence < PatienceOnFullLinks * _suspicions.Timeout(state.Table.PresentCount, confirmations: 0));
 
     private Member? FindPredecessor(NodeAddress address) =>

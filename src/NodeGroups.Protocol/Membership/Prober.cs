@@ -224,11 +224,11 @@ internal sealed class Prober(
     public bool IsExplained(TimeSpan silence, IProbeContext context) =>
         context.Pace.Explains(silence) || silence < _late.FindAllowance(context.Now);
 
-    /// <summary>Records that a suspected member has turned out to be alive.</summary>
-    public void OnObjection(NodeId member, MonotonicTime now) => _late.OnMisjudged(member, now);
+    /// <inheritdoc cref="LateAnswers.OnObjection"/>
+    public void OnObjection(NodeId member, MonotonicTime now) => _late.OnObjection(member, now);
 
     /// <inheritdoc cref="LateAnswers.IsSilenceCommon"/>
-    public bool IsSilenceCommon(MonotonicTime now) => _late.IsSilenceCommon(now);
+    public bool IsSilenceCommon(NodeId member, MonotonicTime now) => _late.IsSilenceCommon(member, now);
 
     /// <summary>Drops what concerns a member that is gone.</summary>
     public void Forget(NodeId id)

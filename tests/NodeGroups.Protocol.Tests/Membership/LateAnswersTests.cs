@@ -33,7 +33,18 @@ public sealed class LateAnswersTests
     [TestCase(new[] { 2.0, 2, 0.1 }, 11, ExpectedResult = true)]
     [TestCase(new[] { 2.0, 2, 0.1 }, 51, ExpectedResult = false)]
     public bool Silence_should_be_common_for_a_while_after_two_late_members(double[] delays, int second) =>
-        Answer(delays).IsSilenceCommon(GossipProbe.At(second));
+        Answer(delays).IsSilenceCommon(GossipProbe.IdOf(0), GossipProbe.At(second));
+
+    [TestCase(0, ExpectedResult = true)]
+    [TestCase(1, ExpectedResult = false)]
+    public bool Single_objection_should_excuse_only_its_own_member(int member)
+    {
+        LateAnswers answers = Answer([]);
+
+        answers.OnObjection(GossipProbe.IdOf(0), GossipProbe.At(10));
+
+        return answers.IsSilenceCommon(GossipProbe.IdOf(member), GossipProbe.At(20));
+    }
 
     /// <summary>Lets a member answer at second 10 for each delay.</summary>
     private static LateAnswers Answer(double[] delays)
