@@ -22,9 +22,10 @@ namespace NodeGroups.Gossip;
 /// </para>
 /// <para>
 /// A broadcast depends on no forwarder, and TCP loses nothing while its connection lasts. So unless there has been a
-/// sign of loss, the schedule is <em>relaxed</em> after one: it has two rounds that are ten intervals apart, and backs
-/// off. The wake-ups for eight rounds would cost several times as much as the rumor, and even one for each rumor would
-/// double its frames. After a rumor with relays, it waits one interval, and backs off at once.
+/// sign of loss, the schedule is <em>relaxed</em> after one: it waits a whole interval, and backs off at once. The
+/// wake-ups for eight rounds would cost several times as much as the rumor. Even one round for each would double the frames
+/// of frequent small rumors, of which the next shows that one is lost. So for those, two rounds are <em>stretched</em> to ten
+/// intervals.
 /// </para>
 /// </remarks>
 internal sealed class RepairSchedule(
@@ -34,7 +35,7 @@ internal sealed class RepairSchedule(
     private const ulong PromptRounds = 12;
     private const ulong ManyDigests = 1UL << 32;
     private const int QuickShare = 20;
-    private const int IntervalsAfterBroadcast = 10;
+    private const int Stretch = 10;
     private static readonly TimeSpan s_lossMemory = TimeSpan.FromSeconds(3);
 
     /// <summary>An application that has set the first delay always gets it.</summary>
@@ -43,7 +44,7 @@ internal sealed class RepairSchedule(
     /// <summary>So does one that has set the interval.</summary>
     private readonly bool _mayStretch = settings.RepairInterval == GossipSettings.UsualRepairInterval;
     private MonotonicTime _quickUntil = MonotonicTime.Zero;
-    private RumorPath _path;
+    private Pace _pace;
     private TimeSpan _delay;
     private ulong _digestsReceived;
     private MonotonicTime _lastRound;
@@ -62,6 +63,13 @@ internal sealed class RepairSchedule(
     /// <summary>Gets the number of rounds since the last new rumor.</summary>
     public ulong Round { get; private set; }
 
+    private enum Pace
+    {
+        Quick,
+        Relaxed,
+        Stretched,
+    }
+
     private enum Phase
     {
         First,
@@ -70,10 +78,12 @@ internal sealed class RepairSchedule(
         Empty,
     }
 
-    private TimeSpan FirstDelay => _path switch
+    private TimeSpan StretchedInterval => TimeSpan.Max(Stretch * settings.RepairInterval, delays.RepairInterval);
+
+    private TimeSpan FirstDelay => _pace switch
     {
-        RumorPath.Direct => TimeSpan.Max(IntervalsAfterBroadcast * settings.RepairInterval, delays.RepairInterval),
-        RumorPath.Relayed => delays.RepairInterval,
+        Pace.Stretched => StretchedInterval,
+        Pace.Relaxed => delays.RepairInterval,
         _ => TimeSpan.Max(delays.FirstRepair, TimeSpan.Min(missing.Waits.LearnedArrival, delays.RepairInterval)),
     };
 
@@ -82,7 +92,7 @@ internal sealed class RepairSchedule(
     public void OnDifference(MonotonicTime now)
     {
         MonotonicTime planned = Next;
-        SetPath(RumorPath.Uncertain);
+        SetPace(Pace.Quick);
         Postpone(now);
         Next = MonotonicTime.Min(planned, Next);
     }
@@ -102,7 +112,8 @@ internal sealed class RepairSchedule(
             _quickUntil = MonotonicTime.Max(_quickUntil, now + delays.RepairInterval);
         }
 
-        SetPath(!_mayRelax || now < _quickUntil ? RumorPath.Uncertain : _mayStretch ? path : RumorPath.Relayed);
+        bool isFrequent = _mayStretch && now - _lastRumor < StretchedInterval;
+        SetPace(!_mayRelax || now < _quickUntil ? Pace.Quick : path == RumorPath.Direct && isFrequent ? Pace.Stretched : Pace.Relaxed);
         TimeSpan pause = delays.RepairInterval / 4;
         _streamEnd = now - _lastRumor < pause ? now + pause : _streamEnd;
         _lastRumor = now;
@@ -173,8 +184,8 @@ internal sealed class RepairSchedule(
 
     private Phase PhaseAfterRound(bool isRetaining) =>
         !isRetaining ? Phase.Empty
-        : _path == RumorPath.Direct && Round == 1 ? Phase.First
-        : _path != RumorPath.Uncertain ? Phase.BackingOff
+        : _pace == Pace.Stretched && Round == 1 ? Phase.First
+        : _pace != Pace.Quick ? Phase.BackingOff
         : Round < FirstRounds ? Phase.First
         : FirstRounds > _digestsReceived + 1 && _delay < settings.IdleRepairInterval / QuickShare ? Phase.Quick
         : Phase.BackingOff;
@@ -191,17 +202,17 @@ internal sealed class RepairSchedule(
     private void Quicken(MonotonicTime until, MonotonicTime now)
     {
         _quickUntil = MonotonicTime.Max(_quickUntil, until);
-        if (_path != RumorPath.Uncertain && now - _lastRumor < s_lossMemory)
+        if (_pace != Pace.Quick && now - _lastRumor < s_lossMemory)
         {
             OnDifference(now);
         }
     }
 
-    private void SetPath(RumorPath path)
+    private void SetPace(Pace pace)
     {
-        if (path != _path)
+        if (pace != _pace)
         {
-            _path = path;
+            _pace = pace;
             _delay = FirstDelay;
         }
     }

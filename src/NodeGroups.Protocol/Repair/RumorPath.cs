@@ -6,9 +6,9 @@ internal enum RumorPath
     /// <summary>It depends on forwarders, or frames are being lost.</summary>
     Uncertain,
 
-    /// <summary>It depends on one relay for each zone.</summary>
+    /// <summary>It is a broadcast that depends on one relay for each zone, or whose chunks depend on forwarders.</summary>
     Relayed,
 
-    /// <summary>Its origin has sent it to every member.</summary>
+    /// <summary>Its origin has sent all of it to every member.</summary>
     Direct,
 }

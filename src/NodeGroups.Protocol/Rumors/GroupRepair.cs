@@ -176,7 +176,8 @@ internal sealed class GroupRepair
         if (_peers.HasOthers)
         {
             bool isBroadcast = hasRoute && route.Strategy == PlannedStrategy.Broadcast && _counters.MessageLoss == 0;
-            RumorPath path = !isBroadcast ? RumorPath.Uncertain : route.IsRelayed ? RumorPath.Relayed : RumorPath.Direct;
+            bool isRelayed = route.IsRelayed || LargeKind.IsLarge(rumors.Run.Kind);
+            RumorPath path = !isBroadcast ? RumorPath.Uncertain : isRelayed ? RumorPath.Relayed : RumorPath.Direct;
             _schedule.OnRumor(rumors.Run.Hops, _peers.View.Members.Count, now, isOld, path);
         }
         else

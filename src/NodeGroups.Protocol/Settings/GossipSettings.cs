@@ -61,8 +61,8 @@ public sealed record GossipSettings
 
     /// <summary>Gets the longest time between repair rounds of a group while new rumors keep arriving.</summary>
     /// <value>100 milliseconds, or four times the latency if that is more.</value>
-    /// <remarks>With the default, rumors that <c>auto</c> has sent directly to every member are compared only once a second,
-    /// unless there is a sign of loss.</remarks>
+    /// <remarks>With the default, frequent rumors that <c>auto</c> has sent directly to every member are compared only once a
+    /// second, unless there is a sign of loss.</remarks>
     public TimeSpan RepairInterval { get; init; } = UsualRepairInterval;
 
     internal static TimeSpan UsualRepairInterval => TimeSpan.FromMilliseconds(100);
