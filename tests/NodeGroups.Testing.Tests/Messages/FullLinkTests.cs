@@ -56,6 +56,20 @@ internal sealed class FullLinkTests
             Assert.That(rest, Is.LessThan(Seconds(25)));
         });
 
+    /// <summary>The publisher's own queues stay empty here, so only missing receipts show how much is under way.</summary>
+    [Test]
+    public Task Many_groups_should_start_with_a_few_messages() => TestCluster.RunAsync(1, static async cluster =>
+    {
+        Listener[][] byGroup = await StartAsync(cluster, groups: 20, ["near", "near", "near", "far", "far"]);
+        cluster.LinkBetween("near", "far").Delay = Seconds(0.2);
+
+        Task[] firsts = [.. byGroup.Select(static members => members[0].PublishAsync(count: 1, bytes: 60_000))];
+        await cluster.DelayAsync(Seconds(0.1));
+
+        Assert.That(firsts.Count(static first => first.IsCompleted), Is.InRange(1, 4));
+        await cluster.UntilAsync(() => byGroup.All(static members => members.All(static one => one.Received == 1)), Seconds(10));
+    });
+
     [Test]
     [Sweep]
     public Task Groups_should_take_turns_at_a_full_link() => TestCluster.RunAsync(1, static async cluster =>
