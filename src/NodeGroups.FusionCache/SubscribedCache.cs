@@ -5,6 +5,17 @@ namespace NodeGroups.Caching;
 
 /// <summary>Changes a FusionCache through the handlers of its subscription, and makes up for notices that come in the
 /// wrong order or during a factory.</summary>
+/// <remarks>
+/// <para>It cannot make up for these races with the second level, after which an old value stays until it expires:</para>
+/// <list type="bullet">
+/// <item>A fill's write reaches the second level after a change, and its instance cannot tell or ends.</item>
+/// <item>A change arrives while <c>TryGet</c> or <c>GetOrDefault</c> reads the second level.</item>
+/// <item>An instance calls <c>Set</c> while its own factory for that key runs.</item>
+/// <item>A tag is removed during a factory in the background, after <c>EagerRefreshThreshold</c> or a timeout.</item>
+/// <item>A key is changed during a factory that writes to the second level with <c>SkipBackplaneNotifications</c>, or
+/// during one that sees so many other keys change that a <see cref="StampTable"/> forgets the key.</item>
+/// </list>
+/// </remarks>
 /// <param name="subscription">The cache's handlers.</param>
 /// <param name="memory">The cache's memory, if it can be reached.</param>
 /// <param name="keys">The cache's keys.</param>
