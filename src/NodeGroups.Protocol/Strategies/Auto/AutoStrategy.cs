@@ -8,6 +8,9 @@ namespace NodeGroups.Gossip;
 /// if all agree. A node forwards a copy without a choice, or with one that this version does not know, as it would
 /// route a single rumor of its own. The origin sends on twice as many rings as the others, and its copies are
 /// confirmed.
+/// <para>Zones decide first (<see cref="ZoneRelays"/>), then a saturated stream (<see cref="TwinChoice"/>), and
+/// otherwise <see cref="RouteChoice"/>. That limits broadcasts, because they put all the work on the origin and delay
+/// its other messages.</para>
 /// </remarks>
 /// <param name="fanout">The number of rings for small rumors; null, or a reliability, to compute it.</param>
 internal sealed class AutoStrategy(Fanout? fanout) : IRunAware

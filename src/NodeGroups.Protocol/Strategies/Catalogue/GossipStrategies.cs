@@ -124,8 +124,8 @@ public static class GossipStrategies
     }
 
     /// <summary>
-    /// Creates a strategy in which nodes only compare digests and fetch what they miss: the fewest bytes and the
-    /// longest delay.
+    /// Creates a strategy in which nodes only compare digests and fetch what they miss: one copy for each member, and
+    /// the longest delay.
     /// </summary>
     /// <param name="options">The parameters; null for the defaults.</param>
     /// <returns>The strategy.</returns>
