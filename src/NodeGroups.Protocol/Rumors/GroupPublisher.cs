@@ -6,6 +6,9 @@ namespace NodeGroups.Gossip;
 internal sealed class GroupPublisher(
     GroupScope group, PublisherFlow flow, GroupRepair repair, TransferEngine transfers, StrategyHost strategy)
 {
+    /// <summary>The most publications that may wait, for the flow and for room for their payloads together.</summary>
+    private const int WaitingLimit = 16_384;
+
     private readonly GroupPeers _peers = group.Peers;
     private readonly RumorStore _store = group.Store;
     private readonly IEffects _shell = group.Node.Effects;
@@ -14,17 +17,25 @@ internal sealed class GroupPublisher(
     public void Publish(PublishRumor command, MonotonicTime now)
     {
         _store.Expire(now);
-        if (!flow.MustWait(now))
+        bool hasPassedFlow = !flow.MustWait(now);
+        if (hasPassedFlow && TryPublishNow(command, now))
         {
-            PublishNow(command, now);
             return;
         }
 
         group.Counters.PublicationsHeld++;
-        if (!flow.TryEnqueue(command, now))
+        if (flow.WaitingCount + transfers.WaitingPublications >= WaitingLimit)
         {
             group.Counters.MessagesDropped++;
             _shell.Published(command.Token, new RumorId(_peers.Group, default, 0));
+        }
+        else if (hasPassedFlow)
+        {
+            transfers.Enqueue(command, now);
+        }
+        else
+        {
+            flow.Enqueue(command, now);
         }
     }
 
@@ -47,7 +58,10 @@ internal sealed class GroupPublisher(
     {
         while (flow.TryTake(now) is { } command)
         {
-            PublishNow(command, now);
+            if (!TryPublishNow(command, now))
+            {
+                transfers.Enqueue(command, now);
+            }
         }
     }
 
@@ -71,16 +85,16 @@ internal sealed class GroupPublisher(
 
     private bool IsLarge(ReadOnlyMemory<byte> payload) => payload.Length > group.Settings.Large.ThresholdBytes;
 
-    private void PublishNow(PublishRumor command, MonotonicTime now)
+    /// <summary>Returns false if a large payload has to wait for room.</summary>
+    private bool TryPublishNow(PublishRumor command, MonotonicTime now)
     {
         if (IsLarge(command.Payload))
         {
-            transfers.Publish(command, now);
+            return transfers.TryPublish(command, now);
         }
-        else
-        {
-            Spread(command, description: default, now);
-        }
+
+        Spread(command, description: default, now);
+        return true;
     }
 
     /// <returns>The rumor to send, and its place in the store.</returns>

@@ -33,6 +33,8 @@ internal sealed class TransferEngine(
     /// <summary>Gets when <see cref="Advance"/> is next due.</summary>
     public MonotonicTime Next { get; private set; } = MonotonicTime.Never;
 
+    public int WaitingPublications => _publications.Count;
+
     private TransferQueue Active => _requester.Active;
 
     /// <summary>Gets a value indicating whether own payloads wait for the <see cref="PayloadWindow"/>, which needs
@@ -40,14 +42,14 @@ internal sealed class TransferEngine(
     private bool IsPaced => settings is { AwaitsReceipts: true, RunBytes: > 0 } && group.Members.SelfIndex >= 0
         && !GroupSize.HasReceiptsOfNeighboursOnly(group.Members.Count);
 
-    /// <summary>Publishes a payload, at once or when there is room for it, and then reports its name.</summary>
-    public void Publish(PublishRumor command, MonotonicTime now)
+    /// <summary>Publishes a payload and reports its name, unless it has to wait for room or behind others.</summary>
+    public bool TryPublish(PublishRumor command, MonotonicTime now) => _publications.Count == 0 && TryStart(command, now);
+
+    /// <summary>Queues a payload, which is published when there is room for it.</summary>
+    public void Enqueue(PublishRumor command, MonotonicTime now)
     {
-        if (_publications.Count > 0 || !TryPublish(command, now))
-        {
-            _publications.Enqueue(command);
-            Wake(now + _settings.RepairInterval);
-        }
+        _publications.Enqueue(command);
+        Wake(now + _settings.RepairInterval);
     }
 
     /// <summary>Starts to fetch a payload whose description has arrived for the first time.</summary>
@@ -334,13 +336,13 @@ internal sealed class TransferEngine(
 
     private void PublishWaiting(MonotonicTime now)
     {
-        while (_publications.TryPeek(out PublishRumor? command) && !group.IsHeld(now) && TryPublish(command, now))
+        while (_publications.TryPeek(out PublishRumor? command) && !group.IsHeld(now) && TryStart(command, now))
         {
             _publications.Dequeue();
         }
     }
 
-    private bool TryPublish(PublishRumor command, MonotonicTime now)
+    private bool TryStart(PublishRumor command, MonotonicTime now)
     {
         if (IsPaced && !window.HasRoom(command.Payload.Length, now))
         {

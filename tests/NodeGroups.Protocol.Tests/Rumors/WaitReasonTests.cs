@@ -52,8 +52,8 @@ public sealed class WaitReasonTests
     {
         Create(awaitsReceipts: false);
         PublishRumor command = new(7, "g", RumorKind.Message, "t", new byte[3]);
-        _flow.TryEnqueue(command, s_start);
-        _flow.TryEnqueue(command, s_start);
+        _flow.Enqueue(command, s_start);
+        _flow.Enqueue(command, s_start);
         Publish(Retained / 8);
         Assert.That(_flow.TryTake(s_start), Is.Not.Null);
 

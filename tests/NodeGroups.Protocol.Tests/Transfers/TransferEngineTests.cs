@@ -133,6 +133,29 @@ public sealed class TransferEngineTests
     }
 
     [Test]
+    public void Publications_that_wait_for_room_should_be_counted_and_limited_like_small_ones()
+    {
+        const int WaitingLimit = 16_384;
+        GossipProbe probe = Create(Settings with
+        {
+            PayloadBytesLimit = 50_000,
+            Large = Large with { BytesLimit = 100_000 },
+        });
+        for (int token = 0; token <= WaitingLimit; token++)
+        {
+            probe.Engine.Publish(new PublishRumor(token, "g", RumorKind.Message, "t", Payload), GossipProbe.At(0));
+        }
+
+        Assert.That(probe.Names.Select(n => n.Token), Is.EqualTo(new long[] { 0 }));
+        Assert.That(probe.Counters.PublicationsHeld, Is.EqualTo(WaitingLimit));
+
+        probe.Engine.Publish(new PublishRumor(WaitingLimit + 1, "g", RumorKind.Message, "t", Payload), GossipProbe.At(0));
+
+        Assert.That(probe.Names[^1].Token, Is.EqualTo(WaitingLimit + 1));
+        Assert.That(probe.Names[^1].Id, Is.EqualTo(new RumorId("g", default, 0)), "is refused");
+    }
+
+    [Test]
     public void Pulls_should_be_answered_when_the_chunk_comes_also_when_they_came_first()
     {
         GossipProbe probe = Create();

@@ -15,7 +15,6 @@ namespace NodeGroups.Gossip;
 /// </remarks>
 internal sealed class PublisherFlow(GroupScope group)
 {
-    private const int WaitingLimit = 16_384;
     private const int Parts = 8;
     private const int Attempts = 4;
     private readonly GossipSettings _settings = group.Settings;
@@ -34,6 +33,8 @@ internal sealed class PublisherFlow(GroupScope group)
 
     /// <summary>Gets when to call <see cref="Advance"/> and <see cref="TryTake"/>.</summary>
     public MonotonicTime Next => MonotonicTime.Min(_waitEnd, _steps.NextCheck);
+
+    public int WaitingCount => _waiting.Count;
 
     /// <summary>Gets the time in which what has waited may displace everything: enough to fetch a rumor.</summary>
     private TimeSpan Turnover => TimeSpan.Max(_settings.MinimumRetention, Attempts * group.Delays.Answer);
@@ -171,14 +172,8 @@ internal sealed class PublisherFlow(GroupScope group)
     }
 
     /// <summary>Queues a publication.</summary>
-    /// <returns>False if too many wait.</returns>
-    public bool TryEnqueue(PublishRumor command, MonotonicTime now)
+    public void Enqueue(PublishRumor command, MonotonicTime now)
     {
-        if (_waiting.Count >= WaitingLimit)
-        {
-            return false;
-        }
-
         if (_waiting.Count == 0)
         {
             _partStart = _store.Stored;
@@ -187,7 +182,6 @@ internal sealed class PublisherFlow(GroupScope group)
 
         _waiting.Enqueue(command);
         _waitEnd = FindWait(now).Until;
-        return true;
     }
 
     /// <summary>Takes a publication that no longer has to wait; null if there is none.</summary>
