@@ -64,6 +64,8 @@ internal sealed class RepairWindow(
         }
 
         Holder holder = Find(to, group, now);
+
+        // Across a full link, what is missing mostly stands in its queue. Turns alone would still add a copy of each.
         bool needsTest = _owing >= UntestedHolders || (isInOtherZone && now - holder.ActiveAt < LongestPause);
         if (holder.Requested == 0 && needsTest && !TestWay(holder, now))
         {
