@@ -169,7 +169,7 @@ internal static partial class NodeLog
 
     [LoggerMessage(1020, LogLevel.Warning,
         "Other members suspected this node or declared it dead, and it has objected. This is normal after a pause or a "
-        + "network failure. If it repeats without one, the machine is overloaded or the network loses many packets.")]
+        + "network failure. If it repeats without one, the machine is overloaded, or a link is full or loses many packets.")]
     public static partial void SelfRefuted(ILogger logger);
 
     [LoggerMessage(1012, LogLevel.Debug, "Joining through seed node {Seed}.")]
