@@ -36,7 +36,6 @@ internal sealed class MemberReceipts(GroupScope group)
     /// <summary>A member with a thin upload seems prompt as long as it does not forward.</summary>
     private static readonly TimeSpan s_slowMemory = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan s_probation = TimeSpan.FromSeconds(1);
-    private static readonly TimeSpan s_longestWait = TimeSpan.FromSeconds(30);
 
     private readonly RumorStore _store = group.Store;
     private ulong _requested;
@@ -44,6 +43,9 @@ internal sealed class MemberReceipts(GroupScope group)
     private int _awaited;
     private int _congestedChecks;
     private int _unansweredChecks;
+
+    /// <summary>Gets the time after which a receipt counts as lost, or its request does.</summary>
+    public static TimeSpan LongestWait { get; } = TimeSpan.FromSeconds(30);
 
     /// <summary>Gets the end of the latest step that half of the awaited members have confirmed.</summary>
     public ulong ConfirmedByHalf { get; private set; }
@@ -131,7 +133,7 @@ internal sealed class MemberReceipts(GroupScope group)
             peer.KeepsUpSince = now;
         }
 
-        if (peer.SilentChecks >= SilentChecks || now - peer.AdvancedAt >= s_longestWait)
+        if (peer.SilentChecks >= SilentChecks || now - peer.AdvancedAt >= LongestWait)
         {
             peer.KeepsUpSince = now;
         }
@@ -297,7 +299,7 @@ internal sealed class MemberReceipts(GroupScope group)
             bool isOverdue = peer.Confirmed < ConfirmedByHalf
                 || (!mayBeUploading && (judgesAlone || Members.IsSuspected(member)))
                 || (!peer.HasAnswered && _congestedChecks >= FirstReminderInCongestion)
-                || now - peer.AdvancedAt >= s_longestWait;
+                || now - peer.AdvancedAt >= LongestWait;
             peer.SilentChecks += isOverdue ? 1 : 0;
             bool isReminded = isOverdue
                 ? IsReminderDue(peer.SilentChecks, FirstReminder)
@@ -339,7 +341,10 @@ internal sealed class MemberReceipts(GroupScope group)
         int behindLink = 0;
         for (int member = 0; member < Members.Count; member++)
         {
-            behindLink += MayBeBehindLink(member, now) ? 1 : 0;
+            if (MayBeBehindLink(member, now))
+            {
+                behindLink++;
+            }
         }
 
         for (int member = 0; member < Members.Count; member++)
@@ -378,7 +383,7 @@ internal sealed class MemberReceipts(GroupScope group)
     private static bool IsReminderDue(int checks, int first) => checks >= first && int.IsPow2(checks);
 
     private static bool IsSilent(in StreamPeer peer, MonotonicTime now) =>
-        peer.SilentChecks - peer.HeardAtCheck >= SilentChecks || now - peer.AdvancedAt >= s_longestWait;
+        peer.SilentChecks - peer.HeardAtCheck >= SilentChecks || now - peer.AdvancedAt >= LongestWait;
 
     private bool IsOwedBy(int member, ulong sequence, MonotonicTime now) =>
         Members.StreamOf(member) is { KnowsStreams: true } peer && peer.Confirmed < Math.Min(sequence, _requested)
@@ -406,13 +411,12 @@ internal sealed class MemberReceipts(GroupScope group)
     {
         StreamPeer peer = Members.StreamOf(member);
         TimeSpan standstill = now - peer.AdvancedAt;
-        if (!peer.IsAwaited || peer.Confirmed >= ConfirmedByHalf || standstill >= s_longestWait)
+        if (!peer.IsAwaited || peer.Confirmed >= ConfirmedByHalf || standstill >= LongestWait)
         {
             return false;
         }
 
-        return (peer.KnowsStreams && group.Node.Heard.Contains(Members[member].Id, SharedWindow.LongestPause, now))
-            || (standstill < SharedWindow.LongestPause && !Members.IsSuspected(member));
+        return group.Node.Window.MayBeBehindLink(Members[member].Id, standstill, peer.KnowsStreams, Members.IsSuspected(member), now);
     }
 
     private bool IsAnyBehindItsLink(ZoneMap zones, ulong last, MonotonicTime now) =>

@@ -14,9 +14,6 @@ internal sealed class OwnQueues(GroupScope group)
     /// <summary>A group of larger rumors is not light merely because it has waited for long.</summary>
     private const int LargestLightRumor = 8 * 1024;
 
-    /// <summary>A group that has not looked again by then waits for something else, or has nothing to publish any more.</summary>
-    private static readonly TimeSpan s_lateLook = TimeSpan.FromMilliseconds(50);
-
     private readonly PublishedBytes _published = new();
     private int _latestBytes;
     private long _checkAt;
@@ -48,7 +45,7 @@ internal sealed class OwnQueues(GroupScope group)
 
         MonotonicTime since = _wait?.Since ?? now;
         _wait = (since, now + Polling.PauseAfter(now - since));
-        if (!(group.Node.LongestHeld?.FindWaited(now) >= now - since))
+        if (group.Node.LongestHeld?.FindWaited(now) is not { } longest || longest < now - since)
         {
             group.Node.LongestHeld = this;
         }
@@ -58,7 +55,10 @@ internal sealed class OwnQueues(GroupScope group)
 
     private bool IsLight(MonotonicTime now) => _latestBytes <= LargestLightRumor && _published.IsLight(now);
 
-    private TimeSpan? FindWaited(MonotonicTime now) => _wait is { } wait && now - wait.NextLook < s_lateLook ? now - wait.Since : null;
+    /// <summary>Returns null, too, if the group has missed its next look. It then waits for something else, or has nothing to
+    /// publish any more.</summary>
+    private TimeSpan? FindWaited(MonotonicTime now) =>
+        _wait is { } wait && now - wait.NextLook < Polling.LongestPause ? now - wait.Since : null;
 
     /// <summary>Returns whether the room is for a group that has waited more than twice as long. Otherwise the group whose
     /// receipt has made the room would always take it.</summary>

@@ -16,8 +16,6 @@ internal sealed class SharedWindow(RecentPeers heard)
     /// <summary>What a member may owe before it has confirmed anything: two seconds of its part of 1 Mbit/s among fifteen.</summary>
     private const int SmallestBytes = 16 * 1024;
 
-    /// <summary>A receipt that has not come by then was lost, or its request was.</summary>
-    private static readonly TimeSpan s_longestDebt = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan s_rateMemory = TimeSpan.FromSeconds(2);
 
     /// <summary>A sum takes a look at each member of each group. Without a further request, it can only have become
@@ -44,7 +42,11 @@ internal sealed class SharedWindow(RecentPeers heard)
         if (_streams.Count > 1)
         {
             ref RecentBytes confirmed = ref CollectionsMarshal.GetValueRefOrAddDefault(_confirmed, member, out bool isKnown);
-            confirmed = isKnown ? confirmed : new RecentBytes(s_rateMemory);
+            if (!isKnown)
+            {
+                confirmed = new RecentBytes(s_rateMemory);
+            }
+
             confirmed.Add(bytes, now - MonotonicTime.Zero);
         }
     }
@@ -73,7 +75,10 @@ internal sealed class SharedWindow(RecentPeers heard)
                 continue;
             }
 
-            overdrawn += MayBeBehindLink(id, debt, members.IsSuspected(member), now) ? 1 : 0;
+            if (MayBeBehindLink(id, debt.Standstill, debt.CanConfirm, members.IsSuspected(member), now))
+            {
+                overdrawn++;
+            }
         }
 
         return overdrawn > 1;
@@ -81,11 +86,13 @@ internal sealed class SharedWindow(RecentPeers heard)
 
     /// <summary>Returns whether a member may be at work on its debt. Behind a full link it is often suspected, but it is
     /// still heard. Version 0.1 is heard, too, and confirms nothing.</summary>
-    private bool MayBeBehindLink(NodeId member, in Debt debt, bool isSuspected, MonotonicTime now)
-    {
-        bool isNew = debt.Standstill < LongestPause;
-        return heard.Contains(member, LongestPause, now) ? isNew || debt.CanConfirm : isNew && !isSuspected;
-    }
+    /// <param name="member">The member.</param>
+    /// <param name="standstill">For how long it has confirmed nothing.</param>
+    /// <param name="canConfirm">Whether it is known to send receipts.</param>
+    /// <param name="isSuspected">Whether membership suspects it.</param>
+    /// <param name="now">The time.</param>
+    public bool MayBeBehindLink(NodeId member, TimeSpan standstill, bool canConfirm, bool isSuspected, MonotonicTime now) =>
+        (canConfirm && heard.Contains(member, LongestPause, now)) || (standstill < LongestPause && !isSuspected);
 
     private double FindLimit(NodeId member, MonotonicTime now) =>
         Math.Max(SmallestBytes, _confirmed.TryGetValue(member, out RecentBytes confirmed) ? confirmed.SumAt(now - MonotonicTime.Zero) : 0);
@@ -124,7 +131,7 @@ internal sealed class SharedWindow(RecentPeers heard)
             }
 
             TimeSpan standstill = now - peer.AdvancedAt;
-            long bytes = peer.IsAwaited && standstill < s_longestDebt ? peer.OwedBytes : 0;
+            long bytes = peer.IsAwaited && standstill < MemberReceipts.LongestWait ? peer.OwedBytes : 0;
             ref Debt debt = ref CollectionsMarshal.GetValueRefOrAddDefault(_debts, members[member].Id, out _);
             debt = new Debt(
                 debt.Bytes + bytes,
