@@ -1,3 +1,4 @@
+using System.Diagnostics.CodeAnalysis;
 using NodeGroups.Protocol;
 
 namespace NodeGroups;
@@ -33,7 +34,8 @@ public interface IGossipContext
     internal int RunLength => 1;
 
     /// <summary>Gets the members by their zones; null if this node has none.</summary>
-    internal Gossip.ZoneMap? Zones => null;
+    [MaybeNull] // With a question mark, the compiler marks the public members as nullable, too.
+    internal Gossip.ZoneMap Zones => null;
 
     /// <summary>Returns whether all members know blocks and runs, and asks those that have not said so.</summary>
     internal bool DoAllKnowStreams() => false;
