@@ -15,7 +15,8 @@ public sealed record GroupOptions
     /// <summary>Gets the number of members to which a node sends a message in one step.</summary>
     /// <value>⌈ln(members)⌉ + 2 by default.</value>
     /// <remarks>A strategy that was created with its own fan-out ignores this one, and so do broadcast, trees and
-    /// Plumtree. <see cref="GossipStrategies.Auto"/> uses it only if it is a reliability.</remarks>
+    /// Plumtree. <see cref="GossipStrategies.Auto"/> never chooses a route by it, and uses a reliability only for its
+    /// predictions.</remarks>
     public Fanout Fanout { get; init; } = GroupGossipOptions.Default.Fanout;
 
     /// <summary>Gets what happens if a subscription on this node does not keep up.</summary>
