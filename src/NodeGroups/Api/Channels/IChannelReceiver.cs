@@ -13,6 +13,8 @@ public interface IChannelReceiver
 
     /// <summary>Reports that messages of a member may be missing between its last message and its next.</summary>
     /// <param name="sender">The member.</param>
+    /// <remarks>After a long absence, it is called even if nothing was sent meanwhile, and may be called twice. Its
+    /// last call comes after the last lost message was sent.</remarks>
     void OnGap(Member sender);
 
     /// <summary>Reports that a member has closed the channel, has left, or has failed. Expect no answer from
