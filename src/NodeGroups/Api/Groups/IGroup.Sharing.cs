@@ -34,6 +34,8 @@ public partial interface IGroup
     /// <para>A service with a new configuration is removed and set up again. If two nodes change it at the same time,
     /// one configuration replaces the other on all members.</para>
     /// <para>A member has up to 92 seconds to reply.</para>
+    /// <para>A set-up function that changes its own service gets <see cref="Protocol.CallResult.Refused"/>, but the
+    /// member makes that change once the function has returned.</para>
     /// </remarks>
     /// <exception cref="ArgumentException">The name is not valid, or the configuration is too large.</exception>
     /// <exception cref="UnknownGroupException">This node no longer knows the group.</exception>

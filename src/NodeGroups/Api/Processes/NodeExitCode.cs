@@ -23,8 +23,8 @@ public static class NodeExitCode
     /// <summary>The start action threw an exception.</summary>
     public const int StartActionFailed = 5;
 
-    /// <summary>The start action is unknown. For a child also: the gossip strategy is unknown, or the parent has
-    /// another version of the library.</summary>
+    /// <summary>The start action is unknown. For a child also: the gossip strategy is unknown, or the child cannot
+    /// read the parent's options.</summary>
     public const int StartRefused = 6;
 
     /// <summary>The data folder is in use, cannot be written, belongs to another cluster or has a later

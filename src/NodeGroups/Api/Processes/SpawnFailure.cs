@@ -35,8 +35,8 @@ public enum SpawnFailure
     /// <summary>The start action threw an exception.</summary>
     StartActionFailed,
 
-    /// <summary>The child's program does not know the start action or the gossip strategy, or has another version of
-    /// the library.</summary>
+    /// <summary>The child's program does not know the start action or the gossip strategy, or cannot read or use the
+    /// parent's options. Also if the group's fan-out is a function, which cannot be sent to a child.</summary>
     StartRefused,
 
     /// <summary>Another node answers at the reported address.</summary>
@@ -45,6 +45,6 @@ public enum SpawnFailure
     /// <summary>A member of the group refused the child, or another child exited.</summary>
     GroupIncomplete,
 
-    /// <summary>The parent has <see cref="ProcessSettings.ChildLimit"/> children.</summary>
+    /// <summary>The parent would have more than <see cref="ProcessSettings.ChildLimit"/> children.</summary>
     LimitReached,
 }
