@@ -44,6 +44,14 @@
 - href: zones.md
 - name: Reference
 - href: reference/options.md
+- href: reference/settings.md
+- href: reference/limits.md
+- href: reference/programs.md
+- href: reference/platforms.md
+- href: reference/certificates.md
+- href: reference/strategies.md
+- href: reference/test-cluster.md
+- href: reference/symptoms.md
 - href: reference/warnings.md
 - href: reference/metrics.md
 - href: performance.md
