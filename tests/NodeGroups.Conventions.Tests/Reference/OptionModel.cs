@@ -20,7 +20,8 @@ internal static class OptionModel
     public static Type[] OtherTypes { get; } =
     [
         .. Packages.InApplications.SelectMany(assembly => assembly.GetExportedTypes())
-            .Where(type => type.Name.EndsWith("Options", StringComparison.Ordinal))
+            .Where(type => NameOf(type).EndsWith("Options", StringComparison.Ordinal))
+            .Select(type => type.IsGenericTypeDefinition ? type.MakeGenericType(typeof(object)) : type)
             .Except([typeof(NodeOptions), .. s_sections]),
     ];
 
@@ -31,7 +32,7 @@ internal static class OptionModel
     public static string[] Names { get; } =
     [
         .. NodeProperties
-            .Union(OtherTypes.SelectMany(type => FindProperties(type, $"{type.Name}.")))
+            .Union(OtherTypes.SelectMany(type => FindProperties(type, $"{NameOf(type)}.")))
             .Union((IEnumerable<string>)Internal("OptionsReader").GetMethod("FindPaths", Hidden)!.Invoke(null, [])!),
     ];
 
@@ -42,7 +43,7 @@ internal static class OptionModel
 
     /// <summary>Creates the object that has an option, with its defaults.</summary>
     public static object CreateRoot(string name) => name.Split('.') is [string type, _]
-        ? Activator.CreateInstance(OtherTypes.Single(one => one.Name == type))!
+        ? Activator.CreateInstance(OtherTypes.Single(one => NameOf(one) == type))!
         : new NodeOptions();
 
     /// <summary>Returns the type of an option, without <see cref="Nullable{T}"/>; null if it is no property.</summary>
@@ -80,6 +81,8 @@ internal static class OptionModel
             .SelectMany(property => s_sections.Contains(property.PropertyType)
                 ? FindProperties(property.PropertyType, $"{prefix}{property.Name}:")
                 : [prefix + property.Name]);
+
+    private static string NameOf(Type type) => type.Name.Split('`')[0];
 
     private static Type Internal(string name) => Packages.Core.GetType($"NodeGroups.{name}", throwOnError: true)!;
 }
