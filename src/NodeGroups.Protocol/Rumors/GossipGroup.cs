@@ -37,7 +37,7 @@ internal sealed class GossipGroup : ITransferGroup
             new GossipContext(group, _repair, _publisherFlow, _routes, random.Split("strategy")), _effects);
         _transfers = new TransferEngine(
             this, node.Settings, node.Counters, node.Effects, node.TransferBudget, node.Payloads, random.Split("large"));
-        _receiverFlow = new ReceiverFlow(group, _publisherFlow, _repair.Missing);
+        _receiverFlow = new ReceiverFlow(group, _publisherFlow, _repair.Missing, _transfers);
         _intake = new RumorIntake(group, _repair, _strategy, _delivery, _transfers, _receiverFlow);
         _publisher = new GroupPublisher(group, _publisherFlow, _repair, _transfers, _strategy);
         _lastReceipts = new LastReceipts(group, _publisherFlow, _transfers);

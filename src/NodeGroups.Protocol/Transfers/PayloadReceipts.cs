@@ -41,23 +41,43 @@ internal sealed class PayloadReceipts(ITransferGroup group, PayloadWindow window
         int open = 0;
         for (int member = 0; member < members.Count; member++)
         {
-            ref StreamPeer peer = ref members.StreamOf(member);
-            if (member == members.SelfIndex || peer.OwesPayloadReceipt || transfer.ConfirmedBy?.Contains(members[member].Id) == true)
-            {
-                continue;
-            }
-
-            if (now >= transfer.NeededUntil && !window.IsFetching(members[member].Id, now))
-            {
-                peer.OwesPayloadReceipt = true;
-            }
-            else
+            if (IsOpen(member, transfer, now))
             {
                 open++;
             }
         }
 
         return open >= Math.Clamp(members.PeerCount, 1, count);
+    }
+
+    /// <summary>Returns whether a member still fetches an own payload.</summary>
+    public bool IsOpen(int member, Transfer transfer, MonotonicTime now)
+    {
+        GossipMembers members = group.Members;
+        ref StreamPeer peer = ref members.StreamOf(member);
+        if (member == members.SelfIndex || peer.OwesPayloadReceipt || transfer.ConfirmedBy?.Contains(members[member].Id) == true)
+        {
+            return false;
+        }
+
+        peer.OwesPayloadReceipt = now >= transfer.NeededUntil && !window.IsFetching(members[member].Id, now);
+        return !peer.OwesPayloadReceipt;
+    }
+
+    /// <summary>Returns whether a member still fetches an own payload whose description it has confirmed. That sets it apart
+    /// from a frozen one, which confirms neither.</summary>
+    public bool IsAnyBehind(Transfer transfer, MonotonicTime now)
+    {
+        GossipMembers members = group.Members;
+        for (int member = 0; member < members.Count; member++)
+        {
+            if (members.StreamOf(member).Reached >= transfer.Rumor.Sequence && IsOpen(member, transfer, now))
+            {
+                return true;
+            }
+        }
+
+        return false;
     }
 
     /// <summary>Returns whether an own payload is meant for a member that is still heard, and has not confirmed it.</summary>

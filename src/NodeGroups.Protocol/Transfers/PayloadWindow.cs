@@ -16,20 +16,26 @@ internal sealed class PayloadWindow
     /// <summary>A member fetches the payloads of one group in turn, but those of several groups side by side.</summary>
     private const int FewGroups = 4;
 
+    /// <summary>By how many payloads a single member may lag, so that a short burst reaches the others at their own pace.</summary>
+    private const int LongestLag = 32;
+
     private readonly Backlog _ofSeveral = new(members: 2);
     private readonly Backlog _ofAny = new(members: 1);
     private readonly RecentPeers _pulling = new(Transfer.OwnNeededFor);
+
+    /// <summary>How many payloads any member lacked when the latest was published.</summary>
+    private int _lagAtLatest;
 
     /// <summary>Gets when a member has last asked for any payload of this node.</summary>
     public MonotonicTime LastPull { get; private set; }
 
     /// <summary>Returns whether a further payload may be published. A single member among others may be sick, and sets the
-    /// pace only if it lags in so many groups that it would lose payloads.</summary>
+    /// pace only if it lags by so many payloads, or in so many groups, that it would lose some.</summary>
     public bool HasRoom(long bytes, MonotonicTime now)
     {
         _ofSeveral.RemoveFetched(now);
         _ofAny.RemoveFetched(now);
-        return _ofSeveral.HasRoom(bytes) && (_ofAny.CountGroups() <= FewGroups || _ofAny.HasRoom(bytes));
+        return _ofSeveral.HasRoom(bytes) && (_ofAny.HasRoom(bytes) || (_ofAny.CountGroups() <= FewGroups && IsLagAllowed(now)));
     }
 
     /// <summary>Records that a member has asked for any payload of this node.</summary>
@@ -43,10 +49,15 @@ internal sealed class PayloadWindow
     /// stands behind chunks.</summary>
     public bool IsFetching(NodeId member, MonotonicTime now) => _pulling.Contains(member, now);
 
+    /// <summary>Returns whether a member is at work on a payload of this node that it has not confirmed.</summary>
+    public bool IsAwaiting(NodeId member, MonotonicTime now) =>
+        _ofAny.Payloads.Exists(transfer => transfer.Owner.IsFetchedBy(member, transfer, now));
+
     public void Add(Transfer transfer)
     {
         _ofSeveral.Payloads.Add(transfer);
         _ofAny.Payloads.Add(transfer);
+        _lagAtLatest = _ofAny.Payloads.Count;
     }
 
     /// <summary>Releases a payload that its group forgets.</summary>
@@ -55,6 +66,11 @@ internal sealed class PayloadWindow
         _ofSeveral.Payloads.Remove(transfer);
         _ofAny.Payloads.Remove(transfer);
     }
+
+    /// <summary>A burst passes the limit before the member has confirmed its descriptions. So each payload that it then
+    /// completes makes room for one, or the publisher would stand for minutes.</summary>
+    private bool IsLagAllowed(MonotonicTime now) =>
+        _ofAny.Payloads.Count < _lagAtLatest || _ofAny.Payloads.Count(transfer => transfer.Owner.IsAnyBehind(transfer, now)) < LongestLag;
 
     /// <summary>The payloads that a number of members still fetch. They may be as large as those that were fetched
     /// lately.</summary>

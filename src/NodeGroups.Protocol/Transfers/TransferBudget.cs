@@ -117,8 +117,17 @@ internal sealed class TransferBudget(long limit, NodeCounters counters)
         }
     }
 
-    private bool CanGo(Transfer transfer, MonotonicTime now) =>
-        IsSpare(transfer) || (now >= transfer.NeededUntil && transfer.Owner.IsDispensable(transfer, now));
+    private bool CanGo(Transfer transfer, MonotonicTime now)
+    {
+        if (IsSpare(transfer))
+        {
+            return true;
+        }
+
+        // A member on a slow link may not have asked for this one yet.
+        bool isAwaited = transfer.PublishedTo is not null && transfer.Owner.IsFetchedBy(count: 1, transfer, now);
+        return !isAwaited && now >= transfer.NeededUntil && transfer.Owner.IsDispensable(transfer, now);
+    }
 
     /// <summary>Returns whether nobody depends on this copy. A member that is an eighth of the memory behind this node
     /// fetches from the origin, which keeps a payload until all have it.</summary>

@@ -35,6 +35,9 @@ internal sealed class TransferEngine(
 
     public int WaitingPublications => _publications.Count;
 
+    /// <summary>Gets the number of payloads that this node still has to fetch.</summary>
+    public int IncompleteCount => Active.Count + _waiting.Count;
+
     private TransferQueue Active => _requester.Active;
 
     /// <summary>Gets a value indicating whether own payloads wait for the <see cref="PayloadWindow"/>, which needs
@@ -189,7 +192,7 @@ internal sealed class TransferEngine(
             _requester.ForgetPeers();
         }
 
-        if (Active.Count + _waiting.Count + _publications.Count > 0)
+        if (IncompleteCount + _publications.Count > 0)
         {
             Wake(now + _settings.RepairInterval);
         }
@@ -273,6 +276,13 @@ internal sealed class TransferEngine(
 
     /// <inheritdoc cref="PayloadReceipts.AreOpen"/>
     public bool IsFetchedBy(int count, Transfer transfer, MonotonicTime now) => _receipts.AreOpen(count, transfer, now);
+
+    /// <inheritdoc cref="PayloadReceipts.IsOpen"/>
+    public bool IsFetchedBy(NodeId member, Transfer transfer, MonotonicTime now) =>
+        group.Members.IndexOf(member) is >= 0 and int index && _receipts.IsOpen(index, transfer, now);
+
+    /// <inheritdoc cref="PayloadReceipts.IsAnyBehind"/>
+    public bool IsAnyBehind(Transfer transfer, MonotonicTime now) => _receipts.IsAnyBehind(transfer, now);
 
     /// <summary>Returns whether this node has the only copy of a chunk that members should get.</summary>
     public bool HasUnsentChunks(MonotonicTime now) => _complete.Exists(transfer => !IsDispensable(transfer, now));

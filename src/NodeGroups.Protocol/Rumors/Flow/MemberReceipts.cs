@@ -334,7 +334,7 @@ internal sealed class MemberReceipts(GroupScope group)
 
     /// <summary>Stops to await the silent members until they have kept up for a while. One whose request still
     /// stands in this node's queue is not silent. Several that may share a full link count as slow instead, so that their
-    /// lag stays limited.</summary>
+    /// lag stays limited, and so does one that fetches large payloads.</summary>
     public void LeaveSilentBehind(MonotonicTime now)
     {
         IsAnySilent = false;
@@ -356,7 +356,14 @@ internal sealed class MemberReceipts(GroupScope group)
                 continue;
             }
 
-            if (behindLink > 1 && MayBeBehindLink(member, now))
+            // It withholds its receipts on purpose while too much waits for those payloads.
+            bool isFetching = group.Node.Payloads.IsAwaiting(Members[member].Id, now);
+            if (isFetching)
+            {
+                peer.AdvancedAt = now;
+            }
+
+            if (isFetching || (behindLink > 1 && MayBeBehindLink(member, now)))
             {
                 peer.SlowUntil = MonotonicTime.Max(peer.SlowUntil, now + SharedWindow.LongestPause);
             }

@@ -6,7 +6,7 @@ namespace NodeGroups.Gossip;
 /// <remarks>This node holds all origins, itself included, while its readers are slow, and while it misses rumors that
 /// members may soon not retain any more. It holds a single origin while much waits behind that origin's large
 /// payloads.</remarks>
-internal sealed class ReceiverFlow(GroupScope group, PublisherFlow publisher, MissingRumors missing)
+internal sealed class ReceiverFlow(GroupScope group, PublisherFlow publisher, MissingRumors missing, TransferEngine transfers)
 {
     /// <summary>How often the hold for the same late rumor is renewed before this node abandons it.</summary>
     private const int RenewalsLimit = 6;
@@ -16,8 +16,9 @@ internal sealed class ReceiverFlow(GroupScope group, PublisherFlow publisher, Mi
     private const double BlockedShareWithReceipts = 0.125;
     private const double BlockedShareWithoutHold = 0.5;
 
-    /// <summary>The number of incomplete large payloads of an origin at which receipts stop.</summary>
-    private const int TransfersWithReceipts = 64;
+    /// <summary>The number of incomplete large payloads in the group at which receipts stop. With what all origins may publish
+    /// without receipts, they stay below the number that can wait.</summary>
+    private const int TransfersWithReceipts = 256;
 
     /// <summary>How long no late rumor holds anybody after one was abandoned: others may never come, either.</summary>
     private static readonly TimeSpan s_truce = 30 * PublisherFlow.HoldTime;
@@ -166,7 +167,7 @@ internal sealed class ReceiverFlow(GroupScope group, PublisherFlow publisher, Mi
     private void SendReceipt(OriginLog log)
     {
         ulong limit = log.Order is { Transfers: > 0 } order
-            && (order.Transfers > TransfersWithReceipts || order.BlockedShare >= BlockedShareWithReceipts)
+            && (transfers.IncompleteCount > TransfersWithReceipts || order.BlockedShare >= BlockedShareWithReceipts)
                 ? order.OldestTransfer
                 : ulong.MaxValue;
         if (log.Receipts?.Take(log.Window, limit) is { } last && _peers.Find(log.Origin) is >= 0 and int member)
