@@ -5,11 +5,15 @@ namespace NodeGroups.Runtime;
 /// <summary>Continues the readers that wait for a rumor. Not thread-safe.</summary>
 /// <remarks>The first one may run on the thread that has received the rumor, once that is free. Further ones get threads of
 /// their own, because the first may block.</remarks>
-internal sealed class ReaderWakeUp : IThreadPoolWorkItem
+/// <param name="buffer">What they read.</param>
+/// <param name="readers">Watches whether the first one blocks; null if nothing does.</param>
+internal sealed class ReaderWakeUp(RumorBuffer buffer, WokenReaders? readers) : IThreadPoolWorkItem
 {
     private readonly TaskCompletionSource _first = new();
     private TaskCompletionSource? _others;
     private bool _hasFirst;
+    private volatile bool _isRunning;
+    private long? _takenAtLook;
 
     /// <summary>Returns the task for a further reader.</summary>
     public Task AddReader()
@@ -27,8 +31,29 @@ internal sealed class ReaderWakeUp : IThreadPoolWorkItem
     public void Start()
     {
         _others?.SetResult();
+        readers?.Add(this);
         ThreadLease.Run(this);
     }
 
-    void IThreadPoolWorkItem.Execute() => _first.SetResult();
+    /// <summary>Returns whether the first reader has had a thread since the last call, and has taken no rumor. For one
+    /// thread.</summary>
+    public bool StillHoldsThread()
+    {
+        long? before = _takenAtLook;
+        _takenAtLook = _isRunning ? buffer.Taken : null;
+        return before is not null && before == _takenAtLook;
+    }
+
+    void IThreadPoolWorkItem.Execute()
+    {
+        _isRunning = true;
+        try
+        {
+            _first.SetResult();
+        }
+        finally
+        {
+            readers?.Remove(this);
+        }
+    }
 }

@@ -8,7 +8,8 @@ namespace NodeGroups.Runtime;
 /// span.</remarks>
 /// <param name="limit">The most rumors.</param>
 /// <param name="bytesLimit">The most bytes of payloads. A single larger one is kept.</param>
-internal sealed class RumorBuffer(int limit, long bytesLimit)
+/// <param name="readers">Watches whether readers block; null if nothing does.</param>
+internal sealed class RumorBuffer(int limit, long bytesLimit, WokenReaders? readers = null)
 {
     private readonly Lock _lock = new();
     private readonly Queue<BufferedRun> _later = new();
@@ -21,6 +22,7 @@ internal sealed class RumorBuffer(int limit, long bytesLimit)
     private long _bytes;
     private long _bytesLimit = bytesLimit;
     private long _dropped;
+    private long _taken;
     private bool _hasEnded;
     private volatile bool _isDiscarded;
 
@@ -29,6 +31,9 @@ internal sealed class RumorBuffer(int limit, long bytesLimit)
     public long Bytes => Volatile.Read(ref _bytes);
 
     public long Dropped => Volatile.Read(ref _dropped);
+
+    /// <summary>Gets how many rumors readers have taken.</summary>
+    public long Taken => Volatile.Read(ref _taken);
 
     /// <summary>Gets whether nothing may be read any more.</summary>
     public bool IsDiscarded => _isDiscarded;
@@ -59,6 +64,7 @@ internal sealed class RumorBuffer(int limit, long bytesLimit)
         lock (_lock)
         {
             run = _first;
+            _taken += run.Count;
             _count -= run.Count;
             _bytes -= run.Bytes;
             MoveToNextRun();
@@ -89,6 +95,7 @@ internal sealed class RumorBuffer(int limit, long bytesLimit)
                 : room.Copy(next);
             rumor = new BufferedRumor(_first.First, _first.Index, payload);
             RemoveOldest(next.Length);
+            _taken++;
             return true;
         }
     }
@@ -100,7 +107,7 @@ internal sealed class RumorBuffer(int limit, long bytesLimit)
         {
             return _count > 0 ? Task.CompletedTask
                 : _hasEnded ? null
-                : (_arrival ??= new ReaderWakeUp()).AddReader();
+                : (_arrival ??= new ReaderWakeUp(this, readers)).AddReader();
         }
     }
 

@@ -30,7 +30,7 @@ internal abstract class Subscription
         Key = new TopicKey(group, topic);
         _bytesLimit = options.BufferBytesLimit;
         int mostWaiting = pressure is null ? _limit : _limit + UnderwayLimit;
-        _buffer = new RumorBuffer(mostWaiting, _bytesLimit);
+        _buffer = new RumorBuffer(mostWaiting, _bytesLimit, table.Readers);
         AllowUnderway(pressure?.UnderwayBytes ?? 0);
     }
 

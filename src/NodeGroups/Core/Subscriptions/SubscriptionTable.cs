@@ -9,7 +9,9 @@ namespace NodeGroups.Runtime;
 /// <param name="settings">How long and how much to retain.</param>
 /// <param name="timeProvider">The clock.</param>
 /// <param name="unreadable">Reports messages that a subscription cannot read.</param>
-internal sealed class SubscriptionTable(GossipSettings settings, TimeProvider timeProvider, UnreadableLog unreadable)
+/// <param name="poolWatch">Adds threads while readers block; null if nothing does.</param>
+internal sealed class SubscriptionTable(
+    GossipSettings settings, TimeProvider timeProvider, UnreadableLog unreadable, PoolWatch? poolWatch)
 {
     private readonly ConcurrentDictionary<TopicKey, Subscription[]> _subscriptions = new();
     private readonly LoopLock _lock = new();
@@ -40,6 +42,8 @@ internal sealed class SubscriptionTable(GossipSettings settings, TimeProvider ti
     }
 
     public UnreadableLog UnreadableLog => unreadable;
+
+    public WokenReaders? Readers { get; } = poolWatch is null ? null : new WokenReaders(poolWatch);
 
     public void CountDropped(long rumors) => Interlocked.Add(ref _dropped, rumors);
 

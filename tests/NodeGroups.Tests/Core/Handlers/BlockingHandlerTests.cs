@@ -60,6 +60,46 @@ internal sealed class BlockingHandlerTests
     }
 
     [Test]
+    public async Task Readers_that_block_should_get_threads_of_their_own()
+    {
+        int count = ThreadPool.ThreadCount + 200;
+        Topic<ReadOnlyMemory<byte>> topic = Topic.CreateBytes("test.block");
+        using CountdownEvent left = new(count);
+        using ManualResetEventSlim release = new();
+        TaskCompletionSource allBlock = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        await using MemoryCluster cluster = new();
+        Node node = await cluster.StartAsync("busy");
+        Task[] readers = [.. Enumerable.Range(0, count).Select(_ => BlockAsync(node.All.Subscribe(topic)))];
+        try
+        {
+            await node.All.GossipAsync(topic, new byte[1], cluster.Token);
+            await allBlock.Task.WaitAsync(cluster.Token);
+
+            ThreadPool.GetMinThreads(out int minimum, out _);
+            Assert.That(minimum, Is.AtLeast(count / 2), "by itself, the pool adds one or two a second");
+        }
+        finally
+        {
+            release.Set();
+            await Task.WhenAll(readers);
+        }
+
+        async Task BlockAsync(ISubscription<ReadOnlyMemory<byte>> subscription)
+        {
+            await using IAsyncEnumerator<Rumor<ReadOnlyMemory<byte>>> reader = subscription.GetAsyncEnumerator(cluster.Token);
+
+            // Not in the context of the test, to which the reader would be posted.
+            await reader.MoveNextAsync().ConfigureAwait(false);
+            if (left.Signal())
+            {
+                allBlock.SetResult();
+            }
+
+            release.Wait(cluster.Token);
+        }
+    }
+
+    [Test]
     public async Task Handlers_that_block_should_be_served_side_by_side_when_the_thread_pool_is_left_alone()
     {
         const int Count = 3;
