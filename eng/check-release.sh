@@ -213,6 +213,7 @@ check_campaigns() {
   run_built NodeGroups.Campaign year --days 0.01
   run_built NodeGroups.Campaign sick --ladder
   run_built NodeGroups.Campaign sick --links --seeds 1..60 --minutes 1
+  run_built NodeGroups.Campaign sick --large-links --seeds 1..30 --minutes 1
   run_built NodeGroups.Campaign loss --node-hours 1
   run_built NodeGroups.Campaign speed --hours 0.2 --seeds 5
   NODEGROUPS_SEED=1 NODEGROUPS_SEEDS=1 NODEGROUPS_CASE=tree/Loss \

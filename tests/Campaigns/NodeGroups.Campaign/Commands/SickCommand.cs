@@ -31,11 +31,18 @@ internal static class SickCommand
     {
         Option<bool> links = Declare.Flag(
             "--links", "Makes links sick instead of instances: busy groups fill thin and shared ones, while members join.");
+        Option<bool> large = Declare.Flag("--large-links", "Like --links, but with large messages that fill the memory for them.");
         Command command = FaultsCommand.CreateWithChoice(
             "sick",
             "Deploys the application of deployments while instances are slow.",
-            arguments => arguments.GetValue(links) ? FullLinkScenario.RunAsync : SickScenario.RunAsync);
+            arguments => (arguments.GetValue(large), arguments.GetValue(links)) switch
+            {
+                (true, _) => FullLinkScenario.RunLargeAsync,
+                (_, true) => FullLinkScenario.RunAsync,
+                _ => SickScenario.RunAsync,
+            });
         command.Add(links);
+        command.Add(large);
         Option<bool> ladder = Declare.Flag(
             "--ladder", "Runs no seeds, but measures the healthy instances at each degree, and fails if they miss an aim.");
         command.Add(ladder);

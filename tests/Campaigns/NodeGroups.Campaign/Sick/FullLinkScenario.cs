@@ -1,3 +1,4 @@
+using NodeGroups.Protocol;
 using NodeGroups.Testing;
 
 namespace NodeGroups.Campaign;
@@ -12,28 +13,44 @@ internal sealed class FullLinkScenario
     private const long MostDeliveredBytes = 300_000_000;
 
     private static readonly TimeSpan s_longestRest = TimeSpan.FromMinutes(15);
+    private static readonly int[] s_sizes = [100, 1_000, 4_000, 20_000, 20_000, 60_000, 200_000];
+    private static readonly int[] s_largeSizes = [70_000, 70_000, 200_000, 1_000_000];
+
+    /// <summary>No run publishes enough to reach the default limit.</summary>
+    private static readonly GossipSettings s_littleMemory = new()
+    {
+        PayloadBytesLimit = 2_000_000,
+        Large = new GossipSettings().Large with { BytesLimit = 16_000_000 },
+    };
 
     private readonly TestCluster _cluster;
     private readonly Referee _referee;
     private readonly LinkLayout _layout;
     private readonly List<LinkMember>[] _groups;
+    private readonly GossipSettings _gossip;
     private readonly int _bytes;
     private readonly int _publishers;
     private long _messagesLeft;
 
-    private FullLinkScenario(TestCluster cluster, FaultPlan plan)
+    private FullLinkScenario(TestCluster cluster, FaultPlan plan, bool isLarge)
     {
         _cluster = cluster;
         _referee = new Referee(cluster, plan.WorkPace);
         _layout = LinkLayout.Draw(_referee);
         int groups = Math.Min(_referee.Choose([1, 1, 1, 3, 20, 100]), MostMemberships / _layout.Hosts);
         _groups = [.. Enumerable.Range(0, groups).Select(static _ => new List<LinkMember>())];
-        _bytes = _referee.Choose([100, 1_000, 4_000, 20_000, 20_000, 60_000, 200_000]);
+        _bytes = _referee.Choose(isLarge ? s_largeSizes : s_sizes);
+        _gossip = isLarge ? s_littleMemory : new GossipSettings();
         _publishers = _referee.Choose([1, 1, 1, 2, 3]);
         _messagesLeft = Math.Min(MostDeliveries, MostDeliveredBytes / _bytes) / _layout.Hosts;
     }
 
-    public static Task RunAsync(TestCluster cluster, FaultPlan plan) => new FullLinkScenario(cluster, plan).RunAsync(plan);
+    public static Task RunAsync(TestCluster cluster, FaultPlan plan) =>
+        new FullLinkScenario(cluster, plan, isLarge: false).RunAsync(plan);
+
+    /// <summary>Runs with large messages only, and so little memory for them that a burst fills it.</summary>
+    public static Task RunLargeAsync(TestCluster cluster, FaultPlan plan) =>
+        new FullLinkScenario(cluster, plan, isLarge: true).RunAsync(plan);
 
     private async Task RunAsync(FaultPlan plan)
     {
@@ -69,7 +86,7 @@ internal sealed class FullLinkScenario
 
     private async Task AddHostAsync()
     {
-        TestHost host = await _layout.StartHostAsync(_referee);
+        TestHost host = await _layout.StartHostAsync(_referee, _gossip);
         _ = WatchForDeathsAsync(host);
         await Task.WhenAll(_groups.Select((members, index) => LinkMember.JoinAsync(_referee, host, members, $"group-{index}")));
     }

@@ -1,4 +1,5 @@
 using Microsoft.Extensions.DependencyInjection;
+using NodeGroups.Protocol;
 using NodeGroups.Testing;
 
 namespace NodeGroups.Campaign;
@@ -43,13 +44,17 @@ internal sealed record LinkLayout(int Hosts, int Sites, double ZonedShare, long 
     }
 
     /// <summary>Starts a further host at any site.</summary>
-    public async Task<TestHost> StartHostAsync(Referee referee)
+    public async Task<TestHost> StartHostAsync(Referee referee, GossipSettings gossip)
     {
         string site = NameOf(referee.Random.Next(Sites));
         string? zone = referee.Random.NextDouble() < ZonedShare ? site : null;
         TestHost host = await referee.Cluster.StartAsync(
             $"{site}-{referee.NextNumber()}",
-            builder => builder.Services.AddNodeGroups(options => options.Zone = zone),
+            builder => builder.Services.AddNodeGroups(options =>
+            {
+                options.Zone = zone;
+                options.Gossip = gossip;
+            }),
             new TestHostSetup { Zone = site });
         host.UploadLimit = Upload;
         return host;
