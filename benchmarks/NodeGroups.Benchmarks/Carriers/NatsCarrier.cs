@@ -15,6 +15,9 @@ internal sealed class NatsCarrier(NatsConnection connection) : ICarrier
 
         // By default, the client drops what its reader does not take in time.
         SubPendingChannelFullMode = BoundedChannelFullMode.Wait,
+
+        // The server can stall a publisher for ten seconds when a reader has stopped, and the default is five.
+        CommandTimeout = TimeSpan.FromMinutes(1),
     }));
 
     public async Task OpenAsync(int participants, Action<ReadOnlyMemory<byte>>? receive)
