@@ -15,13 +15,15 @@ internal sealed class BrokerRound(Party party, BrokerServer? server, TimeSpan ti
     /// <summary>The most messages under way. A broker disconnects a reader that is far behind.</summary>
     private const int Burst = 50_000;
 
+    private const int MostWarmUps = 8;
+
     public async Task<List<Figure>> MeasureAsync()
     {
         await party.OpenAsync();
         List<Figure> figures = [.. await MeasureSteadyAsync("cold", 10)];
 
         // The runtime optimizes what runs often, and a burst runs other code than single messages do.
-        await MeasurePeakAsync("warm-up");
+        await WarmUpPeakAsync();
         await MeasureSteadyAsync("warm-up", 500);
         await MeasureSteadyAsync("warm-up", 20);
 
@@ -29,6 +31,22 @@ internal sealed class BrokerRound(Party party, BrokerServer? server, TimeSpan ti
         party.FreezeOne();
         figures.AddRange(await MeasureAllAsync("one stopped"));
         return figures;
+    }
+
+    /// <summary>Repeats the peak until the processes hardly compile any more. On two cores, the rate of each system rises
+    /// for over ten seconds, to several times that of its first burst.</summary>
+    private async Task WarmUpPeakAsync()
+    {
+        for (int i = 0; i < MostWarmUps; i++)
+        {
+            long before = (await party.GetUsageAsync()).CompiledMethods;
+            await MeasurePeakAsync("warm-up");
+            long compiled = (await party.GetUsageAsync()).CompiledMethods - before;
+            if (Compilation.HasSettled(compiled, party.Count, time))
+            {
+                return;
+            }
+        }
     }
 
     private async Task<Figure[]> MeasureAllAsync(string state) =>

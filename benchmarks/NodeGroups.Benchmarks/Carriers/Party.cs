@@ -11,6 +11,9 @@ internal sealed class Party(IEnumerable<IParticipant> participants, Action freez
     private readonly List<IParticipant> _running = [.. participants];
     private long _sent;
 
+    /// <summary>Gets the number of participants that run.</summary>
+    public int Count => _running.Count;
+
     /// <summary>Starts a process for each participant, on loopback or on the hosts of a network, and ends them after
     /// the measurement.</summary>
     public static async Task<T> RunInProcessesAsync<T>(
