@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
 # Counts the methods that an empty web application compiles until it has joined a running node and listens: without the
-# lines of "Start faster" in docs/deployment.md, with the first, and with both. The packages must be in a source of NuGet.
+# lines of "Start faster" in docs/deployment.md, with the first, with both, and with both and a cluster key.
+# The packages must be in a source of NuGet.
 #   eng/check-start.sh FOLDER
 set -euo pipefail
 app=$1
@@ -10,6 +11,12 @@ dotnet new web --no-restore -n Started -o "$app"
 dotnet add "$app" package NodeGroups.AspNetCore --no-restore
 cat >"$app/Program.cs" <<'PROGRAM'
 using NodeGroups;
+
+if (args is ["key"])
+{
+    Console.WriteLine(ClusterSecurity.CreateKey());
+    return;
+}
 
 WebApplicationBuilder builder = WebApplication.CreateBuilder(args);
 builder.Logging.ClearProviders();
@@ -37,11 +44,16 @@ for lines in 0 1 2; do
   publish_with "$lines"
 done
 
-coproc running { run 2; }
-read -r _ seed <&"${running[0]}"
-limits=(10000 2000 1000)
-for lines in 0 1 2; do
-  read -r methods _ < <(run "$lines" --NodeGroups:Seeds:0 "$seed" </dev/null)
-  echo "With $lines of the lines, the application compiles $methods methods. The limit is ${limits[lines]}."
-  [ "$methods" -le "${limits[lines]}" ]
-done
+# count LINES LIMIT CONDITION: joins a running node, and fails above the limit.
+count() (
+  coproc running { run 2; }
+  read -r _ seed <&"${running[0]}"
+  read -r methods _ < <(run "$1" --NodeGroups:Seeds:0 "$seed" </dev/null)
+  echo "With $1 of the lines and $3, the application compiles $methods methods. The limit is $2."
+  [ "$methods" -le "$2" ]
+)
+
+count 0 10000 'no key'
+count 1 2000 'no key'
+count 2 1000 'no key'
+NODEGROUPS_KEY=$(dotnet "$app/bin/2/Started.dll" key) count 2 1000 'a key'
