@@ -8,12 +8,25 @@ using NUnit.Framework.Internal;
 TextWriter output = Console.Out;
 NUnitTestAssemblyRunner runner = new(new DefaultTestAssemblyBuilder());
 runner.Load(typeof(ResultPrinter).Assembly, new Dictionary<string, object>());
-ITestResult all = runner.Run(new ResultPrinter(output), TestFilter.FromXml(File.ReadAllText(args[0])));
+ResultPrinter printer = new(output);
+ITestResult all = runner.Run(printer, TestFilter.FromXml(File.ReadAllText(args[0])));
+
+// A failed stage shows only the end of its log.
+printer.RepeatFailures(all);
 output.WriteLine($"{all.PassCount} passed, {all.FailCount} failed, {all.SkipCount} skipped");
 return all is { PassCount: > 0, ResultState.Status: not TestStatus.Failed } ? 0 : 1;
 
 internal sealed class ResultPrinter(TextWriter output) : ITestListener
 {
+    public void RepeatFailures(ITestResult suite)
+    {
+        foreach (ITestResult failed in suite.Children.Where(static one => one.ResultState.Status == TestStatus.Failed))
+        {
+            TestFinished(failed);
+            RepeatFailures(failed);
+        }
+    }
+
     public void TestFinished(ITestResult result)
     {
         if (!result.Test.IsSuite)
