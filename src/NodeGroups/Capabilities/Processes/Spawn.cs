@@ -64,12 +64,13 @@ internal sealed class Spawn(
     private async Task<Member> WaitUntilReadyAsync(ChildLink link, CancellationToken cancellationToken)
     {
         await link.SendAsync(ChildStartFormat.Instance.Write(CreateStart()), cancellationToken).ConfigureAwait(false);
-        ChildMessage? message = await link.Said.WaitAsync(cancellationToken).ConfigureAwait(false);
-        if (message is null)
+        await Task.WhenAny(link.Said, link.Ended).WaitAsync(cancellationToken).ConfigureAwait(false);
+        if (!link.Said.IsCompleted)
         {
             throw new SpawnFailedException(SpawnFailure.ExitedEarly, DescribeEnd(link));
         }
 
+        ChildMessage message = await link.Said.ConfigureAwait(false);
         if (message.Problem is not null)
         {
             await ((Task)link.Ended).WaitAsync(s_exitAfterProblem, cancellationToken)

@@ -17,7 +17,7 @@ internal sealed class ChildLink : IChildLink
     private readonly Lock _lock = new();
     private readonly OutputTail _tail = new();
     private readonly SemaphoreSlim _writing = new(1, 1);
-    private readonly TaskCompletionSource<ChildMessage?> _said =
+    private readonly TaskCompletionSource<ChildMessage> _said =
         new(TaskCreationOptions.RunContinuationsAsynchronously);
 
     private readonly Task _pumps;
@@ -45,8 +45,8 @@ internal sealed class ChildLink : IChildLink
     /// <summary>Whether the child has sent a message, as only hosts do.</summary>
     public bool IsHost => _isHost;
 
-    /// <summary>The first message after the greeting; null if the child exited without one.</summary>
-    public Task<ChildMessage?> Said => _said.Task;
+    /// <summary>The first message after the greeting. It never completes if the child exits without one.</summary>
+    public Task<ChildMessage> Said => _said.Task;
 
     /// <summary>The exit code, when the child has ended and its last output has been read.</summary>
     public Task<int> Ended { get; }
@@ -192,7 +192,6 @@ internal sealed class ChildLink : IChildLink
     {
         int exitCode = await _launched.Exited.ConfigureAwait(false);
         await Task.WhenAny(_pumps, Task.Delay(s_lastOutputLimit)).ConfigureAwait(false);
-        _said.TrySetResult(null);
         return exitCode;
     }
 }
