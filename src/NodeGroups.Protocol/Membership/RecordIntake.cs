@@ -6,6 +6,9 @@ internal sealed class RecordIntake(
 {
     private bool _isAccusedInVain;
 
+    /// <summary>This node's incarnation at its last report of its own death, which covers all earlier ones.</summary>
+    private uint _deathsReportedBelow;
+
     /// <summary>Merges the records of a message.</summary>
     /// <param name="from">The sender.</param>
     /// <param name="message">The message.</param>
@@ -28,6 +31,13 @@ internal sealed class RecordIntake(
             {
                 case MergeDecision.Adopt:
                     Adopt(from, received, isNew: current is null, spread);
+                    if (from.Id == received.Id && received.IsPresent && current is { Status: MemberStatus.Dead })
+                    {
+                        // After a pause, it objects to the suspicion that has waited in its socket. It would never
+                        // learn that it was also declared dead, and that nothing was sent to it since.
+                        corrections.Add(current);
+                    }
+
                     break;
                 case MergeDecision.Ignore when current is null && received.Status == MemberStatus.Left
                     && GroupSize.TalksToNeighbours(message.Updates.Count):
@@ -134,16 +144,24 @@ internal sealed class RecordIntake(
         else if (!MemberPrecedence.IsBelievable(accusation.Incarnation, self.Incarnation, isNew: false))
         {
             state.Counters.MessagesDropped++;
+            return;
         }
         else
         {
             state.Counters.Refutations++;
             prober.OnRefuted();
             transitions.Announce(self.With(MemberStatus.Alive, accusation.Incarnation + 1));
-            state.Notify(
-                ProtocolNoticeKind.SelfRefuted,
-                state.Self,
-                accusation.Status == MemberStatus.Suspect ? ProtocolNotice.Suspected : string.Empty);
+            if (accusation.Status == MemberStatus.Suspect)
+            {
+                state.Notify(ProtocolNoticeKind.SelfRefuted, state.Self, ProtocolNotice.Suspected);
+            }
+        }
+
+        // A death counts even if this node has already objected to the suspicion before it.
+        if (!accusation.IsPresent && accusation.Incarnation >= _deathsReportedBelow)
+        {
+            _deathsReportedBelow = state.Self.Incarnation;
+            state.Notify(ProtocolNoticeKind.SelfRefuted, state.Self);
         }
     }
 }

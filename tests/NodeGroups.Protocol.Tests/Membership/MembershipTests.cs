@@ -134,6 +134,34 @@ internal sealed class MembershipTests
     }
 
     [Test]
+    public void Member_that_returns_should_be_told_of_its_death()
+    {
+        LoneMachine node = new();
+        node.Hear(2, LoneMachine.Record(2), LoneMachine.Record(3, MemberStatus.Dead));
+
+        node.Hear(3, LoneMachine.Record(3, incarnation: 1));
+
+        Assert.That(
+            node.Effects.Sent.Where(sent => sent.To.Id == LoneMachine.Id(3)).Select(sent => sent.Message).OfType<MemberUpdates>()
+                .SelectMany(message => message.Updates).Select(record => (record.Id, record.Status)),
+            Has.One.EqualTo((LoneMachine.Id(3), MemberStatus.Dead)));
+    }
+
+    [Test]
+    public void Death_should_be_reported_once_although_the_node_has_already_objected()
+    {
+        LoneMachine node = new();
+        node.Hear(2, LoneMachine.Record(2), LoneMachine.Record(1, MemberStatus.Suspect));
+
+        node.Hear(2, LoneMachine.Record(1, MemberStatus.Dead));
+        node.Hear(3, LoneMachine.Record(3), LoneMachine.Record(1, MemberStatus.Dead));
+
+        Assert.That(
+            node.Effects.Notices.Where(notice => notice.Kind == ProtocolNoticeKind.SelfRefuted).Select(notice => notice.Detail),
+            Is.EqualTo([ProtocolNotice.Suspected, string.Empty]));
+    }
+
+    [Test]
     public void Restart_at_the_same_address_should_replace_the_old_process_everywhere([Range(1, 3)] int seed)
     {
         MachinePump pump = new(10, (ulong)seed);

@@ -83,6 +83,28 @@ internal sealed class SubscriberTests
             Assert.That(cluster.Transcript, Has.Some.Contains("OnLoss of the subscriber Desk of topic news threw."));
         });
 
+    [TestCase(3, 0)]
+    [TestCase(25, 1)]
+    [TestCase(80, 1)]
+    public Task Each_pause_that_ends_in_a_death_should_be_reported_once(int seconds, int reports) =>
+        TestCluster.RunAsync(1, (seconds, reports), static async (cluster, arguments) =>
+        {
+            int deaths = 0;
+            await cluster.StartAsync("one");
+            await cluster.StartAsync("two");
+            TestHost web = await cluster.StartAsync("web", host => AddDesk(host, options =>
+                options.OnLoss = (_, report, _) => report.WasDeclaredDead ? Task.FromResult(++deaths) : Task.CompletedTask));
+            await cluster.DelayAsync(Seconds(5));
+
+            for (int pauses = 1; pauses <= 2; pauses++)
+            {
+                cluster.Pause(web, Seconds(arguments.Item1));
+                await cluster.DelayAsync(Seconds(arguments.Item1 + 120));
+
+                Assert.That(deaths, Is.EqualTo(pauses * arguments.Item2));
+            }
+        });
+
     [Test]
     [Category("Slow")]
     public Task Slow_subscriber_should_report_its_drops_unless_its_group_holds_publishers([Values] bool holds) =>
