@@ -294,7 +294,8 @@ public sealed class Node : INode, INodeParts
         NodeRuntime loop = new(options, time, transport, dials, settings, logger);
         GroupStates groups = new(options.GroupDefaults);
         GroupState all = groups.GetOrAdd(GroupName.All);
-        SubscriptionTable subscriptions = new(options.Gossip, time, new UnreadableLog(logger, time, all), loop.Platform.PoolWatch);
+        SubscriptionTable subscriptions = new(
+            options.Gossip, time, new UnreadableLog(logger, time, all), new SlowReaderDiagnostics(logger, time), loop.Platform.PoolWatch);
         HandlerDispatcher dispatcher = new(
             loop,
             settings.Id,

@@ -163,6 +163,23 @@ internal sealed class SubscriberTests
     });
 
     [Test]
+    public Task Full_subscription_should_be_named_once_like_a_slow_subscriber() => TestCluster.RunAsync(1, static async cluster =>
+    {
+        IGroup all = (await cluster.StartAsync("web")).Node.All;
+        await using ISubscription<string> roomy = all.Subscribe(Desk.News);
+        await using ISubscription<string> full = all.Subscribe(Desk.News, new SubscriptionOptions { BufferLimit = 2 });
+
+        for (int i = 0; i < 5; i++)
+        {
+            await all.GossipAsync(Desk.News, "");
+            await cluster.DelayAsync(Seconds(1));
+        }
+
+        Assert.That(full.Dropped, Is.EqualTo(3));
+        Assert.That(cluster.Transcript, Has.One.Contains("A subscription to topic news of group all is full"));
+    });
+
+    [Test]
     public Task Stop_should_cancel_a_subscriber_and_wait_for_it_before_the_node_leaves() => TestCluster.RunAsync(1, static async cluster =>
     {
         List<string> steps = [];

@@ -39,4 +39,14 @@ internal static partial class GossipLog
         string type,
         string cause,
         Exception? exception);
+
+    [LoggerMessage(1205, LogLevel.Warning,
+        "A subscription to topic {Topic} of group {Group} is full, and drops its oldest messages. Read it faster, or "
+        + "dispose it if nothing reads it. Its further drops are only counted.")]
+    public static partial void SubscriptionFull(ILogger logger, string topic, string group);
+
+    [LoggerMessage(1206, LogLevel.Warning,
+        "Readers of topic {Topic} of group {Group} block {Threads} threads, and this node had to wait for one: await "
+        + "instead of blocking.")]
+    public static partial void ReaderBlocks(ILogger logger, string topic, string group, int threads);
 }

@@ -15,6 +15,8 @@ internal sealed class ReaderWakeUp(RumorBuffer buffer, WokenReaders? readers) : 
     private volatile bool _isRunning;
     private long? _takenAtLook;
 
+    public TopicKey Topic => buffer.Topic;
+
     /// <summary>Returns the task for a further reader.</summary>
     public Task AddReader()
     {

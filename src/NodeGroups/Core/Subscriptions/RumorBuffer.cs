@@ -26,6 +26,9 @@ internal sealed class RumorBuffer(int limit, long bytesLimit, WokenReaders? read
     private bool _hasEnded;
     private volatile bool _isDiscarded;
 
+    /// <summary>Gets the topic by which the log names a reader that blocks.</summary>
+    public TopicKey Topic { get; init; }
+
     public int Count => Volatile.Read(ref _count);
 
     public long Bytes => Volatile.Read(ref _bytes);

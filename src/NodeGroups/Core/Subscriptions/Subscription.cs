@@ -18,6 +18,7 @@ internal abstract class Subscription
     private readonly long _bytesLimit;
     private long _reported;
     private int _isBehind;
+    private bool _hasOverflowed;
     private volatile bool _hasRead;
     private volatile bool _hasEnded;
 
@@ -30,7 +31,7 @@ internal abstract class Subscription
         Key = new TopicKey(group, topic);
         _bytesLimit = options.BufferBytesLimit;
         int mostWaiting = pressure is null ? _limit : _limit + UnderwayLimit;
-        _buffer = new RumorBuffer(mostWaiting, _bytesLimit, table.Readers);
+        _buffer = new RumorBuffer(mostWaiting, _bytesLimit, table.Readers) { Topic = Key };
         AllowUnderway(pressure?.UnderwayBytes ?? 0);
     }
 
@@ -63,10 +64,10 @@ internal abstract class Subscription
         _buffer.Count <= _limit * 0.25 && _buffer.Bytes <= _bytesLimit * 0.25;
 
     /// <summary>Buffers a rumor. The caller must then call <see cref="UpdatePressure"/>, holding no lock.</summary>
-    public void Offer(RumorMessage rumor) => ReportDropped(_buffer.Add(rumor));
+    public void Offer(RumorMessage rumor) => ReportOverflow(_buffer.Add(rumor));
 
     /// <inheritdoc cref="Offer(RumorMessage)"/>
-    public void Offer(RumorRun run) => ReportDropped(_buffer.Add(run));
+    public void Offer(RumorRun run) => ReportOverflow(_buffer.Add(run));
 
     /// <summary>Counts as dropped the rumors that were evicted while they waited for this subscription.</summary>
     public void CountEvicted(long rumors)
@@ -228,6 +229,17 @@ internal abstract class Subscription
         {
             _hasRead = true;
         }
+    }
+
+    private void ReportOverflow(long rumors)
+    {
+        // One line is enough, as a small buffer may be meant to keep only the latest. A subscriber logs its own losses.
+        if (rumors > 0 && !IsSubscriber && !Interlocked.Exchange(ref _hasOverflowed, true))
+        {
+            Table.SlowReaders.OnFirstOverflow(Key);
+        }
+
+        ReportDropped(rumors);
     }
 
     private void ReportDropped(long rumors)

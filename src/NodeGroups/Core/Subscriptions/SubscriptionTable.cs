@@ -9,9 +9,10 @@ namespace NodeGroups.Runtime;
 /// <param name="settings">How long and how much to retain.</param>
 /// <param name="timeProvider">The clock.</param>
 /// <param name="unreadable">Reports messages that a subscription cannot read.</param>
+/// <param name="slowReaders">Names readers that do not keep up.</param>
 /// <param name="poolWatch">Adds threads while readers block; null if nothing does.</param>
 internal sealed class SubscriptionTable(
-    GossipSettings settings, TimeProvider timeProvider, UnreadableLog unreadable, PoolWatch? poolWatch)
+    GossipSettings settings, TimeProvider timeProvider, UnreadableLog unreadable, SlowReaderDiagnostics slowReaders, PoolWatch? poolWatch)
 {
     private readonly ConcurrentDictionary<TopicKey, Subscription[]> _subscriptions = new();
     private readonly LoopLock _lock = new();
@@ -43,7 +44,9 @@ internal sealed class SubscriptionTable(
 
     public UnreadableLog UnreadableLog => unreadable;
 
-    public WokenReaders? Readers { get; } = poolWatch is null ? null : new WokenReaders(poolWatch);
+    public SlowReaderDiagnostics SlowReaders { get; } = slowReaders;
+
+    public WokenReaders? Readers { get; } = poolWatch is null ? null : new WokenReaders(poolWatch, slowReaders);
 
     public void CountDropped(long rumors) => Interlocked.Add(ref _dropped, rumors);
 

@@ -2,7 +2,7 @@ namespace NodeGroups.Runtime;
 
 /// <summary>The readers of a node's subscriptions that have been woken and do not wait again yet. If they block, the pool gets
 /// other threads, as it does for handlers. Thread-safe.</summary>
-internal sealed class WokenReaders(PoolWatch watch) : IPoolUser
+internal sealed class WokenReaders(PoolWatch watch, SlowReaderDiagnostics diagnostics) : IPoolUser
 {
     private readonly Lock _lock = new();
     private readonly HashSet<ReaderWakeUp> _woken = [];
@@ -25,7 +25,7 @@ internal sealed class WokenReaders(PoolWatch watch) : IPoolUser
     }
 
     /// <inheritdoc/>
-    public bool HoldsThreads => CountHeldThreads() > 0;
+    public bool HoldsThreads => FindBlocked().Length > 0;
 
     public void Add(ReaderWakeUp reader)
     {
@@ -69,9 +69,23 @@ internal sealed class WokenReaders(PoolWatch watch) : IPoolUser
     /// <inheritdoc/>
     public int CountHeldThreads()
     {
+        TopicKey[] blocked = FindBlocked();
+        if (blocked.Length > 0)
+        {
+            diagnostics.OnBlocking(blocked);
+        }
+
+        return blocked.Length;
+    }
+
+    /// <summary>Returns the topic of each reader that has held its thread since the last look.</summary>
+    private TopicKey[] FindBlocked()
+    {
         lock (_lock)
         {
-            return _blocked = _woken.Count(static reader => reader.StillHoldsThread());
+            TopicKey[] blocked = [.. _woken.Where(static reader => reader.StillHoldsThread()).Select(static reader => reader.Topic)];
+            _blocked = blocked.Length;
+            return blocked;
         }
     }
 }

@@ -60,15 +60,23 @@ internal sealed class BlockingHandlerTests
     }
 
     [Test]
-    public async Task Readers_that_block_should_get_threads_of_their_own()
+    public async Task Readers_that_block_should_get_threads_of_their_own_and_be_named()
     {
         int count = ThreadPool.ThreadCount + 200;
         Topic<ReadOnlyMemory<byte>> topic = Topic.CreateBytes("test.block");
         using CountdownEvent left = new(count);
         using ManualResetEventSlim release = new();
         TaskCompletionSource allBlock = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        TaskCompletionSource<string> warning = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        using FakeLoggers loggers = new(line =>
+        {
+            if (line.Contains("instead of blocking", StringComparison.Ordinal))
+            {
+                warning.TrySetResult(line);
+            }
+        });
         await using MemoryCluster cluster = new();
-        Node node = await cluster.StartAsync("busy");
+        Node node = await cluster.StartAsync("busy", options => options.LoggerFactory = loggers);
         Task[] readers = [.. Enumerable.Range(0, count).Select(_ => BlockAsync(node.All.Subscribe(topic)))];
         try
         {
@@ -77,6 +85,7 @@ internal sealed class BlockingHandlerTests
 
             ThreadPool.GetMinThreads(out int minimum, out _);
             Assert.That(minimum, Is.AtLeast(count / 2), "by itself, the pool adds one or two a second");
+            Assert.That(await warning.Task.WaitAsync(cluster.Token), Does.Contain("Readers of topic test.block of group all"));
         }
         finally
         {

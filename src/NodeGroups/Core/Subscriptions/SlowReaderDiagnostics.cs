@@ -1,0 +1,32 @@
+using Microsoft.Extensions.Logging;
+using NodeGroups.Transport;
+
+namespace NodeGroups.Runtime;
+
+/// <summary>Names the topics whose readers do not keep up, which the node's metrics cannot tell apart. Thread-safe.</summary>
+/// <param name="logger">The log of the node.</param>
+/// <param name="time">The clock.</param>
+internal sealed class SlowReaderDiagnostics(ILogger logger, TimeProvider time)
+{
+    private readonly RateLimit _blocking = new(time, limit: 1, TimeSpan.FromSeconds(10));
+    private readonly RateLimitedLog _overflows = new(time, left => NodeLog.NoticesLeftOut(logger, left, "full subscriptions"));
+
+    public void OnFirstOverflow(TopicKey key)
+    {
+        if (_overflows.TryAcquire())
+        {
+            GossipLog.SubscriptionFull(logger, key.Topic, key.Group.Value);
+        }
+    }
+
+    /// <summary>Names the topic that holds most threads.</summary>
+    /// <param name="blocked">The topic of each reader that blocks; not empty.</param>
+    public void OnBlocking(TopicKey[] blocked)
+    {
+        if (_blocking.TryAcquire())
+        {
+            (TopicKey key, int threads) = blocked.CountBy(static topic => topic).MaxBy(static topic => topic.Value);
+            GossipLog.ReaderBlocks(logger, key.Topic, key.Group.Value, threads);
+        }
+    }
+}
