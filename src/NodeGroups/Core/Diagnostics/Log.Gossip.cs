@@ -6,10 +6,10 @@ namespace NodeGroups.Runtime;
 internal static partial class GossipLog
 {
     [LoggerMessage(1200, LogLevel.Warning,
-        "This node has lost rumors, {Detail}: no member kept them until it could fetch them, or it left the group while "
-        + "they were under way. Unless it left, publish more slowly, or raise Gossip.Retention, "
-        + "Gossip.RetainedRumorsLimit (up to 262,144) or Gossip.RetainedBytesLimit on all members, and for large "
-        + "messages Gossip.Large.BytesLimit.")]
+        "This node has lost messages ({Detail}): no member kept them until it could fetch them, or it left the group while "
+        + "they were under way. The usual cause is a network cut or a pause that outlasted Gossip.Retention. If the cause "
+        + "is load, publish more slowly, or raise Gossip.RetainedRumorsLimit (up to 262,144) or Gossip.RetainedBytesLimit "
+        + "on all members, and for large messages Gossip.Large.BytesLimit.")]
     public static partial void RumorLost(ILogger logger, string detail);
 
     [LoggerMessage(1210, LogLevel.Warning,

@@ -161,7 +161,8 @@ internal static partial class NodeLog
     public static partial void MembersRefuted(ILogger logger, int count, string members, int total);
 
     [LoggerMessage(1050, LogLevel.Information,
-        "{Member} is slow, so this node turns to others first. Check its processor, its thread pool and its link.")]
+        "{Member} is slow, so this node turns to others first. That is normal for a while after it was declared dead. "
+        + "Otherwise check its processor, its thread pool and its link.")]
     public static partial void MemberSlow(ILogger logger, Member member);
 
     [LoggerMessage(1051, LogLevel.Information, "{Member} is no slower than the other members.")]

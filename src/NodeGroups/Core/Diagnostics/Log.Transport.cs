@@ -17,7 +17,7 @@ internal static partial class TransportLog
 
     [LoggerMessage(1402, LogLevel.Warning,
         "Refused a connection from {Remote}: {Reason} "
-        + "Other connections are not affected. If it is one of your nodes, correct its settings.")]
+        + "Other connections are not affected. If this keeps happening to one of your nodes, check its settings.")]
     public static partial void HandshakeFailed(ILogger logger, string remote, string reason);
 
     [LoggerMessage(1414, LogLevel.Debug, "{Remote} connected and sent nothing, as health checks do.")]
