@@ -45,6 +45,8 @@ internal sealed class MemberRow(JsonElement json)
 
     public string RoundTrip => Describe("roundTrip");
 
+    public bool HasSentStatus => Text(json, "roundTrip").Length > 0;
+
     /// <summary>Gets why it failed, to be put after a text: the first sentence. Empty if unknown.</summary>
     public string Reason =>
         Text(json, "cause") is { Length: > 0 } cause ? $": {cause.Split(". ")[0].TrimEnd('.')}" : string.Empty;

@@ -53,7 +53,21 @@ internal static class ReportCommands
 
         WriteValues(report, session.Output);
         WriteValueProblems(members, session.Output);
+        WriteMissingStatuses(members, session.Output);
         return exitCode;
+    }
+
+    /// <summary>Names the running members whose status has not arrived. Their silence must not pass for health.</summary>
+    public static void WriteMissingStatuses(List<MemberRow> members, Output output)
+    {
+        const int NameLimit = 5;
+        List<MemberRow> late = members.FindAll(static member => member.IsUp && !member.HasSentStatus);
+        if (late.Count > 0)
+        {
+            string names = string.Join(", ", late.Take(NameLimit).Select(static member => member.Label));
+            string others = late.Count > NameLimit ? $" and {late.Count - NameLimit} more" : string.Empty;
+            output.Line($"No status has arrived yet from {names}{others}, so this report may miss a problem.");
+        }
     }
 
     /// <summary>Prints a line for each group that has shared values. Old nodes report none.</summary>

@@ -1,3 +1,4 @@
+using System.Text.Json;
 using NodeGroups.Protocol;
 using NodeGroups.Protocol.Membership;
 using NodeGroups.Runtime;
@@ -17,6 +18,22 @@ internal sealed class SlowMemberReportTests
 
         Assert.That(run.Lines, Has.Member("web-2 is slow; check its processor, its thread pool and its link."));
         Assert.That(run.ExitCode, Is.Zero);
+    }
+
+    [Test]
+    public void Status_should_name_the_running_members_that_have_not_reported()
+    {
+        using JsonDocument report = JsonDocument.Parse("""
+            { "members": [
+                { "name": "prompt", "status": "Alive", "roundTrip": "00:00:00.002" },
+                { "name": "late", "status": "Alive", "roundTrip": null },
+                { "name": "dead", "status": "Dead" } ] }
+            """);
+        using StringWriter written = new();
+
+        ReportCommands.WriteMissingStatuses(MemberRow.ReadAll(report), new Output(written, isJson: false));
+
+        Assert.That(written.ToString().TrimEnd(), Is.EqualTo("No status has arrived yet from late, so this report may miss a problem."));
     }
 
     /// <summary>A member's report that it is slow, at a node that is prompt however busy the machine is.</summary>
