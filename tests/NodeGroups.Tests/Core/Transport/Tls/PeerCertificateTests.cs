@@ -247,6 +247,9 @@ internal sealed class PeerCertificateTests(bool dials)
     {
         await SendAsync(node, peer);
         Assert.That(TestNode.Number(await (dials ? peer : node).NextFrameAsync()), Is.EqualTo(7));
+
+        // The dialer writes before it lists the connection. A single tick of a fake clock could fall in between.
+        await (dials ? node : peer).NextSignalAsync(PeerSignal.Connected);
     }
 
     private async Task ExpectAdmissionAsync(ClusterSecurity own, ClusterSecurity shown, FakeLoggers? logs = null)
