@@ -46,7 +46,7 @@ internal static partial class GossipLog
     public static partial void SubscriptionFull(ILogger logger, string topic, string group);
 
     [LoggerMessage(1206, LogLevel.Warning,
-        "Readers of topic {Topic} of group {Group} block {Threads} threads, and this node had to wait for one: await "
-        + "instead of blocking.")]
+        "Readers of topic {Topic} of group {Group} have blocked {Threads} threads for a second, and this node had to wait "
+        + "for one: await instead of blocking.")]
     public static partial void ReaderBlocks(ILogger logger, string topic, string group, int threads);
 }

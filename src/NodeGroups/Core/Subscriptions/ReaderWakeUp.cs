@@ -14,6 +14,7 @@ internal sealed class ReaderWakeUp(RumorBuffer buffer, WokenReaders? readers) : 
     private bool _hasFirst;
     private volatile bool _isRunning;
     private long? _takenAtLook;
+    private long? _takenAtCount;
 
     public TopicKey Topic => buffer.Topic;
 
@@ -39,12 +40,11 @@ internal sealed class ReaderWakeUp(RumorBuffer buffer, WokenReaders? readers) : 
 
     /// <summary>Returns whether the first reader has had a thread since the last call, and has taken no rumor. For one
     /// thread.</summary>
-    public bool StillHoldsThread()
-    {
-        long? before = _takenAtLook;
-        _takenAtLook = _isRunning ? buffer.Taken : null;
-        return before is not null && before == _takenAtLook;
-    }
+    public bool StillHoldsThread() => HoldsThreadSince(ref _takenAtLook);
+
+    /// <summary>Returns the same for the watch's counts, which are a second apart. Its looks can follow each other at
+    /// once, which is enough to add a thread, but not to blame a reader.</summary>
+    public bool HoldsThreadSinceLastCount() => HoldsThreadSince(ref _takenAtCount);
 
     void IThreadPoolWorkItem.Execute()
     {
@@ -57,5 +57,12 @@ internal sealed class ReaderWakeUp(RumorBuffer buffer, WokenReaders? readers) : 
         {
             readers?.Remove(this);
         }
+    }
+
+    private bool HoldsThreadSince(ref long? taken)
+    {
+        long? before = taken;
+        taken = _isRunning ? buffer.Taken : null;
+        return before is not null && before == taken;
     }
 }

@@ -25,7 +25,7 @@ internal sealed class WokenReaders(PoolWatch watch, SlowReaderDiagnostics diagno
     }
 
     /// <inheritdoc/>
-    public bool HoldsThreads => FindBlocked().Length > 0;
+    public bool HoldsThreads => CountBlocked() > 0;
 
     public void Add(ReaderWakeUp reader)
     {
@@ -69,23 +69,25 @@ internal sealed class WokenReaders(PoolWatch watch, SlowReaderDiagnostics diagno
     /// <inheritdoc/>
     public int CountHeldThreads()
     {
-        TopicKey[] blocked = FindBlocked();
-        if (blocked.Length > 0)
+        TopicKey[] topics;
+        lock (_lock)
         {
-            diagnostics.OnBlocking(blocked);
+            topics = [.. _woken.Where(static reader => reader.HoldsThreadSinceLastCount()).Select(static reader => reader.Topic)];
         }
 
-        return blocked.Length;
+        if (topics.Length > 0)
+        {
+            diagnostics.OnBlocking(topics);
+        }
+
+        return CountBlocked();
     }
 
-    /// <summary>Returns the topic of each reader that has held its thread since the last look.</summary>
-    private TopicKey[] FindBlocked()
+    private int CountBlocked()
     {
         lock (_lock)
         {
-            TopicKey[] blocked = [.. _woken.Where(static reader => reader.StillHoldsThread()).Select(static reader => reader.Topic)];
-            _blocked = blocked.Length;
-            return blocked;
+            return _blocked = _woken.Count(static reader => reader.StillHoldsThread());
         }
     }
 }
