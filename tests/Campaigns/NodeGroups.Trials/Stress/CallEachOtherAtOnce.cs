@@ -14,11 +14,12 @@ internal static class CallEachOtherAtOnce
         "Calls must not be lost when two nodes dial each other at the same time.",
         RunAsync);
 
-    private static async Task<string> RunAsync(CancellationToken cancellationToken)
+    private static async Task<string> RunAsync(TimeSpan time)
     {
         await using Node seed = await StartAsync(seed: null);
+        using CancellationTokenSource over = new(time);
         int runs = 0;
-        for (; !cancellationToken.IsCancellationRequested; runs++)
+        for (; !over.IsCancellationRequested; runs++)
         {
             await using Node left = await StartAsync(seed);
             await using Node right = await StartAsync(seed);

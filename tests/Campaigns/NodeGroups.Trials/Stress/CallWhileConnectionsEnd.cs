@@ -18,17 +18,17 @@ internal static class CallWhileConnectionsEnd
         "Calls must not be lost when connections are closed in order, encrypted ones included.",
         RunAsync);
 
-    private static async Task<string> RunAsync(CancellationToken cancellationToken)
+    private static async Task<string> RunAsync(TimeSpan time)
     {
         ClusterSecurity key = ClusterSecurity.FromKey(ClusterSecurity.CreateKey());
         int[] calls = await Task.WhenAll(
-            RunClusterAsync(key, cancellationToken),
-            RunClusterAsync(ClusterSecurity.InsecurePlainText(), cancellationToken));
+            RunClusterAsync(key, time),
+            RunClusterAsync(ClusterSecurity.InsecurePlainText(), time));
         return string.Create(
             CultureInfo.InvariantCulture, $"{calls[0]:N0} encrypted calls, {calls[1]:N0} in plain text.");
     }
 
-    private static async Task<int> RunClusterAsync(ClusterSecurity security, CancellationToken cancellationToken)
+    private static async Task<int> RunClusterAsync(ClusterSecurity security, TimeSpan time)
     {
         List<Node> nodes = [];
         try
@@ -38,12 +38,13 @@ internal static class CallWhileConnectionsEnd
                 nodes.Add(await StartAsync(security, nodes));
             }
 
+            using CancellationTokenSource over = new(time);
             int[] calls = await Task.WhenAll(
                 from caller in nodes
                 from target in nodes
                 where caller != target
                 from _ in Enumerable.Range(0, CallersPerPair)
-                select Task.Run(() => CallAsync(caller, target, cancellationToken), CancellationToken.None));
+                select Task.Run(() => CallAsync(caller, target, over.Token), CancellationToken.None));
             return calls.Sum();
         }
         finally

@@ -12,14 +12,15 @@ internal static class DisposeWhileBehind
         "A disposed subscription must not hold publishers back.",
         RunAsync);
 
-    private static async Task<string> RunAsync(CancellationToken cancellationToken)
+    private static async Task<string> RunAsync(TimeSpan time)
     {
         (Node node, IGroup group) = await HeldGroups.StartAsync();
+        using CancellationTokenSource over = new(time);
         int subscribed = 0;
         await HeldGroups.RunAllAsync(
-            () => PublishAsync(group, cancellationToken),
-            () => PublishAsync(group, cancellationToken),
-            () => Task.FromResult(subscribed = Subscribe(group, cancellationToken)));
+            () => PublishAsync(group, over.Token),
+            () => PublishAsync(group, over.Token),
+            () => Task.FromResult(subscribed = Subscribe(group, over.Token)));
 
         // No subscription is left, so nothing may hold this back.
         await HeldGroups.PublishAsync(group, s_numbers, 0, CancellationToken.None);

@@ -63,10 +63,9 @@ internal static class StressCommand
     /// <returns>What went wrong, or null.</returns>
     private static async Task<string?> RunAsync(StressCase one, TimeSpan time, TextWriter output)
     {
-        using CancellationTokenSource over = new(time);
         try
         {
-            string figures = await Task.Run(() => one.RunAsync(over.Token)).WaitAsync(time + EndLimit);
+            string figures = await Task.Run(() => one.RunAsync(time)).WaitAsync(time + EndLimit);
             output.WriteLine(string.Create(
                 CultureInfo.InvariantCulture, $"ok      {one.Name}, {time.TotalSeconds:0.#} s: {figures}"));
             return null;

@@ -13,21 +13,22 @@ internal static class SubscribeWhileHeld
         "A node must go on when somebody subscribes while publishers are held back.",
         RunAsync);
 
-    private static async Task<string> RunAsync(CancellationToken cancellationToken)
+    private static async Task<string> RunAsync(TimeSpan time)
     {
         (Node node, IGroup group) = await HeldGroups.StartAsync();
         node.Handle(s_echo, (value, _, _) => ValueTask.FromResult(value));
+        using CancellationTokenSource over = new(time);
         int[] subscribed = new int[2];
         Func<Task>[] work =
         [
-            () => ReadAsync(group, cancellationToken),
-            () => ReadAsync(group, cancellationToken),
-            () => PublishAsync(group, s_read, cancellationToken),
-            () => PublishAsync(group, Topic.Create<int>("unread.1"), cancellationToken),
-            () => PublishAsync(group, Topic.Create<int>("unread.2"), cancellationToken),
-            () => SubscribeAsync(group, 0, subscribed, cancellationToken),
-            () => SubscribeAsync(group, 1, subscribed, cancellationToken),
-            () => WatchAsync(node, cancellationToken),
+            () => ReadAsync(group, over.Token),
+            () => ReadAsync(group, over.Token),
+            () => PublishAsync(group, s_read, over.Token),
+            () => PublishAsync(group, Topic.Create<int>("unread.1"), over.Token),
+            () => PublishAsync(group, Topic.Create<int>("unread.2"), over.Token),
+            () => SubscribeAsync(group, 0, subscribed, over.Token),
+            () => SubscribeAsync(group, 1, subscribed, over.Token),
+            () => WatchAsync(node, over.Token),
         ];
         await HeldGroups.RunAllAsync(work);
         await node.DisposeAsync();

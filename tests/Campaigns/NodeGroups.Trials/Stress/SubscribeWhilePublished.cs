@@ -12,13 +12,14 @@ internal static class SubscribeWhilePublished
         "The first subscription of a topic must get every message, or count it, whenever it comes.",
         RunAsync);
 
-    private static async Task<string> RunAsync(CancellationToken cancellationToken)
+    private static async Task<string> RunAsync(TimeSpan time)
     {
         (Node first, IGroup from) = await HeldGroups.StartAsync();
         (Node second, IGroup to) = await HeldGroups.StartAsync(first);
         await from.WaitForMembersAsync(2, CancellationToken.None);
+        using CancellationTokenSource over = new(time);
         int topics = 0;
-        while (!cancellationToken.IsCancellationRequested)
+        while (!over.IsCancellationRequested)
         {
             Topic<int> topic = Topic.Create<int>($"new.{++topics}");
             Task published = Task.Run(

@@ -14,7 +14,7 @@ internal static class ChaosCase
         "No logger, handler, exception, converter, factory or listener of an application harms its node.",
         RunAsync);
 
-    private static async Task<string> RunAsync(CancellationToken cancellationToken)
+    private static async Task<string> RunAsync(TimeSpan time)
     {
         ChaosCounts counts = new();
         List<ChaosNode> nodes = [];
@@ -28,13 +28,15 @@ internal static class ChaosCase
                 nodes.Add(await StartAsync());
             }
 
-            while (!cancellationToken.IsCancellationRequested)
+            using CancellationTokenSource over = new(time);
+            do
             {
-                await Task.Delay(Random.Shared.Next(1000), cancellationToken)
+                await Task.Delay(Random.Shared.Next(1000), over.Token)
                     .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
                 await ReplaceOneAsync();
                 memory.Measure(Stopwatch.GetElapsedTime(clock));
             }
+            while (!over.IsCancellationRequested);
 
             await Task.WhenAll(nodes.Select(node => node.CalmAsync()))
                 .WaitAsync(s_endLimit, CancellationToken.None);
