@@ -8,7 +8,7 @@ namespace NodeGroups;
 /// Thread-safe.</summary>
 internal sealed class SharedGroup
 {
-    private const int MergedLimit = 64;
+    private const int ChangesLimit = 64;
 
     private readonly Lock _lock = new();
     private readonly GroupLedger _ledger = new();
@@ -18,8 +18,9 @@ internal sealed class SharedGroup
     private readonly NodeContext _context;
     private readonly ILogger _logger;
 
-    /// <summary>The last entries that came from other ledgers, and whether each has changed anything here.</summary>
-    private readonly Queue<(LedgerEntry Entry, Task<bool> HasChanged)> _merged = [];
+    /// <summary>The last entries that have changed anything here. A member that was called first can pass an entry on
+    /// before its writer's call arrives, which must still learn of the change.</summary>
+    private readonly Queue<LedgerEntry> _changes = [];
 
     /// <summary>Creates an empty ledger.</summary>
     /// <param name="context">The node.</param>
@@ -64,22 +65,7 @@ internal sealed class SharedGroup
     public async Task<LedgerAnswer> ApplyAsync(LedgerEntry? entry, IReadOnlyList<string> waiting)
     {
         LedgerRules.ThrowIfInvalid(entry);
-        LedgerAnswer answer = await AdoptAsync(entry, waiting).ConfigureAwait(false);
-
-        // A service that waits for this change must not wait for a merge, which may in turn wait for that service.
-        if (answer is not { IsStale: false, HasChanged: false } || waiting.Count > 0)
-        {
-            return answer;
-        }
-
-        // A member that was called first can pass the entry on before its writer's call arrives here.
-        Task<bool>[] merges;
-        lock (_lock)
-        {
-            merges = [.. _merged.Where(one => IsSameWrite(one.Entry, entry)).Select(static one => one.HasChanged)];
-        }
-
-        return answer with { HasChanged = (await Task.WhenAll(merges).ConfigureAwait(false)).Contains(true) };
+        return await AdoptAsync(entry, waiting).ConfigureAwait(false);
     }
 
     /// <summary>Adopts entries that came by gossip or from another member's ledger, and waits until their services are
@@ -161,7 +147,7 @@ internal sealed class SharedGroup
     private async Task<LedgerAnswer> AdoptAsync(LedgerEntry entry, IReadOnlyList<string> waiting)
     {
         await _predecessor.ConfigureAwait(false);
-        bool changed = false;
+        bool changed;
         lock (_lock)
         {
             if (Refuse(entry) is { } refusal)
@@ -171,17 +157,19 @@ internal sealed class SharedGroup
 
             if (_ledger.IsNewer(entry))
             {
-                changed = Adopt(entry);
+                Adopt(entry);
             }
             else if (_ledger.Find(entry.Key)?.StatesSame(entry) != true)
             {
                 return new LedgerAnswer(IsStale: true, HasChanged: false, _ledger.Version);
             }
+
+            changed = _changes.Any(change => IsSameWrite(change, entry));
         }
 
         if (LedgerRules.ServiceOf(entry) is { } service)
         {
-            changed = await _services.UpdateAsync(service, waiting, retries: false).ConfigureAwait(false);
+            await _services.UpdateAsync(service, waiting, retries: false).ConfigureAwait(false);
         }
 
         return new LedgerAnswer(IsStale: false, changed, Version);
@@ -207,23 +195,12 @@ internal sealed class SharedGroup
             return;
         }
 
-        TaskCompletionSource<bool> hasChanged = new(TaskCreationOptions.RunContinuationsAsynchronously);
-        lock (_lock)
-        {
-            _merged.Enqueue((entry, hasChanged.Task));
-            if (_merged.Count > MergedLimit)
-            {
-                _merged.Dequeue();
-            }
-        }
-
         try
         {
-            hasChanged.SetResult((await AdoptAsync(entry, []).ConfigureAwait(false)).HasChanged);
+            await AdoptAsync(entry, []).ConfigureAwait(false);
         }
         catch (Exception exception)
         {
-            hasChanged.SetResult(false);
             ServiceLog.EntryFailed(_logger, entry.Key, Name, exception.Message);
         }
     }
@@ -250,11 +227,27 @@ internal sealed class SharedGroup
     }
 
     /// <summary>Stores a newer entry. Its schedule starts or stops at once, its service later.</summary>
-    private bool Adopt(LedgerEntry entry)
+    /// <remarks>Whether it changes a service is decided here, because any update that waits may carry it out.</remarks>
+    private void Adopt(LedgerEntry entry)
     {
-        bool changed = LedgerRules.ScheduleOf(entry) is { } id
-            && (entry.Schedule is { } schedule ? _schedules.Start(schedule) : _schedules.Stop(id));
+        bool changes = false;
+        if (LedgerRules.ServiceOf(entry) is { } service)
+        {
+            changes = _services.WouldChange(service, entry.Service);
+        }
+        else if (LedgerRules.ScheduleOf(entry) is { } id)
+        {
+            changes = entry.Schedule is { } schedule ? _schedules.Start(schedule) : _schedules.Stop(id);
+        }
+
         _ledger.Set(entry, Now);
-        return changed;
+        if (changes)
+        {
+            _changes.Enqueue(entry);
+            if (_changes.Count > ChangesLimit)
+            {
+                _changes.Dequeue();
+            }
+        }
     }
 }

@@ -88,6 +88,36 @@ internal sealed class LedgerMergeTests
         Assert.That(replies.Results, Is.EqualTo([true, true]));
     }
 
+    [Test]
+    public async Task Change_that_an_earlier_update_carries_out_should_count_for_its_own_writer()
+    {
+        TaskCompletionSource removing = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        TaskCompletionSource release = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        await using MemoryCluster cluster = new();
+        Node node = await cluster.StartAsync("keeper");
+        node.Catalogue.Offer("test", (service, _) =>
+        {
+            service.OnRemoved(async () =>
+            {
+                removing.TrySetResult();
+                await release.Task;
+            });
+            return ValueTask.CompletedTask;
+        });
+        SharedGroup shared = node.Ledgers.Get(GroupName.All);
+        LedgerEntry activation = ActivationBy(node).Entries[0];
+        await shared.ApplyAsync(activation, []);
+        Task<LedgerAnswer> removed = shared.ApplyAsync(activation with { Version = 2, Service = null }, []);
+        await removing.Task.WaitAsync(cluster.Token);
+
+        Task<LedgerAnswer> removedAgain = shared.ApplyAsync(activation with { Version = 3, Service = null }, []);
+        Task<LedgerAnswer> activated = shared.ApplyAsync(activation with { Version = 4 }, []);
+        release.SetResult();
+
+        LedgerAnswer[] answers = await Task.WhenAll(removed, removedAgain, activated);
+        Assert.That(answers.Select(static answer => answer.HasChanged), Is.EqualTo([true, false, true]));
+    }
+
     private static LedgerChange ActivationBy(Node writer) => new("orders",
     [
         new LedgerEntry

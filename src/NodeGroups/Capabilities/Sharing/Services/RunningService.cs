@@ -45,9 +45,8 @@ internal sealed class RunningService(ServiceHost host, string name)
     /// <summary>Activates, replaces or removes the service, after earlier changes.</summary>
     /// <param name="waiting">The services whose own code waits for this change.</param>
     /// <param name="retries">Whether to set up the service if it has failed before.</param>
-    /// <returns>Whether anything changed on this node.</returns>
     /// <exception cref="CallRefusedException">The node does not offer the service, or it failed.</exception>
-    public Task<bool> UpdateAsync(IReadOnlyList<string> waiting, bool retries) =>
+    public Task UpdateAsync(IReadOnlyList<string> waiting, bool retries) =>
         Enqueue(() => UpdateNowAsync([.. waiting, _id], retries));
 
     /// <summary>Removes the service; later changes have no effect.</summary>
@@ -58,18 +57,18 @@ internal sealed class RunningService(ServiceHost host, string name)
         return Enqueue(() => RemoveAsync([_id], handlersTimeout));
     }
 
-    private static async Task<bool> RunAfterAsync(Task before, Func<Task<bool>> change)
+    private static async Task RunAfterAsync(Task before, Func<Task> change)
     {
         await before.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ForceYielding);
-        return await change().ConfigureAwait(false);
+        await change().ConfigureAwait(false);
     }
 
     /// <summary>Runs a change after those before it, never on the calling thread.</summary>
-    private Task<bool> Enqueue(Func<Task<bool>> change)
+    private Task Enqueue(Func<Task> change)
     {
         lock (_lock)
         {
-            Task<bool> running = RunAfterAsync(_last, change);
+            Task running = RunAfterAsync(_last, change);
             _last = running;
             return running;
         }
@@ -78,11 +77,12 @@ internal sealed class RunningService(ServiceHost host, string name)
     private bool IsOutdated(RequestedService requested) =>
         _closed || host.FindRequested(name) is not { } now || !now.Service.IsSameAs(requested.Service);
 
-    private async Task<bool> UpdateNowAsync(IReadOnlyList<string> services, bool retries)
+    private async Task UpdateNowAsync(IReadOnlyList<string> services, bool retries)
     {
         if (_closed || host.FindRequested(name) is not { } requested)
         {
-            return await RemoveAsync(services, ServiceHost.HandlersTimeout).ConfigureAwait(false);
+            await RemoveAsync(services, ServiceHost.HandlersTimeout).ConfigureAwait(false);
+            return;
         }
 
         if (_outcome is { IsActive: false } failed && !retries && failed.IsFor(requested))
@@ -95,14 +95,13 @@ internal sealed class RunningService(ServiceHost host, string name)
             if (active.Requested.Service.IsSameAs(requested.Service))
             {
                 Set(active with { Requested = requested });
-                return false;
+                return;
             }
 
             await RemoveAsync(services, ServiceHost.HandlersTimeout).ConfigureAwait(false);
         }
 
         await ActivateAsync(requested, services).ConfigureAwait(false);
-        return true;
     }
 
     private async Task ActivateAsync(RequestedService requested, IReadOnlyList<string> services)
@@ -179,18 +178,17 @@ internal sealed class RunningService(ServiceHost host, string name)
         ServiceLog.TriedAgain(host.Logger, name, _group, pause);
     }
 
-    private async Task<bool> RemoveAsync(IReadOnlyList<string> services, TimeSpan handlersTimeout)
+    private async Task RemoveAsync(IReadOnlyList<string> services, TimeSpan handlersTimeout)
     {
         ServiceRegistrations? active = _outcome?.Registrations;
         Set(null);
         if (active is null)
         {
-            return false;
+            return;
         }
 
         await UndoAsync(active, services, handlersTimeout).ConfigureAwait(false);
         ServiceLog.Removed(host.Logger, name, _group);
-        return true;
     }
 
     private async Task UndoAsync(

@@ -63,25 +63,48 @@ internal sealed class ServiceHost(
 
     public RequestedService? FindRequested(string service) => findRequested(service);
 
+    /// <summary>Returns whether an entry that the ledger is about to adopt changes anything on this node.</summary>
+    /// <param name="service">The service's name.</param>
+    /// <param name="next">What the entry activates; null for a removal.</param>
+    public bool WouldChange(string service, ServiceData? next)
+    {
+        RequestedService? requested = findRequested(service);
+        lock (_lock)
+        {
+            if (_closed)
+            {
+                return false;
+            }
+
+            ServiceStatus? status = _services.GetValueOrDefault(service)?.Status;
+            if (next is null)
+            {
+                return requested is not null && status is { IsActive: true };
+            }
+
+            // A new activation sets a failed service up again.
+            return requested is null || !requested.Service.IsSameAs(next) || status is { IsActive: false };
+        }
+    }
+
     /// <summary>Activates, replaces or removes a service, so that the node runs what the ledger states.</summary>
     /// <param name="service">The service's name.</param>
     /// <param name="waiting">The services whose own code waits for this change; see
     /// <see cref="ServiceCode.Waiting"/>.</param>
     /// <param name="retries">Whether to set up a service that has failed before.</param>
-    /// <returns>Whether anything changed on this node.</returns>
     /// <exception cref="CallRefusedException">The node does not offer the service, the service failed, or a waiting
     /// service would wait for itself.</exception>
-    public async Task<bool> UpdateAsync(string service, IReadOnlyList<string> waiting, bool retries)
+    public async Task UpdateAsync(string service, IReadOnlyList<string> waiting, bool retries)
     {
         if (TryUse(service) is not { } running)
         {
-            return false;
+            return;
         }
 
         running.AbandonOutdated();
         using IDisposable? wait =
             catalogue.Waits.TryAdd(waiting, ServiceWaits.NameOf(group.Name, service), running.IsBusy);
-        Task<bool> change = UpdateAsync(running, waiting, retries);
+        Task change = UpdateAsync(running, waiting, retries);
         if (wait is null)
         {
             _ = IgnoreAsync(change);
@@ -90,7 +113,7 @@ internal sealed class ServiceHost(
                 $"Service '{service}' is busy with a change that waits for this one, which is made afterwards.");
         }
 
-        return await change.ConfigureAwait(false);
+        await change.ConfigureAwait(false);
     }
 
     /// <summary>Waits until the node runs what the ledger states, or the service has failed. Never throws.</summary>
@@ -115,11 +138,11 @@ internal sealed class ServiceHost(
     private static async Task IgnoreAsync(Task change) =>
         await change.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
 
-    private async Task<bool> UpdateAsync(RunningService running, IReadOnlyList<string> waiting, bool retries)
+    private async Task UpdateAsync(RunningService running, IReadOnlyList<string> waiting, bool retries)
     {
         try
         {
-            return await running.UpdateAsync(waiting, retries).ConfigureAwait(false);
+            await running.UpdateAsync(waiting, retries).ConfigureAwait(false);
         }
         finally
         {
