@@ -19,6 +19,7 @@ internal sealed class Campaign
     private readonly List<byte[]> _inputs;
     private readonly List<byte[]> _batch = new(BatchSize);
     private readonly List<Finding> _findings = [];
+    private int _checkedGrowths;
 
     public Campaign(Decoder decoder, ulong seed)
     {
@@ -41,6 +42,9 @@ internal sealed class Campaign
 
     public long Executions { get; private set; }
 
+    /// <summary>Gets a number that rises as long as the decoder returns, also during the checks of growth.</summary>
+    public long Progress => Executions + _checkedGrowths;
+
     /// <inheritdoc cref="DecoderCheck.Factor"/>
     public double Factor { get; private set; }
 
@@ -59,7 +63,7 @@ internal sealed class Campaign
         }
 
         GrowthCheck growth = new(_decoder, _mutator);
-        for (int i = 0; i < GrowthChecks; i++)
+        for (_checkedGrowths = 0; _checkedGrowths < GrowthChecks; _checkedGrowths++)
         {
             if (growth.Run(_inputs) is { } input)
             {

@@ -43,13 +43,13 @@ internal static class CampaignCommand
         using Timer watch = new(
             _ =>
             {
-                if (last == campaign.Executions)
+                if (last == campaign.Progress)
                 {
                     Print(new Finding("does not end", campaign.Current, 0));
                     Environment.Exit(1);
                 }
 
-                last = campaign.Executions;
+                last = campaign.Progress;
             },
             null,
             s_hangLimit,
