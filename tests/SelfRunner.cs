@@ -32,6 +32,10 @@ internal sealed class ResultPrinter(TextWriter output) : ITestListener
         if (!result.Test.IsSuite)
         {
             output.WriteLine($"{result.ResultState.Status} {result.FullName} [{result.Duration:F0} s] {result.Message}");
+            if (result.ResultState.Status == TestStatus.Failed)
+            {
+                output.WriteLine(result.StackTrace);
+            }
         }
     }
 
