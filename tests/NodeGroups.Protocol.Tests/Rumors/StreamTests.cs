@@ -209,6 +209,29 @@ public sealed class StreamTests
         Assert.That(probe.SentOf<RumorMessage>().Single().Id, Is.EqualTo(new RumorId("g", probe.Id, 1)));
     }
 
+    [TestCase(true, ExpectedResult = 1)]
+    [TestCase(false, ExpectedResult = 0)]
+    public int Origin_should_keep_rumors_for_a_member_whose_first_receipt_is_late_while_it_hears_it(bool isHeard)
+    {
+        GossipProbe probe = Start(runBytes: 4096, 0, 1, 2);
+        Publish(probe, 100);
+        for (int second = 10; second <= 120; second += 10)
+        {
+            RunUntil(probe, second, confirming: 1);
+            if (isHeard)
+            {
+                probe.Engine.OnHeard(GossipProbe.IdOf(2), new Ping(1, []), GossipProbe.At(second));
+            }
+        }
+
+        probe.Engine.Outbox.Flush();
+        probe.Sent.Clear();
+        probe.Receive(2, new GossipPull("g", probe.Id, [1]), seconds: 120);
+
+        probe.Engine.Outbox.Flush();
+        return probe.SentOf<RumorMessage>().Count();
+    }
+
     [Test]
     public void Slow_stream_should_request_receipts_after_eight_rumors()
     {

@@ -392,8 +392,10 @@ internal sealed class MemberReceipts(GroupScope group)
     private static bool IsSilent(in StreamPeer peer, MonotonicTime now) =>
         peer.SilentChecks - peer.HeardAtCheck >= SilentChecks || now - peer.AdvancedAt >= LongestWait;
 
+    /// <remarks>That includes a member that has never sent a receipt. On a full link, the first request can wait for
+    /// minutes behind the rumors of other groups.</remarks>
     private bool IsOwedBy(int member, ulong sequence, MonotonicTime now) =>
-        Members.StreamOf(member) is { KnowsStreams: true } peer && peer.Confirmed < Math.Min(sequence, _requested)
+        Members.StreamOf(member) is var peer && peer.Confirmed < Math.Min(sequence, _requested)
         && (now - peer.AdvancedAt) / QueuedStreams.Patience < group.Settings.Retention
         && group.IsInTouch(Members[member].Id, now);
 

@@ -41,7 +41,7 @@ internal sealed class RumorStore(GossipSettings settings, GroupPeers peers, Pred
     /// last, as long as they take at most half of the room.</summary>
     public ulong NeededAfter { get; set; } = ulong.MaxValue;
 
-    /// <summary>Gets or sets the test for such a rumor that a member is still fetching. It does not expire.</summary>
+    /// <summary>Gets or sets the test for a rumor of this node that a member is still fetching. It does not expire.</summary>
     public Func<ulong, MonotonicTime, bool> IsOwed { get; set; } = static (_, _) => false;
 
     /// <summary>Gets when <see cref="Expire"/> has origins to forget.</summary>
@@ -206,7 +206,7 @@ internal sealed class RumorStore(GossipSettings settings, GroupPeers peers, Pred
 
         while (_order.Oldest is { } oldest && oldest.AgeAt(now) >= settings.Retention)
         {
-            if (IsNeeded(oldest) && IsOwed(oldest.Sequence, now))
+            if (oldest.Origin.Origin == peers.Self && IsOwed(oldest.Sequence, now))
             {
                 SetAside(_order.TakeOldest());
             }
