@@ -36,7 +36,7 @@ internal static class RunProcess
             {
                 if (!process.HasExited)
                 {
-                    process.Kill(entireProcessTree: true);
+                    ProcessTree.KillWithDescendants(process);
                     await process.WaitForExitAsync(CancellationToken.None).ConfigureAwait(false);
                 }
             }

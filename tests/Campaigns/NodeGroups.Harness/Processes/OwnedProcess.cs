@@ -92,7 +92,15 @@ public sealed class OwnedProcess : Process
         // The mark alone would miss a program that overwrites its environment, as nginx does.
         if (!HasExited)
         {
-            Kill(entireProcessTree: true);
+            try
+            {
+                Kill(entireProcessTree: true);
+            }
+            catch (ArgumentOutOfRangeException)
+            {
+                // Under Wine, the search for descendants can meet a process without a valid start time.
+                Kill();
+            }
         }
 
         _mark.KillMarked();

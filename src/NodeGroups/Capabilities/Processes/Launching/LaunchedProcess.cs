@@ -44,7 +44,7 @@ internal sealed class LaunchedProcess : LaunchedNode
 
             if (OperatingSystem.IsWindows())
             {
-                _process.Kill(entireProcessTree: true);
+                ProcessTree.KillWithDescendants(_process);
                 return;
             }
 

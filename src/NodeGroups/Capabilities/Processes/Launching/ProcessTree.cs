@@ -70,6 +70,21 @@ internal static class ProcessTree
         }
     }
 
+    /// <summary>Kills a process and the descendants that the runtime finds, on any system.</summary>
+    public static void KillWithDescendants(Process process)
+    {
+        try
+        {
+            process.Kill(entireProcessTree: true);
+        }
+        catch (ArgumentOutOfRangeException)
+        {
+            // The runtime first reads when each process of the machine has started. Under Wine, that time can be invalid,
+            // and a foreign process must not keep this one alive.
+            process.Kill();
+        }
+    }
+
     private static IEnumerable<int> Children(int id)
     {
         string tasks = $"/proc/{id}/task";
