@@ -28,7 +28,7 @@ orphans      the children of a killed parent
 together     ten processes with the same settings, which start at one moment
 fuzzer       damaged input for every decoder
 seeds        all seeds of the tests of which the gate runs two
-campaigns    a short run of each campaign that no test runs
+campaigns    a short run of each campaign that no test runs, and more seeds of some others
 planted-bugs one planted bug for each campaign, which that campaign must find
 experiments  a short run of each experiment, and of the trial split
 benchmarks   a short run of each benchmark
@@ -211,6 +211,7 @@ check_seeds() {
 
 check_campaigns() {
   run_built NodeGroups.Campaign year --days 0.01
+  run_built NodeGroups.Campaign owners --seeds 1..40
   run_built NodeGroups.Campaign sick --ladder
   run_built NodeGroups.Campaign sick --links --seeds 1..60 --minutes 1
   run_built NodeGroups.Campaign sick --large-links --seeds 1..30 --minutes 1

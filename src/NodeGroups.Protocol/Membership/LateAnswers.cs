@@ -14,6 +14,11 @@ internal sealed class LateAnswers(MembershipSettings settings)
     /// <summary>Two probes at the worst local health.</summary>
     private const int MemoryInIntervals = 20;
 
+    /// <summary>A lost packet or a short cut causes late answers and objections, too. If a real failure follows, owned
+    /// work must still move within 20 seconds at the default times.</summary>
+    private const int PatienceAfterMisjudgements = 2;
+    private const int PatienceOnFullLinks = 6;
+
     private readonly List<(uint Sequence, NodeId Target, MonotonicTime SentAt)> _unanswered = [];
     private readonly List<(NodeId Member, TimeSpan Delay, MonotonicTime At)> _late = [];
 
@@ -22,6 +27,9 @@ internal sealed class LateAnswers(MembershipSettings settings)
 
     /// <summary>Those among them that have even been suspected.</summary>
     private readonly RecentPeers _objecting = new(2 * MemoryInIntervals * settings.ProbeInterval);
+
+    /// <summary>Those among them whose data kept arriving meanwhile. That tells a full link from a cut.</summary>
+    private readonly RecentPeers _busy = new(2 * MemoryInIntervals * settings.ProbeInterval);
 
     public void OnPing(uint sequence, NodeId target, MonotonicTime now)
     {
@@ -54,8 +62,12 @@ internal sealed class LateAnswers(MembershipSettings settings)
         return delay > settings.ProbeTimeout;
     }
 
-    /// <summary>Records that a member is alive although its answer is overdue.</summary>
-    public void OnMisjudged(NodeId member, MonotonicTime now) => _misjudged.Mark(member, now);
+    /// <summary>Records that a member's data arrives although its answer is overdue.</summary>
+    public void OnWaitingBehindData(NodeId member, MonotonicTime now)
+    {
+        _misjudged.Mark(member, now);
+        _busy.Mark(member, now);
+    }
 
     /// <summary>Records that a suspected member has turned out to be alive.</summary>
     public void OnObjection(NodeId member, MonotonicTime now)
@@ -67,6 +79,17 @@ internal sealed class LateAnswers(MembershipSettings settings)
     /// <summary>Returns whether silence has lately meant nothing: for a member itself, whose upload may be full, or for two
     /// others.</summary>
     public bool IsSilenceCommon(NodeId member, MonotonicTime now) => _objecting.Contains(member, now) || _misjudged.Count(now) > 1;
+
+    /// <summary>Returns how many configured times to object a member gets; 0 if nothing excuses its silence.</summary>
+    public int FindPatience(NodeId member, MonotonicTime now)
+    {
+        if (!IsSilenceCommon(member, now))
+        {
+            return 0;
+        }
+
+        return _busy.Contains(member, now) || _busy.Count(now) > 1 ? PatienceOnFullLinks : PatienceAfterMisjudgements;
+    }
 
     /// <summary>Returns the longest silence that the recent answers of two members can explain.</summary>
     public TimeSpan FindAllowance(MonotonicTime now) => _late.Count < 2 ? TimeSpan.Zero : DelaysPerSilence

@@ -10,8 +10,6 @@ internal sealed class MemberTransitions(
     private const string Advice =
         "Check its process, its machine and the network. If it still runs, it returns by itself.";
 
-    private const int PatienceOnFullLinks = 3;
-
     private readonly SuspicionTracker _suspicions = new(state.Settings);
     private readonly Queue<(Member Member, bool IsReplaced)> _lost = [];
     private readonly Queue<NodeId> _silentLinks = [];
@@ -197,8 +195,7 @@ internal sealed class MemberTransitions(
     /// <summary>Returns whether an objection may still be under way. On a full link, it can wait on a busy connection many
     /// times longer than the answers that this node has measured on others.</summary>
     private bool IsExplained(NodeId member, TimeSpan silence) => prober.IsExplained(silence, this)
-        || (prober.IsSilenceCommon(member, Now)
-            && silence < PatienceOnFullLinks * _suspicions.Timeout(state.Table.PresentCount, confirmations: 0));
+        || silence < prober.FindPatience(member, Now) * _suspicions.ConfiguredTimeout(state.Table.PresentCount);
 
     private Member? FindPredecessor(NodeAddress address) =>
         state.Table.FindRecentlyLeft(Now).FirstOrDefault(left => left.Member.Address == address)?.Member;

@@ -227,8 +227,8 @@ internal sealed class Prober(
     /// <inheritdoc cref="LateAnswers.OnObjection"/>
     public void OnObjection(NodeId member, MonotonicTime now) => _late.OnObjection(member, now);
 
-    /// <inheritdoc cref="LateAnswers.IsSilenceCommon"/>
-    public bool IsSilenceCommon(NodeId member, MonotonicTime now) => _late.IsSilenceCommon(member, now);
+    /// <inheritdoc cref="LateAnswers.FindPatience"/>
+    public int FindPatience(NodeId member, MonotonicTime now) => _late.FindPatience(member, now);
 
     /// <summary>Drops what concerns a member that is gone.</summary>
     public void Forget(NodeId id)
@@ -402,7 +402,7 @@ internal sealed class Prober(
         {
             if (probe.HasSeenData)
             {
-                _late.OnMisjudged(probe.Target.Id, context.Now);
+                _late.OnWaitingBehindData(probe.Target.Id, context.Now);
             }
 
             probe.Postpone(context.Now);

@@ -24,13 +24,16 @@ internal sealed class SuspicionTracker(MembershipSettings settings)
     /// <summary>When the next suspicion ends.</summary>
     public MonotonicTime NextDeadline => _deadlines.Next;
 
+    /// <summary>Gets the time that a silent member always has to object.</summary>
+    public TimeSpan ConfiguredTimeout(int members) =>
+        settings.ProbeInterval * (settings.SuspicionMultiplier * Math.Max(1, Math.Log10(Math.Max(1, members))));
+
     /// <summary>Gets the duration of a suspicion.</summary>
     /// <param name="members">The number of present members, this node included.</param>
     /// <param name="confirmations">The number of independent confirmations so far.</param>
     public TimeSpan Timeout(int members, int confirmations)
     {
-        double periods = settings.SuspicionMultiplier * Math.Max(1, Math.Log10(Math.Max(1, members)));
-        TimeSpan configured = settings.ProbeInterval * periods;
+        TimeSpan configured = ConfiguredTimeout(members);
         int expected = Math.Min(EnoughConfirmations, members - 2);
         return expected <= 0
             ? configured
@@ -56,7 +59,7 @@ internal sealed class SuspicionTracker(MembershipSettings settings)
     /// <summary>Returns whether a member has been under suspicion for half of the configured time. The whole time
     /// would not do, because the node that ends a suspicion first has also started it first.</summary>
     public bool IsHalfOver(NodeId id, int members, MonotonicTime now) =>
-        Find(id) is { } suspicion && now - suspicion.Started >= Timeout(members, EnoughConfirmations) / 2;
+        Find(id) is { } suspicion && now - suspicion.Started >= ConfiguredTimeout(members) / 2;
 
     /// <summary>Shortens a suspicion by what probes have shown so far. Never lengthens it.</summary>
     public void Confirm(NodeId id, int confirmations, int refusals, bool hard, int members, MonotonicTime now)

@@ -46,6 +46,22 @@ public sealed class LateAnswersTests
         return answers.IsSilenceCommon(GossipProbe.IdOf(member), GossipProbe.At(20));
     }
 
+    [TestCase(new int[0], ExpectedResult = 2)]
+    [TestCase(new[] { 1 }, ExpectedResult = 2)]
+    [TestCase(new[] { 0 }, ExpectedResult = 6)]
+    [TestCase(new[] { 1, 2 }, ExpectedResult = 6)]
+    public int Only_answers_behind_data_should_count_as_a_full_link(int[] busyMembers)
+    {
+        LateAnswers answers = Answer([2, 2, 2]);
+
+        foreach (int member in busyMembers)
+        {
+            answers.OnWaitingBehindData(GossipProbe.IdOf(member), GossipProbe.At(10));
+        }
+
+        return answers.FindPatience(GossipProbe.IdOf(0), GossipProbe.At(20));
+    }
+
     /// <summary>Lets a member answer at second 10 for each delay.</summary>
     private static LateAnswers Answer(double[] delays)
     {
