@@ -1,8 +1,7 @@
 #!/usr/bin/env bash
 # Shows that the fault campaign notices bugs: plants each patch of eng/planted-bugs in a copy of the committed tree, and
 # runs the campaign until a seed fails. It is no part of .ci/run. A NAME is a patch's name or its start, such as 07.
-# A patch with "test" after its number runs the tests in its line "Test: PROJECT FILTER" instead.
-# With --one-each, it plants only the first patch of each campaign, and the first with "test".
+# With --one-each, it plants only the first patch of each campaign.
 # Usage: eng/find-planted-bugs.sh [--one-each | NAME...]
 set -euo pipefail
 cd "$(dirname "$0")/.."
@@ -21,7 +20,7 @@ log=$work/log
 
 # command_of NAME: prints the campaign that searches for a bug.
 command_of() {
-  if [[ $1 =~ ^[0-9]+-(values|owners|caches|sessions|hubs|deployments|sick|scale|test)- ]]; then echo "${BASH_REMATCH[1]}"; else echo faults; fi
+  if [[ $1 =~ ^[0-9]+-(values|owners|caches|sessions|hubs|deployments|sick|scale)- ]]; then echo "${BASH_REMATCH[1]}"; else echo faults; fi
 }
 
 # first_of_each_campaign: prints the names of those patches.
@@ -60,16 +59,8 @@ campaign() {
 passes_clean() {
   local patch command
   for command in $(for patch in "${patches[@]}"; do command_of "$(basename "$patch")"; done | sort -u); do
-    [ "$command" = test ] || campaign "$command" "$clean_seeds" || return 1
+    campaign "$command" "$clean_seeds" || return 1
   done
-}
-
-# run_tests_of NAME: runs the tests that a patch names, and succeeds if there are some and all pass.
-run_tests_of() {
-  local project filter
-  read -r project filter < <(sed -n 's/^Test: //p' "eng/planted-bugs/$1.patch")
-  DOTNET_CLI_UI_LANGUAGE=en dotnet test "tests/$project" -c Release --filter "$filter" \
-    -p:RunAnalyzers=false -p:TreatWarningsAsErrors=false >"$log" 2>&1 && grep -q '^Passed! ' "$log"
 }
 
 # broken NAME PROBLEM: tells of a patch that says nothing about the campaign.
@@ -78,25 +69,9 @@ broken() {
   tail -n 20 "$log" >&2
 }
 
-# search_by_tests NAME: prints the outcome for the bug that is planted, and succeeds if a test has failed.
-search_by_tests() {
-  local failed
-  if run_tests_of "$1"; then
-    echo "MISSED $1"
-    return 1
-  fi
-  failed=$(sed -n '/^  Failed /{s/^  Failed //;s/ \[.*//p;q}' "$log")
-  [ -n "$failed" ] || { broken "$1" "does not build, or aborts the run"; return 1; }
-  echo "found  $1  $failed"
-}
-
 # search NAME: prints the outcome for the bug that is planted, and succeeds if a seed has failed.
 search() {
   local status=0 seed cause
-  if [ "$(command_of "$1")" = test ]; then
-    search_by_tests "$1"
-    return
-  fi
   build --no-restore || { broken "$1" "does not build"; return 1; }
   campaign "$(command_of "$1")" "$seeds" || status=$?
   [ "$status" -ne 0 ] || { echo "MISSED $1"; return 1; }
@@ -117,10 +92,6 @@ fi
 found=0
 for patch in "${patches[@]}"; do
   name=$(basename "$patch" .patch)
-  if [ "$(command_of "$name")" = test ] && ! run_tests_of "$name"; then
-    broken "$name" "has no tests that pass without it"
-    continue
-  fi
   git apply "$patch" >"$log" 2>&1 || { broken "$name" "does not apply"; continue; }
   if search "$name"; then found=$((found + 1)); fi
   git apply --reverse "$patch"
