@@ -13,7 +13,7 @@ internal static class Runs
         RunRequest request, CancellationToken cancellationToken)
     {
         using CancellationTokenSource over = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        Task<List<RunResult>> all = RunProcess.RunAsync(request, over.Token);
+        Task<List<RunResult>> all = RunInProcessAsync(request, over.Token);
         RunResult again;
         try
         {
@@ -63,8 +63,16 @@ internal static class Runs
         RunRequest request, int seed, CancellationToken cancellationToken)
     {
         List<RunResult> results =
-            await RunProcess.RunAsync(request with { Seeds = [seed] }, cancellationToken).ConfigureAwait(false);
+            await RunInProcessAsync(request with { Seeds = [seed] }, cancellationToken).ConfigureAwait(false);
         return results[0];
+    }
+
+    private static async Task<List<RunResult>> RunInProcessAsync(RunRequest request, CancellationToken cancellationToken)
+    {
+        cancellationToken.ThrowIfCancellationRequested();
+        return request.SharesProcess
+            ? await SharedProcesses.RunAsync(request, cancellationToken).ConfigureAwait(false)
+            : await RunProcess.RunOnceAsync(request, cancellationToken).ConfigureAwait(false);
     }
 
     private static TestClusterException Fail(RunResult result, RunRequest request) =>

@@ -3,6 +3,7 @@ using Microsoft.Extensions.Hosting;
 namespace NodeGroups.Testing.Tests;
 
 /// <summary>How hosts start and stop.</summary>
+[OwnProcess]
 public sealed class HostLifeTests
 {
     [Test]

@@ -21,9 +21,14 @@ internal sealed class RunCommand(RunRequest request)
         }
     }
 
+    /// <summary>Gets a text that is equal for requests whose processes have the same dependencies and
+    /// settings.</summary>
+    public string Configuration => string.Join(' ', _start);
+
     public ProcessStartInfo CreateStart(string resultsFile)
     {
-        ProcessStartInfo start = new(FindDotnet(), [.. _start, RunSettings.ResultsSwitch, resultsFile])
+        string mode = request.SharesProcess ? RunSettings.SharedResultsSwitch : RunSettings.ResultsSwitch;
+        ProcessStartInfo start = new(FindDotnet(), [.. _start, mode, resultsFile])
         {
             RedirectStandardInput = true,
             RedirectStandardOutput = true,

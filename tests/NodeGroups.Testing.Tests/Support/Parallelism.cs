@@ -1,3 +1,3 @@
-// Nearly every test waits for a process of its own, and a few wait for a real time limit.
+// Nearly every test waits for a process that keeps a core busy, and each further process compiles the library again.
 [assembly: Parallelizable(ParallelScope.All)]
-[assembly: LevelOfParallelism(3)]
+[assembly: LevelOfParallelism(2)]
