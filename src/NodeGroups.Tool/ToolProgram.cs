@@ -29,7 +29,8 @@ internal static class ToolProgram
             Output lines = new(output, arguments.IsJson);
             if (arguments.ShowsHelp || arguments.ShowsVersion)
             {
-                lines.Text(arguments.ShowsHelp ? Arguments.Help : $"{AssemblyVersions.Library}{Environment.NewLine}");
+                string text = arguments.ShowsHelp ? Arguments.Help : $"{AssemblyVersions.Library}\n";
+                lines.Text(text.ReplaceLineEndings());
                 return ToolExitCode.Ok;
             }
 
