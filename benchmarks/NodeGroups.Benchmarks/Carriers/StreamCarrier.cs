@@ -5,6 +5,7 @@ using System.Net;
 using System.Net.Security;
 using System.Net.Sockets;
 using System.Security.Cryptography.X509Certificates;
+using NodeGroups.Transport;
 
 namespace NodeGroups.Benchmarks.Carriers;
 
@@ -36,7 +37,8 @@ internal sealed class StreamCarrier(TcpListener? listener, ParticipantSetup setu
             return;
         }
 
-        X509Certificate2 certificate = X509Certificate2.CreateFromPemFile(setup.Credential, setup.KeyFile);
+        X509Certificate2 certificate =
+            CertificateFiles.MakeUsable(X509Certificate2.CreateFromPemFile(setup.Credential, setup.KeyFile));
         while (_outlets.Count < participants - 1)
         {
             SslStream stream = Wrap(await listener!.AcceptSocketAsync());

@@ -7,7 +7,7 @@ namespace NodeGroups.Tests;
 
 /// <summary>All nodes have one seed node: a name that stands for all of them, as that of a headless service in
 /// Kubernetes.</summary>
-[Platform("Linux,Win", Reason = "Elsewhere, loopback has one address.")]
+[SeveralLoopbackAddresses]
 internal sealed class SharedNameTests
 {
     private const string Name = "orders.example";

@@ -50,6 +50,7 @@ public sealed class TcpHostileInputTests
     }
 
     [Test]
+    [SeveralLoopbackAddresses]
     public async Task Log_lines_should_be_bounded_under_a_flood()
     {
         FakeTimeProvider time = new();
@@ -74,6 +75,7 @@ public sealed class TcpHostileInputTests
     }
 
     [Test]
+    [SeveralLoopbackAddresses]
     public async Task Silent_connections_of_some_hosts_should_not_keep_out_the_nodes_of_others()
     {
         TransportLimits limits = new() { PendingHandshakes = 4 };

@@ -88,9 +88,10 @@ public sealed class TcpPeerLimitTests
     }
 
     [Test]
+    [Platform("Linux", Reason = "Elsewhere the dialling end can get another address.")]
+    [SeveralLoopbackAddresses]
     public async Task Connection_within_a_machine_should_be_recognized_at_each_of_its_addresses()
     {
-        Assume.That(OperatingSystem.IsLinux(), "other systems have 127.0.0.1 only");
         using Socket listener = new(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
         listener.Bind(new IPEndPoint(IPAddress.Any, 0));
         listener.Listen();

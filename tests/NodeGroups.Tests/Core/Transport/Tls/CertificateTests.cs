@@ -88,8 +88,8 @@ internal sealed class CertificateTests
         using ExpectedLine line = new("before it proved who it is");
         await using TestNode node = await OpenAsync(1, authority.Issue("a", "nodes.example"), line.Loggers);
         authority.Issue("b", "nodes.example", padding: 60_000);
-        using X509Certificate2 certificate =
-            X509Certificate2.CreateFromPemFile(authority.PathOf("b.pem"), authority.PathOf("b.key"));
+        using X509Certificate2 certificate = CertificateFiles.MakeUsable(
+            X509Certificate2.CreateFromPemFile(authority.PathOf("b.pem"), authority.PathOf("b.key")));
         using TcpClient client = new();
         await client.ConnectAsync(node.Address.Host, node.Address.Port, node.Cancel);
         await using SslStream tls = new(client.GetStream(), false, (_, shown, _, _) => shown is not null);

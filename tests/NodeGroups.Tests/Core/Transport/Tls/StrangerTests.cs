@@ -1,10 +1,8 @@
-using System.ComponentModel;
 using System.Diagnostics;
 using System.Net.Security;
 using System.Net.Sockets;
 using System.Text;
 using Microsoft.Extensions.Time.Testing;
-using NodeGroups.Harness;
 using NodeGroups.Protocol;
 using NodeGroups.Transport;
 
@@ -17,7 +15,8 @@ internal sealed class StrangerTests
 
     [TestCase("and you showed none. A node makes one from its key: set NODEGROUPS_KEY.",
         "it showed no certificate. If it is a node, set NODEGROUPS_KEY there.")]
-    [TestCase("", "it speaks TLS 1.1, and nodes need 1.2", "-tls1_1", "-cipher", "DEFAULT@SECLEVEL=0")]
+    [TestCase("", "it speaks TLS 1.1, and nodes need 1.2", "-tls1_1", "-cipher", "DEFAULT@SECLEVEL=0",
+        IncludePlatform = "Linux")] // The openssl of macOS is LibreSSL, which rejects SECLEVEL.
     public async Task Openssl_should_be_refused_with_the_reason(string told, string logged, params string[] options)
     {
         using ExpectedLine line = new(logged);
@@ -28,7 +27,7 @@ internal sealed class StrangerTests
             RedirectStandardOutput = true,
             RedirectStandardError = true,
         };
-        using Process client = Start(start);
+        using Process client = InstalledProgram.Launch(start);
         await client.StandardInput.WriteAsync("GET / HTTP/1.1\r\n\r\n");
         await client.StandardInput.FlushAsync();
         Task<string> error = client.StandardError.ReadToEndAsync(node.Cancel);
@@ -93,19 +92,6 @@ internal sealed class StrangerTests
         int length = await tls.ReadAsync(answer, node.Cancel);
 
         Assert.That(Encoding.ASCII.GetString(answer, 0, length), Does.Contain("set NODEGROUPS_KEY."));
-    }
-
-    private static Process Start(ProcessStartInfo start)
-    {
-        try
-        {
-            return OwnedProcess.Launch(start);
-        }
-        catch (Win32Exception)
-        {
-            Assert.Ignore("openssl is not installed.");
-            throw;
-        }
     }
 
     private static Task<TestNode> OpenAsync(FakeLoggers logs) =>
