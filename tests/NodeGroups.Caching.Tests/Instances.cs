@@ -58,7 +58,8 @@ internal sealed class Instances(Action<IServiceCollection> addCache) : IAsyncDis
 
     public async ValueTask DisposeAsync()
     {
-        foreach (Instance instance in _all)
+        // The seed node ends last. An instance that has never started would wait five seconds for it, to send its notices.
+        foreach (Instance instance in Enumerable.Reverse(_all))
         {
             await ((IAsyncDisposable)instance.Host).DisposeAsync();
         }
