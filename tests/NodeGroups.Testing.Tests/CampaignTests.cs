@@ -32,7 +32,7 @@ internal sealed class CampaignTests
     }
 
     [Test]
-    [Category("Slow")]
+    [Soak]
     public async Task Nodes_should_keep_their_promises_under_random_faults()
     {
         FaultPlan plan = FaultPlan.Dense(minutes: 5);
@@ -44,6 +44,17 @@ internal sealed class CampaignTests
 
     [TestCaseSource(nameof(Campaigns))]
     [Category("Slow")]
+    public async Task Campaign_should_pass_with_one_seed(Func<TestCluster, FaultPlan, Task> scenario)
+    {
+        FaultPlan plan = FaultPlan.Dense(minutes: 1);
+
+        TestRun run = await TestCluster.RunAsync(seed: 1, plan, scenario);
+
+        Assert.That(run.Elapsed, Is.GreaterThan(plan.Duration));
+    }
+
+    [TestCaseSource(nameof(Campaigns))]
+    [Soak]
     public async Task Campaign_should_pass_with_the_same_hashes_in_two_processes(
         Func<TestCluster, FaultPlan, Task> scenario)
     {
@@ -64,8 +75,9 @@ internal sealed class CampaignTests
     [TestCase(242, 286, 345)]
     [TestCase(240, 535, 664, 1186)]
     [Category("Slow")]
+    [Seeds]
     public Task Full_links_should_lose_nothing(params int[] seeds) =>
-        TestCluster.RunManyAsync(seeds, FaultPlan.Dense(minutes: 1), FullLinkScenario.RunAsync);
+        Seeded.RunAsync(seeds, FaultPlan.Dense(minutes: 1), FullLinkScenario.RunAsync);
 
     /// <summary>In each of these seeds of <c>owners</c>, a failure follows soon after false suspicions.</summary>
     [Test]

@@ -4,6 +4,7 @@ namespace NodeGroups.Testing.Tests;
 public sealed class RealTimeTests
 {
     [Test]
+    [Category("Slow")]
     public async Task Faults_should_apply_and_disposal_should_release_every_host()
     {
         Ticker[] tickers;
@@ -88,6 +89,7 @@ public sealed class RealTimeTests
     }
 
     [Test]
+    [Category("Slow")]
     public async Task Disposal_should_name_a_host_that_never_stops()
     {
         TestCluster cluster = TestCluster.Start();

@@ -13,9 +13,10 @@ public sealed class SeedRestartTests
     [TestCase(1, 3, 40, true)]
     [TestCase(3, 1, 15, false)]
     [TestCase(3, 2, 1000, false)]
-    [Sweep]
+    [Sweep(HasDistinctCases = true)]
+    [Seeds]
     public Task Seed_node_should_have_the_settings_when_it_is_ready(int seeds, int others, int away, bool crashes) =>
-        TestCluster.RunManyAsync([1, 2, 3], (seeds, others, away, crashes), static async (cluster, input) =>
+        Seeded.RunAsync([1, 2, 3], (seeds, others, away, crashes), static async (cluster, input) =>
         {
             TestHost seed = await StartAsync(cluster, 1, input.seeds);
             await Task.WhenAll(Enumerable.Range(10, input.others).Select(i => StartAsync(cluster, i, input.seeds)));

@@ -1,35 +1,49 @@
 using NUnit.Framework.Interfaces;
 using NUnit.Framework.Internal;
 
-[assembly: NodeGroups.Tests.SlowCasesOfSweeps]
+[assembly: NodeGroups.Tests.ClassifySweeps]
 
 namespace NodeGroups.Tests;
 
-/// <summary>Marks a test whose cases sweep over seeds, sizes or strategies. One case runs with the quick tests, and the
-/// others get the category Slow.</summary>
+/// <summary>Marks a test whose cases sweep over seeds, sizes or strategies. The first case is quick, the last one is
+/// slow, and those in between are soaks.</summary>
+/// <remarks>A case in between that has found a fault stays in the gate if you give it <c>Category = "Slow"</c>.</remarks>
 [AttributeUsage(AttributeTargets.Method)]
-internal sealed class SweepAttribute : Attribute;
+internal sealed class SweepAttribute : Attribute
+{
+    /// <summary>Gets or sets whether the cases are different faults, and no repetitions. All but the first are slow
+    /// then, and none is a soak.</summary>
+    public bool HasDistinctCases { get; set; }
+}
 
 /// <summary>Gives <see cref="SweepAttribute"/> its effect. NUnit applies a method's attributes before the method has its
 /// cases, and an assembly's when all are there.</summary>
 [AttributeUsage(AttributeTargets.Assembly)]
-internal sealed class SlowCasesOfSweepsAttribute : Attribute, IApplyToTest
+internal sealed class ClassifySweepsAttribute : Attribute, IApplyToTest
 {
     public void ApplyToTest(Test test)
     {
-        if (test.Method?.IsDefined<SweepAttribute>(inherit: false) == true)
+        if (test.Method?.GetCustomAttributes<SweepAttribute>(inherit: false) is not [SweepAttribute sweep])
         {
-            foreach (ITest slow in test.Tests.Skip(1))
+            foreach (Test inner in test.Tests.Cast<Test>())
             {
-                slow.Properties.Add(PropertyNames.Category, "Slow");
+                ApplyToTest(inner);
             }
 
             return;
         }
 
-        foreach (Test inner in test.Tests.Cast<Test>())
+        ITest[] cases = [.. test.Tests.Where(static one => !one.Properties.ContainsKey(PropertyNames.Category))];
+        foreach (ITest later in cases.Skip(1))
         {
-            ApplyToTest(inner);
+            if (sweep.HasDistinctCases || later == cases[^1])
+            {
+                later.Properties.Add(PropertyNames.Category, "Slow");
+            }
+            else
+            {
+                SoakAttribute.Mark(later);
+            }
         }
     }
 }

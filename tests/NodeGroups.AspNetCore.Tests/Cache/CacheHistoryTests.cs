@@ -273,6 +273,7 @@ internal sealed class CacheHistoryTests
     });
 
     [Test]
+    [Category("Slow")]
     public Task Thousand_restarts_should_lose_nothing_and_leave_nothing() => TestCluster.RunAsync(1, static async cluster =>
     {
         (TestHost a, TestHost b) = (await StartAsync(cluster), await StartAsync(cluster));

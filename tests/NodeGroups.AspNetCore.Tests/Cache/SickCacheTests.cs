@@ -59,7 +59,7 @@ internal sealed class SickCacheTests
         });
 
     [Test]
-    [Sweep]
+    [Sweep(HasDistinctCases = true)]
     public Task Starved_instance_should_read_nothing_old([Values(3, 0.3, 1.5, 10)] double delay, [Values(2, 3)] int count) =>
         TestCluster.RunAsync(1, (double[])[delay, count], static async (cluster, arguments) =>
         {

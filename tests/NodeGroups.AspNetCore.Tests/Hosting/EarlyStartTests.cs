@@ -48,6 +48,7 @@ internal sealed class EarlyStartTests
     }
 
     [Test]
+    [Category("Slow")]
     public async Task First_use_should_throw_if_the_start_fails_and_the_host_should_try_again([Values] bool isCache)
     {
         using IHost host = Build(
@@ -172,6 +173,7 @@ internal sealed class EarlyStartTests
     }
 
     [Test]
+    [Category("Slow")]
     public async Task Job_should_warn_only_if_it_has_a_change_and_finds_no_instance([Values] bool hasChange)
     {
         IHost job = Build(static services => services.AddFakeLogging().AddHybridCache().AddNodeGroups(), static _ => { });

@@ -15,6 +15,7 @@ internal sealed class ProgramTests
     public Task Unsplit_program_should_seed_run_and_restart_in_virtual_time() => TestCluster.RunManyAsync([1, 2], RunThreeAsync);
 
     [Test]
+    [Category("Slow")]
     public async Task Unsplit_program_should_run_in_real_time()
     {
         await using TestCluster cluster = TestCluster.Start();

@@ -27,9 +27,10 @@ public sealed class PlumtreeTests
     [TestCase(1, 5)]
     [TestCase(20, 100)]
     [Category("Slow")]
+    [Seeds]
     public void Many_senders_should_cost_little_more(double minimumLatency, double maximumLatency)
     {
-        for (ulong seed = 1; seed <= 6; seed++)
+        foreach (ulong seed in SeedsAttribute.Of(Enumerable.Range(1, 6)).Select(Convert.ToUInt64))
         {
             GossipStrategy strategy = GossipStrategies.Plumtree();
             GossipSwarm swarm = new(60, strategy, 0, seed, minimumLatency, maximumLatency, NoEarlyRepair);

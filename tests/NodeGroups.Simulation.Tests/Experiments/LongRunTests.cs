@@ -6,7 +6,7 @@ namespace SimulationTests.Hours;
 public sealed class LongRunTests
 {
     [Test]
-    [Category("Slow")]
+    [Soak]
     public void Cluster_should_be_as_healthy_and_as_small_after_many_days_as_after_one()
     {
         LongRunOptions options = new(Days: 8, Nodes: 6, Seed: 1) { Day = TimeSpan.FromHours(2) };

@@ -23,8 +23,8 @@ public sealed class HealedCutTests
 
     /// <summary>The cuts last up to three times as long as a member has to object.</summary>
     [TestCase(12, CutKind.Dropping, 1)]
-    [TestCase(12, CutKind.Delaying, 1)]
-    [TestCase(12, CutKind.Refusing, 1)]
+    [TestCase(12, CutKind.Delaying, 1, Category = "Slow")]
+    [TestCase(12, CutKind.Refusing, 1, Category = "Slow")]
     [TestCase(48, CutKind.Dropping, 2)]
     [TestCase(48, CutKind.Delaying, 2)]
     [TestCase(48, CutKind.Refusing, 10)]

@@ -26,7 +26,7 @@ public sealed class LateJoinTests
     }
 
     [Test]
-    [Sweep]
+    [Sweep(HasDistinctCases = true)]
     public void Kill_right_after_a_join_should_be_known_to_all_within_half_a_second(
         [Values(2, 27, 60)] int joining, [Values(0.5, 2, 5, 11)] double seconds)
     {

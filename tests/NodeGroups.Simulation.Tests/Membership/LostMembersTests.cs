@@ -13,9 +13,8 @@ public sealed class LostMembersTests
 
     [Test]
     [Sweep]
-    [Category(SeedsAttribute.Category)]
     public void Halves_without_a_seed_node_should_unite_within_the_rejoin_interval_after_a_cut_of_an_hour(
-        [Values(1, 2, 10)] int half, [Seeds(6)] int seed)
+        [Values(1, 2, 10)] int half, [Range(1, 6)] int seed)
     {
         using Simulation simulation = TestSimulation.Create((ulong)seed);
         SimulatedNode[] nodes = TestNodes.Start(simulation, 1 + (2 * half));

@@ -10,7 +10,7 @@ public sealed class DividedGroupTests
     private const string Group = "g";
 
     [Test]
-    [Sweep]
+    [Sweep(HasDistinctCases = true)]
     public void Messages_should_be_delivered_or_reported_soon_after_the_fault(
         [Values("1+1", "3+3", "1+6", "6+1")] string sides,
         [Values(80, 25, 58, 700)] int seconds,

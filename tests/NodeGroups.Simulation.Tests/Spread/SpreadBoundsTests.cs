@@ -9,8 +9,8 @@ namespace SimulationTests.Spread;
 public sealed class SpreadBoundsTests
 {
     [TestCase("ring --fanout 4", 16, 4.6)]
-    [TestCase("tree --noticed 10", 25, 2, Category = "Slow")]
-    [TestCase("tree", 25, 2, Category = "Slow")]
+    [TestCase("tree --noticed 10", 25, 2, Category = SoakAttribute.Categories)]
+    [TestCase("tree", 25, 2, Category = SoakAttribute.Categories)]
     public void Survivors_of_many_crashes_should_be_reached_soon_with_few_payloads(
         string strategy, double latencies, double payloads)
     {
@@ -25,9 +25,9 @@ public sealed class SpreadBoundsTests
     }
 
     [TestCase("tree", 0.01)]
-    [TestCase("tree --senders 50", 0.05, Category = "Slow")]
-    [TestCase("plumtree", 0.01, Category = "Slow")]
-    [TestCase("plumtree --senders 10", 0.11, Category = "Slow")] // The aim is 0.05, which this seed misses.
+    [TestCase("tree --senders 50", 0.05, Category = SoakAttribute.Categories)]
+    [TestCase("plumtree", 0.01, Category = SoakAttribute.Categories)]
+    [TestCase("plumtree --senders 10", 0.11, Category = SoakAttribute.Categories)] // The aim is 0.05, which this seed misses.
     public void Stream_should_repeat_few_payloads_despite_jitter(string strategy, double redundancy)
     {
         SpreadResult result =
@@ -38,7 +38,7 @@ public sealed class SpreadBoundsTests
     }
 
     [Test]
-    [Category("Slow")]
+    [Soak]
     public void Repair_should_reach_100000_nodes_despite_loss_and_crashes(
         [Values("ring", "push", "tree", "auto")] string strategy)
     {

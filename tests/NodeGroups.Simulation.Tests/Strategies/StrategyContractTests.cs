@@ -19,11 +19,14 @@ public sealed class StrategyContractTests
     private static IReadOnlyList<StrategyPromise> Promises => StrategyPromise.All;
 
     [Test]
-    [Sweep]
-    [Category(SeedsAttribute.Category)]
+    [Seeds]
+    [Sweep(HasDistinctCases = true)]
     public void Every_strategy_should_keep_the_contract(
-        [ValueSource(nameof(Promises))] StrategyPromise promise, [Values] ContractFault fault) =>
-        Sweep(promise, fault, FirstSeed, fault >= ContractFault.LargestPayload ? 2 : SeedsAttribute.Limit(6));
+        [ValueSource(nameof(Promises))] StrategyPromise promise, [Values] ContractFault fault)
+    {
+        int seeds = fault >= ContractFault.LargestPayload ? 2 : 6;
+        Sweep(promise, fault, FirstSeed, SeedsAttribute.Of(Enumerable.Range(0, seeds)).Length);
+    }
 
     [Test]
     public void The_table_should_name_every_strategy_of_the_library() =>

@@ -12,7 +12,7 @@ public sealed class AbsentMemberTests
     [TestCase(3, 1, 10_000)]
     [TestCase(5, 1, 10_000)]
     [TestCase(12, 11, 10_000)]
-    [Sweep]
+    [Sweep(HasDistinctCases = true)]
     public void A_silent_member_should_not_stop_the_publishers(int count, int publisherCount, int rate)
     {
         using StreamCluster cluster = new(count, new SimulationOptions { ReceivedRumorsLimit = 0 });
@@ -44,8 +44,8 @@ public sealed class AbsentMemberTests
 
     [Test]
     [Category("Slow")]
-    [Category(SeedsAttribute.Category)]
-    public void A_member_that_returns_from_the_dead_should_not_stop_the_publisher([Seeds(3)] int seed)
+    [Sweep]
+    public void A_member_that_returns_from_the_dead_should_not_stop_the_publisher([Range(1, 3)] int seed)
     {
         using StreamCluster cluster = new(4, new SimulationOptions { ReceivedRumorsLimit = 0 }, (ulong)seed);
         SimulatedNode absent = cluster.Nodes[^1];

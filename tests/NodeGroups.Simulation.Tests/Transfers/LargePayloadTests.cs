@@ -42,9 +42,10 @@ public sealed class LargePayloadTests
         Assert.That(most, Is.LessThanOrEqualTo(1.25), "(d + 1) / d with d = 4");
     }
 
-    [Test]
+    [TestCase(1)]
+    [TestCase(3, Category = SoakAttribute.Categories)]
     [Category("Slow")]
-    public void The_origin_should_not_serve_every_member_when_the_trees_are_slow([Values(1, 3)] int jitter)
+    public void The_origin_should_not_serve_every_member_when_the_trees_are_slow(int jitter)
     {
         // A single run varies by a third.
         double mean = Enumerable.Range(1, 4).Average(seed => CopiesOfTheOrigin((ulong)seed, jitter));
@@ -149,6 +150,7 @@ public sealed class LargePayloadTests
     }
 
     [Test]
+    [Category("Slow")]
     public void Many_at_a_time_should_arrive_within_the_memory_allowed()
     {
         const int Messages = 16;

@@ -14,7 +14,7 @@ public sealed class LargeStreamTests
     [TestCase(3, 3, 200)]
     [TestCase(5, 5, 100)]
     [TestCase(20, 4, 40)]
-    [Sweep]
+    [Sweep(HasDistinctCases = true)]
     public void Burst_should_wait_for_no_timer(int count, int publishers, int messages)
     {
         // The shortest timer of transfers is an eighth of the repair interval: here one second.

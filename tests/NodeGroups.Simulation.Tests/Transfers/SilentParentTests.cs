@@ -10,9 +10,12 @@ public sealed class SilentParentTests
     private const int Bytes = 1_000_000;
     private const int Seeds = 6;
 
-    [Test]
+    [TestCase(5)]
+    [TestCase(10)]
+    [TestCase(17)]
+    [TestCase(50, Category = SoakAttribute.Categories)]
     [Category("Slow")]
-    public void Silent_member_should_not_hold_up_the_others([Values(5, 10, 17, 50)] int count)
+    public void Silent_member_should_not_hold_up_the_others(int count)
     {
         double usual = 0;
         double held = 0;

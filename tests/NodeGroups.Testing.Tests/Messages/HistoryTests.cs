@@ -7,10 +7,11 @@ internal sealed class HistoryTests
     [TestCase(3, 200, 10_000, 100_000)]
     [TestCase(2, 10_000, 200, 200_000)]
     [TestCase(2, 300, 60_000, 1_000_000)]
-    [Sweep]
+    [Sweep(HasDistinctCases = true)]
+    [Seeds]
     public Task History_should_cross_a_slow_link_once_and_raise_no_suspicion(
         int members, int count, int bytes, int upload) =>
-        TestCluster.RunManyAsync([1, 2], (members, count, bytes, upload), static async (cluster, given) =>
+        Seeded.RunAsync([1, 2], (members, count, bytes, upload), static async (cluster, given) =>
         {
             Listener[] old = await Listener.StartManyAsync(cluster, given.members);
             await old[0].PublishAsync(given.count, given.bytes);

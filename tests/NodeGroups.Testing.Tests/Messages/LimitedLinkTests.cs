@@ -31,7 +31,7 @@ internal sealed class LimitedLinkTests
     [TestCase(3, 500_000, 0)]
     [TestCase(3, 500_000, 5_000)]
     [TestCase(9, 250_000, 0)]
-    [Sweep]
+    [Sweep(HasDistinctCases = true)]
     public Task Publisher_should_not_run_ahead_of_its_own_slow_link(int members, int upload, int lightBefore) =>
         TestCluster.RunAsync(1, (members, upload, lightBefore), static async (cluster, given) =>
         {
@@ -64,9 +64,10 @@ internal sealed class LimitedLinkTests
     [TestCase(Trouble.Lagging)]
     [TestCase(Trouble.SlowUpload)]
     [TestCase(Trouble.CutFromPublisher)]
-    [Sweep]
+    [Sweep(HasDistinctCases = true)]
+    [Seeds]
     public Task Stream_should_stay_ahead_of_a_broadcast_when_a_forwarder_falls_sick(Trouble trouble) =>
-        TestCluster.RunManyAsync([1, 2], trouble, static async (cluster, trouble) =>
+        Seeded.RunAsync([1, 2], trouble, static async (cluster, trouble) =>
         {
             Listener[] all = await StartAsync(cluster, 10, Upload);
             Task<double> share = MeasureShareAsync(cluster, all[..^1], count: 8_000, bytes: 1_000);

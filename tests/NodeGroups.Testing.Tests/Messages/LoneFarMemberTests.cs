@@ -14,7 +14,7 @@ internal sealed class LoneFarMemberTests
     [TestCase(1, 200, 100_000, 256_000_000)]
     [TestCase(1, 15, 1_000_000, SmallMemory)]
     [TestCase(3, 150, 70_000, SmallMemory)]
-    [Sweep]
+    [Sweep(HasDistinctCases = true)]
     public Task Far_member_should_lose_nothing_and_set_an_even_pace(int publishers, int count, int bytes, int memory) =>
         TestCluster.RunAsync(1, (publishers, count, bytes, memory), static async (cluster, given) =>
         {

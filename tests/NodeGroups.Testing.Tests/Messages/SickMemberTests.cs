@@ -24,7 +24,7 @@ internal sealed class SickMemberTests
     ];
 
     [TestCaseSource(nameof(Ladder))]
-    [Sweep]
+    [Sweep(HasDistinctCases = true)]
     public Task Message_between_healthy_members_should_not_wait(Sickness sickness, double degree) =>
         TestCluster.RunAsync(1, (sickness, degree), static async (cluster, given) =>
         {
@@ -38,7 +38,7 @@ internal sealed class SickMemberTests
 
     /// <summary>With this seed, the sick member is the root of the first twin tree.</summary>
     [TestCaseSource(nameof(Ladder))]
-    [Sweep]
+    [Sweep(HasDistinctCases = true)]
     public Task Stream_should_keep_its_share_of_the_link(Sickness sickness, double degree) =>
         TestCluster.RunAsync(2, (sickness, degree), static async (cluster, given) =>
         {

@@ -24,7 +24,7 @@ internal sealed class SlowReaderTests
     [TestCase(65_536, 1 << 28, 66_000, 16, 100)]
     [TestCase(10_000, 1 << 28, 20_000, 16, 100)]
     [TestCase(65_536, 20_000_000, 3000, 10_000, 30)]
-    [Sweep]
+    [Sweep(HasDistinctCases = true)]
     public Task Waits_should_be_short_after_a_burst(int limit, int bytesLimit, int count, int bytes, int perSecond) =>
         TestCluster.RunAsync(1, new Load(limit, bytesLimit, count, bytes, perSecond, 1, 1), static async (cluster, load) =>
         {
@@ -46,7 +46,7 @@ internal sealed class SlowReaderTests
     [TestCase(65_536, 100_000, 2000, 10_000, 20, 3, 1)]
     [TestCase(65_536, 1_000_000, 100, 200_000, 1, 2, 1)]
     [TestCase(1, 1, 10, 100_000, 0.5, 1, 20)]
-    [Sweep]
+    [Sweep(HasDistinctCases = true)]
     public Task Reader_that_advances_should_lose_nothing(
         int limit, int bytesLimit, int count, int bytes, double perSecond, int nodes, int tasks) =>
         TestCluster.RunAsync(

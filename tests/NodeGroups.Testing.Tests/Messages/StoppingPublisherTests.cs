@@ -9,7 +9,7 @@ internal sealed class StoppingPublisherTests
     [TestCase(5, 1, 100)]
     [TestCase(1, 2, 1_000_000)]
     [TestCase(18, 3, 100_000)]
-    [Sweep]
+    [Sweep(HasDistinctCases = true)]
     public Task Short_jobs_should_lose_nothing_and_wait_for_no_timer(int members, int count, int bytes) =>
         TestCluster.RunAsync(1, new Load(members, count, bytes), static async (cluster, load) =>
         {
@@ -51,10 +51,11 @@ internal sealed class StoppingPublisherTests
     [TestCase(2, 40, 60_000, 1, 200_000)]
     [TestCase(5, 50, 60_000, 2, 1_000_000)]
     [TestCase(3, 5000, 1000, 2, 1_000_000)]
-    [Sweep]
+    [Sweep(HasDistinctCases = true)]
+    [Seeds]
     public Task Stop_should_last_as_long_as_a_limited_upload_needs(
         int members, int count, int bytes, int stopping, int upload) =>
-        TestCluster.RunManyAsync(
+        Seeded.RunAsync(
             [1, 2], new Load(members, count, bytes, stopping, upload), static async (cluster, load) =>
             {
                 Listener[] all = await Listener.StartManyAsync(cluster, load.Members);

@@ -16,8 +16,9 @@ internal sealed class ZoneTests
     [TestCase(2, 6, 2, 8_000_000, 2_500_000)]
     [TestCase(2, 6, 1, 4_000_000, 125_000)]
     [Sweep]
+    [Seeds]
     public Task Message_should_cross_to_each_other_zone_once(int zones, int members, int count, int bytes, int? limit) =>
-        TestCluster.RunManyAsync([1, 2], (zones, members, count, bytes, limit), static async (cluster, given) =>
+        Seeded.RunAsync([1, 2], (zones, members, count, bytes, limit), static async (cluster, given) =>
         {
             string[] names = [.. Enumerable.Range(0, given.zones).Select(static zone => $"zone-{zone}")];
             Listener[] all = await StartAsync(cluster, names.SelectMany(name => Enumerable.Repeat(name, given.members)));
@@ -61,7 +62,8 @@ internal sealed class ZoneTests
 
     [Test]
     [Sweep]
-    public Task Calls_should_cross_a_link_that_a_burst_fills() => TestCluster.RunManyAsync([1, 2], static async cluster =>
+    [Seeds]
+    public Task Calls_should_cross_a_link_that_a_burst_fills() => Seeded.RunAsync([1, 2], static async cluster =>
     {
         Listener[] all = await StartAsync(cluster, ["near", "near", "near", "far", "far"]);
         RpcMethod<int, int> echo = RpcMethod.Create<int, int>("echo");
@@ -82,8 +84,9 @@ internal sealed class ZoneTests
     [TestCase(true)]
     [TestCase(false)]
     [Sweep]
+    [Seeds]
     public Task Relay_that_fails_should_cost_its_zone_no_message_and_little_time(bool crashes) =>
-        TestCluster.RunManyAsync([1, 2, 3], crashes, static async (cluster, crashes) =>
+        Seeded.RunAsync([1, 2, 3], crashes, static async (cluster, crashes) =>
         {
             Listener[] all = await StartAsync(cluster, ["a", "a", "a", "b", "b", "b", "b"]);
             await CarryAsync(cluster, all[0], all, count: 20, bytes: 2_000);
@@ -144,6 +147,7 @@ internal sealed class ZoneTests
     [TestCase(0)]
     [TestCase(6)]
     [Sweep]
+    [Seeds]
     public Task Members_with_and_without_a_zone_should_get_everything(int publisher) =>
         TestCluster.RunAsync(1, publisher, static async (cluster, publisher) =>
         {
@@ -183,7 +187,7 @@ internal sealed class ZoneTests
 
     [Test]
     public Task Write_should_be_confirmed_from_another_zone_while_one_answers() =>
-        TestCluster.RunManyAsync([1, 2, 3], static async cluster =>
+        Seeded.RunAsync([1, 2, 3], static async cluster =>
         {
             Listener[] all = await StartAsync(cluster, ["a", "a", "a", "a", "b"]);
             ISharedValues<int>[] prices = await Task.WhenAll(all.Select(static one => one.Group.GetValuesAsync(s_prices).AsTask()));

@@ -30,7 +30,7 @@ public sealed class SickInstanceTests
     [TestCase(3, 1, 2, 1, 1150)]
     [TestCase(3, 1, 1, 90, 10)]
     [TestCase(8, 7, 1, 1, 900)]
-    [Sweep]
+    [Sweep(HasDistinctCases = true)]
     public Task Job_should_leave_sick_instances(int count, int sick, int minimum, int period, int runs) =>
         TestCluster.RunAsync(seed: 1, (count, sick, minimum, period, runs), static async (cluster, input) =>
         {
@@ -66,7 +66,7 @@ public sealed class SickInstanceTests
         });
 
     [Test]
-    [Sweep]
+    [Sweep(HasDistinctCases = true)]
     public Task Job_should_resume_after_an_outage_although_its_last_owner_stays_sick(
         [Values(1200, 1265, 1330, 1350)] int outage) =>
         TestCluster.RunAsync(seed: 1, outage, static async (cluster, outage) =>
@@ -120,7 +120,7 @@ public sealed class SickInstanceTests
         });
 
     [Test]
-    [Sweep]
+    [Sweep(HasDistinctCases = true)]
     public Task All_instances_should_share_the_keys_soon_after_an_outage([Values(1200, 1225, 1250)] int outage) =>
         TestCluster.RunAsync(seed: 1, outage, static async (cluster, outage) =>
         {

@@ -28,9 +28,10 @@ internal sealed class ValueHandOverTests
     [TestCase(100_000, false, 1)]
     [TestCase(100_000, true, 1)]
     [TestCase(50_000, true, 1)]
-    [Sweep]
+    [Sweep(HasDistinctCases = true)]
+    [Seeds]
     public Task Values_should_survive_a_deployment_on_a_slow_link(int upload, bool awaitsValues, int rest) =>
-        TestCluster.RunManyAsync([1, 2], (upload, awaitsValues, rest), static async (cluster, given) =>
+        Seeded.RunAsync([1, 2], (upload, awaitsValues, rest), static async (cluster, given) =>
         {
             ValueMap<string> map = ValueMap.Create<string>("texts");
             TestHost[] old = await StartAsync(cluster, 2);

@@ -5,6 +5,7 @@ using NodeGroups.Simulation;
 namespace SimulationTests.Spread.Engine;
 
 /// <summary>The spread model against the full simulator: the same strategies on real machines.</summary>
+[Soak]
 public sealed class ModelAgainstClusterTests
 {
     private const int Nodes = 80;
@@ -24,7 +25,6 @@ public sealed class ModelAgainstClusterTests
     [TestCase("plumtree", 0.0)]
     [TestCase("antientropy", 0.0)]
     [TestCase("auto", 0.0)]
-    [Sweep]
     public void Same_strategy_should_cost_the_same_and_take_as_long_in_both(string name, double loss)
     {
         GossipStrategy strategy = GossipStrategies.FromName(name)!;
@@ -93,7 +93,6 @@ public sealed class ModelAgainstClusterTests
     [TestCase(2)]
     [TestCase(9)]
     [TestCase(50)]
-    [Sweep]
     public void Rumor_should_cost_each_node_a_dozen_digests_in_both(int nodes)
     {
         using Simulation simulation = Cluster(GossipStrategies.Broadcast, nodes, new GossipSettings());

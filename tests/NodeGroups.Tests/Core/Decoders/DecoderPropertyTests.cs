@@ -23,7 +23,7 @@ internal sealed class DecoderPropertyTests
     }
 
     [TestCaseSource(nameof(All))]
-    [Sweep]
+    [Sweep(HasDistinctCases = true)]
     public void Decoder_should_keep_its_promises_when_messages_are_damaged(Decoder decoder)
     {
         DecoderCheck check = new(decoder);
