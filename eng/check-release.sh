@@ -1,52 +1,59 @@
 #!/usr/bin/env bash
 # The release check: does all hold that the manual and the releases promise? It runs what is too long for .ci/run, and
 # repeats none of that gate's tests, so a release needs both. The logs go to artifacts/release-check.
-# Usage: eng/check-release.sh [--list] [--allow-skipped] [STAGE...]
+# Usage: eng/check-release.sh [--list] [--allow-skipped] [GROUP_OR_STAGE...]
 # shellcheck disable=SC2317 # a stage's function is called by its name
 cd "$(dirname "$0")/.." || exit 1
 source eng/stages.sh
 source eng/steps.sh
+source eng/tests.sh
 source eng/machines.sh
 source eng/runtimes.sh
 
-# The stage NAME is the function check_NAME.
-stages='upgrades     rolling upgrades from every release
-rotation     a change of the cluster key under load
-recipes      the recipes for flags and workers as processes, after an upgrade from the oldest and the newest release
-deployments  20 deployments of a web application under load, from the packages and with one seed node
-zones        nodes with zones beside those of the newest release, and two sites in network namespaces
-sick         sessions beside a starved, throttled and exhausted instance, compared with Redis, and such an upgrade
-full         users beside a crawler that fills the distributed cache, through two deployments and an upgrade
-tool         the installed command, against a node of today and of every release
-twins        2,000 seeds of the tests that compare each integration with its framework alone
-redis        those tests with Redis as the second level, and beside its backplanes
-frameworks   the integrations with other versions of their frameworks than the gate has
-network      cuts, pods, limited links and a flood in network namespaces, which need root on Linux
-stress       races among real nodes
-overload     publishers that are faster than their readers, with each kind of strategy
-orphans      the children of a killed parent
-together     ten processes with the same settings, which start at one moment
-fuzzer       damaged input for every decoder
-seeds        all seeds of the tests of which the gate runs two
-campaigns    a short run of each campaign that no test runs, and more seeds of some others
-planted-bugs one planted bug for each campaign, which that campaign must find
-experiments  a short run of each experiment, and of the trial split
-benchmarks   a short run of each benchmark
-native       the host, the cluster sample and an application with every integration as native programs
-start        the methods that a web application compiles until it listens, with the lines of the manual for a faster start
-image        the tests of the category ReleaseCheck: the Dockerfile of samples/Deployment, and the nginx of the manual
-site         the manual and the API as a site
-tutorial     the tutorial, and the examples of hosting and deployment, as typed
-powershell   the tutorial in PowerShell
-unchanged    the application of the tutorial in tests, under Aspire, and in a build that writes OpenAPI
-aspire       the Aspire sample, and the traces in its dashboard
-machines     the test command of the README in a clean clone on one core, after which no process may be left
-net11        the quick tests on the runtime of .NET 11
-windows      the tests of the package NodeGroups on the Windows runtime under Wine, but for those with TLS
-workflow     actionlint
-testing      the package NodeGroups.Testing in a new test project
-blazor       the Blazor template of the SDK, with our lines, on three hosts of a test cluster
-feeds        a restore on a machine with two package sources'
+# Each line has a group, a stage and what that checks. The stage NAME is the function check_NAME.
+stages='soak      seeds        the tests of the category Soak
+soak      campaigns    a short run of each campaign that no test runs, and more seeds of some others
+soak      twins        2,000 seeds of the tests that compare each integration with its framework alone
+soak      redis        those tests with Redis as the second level, and beside its backplanes
+soak      fuzzer       damaged input for every decoder
+processes upgrades     rolling upgrades from every release
+processes rotation     a change of the cluster key under load
+processes recipes      the recipes for flags and workers as processes, after an upgrade from the oldest and the newest release
+processes deployments  20 deployments of a web application under load, from the packages and with one seed node
+processes zones        nodes with zones beside those of earlier releases, and two sites in network namespaces
+processes sick         sessions beside a starved, throttled and exhausted instance, compared with Redis, and such an upgrade
+processes full         users beside a crawler that fills the distributed cache, through two deployments and an upgrade
+processes tool         the installed command, against a node of today and of every release
+processes network      cuts, pods, limited links and a flood in network namespaces, which need root on Linux
+processes stress       races among real nodes
+processes overload     publishers that are faster than their readers, with each kind of strategy
+processes orphans      the children of a killed parent
+processes together     ten processes with the same settings, which start at one moment
+packages  install      the commands and programs of the README, in new projects
+packages  api          the assemblies beside those of the newest release
+packages  native       the host, the cluster sample and an application with every integration as native programs
+packages  start        the methods that a web application compiles until it listens, with the lines of the manual for a faster start
+packages  image        the tests of the category ReleaseCheck: the Dockerfile of samples/Deployment, and the nginx of the manual
+packages  site         the manual and the API as a site
+packages  tutorial     the tutorial, and the examples of hosting and deployment, as typed
+packages  powershell   the tutorial in PowerShell
+packages  unchanged    the application of the tutorial in tests, under Aspire, and in a build that writes OpenAPI
+packages  aspire       the Aspire sample, and the traces in its dashboard
+packages  testing      the package NodeGroups.Testing in a new test project
+packages  blazor       the Blazor template of the SDK, with our lines, on three hosts of a test cluster
+packages  feeds        a restore on a machine with two package sources
+packages  workflow     actionlint
+platforms machines     the test command of the README in a clean clone on one core, after which no process may be left
+platforms net11        the test command of the README on the runtime of .NET 11
+platforms windows      the quick tests of the core and of the tool on the Windows runtime under Wine, but for those with TLS
+platforms loopback     the quick tests where loopback has only 127.0.0.1, as on macOS
+platforms frameworks   the integrations with other versions of their frameworks than the gate has
+programs  planted-bugs all planted bugs apply, and each campaign finds its first one
+programs  experiments  a short run of each experiment, and of the trial split
+programs  benchmarks   a short run of each benchmark'
+
+# Up to 0.1.1752, nodes know neither zones nor slow members, and their cache has other limits.
+export releases_for_mixed_clusters="e8bed667 $newest_release"
 
 check_upgrades() {
   local release
@@ -126,27 +133,36 @@ check_redis() {
 }
 
 check_zones() {
-  build_release "$newest_release"
-  trial upgrade --from "$released_node" --to "$upgrade_node" --zones --nodes 5 --milliseconds 25
+  local release
+  for release in $releases_for_mixed_clusters; do
+    build_release "$release"
+    trial upgrade --from "$released_node" --to "$upgrade_node" --zones --nodes 5 --milliseconds 25
+  done
   require_namespaces
   run_built NodeGroups.Benchmarks links --two-sites --nodes 6 --bytes 20000 --seconds 2 --warm-up 0 --beside nothing
 }
 
 check_sick() {
-  build_release "$newest_release"
-  trial upgrade --from "$released_node" --to "$upgrade_node" --throttle
+  local release
+  for release in $releases_for_mixed_clusters; do
+    build_release "$release"
+    trial upgrade --from "$released_node" --to "$upgrade_node" --throttle
+  done
   install_programs redis-server
   start_redis
   trial sick --program artifacts/bin/SessionApp/release/SessionApp.dll --redis "$TWIN_REDIS" --out artifacts/release-check/sick
 }
 
 check_full() {
-  local app=artifacts/bin/SessionApp/release/SessionApp.dll released=$work/$newest_release
+  local app=artifacts/bin/SessionApp/release/SessionApp.dll release
   trial full --program "$app" --out artifacts/release-check/full
-  build_release "$newest_release"
-  cp -r tests/Hosts/SessionApp "$released/tests/Hosts/"
-  dotnet build "$released/tests/Hosts/SessionApp" -c Release -v q -nologo -p:RunAnalyzers=false
-  trial full --program "$app" --from "$released/$app" --out artifacts/release-check/full-upgrade
+  for release in $releases_for_mixed_clusters; do
+    build_release "$release"
+    rm -rf "$released_tree/tests/Hosts/SessionApp"
+    cp -r tests/Hosts/SessionApp "$released_tree/tests/Hosts/"
+    dotnet build "$released_tree/tests/Hosts/SessionApp" -c Release -v q -nologo -p:RunAnalyzers=false
+    trial full --program "$app" --from "$released_tree/$app" --out "artifacts/release-check/full-upgrade-$release"
+  done
 }
 
 # test_with PROJECT FILTER PROPERTY...: builds apart, or it would replace the tests that the other stages run.
@@ -206,7 +222,7 @@ check_fuzzer() {
 }
 
 check_seeds() {
-  NODEGROUPS_ALL_SEEDS=1 run_tests dotnet test NodeGroups.sln -c Release --no-build --filter TestCategory=Seeds
+  run_tests dotnet test NodeGroups.sln -c Release --no-build --filter TestCategory=Soak
 }
 
 check_campaigns() {
@@ -224,6 +240,10 @@ check_campaigns() {
 }
 
 check_planted_bugs() {
+  local bug
+  for bug in eng/planted-bugs/*.patch; do
+    git apply --check "$bug"
+  done
   eng/find-planted-bugs.sh --one-each
 }
 
@@ -265,6 +285,15 @@ check_benchmarks() {
   run_built NodeGroups.Benchmarks sessions --seconds 0.05
   install_programs nats-server
   run_built NodeGroups.Benchmarks brokers --rounds 1 --seconds 0.2
+}
+
+check_install() {
+  follow_readme
+}
+
+check_api() {
+  build_release "$newest_release"
+  eng/check-compatibility.sh "$released_tree"
 }
 
 check_native() {
@@ -348,8 +377,16 @@ check_net11() {
 }
 
 check_windows() {
+  local project
   start_wine
-  test_under_wine NodeGroups.Tests eng/wine-tests.xml
+  for project in Tests Protocol.Tests Tool.Tests Conventions.Tests Deployment.Tests; do
+    test_under_wine "NodeGroups.$project" eng/wine-tests.xml
+  done
+}
+
+check_loopback() {
+  require_namespaces
+  test_with_one_loopback_address
 }
 
 check_workflow() {
@@ -385,27 +422,33 @@ END
   dotnet restore src/NodeGroups.Protocol --configfile "$work/feeds.config" --artifacts-path "$work/feeds" -p:NuGetAudit=false
 }
 
-stage_names=$(cut -d ' ' -f 1 <<<"$stages")
+# stages_of NAME: prints the stages of that group, or that stage. Without a name, it prints all.
+stages_of() {
+  awk -v name="${1-}" 'name == "" || name == $1 || name == $2 { print $2 }' <<<"$stages"
+}
+
 chosen=()
 demand=--require-all
 for argument; do
   case $argument in
     --list | --help | -h)
-      echo 'Usage: eng/check-release.sh [--allow-skipped] [STAGE...]'
+      echo 'Usage: eng/check-release.sh [--allow-skipped] [GROUP_OR_STAGE...]'
       echo 'A stage that this machine cannot run fails the check, unless you pass --allow-skipped.'
-      printf 'Without a name, it runs all of these stages:\n\n%s\n' "$stages"
+      printf 'Without a name, it runs all of these:\n\n%-9s %-12s %s\n%s\n' GROUP STAGE CHECKS "$stages"
       exit 0
       ;;
     --allow-skipped) demand= ;;
     *)
-      grep -qxF -- "$argument" <<<"$stage_names" ||
-        { echo "There is no stage or option '$argument'. eng/check-release.sh --list names them." >&2; exit 2; }
-      chosen+=("$argument")
+      names=$(stages_of "$argument")
+      [[ -n $argument && -n $names ]] ||
+        { echo "There is no group, stage or option '$argument'. eng/check-release.sh --list names them." >&2; exit 2; }
+      mapfile -t -O ${#chosen[@]} chosen <<<"$names"
       ;;
   esac
 done
 
-[ ${#chosen[@]} -gt 0 ] || mapfile -t chosen <<<"$stage_names"
+[ ${#chosen[@]} -gt 0 ] || mapfile -t chosen < <(stages_of)
+mapfile -t chosen < <(printf '%s\n' "${chosen[@]}" | awk '!seen[$0]++')
 start_check artifacts/release-check
 stage build 20m build_solution || finish
 for name in "${chosen[@]}"; do

@@ -1,6 +1,5 @@
 # shellcheck shell=bash disable=SC2154 # shares variables with eng/stages.sh
-# Runs the README's tests as on a small machine that has never built them, for eng/check-release.sh. Source
-# eng/steps.sh first.
+# Runs the README's tests as on other machines, for eng/check-release.sh. Source eng/steps.sh and eng/tests.sh first.
 
 # marked_processes MARK: prints the ids of the processes that have this entry in their environment. Unlike a process
 # group, it also stays with orphans and with children in a session of their own.
@@ -37,9 +36,19 @@ test_clean_clone_on_one_core() {
   git clone --quiet . "$clone"
   cd "$clone" || return
   command=$(readme_command test)
+  unset DOTNET_TieredPGO
 
   # Without a compiler server of its own, the build would use one that runs on all cores.
   run_tests run_leaving_no_process "SharedCompilationId=machines-$$" taskset -c "$core" bash -ec "$command" || code=$?
   [ ! -d artifacts/test-results ] || cp -r artifacts/test-results "$results"
   return "$code"
+}
+
+# Runs the quick tests of all packages in a network namespace whose loopback is that of macOS.
+test_with_one_loopback_address() {
+  run_tests unshare --net bash -ec '
+    ip link set lo up
+    ip address del 127.0.0.1/8 dev lo
+    ip address add 127.0.0.1/32 dev lo
+    dotnet test NodeGroups.sln -c Release --no-build --filter TestCategory!=Slow'
 }

@@ -25,11 +25,11 @@ END
   cp "$(realpath "$(command -v dotnet)")" "$root/"
 }
 
-# test_on_runtime VERSION: runs the quick tests, and the programs that they start, where only that runtime is installed.
+# test_on_runtime VERSION: runs the README's tests, and the programs that they start, where only that runtime is installed.
 test_on_runtime() {
   local root=$work/dotnet-$1
   lay_out_runtime "$1" "$root"
-  run_tests dotnet test NodeGroups.sln -c Release --no-build --filter TestCategory!=Slow \
+  run_tests dotnet test tests/Core.slnf -c Release --no-build --filter TestCategory!=Slow \
     -e DOTNET_ROLL_FORWARD=Major -e "DOTNET_ROOT=$root" -e "DOTNET_ROOT_X64=$root" -e "DOTNET_ROOT_ARM64=$root" \
     -- "RunConfiguration.DotNetHostPath=$root/dotnet"
 }

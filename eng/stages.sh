@@ -7,6 +7,10 @@ set -uo pipefail
 export DOTNET_CLI_TELEMETRY_OPTOUT=1 DOTNET_NOLOGO=1 DOTNET_CLI_UI_LANGUAGE=en MSBUILDDISABLENODEREUSE=1
 export no_proxy=localhost,127.0.0.1,${no_proxy:-${NO_PROXY-}}
 export skipped_code=77
+
+# No compiler or other program of a check runs long enough to earn back the time that the runtime spends on profiling it.
+export DOTNET_TieredPGO=0
+
 failed_stages=()
 failed_outside_tests=0
 skipped_stages=()

@@ -1,5 +1,5 @@
 # shellcheck shell=bash disable=SC2034,SC2154 # shares variables with eng/stages.sh and with the checks
-# What the stages of .ci/run do. eng/check-release.sh builds on these steps, too. Source eng/stages.sh first.
+# Builds, packs and upgrades for .ci/run and eng/check-release.sh. Source eng/stages.sh first.
 
 releases=$(awk '!/^#/ && NF { print $2 }' eng/releases.txt)
 newest_release=$(tail -n 1 <<<"${releases:?eng/releases.txt names no release}")
@@ -30,9 +30,6 @@ trial() {
 }
 
 build_solution() {
-  # The compiler does not run long enough to earn back the time that the runtime spends on profiling it.
-  export DOTNET_TieredPGO=0
-
   # The compiler of eng/CompileAhead.targets is a package of its own. Without it, all else must still be checked.
   if ! dotnet restore NodeGroups.sln -p:Configuration=Release; then
     echo 'Trying again without the package for CompileAhead.'
@@ -40,35 +37,6 @@ build_solution() {
     dotnet restore NodeGroups.sln -p:Configuration=Release
   fi
   dotnet build NodeGroups.sln -c Release --no-restore "$@"
-}
-
-# eng/find-planted-bugs.sh runs them. Here they must only follow the code.
-check_planted_bugs_apply() {
-  local bug
-  for bug in eng/planted-bugs/*.patch; do
-    git apply --check "$bug"
-  done
-}
-
-# run_tests COMMAND...: also fails if no test ran, for which "dotnet test" exits with 0.
-run_tests() {
-  "$@" | tee "$work/tests.log" || return
-  grep -q '^Passed! ' "$work/tests.log" || { echo 'No test matches the filter.'; return 1; }
-}
-
-run_readme_tests() {
-  local command
-  command=$(readme_command test)
-  run_tests bash -ec "$command --no-build"
-}
-
-run_slow_tests() {
-  # These make tests fail that would skip themselves, so that nobody takes a skipped test for a passed one.
-  export NODEGROUPS_BROWSER_REQUIRED=1
-  if has_program nginx; then
-    export NODEGROUPS_NGINX_REQUIRED=1
-  fi
-  run_tests dotnet test NodeGroups.sln -c Release --no-build -m:3 --filter 'TestCategory=Slow&TestCategory!=ReleaseCheck'
 }
 
 # as_new_user COMMAND...: runs it with a home folder that has the packages, their source and a package cache of its own.
@@ -105,18 +73,34 @@ follow_readme() {
   as_new_user eng/check-backplanes.sh "$work/Backplanes"
 }
 
-# build_release COMMIT: builds it once in a check, and sets released_node to the path of its node for upgrades.
-build_release() {
+require_release() {
   if ! git cat-file -e "$1" && [ "$(git rev-parse --is-shallow-repository)" != false ]; then
     skip "The release $1 is not in this clone. Fetch the whole history."
   fi
-  released_node=$work/$1/$upgrade_node
-  [ -f "$released_node" ] || eng/build-released.sh "$work/$1" "$1"
 }
 
-compare_api() {
-  build_release "$1"
-  eng/check-compatibility.sh "$work/$1"
+# build_release COMMIT: sets released_tree to its built sources, and released_node to the path of its node for upgrades.
+# They are kept for later checks, until the program of that node, the script or the SDK changes.
+build_release() {
+  local cache=${XDG_CACHE_HOME:-$HOME/.cache}/nodegroups/releases inputs
+  require_release "$1"
+  inputs=$({ dotnet --version; find eng/build-released.sh tests/Hosts/UpgradeNode -type f | sort | xargs sha256sum; } | sha256sum)
+  released_tree=$cache/$1-${inputs:0:12}
+  released_node=$released_tree/$upgrade_node
+  mkdir -p "$cache"
+  (
+    flock 9
+    if [ ! -e "$released_tree/is-built" ]; then
+      rm -rf "$cache/$1"-*
+      eng/build-released.sh "$released_tree" "$1" 9>&-
+      touch "$released_tree/is-built"
+    fi
+  ) 9>"$cache/lock"
+}
+
+compare_api_text() {
+  require_release "$1"
+  eng/check-api-text.sh "$1"
 }
 
 # Nodes of a release and of today replace each other under load.

@@ -1,5 +1,6 @@
 <filter>
   <and>
+    <not><cat>Soak</cat></not>
     <or>
       <not><cat>Slow</cat></not>
       <class re="1">Processes|Storage|Tcp</class>

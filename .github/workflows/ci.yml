@@ -54,7 +54,10 @@ jobs:
         with:
           global-json-file: global.json
 
-      - name: Run the quick tests
+      - name: Run the README's tests
+        run: dotnet test tests/Core.slnf -c Release --filter TestCategory!=Slow
+
+      - name: Run the quick tests of all packages
         run: dotnet test NodeGroups.sln -c Release --filter TestCategory!=Slow
 
       - uses: actions/upload-artifact@v4

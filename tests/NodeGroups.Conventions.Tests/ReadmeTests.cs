@@ -30,7 +30,7 @@ public sealed class ReadmeTests
     public void Package_readme_should_have_no_links_into_the_tree() =>
         Assert.That(MarkdownLinks.Of(Repository.Read("src/PACKAGE.md")), Is.Empty);
 
-    [TestCase("test", "dotnet test NodeGroups.sln -c Release --filter TestCategory!=Slow")]
+    [TestCase("test", "dotnet test tests/Core.slnf -c Release --filter TestCategory!=Slow")]
     [TestCase("cluster", "dotnet run -c Release --project samples/Cluster")]
     public void Commands_in_the_readme_should_be_those_of_the_check(string name, string command)
     {
