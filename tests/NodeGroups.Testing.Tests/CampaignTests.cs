@@ -69,15 +69,15 @@ internal sealed class CampaignTests
     }
 
     /// <summary>Each of these seeds of <c>sick --links</c> has lost messages, or members.</summary>
-    [TestCase(5, 7, 13, 35)]
-    [TestCase(2, 18, 24, 47)]
-    [TestCase(85, 100, 185, 205)]
-    [TestCase(242, 286, 345)]
-    [TestCase(240, 535, 664, 1186)]
+    [TestCase(5)]
+    [TestCase(7, 13, 35, Category = SoakAttribute.Categories)]
+    [TestCase(2, 18, 24, 47, Category = SoakAttribute.Categories)]
+    [TestCase(85, 100, 185, 205, Category = SoakAttribute.Categories)]
+    [TestCase(242, 286, 345, Category = SoakAttribute.Categories)]
+    [TestCase(240, 535, 664, 1186, Category = SoakAttribute.Categories)]
     [Category("Slow")]
-    [Seeds]
     public Task Full_links_should_lose_nothing(params int[] seeds) =>
-        Seeded.RunAsync(seeds, FaultPlan.Dense(minutes: 1), FullLinkScenario.RunAsync);
+        TestCluster.RunManyAsync(seeds, FaultPlan.Dense(minutes: 1), FullLinkScenario.RunAsync);
 
     /// <summary>In each of these seeds of <c>owners</c>, a failure follows soon after false suspicions.</summary>
     [Test]

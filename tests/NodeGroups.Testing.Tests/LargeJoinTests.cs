@@ -10,9 +10,9 @@ internal sealed class LargeJoinTests
     private static readonly ValueMap<int> s_limits = ValueMap.Create<int>("limits");
 
     [TestCase(30)]
-    [TestCase(90)]
+    [TestCase(90, Category = SoakAttribute.Categories)]
     [TestCase(110)]
-    [TestCase(300)]
+    [TestCase(300, Category = SoakAttribute.Categories)]
     public Task Late_nodes_should_have_all_messages_values_and_tags_within_two_seconds(int count) =>
         TestCluster.RunAsync(1, count, static async (cluster, count) =>
         {

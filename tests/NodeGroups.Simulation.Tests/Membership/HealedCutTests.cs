@@ -28,8 +28,8 @@ public sealed class HealedCutTests
     [TestCase(48, CutKind.Dropping, 2)]
     [TestCase(48, CutKind.Delaying, 2)]
     [TestCase(48, CutKind.Refusing, 10)]
-    [TestCase(120, CutKind.Dropping, 12)]
-    [TestCase(120, CutKind.Delaying, 12)]
+    [TestCase(120, CutKind.Dropping, 12, Category = SoakAttribute.Categories)]
+    [TestCase(120, CutKind.Delaying, 12, Category = SoakAttribute.Categories)]
     [Sweep]
     public void Cut_of_any_length_should_remove_no_member_on_its_own_side(int count, CutKind kind, int step)
     {

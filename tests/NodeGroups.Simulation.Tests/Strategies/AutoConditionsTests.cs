@@ -20,8 +20,7 @@ public sealed class AutoConditionsTests
     }
 
     [TestCase(50, 0.1)]
-    [TestCase(1_000, 0.05)]
-    [Sweep]
+    [TestCase(1_000, 0.05, Category = SoakAttribute.Categories)]
     public void Spread_model_should_follow_the_choice_and_reach_all_as_often_as_planned(int nodes, double loss)
     {
         SpreadOptions options = new()

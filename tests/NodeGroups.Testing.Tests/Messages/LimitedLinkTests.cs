@@ -164,8 +164,8 @@ internal sealed class LimitedLinkTests
 
     [TestCase(16, 3_125_000, 8_000_000)]
     [TestCase(5, 250_000, 4_000_000)]
-    [TestCase(10, 250_000, 4_000_000)]
-    [TestCase(16, 250_000, 4_000_000)]
+    [TestCase(10, 250_000, 4_000_000, Category = SoakAttribute.Categories)]
+    [TestCase(16, 250_000, 4_000_000, Category = SoakAttribute.Categories)]
     [Category("Slow")]
     public Task Large_message_should_fail_no_probe_on_slow_links(int members, int upload, int bytes) =>
         TestCluster.RunAsync(1, (members, upload, bytes), static async (cluster, given) =>

@@ -147,7 +147,6 @@ internal sealed class ZoneTests
     [TestCase(0)]
     [TestCase(6)]
     [Sweep]
-    [Seeds]
     public Task Members_with_and_without_a_zone_should_get_everything(int publisher) =>
         TestCluster.RunAsync(1, publisher, static async (cluster, publisher) =>
         {
@@ -187,7 +186,7 @@ internal sealed class ZoneTests
 
     [Test]
     public Task Write_should_be_confirmed_from_another_zone_while_one_answers() =>
-        Seeded.RunAsync([1, 2, 3], static async cluster =>
+        TestCluster.RunManyAsync([1, 2, 3], static async cluster =>
         {
             Listener[] all = await StartAsync(cluster, ["a", "a", "a", "a", "b"]);
             ISharedValues<int>[] prices = await Task.WhenAll(all.Select(static one => one.Group.GetValuesAsync(s_prices).AsTask()));
