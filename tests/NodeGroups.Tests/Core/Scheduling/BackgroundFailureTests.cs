@@ -1,0 +1,40 @@
+using NodeGroups.Runtime;
+
+namespace NodeGroups.Tests.Runtime;
+
+/// <summary>Failures that no caller sees, so that only the log can show them.</summary>
+internal sealed class BackgroundFailureTests
+{
+    private const int ClockFailed = 1028;
+
+    [Test]
+    public async Task Guard_should_report_a_failure_during_a_stop_that_is_no_cancellation()
+    {
+        IOException failure = new();
+        List<Exception> reported = [];
+        LoopGuard guard = new(TimeProvider.System, (_, exception) => reported.Add(exception));
+        guard.OnStopping();
+
+        await guard.ObserveAsync("cancelled", Task.FromException(new OperationCanceledException()));
+        await guard.ObserveAsync("failed", Task.FromException(failure));
+
+        Assert.That(reported, Is.EqualTo([failure]));
+    }
+
+    [Test]
+    public async Task Clock_that_throws_should_be_logged()
+    {
+        using AwaitedLog log = new();
+        await using MemoryCluster cluster = new();
+
+        await cluster.StartAsync("node", options => (options.TimeProvider, options.LoggerFactory) = (new NoTimers(), log));
+
+        Assert.That((await log.FirstAsync(ClockFailed)).Exception, Is.TypeOf<NotSupportedException>());
+    }
+
+    private sealed class NoTimers : TimeProvider
+    {
+        public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period) =>
+            throw new NotSupportedException();
+    }
+}
