@@ -34,7 +34,7 @@ internal sealed class NodeShutdown(Node node, EndBudget budget)
         RuntimeDiagnostics.Remove(node.Id);
         Task storing = node.Values.CloseAsync();
         _runtime.Sender.Failures.OnClosing();
-        await BoundAsync(node.Context.Transport.DisposeAsync().AsTask(), EndPart.Transport, "the transport").ConfigureAwait(false);
+        await BoundAsync(DisposeTransportAsync(), EndPart.Transport, "the transport").ConfigureAwait(false);
 
         // 10. The loop ends all that still waits for it. The log is last, so that it has the lines of every step.
         node.CloseLoop();
@@ -113,6 +113,9 @@ internal sealed class NodeShutdown(Node node, EndBudget budget)
             NodeLog.StopFailed(node.Context.Logger, what, exception);
         }
     }
+
+    /// <summary>Asynchronous, because an application's transport may throw before it returns a task.</summary>
+    private async Task DisposeTransportAsync() => await node.Context.Transport.DisposeAsync().ConfigureAwait(false);
 
     private Task ContactSeedsAsync() => node.SeedContact is { } seeds && node.Values.Groups.Any(static group => !group.Copy.IsEmpty)
         ? seeds.RunAsync(budget.Left(EndPart.Values) ?? TimeSpan.Zero)

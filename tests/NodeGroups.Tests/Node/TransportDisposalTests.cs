@@ -6,6 +6,28 @@ namespace NodeGroups.Tests;
 /// <summary>Transports of the application whose disposal throws or hangs.</summary>
 internal sealed class TransportDisposalTests
 {
+    private const int StopFailed = 1005;
+
+    [Test]
+    public async Task Disposal_that_throws_should_be_logged_and_the_stop_should_continue([Values] bool isAsynchronous)
+    {
+        IOException failure = new();
+        using AwaitedLog log = new();
+        await using MemoryCluster cluster = new();
+        Node node = await cluster.StartAsync("node", options =>
+        {
+            options.LoggerFactory = log;
+            options.TransportFactory =
+                new BadTransport(() => isAsynchronous ? ValueTask.FromException(failure) : throw failure);
+        });
+        Task reading = node.All.Subscribe(Methods.Numbers).CountAsync(cluster.Token).AsTask();
+
+        await node.DisposeAsync();
+
+        await Task.WhenAll(reading, node.Stopped).WaitAsync(cluster.Token);
+        Assert.That((await log.FirstAsync(StopFailed)).Exception, Is.SameAs(failure));
+    }
+
     [Test]
     public async Task Disposal_that_hangs_should_not_hold_a_host_whose_stop_is_overdue()
     {
