@@ -106,7 +106,8 @@ internal sealed class OnOneService(
         Task stopping = StopStepsAsync(service, limit.Token);
         if (await Task.WhenAny(stopping, _hostHurries.Task).ConfigureAwait(false) != stopping)
         {
-            await limit.CancelAsync().ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            // The exception of a callback counts as one of the stop.
+            stopping = Task.WhenAll(stopping, limit.CancelAsync());
         }
 
         await stopping.ConfigureAwait(false);

@@ -64,7 +64,7 @@ internal sealed class OwnedKey(
             return false;
         }
 
-        Background.Cancel(_claim.Stop);
+        _ = Background.CancelAsync(_claim.Stop, exception => report.OnStopped(key, exception));
         _claim = null;
         return true;
     }

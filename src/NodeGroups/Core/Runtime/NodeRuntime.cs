@@ -14,6 +14,7 @@ internal sealed class NodeRuntime : INodeLoop, IDisposable
     private readonly LoopTimer _timer;
     private readonly GossipFlush _gossip;
     private readonly SlowMemberLog _slowMembers;
+    private readonly ILogger _logger;
     private readonly long _origin;
     private readonly CancellationTokenSource _stopped = new();
     private volatile bool _closed;
@@ -31,6 +32,7 @@ internal sealed class NodeRuntime : INodeLoop, IDisposable
         ILogger logger)
     {
         _timeProvider = time;
+        _logger = logger;
         _origin = _timeProvider.GetTimestamp();
         Failures = new InputFailures(logger, _timeProvider);
         Sender = new FrameSender(transport, _timeProvider, new SendFailures(logger, time, dials), _stopped.Token);
@@ -185,7 +187,16 @@ internal sealed class NodeRuntime : INodeLoop, IDisposable
         _closed = true;
         Loops.OnStopped();
         _timer.Dispose();
-        _stopped.Cancel();
+        try
+        {
+            _stopped.Cancel();
+        }
+        catch (AggregateException exception)
+        {
+            // The application's transport, seed sources and subscribers have this token, or one that is linked to it.
+            NodeLog.StopFailed(_logger, "a callback of the node's token", exception);
+        }
+
         foreach (TaskCompletionSource<RumorId> publication in Publications.RemoveAll())
         {
             publication.TrySetException(new ObjectDisposedException(typeof(INode).FullName));

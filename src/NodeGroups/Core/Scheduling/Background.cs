@@ -42,6 +42,20 @@ internal static class Background
         }
     }
 
+    /// <summary>Cancels a source whose token the application has, and reports the exceptions of its callbacks, which
+    /// run on the thread pool.</summary>
+    public static async Task CancelAsync(CancellationTokenSource source, Action<Exception> callbackFailed)
+    {
+        try
+        {
+            await source.CancelAsync().ConfigureAwait(false);
+        }
+        catch (AggregateException exception)
+        {
+            callbackFailed(exception);
+        }
+    }
+
     public static Task<T> Run<T>(Func<Task<T>> work)
     {
         if (ExecutionContext.IsFlowSuppressed())

@@ -101,7 +101,8 @@ internal sealed class ApplicationHandlers(Node node, ApplicationScopes scopes)
             return;
         }
 
-        Background.Cancel(_stop);
+        _ = Background.CancelAsync(
+            _stop, exception => NodeLog.StopFailed(node.Context.Logger, "a callback of a subscriber's token", exception));
         await Task.WhenAll(subscribers.Select(static one => one.Running))
             .WaitAsync(hurry.CanBeCanceled ? Timeout.InfiniteTimeSpan : s_stopLimit, node.Runtime.Platform.Clock, hurry)
             .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);

@@ -66,7 +66,7 @@ internal sealed class ServiceCode(
         _isAwaited = false;
         if (!_ended.Task.IsCompleted)
         {
-            _ = CancelAsync(cancellation);
+            _ = Background.CancelAsync(cancellation, callbackFailed);
         }
 
         return failure;
@@ -111,17 +111,5 @@ internal sealed class ServiceCode(
     {
         _ended.SetResult();
         _outcome.TrySetResult(failure);
-    }
-
-    private async Task CancelAsync(CancellationTokenSource cancellation)
-    {
-        try
-        {
-            await cancellation.CancelAsync().ConfigureAwait(false);
-        }
-        catch (AggregateException exception)
-        {
-            callbackFailed(exception);
-        }
     }
 }
