@@ -9,6 +9,25 @@ internal sealed class AbandonedWaitTests
     private static readonly TimeSpan s_safety = TimeSpan.FromSeconds(20);
 
     [Test]
+    public async Task Invocation_on_another_server_should_fail_when_the_own_node_stops([Values] bool isAborted)
+    {
+        await using Farm farm = await new Farm().StartManyAsync(1);
+        await using Node node = await Node.StartAsync(new NodeOptions { Seeds = { farm[0].Node.Address } });
+        Task result = await InvokeAsync(farm[0], await farm.StartAsync(node: node));
+
+        if (isAborted)
+        {
+            node.Abort();
+        }
+        else
+        {
+            await node.DisposeAsync();
+        }
+
+        await Assert.ThatAsync(() => result.WaitAsync(s_safety), Throws.TypeOf<HubException>());
+    }
+
+    [Test]
     public async Task Invocation_on_another_server_should_fail_when_the_own_application_is_disposed()
     {
         await using Farm farm = await new Farm().StartManyAsync(1);

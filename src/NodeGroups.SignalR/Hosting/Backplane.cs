@@ -30,6 +30,9 @@ internal sealed class Backplane : IChannelReceiver, IAsyncDisposable
         Invoker = new ClientInvoker(connections, protocols, Results, _channel, _servers, _requests);
         Presence = new PresenceSearch(connections, _channel, _servers, _requests);
         _channel.Open(this, Role.Announce, earlierClosed);
+
+        // An invocation has no time-out, and the application may outlive its node.
+        _ = _channel.RunAtNodeStopAsync(_requests.AbandonAll);
     }
 
     public HubProtocols Protocols { get; }

@@ -104,6 +104,22 @@ internal sealed class HubChannel(INode node, string hub) : IAsyncDisposable
     /// <exception cref="ArgumentException">The note is too large.</exception>
     public Task<bool> PostAsync(Member server, Note note) => PostAsync(server, NoteWriter.Write(note));
 
+    /// <summary>Runs an action if the node stops before this is disposed. The receiver is not notified of that.</summary>
+    public async Task RunAtNodeStopAsync(Action action)
+    {
+        if (await _opened.Task.ConfigureAwait(false) is null)
+        {
+            return;
+        }
+
+        Task stopped = node.Stopped;
+        await stopped.WaitAsync(_closing.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        if (stopped.IsCompleted)
+        {
+            action();
+        }
+    }
+
     public async ValueTask DisposeAsync()
     {
         await _closing.CancelAsync().ConfigureAwait(false);
