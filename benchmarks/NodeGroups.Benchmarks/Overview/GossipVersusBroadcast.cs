@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using System.Runtime;
 using BenchmarkDotNet.Attributes;
+using Cluster.Links;
 using NodeGroups.Benchmarks.Clusters;
 
 namespace NodeGroups.Benchmarks.Overview;

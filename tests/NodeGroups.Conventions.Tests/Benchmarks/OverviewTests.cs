@@ -1,4 +1,5 @@
 using BenchmarkDotNet.Running;
+using Cluster.Links;
 using NodeGroups.Benchmarks.Overview;
 using NodeGroups.Harness;
 

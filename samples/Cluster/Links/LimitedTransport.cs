@@ -1,13 +1,14 @@
 using System.Collections.Concurrent;
 using System.Diagnostics;
-using NodeGroups.Benchmarks.Backplanes;
+using NodeGroups;
 using NodeGroups.Protocol;
 
-namespace NodeGroups.Benchmarks.Overview;
+namespace Cluster.Links;
 
 /// <summary>The TCP transport behind a limited upload. It holds each frame until such a link would have sent it, which
 /// needs no privileges.</summary>
-/// <remarks>The queue has no limit, so it suits only a publisher that waits for its messages to arrive.</remarks>
+/// <remarks>The queue has no limit, so it suits only a publisher that waits for its messages to arrive. The
+/// benchmarks compile this file, too.</remarks>
 internal sealed class LimitedTransport : ITransport
 {
     /// <summary>A thread waits for whole milliseconds. A frame that is due sooner than half of one leaves at once, and
@@ -72,7 +73,8 @@ internal sealed class LimitedTransport : ITransport
             TimeSpan wait = frame.Due - _clock.Elapsed;
             if (wait >= s_tolerance)
             {
-                Waiting.For(wait + s_tolerance, _closing.Token);
+                _closing.Token.WaitHandle.WaitOne(wait + s_tolerance);
+                _closing.Token.ThrowIfCancellationRequested();
             }
 
             _inner.SendAsync(frame.To, frame.Bytes, _closing.Token).AsTask().GetAwaiter().GetResult();

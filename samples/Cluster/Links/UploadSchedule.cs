@@ -1,4 +1,4 @@
-namespace NodeGroups.Benchmarks.Overview;
+namespace Cluster.Links;
 
 /// <summary>Computes when frames have passed a link that carries one after the other.</summary>
 internal sealed class UploadSchedule(long bytesPerSecond)
