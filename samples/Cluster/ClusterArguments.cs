@@ -9,6 +9,8 @@ internal sealed record ClusterArguments
 {
     public const string Usage = """
         Starts a cluster of nodes on this machine, sends messages to all, calls all, kills some, and stops the rest.
+        Without options, or with --compare alone, it instead compares gossip with sending to every member, on 20 nodes
+        with a limited upload. Only that run limits uploads.
 
         Usage: Cluster [options]
           --nodes N         the number of nodes, 2 to 2000                            (default 20)
@@ -52,6 +54,11 @@ internal sealed record ClusterArguments
         Try --help for details.
 
         """;
+
+    private const string CompareFlag = "--compare";
+
+    /// <summary>Gets whether to compare gossip with sending to every member. No other option applies then.</summary>
+    public bool IsComparison { get; private init; }
 
     public int Nodes { get; private init; } = 20;
 
@@ -122,6 +129,13 @@ internal sealed record ClusterArguments
         [NotNullWhen(true)] out ClusterArguments? arguments,
         [NotNullWhen(false)] out string? problem)
     {
+        if (args is [] or [CompareFlag])
+        {
+            arguments = new ClusterArguments { IsComparison = true };
+            problem = null;
+            return true;
+        }
+
         ClusterArguments parsed = new() { Seed = (uint)Random.Shared.Next() };
         HashSet<string> given = [];
         arguments = null;
@@ -133,6 +147,12 @@ internal sealed record ClusterArguments
             if (!given.Add(name))
             {
                 problem = $"{name} is given twice.";
+                continue;
+            }
+
+            if (name == CompareFlag)
+            {
+                problem = $"{CompareFlag} takes no value, and goes with no other option.";
                 continue;
             }
 

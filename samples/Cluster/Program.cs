@@ -1,5 +1,6 @@
-// The sample cluster: starts nodes over real TCP, sends messages to all, calls a group, kills nodes, and stops the rest.
-// It prints the time of each step, compares a broadcast with a tree and with the default strategy, and exits with 0.
+// The sample cluster. Without arguments, it compares gossip with sending to every member, on nodes with a limited upload.
+// With options, it starts nodes over real TCP, sends messages to all, calls a group, kills nodes, and stops the rest.
+// It then prints the time of each step, and compares a broadcast with a tree and with the default strategy.
 // With --secure, a new key encrypts all connections.
 // With --mode processes each node is a child process of this program. They start in milliseconds when it is native:
 //   dotnet publish samples/Cluster -c Release -p:PublishAot=true
@@ -9,6 +10,7 @@
 using System.Runtime.InteropServices;
 using System.Text.Json;
 using Cluster;
+using Cluster.Comparison;
 using Cluster.Nodes;
 using Cluster.Reports;
 using NodeGroups;
@@ -51,6 +53,11 @@ void Stop(PosixSignalContext context)
 
 using PosixSignalRegistration interrupt = PosixSignalRegistration.Create(PosixSignal.SIGINT, Stop);
 using PosixSignalRegistration terminate = PosixSignalRegistration.Create(PosixSignal.SIGTERM, Stop);
+
+if (arguments.IsComparison)
+{
+    return await ComparisonRun.RunAsync(stop.Token);
+}
 
 if (!arguments.Json)
 {

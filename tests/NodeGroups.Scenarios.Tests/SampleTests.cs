@@ -298,6 +298,7 @@ internal sealed class SampleTests
     }
 
     [TestCase("--nodes is given twice.", "--nodes", "5", "--nodes=6")]
+    [TestCase("--compare takes no value, and goes with no other option.", "--compare", "--json")]
     [TestCase("--json takes no value.", "--json=1")]
     [TestCase("--fanout is not for --strategy broadcast: it has none.", "--strategy", "broadcast", "--fanout", "3")]
     [TestCase("The fan-out is given twice, by --fanout and in --strategy.", "--strategy=push(fanout=3)", "--fanout=2")]
