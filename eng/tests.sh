@@ -45,6 +45,9 @@ run_other_tests() {
     export NODEGROUPS_NGINX_REQUIRED=1
   fi
 
+  # Idle threads that spin would take the cores from the other projects.
+  export DOTNET_ThreadPool_UnfairSemaphoreSpinLimit=0
+
   # Some tests wait for real time, so one project more than there are cores keeps all of them busy.
   # shellcheck disable=SC2016 # the inner shell expands it
   list_test_projects | xargs -n 1 -P $(($(nproc) + 1)) bash -o pipefail -c 'source "$0"; run_rest_of "$1"' "$work/functions.sh"

@@ -48,6 +48,12 @@ internal sealed class RunCommand(RunRequest request)
 
         // Profiling the code costs a run more than it saves.
         start.Environment["DOTNET_TieredPGO"] = "0";
+        if (request.SharesProcess)
+        {
+            // Such a process lives so long that it would compile most of the library twice.
+            start.Environment["DOTNET_TieredCompilation"] = "0";
+        }
+
         return start;
     }
 
