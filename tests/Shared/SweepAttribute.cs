@@ -14,6 +14,9 @@ internal sealed class SweepAttribute : Attribute
     /// <summary>Gets or sets whether the cases are different faults, and no repetitions. All but the first are slow
     /// then, and none is a soak.</summary>
     public bool HasDistinctCases { get; set; }
+
+    /// <summary>Gets or sets whether the last case takes too long for the gate's budget, and so is a soak, too.</summary>
+    public bool IsLastCostly { get; set; }
 }
 
 /// <summary>Gives <see cref="SweepAttribute"/> its effect. NUnit applies a method's attributes before the method has its
@@ -36,7 +39,7 @@ internal sealed class ClassifySweepsAttribute : Attribute, IApplyToTest
         ITest[] cases = [.. test.Tests.Where(static one => !one.Properties.ContainsKey(PropertyNames.Category))];
         foreach (ITest later in cases.Skip(1))
         {
-            if (sweep.HasDistinctCases || later == cases[^1])
+            if (sweep.HasDistinctCases || (later == cases[^1] && !sweep.IsLastCostly))
             {
                 later.Properties.Add(PropertyNames.Category, "Slow");
             }

@@ -6,7 +6,7 @@ namespace SimulationTests.Hours;
 public sealed class LateJoinTests
 {
     [Test]
-    [Sweep]
+    [Sweep(IsLastCostly = true)]
     public void New_members_should_get_the_messages_of_the_last_minute_at_once([Values(30, 90, 110, 300)] int count)
     {
         const int Messages = 11;

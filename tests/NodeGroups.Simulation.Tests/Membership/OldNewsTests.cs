@@ -27,7 +27,7 @@ public sealed class OldNewsTests
     }
 
     [Test]
-    [Sweep]
+    [Sweep(IsLastCostly = true)]
     public void Members_that_reach_each_other_only_through_others_should_not_be_missed_for_long(
         [Range(1, 3)] int seed)
     {

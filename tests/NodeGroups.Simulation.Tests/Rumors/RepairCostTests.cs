@@ -12,7 +12,7 @@ public sealed class RepairCostTests
     [TestCase(3, 0, 0, 124, 4210, 125)]
     [TestCase(30, 100, 2, 124, 11_120, 124)]
     [TestCase(48, 100, 4, 122, 3781, 127)]
-    [Sweep]
+    [Sweep(IsLastCostly = true)]
     public void A_resting_node_should_do_at_most_a_fifth_more_than_without_witnesses(
         int nodes, int groups, int members, int frames, int bytes, int timers)
     {

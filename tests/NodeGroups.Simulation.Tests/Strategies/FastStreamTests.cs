@@ -11,7 +11,7 @@ public sealed class FastStreamTests
     private const int RumorCount = 1_000;
 
     [Test]
-    [Sweep]
+    [Sweep(IsLastCostly = true)]
     public void Every_member_should_get_every_rumor_once(
         [Values("tree", "plumtree", "ring", "push")] string strategy,
         [Values(0, 0.1)] double loss,
@@ -76,6 +76,7 @@ public sealed class FastStreamTests
     [TestCase("tree")]
     [TestCase("plumtree")]
     [Category("Slow")]
+    [Sweep(IsLastCostly = true)]
     public void Few_rumors_should_be_announced(string strategy)
     {
         using Simulation simulation = TestSimulation.Create(8, new SimulationOptions

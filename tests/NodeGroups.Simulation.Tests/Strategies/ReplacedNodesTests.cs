@@ -11,7 +11,7 @@ public sealed class ReplacedNodesTests
     private static readonly GroupName s_group = new("readers");
 
     [Test]
-    [Sweep]
+    [Sweep(IsLastCostly = true)]
     public void Every_member_should_get_every_rumor([Values("tree", "ring")] string strategy, [Values(1, 2)] int seed)
     {
         GroupGossipOptions present = new(GossipStrategies.FromName(strategy)!, Fanout.Constant(3));

@@ -13,7 +13,7 @@ public sealed class StrategyLossTests
     private static IReadOnlyList<StrategyPromise> Promises => StrategyPromise.All;
 
     [Test]
-    [Sweep]
+    [Sweep(IsLastCostly = true)]
     public void Every_member_should_get_every_rumor_once_though_a_fifth_is_lost(
         [ValueSource(nameof(Promises))] StrategyPromise promise) => Run(promise, 40);
 

@@ -44,7 +44,7 @@ public sealed class AbsentMemberTests
 
     [Test]
     [Category("Slow")]
-    [Sweep]
+    [Sweep(IsLastCostly = true)]
     public void A_member_that_returns_from_the_dead_should_not_stop_the_publisher([Range(1, 3)] int seed)
     {
         using StreamCluster cluster = new(4, new SimulationOptions { ReceivedRumorsLimit = 0 }, (ulong)seed);

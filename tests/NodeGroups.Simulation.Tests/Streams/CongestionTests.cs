@@ -8,7 +8,7 @@ namespace SimulationTests.Streams;
 public sealed class CongestionTests
 {
     [Test]
-    [Sweep]
+    [Sweep(IsLastCostly = true)]
     public void Overload_should_lose_neither_messages_nor_members(
         [Values("auto", "broadcast", "tree", "plumtree", "ring", "push")] string strategy)
     {

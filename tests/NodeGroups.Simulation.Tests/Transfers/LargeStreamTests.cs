@@ -81,7 +81,7 @@ public sealed class LargeStreamTests
     }
 
     [Test]
-    [Sweep]
+    [Sweep(IsLastCostly = true)]
     public void Returning_member_should_soon_give_up_what_nobody_keeps([Values(2, 3, 5, 20)] int count)
     {
         const int Messages = 200;

@@ -12,7 +12,7 @@ public sealed class SilentParentTests
 
     [TestCase(5)]
     [TestCase(10)]
-    [TestCase(17)]
+    [TestCase(17, Category = SoakAttribute.Categories)]
     [TestCase(50, Category = SoakAttribute.Categories)]
     [Category("Slow")]
     public void Silent_member_should_not_hold_up_the_others(int count)

@@ -25,7 +25,7 @@ internal sealed class FullLinkTests
     [TestCase(2, 1, 400, 125_000)]
     [TestCase(2, 100, 5, 125_000)]
     [TestCase(3, 1, 700, 1_250_000)]
-    [Sweep(HasDistinctCases = true)]
+    [Sweep]
     public Task Burst_should_cross_to_a_smaller_site_about_once_for_each_member(int far, int groups, int count, int limit) =>
         TestCluster.RunAsync(1, (far, groups, count, limit), static async (cluster, given) =>
         {
