@@ -3,7 +3,9 @@ using NodeGroups.Protocol;
 namespace NodeGroups;
 
 /// <summary>Thrown by the library's own handlers to end a call with a particular result.</summary>
-internal sealed class CallRefusedException(CallResult result, string message) : Exception(message)
+/// <remarks>The caller gets only the message. An inner exception is for this node's log.</remarks>
+internal sealed class CallRefusedException(CallResult result, string message, Exception? inner = null)
+    : Exception(message, inner)
 {
     public CallResult Result => result;
 

@@ -14,7 +14,7 @@ internal static partial class CallLog
 
     [LoggerMessage(1302, LogLevel.Warning,
         "Refused {Method} to {Caller}. Correct the caller's request, or this node's permissions: {Problem}")]
-    public static partial void Refused(ILogger logger, string method, NodeId caller, string problem);
+    public static partial void Refused(ILogger logger, string method, NodeId caller, string problem, Exception? exception);
 
     [LoggerMessage(
         1303,

@@ -129,7 +129,7 @@ internal sealed class Invocation(HandlerDispatcher dispatcher) : ICallingHandler
             reply = new RawReply(refused.Result, refused.Message, default);
             if (refused is { Result: CallResult.Refused, IsCallerOutOfView: false })
             {
-                dispatcher.Log.Refused(_context, refused.Message);
+                dispatcher.Log.Refused(_context, refused.Message, refused.InnerException);
             }
         }
         catch (Exception exception)

@@ -21,11 +21,11 @@ internal sealed class InvocationLog(INodeLoop loop, ILogger logger, TimeProvider
     }
 
     /// <summary>Logs a request that this node refuses.</summary>
-    public void Refused(in CallContext context, string problem)
+    public void Refused(in CallContext context, string problem, Exception? exception)
     {
         if (_failures.TryAcquire())
         {
-            CallLog.Refused(logger, context.Method, context.Caller, problem);
+            CallLog.Refused(logger, context.Method, context.Caller, problem, exception);
         }
     }
 

@@ -22,19 +22,21 @@ internal sealed class Permission(
         }
 
         bool isAllowed;
+        Exception? failure = null;
         try
         {
             isAllowed = authorize(call);
         }
-        catch (Exception)
+        catch (Exception exception)
         {
+            failure = exception;
             isAllowed = false;
         }
 
         if (!isAllowed)
         {
             throw new CallRefusedException(
-                CallResult.Refused, $"This node refuses the request of this caller ({option}).");
+                CallResult.Refused, $"This node refuses the request of this caller ({option}).", failure);
         }
     }
 }
