@@ -27,6 +27,7 @@ internal sealed class ChunkRequester
     private readonly ChunkWindow _window;
     private readonly LostChunks _lost;
     private readonly SilentParents _silent;
+    private readonly ChunkDetours _detours;
     private readonly Dictionary<NodeId, PeerPipe> _pipes = [];
     private readonly List<int> _chosen = [];
     private LearnedDelay _patience = new(3, LongestPatience);
@@ -43,6 +44,7 @@ internal sealed class ChunkRequester
         _window = new ChunkWindow(settings.Gossip.Large.ChunksInFlightPerPeer);
         _lost = new LostChunks(group, settings, counters, effects);
         _silent = new SilentParents(group, settings, counters, _lost, _pipes);
+        _detours = new ChunkDetours(group, settings, _lost, DrawMember);
     }
 
     /// <summary>Gets the payloads whose chunks are requested.</summary>
@@ -142,6 +144,8 @@ internal sealed class ChunkRequester
             }
         }
 
+        TakeDetour(requests, peer, digest.Held, now);
+
         // A payload that seems gone is not searched by a timer: later ones wait, and their copies vanish meanwhile.
         if (requests.Probes < HoldersLimit && requests.IsLackedByAllAsked)
         {
@@ -203,14 +207,20 @@ internal sealed class ChunkRequester
     public void Retry(Transfer transfer, MonotonicTime now)
     {
         ChunkRequests requests = transfer.Requests!;
+        bool needsDetour = false;
         for (int i = 0; i < requests.Count; i++)
         {
-            ChunkRequest request = requests[i];
-            if (request.Pipe is { } pipe && IsExpired(transfer, request, pipe, now))
+            if (requests[i].Pipe is { } pipe && IsExpired(transfer, requests[i], pipe, now))
             {
-                requests.Expired[i] = request;
-                requests.Abandon(i);
+                requests.Expire(i);
             }
+
+            needsDetour |= NeedsDetour(requests[i], now);
+        }
+
+        if (needsDetour)
+        {
+            _detours.Search(transfer, PipeOf, now);
         }
 
         Claim(transfer, now);
@@ -312,7 +322,9 @@ internal sealed class ChunkRequester
 
             requests.ProbesLeft--;
             Peer peer = ++requests.Probes % 4 == 0 ? transfer.Announcer : DrawMember();
-            bool isStalled = now - transfer.LastProgress >= _settings.Gossip.Large.StallTimeout / 2;
+
+            // Only the last probe of a round, because the link to the origin may be what is broken.
+            bool isStalled = requests.ProbesLeft == 0 && now - transfer.LastProgress >= _settings.Gossip.Large.StallTimeout / 2;
             if ((isStalled || requests.SeemsGone(_group.Members)) && !requests.Holders.ContainsKey(transfer.Rumor.Origin))
             {
                 peer = FindPeer(transfer, transfer.Rumor.Origin) ?? peer;
@@ -379,10 +391,34 @@ internal sealed class ChunkRequester
             _group.Name, transfer.Rumor.Origin, transfer.Rumor.Sequence, waits, chunks));
     }
 
+    /// <summary>Ends the overdue requests for chunks that a member holds, if the way from it is free; see
+    /// <see cref="ChunkDetours"/>.</summary>
+    private void TakeDetour(ChunkRequests requests, in Peer holder, IReadOnlyList<ulong> held, MonotonicTime now)
+    {
+        for (int i = 0; i < requests.Count; i++)
+        {
+            if (NeedsDetour(requests[i], now) && !requests[i].IsTo(holder.Id) && ChunkMap.Has(held, i)
+                && _detours.IsFree(holder, now))
+            {
+                PeerPipe pipe = requests[i].Pipe!;
+                pipe.IsBypassed = true;
+                pipe.SilentUntil = now + (2 * Patience);
+                requests.Expire(i);
+            }
+        }
+    }
+
+    /// <summary>A peer that is bypassed still gets requests, which show when its link works again. Nobody waits for
+    /// those.</summary>
+    private bool NeedsDetour(in ChunkRequest request, MonotonicTime now) =>
+        request.Pipe?.IsBypassed == true || IsOverdue(request, now);
+
+    private bool IsOverdue(in ChunkRequest request, MonotonicTime now) =>
+        request.Pipe is { } pipe && now - MonotonicTime.Max(request.At, pipe.LastChunk) >= Patience;
+
     private bool IsExpired(Transfer transfer, in ChunkRequest request, PeerPipe pipe, MonotonicTime now)
     {
-        bool isSilent = now - MonotonicTime.Max(request.At, pipe.LastChunk) >= Patience
-            && !MayBeQueued(transfer, request, pipe, now);
+        bool isSilent = IsOverdue(request, now) && !MayBeQueued(transfer, request, pipe, now);
         if (isSilent || FindPeer(transfer, pipe.Peer) is null)
         {
             pipe.SilentUntil = now + (2 * Patience);
@@ -395,7 +431,7 @@ internal sealed class ChunkRequester
 
     /// <summary>Returns whether an overdue chunk may stand in a queue: on the way from its sender, or from the origin to
     /// that. A request elsewhere would then only add a copy. A frozen sender looks the same, but
-    /// <see cref="SilentParents"/> replaces it.</summary>
+    /// <see cref="SilentParents"/> replaces it. So does a broken link, which <see cref="ChunkDetours"/> goes around.</summary>
     private bool MayBeQueued(Transfer transfer, in ChunkRequest request, PeerPipe pipe, MonotonicTime now)
     {
         // A peer that has not even answered a query here still sends what other groups have requested before.

@@ -110,6 +110,13 @@ internal sealed class ChunkRequests(Transfer transfer)
         _strays.TryAdd(chunk);
     }
 
+    /// <summary>Abandons the request for a chunk that did not arrive in time, and remembers it in case it still does.</summary>
+    public void Expire(int chunk)
+    {
+        Expired[chunk] = _requests[chunk];
+        Abandon(chunk);
+    }
+
     /// <summary>Ends all requests.</summary>
     public void Clear()
     {

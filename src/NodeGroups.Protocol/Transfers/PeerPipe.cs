@@ -33,6 +33,9 @@ internal sealed class PeerPipe(NodeId peer)
     /// <summary>Gets or sets the time until which it gets no requests, because it did not answer.</summary>
     public MonotonicTime SilentUntil { get; set; }
 
+    /// <summary>Gets or sets whether a request to it has taken a detour, and it has sent nothing since.</summary>
+    public bool IsBypassed { get; set; }
+
     /// <summary>Gets since when requests are outstanding and the peer sent neither chunks nor answers.</summary>
     public MonotonicTime SilentSince => MonotonicTime.Max(_busySince, LastMessage);
 
@@ -75,6 +78,7 @@ internal sealed class PeerPipe(NodeId peer)
     public void OnReceived(bool isChunk, MonotonicTime now)
     {
         LastMessage = now;
+        IsBypassed = false;
         AbsentUntil = MonotonicTime.Zero;
         _answersDue -= !isChunk && IsAnswerDue ? 1 : 0;
         Answers = isChunk ? 0 : Math.Min(Answers + 1, 8);
