@@ -45,7 +45,7 @@ packages  feeds        a restore on a machine with two package sources
 packages  workflow     actionlint
 platforms machines     the test command of the README in a clean clone on one core, after which no process may be left
 platforms net11        the test command of the README on the runtime of .NET 11
-platforms windows      the quick tests of the core and of the tool on the Windows runtime under Wine, but for those with TLS
+platforms windows      the quick tests of the core, the tool, the conventions and the deployment under Wine, but for TLS
 platforms loopback     the quick tests where loopback has only 127.0.0.1, as on macOS
 platforms frameworks   the integrations with other versions of their frameworks than the gate has
 programs  planted-bugs all planted bugs apply, and each campaign finds its first one

@@ -14,6 +14,9 @@
     <not><method>Handler_should_see_the_name_in_the_certificate_of_its_caller</method></not>
     <not><method>Key_should_admit_only_nodes_that_have_it</method></not>
     <not><method>Refusals_should_name_a_place_for_the_key_that_works_with_a_wrapper</method></not>
+    <not><method>Secured_node_should_answer_only_with_its_key</method></not>
+    <not><method>Command_should_reach_the_node_whose_variables_it_has</method></not>
+    <not><name re="1">key show FILE</name></not>
     <!-- This test needs a FileSystemWatcher, which fails there. -->
     <not><method>File_of_a_host_should_exist_while_it_is_ready</method></not>
   </and>
