@@ -29,8 +29,8 @@ list_test_projects() {
 
 # run_rest_of PROJECT: runs those of its tests that the README's command has left, and prints their output in one piece.
 run_rest_of() {
-  local filter='TestCategory!=Soak&TestCategory!=ReleaseCheck' output code=0
-  if grep -qF "\"$1/" tests/Core.slnf; then
+  local filter='TestCategory!=ReleaseCheck' output code=0
+  if grep -qF "${1##*/}.csproj" tests/Core.slnf; then
     filter+='&TestCategory=Slow'
   fi
   output=$(run_tests dotnet test "$1" -c Release --no-build --filter "$filter" 2>&1) || code=1

@@ -1,3 +1,5 @@
+using System.Text.Json;
+
 namespace NodeGroups.Conventions.Tests;
 
 /// <summary>What the tree must hold, and what it must not.</summary>
@@ -18,6 +20,20 @@ public sealed class TreeTests
             .Where(project => !solution.Contains($"\"{project}\"", StringComparison.Ordinal));
 
         Assert.That(missing, Is.Empty);
+    }
+
+    /// <summary>On Windows, MSBuild takes a path with other slashes for another project.</summary>
+    [TestCase("src/Packages.slnf")]
+    [TestCase("tests/Core.slnf")]
+    public void Solution_filter_should_spell_its_projects_as_the_solution_does(string file)
+    {
+        string solution = Repository.Read("NodeGroups.sln");
+        JsonElement projects = JsonElement.Parse(Repository.Read(file)).GetProperty("solution").GetProperty("projects");
+
+        IEnumerable<string?> misspelled = projects.EnumerateArray().Select(project => project.GetString())
+            .Where(project => !solution.Contains($"\"{project}\"", StringComparison.Ordinal));
+
+        Assert.That(misspelled, Is.Empty);
     }
 
     [Test]
