@@ -1,6 +1,5 @@
 <filter>
   <and>
-    <not><cat>Soak</cat></not>
     <or>
       <not><cat>Slow</cat></not>
       <class re="1">Processes|Storage|Tcp</class>

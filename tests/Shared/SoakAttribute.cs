@@ -11,8 +11,7 @@ internal sealed class SoakAttribute : NUnitAttribute, IApplyToTest
 {
     public const string Category = "Soak";
 
-    /// <summary>A soak is also slow, so that a runner without our settings file leaves it out of the quick
-    /// tests.</summary>
+    /// <summary>A soak is also slow, so that it is never among the quick tests.</summary>
     public const string Categories = $"Slow,{Category}";
 
     public static void Mark(ITest test)
@@ -20,6 +19,25 @@ internal sealed class SoakAttribute : NUnitAttribute, IApplyToTest
         foreach (string category in Categories.Split(','))
         {
             test.Properties.Add(PropertyNames.Category, category);
+        }
+    }
+
+    /// <summary>Removes the soaks from a tree of tests, unless they are wanted.</summary>
+    public static void RemoveUnwanted(ITest suite)
+    {
+        if (Environment.GetEnvironmentVariable("NODEGROUPS_SOAK") == "1")
+        {
+            return;
+        }
+
+        foreach (ITest test in suite.Tests.ToArray())
+        {
+            bool hadChildren = test.HasChildren;
+            RemoveUnwanted(test);
+            if (test.Properties[PropertyNames.Category].Contains(Category) || (hadChildren && !test.HasChildren))
+            {
+                suite.Tests.Remove(test);
+            }
         }
     }
 

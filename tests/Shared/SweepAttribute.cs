@@ -1,7 +1,7 @@
 using NUnit.Framework.Interfaces;
 using NUnit.Framework.Internal;
 
-[assembly: NodeGroups.Tests.ClassifySweeps]
+[assembly: NodeGroups.Tests.ClassifyTests]
 
 namespace NodeGroups.Tests;
 
@@ -19,18 +19,24 @@ internal sealed class SweepAttribute : Attribute
     public bool IsLastCostly { get; set; }
 }
 
-/// <summary>Gives <see cref="SweepAttribute"/> its effect. NUnit applies a method's attributes before the method has its
-/// cases, and an assembly's when all are there.</summary>
+/// <summary>Gives <see cref="SweepAttribute"/> and <see cref="SoakAttribute"/> their effect. NUnit applies a method's
+/// attributes before the method has its cases, and an assembly's when all are there.</summary>
 [AttributeUsage(AttributeTargets.Assembly)]
-internal sealed class ClassifySweepsAttribute : Attribute, IApplyToTest
+internal sealed class ClassifyTestsAttribute : Attribute, IApplyToTest
 {
     public void ApplyToTest(Test test)
+    {
+        ClassifySweeps(test);
+        SoakAttribute.RemoveUnwanted(test);
+    }
+
+    private static void ClassifySweeps(Test test)
     {
         if (test.Method?.GetCustomAttributes<SweepAttribute>(inherit: false) is not [SweepAttribute sweep])
         {
             foreach (Test inner in test.Tests.Cast<Test>())
             {
-                ApplyToTest(inner);
+                ClassifySweeps(inner);
             }
 
             return;
