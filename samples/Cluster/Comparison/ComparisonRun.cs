@@ -94,7 +94,7 @@ internal static class ComparisonRun
             .. ComparisonText.DescribeTable(rows),
             "",
             "time:    until the last member that is reached has it; the median message",
-            $"reached: of {Members} members; the worst message",
+            $"reached: of {Members} members, including the sender; the worst message",
             "copies:  sent by the busiest node; the median message",
             "",
             .. rows.Select(ComparisonText.Conclude),
