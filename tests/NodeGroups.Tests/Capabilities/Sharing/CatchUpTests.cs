@@ -52,8 +52,9 @@ internal sealed class CatchUpTests
             await first.Ledgers.Get(name).ApplyAsync(Active(first), []);
             ((GroupRegistry)last.Groups).Join(name, null, out _);
             await group.WaitForMembersAsync(2, cluster.Token);
-            await last.All.WaitForViewAsync(
-                view => view.Find(first.Id)?.Groups.Contains(name) == true, cluster.Token);
+
+            // A node catches up only if its own view of the group has another member. That can follow the view of all.
+            await last.Groups.Find(name)!.WaitForMembersAsync(2, cluster.Token);
             Task gossiped = last.Ledgers.Get(name).MergeAsync([Active(first)]);
 
             await last.Ledgers.CatchUpAsync(name, takesOptions: true, cluster.Token);
