@@ -32,7 +32,7 @@ internal static class FaultsCommand
         }
 
         command.SetAction(arguments => RunAsync(
-            arguments.GetValue(seeds) ?? SeedRange.Default,
+            SeedRange.Read(arguments, seeds),
             new Settings(
                 choose(arguments),
                 FaultPlan.Dense(arguments.GetValue(minutes)) with

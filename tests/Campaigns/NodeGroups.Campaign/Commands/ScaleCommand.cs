@@ -16,7 +16,7 @@ internal static class ScaleCommand
         Option<int> processes = Declare.Number("--processes", "The seeds that run at a time.", 2, 1, 256);
         Command command = new("scale", "Checks and measures a large simulated cluster.") { seeds, nodes, processes };
         command.SetAction(arguments => Run(
-            arguments.GetValue(seeds) ?? SeedRange.Default, arguments.GetValue(nodes), arguments.GetValue(processes)));
+            SeedRange.Read(arguments, seeds), arguments.GetValue(nodes), arguments.GetValue(processes)));
         return command;
     }
 

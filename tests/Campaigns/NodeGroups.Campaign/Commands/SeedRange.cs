@@ -6,10 +6,12 @@ namespace NodeGroups.Campaign;
 /// <summary>The option <c>--seeds</c>.</summary>
 internal static class SeedRange
 {
-    public static int[] Default => [.. Enumerable.Range(1, 20)];
-
     public static Option<int[]> CreateOption() =>
         Declare.Parsed("--seeds", "The seeds, as A..B. The default is 1..20.", Parse);
+
+    /// <remarks>The parser gives an empty array, and not null, for an option that is missing.</remarks>
+    public static int[] Read(ParseResult arguments, Option<int[]> option) =>
+        arguments.GetValue(option) is { Length: > 0 } seeds ? seeds : [.. Enumerable.Range(1, 20)];
 
     private static int[] Parse(string text)
     {
