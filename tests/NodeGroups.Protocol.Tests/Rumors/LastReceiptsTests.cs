@@ -53,10 +53,8 @@ public sealed class LastReceiptsTests
         Assert.That(MayLeave, Is.True);
     }
 
-    [TestCase(false, 0.15, 0.3, Description = "It is silent.")]
-    [TestCase(true, 1.5, 2.5, Description = "It is slow, or receives nothing.")]
-    public void Member_without_a_receipt_should_be_awaited_longer_while_it_sends_anything(
-        bool isSending, double least, double most)
+    [Test]
+    public void Member_without_a_receipt_should_be_awaited_for_four_seconds([Values] bool isSending)
     {
         PublishAndAwaitReceipts();
         Confirm(1, 1, 2);
@@ -71,7 +69,7 @@ public sealed class LastReceiptsTests
             }
         }
 
-        Assert.That(seconds, Is.InRange(least, most));
+        Assert.That(seconds, Is.InRange(4, 4.1));
     }
 
     private void PublishAndAwaitReceipts()

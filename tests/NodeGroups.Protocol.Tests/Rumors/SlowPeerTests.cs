@@ -9,14 +9,14 @@ public sealed class SlowPeerTests
 
     private static readonly GroupGossipOptions s_broadcast = new(GossipStrategies.Broadcast, Fanout.Constant(3));
 
-    [TestCase(false, 1.0)]
-    [TestCase(true, 20.0)]
-    public void Lagging_member_should_hold_the_publisher_after_a_third_of_the_retention_if_it_is_slow(
-        bool isSlow, double seconds)
+    [Test]
+    public void Single_lagging_member_should_hold_the_publisher_when_its_grace_is_used([Values] bool isSlow)
     {
         GossipProbe probe = Start(members: 4, isSlow ? [3] : []);
 
-        Assert.That(PublishUntilHeld(probe, perTick: 1, prompt: [1, 2], stuck: [3]), Is.InRange(seconds, seconds + 1));
+        PublishUntilHeld(probe, perTick: 1, prompt: [1, 2], stuck: [3], bytes: 4096);
+
+        Assert.That(probe.Names.Count * 4, Is.InRange(380, 400), "KiB");
     }
 
     [Test]
@@ -29,27 +29,33 @@ public sealed class SlowPeerTests
         Assert.That(probe.Names, Has.Count.InRange(Retained / 2, Retained - 1));
     }
 
-    [Test]
-    public void Window_should_not_wait_for_slow_members_that_are_most_of_the_others()
+    [TestCase(4, 8, 32, Description = "They set the pace at once.")]
+    [TestCase(40, 188, 210, Description = "They share the grace of one.")]
+    public void Two_lagging_members_should_hold_the_publisher_sooner(int members, int leastKiB, int mostKiB)
     {
-        GossipProbe probe = Start(members: 4, 2, 3);
+        GossipProbe probe = Start(members);
 
-        Assert.That(PublishUntilHeld(probe, perTick: 1, prompt: [1], stuck: [2, 3]), Is.AtLeast(20));
+        PublishUntilHeld(probe, perTick: 1, prompt: [.. Enumerable.Range(3, members - 3)], stuck: [1, 2], bytes: 4096);
+
+        Assert.That(probe.Names.Count * 4, Is.InRange(leastKiB, mostKiB));
     }
 
     [Test]
-    public void Late_publisher_should_not_leave_its_only_peer_behind([Values] bool isLate)
+    public void Late_publisher_should_not_continue_beside_a_quiet_peer([Values] bool isLate)
     {
+        const int Count = 50;
         GossipProbe probe = Start(members: 2);
+        probe.Publish(bytes: 4096);
+        probe.Receive(1, new Receipt("g", 1));
         probe.IsLate = isLate;
-        for (int i = 0; i < Retained / 4; i++)
+        for (int i = 1; i < Count; i++)
         {
-            probe.Publish();
+            probe.Publish(bytes: 4096);
         }
 
         AdvanceTo(probe, 2);
 
-        Assert.That(probe.Names.Count < Retained / 4, Is.EqualTo(isLate));
+        Assert.That(probe.Names.Count < Count, Is.EqualTo(isLate));
     }
 
     [Test]
@@ -121,28 +127,27 @@ public sealed class SlowPeerTests
         return probe;
     }
 
-    /// <summary>Publishes every 50 ms, and returns the second at which a publication has to wait.</summary>
+    /// <summary>Publishes every 50 ms, until a publication has to wait.</summary>
     /// <param name="probe">The publisher.</param>
     /// <param name="perTick">The number of rumors each time.</param>
     /// <param name="prompt">The members that confirm each rumor at once.</param>
     /// <param name="stuck">The members whose receipts confirm only the first rumor.</param>
-    private static double PublishUntilHeld(GossipProbe probe, int perTick, int[] prompt, int[] stuck)
+    /// <param name="bytes">The size of a rumor.</param>
+    private static void PublishUntilHeld(GossipProbe probe, int perTick, int[] prompt, int[] stuck, int bytes = 3)
     {
         for (int published = 0; published < 10 * Retained; published++)
         {
             double now = 0.05 * (published / perTick);
             AdvanceTo(probe, now);
-            probe.Publish(now);
+            probe.Publish(now, bytes);
             if (probe.Names.Count == published)
             {
-                return now;
+                return;
             }
 
             Array.ForEach(prompt, member => probe.Receive(member, new Receipt("g", (ulong)probe.Names.Count), now));
             Array.ForEach(stuck, member => probe.Receive(member, new Receipt("g", 1), now));
         }
-
-        return double.PositiveInfinity;
     }
 
     private static void AdvanceTo(GossipProbe probe, double seconds)

@@ -92,24 +92,25 @@ internal sealed class FullLinkTests
         Assert.That(longest.Max(), Is.LessThan(Seconds(15)), "one message of each group needs 3 seconds");
     });
 
-    /// <summary>The far member needs many times the retention for what the publisher may send ahead.</summary>
-    [TestCase(1, 35, 60_000)]
-    [TestCase(3, 15, 200_000)]
+    /// <summary>The far member needs longer than the retention for what the publisher may send ahead.</summary>
+    [TestCase(1, 35, 60_000, 3, 3)]
+    [TestCase(3, 15, 200_000, 5, 10)]
     [Sweep]
-    public Task Messages_should_outlast_the_retention_while_a_member_fetches_them(int groups, int count, int bytes) =>
-        TestCluster.RunAsync(1, (groups, count, bytes), static async (cluster, given) =>
+    public Task Messages_should_outlast_the_retention_while_a_member_fetches_them(
+        int groups, int count, int bytes, int retention, int lag) =>
+        TestCluster.RunAsync(1, (groups, count, bytes, retention, lag), static async (cluster, given) =>
         {
-            Listener[][] byGroup = await StartAsync(cluster, given.groups, [.. Enumerable.Repeat("near", 11), "far"], static options =>
+            Listener[][] byGroup = await StartAsync(cluster, given.groups, [.. Enumerable.Repeat("near", 11), "far"], options =>
                 options.Gossip = options.Gossip with
                 {
-                    Retention = Seconds(5),
+                    Retention = Seconds(given.retention),
                     Large = options.Gossip.Large with { StallTimeout = Seconds(3) },
                 });
             cluster.LinkBetween("near", "far").Limit = 125_000;
 
             TimeSpan rest = await PublishAsync(cluster, byGroup, given.count, given.bytes);
 
-            Assert.That(rest, Is.GreaterThan(Seconds(10)), "or nothing had to be kept");
+            Assert.That(rest, Is.GreaterThan(Seconds(given.lag)), "or nothing had to be kept");
             await cluster.DelayAsync(Seconds(20));
             Listener late = await Listener.StartAsync(cluster, group: "group-0");
             _ = late.ReadAsync(cluster);

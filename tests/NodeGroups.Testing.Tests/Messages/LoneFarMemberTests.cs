@@ -31,7 +31,7 @@ internal sealed class LoneFarMemberTests
 
             TimeSpan rest = await AwaitAllAsync(cluster, all, given.publishers * given.count);
             Assert.That(waits.Max(), Is.LessThan(Seconds(5)));
-            Assert.That(rest, Is.LessThan(Seconds(22)), "the far member lags by a few dozen messages of each publisher");
+            Assert.That(rest, Is.LessThan(Seconds(24)), "it lags by 32 messages of each publisher, and by the 24 of its grace");
         });
 
     [Test]

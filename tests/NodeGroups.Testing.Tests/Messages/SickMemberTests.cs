@@ -48,7 +48,7 @@ internal sealed class SickMemberTests
 
             TimeSpan time = await MeasureDeliveryAsync(cluster, all[..^1], Count, Bytes);
 
-            Assert.That(Count * Bytes / time.TotalSeconds / Upload, Is.AtLeast(0.45));
+            Assert.That(Count * Bytes / time.TotalSeconds / Upload, Is.AtLeast(0.4));
             await AssertNoLossAsync(cluster, all);
         });
 

@@ -22,8 +22,8 @@ internal sealed class SlowReaderTests
         });
 
     [TestCase(65_536, 1 << 28, 66_000, 16, 100)]
-    [TestCase(10_000, 1 << 28, 20_000, 16, 100)]
-    [TestCase(65_536, 20_000_000, 3000, 10_000, 30)]
+    [TestCase(10_000, 1 << 28, 40_000, 16, 100)]
+    [TestCase(65_536, 20_000_000, 6000, 10_000, 30)]
     [Sweep(HasDistinctCases = true)]
     public Task Waits_should_be_short_after_a_burst(int limit, int bytesLimit, int count, int bytes, int perSecond) =>
         TestCluster.RunAsync(1, new Load(limit, bytesLimit, count, bytes, perSecond, 1, 1), static async (cluster, load) =>

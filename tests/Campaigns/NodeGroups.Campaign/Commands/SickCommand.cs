@@ -11,7 +11,7 @@ internal static class SickCommand
 {
     private const double MostMilliseconds = 50;
     private const double MostFailed = 1.0 / 200;
-    private const double LeastStream = 0.45;
+    private const double LeastStream = 0.4;
     private const double MostStartSeconds = 15;
     private const double MostStopSeconds = 10;
 

@@ -1,0 +1,26 @@
+using NodeGroups.Gossip;
+using NodeGroups.Protocol;
+
+namespace NodeGroups.Tests.Gossip;
+
+/// <summary>When a missing rumor is requested after a copy of its origin has come late, at second 0.</summary>
+public sealed class QueuedStreamsTests
+{
+    private static readonly NodeId s_origin = GossipProbe.IdOf(1);
+
+    [TestCase(0.05, 0, 0, Description = "The usual waits suffice.")]
+    [TestCase(1, 0, 2)]
+    [TestCase(1, 4, 5, Description = "Half of the lag has faded.")]
+    [TestCase(1, 8, 8, Description = "The lag is forgotten.")]
+    [TestCase(8, 0, 8, Description = "No further copy comes, so the queue is empty by then.")]
+    [TestCase(8, 20, 20, Description = "An overload long ago delays nothing.")]
+    public void Request_should_wait_for_twice_the_lag_while_copies_come(double lag, double missingSince, double expected)
+    {
+        QueuedStreams streams = new();
+        streams.OnCopy(s_origin, TimeSpan.FromSeconds(lag), GossipProbe.At(0));
+        MonotonicTime now = GossipProbe.At(missingSince);
+
+        Assert.That(MonotonicTime.Max(now, streams.FindOverdue(s_origin, now, now)), Is.EqualTo(GossipProbe.At(expected)));
+        Assert.That(streams.FindOverdue(GossipProbe.IdOf(2), now, now), Is.EqualTo(now), "other origins have other queues");
+    }
+}
