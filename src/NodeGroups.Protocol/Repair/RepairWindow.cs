@@ -56,7 +56,12 @@ internal sealed class RepairWindow(
     public static bool IsQuery(ulong number) => number > FirstQuery;
 
     /// <summary>Counts the request for a rumor, unless it has to wait.</summary>
-    public bool TryRequest(in Peer to, GroupName group, bool isInOtherZone, MonotonicTime now)
+    /// <param name="to">The holder.</param>
+    /// <param name="group">The group.</param>
+    /// <param name="smallestBatch">How many of the group's rumors any link carries soon.</param>
+    /// <param name="isInOtherZone">Whether the holder is in another zone.</param>
+    /// <param name="now">The time.</param>
+    public bool TryRequest(in Peer to, GroupName group, int smallestBatch, bool isInOtherZone, MonotonicTime now)
     {
         if (!isEnabled)
         {
@@ -72,7 +77,7 @@ internal sealed class RepairWindow(
             return false;
         }
 
-        if (holder.Requested >= holder.Limit)
+        if (holder.Requested >= Math.Max(holder.Limit, smallestBatch))
         {
             return false;
         }
@@ -228,8 +233,8 @@ internal sealed class RepairWindow(
         /// <summary>Gets or sets a group that it shares with this node.</summary>
         public GroupName Group { get; set; }
 
-        /// <summary>Gets or sets the most rumors of a batch. Nothing tells their size beforehand, so the first has one.</summary>
-        public int Limit { get; set; } = 1;
+        /// <summary>Gets or sets the most rumors of a batch, as far as its earlier ones have shown that.</summary>
+        public int Limit { get; set; }
 
         /// <summary>Gets or sets the rumors of the present batch; 0 if it owes none.</summary>
         public int Requested { get; set; }

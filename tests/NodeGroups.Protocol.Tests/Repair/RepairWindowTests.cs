@@ -17,10 +17,11 @@ public sealed class RepairWindowTests
         Assert.That(CountRequested(probe), Is.EqualTo(2));
     }
 
-    [TestCase(2, false, true)]
-    [TestCase(500, false, false)]
-    [TestCase(500, true, true)]
-    public void Batches_should_grow_only_while_no_link_delays_the_answers(int roundTrip, bool isLate, bool grows)
+    [TestCase(2, false, 20_000, true)]
+    [TestCase(500, false, 20_000, false)]
+    [TestCase(500, true, 20_000, true)]
+    [TestCase(500, false, 64, true, Description = "Any link carries hundreds of these.")]
+    public void Batches_should_grow_only_while_no_link_delays_the_answers(int roundTrip, bool isLate, int bytes, bool grows)
     {
         GossipProbe probe = Start(offering: [2], isLate);
         Queue<(int Due, Peer Holder, GossipPull Pull)> answers = [];
@@ -32,7 +33,7 @@ public sealed class RepairWindowTests
             {
                 foreach (ulong sequence in answers.Dequeue().Pull.Sequences)
                 {
-                    probe.Engine.Receive(next.Holder, GossipProbe.Rumor(1, sequence), now);
+                    probe.Engine.Receive(next.Holder, GossipProbe.Rumor(1, sequence) with { Payload = new byte[bytes] }, now);
                 }
             }
 
