@@ -44,6 +44,7 @@ internal sealed class RepairSchedule(
     /// <summary>So does one that has set the interval.</summary>
     private readonly bool _mayStretch = settings.RepairInterval == GossipSettings.UsualRepairInterval;
     private MonotonicTime _quickUntil = MonotonicTime.Zero;
+    private MonotonicTime _pausedUntil = MonotonicTime.Zero;
     private Pace _pace;
     private TimeSpan _delay;
     private ulong _digestsReceived;
@@ -58,7 +59,7 @@ internal sealed class RepairSchedule(
     private TimeSpan _spreadLeft;
 
     /// <summary>Gets when the next round is due.</summary>
-    public MonotonicTime Next { get; private set; } = MonotonicTime.Never;
+    public MonotonicTime Next { get => MonotonicTime.Max(field, _pausedUntil); private set; } = MonotonicTime.Never;
 
     /// <summary>Gets the number of rounds since the last new rumor.</summary>
     public ulong Round { get; private set; }
@@ -173,6 +174,10 @@ internal sealed class RepairSchedule(
 
         // The quick rounds are for the end of a stream. In each of its short pauses, they would cost more than it does.
         Next = MonotonicTime.Max(Next, _streamEnd);
+
+        // A comparison takes time for each missing rumor, and a node that already awaits thousands learns little from it.
+        // Among overloaded nodes, quick rounds would take the processor from the copies that are on their way.
+        _pausedUntil = now + QueueTime.Of(missing.Count);
     }
 
     /// <summary>Cancels the next round.</summary>

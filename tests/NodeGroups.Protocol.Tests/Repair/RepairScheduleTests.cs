@@ -21,6 +21,24 @@ public sealed class RepairScheduleTests
         Assert.That(old, Has.Count.InRange(10, 12), "nobody compares any more what all the others have");
     }
 
+    [TestCase(10, 0, 0.1)]
+    [TestCase(5_000, 1, 1)]
+    public void Rounds_should_pause_while_many_rumors_are_missing(int count, double least, double most)
+    {
+        GossipDelays delays = new(Settings, new LatencyEstimate());
+        MissingRumors missing = new(Settings, delays);
+        RepairSchedule schedule = new(Settings, delays, missing, new DeterministicRandom(1));
+        for (ulong sequence = 1; sequence <= (ulong)count; sequence++)
+        {
+            missing.Add(GossipProbe.IdOf(1), sequence, GossipProbe.IdOf(2), GossipProbe.At(0));
+        }
+
+        schedule.Complete(GossipProbe.At(0), hasPeers: true, isRetaining: true);
+        schedule.OnDifference(GossipProbe.At(0));
+
+        Assert.That((schedule.Next - GossipProbe.At(0)).TotalSeconds, Is.InRange(least, most));
+    }
+
     [Test]
     public void A_departure_should_bring_the_next_round_forward_unless_the_pace_is_idle()
     {
