@@ -40,6 +40,11 @@ public interface IGossipContext
     /// <summary>Returns whether all members know blocks and runs, and asks those that have not said so.</summary>
     internal bool DoAllKnowStreams() => false;
 
+    /// <summary>Starts to find out whether a member knows runs.</summary>
+    internal void QueryStreams(NodeId member)
+    {
+    }
+
     /// <summary>Returns the slice to which this node's new rumor belongs; null unless its stream is too much for the
     /// usual routes. See <see cref="Gossip.Saturation"/>.</summary>
     internal Gossip.StreamSlice? FindSlice(in RumorId rumor) => null;

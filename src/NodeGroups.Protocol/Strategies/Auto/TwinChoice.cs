@@ -22,6 +22,9 @@ internal sealed class TwinChoice
     {
         if (message.Value == Query)
         {
+            // The origin takes the first pair unless one of its forwarders is slow.
+            new TwinTree(0).Prepare(from, context);
+            new TwinTree(1).Prepare(from, context);
             context.Send(from, message with { Value = Consent });
         }
         else if (message.Value == Consent)

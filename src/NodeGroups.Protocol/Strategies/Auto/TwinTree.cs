@@ -19,21 +19,28 @@ internal readonly record struct TwinTree(int Number)
 
     private int Direction => Number % 2 == 0 ? 1 : -1;
 
-    /// <summary>Sends a payload to this node's children. The origin has place 0, and the root place 1.</summary>
+    /// <summary>Sends a payload to this node's children.</summary>
     public void Forward(in GossipMessage payload, IGossipContext context)
     {
-        int members = context.MemberCount;
-        int origin = context.RingPosition(Ring, payload.Rumor.Origin);
-        int self = context.RingPosition(Ring, context.Self);
-        if (origin < 0 || self < 0)
+        for (int child = 0; child < Children; child++)
         {
-            return;
+            if (FindChild(child, payload.Rumor.Origin, context) is { } member)
+            {
+                context.Send(member, payload);
+            }
         }
+    }
 
-        int place = (members + (Direction * (self - origin))) % members;
-        for (int child = Math.Max(1, Children * place); child < Math.Min(members, Children * (place + 1)); child++)
+    /// <summary>Lets this node find out whether its children take runs. Otherwise it would forward the first window of a
+    /// fast stream in thousands of frames.</summary>
+    public void Prepare(NodeId origin, IGossipContext context)
+    {
+        for (int child = 0; child < Children; child++)
         {
-            context.Send(MemberAt(child, origin, context), payload);
+            if (FindChild(child, origin, context) is { } member)
+            {
+                context.QueryStreams(member);
+            }
         }
     }
 
@@ -50,6 +57,21 @@ internal readonly record struct TwinTree(int Number)
         }
 
         return true;
+    }
+
+    /// <remarks>The origin has place 0, and the root place 1.</remarks>
+    private NodeId? FindChild(int child, NodeId origin, IGossipContext context)
+    {
+        int members = context.MemberCount;
+        int start = context.RingPosition(Ring, origin);
+        int self = context.RingPosition(Ring, context.Self);
+        if (start < 0 || self < 0)
+        {
+            return null;
+        }
+
+        int place = (Children * ((members + (Direction * (self - start))) % members)) + child;
+        return place > 0 && place < members ? MemberAt(place, start, context) : null;
     }
 
     private NodeId MemberAt(int place, int origin, IGossipContext context) =>
