@@ -25,12 +25,13 @@ internal sealed class PayloadReceipts(ITransferGroup group, PayloadWindow window
     }
 
     /// <summary>Records a member's receipt for a payload, which may be gone.</summary>
-    public void Receive(NodeId from, Transfer? transfer)
+    public void Receive(NodeId from, Transfer? transfer, MonotonicTime now)
     {
         if (transfer is { IsOwn: true } && group.Members.IndexOf(from) is >= 0 and int member)
         {
             (transfer.ConfirmedBy ??= []).Add(from);
             group.Members.StreamOf(member).OwesPayloadReceipt = false;
+            window.OnReceipt(from, now);
         }
     }
 

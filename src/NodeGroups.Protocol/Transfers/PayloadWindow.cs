@@ -5,7 +5,8 @@ namespace NodeGroups.Gossip;
 /// <summary>Limits the large payloads of this node that members still fetch, in all groups together.</summary>
 /// <remarks>Their descriptions are so small that they pass any link at once. Members would then fetch more payloads side
 /// by side than a thin link carries before each of them counts as stalled.</remarks>
-internal sealed class PayloadWindow
+/// <param name="heard">The peers that have sent this node anything lately.</param>
+internal sealed class PayloadWindow(RecentPeers heard)
 {
     /// <summary>The second keeps the link busy while the first ends.</summary>
     private const int SmallestCount = 2;
@@ -22,6 +23,7 @@ internal sealed class PayloadWindow
     private readonly Backlog _ofSeveral = new(members: 2);
     private readonly Backlog _ofAny = new(members: 1);
     private readonly RecentPeers _pulling = new(Transfer.OwnNeededFor);
+    private readonly RecentPeers _confirming = new(MemberReceipts.LongestWait);
 
     /// <summary>How many payloads any member lacked when the latest was published.</summary>
     private int _lagAtLatest;
@@ -45,9 +47,14 @@ internal sealed class PayloadWindow
         LastPull = now;
     }
 
+    /// <summary>Records that a member has confirmed any payload of this node.</summary>
+    public void OnReceipt(NodeId member, MonotonicTime now) => _confirming.Mark(member, now);
+
     /// <summary>Returns whether a member still fetches. It may not have asked for a later payload yet, whose description
-    /// stands behind chunks.</summary>
-    public bool IsFetching(NodeId member, MonotonicTime now) => _pulling.Contains(member, now);
+    /// stands behind chunks. Its requests may stand behind its own chunks, too, so one that sends receipts only has to be
+    /// heard.</summary>
+    public bool IsFetching(NodeId member, MonotonicTime now) =>
+        _pulling.Contains(member, now) || (_confirming.Contains(member, now) && heard.Contains(member, Transfer.OwnNeededFor, now));
 
     /// <summary>Returns whether a member is at work on a payload of this node that it has not confirmed.</summary>
     public bool IsAwaiting(NodeId member, MonotonicTime now) =>
@@ -95,7 +102,8 @@ internal sealed class PayloadWindow
             {
                 if (!Payloads[i].Owner.IsFetchedBy(members, Payloads[i], now))
                 {
-                    fetched += Payloads[i].Description.TotalBytes;
+                    // A payload for which all members were passed over proves no rate.
+                    fetched += Payloads[i].ConfirmedBy is null ? 0 : Payloads[i].Description.TotalBytes;
                     Payloads.RemoveAt(i);
                 }
             }

@@ -123,7 +123,7 @@ internal sealed class TransferEngine(
             return;
         }
 
-        _receipts.Receive(from.Id, transfer);
+        _receipts.Receive(from.Id, transfer, now);
         PublishWaiting(now);
         AdmitWaiting(now);
     }
