@@ -8,7 +8,6 @@ namespace NodeGroups.Protocol;
 /// <param name="IsReply">Whether the receiver has made the call.</param>
 internal readonly record struct CallKey(UInt128 Receiver, ulong CallId, bool IsReply)
 {
-    private const int TagPlace = 10;
     private const int ReceiverPlace = 12;
 
     /// <summary>Reads the call of a frame, without decoding the rest.</summary>
@@ -20,7 +19,7 @@ internal readonly record struct CallKey(UInt128 Receiver, ulong CallId, bool IsR
     {
         withdraws = false;
         if (frame.Length <= FrameHeader.Size
-            || (MessageTag)frame[TagPlace] is not ((MessageTag.CallRequest or MessageTag.CallReply or MessageTag.CallCancel) and var tag))
+            || FrameTags.Of(frame) is not ((MessageTag.CallRequest or MessageTag.CallReply or MessageTag.CallCancel) and var tag))
         {
             return null;
         }

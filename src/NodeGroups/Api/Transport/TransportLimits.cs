@@ -23,7 +23,7 @@ public sealed record TransportLimits
     public TimeSpan DialTimeout { get; init; } = TimeSpan.FromSeconds(3);
 
     /// <summary>Gets the size of the send queue of each peer, in bytes. When it is full, senders wait, and frames
-    /// without a waiting sender are dropped and counted.</summary>
+    /// without a waiting sender are dropped and counted. Calls that pass a stream have as many bytes again.</summary>
     /// <value>8 MiB.</value>
     public int SendQueueBytes { get; init; } = 8 * 1024 * 1024;
 

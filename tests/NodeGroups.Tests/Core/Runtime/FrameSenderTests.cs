@@ -49,7 +49,10 @@ internal sealed class FrameSenderTests
             sender.Send(new Peer(new NodeId(2, 2), stuck), rumor);
         }
 
-        sender.Send(new Peer(new NodeId(2, 2), stuck), new CallCancel(1));
+        // The first passes the payloads, and the second waits behind it.
+        CallRequest call = new(1, GroupName.All, "method", TimeSpan.FromSeconds(1), string.Empty, new byte[4000]);
+        sender.Send(new Peer(new NodeId(2, 2), stuck), call);
+        sender.Send(new Peer(new NodeId(2, 2), stuck), call);
         sender.Send(new Peer(new NodeId(3, 3), other), rumor);
         sender.Send(new Peer(new NodeId(3, 3), other), rumor);
 
@@ -91,7 +94,8 @@ internal sealed class FrameSenderTests
         using CancellationTokenSource stopped = new();
         FrameSender sender = CreateSender(node, stopped.Token);
         CallRequest call = new(1, GroupName.All, "method", TimeSpan.FromSeconds(1), string.Empty, new byte[4000]);
-        for (int i = 0; i < 1 + FrameSender.WaitingLimit + dropped; i++)
+        const int lanes = 2;
+        for (int i = 0; i < lanes + FrameSender.WaitingLimit + dropped; i++)
         {
             sender.Send(new Peer(new NodeId(2, 2), stuck), call);
         }
