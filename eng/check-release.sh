@@ -229,6 +229,7 @@ check_campaigns() {
   run_built NodeGroups.Campaign year --days 0.01
   run_built NodeGroups.Campaign owners --seeds 1..40
   run_built NodeGroups.Campaign sick --ladder
+  run_built NodeGroups.Campaign flow
   run_built NodeGroups.Campaign sick --links --seeds 1..60 --minutes 1
   run_built NodeGroups.Campaign sick --large-links --seeds 1..30 --minutes 1
   run_built NodeGroups.Campaign loss --node-hours 1

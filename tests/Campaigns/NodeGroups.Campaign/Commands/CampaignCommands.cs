@@ -23,6 +23,7 @@ internal static class CampaignCommands
             "deployments", "Deploys and scales one application that uses everything.", DeploymentScenario.RunAsync,
             hasAnySize: true),
         SickCommand.Create(),
+        FlowCommand.Create(),
         ScaleCommand.Create(),
         YearCommand.Create(),
         LossCommand.Create(),

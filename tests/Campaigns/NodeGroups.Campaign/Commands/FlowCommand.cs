@@ -1,0 +1,82 @@
+using System.CommandLine;
+using System.Text.Json;
+using NodeGroups.Harness;
+using NodeGroups.Testing;
+
+namespace NodeGroups.Campaign;
+
+/// <summary>The campaign <c>flow</c>: a scoreboard of flow control and repair, with a limit for each cell.</summary>
+internal static class FlowCommand
+{
+    private const string Description = """
+        Measures streams on full, narrowing and broken links, and fails if a figure misses its limit.
+
+        lost    deliveries that never came, or came out of order
+        dead    healthy members that were declared dead
+        share   what the slowest member has received, as a part of the limited link
+        copies  bytes on that link for each byte published
+        wait    the longest GossipAsync of the load, in seconds
+        late    the longest time from the end of a GossipAsync to a delivery
+        light   the same for small messages in another group, but from the start of their GossipAsync
+        call    the slowest small call, and how many have failed
+        """;
+
+    public static Command Create()
+    {
+        Option<int[]> cases = Declare.Parsed<int[]>(
+            "--cases", "Runs only the cases whose names start with one of these, separated by commas.", FindCases);
+        Option<int> round = Declare.Number("--round", "Each round has another seed for every case.", 0, 0, 1_000_000);
+        Option<int> processes = Declare.Number("--processes", "The processes that run at a time.", 2, 1, 256);
+        Command command = new("flow", Description) { cases, round, processes };
+        command.SetAction(arguments => RunAsync(
+            arguments.GetValue(cases) is { Length: > 0 } chosen ? chosen : FindCases(string.Empty),
+            arguments.GetValue(round),
+            arguments.GetValue(processes)).GetAwaiter().GetResult());
+        return command;
+    }
+
+    /// <summary>Returns the score of each case, by its place.</summary>
+    public static async Task<Dictionary<int, FlowScore>> MeasureAsync(IEnumerable<int> places, int round)
+    {
+        // The first seed of a process runs twice, so it is the one that does nothing.
+        IReadOnlyList<TestRun> runs = await TestCluster.RunManyAsync(
+            [0, .. places.Select(place => FlowScenario.SeedOf(place, round))], FlowScenario.RunAsync);
+        return places.Zip(runs.Skip(1).Select(ReadScore)).ToDictionary();
+    }
+
+    private static int[] FindCases(string text) => [.. text.Split(',').SelectMany(FindCasesStartingWith).Distinct().Order()];
+
+    private static int[] FindCasesStartingWith(string start)
+    {
+        int[] places =
+            [.. FlowCase.All.Index().Where(one => one.Item.Name.StartsWith(start, StringComparison.Ordinal)).Select(static one => one.Index)];
+        return places.Length > 0
+            ? places
+            : throw new UsageException($"--cases: '{start}' starts none of {string.Join(", ", FlowCase.All.Select(static one => one.Name))}.");
+    }
+
+    private static async Task<int> RunAsync(int[] places, int round, int processes)
+    {
+        Dictionary<int, FlowScore>[] parts = await Task.WhenAll(
+            places.Index().GroupBy(one => one.Index % processes, static one => one.Item).Select(part => MeasureAsync(part, round)));
+        Dictionary<string, FlowScore> limits = FlowScore.ReadLimits();
+        int missed = 0;
+        Console.WriteLine(FlowScore.Header);
+        foreach ((int place, FlowScore score) in parts.SelectMany(static part => part).OrderBy(static row => row.Key))
+        {
+            string name = FlowCase.All[place].Name;
+            string[] misses = limits.TryGetValue(name, out FlowScore? limit) ? [.. score.FindMisses(limit)] : ["has no limits"];
+            missed += misses.Length;
+            Console.WriteLine($"{score.Format(name)}  {string.Join(", ", misses)}".TrimEnd());
+        }
+
+        Console.WriteLine(missed == 0 ? "All figures are within their limits." : $"{missed} figures miss their limits.");
+        return missed == 0 ? 0 : 1;
+    }
+
+    private static FlowScore ReadScore(TestRun run)
+    {
+        string line = run.Transcript.Last(static line => line.Contains(FlowScenario.ResultMark, StringComparison.Ordinal));
+        return JsonSerializer.Deserialize<FlowScore>(line.Split(FlowScenario.ResultMark)[1])!;
+    }
+}

@@ -1,0 +1,101 @@
+namespace NodeGroups.Campaign;
+
+/// <summary>A row of the scoreboard: hosts at one or two sites, of which the first publish as fast as they may.</summary>
+/// <param name="Name">The name for <c>--cases</c>.</param>
+/// <param name="Near">The hosts at the site of the first one.</param>
+/// <param name="Far">The hosts at the other site.</param>
+/// <param name="Bytes">The size of a message.</param>
+/// <param name="Seconds">How long the load lasts.</param>
+internal sealed record FlowCase(string Name, int Near, int Far, int Bytes, double Seconds)
+{
+    /// <summary>The bytes a second of 1 Mbit/s.</summary>
+    private const int Mbit = 125_000;
+
+    /// <summary>Gets the cases. A case's place is part of its seed, so new ones go to the end.</summary>
+    public static IReadOnlyList<FlowCase> All { get; } =
+    [
+        new("even-5", 5, 0, 1_000, 8) { Upload = 8 * Mbit },
+        new("even-12", 12, 0, 20_000, 12) { Upload = 8 * Mbit },
+        new("even-12-thin", 12, 0, 60_000, 30) { Upload = 2 * Mbit, Latency = 0.015 },
+        new("even-3-thin", 3, 0, 60_000, 30) { Upload = Mbit },
+        new("even-distant", 3, 0, 10_000, 5) { Upload = 80 * Mbit, Latency = 0.06 },
+        new("even-groups", 3, 0, 30_000, 12) { Upload = 10 * Mbit, Groups = 100 },
+        new("even-all", 16, 0, 64, 4) { Upload = Mbit, Publishers = 16 },
+        new("sites", 3, 2, 20_000, 12) { Link = 10 * Mbit },
+        new("sites-thin", 3, 2, 20_000, 40) { Link = Mbit },
+        new("sites-small", 3, 2, 500, 20) { Link = Mbit },
+        new("sites-trees", 8, 4, 60_000, 40) { Link = Mbit, Groups = 10 },
+        new("sites-crowd", 3, 2, 60_000, 30) { Link = Mbit, Groups = 100, Publishers = 3 },
+        new("sites-both", 3, 3, 20_000, 30) { Link = Mbit, Publishers = 6 },
+        new("narrows", 3, 2, 20_000, 60) { Link = 100 * Mbit, Incident = FlowIncident.LinkNarrows, At = 2 },
+        new("narrows-lone", 3, 1, 20_000, 60) { Link = 100 * Mbit, Incident = FlowIncident.LinkNarrows, At = 1 },
+        new("zones", 6, 6, 20_000, 6) { Link = 20 * Mbit, KnowsZones = true },
+        new("zones-thin", 6, 6, 60_000, 40) { Link = Mbit, KnowsZones = true, Publishers = 3 },
+        new("lone", 3, 1, 20_000, 40) { Link = Mbit, Publishers = 3 },
+        new("lone-tree", 11, 1, 60_000, 40) { Link = Mbit },
+        new("large-lone", 3, 1, 100_000, 20) { Link = 4 * Mbit, KnowsZones = true },
+        new("large-even", 8, 0, 2_000_000, 10) { Upload = 2 * Mbit, Latency = 0.03 },
+        new("large-sites", 3, 2, 200_000, 30) { Link = Mbit, Groups = 10 },
+        new("join", 5, 0, 4_000, 35) { Upload = 20 * Mbit, Pause = 0.01, Incident = FlowIncident.HostJoins, At = 25 },
+        new("join-thin", 3, 2, 4_000, 60) { Link = Mbit, Pause = 0.1, Incident = FlowIncident.HostJoins, At = 40 },
+        new("sick-frozen", 4, 0, 30_000, 2) { Upload = 400 * Mbit, Incident = FlowIncident.HostFreezes, At = 0.3 },
+        new("sick-frozen-100", 3, 0, 100, 2) { Upload = 40 * Mbit, Incident = FlowIncident.HostFreezes, At = 0.3 },
+        new("sick-lags", 4, 0, 30_000, 10) { Upload = 20 * Mbit, Incident = FlowIncident.HostLags, At = -20 },
+        new("sick-pauses", 4, 0, 30_000, 10) { Upload = 20 * Mbit, Incident = FlowIncident.HostPauses, At = -20 },
+        new("sick-throttled", 4, 0, 30_000, 10) { Upload = 20 * Mbit, Incident = FlowIncident.HostIsThrottled, At = -20 },
+        new("sick-forwarder", 10, 0, 4_000, 12) { Upload = 8 * Mbit, Incident = FlowIncident.HostFreezes, At = 2 },
+        new("sick-thin-fwd", 10, 0, 4_000, 15) { Upload = 8 * Mbit, Incident = FlowIncident.HostIsThrottled, At = 2 },
+        new("hitch", 3, 0, 30_000, 6) { Upload = 100 * Mbit, Incident = FlowIncident.PublisherIsCutOff, At = 0.5 },
+        new("lossy", 10, 0, 2_000, 6) { Upload = 8 * Mbit, Loss = 0.03 },
+        Broken("cut", FlowIncident.LinkBreaks),
+        Broken("cut-out", FlowIncident.LinkBreaksOutbound),
+        Broken("cut-in", FlowIncident.LinkBreaksInbound),
+        Broken("cut-large", FlowIncident.LinkBreaks) with { Bytes = 100_000, Pause = 0.5 },
+        Broken("cut-large-out", FlowIncident.LinkBreaksOutbound) with { Bytes = 100_000, Pause = 0.5 },
+        Broken("cut-large-in", FlowIncident.LinkBreaksInbound) with { Bytes = 100_000, Pause = 0.5 },
+        new("group-64", 64, 0, 10_000, 8) { Upload = 8 * Mbit },
+        new("group-64-far", 62, 2, 10_000, 20) { Link = Mbit },
+        new("group-64-lags", 64, 0, 10_000, 8) { Upload = 8 * Mbit, Incident = FlowIncident.TwoHostsLag, At = -20 },
+        new("group-300", 300, 0, 10_000, 4) { Upload = 8 * Mbit },
+    ];
+
+    /// <summary>Gets the bytes a second that each host can send; null for no limit.</summary>
+    public int? Upload { get; init; }
+
+    /// <summary>Gets the bytes a second between the sites, in each direction; null for no limit.</summary>
+    public int? Link { get; init; }
+
+    /// <summary>Gets the seconds from one host to another.</summary>
+    public double Latency { get; init; } = 0.0005;
+
+    public double Loss { get; init; }
+
+    /// <summary>Gets the number of groups, in each of which each publisher has a stream.</summary>
+    public int Groups { get; init; } = 1;
+
+    public int Publishers { get; init; } = 1;
+
+    /// <summary>Gets a value indicating whether the nodes are configured with their site as their zone.</summary>
+    public bool KnowsZones { get; init; }
+
+    /// <summary>Gets the seconds between two messages of a stream.</summary>
+    public double Pause { get; init; }
+
+    public FlowIncident Incident { get; init; }
+
+    /// <summary>Gets the seconds from the start of the load to the incident; negative if that comes first.</summary>
+    public double At { get; init; }
+
+    public int Hosts => Near + Far;
+
+    /// <summary>Gets how many hosts are degraded. They are the last ones, and count in no column.</summary>
+    public int DegradedHosts => Incident switch
+    {
+        FlowIncident.HostFreezes or FlowIncident.HostLags or FlowIncident.HostPauses or FlowIncident.HostIsThrottled => 1,
+        FlowIncident.TwoHostsLag => 2,
+        _ => 0,
+    };
+
+    private static FlowCase Broken(string name, FlowIncident incident) =>
+        new(name, 6, 0, 4_000, 20) { Upload = 8 * Mbit, Incident = incident, At = -20 };
+}

@@ -1,0 +1,40 @@
+namespace NodeGroups.Campaign;
+
+/// <summary>What happens during the load of a <see cref="FlowCase"/>.</summary>
+internal enum FlowIncident
+{
+    None,
+
+    /// <summary>The link between the sites keeps a hundredth of its rate.</summary>
+    LinkNarrows,
+
+    /// <summary>The last host starts only now.</summary>
+    HostJoins,
+
+    /// <summary>The last host stops for good, without closing its connections.</summary>
+    HostFreezes,
+
+    /// <summary>The last host gets its frames 0.9 s late.</summary>
+    HostLags,
+
+    /// <summary>The last host stands still for 1.2 s in every 2.4.</summary>
+    HostPauses,
+
+    /// <summary>The last host keeps a small part of its upload.</summary>
+    HostIsThrottled,
+
+    /// <summary>The first host reaches no other for 3 s.</summary>
+    PublisherIsCutOff,
+
+    /// <summary>The first two hosts do not reach each other any more.</summary>
+    LinkBreaks,
+
+    /// <summary>The first host does not reach the second any more, but receives from it.</summary>
+    LinkBreaksOutbound,
+
+    /// <summary>The first host reaches the second, but receives nothing from it any more.</summary>
+    LinkBreaksInbound,
+
+    /// <summary>The last two hosts get their frames 0.9 s late.</summary>
+    TwoHostsLag,
+}
