@@ -140,6 +140,7 @@ check_zones() {
   done
   require_namespaces
   run_built NodeGroups.Benchmarks links --two-sites --nodes 6 --bytes 20000 --seconds 2 --warm-up 0 --beside nothing
+  run_built NodeGroups.Benchmarks narrowing --seconds 10
 }
 
 check_sick() {

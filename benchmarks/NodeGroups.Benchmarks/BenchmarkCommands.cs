@@ -19,6 +19,7 @@ internal static class BenchmarkCommands
     {
         new HelpOption(),
         LinksCommand.Create(),
+        NarrowingCommand.Create(),
         BrokersCommand.Create(),
         SessionsCommand.Create(),
         SessionServer.Create(),

@@ -23,7 +23,8 @@ internal sealed record Series(int Bytes, long Count, TimeSpan Time, TimeSpan Int
 
 /// <param name="Count">The messages of the series.</param>
 /// <param name="Start">When the first was sent.</param>
-internal sealed record Sent(long Count, TimeSpan Start);
+/// <param name="LongestWait">The longest time that a send has taken.</param>
+internal sealed record Sent(long Count, TimeSpan Start, TimeSpan LongestWait);
 
 /// <param name="End">When the last message arrived.</param>
 /// <param name="MedianMilliseconds">The median latency since the report before.</param>

@@ -36,8 +36,9 @@ internal sealed class Participant(ICarrier carrier, INode? node, TimeProvider cl
     public async Task<Sent> SendAsync(Series series)
     {
         TimeSpan start = Now;
+        TimeSpan longestWait = TimeSpan.Zero;
         long count = 0;
-        for (; count < series.Count && Now - start < series.Time; count++)
+        for (TimeSpan now = start; count < series.Count && now - start < series.Time; count++)
         {
             if (series.Interval > TimeSpan.Zero)
             {
@@ -45,11 +46,14 @@ internal sealed class Participant(ICarrier carrier, INode? node, TimeProvider cl
             }
 
             byte[] message = new byte[series.Bytes];
-            MemoryMarshal.Write(message, new Header(_next++, Now));
+            Header header = new(_next++, Now);
+            MemoryMarshal.Write(message, header);
             await carrier.SendAsync(message);
+            now = Now;
+            longestWait = now - header.SentAt > longestWait ? now - header.SentAt : longestWait;
         }
 
-        return new Sent(count, start);
+        return new Sent(count, start, longestWait);
     }
 
     /// <exception cref="InvalidDataException">A message was missing, repeated or out of order.</exception>

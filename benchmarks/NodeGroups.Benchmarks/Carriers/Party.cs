@@ -64,7 +64,8 @@ internal sealed class Party(IEnumerable<IParticipant> participants, Action freez
         return new Passage(
             sent.Count,
             received.Max(static one => one.End) - sent.Start,
-            received.Average(static one => one.MedianMilliseconds));
+            received.Average(static one => one.MedianMilliseconds),
+            sent.LongestWait);
     }
 
     /// <summary>Sums the usage of the running participants.</summary>
@@ -83,4 +84,5 @@ internal sealed class Party(IEnumerable<IParticipant> participants, Action freez
 /// <param name="Count">The number of messages.</param>
 /// <param name="Time">The time from the first send to the last arrival.</param>
 /// <param name="LatencyMilliseconds">The mean of the receivers' median latencies.</param>
-internal sealed record Passage(long Count, TimeSpan Time, double LatencyMilliseconds);
+/// <param name="LongestWait">The longest time that a send has taken.</param>
+internal sealed record Passage(long Count, TimeSpan Time, double LatencyMilliseconds, TimeSpan LongestWait);

@@ -29,7 +29,7 @@ public sealed class LinkWarmUpTests
         public Task<Sent> SendAsync(Series series)
         {
             _streams++;
-            return Task.FromResult(new Sent(200 * _streams, TimeSpan.Zero));
+            return Task.FromResult(new Sent(200 * _streams, TimeSpan.Zero, LongestWait: TimeSpan.Zero));
         }
 
         public Task<Received> ReceiveAsync(long total)

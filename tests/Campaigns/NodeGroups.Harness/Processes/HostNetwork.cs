@@ -105,6 +105,13 @@ public sealed class HostNetwork : IDisposable
     /// <summary>Limits what a host can send. Its packets wait in one queue, for up to 100 ms.</summary>
     public void LimitUpload(int host, long bytesPerSecond) => Limit(NameOf(host), "eth0", bytesPerSecond);
 
+    /// <summary>Changes the bytes a second of the link between two sites, in each direction.</summary>
+    public void LimitSites(long bytesPerSecond)
+    {
+        Limit(Router, "sites", bytesPerSecond);
+        Limit(FarRouter, "sites", bytesPerSecond);
+    }
+
     /// <summary>Drops all packets to a host, which has gone.</summary>
     public void Remove(int host) => RunAll(Router, [$"rule add to {AddressOf(host)} blackhole"]);
 
@@ -173,7 +180,7 @@ public sealed class HostNetwork : IDisposable
 
     private static void Limit(string name, string device, long bytesPerSecond) => Run(
     [
-        "netns", "exec", name, "tc", "qdisc", "add", "dev", device, "root", "tbf",
+        "netns", "exec", name, "tc", "qdisc", "replace", "dev", device, "root", "tbf",
         "rate", $"{bytesPerSecond}bps", "burst", $"{Math.Max(8192, bytesPerSecond / 1000)}", "latency", "100ms",
     ]);
 
@@ -201,8 +208,9 @@ public sealed class HostNetwork : IDisposable
         foreach ((string router, int own, int other) in ((string, int, int)[])[(Router, 1, 2), (FarRouter, 2, 1)])
         {
             RunAll(router, [$"addr add 10.77.1.{own}/30 dev sites", "link set sites up", $"route add 10.77.0.0/24 via 10.77.1.{other}"]);
-            Limit(router, "sites", bytesPerSecond);
         }
+
+        LimitSites(bytesPerSecond);
     }
 
     private void Connect(int host)
