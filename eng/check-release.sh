@@ -27,6 +27,7 @@ processes tool         the installed command, against a node of today and of eve
 processes network      cuts, pods, limited links and a flood in network namespaces, which need root on Linux
 processes stress       races among real nodes
 processes overload     publishers that are faster than their readers, with each kind of strategy
+processes rates        the rate of each strategy among 50 nodes, beside that of the newest release
 processes orphans      the children of a killed parent
 processes together     ten processes with the same settings, which start at one moment
 packages  install      the commands and programs of the README, in new projects
@@ -154,14 +155,26 @@ check_sick() {
   trial sick --program artifacts/bin/SessionApp/release/SessionApp.dll --redis "$TWIN_REDIS" --out artifacts/release-check/sick
 }
 
+# build_released_host HOST: builds today's program of tests/Hosts against the release in released_tree.
+build_released_host() {
+  rm -rf "$released_tree/tests/Hosts/$1"
+  cp -r "tests/Hosts/$1" "$released_tree/tests/Hosts/"
+  dotnet build "$released_tree/tests/Hosts/$1" -c Release -v q -nologo -p:RunAnalyzers=false
+}
+
+check_rates() {
+  local nodes=artifacts/bin/StreamNodes/release/StreamNodes.dll
+  build_release "$newest_release"
+  build_released_host StreamNodes
+  trial rates --program "$nodes" --from "$released_tree/$nodes"
+}
+
 check_full() {
   local app=artifacts/bin/SessionApp/release/SessionApp.dll release
   trial full --program "$app" --out artifacts/release-check/full
   for release in $releases_for_mixed_clusters; do
     build_release "$release"
-    rm -rf "$released_tree/tests/Hosts/SessionApp"
-    cp -r tests/Hosts/SessionApp "$released_tree/tests/Hosts/"
-    dotnet build "$released_tree/tests/Hosts/SessionApp" -c Release -v q -nologo -p:RunAnalyzers=false
+    build_released_host SessionApp
     trial full --program "$app" --from "$released_tree/$app" --out "artifacts/release-check/full-upgrade-$release"
   done
 }

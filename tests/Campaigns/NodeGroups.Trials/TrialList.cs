@@ -21,6 +21,7 @@ internal static class TrialList
         OrphanCommand.Command,
         TogetherCommand.Command,
         OverloadCommand.Command,
+        RatesCommand.Command,
         UpgradeCommand.Command,
         RotateCommand.Command,
         RecipesCommand.Command,
