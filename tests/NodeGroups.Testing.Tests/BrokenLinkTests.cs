@@ -18,7 +18,9 @@ public sealed class BrokenLinkTests
             (IGroup orders, IEnumerable<LossReport> reports) = await StartAsync(cluster);
             Action<TestHost, TestHost> cut = oneWay ? cluster.CutOneWay : cluster.Cut;
             cut(cluster.Hosts[0], cluster.Hosts[1]);
-            for (int i = 0; i < 10; i++)
+
+            // Fewer than a step. The publisher would keep a step for a member that it still hears, which then loses nothing.
+            for (int i = 0; i < 5; i++)
             {
                 await orders.GossipAsync(s_news, i);
             }
@@ -32,7 +34,7 @@ public sealed class BrokenLinkTests
             await cluster.DelayAsync(Seconds(15));
             cluster.Heal();
             await cluster.DelayAsync(Seconds(20));
-            Assert.That(reports.Sum(report => report.Lost), Is.EqualTo(10));
+            Assert.That(reports.Sum(report => report.Lost), Is.EqualTo(5));
             Assert.That(reports.Count(report => report.MayHaveLostMore), Is.EqualTo(2), "and once at the end");
         });
 
