@@ -18,13 +18,17 @@ internal static class NarrowingCommand
     private static readonly Option<int> s_nodes =
         Declare.Number("--nodes", "The number of nodes. The smaller half of them is at the other site.", 5, 3, 16);
 
-    private static readonly Option<int> s_megabits = Declare.Number("--megabits", "The link before it narrows to 1 Mbit/s.", 100, 1, 1000);
-    private static readonly Option<double> s_seconds = Declare.Positive("--seconds", "How long the stream continues after that.", 30, 120);
+    private static readonly Option<int> s_megabits =
+        Declare.Number("--megabits", "The link before it narrows to 1 Mbit/s.", 100, 1, 1000);
+
+    private static readonly Option<double> s_seconds =
+        Declare.Positive("--seconds", "How long the stream continues after that.", 30, 120);
 
     public static Command Create()
     {
         Command command = new(
-            "narrowing", "Narrows the link between two sites during a stream, and fails if a message is lost. Needs Linux, root and iproute2.")
+            "narrowing",
+            "Narrows the link between two sites during a stream, and fails if a message is lost. Needs Linux, root and iproute2.")
         {
             s_nodes, s_megabits, s_seconds,
         };
@@ -44,8 +48,9 @@ internal static class NarrowingCommand
             party => CarryAsync(party, network, series, cancellationToken),
             cancellationToken);
         Console.WriteLine(
-            $"All {stream.Count:N0} messages have arrived in order, the last {(stream.Time - series.Time).TotalSeconds:N1} s after the end "
-            + $"of the stream. The longest GossipAsync took {stream.LongestWait.TotalSeconds:N1} s.");
+            $"All {stream.Count:N0} messages have arrived in order, "
+            + $"the last {(stream.Time - series.Time).TotalSeconds:N1} s after the end of the stream. "
+            + $"The longest GossipAsync took {stream.LongestWait.TotalSeconds:N1} s.");
         return 0;
     }
 

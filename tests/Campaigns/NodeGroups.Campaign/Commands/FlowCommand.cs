@@ -48,11 +48,9 @@ internal static class FlowCommand
 
     private static int[] FindCasesStartingWith(string start)
     {
-        int[] places =
-            [.. FlowCase.All.Index().Where(one => one.Item.Name.StartsWith(start, StringComparison.Ordinal)).Select(static one => one.Index)];
-        return places.Length > 0
-            ? places
-            : throw new UsageException($"--cases: '{start}' starts none of {string.Join(", ", FlowCase.All.Select(static one => one.Name))}.");
+        string[] names = [.. FlowCase.All.Select(static one => one.Name)];
+        int[] places = [.. Enumerable.Range(0, names.Length).Where(place => names[place].StartsWith(start, StringComparison.Ordinal))];
+        return places.Length > 0 ? places : throw new UsageException($"--cases: '{start}' starts none of {string.Join(", ", names)}.");
     }
 
     private static async Task<int> RunAsync(int[] places, int round, int processes)
