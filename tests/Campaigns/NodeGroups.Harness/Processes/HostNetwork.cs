@@ -28,6 +28,8 @@ public sealed class HostNetwork : IDisposable
     /// <summary>The first host of the second site; above all hosts if there is none.</summary>
     private readonly int _firstFarHost;
 
+    private int _queues;
+
     private HostNetwork(int firstFarHost) => _firstFarHost = firstFarHost;
 
     private string Router => _prefix + "router";
@@ -178,9 +180,10 @@ public sealed class HostNetwork : IDisposable
         }
     }
 
-    private static void Limit(string name, string device, long bytesPerSecond) => Run(
+    /// <remarks>A new handle drops the former queue. At a hundredth of its rate, that would block the link for ten seconds.</remarks>
+    private void Limit(string name, string device, long bytesPerSecond) => Run(
     [
-        "netns", "exec", name, "tc", "qdisc", "replace", "dev", device, "root", "tbf",
+        "netns", "exec", name, "tc", "qdisc", "replace", "dev", device, "root", "handle", $"{++_queues}:", "tbf",
         "rate", $"{bytesPerSecond}bps", "burst", $"{Math.Max(8192, bytesPerSecond / 1000)}", "latency", "100ms",
     ]);
 
