@@ -112,12 +112,15 @@ internal sealed class RumorScenarioTests() : ScenarioFixture(helpers: 4)
         await Cluster.WaitUntilAllSeeAllAsync();
         await using ISubscription<string> news = small.All.Subscribe(Scenario.News);
         RumorId first = await N[0].All.GossipAsync(Scenario.News, "first", Token);
+        await Scenario.ReadAsync(news, 1, Token);
+
+        // One at a time: this node has room for only 16 behind a gap, and the publisher does not know that.
         for (int i = 0; i < 100; i++)
         {
             await N[0].All.GossipAsync(Scenario.News, "later", Token);
+            await Scenario.ReadAsync(news, 1, Token);
         }
 
-        await Scenario.ReadAsync(news, 101, Token);
         long redundant = small.GetStatus().Totals.RumorsRedundant;
         using RawClient stranger = await RawClient.IntroduceAsync(small, Token);
         byte[] payload = "\"first\""u8.ToArray();
