@@ -23,7 +23,9 @@ internal sealed class PayloadWindow(RecentPeers heard)
     private readonly Backlog _ofSeveral = new(members: 2);
     private readonly Backlog _ofAny = new(members: 1);
     private readonly RecentPeers _pulling = new(Transfer.OwnNeededFor);
-    private readonly RecentPeers _confirming = new(MemberReceipts.LongestWait);
+
+    /// <summary>The members that have confirmed a payload in the time for which a publisher awaits one that it hears.</summary>
+    private readonly RecentPeers _confirming = new(TimeSpan.FromSeconds(30));
 
     /// <summary>How many payloads any member lacked when the latest was published.</summary>
     private int _lagAtLatest;
