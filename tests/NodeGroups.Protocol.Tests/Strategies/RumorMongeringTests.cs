@@ -37,4 +37,21 @@ public sealed class RumorMongeringTests
         Assert.That(coverage, Is.EqualTo(1 - Math.Exp(-sends)).Within(0.03), "s = e^(-m), whatever the variant");
         Assert.That(swarm.Nodes.Sum(n => n.Counters.PayloadsRepaired), Is.Zero);
     }
+
+    [Test]
+    public void Stream_whose_feedback_takes_many_rounds_should_not_send_a_copy_in_each()
+    {
+        GossipSwarm swarm = new(
+            20, GossipStrategies.RumorMongering(), loss: 0, seed: 1, minimumLatency: 100, maximumLatency: 110, NoEarlyRepair);
+        for (int i = 1; i <= 100; i++)
+        {
+            swarm.Publish(0);
+            swarm.RunUntil(i * 0.05);
+        }
+
+        swarm.RunUntil(10);
+
+        // A round trip has ten rounds, which would add as many copies to the usual four.
+        Assert.That(swarm.Totals.Payloads / (double)swarm.Totals.Deliveries, Is.LessThan(9));
+    }
 }

@@ -9,7 +9,8 @@ public sealed record RumorMongeringOptions
     /// <value>1 by default.</value>
     public Fanout Fanout { get; init; } = Fanout.Constant(1);
 
-    /// <summary>Gets the time between the rounds of a node. With feedback, it should exceed a round trip.</summary>
+    /// <summary>Gets the time between the rounds of a node. With feedback, it should exceed a round trip. It grows
+    /// while feedback comes later than that.</summary>
     /// <value>20 milliseconds by default.</value>
     public TimeSpan RoundInterval { get; init; } = TimeSpan.FromMilliseconds(20);
 

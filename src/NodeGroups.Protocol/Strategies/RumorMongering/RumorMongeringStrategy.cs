@@ -1,3 +1,5 @@
+using NodeGroups.Protocol;
+
 namespace NodeGroups.Gossip;
 
 /// <summary>
@@ -8,17 +10,20 @@ namespace NodeGroups.Gossip;
 /// With feedback and without a coin, K consecutive useless contacts end it; a contact without feedback until the next
 /// round counts as useful. A node sends a rumor at once when it is new, and in at most 64 rounds. State of a rumor: bit
 /// 0, it is hot; bit 1, feedback arrived since the last round; from bit 8 the contacts counted, from bit 32 the rounds.
+/// Once feedback has ended it: bit 2, and from bit 8 the millisecond of that.
 /// </remarks>
 internal sealed class RumorMongeringStrategy(RumorMongeringOptions options) : IGossipStrategy
 {
     private const int RoundLimit = 64;
     private const ulong HotBit = 1;
     private const ulong FeedbackBit = 2;
+    private const ulong EndedBit = 4;
     private const ulong OneContact = 1UL << 8;
     private const ulong ContactMask = 0xFFFFFFUL << 8;
     private const ulong OneRound = 1UL << 32;
     private readonly HotRumorList _hot = new();
     private readonly DrawnPeers _peers = new();
+    private FeedbackLag _lag;
 
     public void OnRumor(in RumorHeader rumor, IGossipContext context)
     {
@@ -31,7 +36,7 @@ internal sealed class RumorMongeringStrategy(RumorMongeringOptions options) : IG
         if (Send(rumor.Id, context))
         {
             _hot.Add(rumor.Id);
-            context.ScheduleRound(options.RoundInterval);
+            ScheduleRound(context);
         }
     }
 
@@ -48,12 +53,7 @@ internal sealed class RumorMongeringStrategy(RumorMongeringOptions options) : IG
         }
         else if (message.Kind == GossipMessageKind.Feedback)
         {
-            ref ulong state = ref context.StateOf(message.Rumor);
-            if ((state & HotBit) != 0)
-            {
-                state |= FeedbackBit;
-                CountContact(ref state, context);
-            }
+            OnFeedback(ref context.StateOf(message.Rumor), context);
         }
     }
 
@@ -69,9 +69,31 @@ internal sealed class RumorMongeringStrategy(RumorMongeringOptions options) : IG
 
         if (_hot.EndPass())
         {
-            context.ScheduleRound(options.RoundInterval);
+            ScheduleRound(context);
         }
     }
+
+    private void ScheduleRound(IGossipContext context) =>
+        context.ScheduleRound(TimeSpan.Max(options.RoundInterval, _lag.FindAt(context.Now)));
+
+    private void OnFeedback(ref ulong state, IGossipContext context)
+    {
+        if ((state & HotBit) != 0)
+        {
+            state |= FeedbackBit;
+            CountContact(ref state, context);
+            if ((state & HotBit) == 0)
+            {
+                state = EndedBit | (ReadMilliseconds(context) * OneContact);
+            }
+        }
+        else if ((state & EndedBit) != 0)
+        {
+            _lag.Record(TimeSpan.FromMilliseconds(ReadMilliseconds(context) - (state / OneContact)), context.Now);
+        }
+    }
+
+    private static ulong ReadMilliseconds(IGossipContext context) => (ulong)(context.Now - MonotonicTime.Zero).TotalMilliseconds;
 
     private bool Send(in RumorId rumor, IGossipContext context)
     {
