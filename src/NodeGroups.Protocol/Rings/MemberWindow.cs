@@ -43,6 +43,9 @@ internal sealed class MemberWindow
     /// <summary>Gets the time that a rumor may spend in queues: far less than a probe has for its answer.</summary>
     public static TimeSpan QueueDelay { get; } = TimeSpan.FromMilliseconds(200);
 
+    /// <summary>Gets the time after which even a member that is heard counts as silent, if it confirms nothing.</summary>
+    public static TimeSpan LongestWait { get; } = TimeSpan.FromSeconds(30);
+
     /// <summary>Gets or sets the number of groups that use this window.</summary>
     public int Groups { get; set; }
 

@@ -25,7 +25,7 @@ internal sealed class PayloadWindow(RecentPeers heard)
     private readonly RecentPeers _pulling = new(Transfer.OwnNeededFor);
 
     /// <summary>The members that have confirmed a payload in the time for which a publisher awaits one that it hears.</summary>
-    private readonly RecentPeers _confirming = new(TimeSpan.FromSeconds(30));
+    private readonly RecentPeers _confirming = new(MemberWindow.LongestWait);
 
     /// <summary>How many payloads any member lacked when the latest was published.</summary>
     private int _lagAtLatest;
