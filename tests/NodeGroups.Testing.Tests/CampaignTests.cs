@@ -74,7 +74,7 @@ internal sealed class CampaignTests
     [TestCase(2, 18, 24, 47, Category = SoakAttribute.Categories)]
     [TestCase(85, 100, 185, 205, Category = SoakAttribute.Categories)]
     [TestCase(242, 286, 345, Category = SoakAttribute.Categories)]
-    [TestCase(240, 535, 664, 1186, Category = SoakAttribute.Categories)]
+    [TestCase(240, 535, 664, 1186, 11350, Category = SoakAttribute.Categories)]
     [Category("Slow")]
     public Task Full_links_should_lose_nothing(params int[] seeds) =>
         TestCluster.RunManyAsync(seeds, FaultPlan.Dense(minutes: 1), FullLinkScenario.RunAsync);

@@ -34,7 +34,6 @@ internal sealed class MemberWindow
     private Allowance _alone;
     private long _confirmed;
     private long _largestStep;
-    private TimeSpan _roundTrip;
     private MonotonicTime? _returnedAt;
 
     /// <summary>A step that had hardly anything before it, and so shows the round trip.</summary>
@@ -61,8 +60,11 @@ internal sealed class MemberWindow
     /// such a link, TCP can lose so many packets that it stands still for seconds.</summary>
     public bool IsCongested { get; set; }
 
+    /// <summary>Gets the time of a step that had hardly anything before it.</summary>
+    public TimeSpan RoundTrip { get; private set; }
+
     /// <summary>Gets the time that a receipt may take.</summary>
-    public TimeSpan Horizon => QueueDelay + _roundTrip;
+    public TimeSpan Horizon => QueueDelay + RoundTrip;
 
     /// <summary>Gets what the member owes beyond the longest lag, as a part of the grace that a single one has.</summary>
     public double UsedGrace => (Owed - _alone.Bytes) / GraceBytes;
@@ -120,7 +122,7 @@ internal sealed class MemberWindow
         _confirmed += bytes;
         if (_timedStep is { } step && _confirmed >= step.End)
         {
-            _roundTrip = TimeSpan.Min(TimeSpan.Max(now - step.RequestedAt, RoundTripMemory * _roundTrip), s_longestRoundTrip);
+            RoundTrip = TimeSpan.Min(TimeSpan.Max(now - step.RequestedAt, RoundTripMemory * RoundTrip), s_longestRoundTrip);
             _timedStep = null;
         }
 
