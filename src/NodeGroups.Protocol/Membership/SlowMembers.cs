@@ -4,8 +4,8 @@ namespace NodeGroups.Protocol.Membership;
 
 /// <summary>Judges which members still answer, but late. Whoever has a choice takes them last.</summary>
 /// <remarks>
-/// <para>A member is slow if it says so, or if several of its recent probes took much longer than its best one, while
-/// those of the others did not. So a distant member is not slow, and neither is one whose handlers take long.</para>
+/// <para>A member is slow if it says so, or if several of its recent probes took much longer than its best one of the last
+/// minutes, while those of the others did not. So a distant member is not slow, and neither is one whose handlers take long.</para>
 /// <para>This is a local opinion and only a preference: no guarantee may depend on it.</para>
 /// </remarks>
 internal sealed class SlowMembers(MembershipState state)
@@ -19,6 +19,10 @@ internal sealed class SlowMembers(MembershipState state)
     private const int ProbationIntervals = 15;
 
     private static readonly TimeSpan s_margin = TimeSpan.FromMilliseconds(40);
+
+    /// <summary>A delay that no probe has undercut in a whole period is distance, as on a backup line. A member whose process
+    /// is the cause reports that itself.</summary>
+    private static readonly TimeSpan s_period = TimeSpan.FromMinutes(2);
 
     private readonly Dictionary<NodeId, History> _histories = [];
 
@@ -37,7 +41,7 @@ internal sealed class SlowMembers(MembershipState state)
     /// <summary>Returns whether a member is slow. Any thread may call it.</summary>
     public bool Contains(NodeId member) => Array.IndexOf(Current, member) >= 0;
 
-    /// <summary>Returns the shortest round trip to a member; null if it has answered no probe.</summary>
+    /// <summary>Returns the shortest recent round trip to a member; null if it has answered no probe.</summary>
     public TimeSpan? FindBest(NodeId member) => _histories.GetValueOrDefault(member)?.Best;
 
     /// <summary>Records the end of a probe.</summary>
@@ -94,9 +98,9 @@ internal sealed class SlowMembers(MembershipState state)
     private void Record(NodeId member, TimeSpan? roundTrip)
     {
         History history = HistoryOf(member);
-        if (roundTrip is { } time && (history.Best is null || time < history.Best))
+        if (roundTrip is { } time)
         {
-            history.Best = time;
+            history.OnAnswered(time, state.Now);
         }
 
         // A missed answer would have taken at least as long as its probe has lasted.
@@ -163,8 +167,11 @@ internal sealed class SlowMembers(MembershipState state)
 
     private sealed class History
     {
-        /// <summary>The shortest round trip; null before the first.</summary>
-        public TimeSpan? Best { get; set; }
+        private TimeSpan _bestOfPeriod;
+        private MonotonicTime _periodEnd;
+
+        /// <summary>The shortest round trip of this period and the one before; null before the first.</summary>
+        public TimeSpan? Best { get; private set; }
 
         /// <summary>By how much recent round trips have exceeded the best. Each prompt one halves it.</summary>
         public TimeSpan Excess { get; set; }
@@ -173,5 +180,18 @@ internal sealed class SlowMembers(MembershipState state)
         public byte Late { get; set; }
 
         public MonotonicTime SlowUntil { get; set; }
+
+        public void OnAnswered(TimeSpan roundTrip, MonotonicTime now)
+        {
+            if (now >= _periodEnd)
+            {
+                Best = Best is null ? roundTrip : _bestOfPeriod;
+                _bestOfPeriod = roundTrip;
+                _periodEnd = now + s_period;
+            }
+
+            _bestOfPeriod = TimeSpan.Min(_bestOfPeriod, roundTrip);
+            Best = TimeSpan.Min(Best ?? roundTrip, roundTrip);
+        }
     }
 }
