@@ -18,6 +18,8 @@ internal sealed class GroupTable(NodeId self, GroupGossipOptions allOptions)
     private Member[] _present = [];
     private ulong _retiredVersion;
 
+    public int Count => _entries.Count;
+
     /// <summary>Gets a view, or null.</summary>
     public GroupView? Find(GroupName group) => _entries.TryGetValue(group.Value, out Entry? entry) ? entry.View : null;
 
@@ -91,7 +93,9 @@ internal sealed class GroupTable(NodeId self, GroupGossipOptions allOptions)
     public GroupGossipOptions OptionsOf(GroupName group) => _entries[group.Value].Options;
 
     /// <summary>Builds every view, and returns the changes in the order of names.</summary>
-    public List<GroupViewChange> Rebuild(MemberTable table)
+    /// <param name="table">The members.</param>
+    /// <param name="renewsRecords">Whether a group changes for a mere newer version of a member's record. The built-in ones do.</param>
+    public List<GroupViewChange> Rebuild(MemberTable table, bool renewsRecords = true)
     {
         UpdateLiveMembers(table.Present);
         List<GroupViewChange> changes = [];
@@ -102,7 +106,8 @@ internal sealed class GroupTable(NodeId self, GroupGossipOptions allOptions)
                 : group == GroupName.Local ? table.Find(self) is { IsPresent: true } own ? [own] : []
                 : entry.Defined is not null ? Resolve(entry.Defined, table)
                 : entry.Live;
-            if (Compare(group, entry, members, table) is { } change)
+            bool mayWait = !renewsRecords && !group.IsReserved && entry is { IsViewDue: false, View: { } view } && ShowsSame(view, members);
+            if (!mayWait && Compare(group, entry, members, table) is { } change)
             {
                 entry.View = change.Current;
                 changes.Add(change);
@@ -131,8 +136,22 @@ internal sealed class GroupTable(NodeId self, GroupGossipOptions allOptions)
 
     private static bool IsSame(Member left, Member right) =>
         (left.Id.IsNone && right.Id.IsNone && left.Address == right.Address)
-        || (left.Id == right.Id && left.Incarnation == right.Incarnation && left.Status == right.Status
-            && left.Name == right.Name && left.Address == right.Address && left.Tags == right.Tags);
+        || (left.Incarnation == right.Incarnation && LooksSame(left, right));
+
+    private static bool LooksSame(Member left, Member right) => left.Id == right.Id && left.Status == right.Status
+        && left.Name == right.Name && left.Address == right.Address && left.Tags == right.Tags;
+
+    private static bool ShowsSame(GroupView view, Member[] members)
+    {
+        ReadOnlySpan<Member> shown = view.AsSpan();
+        bool isSame = shown.Length == members.Length;
+        for (int i = 0; isSame && i < members.Length; i++)
+        {
+            isSame = ReferenceEquals(shown[i], members[i]) || LooksSame(shown[i], members[i]);
+        }
+
+        return isSame;
+    }
 
     /// <summary>Applies what has changed in the cluster to the live groups that it concerns.</summary>
     private void UpdateLiveMembers(Member[] present)

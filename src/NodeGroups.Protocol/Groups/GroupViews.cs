@@ -5,7 +5,8 @@ namespace NodeGroups.Protocol;
 
 /// <summary>Changes this node's groups on command, and their views as members come and go.</summary>
 /// <remarks>Views of many members are built at most once in 5 ms, and in 50 µs for each member, so that a storm of
-/// joins or tags costs few of them.</remarks>
+/// joins or tags costs few of them. A member's record is in the view of each of its groups. So among many groups, views
+/// that have only a newer record wait in the same way, and joining them does not rebuild each view each time.</remarks>
 internal sealed class GroupViews(
     MachineSettings settings,
     MembershipEngine membership,
@@ -16,13 +17,19 @@ internal sealed class GroupViews(
     private const int PromptLimit = 32;
     private static readonly TimeSpan s_interval = TimeSpan.FromMilliseconds(5);
     private static readonly TimeSpan s_intervalPerMember = TimeSpan.FromMicroseconds(50);
+    private static readonly TimeSpan s_intervalPerGroup = TimeSpan.FromMicroseconds(200);
     private readonly GroupTable _groups = new(settings.Id, settings.AllOptions);
     private long _seenChanges = -1;
     private MonotonicTime _next;
     private bool _hasChanged;
 
+    /// <summary>When views may next take newer records.</summary>
+    private MonotonicTime _nextRenewal;
+    private bool _isRenewalDue;
+
     /// <summary>Gets when <see cref="Update"/> is due.</summary>
-    public MonotonicTime Next => _seenChanges == membership.Table.Changes ? MonotonicTime.Never : _next;
+    public MonotonicTime Next => MonotonicTime.Min(
+        _seenChanges == membership.Table.Changes ? MonotonicTime.Never : _next, _isRenewalDue ? _nextRenewal : MonotonicTime.Never);
 
     /// <summary>Gets a view, or null if this node does not know the group.</summary>
     public GroupView? Find(GroupName group) => _groups.Find(group);
@@ -78,6 +85,7 @@ internal sealed class GroupViews(
     /// <param name="now">The time.</param>
     public void Update(bool isAwaited, MonotonicTime now)
     {
+        _hasChanged |= _isRenewalDue && now >= _nextRenewal;
         bool isPrompt = isAwaited || _hasChanged || membership.Table.PresentCount <= PromptLimit;
         if ((_seenChanges == membership.Table.Changes && !_hasChanged) || (!isPrompt && now < _next))
         {
@@ -87,7 +95,9 @@ internal sealed class GroupViews(
         _next = now + TimeSpan.Max(s_interval, s_intervalPerMember * membership.Table.PresentCount);
         _seenChanges = membership.Table.Changes;
         _hasChanged = false;
-        foreach (GroupViewChange change in _groups.Rebuild(membership.Table))
+        _isRenewalDue = _groups.Count > PromptLimit && now < _nextRenewal;
+        _nextRenewal = _isRenewalDue ? _nextRenewal : now + (s_intervalPerGroup * _groups.Count);
+        foreach (GroupViewChange change in _groups.Rebuild(membership.Table, renewsRecords: !_isRenewalDue))
         {
             if (_groups.TakesPart(change.Group))
             {
