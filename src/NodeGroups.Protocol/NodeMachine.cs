@@ -196,11 +196,15 @@ public sealed class NodeMachine
     /// <exception cref="InvalidOperationException">The machine has not started, or an effect called back.</exception>
     public RumorId? TryPublish(
         GroupName group, RumorKind kind, string topic, ReadOnlyMemory<byte> payload,
-        MonotonicTime now, IEffects effects)
+        MonotonicTime now, IEffects effects) => TryPublishInTrace(group, kind, topic, payload, trace: null, now, effects);
+
+    /// <summary>Does the same as <see cref="TryPublish"/> for a rumor that may have a W3C trace context.</summary>
+    internal RumorId? TryPublishInTrace(
+        GroupName group, RumorKind kind, string topic, ReadOnlyMemory<byte> payload, string? trace, MonotonicTime now, IEffects effects)
     {
         using MachineEffects.Input input = Open(effects);
         Enter(now);
-        RumorId? id = _left ? null : _gossip.TryPublish(group, kind, topic, payload, now);
+        RumorId? id = _left ? null : _gossip.TryPublish(group, kind, topic, payload, now, trace);
         _nextBesidesCalls = _left ? _nextBesidesCalls : MonotonicTime.Min(_nextBesidesCalls, _gossip.NextDeadline);
         SettleBriefly(now);
         return id;

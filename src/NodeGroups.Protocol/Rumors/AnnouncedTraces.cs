@@ -13,7 +13,7 @@ internal sealed class AnnouncedTraces(RumorStore store)
 
     public void Add(RumorTrace trace)
     {
-        if (!store.IsMissing(trace.Origin, trace.Sequence))
+        if (!store.IsMissing(trace.Origin, trace.Last))
         {
             return;
         }
@@ -29,7 +29,7 @@ internal sealed class AnnouncedTraces(RumorStore store)
     /// <summary>Takes the trace of the first of some rumors.</summary>
     /// <param name="origin">Their origin.</param>
     /// <param name="first">The number of the first one.</param>
-    /// <param name="count">Their number. It is lowered to those that are alike: one with a trace, or several without.</param>
+    /// <param name="count">Their number. It is lowered to those that are alike: with one trace, or without any.</param>
     /// <returns>The trace context; null for none.</returns>
     public string? Take(NodeId origin, ulong first, ref int count)
     {
@@ -37,17 +37,16 @@ internal sealed class AnnouncedTraces(RumorStore store)
         for (int i = _traces.Count - 1; i >= 0; i--)
         {
             RumorTrace trace = _traces[i];
-            if (trace.Origin == origin && trace.Sequence == first)
+            if (trace.Origin == origin && trace.Sequence <= first && first <= trace.Last)
             {
                 found = trace.TraceParent;
-                count = 1;
-                _traces.RemoveAt(i);
+                count = Math.Min(count, (int)(trace.Last - first) + 1);
             }
             else if (trace.Origin == origin && trace.Sequence > first && trace.Sequence - first < (ulong)count)
             {
                 count = (int)(trace.Sequence - first);
             }
-            else if (!store.IsMissing(trace.Origin, trace.Sequence))
+            else if (!store.IsMissing(trace.Origin, trace.Last))
             {
                 _traces.RemoveAt(i);
             }

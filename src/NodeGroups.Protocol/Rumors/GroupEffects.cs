@@ -64,7 +64,7 @@ internal sealed class GroupEffects(
     public void SendToAll(in RunPart rumors, MonotonicTime now)
     {
         GossipMembers members = peers.Members;
-        if (members.DoAllKnowStreams() && !IsOld(rumors, now) && rumors.Run.TraceParent is null && outbox.Takes(rumors))
+        if (members.DoAllKnowStreams() && !IsOld(rumors, now) && outbox.Takes(rumors))
         {
             counters.PayloadsSent += rumors.Count * members.PeerCount;
             rumors.Run.IsSent = true;
@@ -191,11 +191,6 @@ internal sealed class GroupEffects(
         counters.PayloadsSent += rumors.Count;
         counters.PayloadsRepaired += isRepair ? rumors.Count : 0;
         rumors.Run.IsSent = true;
-        if (rumors.Run.TraceParent is { } trace)
-        {
-            SendAhead(member, new RumorTrace(peers.Group, rumors.Run.Origin.Origin, rumors.Sequence, trace));
-        }
-
         if (!TryGather(member, rumors))
         {
             for (int i = 0; i < rumors.Count; i++)
@@ -222,16 +217,27 @@ internal sealed class GroupEffects(
         return peer.KnowsStreams;
     }
 
+    private void SendTrace(int member, in RunPart rumor)
+    {
+        if (rumor.Run.TraceParent is { } trace)
+        {
+            SendAhead(member, new RumorTrace(peers.Group, rumor.Run.Origin.Origin, rumor.Sequence, trace));
+        }
+    }
+
     private void SendAlone(int member, in RunPart rumor, MonotonicTime now)
     {
         if (!outbox.Takes(rumor))
         {
+            SendTrace(member, rumor);
+
             // The chunks of a large payload do not pass the outbox, and must not overtake its description.
             outbox.Flush();
             effects.Send(peers.Members[member], ToMessage(rumor, now));
         }
         else if (!TryGather(member, rumor))
         {
+            SendTrace(member, rumor);
             outbox.Send(peers.Members[member], ToMessage(rumor, now));
             if (peers.IsMember && (_span.Payloads >= StreamPayloads || peers.Members.StreamOf(member).Queries == 0))
             {

@@ -17,6 +17,7 @@ internal sealed class Outbox(int limit, IEffects effects)
 
     /// <summary>The first rumor of the series that was copied last.</summary>
     private RumorMessage? _first;
+    private string? _trace;
 
     /// <summary>The rumors that were copied last.</summary>
     private (OriginLog? Origin, ulong Sequence, int Count) _latest;
@@ -94,6 +95,7 @@ internal sealed class Outbox(int limit, IEffects effects)
             To = to,
             All = all,
             Message = _first!,
+            Trace = _trace,
             Sequence = rumors.Sequence,
             Count = rumors.Count,
             Start = _latestStart,
@@ -111,6 +113,11 @@ internal sealed class Outbox(int limit, IEffects effects)
                 if (entry.Count > 0 && (entry.Start, entry.End) != (run.Start, run.End))
                 {
                     run = (entry.Start, entry.End, ToMessage(entry));
+                }
+
+                if (entry is { Trace: { } trace, Message: RumorMessage first })
+                {
+                    Send(entry, new RumorTrace(first.Group, first.Origin, entry.Sequence, trace) { Count = entry.Count });
                 }
 
                 Send(entry, entry.Count > 0 ? run.Message! : entry.Message);
@@ -164,6 +171,7 @@ internal sealed class Outbox(int limit, IEffects effects)
         if (!Continues(rumors.Run, rumors.Sequence))
         {
             _first = rumors.CreateOutgoing(group, payload: default);
+            _trace = rumors.Run.TraceParent;
         }
 
         rumors.CopyTo(_bytes.AsSpan(_end));
@@ -178,7 +186,7 @@ internal sealed class Outbox(int limit, IEffects effects)
     private bool Continues(StoredRun run, ulong sequence) =>
         run.Origin == _latest.Origin && sequence == _latest.Sequence + (ulong)_latest.Count
         && run.Hops + 1 == _first!.Hops && run.Route == _first.Route && run.Kind == _first.Kind
-        && run.Topic == _first.Topic;
+        && run.Topic == _first.Topic && run.TraceParent == _trace;
 
     private GossipEnvelope ToMessage(in Entry entry)
     {
@@ -199,6 +207,7 @@ internal sealed class Outbox(int limit, IEffects effects)
         /// <summary>The receivers, if all other members are.</summary>
         public GossipMembers? All;
         public GossipEnvelope Message;
+        public string? Trace;
         public ulong Sequence;
         public int Count;
         public int Start;

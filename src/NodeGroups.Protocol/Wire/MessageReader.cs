@@ -6,7 +6,7 @@ internal static class MessageReader
     /// <summary>Returns whether this build knows a message number.</summary>
     public static bool IsKnown(MessageTag tag) => tag is (>= MessageTag.Ping and <= MessageTag.JoinQueued)
         or (>= MessageTag.Rumor and <= MessageTag.RumorRun)
-        or (>= MessageTag.GossipChunk and <= MessageTag.CallCancel);
+        or (>= MessageTag.GossipChunk and <= MessageTag.RunTrace);
 
     /// <summary>Returns whether messages with a number travel in the membership lane.</summary>
     public static bool IsMembership(MessageTag tag) => tag <= MessageTag.JoinQueued;
@@ -27,6 +27,8 @@ internal static class MessageReader
         MessageTag.GossipPull => ReadPull(ref reader),
         MessageTag.GossipAges => ReadAges(ref reader),
         MessageTag.RumorTrace => ReadTrace(ref reader),
+        MessageTag.RunTrace => ReadTrace(ref reader) is { Sequence: <= long.MaxValue } trace
+            && reader.TryReadVarint(ProtocolLimits.RumorsPerRun, out ulong count) && count > 1 ? trace with { Count = (int)count } : null,
         MessageTag.GossipChunk or MessageTag.GossipChunkPull or MessageTag.GossipChunkDigest =>
             ChunkMessageFormat.Read(ref reader, tag),
         MessageTag.RumorRun or MessageTag.ReceiptRequest or MessageTag.Receipt =>

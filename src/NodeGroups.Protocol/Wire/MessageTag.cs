@@ -31,4 +31,5 @@ internal enum MessageTag : byte
     CallRequest = 32,
     CallReply = 33,
     CallCancel = 34,
+    RunTrace = 35,
 }

@@ -15,7 +15,7 @@ internal static class MessageWriter
         GossipControl m => 64L + m.Group.Value.Length,
         GossipPull m => 48L + m.Group.Value.Length + ((long)WireLimits.VarintBytes * m.Sequences.Count),
         GossipAges m => 48L + m.Group.Value.Length + (2L * WireLimits.VarintBytes * m.Ages.Count),
-        RumorTrace m => 48L + m.Group.Value.Length + m.TraceParent.Length,
+        RumorTrace m => 56L + m.Group.Value.Length + m.TraceParent.Length,
         GossipDigest m => Bound(m),
         FloorsRequest m => 16L + m.Group.Value.Length,
         Floors m => Bound(AsDigest(m)) + WireLimits.VarintBytes,
@@ -111,7 +111,14 @@ internal static class MessageWriter
                 writer.WriteId(m.Origin);
                 writer.WriteVarint(m.Sequence);
                 writer.WriteAscii(m.TraceParent);
-                return MessageTag.RumorTrace;
+                if (m.Count == 1)
+                {
+                    return MessageTag.RumorTrace;
+                }
+
+                WireLimits.Require(m.Count is > 1 and <= ProtocolLimits.RumorsPerRun);
+                writer.WriteVarint((ulong)m.Count);
+                return MessageTag.RunTrace;
             case GossipChunk or GossipChunkPull or GossipChunkDigest:
                 return ChunkMessageFormat.Write(ref writer, message);
             case FloorsRequest:

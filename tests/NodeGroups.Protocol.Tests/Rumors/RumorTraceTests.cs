@@ -37,6 +37,17 @@ public sealed class RumorTraceTests
     }
 
     [Test]
+    public void Trace_of_several_rumors_should_reach_each_of_them_and_no_other()
+    {
+        GossipProbe probe = Start();
+        probe.Receive(1, new RumorTrace("g", GossipProbe.IdOf(1), 2, Trace) { Count = 2 });
+
+        probe.Receive(1, new RumorRun(GossipProbe.Rumor(1, 1) with { Payload = default }, 4, new byte[] { 1, 0, 6, 1, 0, 7, 1, 0, 8, 1, 0, 9 }));
+
+        Assert.That(probe.Delivered.Select(static rumor => rumor.TraceParent), Is.EqualTo([null, Trace, Trace, null]));
+    }
+
+    [Test]
     public void Traces_whose_rumors_never_come_should_be_bounded_and_cost_no_rumor()
     {
         GossipProbe probe = Start();

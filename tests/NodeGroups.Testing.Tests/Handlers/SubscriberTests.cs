@@ -244,25 +244,63 @@ internal sealed class SubscriberTests
             Assert.That(spans.Count(static span => span.DisplayName == "process all" && span.ParentSpanId == default), Is.EqualTo(8));
         });
 
+    /// <summary>Below a parent that is not sampled, OpenTelemetry creates an activity only if that parent is remote.</summary>
     [Test]
-    public Task Trace_that_is_not_recorded_should_not_travel() => TestCluster.RunAsync(1, static async cluster =>
-    {
-        using ActivitySource web = new("web");
-        using ActivityListener listener = new()
+    public Task Request_that_is_not_sampled_should_cause_no_span_and_keep_its_trace([Values(1, 200)] int messages) =>
+        TestCluster.RunAsync(1, messages, static async (cluster, messages) =>
         {
-            ShouldListenTo = static _ => true,
-            Sample = static (ref ActivityCreationOptions<ActivityContext> _) => ActivitySamplingResult.PropagationData,
-        };
-        ActivitySource.AddActivityListener(listener);
-        INode publisher = (await cluster.StartAsync("publisher")).Node;
-        await using ISubscription<string> news = (await cluster.StartAsync("web")).Node.All.Subscribe(Desk.News);
+            List<Activity> recorded = [];
+            List<ActivityTraceId?> traces = [];
+            using ActivityListener listener = new()
+            {
+                ShouldListenTo = static _ => true,
+                Sample = static (ref ActivityCreationOptions<ActivityContext> options) => options.Parent switch
+                {
+                    { IsRemote: true } => ActivitySamplingResult.PropagationData,
+                    var parent when parent == default => ActivitySamplingResult.AllDataAndRecorded,
+                    _ => ActivitySamplingResult.None,
+                },
+                ActivityStopped = span => recorded.AddRange(span.Recorded ? [span] : []),
+            };
+            ActivitySource.AddActivityListener(listener);
+            TestHost publisher = await cluster.StartAsync("publisher");
+            await cluster.StartAsync("web", host => host.Services.AddNodeGroupsSubscriber(Desk.News, (INode _, Rumor<string> _, CancellationToken _) =>
+            {
+                traces.Add(Activity.Current?.TraceId);
+                return Task.CompletedTask;
+            }));
+            await publisher.Node.All.GossipAsync(Listener.Blobs, new byte[1]);
+            await cluster.DelayAsync(Seconds(5));
+            long before = publisher.BytesSent;
 
-        using (web.StartActivity("request"))
+            using Activity request = new Activity("request").SetParentId("00-0af7651916cd43dd8448eb211c80319c-b7ad6b7169203331-00").Start();
+            for (int i = 0; i < messages; i++)
+            {
+                await publisher.Node.All.GossipAsync(Desk.News, "");
+            }
+
+            await cluster.UntilAsync(() => traces.Count == messages, Seconds(1));
+            Assert.That(recorded, Is.Empty);
+            Assert.That(traces, Is.All.EqualTo(request.TraceId));
+            Assert.That(publisher.BytesSent - before, Is.LessThan(500 + (20 * messages)), "a run has one context");
+        });
+
+    [Test]
+    public Task Subscriber_that_hangs_should_be_named_once_after_a_minute() => TestCluster.RunAsync(1, static async cluster =>
+    {
+        TestHost web = await cluster.StartAsync("web", host => host.Services.AddNodeGroupsSubscriber(
+            Desk.News, (INode _, Rumor<string> news, CancellationToken _) => cluster.DelayAsync(Seconds(news.Value == "hangs" ? 600 : 55))));
+        foreach (string news in (string[])["slow", "slow", "hangs", "waits"])
         {
-            await publisher.All.GossipAsync(Desk.News, "");
+            await web.Node.All.GossipAsync(Desk.News, news);
         }
 
-        Assert.That((await news.FirstAsync()).TraceContext, Is.Default);
+        await cluster.DelayAsync(Seconds(169));
+        Assert.That(cluster.Transcript, Has.None.Contains("has not returned"));
+        await cluster.DelayAsync(Seconds(2));
+        Assert.That(cluster.Transcript, Has.One.Match("INode of topic news has not returned for a minute.*wait: 1"));
+        await cluster.DelayAsync(Seconds(300));
+        Assert.That(cluster.Transcript, Has.One.Contains("has not returned"));
     });
 
     private static IServiceCollection AddDesk(IHostApplicationBuilder host, Action<SubscriberOptions<Desk>>? configure = null) => Desk.AddTo(host)

@@ -37,7 +37,7 @@ internal sealed class StoredRun
     /// <summary>Gets the topic, or for an invocation the method.</summary>
     public string Topic { get; private set; } = string.Empty;
 
-    /// <summary>Gets the trace context of a single rumor's publication; null for none.</summary>
+    /// <summary>Gets the trace context of their publication; null for none.</summary>
     public string? TraceParent { get; private set; }
 
     /// <summary>Gets the block that holds the payloads; null if a payload has an array of its own.</summary>

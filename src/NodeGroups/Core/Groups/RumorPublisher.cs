@@ -17,18 +17,18 @@ internal sealed class RumorPublisher(NodeContext context)
     /// <param name="cancellationToken">Cancels waiting for room.</param>
     /// <returns>The rumor's id, once its first messages are on their way.</returns>
     public ValueTask<RumorId> PublishAsync(
-        GroupName group, RumorKind kind, string topic, byte[] payload, CancellationToken cancellationToken)
-    {
-        if (Traces.ArePublicationsTraced)
-        {
-            return PublishTracedAsync(group, kind, topic, payload, cancellationToken);
-        }
+        GroupName group, RumorKind kind, string topic, byte[] payload, CancellationToken cancellationToken) =>
+        Traces.ArePublicationsTraced
+            ? PublishTracedAsync(group, kind, topic, payload, cancellationToken)
+            : PublishAsync(group, kind, topic, payload, trace: null, cancellationToken);
 
-        NodeRuntime runtime = context.Runtime;
+    private ValueTask<RumorId> PublishAsync(
+        GroupName group, RumorKind kind, string topic, byte[] payload, string? trace, CancellationToken cancellationToken)
+    {
         if (cancellationToken.IsCancellationRequested || context.IsStopping
-            || runtime.TryPublish(group, kind, topic, payload) is not { } id)
+            || context.Runtime.TryPublish(group, kind, topic, payload, trace) is not { } id)
         {
-            return PublishOnceAsync(group, kind, topic, payload, trace: null, cancellationToken);
+            return PublishOnceAsync(group, kind, topic, payload, trace, cancellationToken);
         }
 
         return ThreadTurn.IsDue(ref _publications) ? TakeTurnAsync(id) : new ValueTask<RumorId>(id);
@@ -43,12 +43,15 @@ internal sealed class RumorPublisher(NodeContext context)
     private async ValueTask<RumorId> PublishTracedAsync(
         GroupName group, RumorKind kind, string topic, byte[] payload, CancellationToken cancellationToken)
     {
+        Activity? parent = Activity.Current;
         Activity? activity = Traces.StartPublication(group, kind, topic);
         try
         {
-            // A trace that is not recorded costs the message nothing.
-            string? trace = activity is { Recorded: true, IdFormat: ActivityIdFormat.W3C } ? activity.Id : null;
-            RumorId id = await PublishOnceAsync(group, kind, topic, payload, trace, cancellationToken).ConfigureAwait(false);
+            // Without a context, each subscriber would start a trace and sample it anew. The parent's is the same for all
+            // messages of a request, so these still travel as one run.
+            Activity? carried = activity is { Recorded: true } ? activity : parent;
+            string? trace = carried is { IdFormat: ActivityIdFormat.W3C } ? carried.Id : null;
+            RumorId id = await PublishAsync(group, kind, topic, payload, trace, cancellationToken).ConfigureAwait(false);
             Traces.End(activity, id);
             return id;
         }
