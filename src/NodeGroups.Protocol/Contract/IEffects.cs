@@ -57,6 +57,12 @@ public interface IEffects
     {
     }
 
+    /// <summary>Reports that rumors from before this node's time in a group may be gone, although they are younger than the
+    /// application.</summary>
+    internal void WarnOfHistory(GroupName group)
+    {
+    }
+
     /// <summary>Reports that a rumor was published, or refused.</summary>
     /// <param name="token">The <see cref="PublishRumor.Token"/> of the command.</param>
     /// <param name="rumor">The rumor's name. It has no origin if the publication was refused: because too many others

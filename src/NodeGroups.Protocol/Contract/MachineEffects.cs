@@ -59,6 +59,8 @@ internal sealed class MachineEffects(NodeCounters counters) : IEffects
 
     public void ReportLoss(RumorId first, long count) => _shell!.ReportLoss(first, count);
 
+    void IEffects.WarnOfHistory(GroupName group) => _shell!.WarnOfHistory(group);
+
     public void Published(long token, RumorId rumor) => _shell!.Published(token, rumor);
 
     public void TransferChanged(TransferProgress progress) => _shell!.TransferChanged(progress);

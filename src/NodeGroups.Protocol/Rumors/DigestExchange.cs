@@ -153,7 +153,7 @@ internal sealed class DigestExchange(GroupScope scope, MissingRumors missing, Gr
             if (_store.FindOrigin(entry.Origin) is null && entry.Floor <= long.MaxValue
                 && (entry.Oldest == 0 || IsFormer(entry)))
             {
-                _store.FormerFloors.Add(entry.Origin, TopOf(entry));
+                _store.AddFormer(entry.Origin, TopOf(entry));
             }
         }
     }
@@ -229,7 +229,7 @@ internal sealed class DigestExchange(GroupScope scope, MissingRumors missing, Gr
 
         if (_store.FormerFloors.Of(entry.Origin) == 0 && IsFormer(entry))
         {
-            _store.FormerFloors.Add(entry.Origin, TopOf(entry));
+            _store.AddFormer(entry.Origin, TopOf(entry));
         }
 
         return TopOf(entry) > _store.FormerFloors.Of(entry.Origin) ? _store.GetOrigin(entry.Origin, now) : null;

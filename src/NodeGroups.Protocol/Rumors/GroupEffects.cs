@@ -130,6 +130,9 @@ internal sealed class GroupEffects(
     public void WarnOfCut(string reason) =>
         effects.Notify(new ProtocolNotice(ProtocolNoticeKind.GroupCutOff, null, reason) { Group = peers.Group });
 
+    /// <inheritdoc cref="IEffects.WarnOfHistory"/>
+    public void WarnOfHistory() => effects.WarnOfHistory(peers.Group);
+
     /// <summary>Counts rumors received by repair.</summary>
     public void CountRepaired(int rumors)
     {

@@ -157,6 +157,10 @@ internal sealed class OriginOrder(GroupScope group, OriginLog log, WaitingRumors
         {
             group.Effects.Lose(description.Origin, new SequenceRange(description.Sequence, description.Sequence));
         }
+        else if (!description.IsHistory)
+        {
+            group.Effects.WarnOfHistory();
+        }
     }
 
     /// <summary>Messages that wait, or the description of a large one.</summary>

@@ -60,6 +60,9 @@ internal sealed class RumorStore(GossipSettings settings, GroupPeers peers, Pred
     /// <summary>Gets or sets the view from before a merge, while the starts of only the new members are open.</summary>
     public GroupView? BeforeMerge { get; set; }
 
+    /// <summary>Gets how often rumors that this node has never had were taken for history.</summary>
+    public int Histories { get; private set; }
+
     /// <summary>Gets how many rumors are retained.</summary>
     public int Count { get; private set; }
 
@@ -148,7 +151,16 @@ internal sealed class RumorStore(GossipSettings settings, GroupPeers peers, Pred
             log.Window.RaiseFloor(RemovedGroups.BaseOf(next), lost: null);
         }
 
+        Histories += !isKnown && next - 1 > log.Window.Floor ? 1 : 0;
         log.Window.CountLossesFrom(isKnown ? log.Window.Floor + 1 : next);
+    }
+
+    /// <summary>Takes all rumors of an origin for history that has left, and of which nothing is retained.</summary>
+    public void AddFormer(NodeId origin, ulong floor)
+    {
+        ulong known = FormerFloors.Of(origin);
+        FormerFloors.Add(origin, floor);
+        Histories += FormerFloors.Of(origin) > known ? 1 : 0;
     }
 
     /// <summary>Returns whether this node has, or had, a rumor.</summary>

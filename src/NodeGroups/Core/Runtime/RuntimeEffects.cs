@@ -112,6 +112,8 @@ internal sealed class RuntimeEffects(
 
     public void ReportLoss(RumorId first, long count) => subscriptions.ReportLoss(first, count);
 
+    void IEffects.WarnOfHistory(GroupName group) => subscriptions.WarnSubscribers(group);
+
     public void Published(long token, RumorId rumor) => runtime.OnPublished(token, rumor);
 
     public void TransferChanged(TransferProgress progress)

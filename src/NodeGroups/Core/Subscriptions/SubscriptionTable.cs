@@ -168,6 +168,19 @@ internal sealed class SubscriptionTable(
         }
     }
 
+    /// <summary>Warns the subscribers of a group that they may lack rumors from the application's time. Other subscriptions
+    /// are promised only those from the node's join on.</summary>
+    public void WarnSubscribers(GroupName group)
+    {
+        using (_lock.EnterScope())
+        {
+            foreach (Subscription subscription in FindAll(group).Where(static one => one.IsSubscriber))
+            {
+                subscription.WarnOfLoss(wasDeclaredDead: false);
+            }
+        }
+    }
+
     public void End()
     {
         Subscription[] left;
