@@ -9,23 +9,23 @@ internal sealed class LossTotals
 {
     private readonly Lock _lock = new();
     private TaskCompletionSource? _change;
-    private Totals _totals;
+    private LossCounts _totals;
     private bool _hasEnded;
 
     public long Lost => Read().Lost;
 
     public long Unreadable => Read().Unreadable;
 
-    public void AddLost(long rumors) => Add(new Totals { Lost = rumors });
+    public void AddLost(long rumors) => Add(new LossCounts { Lost = rumors });
 
-    public void AddDropped(long rumors) => Add(new Totals { Dropped = rumors });
+    public void AddDropped(long rumors) => Add(new LossCounts { Dropped = rumors });
 
     /// <summary>Counts an unreadable message.</summary>
     /// <returns>Their number so far.</returns>
-    public long AddUnreadable() => Add(new Totals { Unreadable = 1 }).Unreadable;
+    public long AddUnreadable() => Add(new LossCounts { Unreadable = 1 }).Unreadable;
 
     /// <summary>Records that messages may be missing which nobody can count.</summary>
-    public void Warn(bool wasDeclaredDead) => Add(new Totals { Warnings = 1, OwnDeaths = wasDeclaredDead ? 1 : 0 });
+    public void Warn(bool wasDeclaredDead) => Add(new LossCounts { Warnings = 1, OwnDeaths = wasDeclaredDead ? 1 : 0 });
 
     /// <summary>Ends the streams of all watchers, after their last report.</summary>
     public void End()
@@ -40,29 +40,22 @@ internal sealed class LossTotals
     /// <inheritdoc cref="ISubscription{T}.WatchLossAsync"/>
     public async IAsyncEnumerable<LossReport> WatchAsync([EnumeratorCancellation] CancellationToken cancellationToken)
     {
-        Totals seen = default;
+        LossCounts seen = default;
         while (WhenChanged(seen) is { } changed)
         {
             cancellationToken.ThrowIfCancellationRequested();
             await changed.WaitAsync(cancellationToken).ConfigureAwait(false);
-            Totals now = Read();
+            LossCounts now = Read();
             if (now != seen)
             {
-                yield return new LossReport
-                {
-                    Lost = now.Lost - seen.Lost,
-                    Dropped = now.Dropped - seen.Dropped,
-                    Unreadable = now.Unreadable - seen.Unreadable,
-                    MayHaveLostMore = now.Warnings != seen.Warnings,
-                    WasDeclaredDead = now.OwnDeaths != seen.OwnDeaths,
-                };
+                yield return now.ReportSince(seen);
                 seen = now;
             }
         }
     }
 
     /// <summary>Returns a task that completes when the totals may differ from these; null if they never will.</summary>
-    private Task? WhenChanged(Totals seen)
+    public Task? WhenChanged(LossCounts seen)
     {
         lock (_lock)
         {
@@ -72,7 +65,7 @@ internal sealed class LossTotals
         }
     }
 
-    private Totals Read()
+    public LossCounts Read()
     {
         lock (_lock)
         {
@@ -80,11 +73,11 @@ internal sealed class LossTotals
         }
     }
 
-    private Totals Add(Totals more)
+    private LossCounts Add(LossCounts more)
     {
         lock (_lock)
         {
-            _totals = new Totals(
+            _totals = new LossCounts(
                 _totals.Lost + more.Lost,
                 _totals.Dropped + more.Dropped,
                 _totals.Unreadable + more.Unreadable,
@@ -100,6 +93,4 @@ internal sealed class LossTotals
         _change?.SetResult();
         _change = null;
     }
-
-    private readonly record struct Totals(long Lost, long Dropped, long Unreadable, long Warnings, long OwnDeaths);
 }

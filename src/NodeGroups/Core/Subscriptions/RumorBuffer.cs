@@ -38,6 +38,17 @@ internal sealed class RumorBuffer(int limit, long bytesLimit, WokenReaders? read
     /// <summary>Gets how many rumors readers have taken.</summary>
     public long Taken => Volatile.Read(ref _taken);
 
+    public long TakenOrWaiting
+    {
+        get
+        {
+            lock (_lock)
+            {
+                return _taken + _count;
+            }
+        }
+    }
+
     /// <summary>Gets whether nothing may be read any more.</summary>
     public bool IsDiscarded => _isDiscarded;
 

@@ -51,6 +51,11 @@ internal abstract class Subscription
 
     public int Unread => _buffer.Count;
 
+    public LossTotals Missed => _missed;
+
+    /// <summary>Gets how many messages a reader will have got when it has read those that wait now.</summary>
+    public long EndOfBacklog => -Unreadable + _buffer.TakenOrWaiting;
+
     /// <summary>Whether it holds publishers back.</summary>
     public bool IsBehind => Volatile.Read(ref _isBehind) == 1;
 

@@ -8,6 +8,9 @@ internal sealed class WokenReaders(PoolWatch watch, SlowReaderDiagnostics diagno
     private readonly HashSet<ReaderWakeUp> _woken = [];
     private bool _isWatched;
 
+    /// <summary>The calls of subscribers. They can block after an await, when they are no longer woken readers.</summary>
+    private int _calls;
+
     /// <summary>What the watch's thread has seen at its last look.</summary>
     private int _blocked;
 
@@ -19,7 +22,7 @@ internal sealed class WokenReaders(PoolWatch watch, SlowReaderDiagnostics diagno
         {
             lock (_lock)
             {
-                return _blocked > 0 ? _woken.Count : 0;
+                return Math.Max(_blocked > 0 ? _woken.Count : 0, _calls);
             }
         }
     }
@@ -27,21 +30,11 @@ internal sealed class WokenReaders(PoolWatch watch, SlowReaderDiagnostics diagno
     /// <inheritdoc/>
     public bool HoldsThreads => CountBlocked() > 0;
 
-    public void Add(ReaderWakeUp reader)
-    {
-        bool wasWatched;
-        lock (_lock)
-        {
-            _woken.Add(reader);
-            wasWatched = _isWatched;
-            _isWatched = true;
-        }
+    public void Add(ReaderWakeUp reader) => Watch(reader, calls: 0);
 
-        if (!wasWatched)
-        {
-            watch.Add(this);
-        }
-    }
+    public void OnCallStarted() => Watch(reader: null, calls: 1);
+
+    public void OnCallEnded() => Interlocked.Decrement(ref _calls);
 
     public void Remove(ReaderWakeUp reader)
     {
@@ -56,7 +49,7 @@ internal sealed class WokenReaders(PoolWatch watch, SlowReaderDiagnostics diagno
     {
         lock (_lock)
         {
-            _isWatched = _woken.Count > 0;
+            _isWatched = _woken.Count > 0 || Volatile.Read(ref _calls) > 0;
             if (!_isWatched)
             {
                 _blocked = 0;
@@ -81,6 +74,27 @@ internal sealed class WokenReaders(PoolWatch watch, SlowReaderDiagnostics diagno
         }
 
         return CountBlocked();
+    }
+
+    private void Watch(ReaderWakeUp? reader, int calls)
+    {
+        bool wasWatched;
+        lock (_lock)
+        {
+            if (reader is not null)
+            {
+                _woken.Add(reader);
+            }
+
+            Interlocked.Add(ref _calls, calls);
+            wasWatched = _isWatched;
+            _isWatched = true;
+        }
+
+        if (!wasWatched)
+        {
+            watch.Add(this);
+        }
     }
 
     private int CountBlocked()

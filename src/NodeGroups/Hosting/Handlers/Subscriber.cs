@@ -63,12 +63,14 @@ internal sealed class Subscriber<TService, T>(
 
     private readonly SemaphoreSlim _turn = new(1);
     private readonly SubscriberDiagnostics _diagnostics = new(context, subscription.Topic.Name, typeof(TService));
+    private readonly OpenLoss _loss = new(subscription);
 
     public async Task RunAsync(CancellationToken stop)
     {
         // The log has a loop of its own, because OnLoss waits for a message, which may hang.
         await Task.WhenAll(
             context.Loops.RunAsync("logging the losses of a subscriber", () => LogLossesAsync(stop), stop),
+            context.Loops.RunAsync("watching a subscriber", () => _diagnostics.WatchCallsAsync(() => subscription.Unread, stop), stop),
             context.Loops.RunAsync("reporting the losses of a subscriber", () => ReportLossesAsync(stop), stop),
             context.Loops.RunAsync("running a subscriber", () => ReadAsync(stop), stop)).ConfigureAwait(false);
 
@@ -87,6 +89,8 @@ internal sealed class Subscriber<TService, T>(
             {
                 await ReceiveAsync(message, stop).ConfigureAwait(false);
             }
+
+            _loss.OnMessageDone();
         }
     }
 
@@ -120,11 +124,17 @@ internal sealed class Subscriber<TService, T>(
 
     private async Task ReportLossesAsync(CancellationToken stop)
     {
-        await foreach (LossReport report in subscription.WatchLossAsync(stop).ConfigureAwait(false))
+        while (options.OnLoss is { } onLoss && await _loss.WaitAsync(stop).ConfigureAwait(false))
         {
-            if (options.OnLoss is { } onLoss && await CallAsync(onLoss, report, stop).ConfigureAwait(false) is { } exception)
+            // The report is taken when the call has its turn, so that it has all losses until then.
+            if (await CallAsync((service, loss, token) => onLoss(service, loss.Take(), token), _loss, stop).ConfigureAwait(false) is { } exception)
             {
                 _diagnostics.OnLossFailed(exception);
+                await Task.Delay(_loss.OnFailed(), context.Options.TimeProvider, stop).ConfigureAwait(false);
+            }
+            else
+            {
+                _loss.OnHandled();
             }
         }
     }
@@ -134,6 +144,8 @@ internal sealed class Subscriber<TService, T>(
         Func<TService, TArgument, CancellationToken, Task> function, TArgument argument, CancellationToken stop)
     {
         await _turn.WaitAsync(CancellationToken.None).ConfigureAwait(false);
+        _diagnostics.OnCallStarted();
+        context.Subscriptions.Readers?.OnCallStarted();
         try
         {
             if (!stop.IsCancellationRequested && scopes.TryCreate() is { } scope)
@@ -152,6 +164,8 @@ internal sealed class Subscriber<TService, T>(
         }
         finally
         {
+            context.Subscriptions.Readers?.OnCallEnded();
+            _diagnostics.OnCallEnded();
             _turn.Release();
         }
     }

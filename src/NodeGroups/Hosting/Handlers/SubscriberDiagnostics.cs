@@ -6,19 +6,51 @@ namespace NodeGroups.Runtime;
 /// <summary>The log lines and metrics of one subscriber: 1220 to 1229. Never throws. Thread-safe.</summary>
 internal sealed partial class SubscriberDiagnostics
 {
+    private const long NoCall = long.MinValue;
+
+    /// <summary>A call that takes longer probably awaits something without a timeout.</summary>
+    private static readonly TimeSpan s_longCall = TimeSpan.FromMinutes(1);
+
     private readonly NodeRuntime _runtime;
+    private readonly TimeProvider _time;
     private readonly ILogger _logger;
     private readonly RateLimitedLog _lines;
     private readonly string _topic;
     private readonly string _service;
+    private long _callStart = NoCall;
 
     public SubscriberDiagnostics(NodeContext context, string topic, Type service)
     {
         _runtime = context.Runtime;
+        _time = context.Options.TimeProvider;
         _logger = context.Logger;
         _topic = topic;
         _service = ExceptionText.NameOf(service);
         _lines = new RateLimitedLog(context.Options.TimeProvider, count => LogLeftOut(_logger, count, _service, _topic));
+    }
+
+    public void OnCallStarted() => Volatile.Write(ref _callStart, _time.GetTimestamp());
+
+    public void OnCallEnded() => Volatile.Write(ref _callStart, NoCall);
+
+    /// <summary>Names each call that hangs, once. A timer for each call would cost more than a quick message does.</summary>
+    public async Task WatchCallsAsync(Func<int> countUnread, CancellationToken stop)
+    {
+        long named = NoCall;
+        while (true)
+        {
+            long start = Volatile.Read(ref _callStart);
+            TimeSpan left = start == NoCall || start == named ? s_longCall : s_longCall - _time.GetElapsedTime(start);
+            if (left > TimeSpan.Zero)
+            {
+                await Task.Delay(left + TimeSpan.FromMilliseconds(1), _time, stop).ConfigureAwait(false);
+            }
+            else
+            {
+                named = start;
+                LogHangs(_logger, _service, _topic, countUnread());
+            }
+        }
     }
 
     public void OnMessageFailed(RumorId message, Exception exception)
@@ -41,7 +73,13 @@ internal sealed partial class SubscriberDiagnostics
 
     public void OnLoss(long dropped, long lost) => LogLoss(_logger, _service, _topic, dropped, lost);
 
-    public void OnAbandoned(int unread) => LogAbandoned(_logger, _service, _topic, unread);
+    public void OnAbandoned(int unread)
+    {
+        if (Volatile.Read(ref _callStart) != NoCall)
+        {
+            LogAbandoned(_logger, _service, _topic, unread);
+        }
+    }
 
     /// <summary>No warning, because under a steady stream each deployment would cause one.</summary>
     public void OnStopped(int unread)
@@ -55,7 +93,7 @@ internal sealed partial class SubscriberDiagnostics
     [LoggerMessage(1220, LogLevel.Error, "The subscriber {Service} of topic {Topic} threw at message {Message}, and continues with the next.")]
     private static partial void LogMessageFailed(ILogger logger, string service, string topic, RumorId message, Exception exception);
 
-    [LoggerMessage(1221, LogLevel.Error, "OnLoss of the subscriber {Service} of topic {Topic} threw.")]
+    [LoggerMessage(1221, LogLevel.Error, "OnLoss of the subscriber {Service} of topic {Topic} threw. It is repeated after a pause.")]
     private static partial void LogLossFailed(ILogger logger, string service, string topic, Exception exception);
 
     [LoggerMessage(1222, LogLevel.Warning,
@@ -73,4 +111,9 @@ internal sealed partial class SubscriberDiagnostics
         "The node stops while the subscriber {Service} of topic {Topic} still runs. Pass its token on to what it awaits. "
         + "Messages that it has not read: {Count}.")]
     private static partial void LogAbandoned(ILogger logger, string service, string topic, int count);
+
+    [LoggerMessage(1226, LogLevel.Warning,
+        "The subscriber {Service} of topic {Topic} has not returned for a minute. Look for a call without a timeout. "
+        + "Messages that wait: {Count}.")]
+    private static partial void LogHangs(ILogger logger, string service, string topic, int count);
 }

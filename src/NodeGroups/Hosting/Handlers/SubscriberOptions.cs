@@ -14,7 +14,8 @@ public sealed class SubscriberOptions<TService>
     public bool IncludesHistory { get; set; }
 
     /// <summary>Gets or sets a function that learns when messages were or may have been missed, and can reload the data.
-    /// It has a scope of its own, and never runs beside a message.</summary>
+    /// It has a scope of its own, and never runs beside a message. If it throws, it is repeated after a pause. If messages
+    /// were waiting, it runs again after them.</summary>
     /// <value>Null by default: losses are only logged and counted.</value>
     public Func<TService, LossReport, CancellationToken, Task>? OnLoss { get; set; }
 }

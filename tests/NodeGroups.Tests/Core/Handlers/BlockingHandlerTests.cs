@@ -1,4 +1,6 @@
 using System.Diagnostics.Metrics;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Testing;
 using NodeGroups.Runtime;
@@ -57,6 +59,42 @@ internal sealed class BlockingHandlerTests
         }
 
         Assert.That(await Task.WhenAll(blocking), Is.All.EqualTo(afterWaiting));
+    }
+
+    [Test]
+    public async Task Subscribers_that_block_after_an_await_should_get_threads_of_their_own()
+    {
+        int count = ThreadPool.ThreadCount + 200;
+        using CountdownEvent left = new(count);
+        using ManualResetEventSlim release = new();
+        TaskCompletionSource allBlock = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        using AwaitedLog log = new();
+        using IHost host = LoneHost.Create(log, services =>
+        {
+            for (int i = 0; i < count; i++)
+            {
+                services.AddNodeGroupsSubscriber(Methods.Numbers, async (INode _, Rumor<int> _, CancellationToken stop) =>
+                {
+                    await Task.Delay(1, stop);
+                    _ = left.Signal() && allBlock.TrySetResult();
+                    release.Wait(stop);
+                });
+            }
+        });
+        await host.StartAsync();
+        try
+        {
+            await host.GetNode().All.GossipAsync(Methods.Numbers, 1);
+            await allBlock.Task.OrTimeoutAsync();
+
+            ThreadPool.GetMinThreads(out int minimum, out _);
+            Assert.That(minimum, Is.AtLeast(count / 2), "by itself, the pool adds one or two a second");
+        }
+        finally
+        {
+            release.Set();
+            await host.StopAsync();
+        }
     }
 
     [Test]

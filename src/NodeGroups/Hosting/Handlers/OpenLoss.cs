@@ -1,0 +1,92 @@
+using NodeGroups.Delivery;
+using NodeGroups.Protocol;
+
+namespace NodeGroups.Runtime;
+
+/// <summary>Knows when a subscriber's <c>OnLoss</c> is due. For one loop that reads messages, and one that reports losses.</summary>
+/// <remarks>A loss stays open until an <c>OnLoss</c> has returned that started after the messages which were waiting at the
+/// loss. Those can be older than what a reload finds, and would undo it. A first call comes before them all the same, because a
+/// full buffer can take minutes.</remarks>
+internal sealed class OpenLoss(Subscription subscription)
+{
+    private static readonly TimeSpan s_firstPause = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan s_longestPause = TimeSpan.FromSeconds(30);
+
+    private readonly Lock _lock = new();
+
+    /// <summary>The counts that the latest call was told.</summary>
+    private LossCounts _reported;
+
+    /// <summary>Those that the latest call was told which has returned.</summary>
+    private LossCounts _handled;
+    private TimeSpan _pause = s_firstPause;
+    private long _messagesDone;
+    private long _endOfBacklog;
+
+    /// <summary>The warnings that only ask for the second call. They must not cause a third one.</summary>
+    private long _repetitions;
+
+    /// <summary>The counts without those warnings, as of the latest call.</summary>
+    private LossCounts _realLosses;
+
+    /// <summary>Waits until a call is due.</summary>
+    /// <returns>False if the subscription has ended.</returns>
+    public async Task<bool> WaitAsync(CancellationToken stop)
+    {
+        while (subscription.Missed.WhenChanged(_handled) is { } changed)
+        {
+            stop.ThrowIfCancellationRequested();
+            await changed.WaitAsync(stop).ConfigureAwait(false);
+            _reported = subscription.Missed.Read();
+            if (_reported != _handled)
+            {
+                return true;
+            }
+        }
+
+        return false;
+    }
+
+    /// <summary>Returns the report for a call that starts now.</summary>
+    public LossReport Take()
+    {
+        lock (_lock)
+        {
+            _reported = subscription.Missed.Read();
+            LossCounts real = _reported with { Warnings = _reported.Warnings - _repetitions };
+            if (real != _realLosses)
+            {
+                _realLosses = real;
+                _endOfBacklog = subscription.EndOfBacklog;
+            }
+
+            return _reported.ReportSince(_handled);
+        }
+    }
+
+    public void OnHandled()
+    {
+        _handled = _reported;
+        _pause = s_firstPause;
+    }
+
+    /// <returns>The pause before the next call.</returns>
+    public TimeSpan OnFailed()
+    {
+        TimeSpan pause = _pause;
+        _pause = TimeSpan.Min(2 * pause, s_longestPause);
+        return pause;
+    }
+
+    public void OnMessageDone()
+    {
+        lock (_lock)
+        {
+            if (++_messagesDone == _endOfBacklog)
+            {
+                _repetitions++;
+                subscription.WarnOfLoss(wasDeclaredDead: false);
+            }
+        }
+    }
+}
