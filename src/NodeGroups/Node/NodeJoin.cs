@@ -9,14 +9,16 @@ namespace NodeGroups;
 internal static class NodeJoin
 {
     /// <summary>Takes a node that runs through its join. It waits for steps 1 and 4, and starts the others.</summary>
-    public static async Task RunAsync(Node node, MemberWait members, CancellationToken cancellationToken)
+    /// <returns>Step 2. The start waits for it, too, but not under <see cref="NodeOptions.JoinTimeout"/>: it runs the application's
+    /// set-up functions, and must not fail a node that has joined.</returns>
+    public static async Task<Task> RunAsync(Node node, MemberWait members, CancellationToken cancellationToken)
     {
         // 1. The members, from the seed node that admits this one. With its first view, the machine also starts to
         //    fetch the messages of the last minute from a connected member: see GroupRepair.OnViewChanged.
         await node.Runtime.Joined.Task.WaitAsync(cancellationToken).ConfigureAwait(false);
 
         // 2. The services and schedules, from a partner.
-        node.Ledgers.Start();
+        Task caughtUp = node.Ledgers.StartAsync();
 
         // 3. The proof that others can reach this node's address, from a partner that dials back.
         if (node.Context.Transport is TcpTransport)
@@ -32,6 +34,7 @@ internal static class NodeJoin
         // 5. The values and the members' tags, from a partner, while this node's tags go to the seed node. Not earlier:
         //    a node that is alone takes its own values for complete.
         node.Values.OnJoined();
+        return caughtUp;
     }
 
     /// <summary>Waits for a join for <see cref="NodeOptions.JoinTimeout"/>. The time in a seed node's queue does not

@@ -260,8 +260,10 @@ internal static class NodeStart
         using CancellationTokenSource over = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         try
         {
-            Task joining = NodeJoin.RunAsync(node, members, over.Token);
+            Task<Task> joining = NodeJoin.RunAsync(node, members, over.Token);
             await NodeJoin.WaitAsync(joining, node.Context, cancellationToken).ConfigureAwait(false);
+            Task caughtUp = await joining.ConfigureAwait(false);
+            await caughtUp.WaitAsync(cancellationToken).ConfigureAwait(false);
             node.HasStarted = true;
         }
         catch (TimeoutException)

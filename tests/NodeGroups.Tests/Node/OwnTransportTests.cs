@@ -43,10 +43,15 @@ internal sealed class OwnTransportTests
         Node node = await cluster.StartAsync(
             "node", options => (options.TransportFactory, options.LoggerFactory) = (wrapper, log));
         TaskCompletionSource room = new();
-        wrapper.BeforeSending = () => new ValueTask(room.Task);
+        TaskCompletionSource sending = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        wrapper.BeforeSending = () =>
+        {
+            sending.TrySetResult();
+            return new ValueTask(room.Task);
+        };
         Task calling = node.CallAsync(seed.Address, RpcMethod.Create<int, int>("any"), 1).AsTask();
+        await sending.Task.WaitAsync(cluster.Token);
         node.Runtime.CatchUp();
-        Assert.That(node.Runtime.Sender.Backlogs.Total, Is.Positive);
 
         node.Abort();
         await node.Stopped;

@@ -18,6 +18,9 @@ internal sealed class GroupLedger
     private readonly SortedDictionary<string, LedgerEntry> _entries = new(StringComparer.Ordinal);
     private readonly Dictionary<string, MonotonicTime> _removedUntil = new(StringComparer.Ordinal);
 
+    /// <summary>When each scheduled message has started here. Its delay counts from then.</summary>
+    private readonly Dictionary<string, MonotonicTime> _startedAt = new(StringComparer.Ordinal);
+
     /// <summary>Gets the highest version among the entries.</summary>
     public long Version { get; private set; }
 
@@ -51,7 +54,12 @@ internal sealed class GroupLedger
         _entries[entry.Key] = entry;
         Version = Math.Max(Version, entry.Version);
         _removedUntil.Remove(entry.Key);
-        if (entry.IsRemoved)
+        _startedAt.Remove(entry.Key);
+        if (entry.IsScheduledMessage)
+        {
+            _startedAt.Add(entry.Key, now);
+        }
+        else if (entry.IsRemoved)
         {
             TimeSpan left = RemovedRetention - entry.Age;
             _removedUntil[entry.Key] = now + (left > TimeSpan.Zero ? left : TimeSpan.Zero);
@@ -125,9 +133,13 @@ internal sealed class GroupLedger
         ];
     }
 
-    private LedgerEntry Export(LedgerEntry entry, MonotonicTime now) => entry.IsRemoved
-        ? entry with { Age = RemovedRetention - (_removedUntil[entry.Key] - now) }
-        : entry;
+    /// <summary>States an entry's times from now on. So a scheduled message has one rhythm, whoever publishes it.</summary>
+    private LedgerEntry Export(LedgerEntry entry, MonotonicTime now) => entry switch
+    {
+        { IsRemoved: true } => entry with { Age = RemovedRetention - (_removedUntil[entry.Key] - now) },
+        { IsScheduledMessage: true } => entry with { Schedule = entry.Schedule!.After(now - _startedAt[entry.Key]) },
+        _ => entry,
+    };
 
     private static ulong Mix(ulong hash, ulong value) => unchecked((hash ^ value) * 1_099_511_628_211);
 }

@@ -31,6 +31,9 @@ internal sealed record LedgerEntry
 
     public bool IsRemoved => Service is null && Schedule is null;
 
+    [JsonIgnore]
+    public bool IsScheduledMessage => Schedule is { Kind: ScheduleKind.Gossip };
+
     public static string KeyOf(string service) => ServicePrefix + service;
 
     public static string KeyOf(ScheduleId schedule) => SchedulePrefix + schedule;

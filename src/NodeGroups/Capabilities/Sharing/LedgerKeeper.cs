@@ -26,7 +26,7 @@ internal sealed class LedgerKeeper
     private readonly Lock _lock = new();
     private readonly SortedDictionary<string, SharedGroup> _groups = new(StringComparer.Ordinal);
     private readonly Dictionary<GroupName, Task> _closing = [];
-    private readonly ConcurrentDictionary<GroupName, bool> _catchingUp = new() { [GroupName.All] = true };
+    private readonly ConcurrentDictionary<GroupName, TaskCompletionSource> _catchingUp = new();
     private long _lastSchedule;
     private long _lastVersion;
     private bool _stopped;
@@ -40,6 +40,7 @@ internal sealed class LedgerKeeper
         _comparer = new LedgerComparer(context, _logger);
         Catalogue = new ServiceCatalogue(
             context, options.Services, () => [.. All().SelectMany(group => group.Services)], RetryService);
+        Expect(GroupName.All);
         LedgerMethods.Register(context, this);
     }
 
@@ -62,18 +63,26 @@ internal sealed class LedgerKeeper
     }
 
     /// <summary>Starts to compare ledgers, first that of the group <c>all</c>.</summary>
-    public void Start()
+    /// <returns>A task that ends when the services and schedules of that group run here, or after five seconds.</returns>
+    public async Task StartAsync()
     {
         _context.Loops.Start("comparing services and schedules", CompareForeverAsync, _context.Runtime.Stopped);
-        CatchUp(GroupName.All);
+        Task catchingUp = Background.Run(() => CatchUpAsync(GroupName.All, takesOptions: false, CancellationToken.None));
+
+        // The application's clock may stand still.
+        await _context.Loops.ObserveAsync(CatchingUp, catchingUp)
+            .WaitAsync(s_catchUpTimeout, _context.Runtime.Platform.Clock).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
 
     /// <summary>Returns whether this node has just joined a group and may lack entries.</summary>
     public bool IsCatchingUp(GroupName name) => _catchingUp.ContainsKey(name);
 
+    /// <summary>Returns a task that completes when <see cref="IsCatchingUp"/> has ended.</summary>
+    public Task WhenCaughtUp(GroupName name) => _catchingUp.GetValueOrDefault(name)?.Task ?? Task.CompletedTask;
+
     /// <summary>Prepares for a group that this node is about to join; <see cref="CatchUpAsync"/> has to
     /// follow.</summary>
-    public void Expect(GroupName name) => _catchingUp[name] = true;
+    public void Expect(GroupName name) => _catchingUp.TryAdd(name, new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously));
 
     /// <summary>Returns a group's ledger; null if the node neither joined nor defined the group, or stops.</summary>
     public SharedGroup? Find(GroupName name)
@@ -220,7 +229,13 @@ internal sealed class LedgerKeeper
         HasCaughtUp(shared.Name);
     }
 
-    private void HasCaughtUp(GroupName name) => _catchingUp.TryRemove(name, out _);
+    private void HasCaughtUp(GroupName name)
+    {
+        if (_catchingUp.TryRemove(name, out TaskCompletionSource? caughtUp))
+        {
+            caughtUp.SetResult();
+        }
+    }
 
     private SharedGroup[] All()
     {

@@ -10,4 +10,9 @@ internal sealed record ScheduleData(
     TimeSpan Interval,
     TimeSpan Delay,
     TimeSpan RunTimeout,
-    JsonElement Value);
+    JsonElement Value)
+{
+    /// <summary>Returns the schedule that starts after a time, and has the same runs from then on.</summary>
+    public ScheduleData After(TimeSpan time) =>
+        this with { Delay = time < Delay ? Delay - time : Interval - TimeSpan.FromTicks((time - Delay).Ticks % Interval.Ticks) };
+}

@@ -1,0 +1,89 @@
+using Microsoft.Extensions.DependencyInjection;
+
+namespace NodeGroups.Testing.Tests;
+
+/// <summary>Services and schedules of all nodes, while their instances are replaced.</summary>
+internal sealed class ScheduleDeploymentTests
+{
+    private static readonly Topic<int> s_reports = Topic.Create<int>("reports");
+    private static readonly RpcMethod<int, int> s_price = RpcMethod.Create<int, int>("price");
+
+    /// <summary>With the shortest time, new nodes also find the schedule's creation among the messages of the last minute.</summary>
+    [TestCase(20)]
+    [TestCase(225)]
+    [TestCase(500)]
+    public Task Scheduled_message_should_keep_its_rhythm_through_deployments(int secondsBetween) =>
+        TestCluster.RunAsync(1, secondsBetween, static async (cluster, secondsBetween) =>
+        {
+            const int Interval = 307;
+            cluster.TimeLimit = TimeSpan.FromHours(1);
+            TestHost[] hosts = await cluster.StartManyAsync(3);
+            TimeSpan start = cluster.Elapsed;
+            Dictionary<RumorId, double> runs = [];
+            Array.ForEach(hosts, host => _ = ListenAsync(host));
+            await hosts[0].Node.All.ScheduleGossipAsync(Seconds(Interval), s_reports, 0);
+
+            while (runs.Count < 3 && cluster.Elapsed < Seconds(5 * Interval))
+            {
+                await cluster.DelayAsync(Seconds(secondsBetween));
+                foreach (TestHost host in hosts)
+                {
+                    await cluster.StopAsync(host);
+                    await cluster.RestartAsync(host);
+                    _ = ListenAsync(host);
+                }
+            }
+
+            Assert.That(runs.Values.Order().Take(3), Is.EqualTo([Interval, 2.0 * Interval, 3 * Interval]).Within(1));
+
+            async Task ListenAsync(TestHost host)
+            {
+                await foreach (Rumor<int> report in host.Node.All.Subscribe(s_reports))
+                {
+                    runs.TryAdd(report.Id, (cluster.Elapsed - start).TotalSeconds);
+                }
+            }
+        });
+
+    [Test]
+    public Task Instance_that_has_started_should_have_the_services_and_schedules_of_all() => TestCluster.RunAsync(1, static async cluster =>
+    {
+        cluster.Latency = Seconds(0.02);
+        TestHost old = await StartAsync(cluster, "old", () => Task.CompletedTask);
+        await old.Node.All.ActivateServiceAsync("prices");
+        await old.Node.All.ScheduleGossipAsync(Seconds(3600), s_reports, 0);
+        await cluster.DelayAsync(Seconds(90));
+
+        INode node = (await StartAsync(cluster, "new", () => cluster.DelayAsync(Seconds(1)))).Node;
+        cluster.Kill(old);
+
+        Assert.That(node.All.Schedules, Has.Count.EqualTo(1));
+        Assert.That(await node.CallAsync(node.Address, s_price, 0), Is.EqualTo(42));
+    });
+
+    [Test]
+    public Task Set_up_that_awaits_the_start_should_delay_it_by_five_seconds_and_not_fail_it() => TestCluster.RunAsync(1, static async cluster =>
+    {
+        TestHost old = await StartAsync(cluster, "old", () => Task.CompletedTask);
+        await old.Node.All.ActivateServiceAsync("prices");
+        TaskCompletionSource started = new();
+
+        TimeSpan time = await cluster.MeasureAsync(() => StartAsync(cluster, "new", () => started.Task));
+        started.SetResult();
+        await cluster.DelayAsync(Seconds(1));
+
+        Assert.That(time, Is.InRange(Seconds(5), Seconds(5.5)));
+        Assert.That(await old.Node.CallAsync(cluster.Hosts[1].Address, s_price, 0), Is.EqualTo(42));
+    });
+
+    private static Task<TestHost> StartAsync(TestCluster cluster, string name, Func<Task> setUp) =>
+        cluster.StartAsync(name, host => host.Services.AddNodeGroups(options =>
+        {
+            options.JoinTimeout = Seconds(3);
+            options.Services.Add("prices", async (context, _) =>
+            {
+                await setUp();
+                context.Handle(s_price, static (_, _, _) => ValueTask.FromResult(42));
+            });
+        }));
+}
