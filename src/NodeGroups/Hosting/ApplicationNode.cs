@@ -330,6 +330,11 @@ internal sealed class ApplicationNode
 
             if (Current is { } node)
             {
+                if (hurry.IsCancellationRequested)
+                {
+                    NodeLog.NoTimeToStop(node.Context.Logger);
+                }
+
                 // Subscribers may change a cache, whose notices need the node.
                 await _handlers!.StopAsync(hurry).ConfigureAwait(false);
                 await _handOvers.RunAsync(node, hurry).ConfigureAwait(false);

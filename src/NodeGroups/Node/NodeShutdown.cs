@@ -13,6 +13,9 @@ internal sealed class NodeShutdown(Node node, EndBudget budget)
 
     private readonly NodeRuntime _runtime = node.Runtime;
 
+    /// <summary>Whether the host's time was over before the stop, so that the application's code is not to blame.</summary>
+    private readonly bool _hadNoTime = budget.Hurry.IsCancellationRequested;
+
     /// <summary>Stops the node.</summary>
     /// <param name="graceful">Whether it leaves the cluster. If not, it acts as if its process had died.</param>
     public async Task RunAsync(bool graceful)
@@ -106,7 +109,10 @@ internal sealed class NodeShutdown(Node node, EndBudget budget)
         }
         catch (Exception) when (!task.IsCompleted)
         {
-            NodeLog.StopForced(node.Context.Logger, what);
+            if (!(isForHandlers && _hadNoTime))
+            {
+                NodeLog.StopForced(node.Context.Logger, what);
+            }
         }
         catch (Exception exception)
         {
@@ -128,7 +134,7 @@ internal sealed class NodeShutdown(Node node, EndBudget budget)
         Task stopping = Task.WhenAll(work.Select(static one => one.StopAsync()));
         TimeSpan limit = budget.Left(EndPart.OwnedWork) ?? Timeout.InfiniteTimeSpan;
         await stopping.WaitAsync(limit, budget.Time, budget.Hurry).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        if (!stopping.IsCompleted)
+        if (!stopping.IsCompleted && !_hadNoTime)
         {
             NodeLog.StopForced(node.Context.Logger, "the work on its keys");
         }

@@ -7,6 +7,7 @@ internal sealed class SubscriberFaultTests
 {
     private const int MessageFailed = 1220;
     private const int Abandoned = 1225;
+    private const int NoTimeToStop = 1073;
 
     /// <summary>A time-out of <see cref="HttpClient"/> is such an exception.</summary>
     [Test]
@@ -37,7 +38,7 @@ internal sealed class SubscriberFaultTests
     }
 
     [Test]
-    public async Task Subscriber_that_ignores_its_token_should_be_named_and_not_hold_an_overdue_stop()
+    public async Task Subscriber_that_ignores_its_token_should_neither_hold_nor_be_blamed_for_an_overdue_stop()
     {
         using AwaitedLog log = new();
         using IHost host = await RunAsync(log, static _ => new TaskCompletionSource().Task);
@@ -45,7 +46,7 @@ internal sealed class SubscriberFaultTests
         await host.StopAsync(LoneHost.Overdue);
 
         await host.GetNode().Stopped.OrTimeoutAsync();
-        Assert.That((await log.FirstAsync(Abandoned)).Message, Does.Contain(Methods.Numbers.Name));
+        Assert.That((await log.FirstAsync(NoTimeToStop)).Message, Does.Contain("before the node's turn"));
     }
 
     [Test]

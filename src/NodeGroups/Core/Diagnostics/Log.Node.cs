@@ -64,6 +64,11 @@ internal static partial class NodeLog
         + "when its token is cancelled, and a slow link or disk.")]
     public static partial void StopForced(ILogger logger, string what);
 
+    [LoggerMessage(1073, LogLevel.Warning,
+        "The host's time to stop was over before the node's turn, so running work, subscribers and handlers are not awaited. "
+        + "Look for a hosted service or an open response that has used up ShutdownTimeout.")]
+    public static partial void NoTimeToStop(ILogger logger);
+
     [LoggerMessage(1005, LogLevel.Warning,
         "Stopping failed at: {What}. The rest continues. Correct the code that the exception names.")]
     public static partial void StopFailed(ILogger logger, string what, Exception exception);

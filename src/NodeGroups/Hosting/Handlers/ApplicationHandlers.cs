@@ -103,6 +103,12 @@ internal sealed class ApplicationHandlers(Node node, ApplicationScopes scopes)
 
         _ = Background.CancelAsync(
             _stop, exception => NodeLog.StopFailed(node.Context.Logger, "a callback of a subscriber's token", exception));
+        if (hurry.IsCancellationRequested)
+        {
+            // None has had the time to end, so none is to blame.
+            return;
+        }
+
         await Task.WhenAll(subscribers.Select(static one => one.Running))
             .WaitAsync(hurry.CanBeCanceled ? Timeout.InfiniteTimeSpan : s_stopLimit, node.Runtime.Platform.Clock, hurry)
             .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);

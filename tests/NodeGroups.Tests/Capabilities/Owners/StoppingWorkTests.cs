@@ -8,6 +8,7 @@ namespace NodeGroups.Tests.Owners;
 internal sealed class StoppingWorkTests
 {
     private const int StopForced = 1004;
+    private const int NoTimeToStop = 1073;
     private const int FailedToStop = 1754;
 
     [Test]
@@ -49,7 +50,7 @@ internal sealed class StoppingWorkTests
     }
 
     [Test]
-    public async Task Work_that_ignores_its_token_should_be_named_and_not_hold_an_overdue_stop()
+    public async Task Work_that_ignores_its_token_should_neither_hold_nor_be_blamed_for_an_overdue_stop()
     {
         WaitingTimes time = new();
         using AwaitedLog log = new();
@@ -60,6 +61,26 @@ internal sealed class StoppingWorkTests
         await host.StopAsync(LoneHost.Overdue);
 
         await host.GetNode().Stopped.OrTimeoutAsync();
+        Assert.That((await log.FirstAsync(NoTimeToStop)).Message, Does.Contain("before the node's turn"));
+        Assert.That(log.Has(StopForced), Is.False);
+    }
+
+    [Test]
+    public async Task Work_that_uses_up_the_time_of_the_stop_should_be_named()
+    {
+        WaitingTimes time = new();
+        using AwaitedLog log = new();
+        using CancellationTokenSource over = new();
+        using IHost host = LoneHost.Create(log, services => services.AddNodeGroups(options => options.TimeProvider = time));
+        await host.StartAsync();
+        OwnerOptions owner = new() { HandOverTimeout = TimeSpan.FromSeconds(7) };
+        _ = await HangAsync(host.GetNode(), time, owner, CancellationToken.None);
+
+        Task stopping = host.StopAsync(over.Token);
+        await time.WhenTimerAsync(owner.HandOverTimeout);
+        await over.CancelAsync();
+        await stopping.OrTimeoutAsync();
+
         Assert.That((await log.FirstAsync(StopForced)).Message, Does.Contain("the work on its keys"));
     }
 
