@@ -1,5 +1,6 @@
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
+using Microsoft.Extensions.Logging;
 using NodeGroups.Owners;
 using NodeGroups.Runtime;
 
@@ -19,8 +20,16 @@ internal sealed class OnOneService(
     /// <summary>Gets whether the container seems to have all that the service needs.</summary>
     public required bool SeemsCreatable { get; init; }
 
+    /// <summary>Gets the service's type if the container has another object of it; otherwise null.</summary>
+    public required Type? AlsoInContainer { get; init; }
+
     public override async Task StartAsync(CancellationToken cancellationToken)
     {
+        if (AlsoInContainer is { } type && services.GetService<ILoggerFactory>() is { } loggers)
+        {
+            OwnerLog.AlsoInContainer(loggers.CreateLogger(LogCategories.Groups), ExceptionText.NameOf(type), name);
+        }
+
         if (!SeemsCreatable)
         {
             // The container has the last word, and its exception names what is missing.

@@ -43,8 +43,14 @@ public static class OnOneServiceCollectionExtensions
             provider, name, options, static scope => ActivatorUtilities.CreateInstance<T>(scope))
         {
             SeemsCreatable = new ConstructorCheck(services, provider).CanCreate(typeof(T)),
+            AlsoInContainer = services.Any(static service => Provides(service, typeof(T))) ? typeof(T) : null,
         });
     }
+
+    /// <summary>Returns whether a registration gives objects of a type, under whatever service type.</summary>
+    private static bool Provides(ServiceDescriptor service, Type type) => service.ServiceType == type || type == (service.IsKeyedService
+        ? service.KeyedImplementationType ?? service.KeyedImplementationInstance?.GetType() ?? service.KeyedImplementationFactory?.Method.ReturnType
+        : service.ImplementationType ?? service.ImplementationInstance?.GetType() ?? service.ImplementationFactory?.Method.ReturnType);
 
     private sealed record OnOneName(GroupName Name);
 }

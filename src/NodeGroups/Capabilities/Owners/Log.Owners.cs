@@ -50,4 +50,9 @@ internal static partial class OwnerLog
         "All work of this node in group {Group} keeps failing, so it leaves the work to the other members, and tries "
         + "again later. Correct the cause in the exceptions before this line.")]
     public static partial void Resigned(ILogger logger, GroupName group);
+
+    [LoggerMessage(1760, LogLevel.Warning,
+        "The container also has a {Service}, but the hosted service '{Name}' never runs that object: it creates its own, on one "
+        + "instance. So work that you give to the container's is not done. Put the work into a database, or call the owner.")]
+    public static partial void AlsoInContainer(ILogger logger, string service, GroupName name);
 }
