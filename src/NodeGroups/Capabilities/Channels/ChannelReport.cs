@@ -72,6 +72,7 @@ internal sealed class ChannelReport : IChannelReceiver
     private void Run(
         Member member, ReadOnlyMemory<byte> message, Action<IChannelReceiver, Member, ReadOnlyMemory<byte>> method)
     {
+        ExecutionContext? ambient = ExecutionContext.Capture();
         try
         {
             if (!_isClosed)
@@ -84,6 +85,14 @@ internal sealed class ChannelReport : IChannelReceiver
             if (_lines.TryAcquire())
             {
                 ChannelLog.ReceiverFailed(_logger, Channel, member, exception);
+            }
+        }
+        finally
+        {
+            // An AsyncLocal that the receiver has set, such as a tenant, must not reach the next message of the batch.
+            if (ambient is not null)
+            {
+                ExecutionContext.Restore(ambient);
             }
         }
     }
