@@ -17,6 +17,7 @@ public sealed class SettingEffectTests
     [TestCase("FeatureManagement:Lvie", "false", ":Lvie': nothing -> \"False\" (no source had this path)")]
     [TestCase("FeatureManagement: Live", "false", ": Live': nothing -> \"False\" (no source had this path)")]
     [TestCase("FeatureManagement:Live ", "false", ":Live ': nothing -> \"False\" (no source had this path)")]
+    [TestCase("Logging:LogLevel:Default", "\"Error\"", "Logging:LogLevel:Default")]
     public async Task Write_should_print_its_effect(string key, string json, string effect)
     {
         await using SharingShop shop = await SharingShop.StartAsync();

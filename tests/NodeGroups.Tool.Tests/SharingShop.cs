@@ -2,6 +2,7 @@ using System.Text;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
+using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
 using Microsoft.FeatureManagement;
 using NodeGroups.Runtime;
@@ -29,7 +30,8 @@ internal sealed class SharingShop(IHost host) : IAsyncDisposable
     {
         HostApplicationBuilder builder = Host.CreateEmptyApplicationBuilder(settings: null);
         builder.Configuration.AddJsonStream(new MemoryStream(Encoding.UTF8.GetBytes(File)));
-        builder.AddSharedConfiguration("Limits", "Shop:Prices", "FeatureManagement", "feature_management");
+        builder.AddSharedConfiguration("Limits", "Shop:Prices", "FeatureManagement", "feature_management", "Logging");
+        builder.Logging.AddConfiguration(builder.Configuration.GetSection("Logging"));
         builder.Configuration.AddInMemoryCollection([new("Limits:Sub:Fixed", "7")]);
         builder.Services.AddOptions<Limits>().BindConfiguration("Limits")
             .Validate(limits => limits.Max >= 0, "Max is negative.");

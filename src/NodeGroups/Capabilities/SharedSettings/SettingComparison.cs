@@ -76,10 +76,11 @@ internal sealed class SettingComparison(
             : "Check the spelling, unless the application reads it from IConfiguration itself.";
         yield return Warn(unread, paths => $"No options and no flags read {paths}. {hint}");
 
-        // The binder turns to the children of a path only if it has no use for its text.
+        // The binder turns to the children of a path only if it has no use for its text. Code that walks a section
+        // itself, as logging does, reads both, but has no property for the path.
         yield return Warn(
             typed.Texts.Keys.Where(path => typed.Texts[path] is { Length: > 0 }
-                && _options.Values.Any(reads => reads.Sections.Contains(path))),
+                && _options.Any(one => one.Value.Sections.Contains(path) && SettingMeaning.FindType(one.Key, path) is not null)),
             static paths => $"The options expect an array or an object at {paths}, so a single value leaves it empty.");
 
         yield return Warn(FindMixed(written, typed), static paths =>

@@ -16,13 +16,16 @@ internal static class SettingMeaning
     /// <param name="path">The path.</param>
     /// <param name="text">Its effective text.</param>
     /// <returns>Null if there is nothing to add to the text.</returns>
-    public static string? Find(Type options, string path, string? text)
+    public static string? Find(Type options, string path, string? text) => FindType(options, path) is { } type ? Describe(type, text) : null;
+
+    /// <summary>Returns the type of the property that a path is bound to; null if the options have none.</summary>
+    public static Type? FindType(Type options, string path)
     {
         // The section to which the options are bound is not known, so the longest end of the path that fits counts.
         string[] names = path.Split(':');
         return Enumerable.Range(0, names.Length)
             .Select(start => names.Skip(start).Aggregate<string, Type?>(options, FindMember))
-            .FirstOrDefault(static type => type is not null) is { } found ? Describe(found, text) : null;
+            .FirstOrDefault(static type => type is not null);
     }
 
     [UnconditionalSuppressMessage("Trimming", "IL2070", Justification = "A trimmed property only gets no remark.")]
