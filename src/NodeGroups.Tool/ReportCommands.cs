@@ -165,9 +165,9 @@ internal static class ReportCommands
             ],
             members.ConvertAll(member => (string[])
             [
-                member.State, member.Name, member.ShortId, member.Address, .. IfZoned(OrDash(member.Zone)), member.Uptime,
-                member.RoundTrip, OrDash(member.Version), .. IfMixed(OrDash(member.LibraryVersion)), member.Groups,
-                .. IfTagged(member.Tags),
+                member.IsUp && member.IsSlow ? "Slow" : member.State, member.Name, member.ShortId, member.Address,
+                .. IfZoned(OrDash(member.Zone)), member.Uptime, member.RoundTrip, OrDash(member.Version),
+                .. IfMixed(OrDash(member.LibraryVersion)), member.Groups, .. IfTagged(member.Tags),
             ]));
 
         string[] IfMixed(string text) => isMixed ? [text] : [];

@@ -18,6 +18,7 @@ internal sealed class SlowMemberReportTests
 
         Assert.That(run.Lines, Has.Member("web-2 is slow; check its processor, its thread pool and its link."));
         Assert.That(run.ExitCode, Is.Zero);
+        Assert.That((await ToolRun.OfAsync(cluster[0], "members")).Lines, Has.One.Match("^Slow +web-2"));
     }
 
     [Test]
