@@ -42,6 +42,9 @@ internal static class TcpOptions
         .. OperatingSystem.IsOSPlatformVersionAtLeast("linux", 6, 15) ? s_longestPause : [],
     ];
 
+    /// <summary>TCP_NOTSENT_LOWAT of macOS, whose buffers grow to 8 MiB.</summary>
+    private static readonly (int Name, int Value)[] s_macOptions = [(0x201, 32 << 10)];
+
     /// <summary>Sets the options that the system knows.</summary>
     public static void Set(Socket socket)
     {
@@ -50,7 +53,8 @@ internal static class TcpOptions
             Try(() => socket.SetSocketOption(level, name, value));
         }
 
-        foreach ((int name, int value) in OperatingSystem.IsLinux() ? s_linuxOptions : [])
+        (int, int)[] others = OperatingSystem.IsMacOS() ? s_macOptions : [];
+        foreach ((int name, int value) in OperatingSystem.IsLinux() ? s_linuxOptions : others)
         {
             Try(() => socket.SetRawSocketOption((int)SocketOptionLevel.Tcp, name, BitConverter.GetBytes(value)));
         }
