@@ -11,22 +11,23 @@ internal sealed class CampaignTests
 
     private static IEnumerable<TestCaseData> Campaigns =>
     [
-        CreateCase("faults", FaultScenario.RunAsync),
+        CreateCase("everything", EverythingScenario.RunAsync),
+        CreateCase("faults", EverythingScenario.RunAsync, Selections.Faults),
         CreateCase("values", ValueScenario.RunAsync),
         CreateCase("owners", OwnerScenario.RunAsync),
         CreateCase("hubs", HubScenario.RunAsync),
-        CreateCase("caches", CacheScenario.RunAsync),
+        CreateCase("caches", EverythingScenario.RunAsync, Selections.Caches),
         CreateCase("sessions", SessionScenario.RunAsync),
-        CreateCase("deployments", DeploymentScenario.RunAsync),
-        CreateCase("sick", SickScenario.RunAsync),
+        CreateCase("deployments", EverythingScenario.RunAsync, Selections.Deployments),
+        CreateCase("sick", EverythingScenario.RunAsync, Selections.Sick),
     ];
 
     [Test]
     public async Task Nodes_should_keep_their_promises_in_one_round_of_faults()
     {
-        FaultPlan plan = FaultPlan.Dense(minutes: 1) with { Hosts = 3 };
+        FaultPlan plan = FaultPlan.Dense(minutes: 1) with { Hosts = 3, Selection = Selections.Faults };
 
-        IReadOnlyList<TestRun> runs = await TestCluster.RunManyAsync([1], plan, FaultScenario.RunAsync);
+        IReadOnlyList<TestRun> runs = await TestCluster.RunManyAsync([1], plan, EverythingScenario.RunAsync);
 
         Assert.That(runs.Single().Elapsed, Is.GreaterThan(plan.Duration));
     }
@@ -37,17 +38,15 @@ internal sealed class CampaignTests
     {
         FaultPlan plan = FaultPlan.Dense(minutes: 5);
 
-        IReadOnlyList<TestRun> runs = await TestCluster.RunManyAsync([1, 2, 3], plan, FaultScenario.RunAsync);
+        IReadOnlyList<TestRun> runs = await TestCluster.RunManyAsync([1, 2, 3], plan, EverythingScenario.RunAsync);
 
         Assert.That(runs.Select(static run => run.Elapsed), Is.All.GreaterThan(plan.Duration));
     }
 
     [TestCaseSource(nameof(Campaigns))]
     [Category("Slow")]
-    public async Task Campaign_should_pass_with_one_seed(Func<TestCluster, FaultPlan, Task> scenario)
+    public async Task Campaign_should_pass_with_one_seed(Func<TestCluster, FaultPlan, Task> scenario, FaultPlan plan)
     {
-        FaultPlan plan = FaultPlan.Dense(minutes: 1);
-
         TestRun run = await TestCluster.RunAsync(seed: 1, plan, scenario);
 
         Assert.That(run.Elapsed, Is.GreaterThan(plan.Duration));
@@ -56,10 +55,8 @@ internal sealed class CampaignTests
     [TestCaseSource(nameof(Campaigns))]
     [Soak]
     public async Task Campaign_should_pass_with_the_same_hashes_in_two_processes(
-        Func<TestCluster, FaultPlan, Task> scenario)
+        Func<TestCluster, FaultPlan, Task> scenario, FaultPlan plan)
     {
-        FaultPlan plan = FaultPlan.Dense(minutes: 1);
-
         // The other order shows a state that one seed leaves behind for the next.
         IReadOnlyList<TestRun> runs = await TestCluster.RunManyAsync([1, 2], plan, scenario);
         IReadOnlyList<TestRun> again = await TestCluster.RunManyAsync([2, 1], plan, scenario);
@@ -142,8 +139,8 @@ internal sealed class CampaignTests
                     .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         });
 
-    private static TestCaseData CreateCase(string command, Func<TestCluster, FaultPlan, Task> scenario) =>
-        new TestCaseData(scenario).SetArgDisplayNames(command);
+    private static TestCaseData CreateCase(string command, Func<TestCluster, FaultPlan, Task> scenario, Selection? selection = null) =>
+        new TestCaseData(scenario, FaultPlan.Dense(minutes: 1) with { Selection = selection }).SetArgDisplayNames(command);
 
     private static async Task ReturnAfterLongCutAsync(TestCluster cluster, bool returnsLater)
     {

@@ -11,37 +11,45 @@ internal static class FaultsCommand
     /// <summary>The seeds of one process. A failure ends its process, and its other seeds get a new one.</summary>
     private const int BatchSeeds = 250;
 
-    public static Command Create(
-        string name, string description, Func<TestCluster, FaultPlan, Task> scenario, bool hasAnySize = false) =>
-        CreateWithChoice(name, description, _ => scenario, hasAnySize);
+    public static Command Create(string name, string description, Func<TestCluster, FaultPlan, Task> scenario) =>
+        Create(name, description, selection: null, _ => scenario);
 
-    /// <summary>Creates a campaign whose scenario depends on options that the caller adds.</summary>
-    public static Command CreateWithChoice(
-        string name, string description, Func<ParseResult, Func<TestCluster, FaultPlan, Task>> choose, bool hasAnySize = false)
+    /// <summary>Creates a campaign that is a part of <c>everything</c>, or all of it.</summary>
+    /// <param name="name">The command.</param>
+    /// <param name="description">Its description.</param>
+    /// <param name="selection">The part.</param>
+    /// <param name="choose">Returns another scenario that options of the caller ask for; null if they do not.</param>
+    public static Command Create(
+        string name, string description, Selection? selection, Func<ParseResult, Func<TestCluster, FaultPlan, Task>?>? choose = null)
     {
         Option<int[]> seeds = SeedRange.CreateOption();
-        Option<double> minutes = Declare.Positive("--minutes", "The virtual minutes of each seed.", 10, 1440);
+        Option<double> minutes = Declare.Positive("--minutes", "The virtual minutes of each seed.", selection is null ? 10 : 4, 1440);
         Option<bool> twice = Declare.Flag("--twice", "Runs each seed in two processes, and compares the hashes.");
         Option<int> failures = Declare.Number("--failures", "The failures after which to stop.", 1, 1, 10_000);
         Option<int> processes = Declare.Number("--processes", "The processes that run at a time.", 2, 1, 256);
         Option<int> hosts = Declare.Number("--hosts", "The hosts at the start. With 0, the seed chooses.", 0, 0, 300);
         Command command = new(name, description) { seeds, minutes, twice, failures, processes };
+        bool hasAnySize = selection is { Workloads.Length: > 0 };
         if (hasAnySize)
         {
             command.Add(hosts);
         }
 
-        command.SetAction(arguments => RunAsync(
-            SeedRange.Read(arguments, seeds),
-            new Settings(
-                choose(arguments),
-                FaultPlan.Dense(arguments.GetValue(minutes)) with
-                {
-                    Hosts = hasAnySize && arguments.GetValue(hosts) is > 0 and int count ? count : null,
-                },
-                arguments.GetValue(twice),
-                arguments.GetValue(failures),
-                arguments.GetValue(processes))).GetAwaiter().GetResult());
+        command.SetAction(arguments =>
+        {
+            Func<TestCluster, FaultPlan, Task>? other = choose?.Invoke(arguments);
+            FaultPlan plan = FaultPlan.Dense(arguments.GetValue(minutes)) with
+            {
+                Hosts = hasAnySize && arguments.GetValue(hosts) is > 0 and int count ? count : null,
+                Selection = selection,
+            };
+            Settings settings = new(
+                other ?? EverythingScenario.RunAsync, plan, arguments.GetValue(twice), arguments.GetValue(failures), arguments.GetValue(processes))
+            {
+                Pairs = other is null ? new PairCounts(selection!) : null,
+            };
+            return RunAsync(SeedRange.Read(arguments, seeds), settings).GetAwaiter().GetResult();
+        });
         return command;
     }
 
@@ -55,11 +63,12 @@ internal static class FaultsCommand
         int batchSeeds = Math.Clamp(seeds.Length / settings.Processes, 1, BatchSeeds);
         await Parallel.ForEachAsync(seeds.Chunk(batchSeeds), limits, RunBatchAsync)
             .ContinueWith(static all => all.Exception?.Handle(static _ => false), TaskScheduler.Default);
+        bool hasAllPairs = failed > 0 || settings.Pairs?.Write(Console.Out) != false;
         Console.WriteLine(
             $"{passed} seeds passed{(settings.IsTwice ? " with the same hash in two processes" : string.Empty)}, "
             + $"{failed} failed: {new TimeSpan(ticks).TotalHours:0.#} virtual hours "
             + $"in {Stopwatch.GetElapsedTime(started).TotalSeconds:0} s");
-        return failed == 0 ? 0 : 1;
+        return failed == 0 && hasAllPairs ? 0 : 1;
 
         async ValueTask RunBatchAsync(int[] batch, CancellationToken cancellationToken)
         {
@@ -76,6 +85,7 @@ internal static class FaultsCommand
                         continue;
                     }
 
+                    settings.Pairs?.Add(run);
                     Interlocked.Increment(ref passed);
                     Interlocked.Add(ref ticks, run.Elapsed.Ticks);
                 }
@@ -107,5 +117,8 @@ internal static class FaultsCommand
         TestCluster.RunManyAsync(seeds, settings.Plan, settings.Scenario, cancellationToken);
 
     private sealed record Settings(
-        Func<TestCluster, FaultPlan, Task> Scenario, FaultPlan Plan, bool IsTwice, int Failures, int Processes);
+        Func<TestCluster, FaultPlan, Task> Scenario, FaultPlan Plan, bool IsTwice, int Failures, int Processes)
+    {
+        public PairCounts? Pairs { get; init; }
+    }
 }

@@ -32,14 +32,15 @@ internal static class SickCommand
         Option<bool> links = Declare.Flag(
             "--links", "Makes links sick instead of instances: busy groups fill thin and shared ones, while members join.");
         Option<bool> large = Declare.Flag("--large-links", "Like --links, but with large messages that fill the memory for them.");
-        Command command = FaultsCommand.CreateWithChoice(
+        Command command = FaultsCommand.Create(
             "sick",
             "Deploys the application of deployments while instances are slow.",
+            Selections.Sick,
             arguments => (arguments.GetValue(large), arguments.GetValue(links)) switch
             {
                 (true, _) => FullLinkScenario.RunLargeAsync,
                 (_, true) => FullLinkScenario.RunAsync,
-                _ => SickScenario.RunAsync,
+                _ => null,
             });
         command.Add(links);
         command.Add(large);

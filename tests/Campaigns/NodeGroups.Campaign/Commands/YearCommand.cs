@@ -19,20 +19,18 @@ internal static class YearCommand
     {
         Option<double> days = Declare.Positive("--days", "The virtual days.", 365, 3650);
         Option<int> seed = Declare.Number("--seed", "The random seed.", 1);
-        Command command = new("year", "Runs five hosts for a long time with a fault each minute, and watches memory.")
+        Command command = new("year", "Runs five hosts for a long time with one round of faults after the other, and watches memory.")
         {
             days, seed,
         };
         command.SetAction(arguments =>
         {
-            FaultPlan plan = new(
-                TimeSpan.FromDays(arguments.GetValue(days)),
-                Round: TimeSpan.FromMinutes(50),
-                FaultPace: TimeSpan.FromSeconds(51), // the checks after each round have no faults
-                WorkPace: TimeSpan.FromMinutes(3))
+            FaultPlan plan = FaultPlan.Dense(TimeSpan.FromDays(arguments.GetValue(days)).TotalMinutes) with
             {
+                WorkPace = TimeSpan.FromMinutes(3),
                 Hosts = 5,
                 Strategy = "auto",
+                Selection = Selections.Faults,
             };
             long started = Stopwatch.GetTimestamp();
             TestRun run = TestCluster.RunAsync(arguments.GetValue(seed), plan, LiveAsync).GetAwaiter().GetResult();
@@ -50,7 +48,7 @@ internal static class YearCommand
 
     private static async Task LiveAsync(TestCluster cluster, FaultPlan plan)
     {
-        FaultScenario scenario = new(cluster, plan);
+        EverythingScenario scenario = new(cluster, plan);
         await scenario.StartAsync();
         List<(TimeSpan At, long Faults, long Bytes)> samples = [];
         for (int i = 1; i <= Samples; i++)
@@ -60,7 +58,7 @@ internal static class YearCommand
                 await scenario.RunRoundAsync();
             }
 
-            samples.Add((cluster.Elapsed, scenario.Faults, GC.GetTotalMemory(forceFullCollection: true)));
+            samples.Add((cluster.Elapsed, scenario.Incidents.Values.Sum(), GC.GetTotalMemory(forceFullCollection: true)));
         }
 
         // Written last, as the transcript keeps only its latest lines.

@@ -3,7 +3,7 @@ using NodeGroups.Testing;
 namespace NodeGroups.Campaign;
 
 /// <summary>The rule that a cluster's traffic and memory do not grow with its age. Short jobs make it age.</summary>
-internal sealed class AgeRule(Shop shop, Fleet fleet)
+internal sealed class AgeRule(Shop shop)
 {
     /// <summary>Among more instances, their steady traffic would hide the growth.</summary>
     public const int Instances = 3;
@@ -23,7 +23,7 @@ internal sealed class AgeRule(Shop shop, Fleet fleet)
 
     private readonly TestCluster _cluster = shop.Referee.Cluster;
 
-    private long BytesSent => fleet.Instances.Sum(static host => host.BytesSent);
+    private long BytesSent => shop.Fleet.Instances.Sum(static host => host.BytesSent);
 
     /// <summary>Returns whether a seed checks this rule, which takes long.</summary>
     public static bool AppliesTo(int seed) => seed % 100 == 10;
@@ -44,7 +44,7 @@ internal sealed class AgeRule(Shop shop, Fleet fleet)
 
         // A leak shows in each period. The pools and tables of the process grow in single steps.
         long growth = Math.Min(middleMemory - youngMemory, oldMemory - middleMemory)
-            / JobsInPeriod / fleet.Instances.Count;
+            / JobsInPeriod / shop.Fleet.Instances.Count;
         if (oldTraffic > youngTraffic * TrafficTolerance)
         {
             shop.Referee.Report($"The traffic for a short job has grown from {youngTraffic} to {oldTraffic} bytes.");
@@ -64,7 +64,7 @@ internal sealed class AgeRule(Shop shop, Fleet fleet)
             (_, memory) = await RunPeriodAsync();
         }
 
-        long growth = (memory - before) / (PeriodsOfTrend * JobsInPeriod) / fleet.Instances.Count;
+        long growth = (memory - before) / (PeriodsOfTrend * JobsInPeriod) / shop.Fleet.Instances.Count;
         if (growth > MemoryTolerance)
         {
             shop.Referee.Report($"Memory has grown by {growth} bytes for each short job and instance.");
@@ -77,7 +77,7 @@ internal sealed class AgeRule(Shop shop, Fleet fleet)
         long memory = long.MaxValue;
         for (int i = 0; i < JobsInPeriod; i++)
         {
-            await fleet.RunShortJobAsync(NumberedBytes.Smallest);
+            await shop.Fleet.RunShortJobAsync(NumberedBytes.Smallest);
             await _cluster.DelayAsync(s_pause);
             if (i % JobsBetweenSamples == 0)
             {

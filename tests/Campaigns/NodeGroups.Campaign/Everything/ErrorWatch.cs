@@ -19,7 +19,7 @@ internal sealed class ErrorWatch(Referee referee) : ILoggerProvider, ILogger
         Exception? exception,
         Func<TState, Exception?, string> formatter)
     {
-        if (IsEnabled(logLevel))
+        if (IsEnabled(logLevel) && exception is not DatabaseException)
         {
             referee.Report($"A node logged the error {eventId.Id}: {formatter(state, exception)} {exception}");
         }

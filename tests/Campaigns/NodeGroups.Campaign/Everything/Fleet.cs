@@ -1,13 +1,13 @@
-using Microsoft.Extensions.Hosting;
 using NodeGroups.Testing;
 
 namespace NodeGroups.Campaign;
 
 /// <summary>Starts and ends the application's processes, and gives them addresses, as a platform does. It waits for
 /// "ready" and for nothing else. It is also the DNS name of all instances.</summary>
-internal sealed class Fleet(Shop shop, int mostInstances) : ISeedSource
+internal sealed class Fleet(Shop shop) : ISeedSource
 {
-    private const int LastCopyEvent = 1709;
+    public const string NearZone = "near";
+    public const string FarZone = "far";
 
     private readonly TestCluster _cluster = shop.Referee.Cluster;
     private readonly NodeAddress[] _seeds = shop.Settings.Seeds switch
@@ -22,8 +22,6 @@ internal sealed class Fleet(Shop shop, int mostInstances) : ISeedSource
 
     /// <summary>The hosts without a process, which may return with their data folders.</summary>
     private readonly List<TestHost> _retired = [];
-    private TestHost? _jobHost;
-    private bool _isNameEmpty;
     private TimeSpan _lookUpsFailUntil;
     private bool _isNameSilent;
 
@@ -32,6 +30,9 @@ internal sealed class Fleet(Shop shop, int mostInstances) : ISeedSource
 
     /// <summary>Gets whether the instances find each other by the DNS name.</summary>
     public bool HasName => shop.Settings.Seeds is SeedChoice.Name or SeedChoice.ReadyName;
+
+    /// <summary>Gets or sets whether the name lists no instance.</summary>
+    public bool IsNameEmpty { get; set; }
 
     /// <summary>Gets the hosts of the instances that are ready.</summary>
     public List<TestHost> Instances { get; } = [];
@@ -52,7 +53,7 @@ internal sealed class Fleet(Shop shop, int mostInstances) : ISeedSource
             throw new IOException("The name server has not answered.");
         }
 
-        return [.. _isNameEmpty ? [] : ListsOnlyReady ? Instances.Select(static host => host.Address) : _addresses];
+        return [.. IsNameEmpty ? [] : ListsOnlyReady ? Instances.Select(static host => host.Address) : _addresses];
     }
 
     /// <summary>Lets each look-up of the name fail for a while: at once, or silently until that time is over.</summary>
@@ -64,11 +65,12 @@ internal sealed class Fleet(Shop shop, int mostInstances) : ISeedSource
 
     public bool IsSeed(TestHost host) => _seeds.Contains(host.Address);
 
-    public async Task StartClusterAsync(int instances)
+    public async Task StartClusterAsync()
     {
+        int instances = shop.Settings.Instances;
         if (shop.Settings.Seeds == SeedChoice.StandaloneHost)
         {
-            StandaloneHost = await _cluster.StartAsync("seed", AddNode, At(_seeds[0]));
+            StandaloneHost = await _cluster.StartAsync("seed", host => shop.AddNode(host, PlaceAt(_seeds[0])), At(_seeds[0]));
         }
 
         await (ListsOnlyReady ? StartApartAsync(instances) : StartAsync(instances));
@@ -84,7 +86,7 @@ internal sealed class Fleet(Shop shop, int mostInstances) : ISeedSource
     public async Task StartAsync()
     {
         // There are few addresses, so many a new instance gets that of an earlier one.
-        NodeAddress[] free = [.. Enumerable.Range(10, 3 * mostInstances).Select(AddressOf).Except(_addresses)];
+        NodeAddress[] free = [.. Enumerable.Range(10, 3 * Math.Max(ShopSettings.MostInstances, shop.Settings.Most)).Select(AddressOf).Except(_addresses)];
         NodeAddress address = VacantSeeds.FirstOrDefault(shop.Referee.Choose(free));
         if (_retired.Find(host => host.Address == address) is { } earlier && shop.Referee.Random.Next(2) == 0)
         {
@@ -94,18 +96,118 @@ internal sealed class Fleet(Shop shop, int mostInstances) : ISeedSource
 
         _addresses.Add(address);
         string name = $"web{_cluster.Hosts.Count}";
-        await AddWhenReadyAsync(name, _cluster.StartAsync(name, AddInstance, At(address)));
+        await AddWhenReadyAsync(name, _cluster.StartAsync(name, host => shop.AddInstance(host, PlaceAt(address)), At(address)));
     }
 
-    /// <summary>Starts an instance on a host whose process has ended.</summary>
+    /// <summary>Starts an instance on a host whose process has ended, or elsewhere if another one has taken its place.</summary>
     public async Task RestartAsync(TestHost host)
     {
-        _retired.Remove(host);
+        if (_addresses.Contains(host.Address) || !_retired.Remove(host))
+        {
+            await StartAsync();
+            return;
+        }
+
         _addresses.Add(host.Address);
         await AddWhenReadyAsync(host.Name, _cluster.RestartAsync(host));
     }
 
-    public async Task StopAsync(TestHost host)
+    /// <summary>Stops an instance, unless it has ended or is the only one that is ready.</summary>
+    public Task StopAsync(TestHost host) => Instances.Count > 1 && Instances.Contains(host) ? EndAsync(host) : Task.CompletedTask;
+
+    /// <summary>Stops the only instance. Its values end with it, unless a folder or another node keeps them.</summary>
+    public async Task StopLastAsync(TestHost host)
+    {
+        await EndAsync(host);
+        shop.Ward.OnLastStopped(losesValues: !shop.Settings.HasDataFolder && (StandaloneHost is null || shop.Settings.Group is not null));
+    }
+
+    /// <summary>Ends a process at once, unless it has ended or is the only one that is ready.</summary>
+    /// <param name="host">Its host.</param>
+    /// <param name="isSilent">Whether its machine fails, too, and does not even refuse connections.</param>
+    /// <returns>Whether it was killed.</returns>
+    public bool TryKill(TestHost host, bool isSilent)
+    {
+        if (Instances.Count < 2 || !Instances.Remove(host))
+        {
+            return false;
+        }
+
+        (isSilent ? _cluster.Crash : (Action<TestHost>)_cluster.Kill)(host);
+        host.Get<ShopInstance>().OnKilled();
+        Retire(host);
+        return true;
+    }
+
+    public Task ScaleAsync(int size) => size > Instances.Count
+        ? StartAsync(size - Instances.Count)
+        : Task.WhenAll(Shuffle().OrderByDescending(IsSeed).Skip(size).Select(StopAsync));
+
+    /// <summary>Starts the instances that two incidents together may have left missing.</summary>
+    public Task RestoreAsync() => StartAsync(
+        Math.Max(shop.Settings.Fewest - Instances.Count, VacantSeeds.Any() && !Instances.Exists(IsSeed) ? 1 : 0));
+
+    /// <summary>Restarts one of several instances while all is calm.</summary>
+    /// <param name="checkAbsenceAsync">Runs while it is away.</param>
+    public async Task RestartOneAsync(Func<Task>? checkAbsenceAsync = null)
+    {
+        if (Instances.Count > 1)
+        {
+            TestHost host = shop.Referee.Choose(Instances);
+            shop.Referee.CalmSince = null;
+            await StopAsync(host);
+            await (checkAbsenceAsync?.Invoke() ?? Task.CompletedTask);
+            await RestartAsync(host);
+            shop.Referee.CalmSince = shop.Now + TimeSpan.FromSeconds(1);
+        }
+    }
+
+    public TestHost[] Shuffle()
+    {
+        TestHost[] hosts = [.. Instances];
+        shop.Referee.Random.Shuffle(hosts);
+        return hosts;
+    }
+
+    /// <summary>Runs a process that joins, publishes messages of these sizes, and stops.</summary>
+    public async Task RunShortJobAsync(params int[] sizes)
+    {
+        const string Name = "job";
+        try
+        {
+            await (FindHost(Name) is { } earlier
+                ? _cluster.RestartAsync(earlier)
+                : _cluster.StartAsync(Name, host => shop.AddNode(host, PlaceAt(AddressOf(9))), At(AddressOf(9))));
+        }
+        catch (JoinFailedException) when (shop.Ward.MayKeepOut)
+        {
+            return;
+        }
+
+        TestHost job = FindHost(Name)!;
+        shop.Ward.OnStarted(job.Node);
+        IGroup group = await shop.JoinAsync(job.Node);
+        foreach (int size in sizes)
+        {
+            await MessageWorkload.PublishAsync(shop, job.Node, group, size);
+        }
+
+        await _cluster.StopAsync(job);
+    }
+
+    private static NodeAddress AddressOf(int number) => new($"10.1.{number / 256}.{number % 256}", 7400);
+
+    private TestHostSetup At(NodeAddress address) => new() { Address = address, KeepsSeeds = true, Zone = ZoneOf(address) };
+
+    private string? ZoneOf(NodeAddress address)
+    {
+        bool isFar = address.Host[^1] is '2' or '5' or '8';
+        return shop.Settings.HasZones ? (isFar ? FarZone : NearZone) : null;
+    }
+
+    private TestHost? FindHost(string name) => _cluster.Hosts.FirstOrDefault(host => host.Name == name);
+
+    private async Task EndAsync(TestHost host)
     {
         Instances.Remove(host);
         NodeId node = host.Node.Id;
@@ -120,77 +222,15 @@ internal sealed class Fleet(Shop shop, int mostInstances) : ISeedSource
         }
     }
 
-    /// <summary>Stops the only instance. Its values end with it, unless a folder or another node keeps them.</summary>
-    public async Task StopLastAsync(TestHost host)
-    {
-        bool hasWarned = false;
-        host.Get<WarningLog>().Warned += (id, _) => hasWarned |= id == LastCopyEvent;
-        ShopInstance instance = host.Get<ShopInstance>();
-        await StopAsync(host);
-        shop.Sessions.Excuse();
-        if (shop.Settings.HasDataFolder || (StandaloneHost is not null && shop.Settings.Group is null))
-        {
-            return;
-        }
-
-        shop.Values.OnLastCopyDropped();
-        if (StandaloneHost is not null && instance.HasValues && !hasWarned)
-        {
-            shop.Referee.Report($"{host} has dropped the last copy of the values without a warning.");
-        }
-    }
-
-    public void Kill(TestHost host)
-    {
-        Instances.Remove(host);
-        _cluster.Kill(host);
-        host.Get<ShopInstance>().OnKilled();
-        Retire(host);
-    }
-
-    /// <summary>Runs a process that joins, publishes messages of these sizes, and stops.</summary>
-    public async Task RunShortJobAsync(params int[] sizes)
-    {
-        if (_jobHost is null)
-        {
-            _jobHost = await _cluster.StartAsync("job", AddNode, At(AddressOf(9)));
-        }
-        else
-        {
-            await _cluster.RestartAsync(_jobHost);
-        }
-
-        IGroup group = await shop.JoinAsync(_jobHost.Node);
-        ShopMessages messages = new(shop, _jobHost.Node);
-        foreach (int size in sizes)
-        {
-            await messages.PublishAsync(group, size);
-        }
-
-        await _cluster.StopAsync(_jobHost);
-    }
-
-    private static NodeAddress AddressOf(int number) => new($"10.1.{number / 256}.{number % 256}", 7400);
-
-    private static TestHostSetup At(NodeAddress address) => new() { Address = address, KeepsSeeds = true };
-
     /// <summary>Lets each instance start alone, as the name lists none yet. That is a cut until they have merged.</summary>
     private async Task StartApartAsync(int instances)
     {
         TimeSpan limit = TimeSpan.FromSeconds(25);
-        shop.OnCut(limit);
-        _isNameEmpty = true;
+        shop.Ward.Excuse(Excuses.Fault | Excuses.Divided, limit);
+        IsNameEmpty = true;
         await StartAsync(instances);
-        _isNameEmpty = false;
+        IsNameEmpty = false;
         await _cluster.UntilAsync(() => Instances.All(host => host.Node.All.View.Members.Count == instances), limit);
-        await _cluster.DelayAsync(TimeSpan.FromSeconds(1));
-
-        // Hubs and channels send only to known members, so none can tell of a gap toward one that it has never met.
-        foreach (ShopInstance instance in shop.Ready)
-        {
-            instance.Hub.Rule.OnGap(static _ => true);
-            instance.Channel.Rule.OnGap(static _ => true);
-        }
     }
 
     /// <summary>Awaits a start, and repeats it if it has failed because the instance's seed nodes are sick.</summary>
@@ -199,14 +239,12 @@ internal sealed class Fleet(Shop shop, int mostInstances) : ISeedSource
         try
         {
             await start;
-            Instances.Add(Find());
+            Instances.Add(FindHost(name)!);
         }
         catch (JoinFailedException) when (shop.Ward.MayKeepOut)
         {
-            await AddWhenReadyAsync(name, _cluster.RestartAsync(Find()));
+            await AddWhenReadyAsync(name, _cluster.RestartAsync(FindHost(name)!));
         }
-
-        TestHost Find() => _cluster.Hosts.First(host => host.Name == name);
     }
 
     private void Retire(TestHost host)
@@ -216,14 +254,9 @@ internal sealed class Fleet(Shop shop, int mostInstances) : ISeedSource
         _retired.Add(host);
     }
 
-    private void AddInstance(IHostApplicationBuilder host)
+    private Action<NodeOptions> PlaceAt(NodeAddress address) => options =>
     {
-        AddNode(host);
-        shop.AddInstance(host);
-    }
-
-    private void AddNode(IHostApplicationBuilder host) => shop.AddNode(host, options =>
-    {
+        options.Zone = ZoneOf(address);
         Array.ForEach(_seeds, options.Seeds.Add);
         options.IsSeed = ListsOnlyReady;
         if (shop.Settings.Seeds == SeedChoice.Folder)
@@ -234,5 +267,5 @@ internal sealed class Fleet(Shop shop, int mostInstances) : ISeedSource
         {
             options.SeedSources.Add(this);
         }
-    });
+    };
 }

@@ -19,9 +19,6 @@ internal sealed class Referee(TestCluster cluster, TimeSpan pace)
     /// faults.</summary>
     public TimeSpan? CalmSince { get; set; }
 
-    /// <summary>Gets the echo requests that are under way or were lately, by their numbers.</summary>
-    public Dictionary<long, CallRecord> Calls { get; } = [];
-
     /// <summary>Returns a number that no other call, message or configuration has.</summary>
     public long NextNumber() => ++_lastNumber;
 

@@ -1,22 +1,13 @@
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
-using NodeGroups.Caching;
 
 namespace NodeGroups.Campaign;
 
 /// <summary>The application of the campaign, and what an observer knows of all its processes.</summary>
-internal sealed class Shop(Referee referee, ShopSettings settings, int valueKeys)
+internal sealed class Shop(Referee referee, ShopSettings settings, Type[] workloads)
 {
-    /// <summary>The time after a cut or a pause in which the cluster may still be divided.</summary>
-    private static readonly TimeSpan s_recovery = TimeSpan.FromSeconds(20);
-
-    /// <summary>The time after a fault in which each message must arrive or be reported, and a second more.</summary>
-    private static readonly TimeSpan s_rest = TimeSpan.FromSeconds(21);
-
-    private Ward? _ward;
-    private TimeSpan _faultEnd = TimeSpan.MinValue;
-    private TimeSpan _cutEnd = TimeSpan.MinValue;
+    private readonly Dictionary<Type, object> _shared = [];
 
     public Referee Referee => referee;
 
@@ -24,101 +15,89 @@ internal sealed class Shop(Referee referee, ShopSettings settings, int valueKeys
 
     public TimeSpan Now => referee.Cluster.Elapsed;
 
+    public Ward Ward => field ??= new Ward(this);
+
+    public Fleet Fleet => field ??= new Fleet(this);
+
     /// <summary>Gets the instances that are ready, and have been neither stopped nor killed.</summary>
     public List<ShopInstance> Ready { get; } = [];
-
-    public ValueRule Values { get; } = new(referee, valueKeys);
-
-    public SessionRule Sessions { get; } = new(referee);
-
-    public Ward Ward => _ward ??= new Ward(this);
-
-    /// <summary>Gets what adds further services to each instance. They start last, and stop first.</summary>
-    public Action<IServiceCollection>? AddFurther { get; init; }
-
-    /// <summary>Gets whether the instances have the distributed cache.</summary>
-    public bool HasSessions { get; init; }
-
-    /// <summary>Gets the current version of each row that the instances cache.</summary>
-    public Dictionary<string, long> Database { get; } = [];
 
     /// <summary>Gets or sets whether the instances get requests.</summary>
     public bool HasLoad { get; set; }
 
-    /// <summary>Gets or sets the address from which the database cannot be reached.</summary>
-    public NodeAddress SickAddress { get; set; }
+    /// <summary>Gets the addresses from which the database cannot be reached, once for each reason.</summary>
+    public List<NodeAddress> WithoutDatabase { get; } = [];
 
-    /// <summary>Gets the instances on which the job runs.</summary>
-    public List<ShopInstance> Workers { get; } = [];
+    /// <summary>Gets or sets how long the next process waits between its <c>AddNodeGroups</c> and the start of its node.</summary>
+    public TimeSpan NextWarmUp { get; set; }
 
-    public int CompletedJobs { get; set; }
+    /// <summary>Gets or sets the node whose failure would hurt most, such as that of a job.</summary>
+    public NodeId WorstVictim { get; set; }
 
-    /// <summary>Records a cut or a pause that starts now.</summary>
-    public void OnFault(TimeSpan duration) => _faultEnd = Now + duration + s_recovery;
+    /// <summary>Returns what the workloads of all processes share, and creates it for the first.</summary>
+    public T Share<T>(Func<T> create)
+        where T : class => (T)(_shared.GetValueOrDefault(typeof(T)) ?? (_shared[typeof(T)] = create()));
 
-    public void OnCut(TimeSpan duration)
+    /// <summary>Returns a workload of each instance that is ready.</summary>
+    public T[] FindReady<T>()
+        where T : Workload => [.. Ready.SelectMany(static instance => instance.Workloads.OfType<T>())];
+
+    /// <exception cref="DatabaseException">The node cannot reach the database.</exception>
+    public void RequireDatabase(INode node)
     {
-        OnFault(duration);
-        _cutEnd = _faultEnd;
+        if (WithoutDatabase.Contains(node.Address))
+        {
+            throw new DatabaseException();
+        }
     }
 
-    public bool HadCutSince(TimeSpan time) => _cutEnd >= time;
-
-    public bool HadFaultSince(TimeSpan time) => _faultEnd >= time;
-
     /// <summary>Adds what every node has, also one without the application.</summary>
-    public void AddNode(IHostApplicationBuilder host, Action<NodeOptions> setSeeds)
+    public void AddNode(IHostApplicationBuilder host, Action<NodeOptions> setPlace)
     {
         WarningLog warnings = new();
-        host.Logging.AddProvider(warnings);
-        host.Services.AddSingleton(this).AddSingleton(referee).AddSingleton(warnings).AddNodeGroups(setSeeds);
-        if (AgeRule.AppliesTo(referee.Cluster.Seed))
+        host.Logging.AddProvider(warnings).AddProvider(new ErrorWatch(referee));
+        host.Services.AddSingleton(this).AddSingleton(referee).AddSingleton(warnings).AddNodeGroups(setPlace);
+        if (settings.Ages)
         {
             host.Services.AddNodeGroups(AgeRule.Prepare);
         }
     }
 
-    public void AddInstance(IHostApplicationBuilder host)
+    public void AddInstance(IHostApplicationBuilder host, Action<NodeOptions> setPlace)
     {
+        TimeSpan warmUp = NextWarmUp;
+        NextWarmUp = TimeSpan.Zero;
+        host.Services.AddHostedService(services => new WarmUp(warmUp, services.GetRequiredService<TimeProvider>()));
+        AddNode(host, setPlace);
         host.Services.AddNodeGroups(options =>
         {
             options.DataFolder = settings.HasDataFolder ? "/var/lib/shop" : null;
             options.MinimumMembers = settings.MinimumMembers;
         });
-        host.Services.AddSignalR().AddNodeGroups();
-        if (HasSessions)
+        foreach (Type workload in workloads)
         {
-            host.Services.AddNodeGroupsDistributedCache();
+            host.Services.AddSingleton(workload).AddSingleton(services => (Workload)services.GetRequiredService(workload));
+            workload.GetMethod("AddTo")?.Invoke(null, [host, this]);
         }
 
-        if (settings.HasFusionCache)
-        {
-            CheckedFusionCache.AddTo(host.Services, new NodeGroupsBackplaneOptions());
-        }
-        else
-        {
-            CheckedHybridCache.AddTo(host.Services);
-        }
-
-        host.Services.AddSingleton<ShopMessages>().AddSingleton<ShopChannel>().AddSingleton<ShopHub>();
-        host.Services.AddSingleton<ShopCache>().AddSingleton<ShopSessions>().AddSingleton<ShopInstance>();
-        host.Services.AddHostedService(static services => services.GetRequiredService<ShopInstance>());
-        host.Services.AddHostedServiceOnOne<ShopJob>("report");
-        AddFurther?.Invoke(host.Services);
+        host.Services.AddSingleton<ShopInstance>().AddHostedService(static services => services.GetRequiredService<ShopInstance>());
     }
 
-    /// <summary>Ends the requests, waits, and checks all rules.</summary>
-    public async Task CheckAtRestAsync()
+    public async Task<IGroup> JoinAsync(INode node) => settings.Group is { } name
+        ? await node.JoinAsync(name, new GroupOptions { Strategy = GossipStrategies.Parse(settings.Strategy) })
+        : node.All;
+
+    /// <summary>Stands for the work of a program between its registrations and <c>Run</c>.</summary>
+    private sealed class WarmUp(TimeSpan time, TimeProvider clock) : BackgroundService, IHostedLifecycleService
     {
-        HasLoad = false;
-        await referee.Cluster.DelayAsync(s_rest);
-        Ready.ForEach(static instance => instance.CheckAtRest());
-        referee.AllRulesHold();
+        public Task StartingAsync(CancellationToken cancellationToken) => Task.Delay(time, clock, cancellationToken);
 
-        // The job may be moving just now.
-        await referee.Cluster.UntilAsync(() => Workers.Count == 1, TimeSpan.FromSeconds(15));
+        public Task StartedAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+
+        public Task StoppingAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+
+        public Task StoppedAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+
+        protected override Task ExecuteAsync(CancellationToken stoppingToken) => Task.CompletedTask;
     }
-
-    public async Task<IGroup> JoinAsync(INode node) =>
-        settings.Group is { } name ? await node.JoinAsync(name) : node.All;
 }

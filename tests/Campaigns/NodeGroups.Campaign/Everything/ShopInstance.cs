@@ -1,123 +1,95 @@
 using Microsoft.Extensions.Hosting;
-using NodeGroups.Values;
 
 namespace NodeGroups.Campaign;
 
 /// <summary>One process of the application. It serves requests from the moment it is ready until it stops.</summary>
-internal sealed class ShopInstance(
-    Shop shop, INode node, TimeProvider clock, ShopMessages messages, ShopChannel channel, ShopHub hub, ShopCache cache,
-    ShopSessions sessions)
-    : BackgroundService
+internal sealed class ShopInstance(Shop shop, INode node, TimeProvider clock, IEnumerable<Workload> workloads) : BackgroundService
 {
-    /// <summary>The time in which a message or a write must arrive without a fault, also at a slow instance.</summary>
-    private static readonly TimeSpan s_arrival = TimeSpan.FromSeconds(10);
-
-    private IGroup? _group;
-    private ISharedValues<long>? _values;
-
     public INode Node => node;
 
-    public ShopMessages Messages => messages;
+    public Workload[] Workloads { get; } = [.. workloads];
 
-    public ShopChannel Channel => channel;
+    /// <summary>Gets the group of messages and values.</summary>
+    public IGroup Group { get; private set; } = null!;
 
-    public ShopCache Cache => cache;
-
-    public ShopHub Hub => hub;
-
-    public bool HasValues => _values!.Entries.Count > 0;
-
-    private DeliveryRule[] DeliveryRules => [messages.Rule, channel.Rule, hub.Rule];
+    /// <summary>Gets a group whose lasting members all have the application.</summary>
+    public IGroup Instances { get; private set; } = null!;
 
     public override async Task StartAsync(CancellationToken cancellationToken)
     {
-        _group = await shop.JoinAsync(node);
-        _values = await _group.GetValuesAsync(ValueRule.Map, cancellationToken);
-        await channel.OpenAsync(cancellationToken);
-        await hub.ConnectClientAsync();
+        Group = await shop.JoinAsync(node);
+        bool hasOtherMembers = shop.Settings is { Group: null, Seeds: SeedChoice.StandaloneHost };
+        Instances = hasOtherMembers ? await node.JoinAsync("instances", cancellationToken: cancellationToken) : Group;
+        foreach (Workload workload in Workloads)
+        {
+            await workload.OpenAsync(cancellationToken);
+        }
+
         shop.Referee.Cluster.Log($"{this} is ready at {node.Address}");
         shop.Ward.OnStarted(node);
         shop.Ready.Add(this);
-        CheckArrival();
+        Check();
         await base.StartAsync(cancellationToken);
     }
 
     public override async Task StopAsync(CancellationToken cancellationToken)
     {
-        shop.Ready.Remove(this);
-        shop.Ward.OnStopping();
-        CheckArrival();
-        await base.StopAsync(cancellationToken);
-        await ServeEachRequestAsync();
+        if (shop.Ready.Remove(this))
+        {
+            shop.Ward.OnEnding();
+            Check();
+            await base.StopAsync(cancellationToken);
+            await Task.WhenAll(Workloads.Select(ServeAsync)).WaitAsync(cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
     }
 
     public void OnKilled()
     {
-        shop.Ready.Remove(this);
-        shop.Workers.Remove(this);
-        shop.Values.OnKilled(node.Id);
-        foreach (ShopInstance other in shop.Ready)
+        shop.Ward.OnKilled(node.Id);
+        foreach (Workload workload in shop.Ready.SelectMany(static instance => instance.Workloads))
         {
-            Array.ForEach(other.DeliveryRules, rule => rule.OnKilled(node.Id));
-
-            // A hub has no way to tell of what a killed server had not sent yet.
-            other.Hub.Rule.OnGap(sender => sender == node.Id);
+            workload.OnKilled(node.Id);
         }
+
+        shop.Ready.Remove(this);
+        shop.Ward.OnEnding();
     }
 
-    /// <summary>Checks all rules of this instance, when there has been no request for a while.</summary>
-    public void CheckAtRest()
-    {
-        CheckArrival();
-        cache.Check();
-    }
+    public void Check() => Array.ForEach(Workloads, static workload => workload.Check());
 
     public override string ToString() => node.Name;
 
-    protected override async Task ExecuteAsync(CancellationToken stoppingToken)
-    {
-        Task receiving = messages.ReceiveAsync(_group!, stoppingToken);
-        await ServeEachRequestAsync();
-        while (!receiving.IsCompleted)
-        {
-            await Task.Delay(shop.Referee.DrawPace(), clock, stoppingToken);
-            await ServeAsync(shop.Referee.Choose(Enum.GetValues<Request>()));
-        }
+    protected override Task ExecuteAsync(CancellationToken stoppingToken) => Task.WhenAll(
+    [
+        .. Workloads.Select(workload => WatchAsync(() => workload.RunAsync(stoppingToken), stoppingToken)),
+        .. Workloads.Select(workload => WatchAsync(() => KeepServingAsync(workload, stoppingToken), stoppingToken)),
+    ]);
 
-        await receiving;
-    }
-
-    private void CheckArrival()
+    private async Task KeepServingAsync(Workload workload, CancellationToken stopping)
     {
-        Array.ForEach(DeliveryRules, rule => rule.Check(shop.Now - s_arrival));
-        if (!shop.Ward.IsLate(node.Id) && !shop.Ward.IsCutOff(node.Id))
+        while (true)
         {
-            shop.Values.Check(node.Name, _values!, shop.Now - s_arrival, shop.Ward.IsLate);
+            await ServeAsync(workload);
+            await Task.Delay(2 * shop.Referee.DrawPace(), clock, stopping);
         }
     }
 
-    /// <summary>Uses each capability at once, as the first and the last moment of a process are the worst.</summary>
-    private Task ServeEachRequestAsync() => Task.WhenAll(Enum.GetValues<Request>().Select(ServeAsync));
+    private Task ServeAsync(Workload workload) => shop.HasLoad ? WatchAsync(workload.ServeAsync, CancellationToken.None) : Task.CompletedTask;
 
-    private Task ServeAsync(Request request) => !shop.HasLoad ? Task.CompletedTask : request switch
+    private async Task WatchAsync(Func<Task> work, CancellationToken stopping)
     {
-        Request.Publish => messages.PublishAsync(_group!, NumberedBytes.DrawSize(shop.Referee.Random)),
-        Request.SendInChannel => channel.SendAsync(),
-        Request.SendInHub => hub.SendAsync(),
-        Request.WriteValue => shop.Values.WriteAsync(node, _values!),
-        Request.ChangeRow => cache.ChangeRowAsync(),
-        Request.UseSession => sessions.ServeAsync(),
-        _ => cache.FillAsync(),
-    };
-
-    private enum Request
-    {
-        Publish,
-        SendInChannel,
-        SendInHub,
-        WriteValue,
-        ChangeRow,
-        UseSession,
-        ReadRows,
+        try
+        {
+            await work();
+        }
+        catch (Exception exception) when (exception is OperationCanceledException or ObjectDisposedException
+            && (stopping.IsCancellationRequested || !shop.Ready.Contains(this)))
+        {
+            // The process ends.
+        }
+        catch (Exception exception)
+        {
+            shop.Referee.Report($"On {this}, a workload has failed: {exception}");
+        }
     }
 }

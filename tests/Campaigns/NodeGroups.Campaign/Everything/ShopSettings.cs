@@ -27,26 +27,40 @@ internal enum SeedChoice
 /// <param name="Group">The group of messages and values; null for the group of all nodes.</param>
 /// <param name="HasDataFolder">Whether each has a data folder.</param>
 /// <param name="MinimumMembers">The members for which a start waits.</param>
-/// <param name="HasFusionCache">Whether the cache is FusionCache, and not HybridCache.</param>
+/// <param name="Strategy">The strategy of a group other than that of all nodes.</param>
+/// <param name="HasZones">Whether a third of the addresses are in a second zone.</param>
+/// <param name="Instances">The instances at the start.</param>
 internal sealed record ShopSettings(
-    SeedChoice Seeds, string? Group, bool HasDataFolder, int MinimumMembers, bool HasFusionCache)
+    SeedChoice Seeds, string? Group, bool HasDataFolder, int MinimumMembers, string Strategy, bool HasZones, int Instances)
 {
     public const int MostInstances = 8;
 
-    /// <summary>Gets the fewest instances with which one can restart.</summary>
-    public int FewestInstances => (2 * MinimumMembers) - 1;
+    /// <summary>The work of a run grows with the square of its instances, so few seeds have more.</summary>
+    private const int MostAfterScaling = 5;
 
-    public static ShopSettings Draw(Referee referee)
+    /// <summary>Gets whether the run ends with the <see cref="AgeRule"/>.</summary>
+    public bool Ages { get; init; }
+
+    /// <summary>Gets the fewest instances with which one can restart, or those to which a large cluster shrinks.</summary>
+    public int Fewest => Instances > MostInstances ? Instances * 3 / 4 : (2 * MinimumMembers) - 1;
+
+    /// <summary>Gets the most instances to which the platform scales.</summary>
+    public int Most => Instances > MostInstances ? Instances * 5 / 4 : MostAfterScaling;
+
+    public static ShopSettings Draw(Referee referee, FaultPlan plan)
     {
         SeedChoice seeds = referee.Choose(Enum.GetValues<SeedChoice>());
 
         // An instance that waits for others is not ready, so none would ever be listed.
         int mostAwaited = seeds == SeedChoice.ReadyName ? 1 : 2;
+        int minimumMembers = referee.Choose([1, 1, 1, 1, mostAwaited]);
         return new(
             seeds,
             referee.Choose<string?>([null, "shop"]),
             HasDataFolder: referee.Random.Next(3) == 0,
-            MinimumMembers: referee.Choose([1, 1, 1, 1, mostAwaited]),
-            HasFusionCache: referee.Random.Next(2) == 0);
+            minimumMembers,
+            plan.Strategy ?? (referee.Random.Next(2) == 0 ? "auto" : referee.Choose(GossipStrategies.Names)),
+            HasZones: referee.Random.Next(3) == 0,
+            Math.Max((2 * minimumMembers) - 1, plan.Hosts ?? referee.Choose([1, 2, 2, 2, 3, 3, 3, 3, 3, 3, 4, 4, 4, 5, 5, 8])));
     }
 }

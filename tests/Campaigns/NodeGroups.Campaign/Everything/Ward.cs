@@ -1,105 +1,134 @@
+using NodeGroups.Testing;
+
 namespace NodeGroups.Campaign;
 
-/// <summary>Knows the instances that were sick in this round, and so what the rules may not demand. Of the healthy
-/// ones, they demand all that they do on an ordinary day.</summary>
+/// <summary>Knows the incidents of this round and their victims, and so what the rules may not demand. Of the healthy
+/// instances, they demand all that they do on an ordinary day.</summary>
 internal sealed class Ward(Shop shop)
 {
-    private readonly HashSet<NodeId> _sick = [];
-    private readonly HashSet<NodeId> _cutOff = [];
+    /// <summary>The time after a cut or a pause in which the cluster may still be divided.</summary>
+    private static readonly TimeSpan s_recovery = TimeSpan.FromSeconds(20);
+
+    private readonly Dictionary<NodeId, Excuses> _victims = [];
     private readonly HashSet<NodeId> _newcomers = [];
-    private bool _hasGraveCase;
+    private readonly HashSet<NodeId> _killed = [];
+    private Excuses _excuses;
+    private TimeSpan _faultEnd = TimeSpan.MinValue;
+    private TimeSpan _cutEnd = TimeSpan.MinValue;
 
-    /// <summary>Gets whether all instances that a newcomer can ask may be too sick to let it join.</summary>
-    public bool MayKeepOut =>
-        _hasGraveCase && !HasRecovered && (WasDeserted || shop.Settings.Seeds is SeedChoice.OneInstance or SeedChoice.List);
+    /// <summary>Occurs when an instance has stopped that could not hand over what only it had.</summary>
+    public event Action<NodeId>? StoppedUnheard;
 
-    /// <summary>Gets whether a deployment has left only sick instances, with a grave case among them. Nobody may have
-    /// had all values and sessions then, and the newcomers may have started without them.</summary>
+    /// <summary>Occurs when the copies of sessions may all be gone, and tells whether those of values may, too.</summary>
+    public event Action<bool>? CopiesLost;
+
+    /// <summary>Gets whether all instances that a joining node can ask may be gone, or too silent to admit it.</summary>
+    public bool MayKeepOut => (HasSilentVictim || _killed.Count > 0) && !HasRecovered
+        && (WasDeserted || _excuses.HasFlag(Excuses.Divided) || shop.Settings.Seeds is SeedChoice.OneInstance or SeedChoice.List);
+
+    /// <summary>Gets whether only victims were left, with a silent one among them. Nobody may have had all values and sessions
+    /// then, and new instances may have started without them.</summary>
     public bool WasDeserted { get; private set; }
 
     /// <summary>Gets whether all is well again, so that all which was late must have arrived or be reported.</summary>
     public bool HasRecovered { get; private set; }
 
-    public bool IsSick(NodeId node) => _sick.Contains(node);
+    /// <summary>Gets whether this round has had a victim, a kill or a fault.</summary>
+    public bool HadTrouble => _victims.Count + _killed.Count > 0 || HadFaultSince(shop.Now);
+
+    public bool HadWrongClocks { get; private set; }
+
+    private bool HasSilentVictim => _excuses.HasFlag(Excuses.Silent);
+
+    public bool HadCutSince(TimeSpan time) => _cutEnd >= time;
+
+    public bool HadFaultSince(TimeSpan time) => _faultEnd >= time;
+
+    public bool WasKilled(NodeId node) => _killed.Contains(node);
+
+    public bool IsSick(NodeId node) => _victims.ContainsKey(node);
 
     /// <summary>Returns whether what an instance sends or receives may still be on its way.</summary>
     public bool IsLate(NodeId node) => !HasRecovered && IsSick(node);
 
     /// <summary>Returns whether an instance may be serving its own copy of the sessions, as in a cut.</summary>
-    public bool IsCutOff(NodeId node) => !HasRecovered && (WasDeserted || _cutOff.Contains(node));
+    public bool IsCutOff(NodeId node) => !HasRecovered && (WasDeserted || _victims.GetValueOrDefault(node).HasFlag(Excuses.CutOff));
 
-    /// <summary>Returns whether a sickness has kept a newcomer and another node from meeting. Neither can then know
+    /// <summary>Returns whether an incident has kept a new node and another one from meeting. Neither can then know
     /// that it has missed something of the other.</summary>
     public bool AreStrangers(INode one, INode other) =>
         (IsLate(one.Id) || IsLate(other.Id))
         && (_newcomers.Contains(one.Id) || _newcomers.Contains(other.Id))
         && !(one.All.View.Contains(other.Id) && other.All.View.Contains(one.Id));
 
-    public void Admit(NodeId node, Sickness sickness)
+    /// <summary>Records what an incident excuses that starts now.</summary>
+    public void Excuse(Excuses excuses, TimeSpan duration, params IEnumerable<TestHost> victims)
     {
-        if (!sickness.IsHarmless)
+        TimeSpan end = shop.Now + duration + s_recovery;
+        _excuses |= excuses;
+        HadWrongClocks |= excuses.HasFlag(Excuses.WrongClocks);
+        _faultEnd = excuses.HasFlag(Excuses.Fault) && end > _faultEnd ? end : _faultEnd;
+        _cutEnd = excuses.HasFlag(Excuses.Divided) && end > _cutEnd ? end : _cutEnd;
+        if (excuses.HasFlag(Excuses.Late))
         {
-            _sick.Add(node);
-        }
+            foreach (TestHost victim in victims)
+            {
+                _victims[victim.Node.Id] = _victims.GetValueOrDefault(victim.Node.Id) | excuses;
+            }
 
-        if (sickness.IsCut)
-        {
-            _cutOff.Add(node);
         }
-
-        _hasGraveCase |= sickness.IsGrave;
     }
 
-    /// <summary>Counts a newcomer as cut off if only sick instances could have told it of the healthy ones.</summary>
+    /// <summary>Counts a new instance as cut off if only victims could have told it of the healthy ones.</summary>
     public void OnStarted(INode node)
     {
-        if (_sick.Count > 0)
-        {
-            _newcomers.Add(node.Id);
-        }
-
-        if (MayKeepOut && !shop.Ready.Exists(one => !IsSick(one.Node.Id) && node.All.View.Contains(one.Node.Id)))
+        _newcomers.Add(node.Id);
+        if ((MayKeepOut || shop.Fleet.IsNameEmpty) && !shop.Ready.Exists(one => !IsSick(one.Node.Id) && node.All.View.Contains(one.Node.Id)))
         {
             shop.Referee.Cluster.Log($"== {node.Name} has found no healthy instance");
-            _sick.Add(node.Id);
-            _cutOff.Add(node.Id);
+            _victims[node.Id] = Excuses.Late | Excuses.Silent | Excuses.CutOff;
+            _excuses |= Excuses.Silent;
         }
     }
 
-    public void OnStopping()
+    public void OnKilled(NodeId node) => _killed.Add(node);
+
+    /// <summary>Records that a healthy instance may have been the last one.</summary>
+    public void OnEnding()
     {
-        if (_hasGraveCase && !HasRecovered && !WasDeserted && shop.Ready.TrueForAll(one => IsSick(one.Node.Id)))
+        if (HasSilentVictim && !HasRecovered && !WasDeserted && shop.Ready.TrueForAll(one => IsSick(one.Node.Id)))
         {
-            shop.Referee.Cluster.Log("== only sick instances are left");
+            shop.Referee.Cluster.Log("== only victims are left");
             WasDeserted = true;
         }
     }
 
-    /// <summary>Excuses the unconfirmed writes of an instance that was too sick to hand them over.</summary>
     public void OnStopped(NodeId node)
     {
-        if (_hasGraveCase && IsLate(node))
+        if (HasSilentVictim && IsLate(node))
         {
-            shop.Values.OnKilled(node);
+            StoppedUnheard?.Invoke(node);
         }
     }
+
+    public void OnLastStopped(bool losesValues) => CopiesLost?.Invoke(losesValues);
 
     public void OnRecovered()
     {
         HasRecovered = true;
         if (WasDeserted)
         {
-            shop.Values.OnLastCopyDropped();
-            shop.Sessions.Excuse();
+            CopiesLost?.Invoke(true);
         }
     }
 
     /// <summary>Forgets the round.</summary>
     public void Clear()
     {
-        _sick.Clear();
-        _cutOff.Clear();
+        _victims.Clear();
         _newcomers.Clear();
-        (_hasGraveCase, WasDeserted, HasRecovered) = (false, false, false);
+        _killed.Clear();
+        _excuses = Excuses.None;
+        WasDeserted = HasRecovered = false;
     }
 }

@@ -2,90 +2,103 @@ using NodeGroups.Testing;
 
 namespace NodeGroups.Campaign;
 
-/// <summary>The ways in which a platform replaces instances, and changes their number.</summary>
-internal sealed class Rollouts(Shop shop, Fleet fleet, int fewestInstances, int mostInstances)
+/// <summary>A way in which a platform replaces instances, or changes their number. It excuses nothing.</summary>
+internal abstract class Deployment(Shop shop) : Incident(shop)
 {
-    private readonly Referee _referee = shop.Referee;
+    public override bool CanStart => true;
 
-    public Task RunOneAsync()
-    {
-        (string name, Func<Task> run) = _referee.Choose<(string, Func<Task>)>(
-        [
-            ("a rolling deployment", RollAsync),
-            ("a rolling deployment with surge", SurgeAsync),
-            ("a blue/green deployment", SwitchAsync),
-            ("scaling", ScaleAsync),
-        ]);
-        _referee.Cluster.Log($"== {name}");
-        return run();
-    }
-
-    public Task ScaleAsync(int size) =>
-        size > fleet.Instances.Count ? fleet.StartAsync(size - fleet.Instances.Count) : ShrinkAsync(size);
-
-    private async Task RollAsync()
-    {
-        if (fleet.StandaloneHost is { } seed)
-        {
-            await _referee.Cluster.StopAsync(seed);
-            await PauseAsync();
-            await _referee.Cluster.RestartAsync(seed);
-        }
-
-        if (fleet.Instances is [TestHost only])
-        {
-            await fleet.StopLastAsync(only);
-            await PauseAsync();
-            await fleet.RestartAsync(only);
-            return;
-        }
-
-        bool keepsMachines = _referee.Random.Next(2) == 0;
-        foreach (TestHost host in Shuffle())
-        {
-            await fleet.StopAsync(host);
-            await PauseAsync();
-            await (keepsMachines ? fleet.RestartAsync(host) : fleet.StartAsync());
-            await PauseAsync();
-        }
-    }
-
-    private async Task SurgeAsync()
-    {
-        foreach (TestHost[] batch in Shuffle().Chunk(_referee.Random.Next(1, 3)))
-        {
-            // One may have made room for a seed node already.
-            await ReplaceAsync(Array.FindAll(batch, fleet.Instances.Contains));
-        }
-    }
-
-    private Task SwitchAsync() => ReplaceAsync(Shuffle());
+    public override bool IsOperation => true;
 
     /// <summary>Starts new instances, and then stops the old ones together.</summary>
-    private async Task ReplaceAsync(TestHost[] old)
+    protected async Task ReplaceAsync(TestHost[] old)
     {
-        int size = fleet.Instances.Count;
-        await fleet.StartAsync(old.Length);
+        int size = Fleet.Instances.Count;
+        await Fleet.StartAsync(old.Length);
         await PauseAsync();
-        await Task.WhenAll(old.Select(fleet.StopAsync));
+        await Task.WhenAll(old.Select(Fleet.StopAsync));
 
         // A seed address can get its new instance only now.
         await PauseAsync();
-        await fleet.StartAsync(old.Count(fleet.IsSeed));
-        await ShrinkAsync(size);
+        await Fleet.StartAsync(old.Count(Fleet.IsSeed));
+        await Fleet.ScaleAsync(Math.Min(size, Fleet.Instances.Count));
     }
 
-    private Task ScaleAsync() => ScaleAsync(_referee.Random.Next(fewestInstances, mostInstances + 1));
+    protected Task PauseAsync() => Cluster.DelayAsync(Referee.Draw(0, Referee.Choose([0, 0, 1, 20])));
+}
 
-    private Task ShrinkAsync(int size) =>
-        Task.WhenAll(Shuffle().OrderByDescending(fleet.IsSeed).Skip(size).Select(fleet.StopAsync));
-
-    private Task PauseAsync() => _referee.Cluster.DelayAsync(_referee.Draw(0, _referee.Choose([0, 0, 1, 20])));
-
-    private TestHost[] Shuffle()
+internal sealed class Rolling(Shop shop) : Deployment(shop)
+{
+    public override async Task RunAsync()
     {
-        TestHost[] hosts = [.. fleet.Instances];
-        _referee.Random.Shuffle(hosts);
-        return hosts;
+        if (Fleet.StandaloneHost is { } seed && IsAlone)
+        {
+            await Cluster.StopAsync(seed);
+            await PauseAsync();
+            await Cluster.RestartAsync(seed);
+        }
+
+        if (Fleet.Instances is [TestHost only] && IsAlone)
+        {
+            await Fleet.StopLastAsync(only);
+            await PauseAsync();
+            await Fleet.RestartAsync(only);
+            return;
+        }
+
+        bool keepsMachines = Referee.Random.Next(2) == 0;
+        foreach (TestHost host in Fleet.Shuffle().Where(Fleet.Instances.Contains))
+        {
+            await Fleet.StopAsync(host);
+            await PauseAsync();
+            await (keepsMachines ? Fleet.RestartAsync(host) : Fleet.StartAsync());
+            await PauseAsync();
+        }
+    }
+}
+
+internal sealed class Surge(Shop shop) : Deployment(shop)
+{
+    public override async Task RunAsync()
+    {
+        foreach (TestHost[] batch in Fleet.Shuffle().Chunk(Referee.Random.Next(1, 3)))
+        {
+            // One may have made room for a seed node already.
+            await ReplaceAsync(Array.FindAll(batch, Fleet.Instances.Contains));
+        }
+    }
+}
+
+internal sealed class BlueGreen(Shop shop) : Deployment(shop)
+{
+    public override Task RunAsync() => ReplaceAsync(Fleet.Shuffle());
+}
+
+internal sealed class Scaling(Shop shop) : Deployment(shop)
+{
+    public override Task RunAsync() => Fleet.ScaleAsync(Referee.Random.Next(Shop.Settings.Fewest, Shop.Settings.Most + 1));
+}
+
+/// <summary>A new instance loads its data, and starts its node much later. It then replaces another one.</summary>
+internal sealed class LongWarmUp(Shop shop) : Deployment(shop)
+{
+    public override async Task RunAsync()
+    {
+        int size = Fleet.Instances.Count;
+        Shop.NextWarmUp = Referee.Draw(10, 120);
+        await Fleet.StartAsync();
+        await Fleet.ScaleAsync(size);
+    }
+}
+
+internal sealed class ShortJobs(Shop shop) : Deployment(shop)
+{
+    public override async Task RunAsync()
+    {
+        for (int i = 0; i < 5; i++)
+        {
+            int size = Referee.Choose([NumberedBytes.Smallest, 60_000, 100_000]);
+            await Fleet.RunShortJobAsync([.. Enumerable.Repeat(size, Referee.Random.Next(1, 4))]);
+            await Cluster.DelayAsync(Referee.Draw(0, 2));
+        }
     }
 }

@@ -9,8 +9,6 @@ internal sealed class Patient(TestCluster cluster, TestHost host, Sickness sickn
     private TestHost[] _unreachable = [];
     private bool _isCured;
 
-    public TestHost Host => host;
-
     public void Infect()
     {
         cluster.Log($"== {host} {sickness}");

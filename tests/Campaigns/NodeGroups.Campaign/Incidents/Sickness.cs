@@ -25,20 +25,23 @@ internal enum SicknessKind
 /// <param name="Respite">The seconds between two pauses or hitches.</param>
 internal sealed record Sickness(SicknessKind Kind, double Degree, double Respite = 0)
 {
-    /// <summary>Gets whether it is no worse than the slow machine of <c>deployments</c>, and excuses nothing.</summary>
-    public bool IsHarmless => Kind == SicknessKind.ThinUpload ? Degree >= 2_000_000 : Degree <= 0.15;
+    /// <summary>Gets the longest delay or pause, which can outlast the sickness.</summary>
+    public static TimeSpan LongestDelay { get; } = TimeSpan.FromSeconds(15);
 
-    /// <summary>Gets whether the instance can be silent for so long that a newcomer has to do without it.</summary>
-    public bool IsGrave => Kind == SicknessKind.ThinUpload ? !IsHarmless : Degree >= 1;
-
-    /// <summary>Gets whether the instance is prompt itself, and hears nothing for longer than a lease lasts. It cannot
-    /// tell that from a cut.</summary>
-    public bool IsCut => IsGrave && Kind is SicknessKind.ThinUpload or SicknessKind.Hitches;
+    /// <summary>Gets what it excuses. A merely slow machine excuses nothing. One that is responsive itself, and receives nothing
+    /// for longer than a lease lasts, cannot tell that from a cut.</summary>
+    public Excuses Excuses => (Kind, Degree) switch
+    {
+        (SicknessKind.ThinUpload, >= 2_000_000) or (not SicknessKind.ThinUpload, <= 0.15) => Excuses.None,
+        (SicknessKind.ThinUpload, _) or (SicknessKind.Hitches, >= 1) => Excuses.Late | Excuses.Silent | Excuses.CutOff,
+        (_, >= 1) => Excuses.Late | Excuses.Silent,
+        _ => Excuses.Late,
+    };
 
     public static Sickness Draw(Referee referee)
     {
         SicknessKind kind = referee.Choose(Enum.GetValues<SicknessKind>());
-        double seconds = referee.DrawLogarithmic(0.03, 15);
+        double seconds = referee.DrawLogarithmic(0.03, LongestDelay.TotalSeconds);
         return kind switch
         {
             SicknessKind.ThinUpload => new(kind, Math.Round(referee.DrawLogarithmic(200, 5_000_000))),

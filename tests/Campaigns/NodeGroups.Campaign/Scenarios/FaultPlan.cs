@@ -7,11 +7,14 @@ namespace NodeGroups.Campaign;
 /// <param name="WorkPace">The mean time between two actions of each workload on each host.</param>
 internal sealed record FaultPlan(TimeSpan Duration, TimeSpan Round, TimeSpan FaultPace, TimeSpan WorkPace)
 {
-    /// <summary>Gets the number of hosts; null to let the seed choose 3 to 7.</summary>
+    /// <summary>Gets the number of hosts; null to let the seed choose.</summary>
     public int? Hosts { get; init; }
 
     /// <summary>Gets the strategy of the group; null to let the seed choose.</summary>
     public string? Strategy { get; init; }
+
+    /// <summary>Gets what <see cref="EverythingScenario"/> draws from; null for everything.</summary>
+    public Selection? Selection { get; init; }
 
     /// <summary>Returns the plan of the campaign: many faults in little time.</summary>
     public static FaultPlan Dense(double minutes) =>

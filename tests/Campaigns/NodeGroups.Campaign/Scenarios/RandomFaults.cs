@@ -2,7 +2,7 @@ using NodeGroups.Testing;
 
 namespace NodeGroups.Campaign;
 
-/// <summary>Causes random faults, and changes services and schedules meanwhile.</summary>
+/// <summary>Causes many random faults at a time.</summary>
 internal sealed class RandomFaults(Referee referee)
 {
     private readonly TestCluster _cluster = referee.Cluster;
@@ -55,18 +55,6 @@ internal sealed class RandomFaults(Referee referee)
             default:
                 Begin(hosts.FirstOrDefault(static host => !host.IsRunning) ?? hosts[0], _cluster.RestartAsync);
                 break;
-        }
-    }
-
-    /// <summary>Lets a host change a service or a schedule, which may fail.</summary>
-    public void ChangeSomething()
-    {
-        TestHost host = referee.Choose(_cluster.Hosts);
-        if (host.IsRunning && !referee.WasPausedSince(host.Name, _cluster.Elapsed))
-        {
-            _ = AllowFailureAsync(referee.Random.Next(2) == 0
-                ? host.Get<ServiceWorkload>().ChangeAsync()
-                : host.Get<ScheduleWorkload>().ChangeAsync());
         }
     }
 

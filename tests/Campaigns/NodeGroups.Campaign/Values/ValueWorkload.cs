@@ -53,7 +53,7 @@ internal sealed class ValueWorkload(INode node, TimeProvider clock, Referee refe
 
     public async Task JoinAsync()
     {
-        _group = run.UsesAll ? node.All : await node.JoinAsync(WorkGroup.Name);
+        _group = run.UsesAll ? node.All : await node.JoinAsync("work");
         ISharedValues<long> values = await _group.GetValuesAsync(s_map);
         (Values, FirstCopy) = (values, values.IsComplete ? values.Entries : null);
         _ = WatchAsync(values);

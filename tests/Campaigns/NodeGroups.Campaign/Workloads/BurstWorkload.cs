@@ -5,7 +5,7 @@ namespace NodeGroups.Campaign;
 
 /// <summary>Publishes numbered messages: single ones, bursts and large ones. Each arrives whole, once and in order, or
 /// its loss is told.</summary>
-internal sealed class MessageWorkload(IServiceProvider services) : Workload(services)
+internal sealed class BurstWorkload(IServiceProvider services) : Workload(services)
 {
     private const int NumberAt = NodeId.SizeInBytes;
     private const int TimeAt = NumberAt + sizeof(long);
@@ -21,50 +21,52 @@ internal sealed class MessageWorkload(IServiceProvider services) : Workload(serv
     private long _lossesTold;
 
     /// <summary>Checks that new messages of each node reach every other, with no loss between them.</summary>
-    public static async Task CheckCalmAsync(Referee referee, IReadOnlyList<MessageWorkload> running)
+    public override async Task CheckAllAsync()
     {
-        foreach (MessageWorkload publisher in running)
+        BurstWorkload[] running = Shop.FindReady<BurstWorkload>();
+        foreach (BurstWorkload publisher in running)
         {
-            await publisher.PublishAsync(HeaderBytes, CancellationToken.None);
+            await publisher.PublishAsync(HeaderBytes);
         }
 
         (NodeId Origin, long Number)[] last = [.. running.Select(static one => (one.Node.Id, one._published))];
 
         // A message waits behind a missing one until that is given up, at the latest after the retention of a minute.
-        await referee.Cluster.UntilAsync(
+        await Referee.Cluster.UntilAsync(
             () => running.All(one => last.All(sent => one.NumberFrom(sent.Origin) >= sent.Number)),
             TimeSpan.FromSeconds(90));
     }
 
-    protected override async Task ExecuteAsync(CancellationToken stoppingToken)
+    public override async Task RunAsync(CancellationToken stopping)
     {
-        await using ISubscription<ReadOnlyMemory<byte>> notes = Group.Subscribe(s_notes);
-        await RunAllAsync(
-            ReadAsync(notes, stoppingToken),
-            WatchLossAsync(notes, stoppingToken),
-            RepeatAsync(ActAsync, stoppingToken));
+        await using ISubscription<ReadOnlyMemory<byte>> notes = Instance.Group.Subscribe(s_notes);
+        await RunAllAsync(ReadAsync(notes, stopping), WatchLossAsync(notes, stopping));
+    }
+
+    public override async Task ServeAsync()
+    {
+        (int count, int bytes) = Referee.Random.Next(1000) switch
+        {
+            < 2 => (3000, HeaderBytes),
+            < 30 => (1, Referee.Random.Next(70_000, 300_000)),
+            < 100 => (Referee.Random.Next(2, 60), Referee.Random.Next(HeaderBytes, 2000)),
+            _ => (1, Referee.Random.Next(HeaderBytes, 200)),
+        };
+
+        for (int i = 0; i < count; i++)
+        {
+            await PublishAsync(bytes);
+        }
+
+        // It must wait for a large one.
+        await PublishAsync(HeaderBytes);
     }
 
     private static byte FillerOf(long number, int index) => (byte)(number + (index * 31) + (index >> 8));
 
     private long NumberFrom(NodeId origin) => _lastNotes.GetValueOrDefault(origin).Number;
 
-    private async Task ActAsync(CancellationToken stopping)
-    {
-        (int count, int bytes) = Referee.Random.Next(1000) switch
-        {
-            < 2 => (3000, HeaderBytes),
-            < 6 => (1, Referee.Random.Next(70_000, 300_000)),
-            < 50 => (Referee.Random.Next(2, 60), Referee.Random.Next(HeaderBytes, 2000)),
-            _ => (1, Referee.Random.Next(HeaderBytes, 200)),
-        };
-        for (int i = 0; i < count; i++)
-        {
-            await PublishAsync(bytes, stopping);
-        }
-    }
-
-    private async Task PublishAsync(int bytes, CancellationToken stopping)
+    private async Task PublishAsync(int bytes)
     {
         long number = ++_published;
         byte[] note = new byte[bytes];
@@ -77,7 +79,7 @@ internal sealed class MessageWorkload(IServiceProvider services) : Workload(serv
             note[i] = FillerOf(number, i);
         }
 
-        await Group.GossipAsync(s_notes, note, stopping);
+        await Instance.Group.GossipAsync(s_notes, note);
     }
 
     private async Task ReadAsync(ISubscription<ReadOnlyMemory<byte>> notes, CancellationToken stopping)

@@ -1,3 +1,5 @@
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
 using NodeGroups.Protocol;
 
 namespace NodeGroups.Campaign;
@@ -24,9 +26,16 @@ internal sealed class CallWorkload(IServiceProvider services) : Workload(service
         Hang,
     }
 
-    public override void Register() => Node.Handle(s_echo, HandleAsync);
+    /// <summary>Gets the requests that are under way or were lately, by their numbers.</summary>
+    private Dictionary<long, CallRecord> Calls => Shop.Share(static () => new Dictionary<long, CallRecord>());
 
-    protected override Task ExecuteAsync(CancellationToken stoppingToken) => RepeatAsync(ActAsync, stoppingToken);
+    public static void AddTo(IHostApplicationBuilder host, Shop _) => host.Services.AddNodeGroupsHandler(
+        s_echo, (CallWorkload workload, Request request, CancellationToken stop) => workload.HandleAsync(request, stop));
+
+    /// <summary>Lets some calls start and end while all is calm.</summary>
+    public override Task CheckAllAsync() => Referee.Cluster.DelayAsync(TimeSpan.FromSeconds(25));
+
+    public override Task RunAsync(CancellationToken stopping) => RepeatAsync(ActAsync, stopping);
 
     private async Task ActAsync(CancellationToken stopping)
     {
@@ -37,7 +46,7 @@ internal sealed class CallWorkload(IServiceProvider services) : Workload(service
             _ => Behaviour.Answer,
         };
         Request request = new(Referee.NextNumber(), behaviour, Referee.Random.Next(3) * Referee.Random.Next(300));
-        Referee.Calls.Add(request.Number, new CallRecord());
+        Calls.Add(request.Number, new CallRecord());
         _ = ForgetAsync(request.Number);
         TimeSpan started = Now;
         await (Referee.Random.Next(8) switch
@@ -53,15 +62,15 @@ internal sealed class CallWorkload(IServiceProvider services) : Workload(service
     private async Task ForgetAsync(long number)
     {
         await Task.Delay(s_memory, Referee.Cluster.Clock);
-        Referee.Calls.Remove(number);
+        Calls.Remove(number);
     }
 
     private async Task CallOneAsync(Request request, TimeSpan started, CancellationToken stopping)
     {
-        Member member = Referee.Choose(Group.View.Members);
+        Member member = Referee.Choose(Instance.Instances.View.Members);
         try
         {
-            CheckAnswer(request, member.Id, await Group.CallAsync(member, s_echo, request, s_options, stopping));
+            CheckAnswer(request, member.Id, await Instance.Instances.CallAsync(member, s_echo, request, s_options, stopping));
         }
         catch (CallFailedException failure)
         {
@@ -75,7 +84,7 @@ internal sealed class CallWorkload(IServiceProvider services) : Workload(service
     {
         try
         {
-            Answer answer = await Group.CallAnyAsync(s_echo, request, s_options, stopping);
+            Answer answer = await Instance.Instances.CallAnyAsync(s_echo, request, s_options, stopping);
             CheckAnswer(request, answer.Node, answer);
         }
         catch (CallFailedException failure)
@@ -84,7 +93,7 @@ internal sealed class CallWorkload(IServiceProvider services) : Workload(service
         }
 
         CheckDeadline(started);
-        if (Referee.IsCalmSince(started) && Referee.Calls.GetValueOrDefault(request.Number) is { Handled.Count: not 1 })
+        if (Referee.IsCalmSince(started) && Calls.GetValueOrDefault(request.Number) is { Handled.Count: not 1 })
         {
             Report($"Without a fault, the call {request.Number} of any member did not run exactly once.");
         }
@@ -92,8 +101,8 @@ internal sealed class CallWorkload(IServiceProvider services) : Workload(service
 
     private async Task CallAllAsync(Request request, TimeSpan started, CancellationToken stopping)
     {
-        int members = Group.View.Members.Count;
-        GroupReply<Answer> replies = await Group.CallAllAsync(s_echo, request, s_options, stopping);
+        int members = Instance.Instances.View.Members.Count;
+        GroupReply<Answer> replies = await Instance.Instances.CallAllAsync(s_echo, request, s_options, stopping);
         if (replies.DistinctBy(static reply => reply.Member.Id).Count() != members || replies.Count != members)
         {
             Report($"The call {request.Number} of {members} members has {replies.Count} outcomes.");
@@ -104,9 +113,9 @@ internal sealed class CallWorkload(IServiceProvider services) : Workload(service
 
     private async Task CallQuorumAsync(Request request, TimeSpan started, CancellationToken stopping)
     {
-        int quorum = 1 + (Group.View.Members.Count / 2);
+        int quorum = 1 + (Instance.Instances.View.Members.Count / 2);
         GroupReply<Answer> replies =
-            await Group.CallAllAsync(s_echo, request, s_options with { Quorum = quorum }, stopping);
+            await Instance.Instances.CallAllAsync(s_echo, request, s_options with { Quorum = quorum }, stopping);
         if (Referee.IsCalmSince(started) && request.Behaviour == Behaviour.Answer && replies.RepliedCount < quorum)
         {
             Report($"The call {request.Number} ended with {replies.RepliedCount} of {quorum} replies.");
@@ -117,10 +126,10 @@ internal sealed class CallWorkload(IServiceProvider services) : Workload(service
 
     private async Task GossipCallAsync(Request request, TimeSpan started, CancellationToken stopping)
     {
-        IReadOnlyList<Member> members = Group.View.Members;
-        await Group.GossipCallAsync(s_echo, request, stopping);
+        IReadOnlyList<Member> members = Instance.Instances.View.Members;
+        await Instance.Instances.GossipCallAsync(s_echo, request, stopping);
         await Task.Delay(TimeSpan.FromSeconds(20), Clock, stopping);
-        if (Referee.IsCalmSince(started) && Referee.Calls.GetValueOrDefault(request.Number) is { } call
+        if (Referee.IsCalmSince(started) && Calls.GetValueOrDefault(request.Number) is { } call
             && !members.All(member => call.Handled.Contains(member.Id)))
         {
             Report($"The gossiped call {request.Number} ran on {call.Handled.Count} of {members.Count} members.");
@@ -171,7 +180,7 @@ internal sealed class CallWorkload(IServiceProvider services) : Workload(service
         }
 
         if (error is { Status: ReplyStatus.Faulted, Reason: not (CallResult.HandlerFailed or CallResult.Replied) }
-            && Referee.Calls.GetValueOrDefault(request.Number) is { } call)
+            && Calls.GetValueOrDefault(request.Number) is { } call)
         {
             call.Refused.Add(called);
             CheckRefusal(request, call, called);
@@ -194,10 +203,9 @@ internal sealed class CallWorkload(IServiceProvider services) : Workload(service
         }
     }
 
-    private async ValueTask<Answer> HandleAsync(
-        Request request, CallContext context, CancellationToken cancellationToken)
+    private async Task<Answer> HandleAsync(Request request, CancellationToken cancellationToken)
     {
-        if (Referee.Calls.GetValueOrDefault(request.Number) is { } call)
+        if (Calls.GetValueOrDefault(request.Number) is { } call)
         {
             if (!call.Handled.Add(Node.Id))
             {

@@ -1,3 +1,5 @@
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
 using NodeGroups.Protocol;
 
 namespace NodeGroups.Campaign;
@@ -13,9 +15,13 @@ internal sealed class CallbackWorkload(IServiceProvider services) : Workload(ser
 
     private static readonly RpcMethod<Job, CallResult> s_invoke = RpcMethod.Create<Job, CallResult>("callbacks.invoke");
 
-    public override void Register() => Node.Handle(s_invoke, InvokeLaterAsync);
+    public static void AddTo(IHostApplicationBuilder host, Shop _) => host.Services.AddNodeGroupsHandler(
+        s_invoke, (CallbackWorkload workload, Job job, CancellationToken stop) => workload.InvokeLaterAsync(job, stop));
 
-    protected override Task ExecuteAsync(CancellationToken stoppingToken) => RepeatAsync(ActAsync, stoppingToken);
+    /// <summary>Lets some callbacks end while all is calm.</summary>
+    public override Task CheckAllAsync() => Referee.Cluster.DelayAsync(TimeSpan.FromSeconds(15));
+
+    public override Task RunAsync(CancellationToken stopping) => RepeatAsync(ActAsync, stopping);
 
     private async Task ActAsync(CancellationToken stopping)
     {
@@ -50,7 +56,7 @@ internal sealed class CallbackWorkload(IServiceProvider services) : Workload(ser
 
         ValueTask OnInvoked(long value, CallContext call, CancellationToken cancellationToken)
         {
-            if (value != number || ++runs > 1 || Now > validUntil)
+            if (value != number || ++runs > 1 || (Now > validUntil && !Referee.WasPausedSince(Node.Name, started)))
             {
                 Report($"The callback {number}, valid until {validUntil}, got {value} in its run {runs}.");
             }
@@ -64,7 +70,7 @@ internal sealed class CallbackWorkload(IServiceProvider services) : Workload(ser
     {
         try
         {
-            return await Group.CallAsync(Referee.Choose(Group.View.Members), s_invoke, job, s_patient, stopping);
+            return await Instance.Instances.CallAsync(Referee.Choose(Instance.Instances.View.Members), s_invoke, job, s_patient, stopping);
         }
         catch (CallFailedException)
         {
@@ -72,7 +78,7 @@ internal sealed class CallbackWorkload(IServiceProvider services) : Workload(ser
         }
     }
 
-    private async ValueTask<CallResult> InvokeLaterAsync(Job job, CallContext call, CancellationToken cancellationToken)
+    private async Task<CallResult> InvokeLaterAsync(Job job, CancellationToken cancellationToken)
     {
         await Task.Delay(job.Delay, Clock, cancellationToken);
         try

@@ -3,34 +3,38 @@ using NodeGroups.Channels;
 namespace NodeGroups.Campaign;
 
 /// <summary>The channel by which an instance sends to all others.</summary>
-internal sealed class ShopChannel(Shop shop, INode node, WarningLog log) : IChannelReceiver
+internal sealed class ChannelWorkload(IServiceProvider services, WarningLog log) : Workload(services), IChannelReceiver
 {
     private const int DropEvent = 1800;
 
     private INodeChannel? _channel;
 
-    public DeliveryRule Rule { get; } = new(shop, node, "the channel's message");
+    private DeliveryRule Rule => field ??= new DeliveryRule(Shop, Node, "the channel's message");
 
-    public async Task OpenAsync(CancellationToken cancellationToken)
+    public override async Task OpenAsync(CancellationToken cancellationToken)
     {
         log.Warned += OnWarned;
-        _channel = await node.OpenChannelAsync("stock", this, cancellationToken);
+        _channel = await Node.OpenChannelAsync("stock", this, cancellationToken);
     }
 
-    public Task SendAsync()
+    public override void Check() => Rule.Check();
+
+    public override void OnKilled(NodeId killed) => Rule.OnKilled(killed);
+
+    public override Task ServeAsync()
     {
-        long number = shop.Referee.NextNumber();
-        byte[] message = NumberedBytes.Create(number, Math.Min(NumberedBytes.DrawSize(shop.Referee.Random), 100_000));
-        foreach (ShopInstance other in shop.Ready.Where(instance => instance.Channel != this))
+        long number = Referee.NextNumber();
+        byte[] message = NumberedBytes.Create(number, Math.Min(NumberedBytes.DrawSize(Referee.Random), 100_000));
+        foreach (ChannelWorkload other in Shop.FindReady<ChannelWorkload>().Except([this]))
         {
-            other.Channel.Rule.OnSent(node, number);
+            other.Rule.OnSent(Node, number);
         }
 
         return Task.WhenAll(_channel!.Recipients.Select(member => _channel.SendAsync(member, message).AsTask()));
     }
 
     public void OnMessage(Member sender, ReadOnlyMemory<byte> message) =>
-        Rule.OnReceived(sender.Id, NumberedBytes.Read(message.Span, shop.Referee));
+        Rule.OnReceived(sender.Id, NumberedBytes.Read(message.Span, Referee));
 
     public void OnGap(Member sender) => Rule.OnGap(id => id == sender.Id);
 
@@ -40,16 +44,16 @@ internal sealed class ShopChannel(Shop shop, INode node, WarningLog log) : IChan
     /// stops, its own warning is the only report.</summary>
     private void OnWarned(int id, string text)
     {
-        if (id != DropEvent || !shop.Ward.IsSick(node.Id) || shop.Ready.Exists(one => one.Channel == this))
+        if (id != DropEvent || !Ward.IsSick(Node.Id) || Shop.Ready.Contains(Instance))
         {
             return;
         }
 
-        foreach (ShopInstance other in shop.Ready.Where(one => !one.Channel._channel!.Members.Any(member => member.Id == node.Id)))
+        foreach (ChannelWorkload other in Shop.FindReady<ChannelWorkload>().Where(one => one._channel!.Members.All(met => met.Id != Node.Id)))
         {
             if (text.Contains($"{other.Node.Address} in channel stock,", StringComparison.Ordinal))
             {
-                other.Channel.Rule.OnGap(sender => sender == node.Id);
+                other.Rule.OnGap(sender => sender == Node.Id);
             }
         }
     }

@@ -11,6 +11,9 @@ internal sealed class DeliveryRule(Shop shop, INode receiver, string kind)
     /// <summary>The time in which a message can still be on its way when its sender is killed.</summary>
     private static readonly TimeSpan s_underWay = TimeSpan.FromSeconds(3);
 
+    /// <summary>The time in which a message must arrive without a fault, also at a slow instance.</summary>
+    private static readonly TimeSpan s_arrival = TimeSpan.FromSeconds(10);
+
     private readonly Dictionary<long, Owed> _owed = [];
     private readonly Dictionary<NodeId, long> _latest = [];
 
@@ -59,10 +62,10 @@ internal sealed class DeliveryRule(Shop shop, INode receiver, string kind)
         }
     }
 
-    /// <summary>Checks the messages that were sent before a time.</summary>
-    public void Check(TimeSpan sentBefore)
+    /// <summary>Checks the messages that have had their time.</summary>
+    public void Check()
     {
-        foreach ((long number, Owed owed) in _owed.Where(pair => pair.Value.Sent < sentBefore))
+        foreach ((long number, Owed owed) in _owed.Where(pair => pair.Value.Sent < shop.Now - s_arrival))
         {
             if (shop.Ward.IsLate(receiver.Id) || shop.Ward.IsLate(owed.Sender))
             {
@@ -72,7 +75,7 @@ internal sealed class DeliveryRule(Shop shop, INode receiver, string kind)
             // The report of a sender's loss also covers what it sends later, if it never returns.
             owed.IsReported |= _unheard.Contains(owed.Sender) && !receiver.All.View.Contains(owed.Sender);
             string loss = $"{receiver.Name} lacks {kind} {number}, which {owed.SenderName} sent at {owed.Sent}";
-            if (!IsSickWith(owed.Sender) && !owed.WasSenderKilled && !shop.HadFaultSince(owed.Sent))
+            if (!IsSickWith(owed.Sender) && !owed.WasSenderKilled && !shop.Ward.HadFaultSince(owed.Sent))
             {
                 shop.Referee.Report($"{loss}, without a fault.");
             }

@@ -2,12 +2,14 @@ using System.Text.Json;
 using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.SignalR;
 using Microsoft.AspNetCore.SignalR.Protocol;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging.Abstractions;
 
 namespace NodeGroups.Campaign;
 
 /// <summary>The hub of an instance, with one client that is in a group.</summary>
-internal sealed class ShopHub(Shop shop, INode node, HubLifetimeManager<Hub> manager, WarningLog log)
+internal sealed class HubWorkload(IServiceProvider services, HubLifetimeManager<Hub> manager, WarningLog log) : Workload(services)
 {
     private const string Group = "customers";
     private const int DropEvent = 1800;
@@ -17,26 +19,38 @@ internal sealed class ShopHub(Shop shop, INode node, HubLifetimeManager<Hub> man
     /// <summary>The warnings that a member has not confirmed this server's first client, which may miss its messages.</summary>
     private readonly List<string> _unconfirmed = [];
 
-    public DeliveryRule Rule { get; } = new(shop, node, "the hub's message");
+    private DeliveryRule Rule => field ??= new DeliveryRule(Shop, Node, "the hub's message");
 
-    public async Task ConnectClientAsync()
+    public static void AddTo(IHostApplicationBuilder host, Shop _) => host.Services.AddSignalR().AddNodeGroups();
+
+    public override async Task OpenAsync(CancellationToken cancellationToken)
     {
         log.Warned += OnWarned;
-        Client client = new($"{node.Id}", Rule);
+        Client client = new($"{Node.Id}", Rule);
         await manager.OnConnectedAsync(client);
-        await manager.AddToGroupAsync(client.ConnectionId, Group);
+        await manager.AddToGroupAsync(client.ConnectionId, Group, cancellationToken);
     }
 
-    public Task SendAsync()
+    public override void Check() => Rule.Check();
+
+    public override void OnKilled(NodeId killed)
     {
-        long number = shop.Referee.NextNumber();
-        foreach (ShopInstance instance in shop.Ready.Where(one => !one.Hub.HasWarnedOf(node.Id)))
+        Rule.OnKilled(killed);
+
+        // A hub has no way to tell of what a killed server had not sent yet.
+        Rule.OnGap(sender => sender == killed);
+    }
+
+    public override Task ServeAsync()
+    {
+        long number = Referee.NextNumber();
+        foreach (HubWorkload receiver in Shop.FindReady<HubWorkload>().Where(one => !one.HasWarnedOf(Node.Id)))
         {
-            instance.Hub.Rule.OnSent(node, number);
+            receiver.Rule.OnSent(Node, number);
         }
 
-        object[] arguments = [node.Id.High, node.Id.Low, number];
-        return shop.Referee.Random.Next(2) == 0
+        object[] arguments = [Node.Id.High, Node.Id.Low, number];
+        return Referee.Random.Next(2) == 0
             ? manager.SendAllAsync("news", arguments)
             : manager.SendGroupAsync(Group, "news", arguments);
     }
@@ -45,7 +59,7 @@ internal sealed class ShopHub(Shop shop, INode node, HubLifetimeManager<Hub> man
         text.Contains($"({member.ToShortString()})@", StringComparison.Ordinal);
 
     private bool HasWarnedOf(NodeId sender) =>
-        (shop.Ward.IsLate(sender) || shop.Ward.IsLate(node.Id)) && _unconfirmed.Exists(text => Mentions(text, sender));
+        (Ward.IsLate(sender) || Ward.IsLate(Node.Id)) && _unconfirmed.Exists(text => Mentions(text, sender));
 
     private void OnWarned(int id, string text)
     {
@@ -58,12 +72,12 @@ internal sealed class ShopHub(Shop shop, INode node, HubLifetimeManager<Hub> man
         Rule.OnGap(sender => id == GapEvent && Names(sender));
 
         // A sender that stops cannot tell a receiver which it does not reach, so its own warning is the only report.
-        if (id == DropEvent && !shop.Ready.Exists(one => one.Hub == this))
+        if (id == DropEvent && !Shop.Ready.Contains(Instance))
         {
-            foreach (ShopInstance other in shop.Ready.Where(one => Names(one.Node.Id)))
+            foreach (HubWorkload other in Shop.FindReady<HubWorkload>().Where(one => Names(one.Node.Id)))
             {
-                other.Hub.Rule.OnGap(
-                    sender => sender == node.Id && (shop.Ward.IsSick(sender) || shop.Ward.IsSick(other.Node.Id)));
+                other.Rule.OnGap(
+                    sender => sender == Node.Id && (Ward.IsSick(sender) || Ward.IsSick(other.Node.Id)));
             }
         }
 

@@ -1,40 +1,63 @@
+using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 
 namespace NodeGroups.Campaign;
 
-/// <summary>The job on one instance. It heeds its token, and completes only if it is left alone for a while.</summary>
-internal sealed class ShopJob(Shop shop, ShopInstance instance, TimeProvider clock) : BackgroundService
+/// <summary>Runs a job on one instance. It has two workers only after a fault, and completes although one instance cannot run
+/// it.</summary>
+internal sealed class JobWorkload(IServiceProvider services) : Workload(services)
 {
-    private const int SecondsToComplete = 40;
+    private JobRecord Record => Shop.Share(static () => new JobRecord());
 
-    protected override async Task ExecuteAsync(CancellationToken stoppingToken)
+    public static void AddTo(IHostApplicationBuilder host, Shop _) => host.Services.AddHostedServiceOnOne<Job>("report");
+
+    public override void OnKilled(NodeId killed) => Record.Workers.RemoveAll(worker => worker.Id == killed);
+
+    public override Task AwaitProgressAsync(string trouble)
     {
-        shop.Workers.Add(instance);
-        try
+        int before = Record.Completed;
+        return Referee.Cluster.UntilAsync(() => Record.Completed > before, TimeSpan.FromMinutes(3), $"the job completes, although {trouble}");
+    }
+
+    /// <remarks>The job may be moving just now, or pausing after it has failed.</remarks>
+    public override Task CheckAllAsync() => Referee.Cluster.UntilAsync(() => Record.Workers.Count == 1, TimeSpan.FromMinutes(1));
+
+    private sealed class JobRecord
+    {
+        public List<INode> Workers { get; } = [];
+
+        public int Completed { get; set; }
+    }
+
+    /// <summary>It heeds its token, and completes only if it is left alone for a while.</summary>
+    private sealed class Job(Shop shop, INode node, TimeProvider clock, JobWorkload workload) : BackgroundService
+    {
+        private const int SecondsToComplete = 40;
+
+        protected override async Task ExecuteAsync(CancellationToken stoppingToken)
         {
-            for (int second = 1; ; second++)
+            JobRecord record = workload.Record;
+            record.Workers.Add(node);
+            shop.WorstVictim = node.Id;
+            try
             {
-                if (shop.Workers.Count(one => !shop.Ward.IsSick(one.Node.Id)) > 1 && !shop.HadFaultSince(shop.Now))
+                for (int second = 1; ; second++)
                 {
-                    shop.Referee.Report($"The job runs on {string.Join(" and ", shop.Workers)}, without a fault.");
-                }
+                    if (record.Workers.Count(one => !shop.Ward.IsSick(one.Id)) > 1 && !shop.Ward.HadFaultSince(shop.Now))
+                    {
+                        workload.Report($"The job runs on {string.Join(" and ", record.Workers.Select(static one => one.Name))}, without a fault.");
+                    }
 
-                await Task.Delay(TimeSpan.FromSeconds(1), clock, stoppingToken);
-                if (instance.Node.Address == shop.SickAddress)
-                {
-                    throw new IOException("The database cannot be reached.");
-                }
-
-                if (second % SecondsToComplete == 0)
-                {
-                    shop.CompletedJobs++;
+                    await Task.Delay(TimeSpan.FromSeconds(1), clock, stoppingToken);
+                    shop.RequireDatabase(node);
+                    record.Completed += second % SecondsToComplete == 0 ? 1 : 0;
                 }
             }
-        }
-        finally
-        {
-            await Task.Delay(shop.Referee.Draw(0, 3), clock, CancellationToken.None);
-            shop.Workers.Remove(instance);
+            finally
+            {
+                await Task.Delay(shop.Referee.Draw(0, 3), clock, CancellationToken.None);
+                record.Workers.Remove(node);
+            }
         }
     }
 }

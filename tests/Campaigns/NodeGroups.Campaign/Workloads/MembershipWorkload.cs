@@ -1,23 +1,21 @@
 namespace NodeGroups.Campaign;
 
-/// <summary>Follows the views: each change leads from one to the next, and without a fault no member fails.</summary>
+/// <summary>Follows the views: each change leads from one to the next, no healthy member fails, and one that stops
+/// is seen to leave at once.</summary>
 internal sealed class MembershipWorkload(IServiceProvider services) : Workload(services)
 {
-    /// <summary>Gets the members of the group as its changes have told them.</summary>
-    public HashSet<NodeId> Told { get; } = [];
+    /// <summary>The members of the group as its changes have told them.</summary>
+    private readonly HashSet<NodeId> _told = [];
 
-    /// <summary>Gets how often a member was seen to fail.</summary>
-    public long Failed { get; private set; }
+    public override Task CheckAllAsync() => Shop.Fleet.RestartOneAsync(
+        () => Referee.Cluster.UntilAsync(() => Shop.FindReady<MembershipWorkload>().All(static one => one.SeesAll()), TimeSpan.FromSeconds(1)));
 
-    /// <summary>Returns whether each node, and each reader of its changes, sees exactly the running nodes.</summary>
-    public static bool Agree(IReadOnlyList<MembershipWorkload> running) => running.All(one =>
-        Has(one.Node.All.View, running) && Has(one.Group.View, running)
-        && one.Told.SetEquals(running.Select(static other => other.Node.Id)));
+    public override Task<string?> FindTroubleAsync() => Task.FromResult(SeesAll() ? null : $"was told of {_told.Count} members");
 
-    protected override async Task ExecuteAsync(CancellationToken stoppingToken)
+    public override async Task RunAsync(CancellationToken stopping)
     {
         ulong? version = null;
-        await foreach (GroupViewChange change in Group.WatchAsync(stoppingToken))
+        await foreach (GroupViewChange change in Instance.Instances.WatchAsync(stopping))
         {
             if (change.Current.Version <= version)
             {
@@ -25,21 +23,24 @@ internal sealed class MembershipWorkload(IServiceProvider services) : Workload(s
             }
 
             version = change.Current.Version;
-            bool isStep = change.Left.Concat(change.Failed).All(member => Told.Remove(member.Id))
-                && change.Joined.All(member => Told.Add(member.Id));
-            if (!isStep || !Told.SetEquals(change.Current.Members.Select(static member => member.Id)))
+            bool isStep = change.Left.Concat(change.Failed).All(member => _told.Remove(member.Id))
+                && change.Joined.All(member => _told.Add(member.Id));
+            if (!isStep || !_told.SetEquals(change.Current.Members.Select(static member => member.Id)))
             {
                 Report($"This change does not lead from the earlier view to its own: {change}");
             }
 
-            Failed += change.Failed.Count;
-            if (change.Failed.Count > 0 && Referee.IsCalmSince(Now))
+            if (change.Failed.FirstOrDefault(IsHealthy) is { } dead && !Ward.IsSick(Node.Id) && !Ward.HadFaultSince(Now))
             {
-                Report($"A member failed without a fault: {change}");
+                Report($"{dead} was declared dead, although both are healthy.");
             }
         }
     }
 
-    private static bool Has(GroupView view, IReadOnlyList<MembershipWorkload> running) =>
-        view.Members.Count == running.Count && running.All(one => view.Contains(one.Node.Id));
+    private bool SeesAll() => _told.SetEquals(Shop.Ready.Select(static one => one.Node.Id));
+
+    /// <summary>Returns whether a member runs well, or has stopped in order while all others did.</summary>
+    private bool IsHealthy(Member member) => Shop.Ready.Exists(one => one.Node.Id == member.Id)
+        ? !Ward.IsSick(member.Id)
+        : !Ward.HadTrouble || (Ward.HasRecovered && !Ward.WasKilled(member.Id) && !Ward.IsSick(member.Id));
 }

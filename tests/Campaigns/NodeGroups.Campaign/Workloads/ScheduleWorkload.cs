@@ -1,3 +1,6 @@
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
+
 namespace NodeGroups.Campaign;
 
 /// <summary>Creates and cancels schedules. Their runs never overlap on a node, and without faults each runs at its
@@ -14,47 +17,87 @@ internal sealed class ScheduleWorkload(IServiceProvider services) : Workload(ser
     /// <summary>The runs and messages of each schedule, while a check counts them.</summary>
     private Dictionary<Tick, int>? _counts;
 
-    /// <summary>Returns whether all nodes have the same schedules.</summary>
-    public static bool Agree(IReadOnlyList<ScheduleWorkload> running) => running.All(one =>
-        one.Group.Schedules.ToHashSet().SetEquals(running[0].Group.Schedules));
+    private Schedule[] Schedules =>
+        [.. Instance.Instances.Schedules.Where(static schedule => schedule.Name == s_run.Name || schedule.Name == s_beats.Name)];
 
-    /// <summary>Makes a change, and then counts the runs on every node.</summary>
-    public static async Task CheckCalmAsync(Referee referee, IReadOnlyList<ScheduleWorkload> running)
+    public static void AddTo(IHostApplicationBuilder host, Shop _) => host.Services.AddNodeGroups(static (services, options) =>
+        options.Handle(s_run, (tick, _, stop) => services.GetRequiredService<ScheduleWorkload>().RunAsync(tick, stop)));
+
+    public override async Task ServeAsync()
     {
-        ScheduleWorkload changer = referee.Choose(running);
-        await changer.ChangeAsync();
-        if (!Agree(running))
+        try
         {
-            changer.Report("Without a fault, a change of the schedules has not reached every node.");
+            await (Referee.Random.Next(3) == 0 ? ChangeAsync() : Task.CompletedTask);
+        }
+        catch (CallFailedException)
+        {
+            // A member that ends or does not answer may fail the change.
+        }
+    }
+
+    /// <summary>Makes a change, restarts a node, and then counts the runs on every node.</summary>
+    public override async Task CheckAllAsync()
+    {
+        // After a cut, members compare their schedules every 30 seconds.
+        await Referee.Cluster.UntilAsync(DoAllAgree, TimeSpan.FromMinutes(1));
+        await ChangeAsync();
+        if (!DoAllAgree())
+        {
+            Report("Without a fault, a change of the schedules has not reached every node.");
         }
 
+        await Shop.Fleet.RestartOneAsync();
+        if (!DoAllAgree())
+        {
+            Report("A node has started without the group's schedules.");
+        }
+
+        ScheduleWorkload[] running = Shop.FindReady<ScheduleWorkload>();
+
         // Messages of cancelled schedules arrive, and runs that are too long end.
-        await referee.Cluster.DelayAsync(TimeSpan.FromSeconds(10));
-        TimeSpan time = 4 * changer.Group.Schedules.Select(static one => one.Interval).DefaultIfEmpty().Max();
+        await Referee.Cluster.DelayAsync(TimeSpan.FromSeconds(10));
+        TimeSpan time = 4 * running[0].Schedules.Select(static one => one.Interval).DefaultIfEmpty().Max();
         time += TimeSpan.FromSeconds(5);
         foreach (ScheduleWorkload one in running)
         {
             one._counts = [];
         }
 
-        await referee.Cluster.DelayAsync(time);
+        await Referee.Cluster.DelayAsync(time);
         foreach (ScheduleWorkload one in running)
         {
             one.CheckCounts(time);
         }
     }
 
-    public override void Register() => Node.Handle(s_run, RunAsync);
+    public override async Task RunAsync(CancellationToken stopping)
+    {
+        await using ISubscription<Tick> beats = Instance.Instances.Subscribe(s_beats);
+        await foreach (Rumor<Tick> beat in beats.WithCancellation(stopping))
+        {
+            // Repair can bring the last messages of an ended process long after their schedule was cancelled.
+            if (Instance.Instances.View.Contains(beat.Origin))
+            {
+                Count(beat.Value);
+            }
+        }
+    }
+
+    private bool DoAllAgree()
+    {
+        ScheduleWorkload[] running = Shop.FindReady<ScheduleWorkload>();
+        return running.All(one => one.Schedules.ToHashSet().SetEquals(running[0].Schedules));
+    }
 
     /// <summary>Creates a schedule, or cancels one.</summary>
-    public async Task ChangeAsync()
+    private async Task ChangeAsync()
     {
-        IReadOnlyList<Schedule> schedules = Group.Schedules;
-        if (schedules.Count > Referee.Random.Next(ScheduleLimit))
+        Schedule[] schedules = Schedules;
+        if (schedules.Length > Referee.Random.Next(ScheduleLimit))
         {
             Schedule schedule = Referee.Choose(schedules);
             Referee.Cluster.Log($"{Node.Name} cancels the schedule {schedule.Id}");
-            await Group.CancelScheduleAsync(schedule.Id);
+            await Instance.Instances.CancelScheduleAsync(schedule.Id);
             return;
         }
 
@@ -62,21 +105,8 @@ internal sealed class ScheduleWorkload(IServiceProvider services) : Workload(ser
         bool isGossip = Referee.Random.Next(2) == 0;
         Referee.Cluster.Log($"{Node.Name} schedules {(isGossip ? "the message" : "the call")} {tick}");
         await (isGossip
-            ? Group.ScheduleGossipAsync(tick.Interval, s_beats, tick)
-            : Group.ScheduleAsync(tick.Interval, s_run, tick));
-    }
-
-    protected override async Task ExecuteAsync(CancellationToken stoppingToken)
-    {
-        await using ISubscription<Tick> beats = Group.Subscribe(s_beats);
-        await foreach (Rumor<Tick> beat in beats.WithCancellation(stoppingToken))
-        {
-            // Repair can bring the last messages of an ended process long after their schedule was cancelled.
-            if (Group.View.Contains(beat.Origin))
-            {
-                Count(beat.Value);
-            }
-        }
+            ? Instance.Instances.ScheduleGossipAsync(tick.Interval, s_beats, tick)
+            : Instance.Instances.ScheduleAsync(tick.Interval, s_run, tick));
     }
 
     private void Count(Tick tick)
@@ -90,18 +120,18 @@ internal sealed class ScheduleWorkload(IServiceProvider services) : Workload(ser
     private void CheckCounts(TimeSpan time)
     {
         bool areAllThere = _counts!.Keys.Select(static tick => tick.Interval).Order()
-            .SequenceEqual(Group.Schedules.Select(static one => one.Interval).Order());
+            .SequenceEqual(Schedules.Select(static one => one.Interval).Order());
 
         // A strategy may bring a message a moment after the count has started or ended.
         if (!areAllThere || _counts.Any(count => Math.Abs(count.Value - (time / count.Key.Interval)) >= 2))
         {
-            Report($"In {time}, [{string.Join(", ", Group.Schedules)}] ran: {string.Join(", ", _counts)}");
+            Report($"In {time}, [{string.Join(", ", Schedules.AsEnumerable())}] ran: {string.Join(", ", _counts)}");
         }
 
         _counts = null;
     }
 
-    private async ValueTask<bool> RunAsync(Tick tick, CallContext call, CancellationToken cancellationToken)
+    private async ValueTask<bool> RunAsync(Tick tick, CancellationToken cancellationToken)
     {
         if (!_running.Add(tick.Number))
         {

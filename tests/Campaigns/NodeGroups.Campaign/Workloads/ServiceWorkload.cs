@@ -1,4 +1,6 @@
 using System.Text.Json;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
 
 namespace NodeGroups.Campaign;
 
@@ -11,50 +13,59 @@ internal sealed class ServiceWorkload(IServiceProvider services) : Workload(serv
     /// <summary>The configuration of each instance that runs here.</summary>
     private readonly Dictionary<string, long> _instances = [];
 
-    /// <summary>Returns whether all nodes run the same services with the same configurations.</summary>
-    public static bool Agree(IReadOnlyList<ServiceWorkload> running) => running.All(one => s_names.All(
-        name => one._instances.GetValueOrDefault(name) == running[0]._instances.GetValueOrDefault(name)));
-
-    /// <summary>Checks that a change has reached every node when its call returns.</summary>
-    public static async Task CheckCalmAsync(Referee referee, IReadOnlyList<ServiceWorkload> running)
-    {
-        ServiceWorkload changer = referee.Choose(running);
-        (string name, long configuration, GroupReply<bool> replies) = await changer.ChangeAsync();
-        if (!replies.AllReplied || !running.All(one => one._instances.GetValueOrDefault(name) == configuration))
-        {
-            changer.Report($"Without a fault, {name} is not {configuration} everywhere: {string.Join("; ", replies)}");
-        }
-
-        GroupReply<long> served = await changer.Group.CallAllAsync(MethodOf(name), 0);
-        if (!served.All(reply => configuration == 0 ? !reply.HasValue : reply.HasValue && reply.Value == configuration))
-        {
-            changer.Report($"{name} is {configuration}, but its handlers answer: {string.Join("; ", served)}");
-        }
-    }
-
-    public override void Register()
+    public static void AddTo(IHostApplicationBuilder host, Shop _) => host.Services.AddNodeGroups(static (services, options) =>
     {
         foreach (string name in s_names)
         {
-            Node.Catalogue.Offer(name, SetUpAsync);
+            options.Services.Add(name, (context, stop) => services.GetRequiredService<ServiceWorkload>().SetUpAsync(context, stop));
+        }
+    });
+
+    public override Task ServeAsync() => Referee.Random.Next(3) == 0 ? ChangeAsync() : Task.CompletedTask;
+
+    /// <summary>Checks that a change has reached every node when its call returns, and a node that starts afterwards.</summary>
+    public override async Task CheckAllAsync()
+    {
+        // After a cut, members compare their services every 30 seconds.
+        await Referee.Cluster.UntilAsync(DoAllAgree, TimeSpan.FromMinutes(1));
+        (string name, long configuration, GroupReply<bool> replies) = await ChangeAsync();
+        if (!replies.AllReplied || !DoAllAgree() || _instances.GetValueOrDefault(name) != configuration)
+        {
+            Report($"Without a fault, {name} is not {configuration} everywhere: {string.Join("; ", replies)}");
+        }
+
+        GroupReply<long> served = await Instance.Instances.CallAllAsync(MethodOf(name), 0);
+        if (!served.All(reply => configuration == 0 ? !reply.HasValue : reply.HasValue && reply.Value == configuration))
+        {
+            Report($"{name} is {configuration}, but its handlers answer: {string.Join("; ", served)}");
+        }
+
+        await Shop.Fleet.RestartOneAsync();
+        if (!DoAllAgree())
+        {
+            Report("A node has started without the group's services.");
         }
     }
 
+    private static RpcMethod<int, long> MethodOf(string service) => RpcMethod.Create<int, long>($"{service}.read");
+
+    private bool DoAllAgree()
+    {
+        ServiceWorkload[] running = Shop.FindReady<ServiceWorkload>();
+        return running.All(one => s_names.All(name => one._instances.GetValueOrDefault(name) == running[0]._instances.GetValueOrDefault(name)));
+    }
+
     /// <summary>Activates a service with a new configuration, or removes it, which is the configuration 0.</summary>
-    public async Task<(string Name, long Configuration, GroupReply<bool> Replies)> ChangeAsync()
+    private async Task<(string Name, long Configuration, GroupReply<bool> Replies)> ChangeAsync()
     {
         string name = Referee.Choose(s_names);
         long configuration = Referee.Random.Next(4) == 0 ? 0 : Referee.NextNumber();
         Referee.Cluster.Log($"{Node.Name} sets the service {name} to {configuration}");
         GroupReply<bool> replies = configuration == 0
-            ? await Group.RemoveServiceAsync(name)
-            : await Group.ActivateServiceAsync(name, JsonSerializer.SerializeToElement(configuration));
+            ? await Instance.Instances.RemoveServiceAsync(name)
+            : await Instance.Instances.ActivateServiceAsync(name, JsonSerializer.SerializeToElement(configuration));
         return (name, configuration, replies);
     }
-
-    protected override Task ExecuteAsync(CancellationToken stoppingToken) => Task.CompletedTask;
-
-    private static RpcMethod<int, long> MethodOf(string service) => RpcMethod.Create<int, long>($"{service}.read");
 
     private async ValueTask SetUpAsync(ServiceContext context, CancellationToken cancellationToken)
     {

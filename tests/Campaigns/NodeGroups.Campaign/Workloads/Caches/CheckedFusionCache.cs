@@ -1,4 +1,3 @@
-using Microsoft.Extensions.DependencyInjection;
 using NodeGroups.Caching;
 using ZiggyCreatures.Caching.Fusion;
 using ZiggyCreatures.Caching.Fusion.Backplane;
@@ -27,9 +26,6 @@ internal sealed class CheckedFusionCache : ICheckedCache, IDisposable
             CacheContext.Create(services, "campaign", "The campaign"), options, null, new NumberClock(referee));
         _backplane.Subscribe(new BackplaneSubscriptionOptions("campaign", _id, "campaign", null, Receive, null, null));
     }
-
-    public static void AddTo(IServiceCollection services, NodeGroupsBackplaneOptions options) =>
-        services.AddSingleton(options).AddSingleton<ICheckedCache, CheckedFusionCache>();
 
     public long? Peek(string key) =>
         _entries.TryGetValue(key, out (long Value, string Tag, long Stamp) entry)

@@ -11,7 +11,7 @@ internal sealed class CheckedHybridCache(HybridCache cache, CheckedHybridCache.M
     {
         Memory memory = new();
         services.AddSingleton(memory).AddSingleton<HybridCache>(memory).AddHybridCache().AddNodeGroups();
-        services.AddSingleton<ICheckedCache, CheckedHybridCache>();
+        services.AddSingleton<CheckedHybridCache>();
     }
 
     public long? Peek(string key) => memory.Peek(key);

@@ -1,0 +1,51 @@
+namespace NodeGroups.Campaign;
+
+/// <summary>The campaigns that are parts of <c>everything</c>.</summary>
+internal static class Selections
+{
+    private static readonly string[] s_shop =
+    [
+        nameof(MessageWorkload), nameof(ChannelWorkload), nameof(HubWorkload), nameof(SharedValueWorkload), nameof(JobWorkload),
+        nameof(HybridCacheWorkload),
+    ];
+
+    private static readonly string[] s_deployments = [nameof(Rolling), nameof(Surge), nameof(BlueGreen), nameof(Scaling)];
+
+    private static readonly string[] s_faults =
+    [
+        nameof(Partition), nameof(BrokenLink), nameof(OneWayLink), nameof(PoorNetwork), nameof(Pause), nameof(Crash), nameof(WrongClock),
+    ];
+
+    public static Selection Faults { get; } = new()
+    {
+        Workloads =
+        [
+            nameof(MembershipWorkload), nameof(BurstWorkload), nameof(CallWorkload), nameof(CallbackWorkload), nameof(ServiceWorkload),
+            nameof(ScheduleWorkload),
+        ],
+        Incidents = [.. s_faults, nameof(ReturnWithoutSeeds)],
+        SecondIncidents = s_faults,
+    };
+
+    public static Selection Caches { get; } = new()
+    {
+        Workloads = [nameof(HybridCacheWorkload), nameof(FusionCacheWorkload)],
+        Incidents = s_faults,
+        SecondIncidents = s_faults,
+    };
+
+    public static Selection Deployments { get; } = new()
+    {
+        Workloads = s_shop,
+        OptionalWorkloads = [nameof(SessionWorkload), nameof(FusionCacheWorkload)],
+        Incidents = [.. s_deployments, nameof(ShortJobs), nameof(CrashLoop), nameof(DatabaseOutage), nameof(Pause), nameof(BrokenLink)],
+        Ages = true,
+    };
+
+    public static Selection Sick { get; } = new()
+    {
+        Workloads = [.. s_shop, nameof(SessionWorkload), nameof(MembershipWorkload)],
+        Incidents = [nameof(Slowness)],
+        SecondIncidents = [.. s_deployments, nameof(FailingLookUps)],
+    };
+}

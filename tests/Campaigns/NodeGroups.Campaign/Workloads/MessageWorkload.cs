@@ -1,0 +1,47 @@
+using NodeGroups.Delivery;
+
+namespace NodeGroups.Campaign;
+
+/// <summary>Publishes small and large messages. Each arrives at every instance that is ready, by the <see cref="DeliveryRule"/>.</summary>
+internal sealed class MessageWorkload(IServiceProvider services) : Workload(services)
+{
+    private static readonly Topic<ReadOnlyMemory<byte>> s_orders = Topic.CreateBytes("orders");
+
+    private DeliveryRule Rule => field ??= new DeliveryRule(Shop, Node, "the message");
+
+    public static async Task PublishAsync(Shop shop, INode node, IGroup group, int size)
+    {
+        long number = shop.Referee.NextNumber();
+        Array.ForEach(shop.FindReady<MessageWorkload>(), receiver => receiver.Rule.OnSent(node, number));
+        await group.GossipAsync(s_orders, NumberedBytes.Create(number, size));
+    }
+
+    public override Task ServeAsync() => PublishAsync(Shop, Node, Instance.Group, NumberedBytes.DrawSize(Referee.Random));
+
+    public override void Check() => Rule.Check();
+
+    public override void OnKilled(NodeId killed) => Rule.OnKilled(killed);
+
+    public override async Task RunAsync(CancellationToken stopping)
+    {
+        await using ISubscription<ReadOnlyMemory<byte>> orders = Instance.Group.Subscribe(s_orders);
+        await Task.WhenAll(ReadAsync(), WatchLossAsync());
+
+        async Task ReadAsync()
+        {
+            await foreach (Rumor<ReadOnlyMemory<byte>> rumor in orders.WithCancellation(stopping))
+            {
+                Rule.OnReceived(rumor.Origin, NumberedBytes.Read(rumor.Value.Span, Referee));
+            }
+        }
+
+        async Task WatchLossAsync()
+        {
+            await foreach (LossReport report in orders.WatchLossAsync(stopping))
+            {
+                Rule.OnLossCounted(report.Lost + report.Dropped);
+                Rule.OnGap(_ => report.MayHaveLostMore);
+            }
+        }
+    }
+}
