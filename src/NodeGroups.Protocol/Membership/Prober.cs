@@ -403,6 +403,9 @@ internal sealed class Prober(
             if (probe.HasSeenData)
             {
                 _late.OnWaitingBehindData(probe.Target.Id, context.Now);
+
+                // It may also be lost. A steady stream would then postpone this probe for ever, and no other could start.
+                context.Send(probe.Target, new Ping(probe.Sequence, context.Piggyback(probe.Target.Id)));
             }
 
             probe.Postpone(context.Now);

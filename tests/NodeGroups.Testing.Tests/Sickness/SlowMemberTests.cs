@@ -90,6 +90,33 @@ internal sealed class SlowMemberTests
         Assert.That(cluster.Transcript, Has.Exactly(3).Match(@"w4\(.* is no slower"));
     });
 
+    /// <summary>The campaign <c>everything</c> found this with the seed 104.</summary>
+    [Test]
+    public Task Lost_probe_of_a_member_that_keeps_sending_should_neither_keep_it_slow_nor_make_it_a_suspect() =>
+        TestCluster.RunAsync(seed: 1, static async cluster =>
+        {
+            TestHost[] hosts = await cluster.StartManyAsync(2);
+            cluster.Loss = 0.3;
+            await KeepCallingAsync(seconds: 30);
+            cluster.Loss = 0;
+            await KeepCallingAsync(seconds: 40);
+            int lines = cluster.Transcript.Count;
+            Assert.That(hosts.SelectMany(static host => host.Node.GetStatus().SlowMembers), Is.Empty);
+
+            await cluster.DelayAsync(Seconds(20));
+
+            Assert.That(cluster.Transcript.Skip(lines), Has.None.Contains("suspected"));
+
+            async Task KeepCallingAsync(int seconds)
+            {
+                for (int i = 0; i < 10 * seconds; i++)
+                {
+                    _ = hosts[0].PostAsync(hosts[1], "busy");
+                    await cluster.DelayAsync(Seconds(0.1));
+                }
+            }
+        });
+
     private static List<string> MeasureSlowMembers()
     {
         List<string> measured = [];
