@@ -149,7 +149,8 @@ internal sealed class Fleet(Shop shop) : ISeedSource
 
     /// <summary>Restarts one of several instances while all is calm.</summary>
     /// <param name="checkAbsenceAsync">Runs while it is away.</param>
-    public async Task RestartOneAsync(Func<Task>? checkAbsenceAsync = null)
+    /// <param name="checkStart">Runs at the moment when it is ready again.</param>
+    public async Task RestartOneAsync(Func<Task>? checkAbsenceAsync = null, Action? checkStart = null)
     {
         if (Instances.Count > 1)
         {
@@ -158,7 +159,9 @@ internal sealed class Fleet(Shop shop) : ISeedSource
             await StopAsync(host);
             await (checkAbsenceAsync?.Invoke() ?? Task.CompletedTask);
             await RestartAsync(host);
-            shop.Referee.CalmSince = shop.Now + TimeSpan.FromSeconds(1);
+            checkStart?.Invoke();
+            await _cluster.DelayAsync(TimeSpan.FromSeconds(1));
+            shop.Referee.CalmSince = shop.Now;
         }
     }
 

@@ -41,17 +41,8 @@ internal sealed class ScheduleWorkload(IServiceProvider services) : Workload(ser
         // After a cut, members compare their schedules every 30 seconds.
         await Referee.Cluster.UntilAsync(DoAllAgree, TimeSpan.FromMinutes(1));
         await ChangeAsync();
-        if (!DoAllAgree())
-        {
-            Report("Without a fault, a change of the schedules has not reached every node.");
-        }
-
-        await Shop.Fleet.RestartOneAsync();
-        if (!DoAllAgree())
-        {
-            Report("A node has started without the group's schedules.");
-        }
-
+        RequireAgreement("Without a fault, a change of the schedules has not reached every node.");
+        await Shop.Fleet.RestartOneAsync(checkStart: () => RequireAgreement("A node has started without the group's schedules."));
         ScheduleWorkload[] running = Shop.FindReady<ScheduleWorkload>();
 
         // Messages of cancelled schedules arrive, and runs that are too long end.
@@ -80,6 +71,14 @@ internal sealed class ScheduleWorkload(IServiceProvider services) : Workload(ser
             {
                 Count(beat.Value);
             }
+        }
+    }
+
+    private void RequireAgreement(string violation)
+    {
+        if (!DoAllAgree())
+        {
+            Report(violation);
         }
     }
 

@@ -40,14 +40,18 @@ internal sealed class ServiceWorkload(IServiceProvider services) : Workload(serv
             Report($"{name} is {configuration}, but its handlers answer: {string.Join("; ", served)}");
         }
 
-        await Shop.Fleet.RestartOneAsync();
-        if (!DoAllAgree())
-        {
-            Report("A node has started without the group's services.");
-        }
+        await Shop.Fleet.RestartOneAsync(checkStart: () => RequireAgreement("A node has started without the group's services."));
     }
 
     private static RpcMethod<int, long> MethodOf(string service) => RpcMethod.Create<int, long>($"{service}.read");
+
+    private void RequireAgreement(string violation)
+    {
+        if (!DoAllAgree())
+        {
+            Report(violation);
+        }
+    }
 
     private bool DoAllAgree()
     {
