@@ -206,6 +206,7 @@ check_network() {
   trial cut --hosts 6 --seconds 14
   trial cut --hosts 3 --seconds 14 --link
   trial pods
+  trial prices
   run_built NodeGroups.Benchmarks links --nodes 6 --bytes 1000 --seconds 3 --warm-up 2 --plot "$work/links.svg"
   trial flood --seconds 3
 }

@@ -25,6 +25,7 @@ internal static class TrialList
         UpgradeCommand.Command,
         RotateCommand.Command,
         RecipesCommand.Command,
+        PricesCommand.Command,
         DeploymentsCommand.Command,
         SickCommand.Command,
         FullCommand.Command,
