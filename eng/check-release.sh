@@ -241,6 +241,7 @@ check_seeds() {
 }
 
 check_campaigns() {
+  run_built NodeGroups.Campaign everything --seeds 1..500
   run_built NodeGroups.Campaign year --days 0.01
   run_built NodeGroups.Campaign owners --seeds 1..40
   run_built NodeGroups.Campaign sick --ladder

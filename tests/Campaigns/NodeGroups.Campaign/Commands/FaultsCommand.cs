@@ -23,16 +23,22 @@ internal static class FaultsCommand
         string name, string description, Selection? selection, Func<ParseResult, Func<TestCluster, FaultPlan, Task>?>? choose = null)
     {
         Option<int[]> seeds = SeedRange.CreateOption();
-        Option<double> minutes = Declare.Positive("--minutes", "The virtual minutes of each seed.", selection is null ? 10 : 4, 1440);
+        Option<double> minutes = Declare.Positive("--minutes", "The virtual minutes of each seed.", FindUsualMinutes(selection), 1440);
         Option<bool> twice = Declare.Flag("--twice", "Runs each seed in two processes, and compares the hashes.");
         Option<int> failures = Declare.Number("--failures", "The failures after which to stop.", 1, 1, 10_000);
         Option<int> processes = Declare.Number("--processes", "The processes that run at a time.", 2, 1, 256);
         Option<int> hosts = Declare.Number("--hosts", "The hosts at the start. With 0, the seed chooses.", 0, 0, 300);
         Command command = new(name, description) { seeds, minutes, twice, failures, processes };
         bool hasAnySize = selection is { Workloads.Length: > 0 };
-        if (hasAnySize)
+        Option<string[]> only = new("--only")
         {
-            command.Add(hosts);
+            Description = "Draws only these workloads, or only these incidents, or both.",
+            AllowMultipleArgumentsPerToken = true,
+        };
+        if (selection is not null)
+        {
+            only.AcceptOnlyFromAmong([.. selection.OptionalWorkloads.Concat(selection.Incidents).Select(Selection.Describe)]);
+            command.Add(hasAnySize ? hosts : only);
         }
 
         command.SetAction(arguments =>
@@ -41,17 +47,25 @@ internal static class FaultsCommand
             FaultPlan plan = FaultPlan.Dense(arguments.GetValue(minutes)) with
             {
                 Hosts = hasAnySize && arguments.GetValue(hosts) is > 0 and int count ? count : null,
-                Selection = selection,
+                Selection = hasAnySize ? selection : selection?.Narrow(arguments.GetValue(only) ?? []),
             };
             Settings settings = new(
                 other ?? EverythingScenario.RunAsync, plan, arguments.GetValue(twice), arguments.GetValue(failures), arguments.GetValue(processes))
             {
-                Pairs = other is null ? new PairCounts(selection!) : null,
+                Pairs = other is null ? new PairCounts(plan.Selection!) : null,
             };
             return RunAsync(SeedRange.Read(arguments, seeds), settings).GetAwaiter().GetResult();
         });
         return command;
     }
+
+    /// <summary>A seed of <c>everything</c> has about one round, because new seeds also bring new shapes and workloads.</summary>
+    private static int FindUsualMinutes(Selection? selection) => selection switch
+    {
+        null => 10,
+        { Workloads.Length: > 0 } => 4,
+        _ => 1,
+    };
 
     private static async Task<int> RunAsync(int[] seeds, Settings settings)
     {

@@ -35,6 +35,17 @@ internal sealed record Selection
     public static string Describe(string name) =>
         JsonNamingPolicy.KebabCaseLower.ConvertName(name.Replace(nameof(Workload), string.Empty, StringComparison.Ordinal));
 
+    /// <summary>Returns the part of this selection that has only some workloads and incidents, if any of them are named.</summary>
+    public Selection Narrow(string[] names) => this with
+    {
+        OptionalWorkloads = Narrow(OptionalWorkloads, names),
+        Incidents = Narrow(Incidents, names),
+        SecondIncidents = Narrow(SecondIncidents, names),
+    };
+
+    private static string[] Narrow(string[] all, string[] names) =>
+        Array.FindAll(all, one => names.Contains(Describe(one))) is { Length: > 0 } named ? named : all;
+
     private static string[] FindAll<T>() =>
     [
         .. typeof(T).Assembly.GetTypes().Where(static type => type.IsSubclassOf(typeof(T)) && !type.IsAbstract)

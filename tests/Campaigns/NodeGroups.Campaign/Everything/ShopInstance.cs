@@ -17,6 +17,7 @@ internal sealed class ShopInstance(Shop shop, INode node, TimeProvider clock, IE
 
     public override async Task StartAsync(CancellationToken cancellationToken)
     {
+        Array.ForEach(Workloads, workload => workload.Instance = this);
         Group = await shop.JoinAsync(node);
         bool hasOtherMembers = shop.Settings is { Group: null, Seeds: SeedChoice.StandaloneHost };
         Instances = hasOtherMembers ? await node.JoinAsync("instances", cancellationToken: cancellationToken) : Group;

@@ -10,11 +10,12 @@ internal abstract class Workload(IServiceProvider services)
 {
     public INode Node { get; } = services.GetRequiredService<INode>();
 
+    /// <summary>Gets or sets its process, which sets it.</summary>
+    public ShopInstance Instance { get; set; } = null!;
+
     protected Shop Shop { get; } = services.GetRequiredService<Shop>();
 
     protected TimeProvider Clock { get; } = services.GetRequiredService<TimeProvider>();
-
-    protected ShopInstance Instance => field ??= services.GetRequiredService<ShopInstance>();
 
     protected Referee Referee => Shop.Referee;
 

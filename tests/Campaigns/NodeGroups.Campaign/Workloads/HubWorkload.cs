@@ -69,7 +69,9 @@ internal sealed class HubWorkload(IServiceProvider services, HubLifetimeManager<
             Rule.OnGap(HasWarnedOf);
         }
 
-        Rule.OnGap(sender => id == GapEvent && Names(sender));
+        // Among many gaps at once, the log only counts the last ones.
+        bool leavesOut = text.Contains("Left out", StringComparison.Ordinal);
+        Rule.OnGap(sender => (id == GapEvent && Names(sender)) || (leavesOut && text.Contains("signalr:", StringComparison.Ordinal)));
 
         // A sender that stops cannot tell a receiver which it does not reach, so its own warning is the only report.
         if (id == DropEvent && !Shop.Ready.Contains(Instance))
