@@ -298,9 +298,21 @@ internal sealed class SubscriberTests
         await cluster.DelayAsync(Seconds(169));
         Assert.That(cluster.Transcript, Has.None.Contains("has not returned"));
         await cluster.DelayAsync(Seconds(2));
-        Assert.That(cluster.Transcript, Has.One.Match("INode of topic news has not returned for a minute.*wait: 1"));
+        Assert.That(cluster.Transcript, Has.One.Match("INode of topic news has not returned from a message for a minute.*wait: 1"));
         await cluster.DelayAsync(Seconds(300));
         Assert.That(cluster.Transcript, Has.One.Contains("has not returned"));
+    });
+
+    [Test]
+    public Task OnLoss_that_hangs_should_be_named_as_such() => TestCluster.RunAsync(1, static async cluster =>
+    {
+        TestHost other = await cluster.StartAsync("other");
+        await cluster.StartAsync("web", host => AddDesk(host, options => options.OnLoss = (_, _, _) => cluster.DelayAsync(Seconds(600))));
+
+        cluster.Kill(other);
+        await cluster.DelayAsync(Seconds(80));
+
+        Assert.That(cluster.Transcript, Has.One.Contains("has not returned from OnLoss"));
     });
 
     private static IServiceCollection AddDesk(IHostApplicationBuilder host, Action<SubscriberOptions<Desk>>? configure = null) => Desk.AddTo(host)

@@ -144,7 +144,7 @@ internal sealed class Subscriber<TService, T>(
         Func<TService, TArgument, CancellationToken, Task> function, TArgument argument, CancellationToken stop)
     {
         await _turn.WaitAsync(CancellationToken.None).ConfigureAwait(false);
-        _diagnostics.OnCallStarted();
+        _diagnostics.OnCallStarted(isOnLoss: argument is OpenLoss);
         context.Subscriptions.Readers?.OnCallStarted();
         try
         {

@@ -18,6 +18,7 @@ internal sealed partial class SubscriberDiagnostics
     private readonly string _topic;
     private readonly string _service;
     private long _callStart = NoCall;
+    private bool _isOnLoss;
 
     public SubscriberDiagnostics(NodeContext context, string topic, Type service)
     {
@@ -29,7 +30,11 @@ internal sealed partial class SubscriberDiagnostics
         _lines = new RateLimitedLog(context.Options.TimeProvider, count => LogLeftOut(_logger, count, _service, _topic));
     }
 
-    public void OnCallStarted() => Volatile.Write(ref _callStart, _time.GetTimestamp());
+    public void OnCallStarted(bool isOnLoss)
+    {
+        _isOnLoss = isOnLoss;
+        Volatile.Write(ref _callStart, _time.GetTimestamp());
+    }
 
     public void OnCallEnded() => Volatile.Write(ref _callStart, NoCall);
 
@@ -48,7 +53,7 @@ internal sealed partial class SubscriberDiagnostics
             else
             {
                 named = start;
-                LogHangs(_logger, _service, _topic, countUnread());
+                LogHangs(_logger, _service, _topic, _isOnLoss ? "OnLoss" : "a message", countUnread());
             }
         }
     }
@@ -113,7 +118,7 @@ internal sealed partial class SubscriberDiagnostics
     private static partial void LogAbandoned(ILogger logger, string service, string topic, int count);
 
     [LoggerMessage(1226, LogLevel.Warning,
-        "The subscriber {Service} of topic {Topic} has not returned for a minute. Look for a call without a timeout. "
+        "The subscriber {Service} of topic {Topic} has not returned from {Call} for a minute. Look for a call without a timeout. "
         + "Messages that wait: {Count}.")]
-    private static partial void LogHangs(ILogger logger, string service, string topic, int count);
+    private static partial void LogHangs(ILogger logger, string service, string topic, string call, int count);
 }
