@@ -48,9 +48,13 @@ public static class OnOneServiceCollectionExtensions
     }
 
     /// <summary>Returns whether a registration gives objects of a type, under whatever service type.</summary>
-    private static bool Provides(ServiceDescriptor service, Type type) => service.ServiceType == type || type == (service.IsKeyedService
-        ? service.KeyedImplementationType ?? service.KeyedImplementationInstance?.GetType() ?? service.KeyedImplementationFactory?.Method.ReturnType
-        : service.ImplementationType ?? service.ImplementationInstance?.GetType() ?? service.ImplementationFactory?.Method.ReturnType);
+    private static bool Provides(ServiceDescriptor service, Type type)
+    {
+        (Type? declared, object? instance, Delegate? factory) = service.IsKeyedService
+            ? (service.KeyedImplementationType, service.KeyedImplementationInstance, (Delegate?)service.KeyedImplementationFactory)
+            : (service.ImplementationType, service.ImplementationInstance, service.ImplementationFactory);
+        return service.ServiceType == type || (declared ?? instance?.GetType() ?? factory?.Method.ReturnType) == type;
+    }
 
     private sealed record OnOneName(GroupName Name);
 }

@@ -95,7 +95,8 @@ internal sealed class PricesCommand(HostNetwork network, string database) : IDis
 
     private async Task<bool> CheckCopiesAsync(TextWriter output)
     {
-        IEnumerable<long> prices = Enumerable.Range(0, Instances).Select(one => new FileInfo(Path.Combine(database, $"{one}.price")).Length);
+        IEnumerable<long> prices =
+            Enumerable.Range(0, Instances).Select(one => new FileInfo(Path.Combine(database, $"{one}.price")).Length);
         string expected = $"copy {string.Join(' ', prices)} in 1 schedule";
         bool areRight = true;
         foreach (RunningProgram program in _running)

@@ -17,7 +17,8 @@ builder.Services.AddNodeGroupsSubscriber(
     (Catalog copy, Rumor<Price> change, CancellationToken stop) => copy.ApplyAsync(change.Value, stop),
     options => options.OnLoss = (copy, _, stop) => copy.ReloadAsync(stop));
 builder.Services.AddNodeGroupsSubscriber(
-    reports, (Catalog _, Rumor<int> report, CancellationToken _) => Console.Out.WriteLineAsync($"report {DateTime.UtcNow.Ticks} {report.Id}"));
+    reports,
+    (Catalog _, Rumor<int> report, CancellationToken _) => Console.Out.WriteLineAsync($"report {DateTime.UtcNow.Ticks} {report.Id}"));
 
 using IHost host = builder.Build();
 await host.StartAsync();

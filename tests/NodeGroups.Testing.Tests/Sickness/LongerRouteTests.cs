@@ -54,7 +54,9 @@ internal sealed class LongerRouteTests
         foreach (string zone in (string[])["near", "near", "near", "far"])
         {
             await cluster.StartAsync(
-                $"{zone}{cluster.Hosts.Count}", host => host.Services.AddNodeGroups(options => options.Zone = zone), new TestHostSetup { Zone = zone });
+                $"{zone}{cluster.Hosts.Count}",
+                host => host.Services.AddNodeGroups(options => options.Zone = zone),
+                new TestHostSetup { Zone = zone });
         }
 
         await cluster.DelayAsync(Seconds(20));

@@ -16,7 +16,8 @@ internal static class SettingMeaning
     /// <param name="path">The path.</param>
     /// <param name="text">Its effective text.</param>
     /// <returns>Null if there is nothing to add to the text.</returns>
-    public static string? Find(Type options, string path, string? text) => FindType(options, path) is { } type ? Describe(type, text) : null;
+    public static string? Find(Type options, string path, string? text) =>
+        FindType(options, path) is { } type ? Describe(type, text) : null;
 
     /// <summary>Returns the type of the property that a path is bound to; null if the options have none.</summary>
     public static Type? FindType(Type options, string path)

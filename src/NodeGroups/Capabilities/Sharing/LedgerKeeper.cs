@@ -82,7 +82,8 @@ internal sealed class LedgerKeeper
 
     /// <summary>Prepares for a group that this node is about to join; <see cref="CatchUpAsync"/> has to
     /// follow.</summary>
-    public void Expect(GroupName name) => _catchingUp.TryAdd(name, new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously));
+    public void Expect(GroupName name) =>
+        _catchingUp.TryAdd(name, new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously));
 
     /// <summary>Returns a group's ledger; null if the node neither joined nor defined the group, or stops.</summary>
     public SharedGroup? Find(GroupName name)

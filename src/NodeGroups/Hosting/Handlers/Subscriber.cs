@@ -127,7 +127,8 @@ internal sealed class Subscriber<TService, T>(
         while (options.OnLoss is { } onLoss && await _loss.WaitAsync(stop).ConfigureAwait(false))
         {
             // The report is taken when the call has its turn, so that it has all losses until then.
-            if (await CallAsync((service, loss, token) => onLoss(service, loss.Take(), token), _loss, stop).ConfigureAwait(false) is { } exception)
+            ValueTask<Exception?> call = CallAsync((service, loss, token) => onLoss(service, loss.Take(), token), _loss, stop);
+            if (await call.ConfigureAwait(false) is { } exception)
             {
                 _diagnostics.OnLossFailed(exception);
                 await Task.Delay(_loss.OnFailed(), context.Options.TimeProvider, stop).ConfigureAwait(false);

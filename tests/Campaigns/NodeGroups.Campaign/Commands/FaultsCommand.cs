@@ -50,7 +50,11 @@ internal static class FaultsCommand
                 Selection = hasAnySize ? selection : selection?.Narrow(arguments.GetValue(only) ?? []),
             };
             Settings settings = new(
-                other ?? EverythingScenario.RunAsync, plan, arguments.GetValue(twice), arguments.GetValue(failures), arguments.GetValue(processes))
+                other ?? EverythingScenario.RunAsync,
+                plan,
+                arguments.GetValue(twice),
+                arguments.GetValue(failures),
+                arguments.GetValue(processes))
             {
                 Pairs = other is null ? new PairCounts(plan.Selection!) : null,
             };

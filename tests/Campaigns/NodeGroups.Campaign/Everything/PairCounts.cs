@@ -16,7 +16,8 @@ internal sealed class PairCounts(Selection selection)
 
     /// <summary>Returns the line by which a run reports its pairs.</summary>
     public static string Format(string[] workloads, IReadOnlyDictionary<string, int> incidents) =>
-        $"{Prefix}{string.Join(',', workloads)} {string.Join(',', incidents.SelectMany(static one => Enumerable.Repeat(one.Key, one.Value)))}";
+        $"{Prefix}{string.Join(',', workloads)} "
+        + string.Join(',', incidents.SelectMany(static one => Enumerable.Repeat(one.Key, one.Value)));
 
     public void Add(TestRun run)
     {

@@ -40,7 +40,8 @@ internal sealed class ShopInstance(Shop shop, INode node, TimeProvider clock, IE
             shop.Ward.OnEnding();
             Check();
             await base.StopAsync(cancellationToken);
-            await Task.WhenAll(Workloads.Select(ServeAsync)).WaitAsync(cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await Task.WhenAll(Workloads.Select(ServeAsync)).WaitAsync(cancellationToken)
+                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
     }
 
@@ -75,7 +76,8 @@ internal sealed class ShopInstance(Shop shop, INode node, TimeProvider clock, IE
         }
     }
 
-    private Task ServeAsync(Workload workload) => shop.HasLoad ? WatchAsync(workload.ServeAsync, CancellationToken.None) : Task.CompletedTask;
+    private Task ServeAsync(Workload workload) =>
+        shop.HasLoad ? WatchAsync(workload.ServeAsync, CancellationToken.None) : Task.CompletedTask;
 
     private async Task WatchAsync(Func<Task> work, CancellationToken stopping)
     {

@@ -83,7 +83,8 @@ internal sealed class Ward(Shop shop)
     public void OnStarted(INode node)
     {
         _newcomers.Add(node.Id);
-        if ((MayKeepOut || shop.Fleet.IsNameEmpty) && !shop.Ready.Exists(one => !IsSick(one.Node.Id) && node.All.View.Contains(one.Node.Id)))
+        if ((MayKeepOut || shop.Fleet.IsNameEmpty)
+            && !shop.Ready.Exists(one => !IsSick(one.Node.Id) && node.All.View.Contains(one.Node.Id)))
         {
             shop.Referee.Cluster.Log($"== {node.Name} has found no healthy instance");
             _victims[node.Id] = Excuses.Late | Excuses.Silent | Excuses.CutOff;

@@ -16,7 +16,8 @@ internal sealed class JobWorkload(IServiceProvider services) : Workload(services
     public override Task AwaitProgressAsync(string trouble)
     {
         int before = Record.Completed;
-        return Referee.Cluster.UntilAsync(() => Record.Completed > before, TimeSpan.FromMinutes(3), $"the job completes, although {trouble}");
+        return Referee.Cluster.UntilAsync(
+            () => Record.Completed > before, TimeSpan.FromMinutes(3), $"the job completes, although {trouble}");
     }
 
     /// <remarks>The job may be moving just now, or pausing after it has failed.</remarks>
@@ -45,7 +46,8 @@ internal sealed class JobWorkload(IServiceProvider services) : Workload(services
                 {
                     if (record.Workers.Count(one => !shop.Ward.IsSick(one.Id)) > 1 && !shop.Ward.HadFaultSince(shop.Now))
                     {
-                        workload.Report($"The job runs on {string.Join(" and ", record.Workers.Select(static one => one.Name))}, without a fault.");
+                        IEnumerable<string> names = record.Workers.Select(static one => one.Name);
+                        workload.Report($"The job runs on {string.Join(" and ", names)}, without a fault.");
                     }
 
                     await Task.Delay(TimeSpan.FromSeconds(1), clock, stoppingToken);

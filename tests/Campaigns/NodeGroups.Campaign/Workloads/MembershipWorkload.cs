@@ -7,8 +7,8 @@ internal sealed class MembershipWorkload(IServiceProvider services) : Workload(s
     /// <summary>The members of the group as its changes have told them.</summary>
     private readonly HashSet<NodeId> _told = [];
 
-    public override Task CheckAllAsync() => Shop.Fleet.RestartOneAsync(
-        () => Referee.Cluster.UntilAsync(() => Shop.FindReady<MembershipWorkload>().All(static one => one.SeesAll()), TimeSpan.FromSeconds(1)));
+    public override Task CheckAllAsync() => Shop.Fleet.RestartOneAsync(() => Referee.Cluster.UntilAsync(
+        () => Shop.FindReady<MembershipWorkload>().All(static one => one.SeesAll()), TimeSpan.FromSeconds(1)));
 
     public override Task<string?> FindTroubleAsync() => Task.FromResult(SeesAll() ? null : $"was told of {_told.Count} members");
 

@@ -56,7 +56,8 @@ internal sealed class ServiceWorkload(IServiceProvider services) : Workload(serv
     private bool DoAllAgree()
     {
         ServiceWorkload[] running = Shop.FindReady<ServiceWorkload>();
-        return running.All(one => s_names.All(name => one._instances.GetValueOrDefault(name) == running[0]._instances.GetValueOrDefault(name)));
+        return running.All(one => s_names.All(
+            name => one._instances.GetValueOrDefault(name) == running[0]._instances.GetValueOrDefault(name)));
     }
 
     /// <summary>Activates a service with a new configuration, or removes it, which is the configuration 0.</summary>

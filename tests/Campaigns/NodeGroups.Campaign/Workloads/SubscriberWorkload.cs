@@ -69,8 +69,8 @@ internal sealed class SubscriberWorkload(IServiceProvider services, SubscriberWo
     private NodeId[] FindWitnesses() =>
         [.. Shop.Ready.Where(one => one.Group.View.Contains(Node.Id)).Select(static one => one.Node.Id)];
 
-    private Change? FindStale() =>
-        Prices.Latest.Values.FirstOrDefault(change => catalog.Prices.GetValueOrDefault(change.Price.Product) != change.Price.Value && IsOwed(change));
+    private Change? FindStale() => Prices.Latest.Values.FirstOrDefault(
+        change => catalog.Prices.GetValueOrDefault(change.Price.Product) != change.Price.Value && IsOwed(change));
 
     /// <summary>No instance can learn of a change whose writer has ended without ever reaching it.</summary>
     private bool IsOwed(Change change) => change.Witnesses.Contains(Node.Id) || Shop.Ready.Exists(one => one.Node == change.Writer)

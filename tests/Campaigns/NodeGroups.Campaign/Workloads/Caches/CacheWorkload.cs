@@ -42,7 +42,8 @@ internal abstract class CacheWorkload(IServiceProvider services, ICheckedCache c
             where change.Witnesses.Contains(reader) || ready.Contains(change.Writer) || !Ward.HadTrouble
             from key in change.Keys
             where reader.Cache.Peek(key) < change.Number
-            select $"On {reader.Node.Name}, {cache.GetType().Name} has {key} from before its change by {change.Writer.Node.Name} at {change.Time}.";
+            select $"On {reader.Node.Name}, {cache.GetType().Name} has {key} from before its change "
+                + $"by {change.Writer.Node.Name} at {change.Time}.";
         if (stale.FirstOrDefault() is { } violation)
         {
             Referee.Report(violation);
