@@ -23,7 +23,9 @@ internal static class Selections
             nameof(MembershipWorkload), nameof(BurstWorkload), nameof(CallWorkload), nameof(CallbackWorkload), nameof(ServiceWorkload),
             nameof(ScheduleWorkload),
         ],
-        Incidents = [.. s_faults, nameof(ReturnWithoutSeeds)],
+
+        // Only one kind of seed nodes allows the last one, so it gets more weight.
+        Incidents = [.. s_faults, .. Enumerable.Repeat(nameof(ReturnWithoutSeeds), 7)],
         SecondIncidents = s_faults,
     };
 

@@ -2,10 +2,10 @@ using NodeGroups.Testing;
 
 namespace NodeGroups.Campaign;
 
-/// <summary>Links are broken for up to twice the time for which members keep a message.</summary>
+/// <summary>Links are broken for seconds, or for longer than members keep a message.</summary>
 internal abstract class Cut(Shop shop) : Incident(shop)
 {
-    protected TimeSpan Duration { get; } = shop.Referee.Draw(1, shop.Referee.Choose([10, 40, 130]));
+    protected TimeSpan Duration { get; } = shop.Referee.Random.Next(3) == 0 ? shop.Referee.Draw(80, 130) : shop.Referee.Draw(1, 40);
 
     /// <summary>Excuses links that the caller has broken, and heals them at the end.</summary>
     protected async Task KeepBrokenAsync(TestHost[] victims, TestHost[] others)
@@ -14,7 +14,7 @@ internal abstract class Cut(Shop shop) : Incident(shop)
         Task healed = Task.WhenAll(victims.Select(HealAsync));
 
         // A loss must also be noticed if no later message reveals it.
-        if (IsAlone && Referee.Random.Next(2) == 0)
+        if (Referee.Random.Next(2) == 0)
         {
             await Cluster.DelayAsync(Duration / 5);
             Shop.HasLoad = false;
