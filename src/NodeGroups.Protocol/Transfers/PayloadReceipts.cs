@@ -81,9 +81,10 @@ internal sealed class PayloadReceipts(ITransferGroup group, PayloadWindow window
         return false;
     }
 
-    /// <summary>Returns whether an own payload is meant for a member that is still heard, and has not confirmed it.</summary>
-    public bool IsOwed(Transfer transfer, MonotonicTime now) => transfer.PublishedTo is { } view
-        && view.Members.Any(member => transfer.ConfirmedBy?.Contains(member.Id) != true && group.IsInTouch(member.Id, now));
+    /// <summary>Returns whether an own payload is meant for a node that is still a member, and has not confirmed it.</summary>
+    public bool IsOwed(Transfer transfer) => transfer.PublishedTo is { } view
+        && view.Members.Any(member => member.Id != transfer.Rumor.Origin && transfer.ConfirmedBy?.Contains(member.Id) != true
+            && group.View.Contains(member.Id));
 
     /// <summary>Returns whether all members have confirmed an own payload.</summary>
     /// <param name="transfer">The payload.</param>

@@ -16,6 +16,9 @@ internal sealed class TransferBudget(long limit, NodeCounters counters)
     private long _own;
     private long _completedBytes;
 
+    /// <summary>Gets or sets when a chunk has last arrived in any group; null if none has.</summary>
+    public MonotonicTime? LastChunk { get; set; }
+
     /// <summary>Gets the limit in bytes.</summary>
     public long Limit { get; } = limit;
 

@@ -92,6 +92,7 @@ internal sealed class TransferEngine(
         }
 
         budget.OnProgress(transfer);
+        budget.LastChunk = now;
         _server.Forward(transfer, chunk.Index, now);
         if (transfer.IsComplete)
         {
@@ -325,7 +326,7 @@ internal sealed class TransferEngine(
             }
 
             TimeSpan idle = now - MonotonicTime.Max(transfer.Completed, window.LastPull);
-            if (now < transfer.NeededUntil || (idle / QueuedStreams.Patience < _settings.Retention && _receipts.IsOwed(transfer, now)))
+            if (now < transfer.NeededUntil || (idle / QueuedStreams.Patience < _settings.Retention && _receipts.IsOwed(transfer)))
             {
                 Wake(now + Transfer.OwnNeededFor);
                 i++;
@@ -338,9 +339,11 @@ internal sealed class TransferEngine(
     }
 
     /// <summary>Returns the multiple of its time limit that a payload gets. Its origin keeps it for this node, so while that
-    /// can be asked, the chunks or their requests only stand in queues.</summary>
+    /// can be asked, the chunks or their requests only stand in queues. Among dozens of members that fetch from each other, a
+    /// minute can pass without a frame of the origin, so any chunk is a sign of such queues, too.</summary>
     private int FindPatience(Transfer transfer, MonotonicTime now) =>
-        group.IsInTouch(transfer.Rumor.Origin, now) && transfer.Requests?.IsLackedBy(transfer.Rumor.Origin) != true
+        (group.IsInTouch(transfer.Rumor.Origin, now) || (IsOriginMember(transfer) && now < budget.LastChunk + _settings.Large.StallTimeout))
+        && transfer.Requests?.IsLackedBy(transfer.Rumor.Origin) != true
             ? QueuedStreams.Patience
             : 1;
 

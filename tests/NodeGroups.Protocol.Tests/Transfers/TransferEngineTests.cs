@@ -85,6 +85,22 @@ public sealed class TransferEngineTests
         Assert.That(probe.Counters.ChunksRefused, Is.EqualTo(1));
     }
 
+    /// <summary>Seed 13279 of <c>sick --links</c> lost five payloads in this way.</summary>
+    [Test]
+    public void Payload_should_not_be_abandoned_while_chunks_of_others_arrive()
+    {
+        GossipProbe probe = Create();
+        probe.Receive(1, Announcement(1));
+        probe.Receive(1, Announcement(2));
+        Run(probe, 0, 20);
+        probe.Receive(2, Chunk(0) with { Sequence = 2 }, 20);
+
+        Run(probe, 20, 49);
+        Assert.That(probe.Counters.TransfersDropped, Is.Zero);
+        Run(probe, 49, 52);
+        Assert.That(probe.Counters.TransfersDropped, Is.EqualTo(2));
+    }
+
     [Test]
     public void Announced_payloads_should_wait_for_room()
     {
