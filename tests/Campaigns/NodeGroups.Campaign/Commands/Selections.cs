@@ -21,8 +21,10 @@ internal static class Selections
         Workloads =
         [
             nameof(MembershipWorkload), nameof(BurstWorkload), nameof(CallWorkload), nameof(CallbackWorkload), nameof(ServiceWorkload),
-            nameof(ScheduleWorkload),
         ],
+
+        // Schedules that differ make members compare their services, too, and so can hide a fault.
+        OptionalWorkloads = [nameof(ScheduleWorkload)],
 
         // Only one kind of seed nodes allows the last one, so it gets more weight.
         Incidents = [.. s_faults, .. Enumerable.Repeat(nameof(ReturnWithoutSeeds), 7)],

@@ -4,7 +4,7 @@ namespace NodeGroups.Campaign;
 
 /// <summary>Starts and ends the application's processes, and gives them addresses, as a platform does. It waits for
 /// "ready" and for nothing else. It is also the DNS name of all instances.</summary>
-internal sealed class Fleet(Shop shop) : ISeedSource
+internal sealed class Fleet(Shop shop)
 {
     public const string NearZone = "near";
     public const string FarZone = "far";
@@ -31,7 +31,7 @@ internal sealed class Fleet(Shop shop) : ISeedSource
     /// <summary>Gets whether the instances find each other by the DNS name.</summary>
     public bool HasName => shop.Settings.Seeds is SeedChoice.Name or SeedChoice.ReadyName;
 
-    /// <summary>Gets or sets whether the name lists no instance.</summary>
+    /// <summary>Gets or sets whether the name lists no other instance.</summary>
     public bool IsNameEmpty { get; set; }
 
     /// <summary>Gets the hosts of the instances that are ready.</summary>
@@ -44,17 +44,6 @@ internal sealed class Fleet(Shop shop) : ISeedSource
     private bool ListsOnlyReady => shop.Settings.Seeds == SeedChoice.ReadyName;
 
     private IEnumerable<NodeAddress> VacantSeeds => StandaloneHost is null ? _seeds.Except(_addresses) : [];
-
-    public async ValueTask<IReadOnlyList<NodeAddress>> FindAsync(CancellationToken cancellationToken)
-    {
-        if (_lookUpsFailUntil - _cluster.Elapsed is { Ticks: > 0 } left)
-        {
-            await (_isNameSilent ? Task.Delay(left, _cluster.Clock, cancellationToken) : Task.CompletedTask);
-            throw new IOException("The name server has not answered.");
-        }
-
-        return [.. IsNameEmpty ? [] : ListsOnlyReady ? Instances.Select(static host => host.Address) : _addresses];
-    }
 
     /// <summary>Lets each look-up of the name fail for a while: at once, or silently until that time is over.</summary>
     public void FailLookUps(TimeSpan duration, bool isSilent)
@@ -210,6 +199,23 @@ internal sealed class Fleet(Shop shop) : ISeedSource
 
     private TestHost? FindHost(string name) => _cluster.Hosts.FirstOrDefault(host => host.Name == name);
 
+    private async ValueTask<IReadOnlyList<NodeAddress>> LookUpAsync(NodeAddress caller, CancellationToken cancellationToken)
+    {
+        if (_lookUpsFailUntil - _cluster.Elapsed is { Ticks: > 0 } left)
+        {
+            await (_isNameSilent ? Task.Delay(left, _cluster.Clock, cancellationToken) : Task.CompletedTask);
+            throw new IOException("The name server has not answered.");
+        }
+
+        if (IsNameEmpty)
+        {
+            // A node keeps its former seed nodes if it finds none at all.
+            return Instances.Count == 0 ? [] : [caller];
+        }
+
+        return [.. ListsOnlyReady ? Instances.Select(static host => host.Address) : _addresses];
+    }
+
     private async Task EndAsync(TestHost host)
     {
         Instances.Remove(host);
@@ -268,7 +274,13 @@ internal sealed class Fleet(Shop shop) : ISeedSource
         }
         else if (_seeds.Length == 0)
         {
-            options.SeedSources.Add(this);
+            options.SeedSources.Add(new Name(this, address));
         }
     };
+
+    private sealed class Name(Fleet fleet, NodeAddress caller) : ISeedSource
+    {
+        public ValueTask<IReadOnlyList<NodeAddress>> FindAsync(CancellationToken cancellationToken) =>
+            fleet.LookUpAsync(caller, cancellationToken);
+    }
 }
