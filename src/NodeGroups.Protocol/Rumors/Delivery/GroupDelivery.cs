@@ -111,6 +111,7 @@ internal sealed class GroupDelivery(GroupScope group)
         {
             log.GapsUpTo = last;
             _gaps.Enqueue(new Gap(log, last, now));
+            log.MissedInTouch = group.IsInTouch(log.Origin, now) ? last : log.MissedInTouch;
         }
     }
 
