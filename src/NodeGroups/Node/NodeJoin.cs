@@ -18,7 +18,7 @@ internal static class NodeJoin
         await node.Runtime.Joined.Task.WaitAsync(cancellationToken).ConfigureAwait(false);
 
         // 2. The services and schedules, from a partner.
-        Task caughtUp = node.Ledgers.StartAsync();
+        Task caughtUp = WaitForLedgerAsync(node);
 
         // 3. The proof that others can reach this node's address, from a partner that dials back.
         if (node.Context.Transport is TcpTransport)
@@ -58,4 +58,9 @@ internal static class NodeJoin
             }
         }
     }
+
+    /// <remarks>The limit follows the platform's clock, because the application's may stand still.</remarks>
+    private static async Task WaitForLedgerAsync(Node node) =>
+        await node.Ledgers.StartAsync().WaitAsync(LedgerKeeper.CatchUpTimeout, node.Runtime.Platform.Clock)
+            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
 }

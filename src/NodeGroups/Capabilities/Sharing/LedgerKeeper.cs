@@ -15,8 +15,10 @@ internal sealed class LedgerKeeper
 {
     private const string CatchingUp = "fetching services and schedules";
 
+    /// <summary>How long a join or a start waits for a group's services and schedules.</summary>
+    public static readonly TimeSpan CatchUpTimeout = TimeSpan.FromSeconds(5);
+
     private static readonly TimeSpan s_compareInterval = TimeSpan.FromSeconds(30);
-    private static readonly TimeSpan s_catchUpTimeout = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan s_firstPause = TimeSpan.FromSeconds(1);
 
     private readonly NodeContext _context;
@@ -63,15 +65,12 @@ internal sealed class LedgerKeeper
     }
 
     /// <summary>Starts to compare ledgers, first that of the group <c>all</c>.</summary>
-    /// <returns>A task that ends when the services and schedules of that group run here, or after five seconds.</returns>
-    public async Task StartAsync()
+    /// <returns>A task that ends when the services and schedules of that group run here.</returns>
+    public Task StartAsync()
     {
         _context.Loops.Start("comparing services and schedules", CompareForeverAsync, _context.Runtime.Stopped);
         Task catchingUp = Background.Run(() => CatchUpAsync(GroupName.All, takesOptions: false, CancellationToken.None));
-
-        // The application's clock may stand still.
-        await _context.Loops.ObserveAsync(CatchingUp, catchingUp)
-            .WaitAsync(s_catchUpTimeout, _context.Runtime.Platform.Clock).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        return _context.Loops.ObserveAsync(CatchingUp, catchingUp);
     }
 
     /// <summary>Returns whether this node has just joined a group and may lack entries.</summary>
@@ -156,7 +155,7 @@ internal sealed class LedgerKeeper
         try
         {
             await CatchUpOnceAsync(shared, takesOptions)
-                .WaitAsync(s_catchUpTimeout, Time, cancellationToken).ConfigureAwait(false);
+                .WaitAsync(CatchUpTimeout, Time, cancellationToken).ConfigureAwait(false);
         }
         catch (TimeoutException)
         {
