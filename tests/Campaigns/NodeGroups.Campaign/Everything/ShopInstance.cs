@@ -40,8 +40,10 @@ internal sealed class ShopInstance(Shop shop, INode node, TimeProvider clock, IE
             shop.Ward.OnEnding();
             Check();
             await base.StopAsync(cancellationToken);
-            await Task.WhenAll(Workloads.Select(ServeAsync)).WaitAsync(cancellationToken)
-                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+
+            // When the host's time is over, a web server takes no further request either.
+            Task lastRequests = cancellationToken.IsCancellationRequested ? Task.CompletedTask : Task.WhenAll(Workloads.Select(ServeAsync));
+            await lastRequests.WaitAsync(cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
     }
 
