@@ -46,6 +46,52 @@ internal sealed class ScheduleDeploymentTests
         });
 
     [Test]
+    public Task Schedule_with_a_key_should_be_one_after_a_restart_during_a_cut() => TestCluster.RunAsync(1, static async cluster =>
+    {
+        TestHost[] hosts = await cluster.StartManyAsync(3);
+        await Task.WhenAll(hosts.Select(static host => ScheduleReportsAsync(host, seconds: 10)));
+        cluster.Cut([hosts[0]], hosts[1..]);
+        cluster.Kill(hosts[0]);
+        await cluster.RestartAsync(hosts[0]);
+        Assert.That(hosts[0].Node.All.Schedules, Is.Empty);
+        await ScheduleReportsAsync(hosts[0], seconds: 10);
+
+        cluster.Heal();
+        await cluster.DelayAsync(Seconds(95));
+
+        Assert.That(hosts.Select(static host => host.Node.All.Schedules.Count), Is.All.EqualTo(1));
+        double[] runs = await ListenToTwoAsync(cluster, hosts[1], TimeSpan.Zero);
+        Assert.That(runs[1] - runs[0], Is.EqualTo(10).Within(0.1));
+    });
+
+    [TestCase(10, 10)]
+    [TestCase(20, 24)]
+    public Task Schedule_with_a_key_should_keep_its_rhythm_unless_it_is_changed(int seconds, double firstRun) =>
+        TestCluster.RunAsync(1, (seconds, firstRun), static async (cluster, test) =>
+        {
+            TestHost[] hosts = await cluster.StartManyAsync(2);
+            TimeSpan start = cluster.Elapsed;
+            Schedule first = await ScheduleReportsAsync(hosts[0], seconds: 10);
+            await cluster.DelayAsync(Seconds(4));
+
+            Schedule second = await ScheduleReportsAsync(hosts[1], test.seconds);
+
+            Assert.That(second.Id, Is.EqualTo(first.Id));
+            Assert.That(hosts[0].Node.All.Schedules, Is.EqualTo([second]));
+            Assert.That(await ListenToTwoAsync(cluster, hosts[0], start), Is.EqualTo([test.firstRun, test.firstRun + test.seconds]).Within(1));
+        });
+
+    [Test]
+    public Task Key_of_a_schedule_should_be_a_name() => TestCluster.RunAsync(1, static async cluster =>
+    {
+        IGroup all = (await cluster.StartManyAsync(1))[0].Node.All;
+
+        Task scheduling = all.ScheduleGossipAsync(Seconds(1), s_reports, 0, new ScheduleOptions { Key = "two words" }).AsTask();
+
+        Assert.That(scheduling.Exception?.InnerException, Is.TypeOf<ArgumentException>().With.Property("ParamName").EqualTo("Key"));
+    });
+
+    [Test]
     public Task Instance_that_has_started_should_have_the_services_and_schedules_of_all() => TestCluster.RunAsync(1, static async cluster =>
     {
         cluster.Latency = Seconds(0.02);
@@ -75,6 +121,17 @@ internal sealed class ScheduleDeploymentTests
         Assert.That(time, Is.InRange(Seconds(5), Seconds(5.5)));
         Assert.That(await old.Node.CallAsync(cluster.Hosts[1].Address, s_price, 0), Is.EqualTo(42));
     });
+
+    private static Task<Schedule> ScheduleReportsAsync(TestHost host, int seconds) =>
+        host.Node.All.ScheduleGossipAsync(Seconds(seconds), s_reports, 0, new ScheduleOptions { Key = "reports" }).AsTask();
+
+    /// <returns>The seconds from a start to the next two messages.</returns>
+    private static async Task<double[]> ListenToTwoAsync(TestCluster cluster, TestHost host, TimeSpan start)
+    {
+        await using ISubscription<int> reports = host.Node.All.Subscribe(s_reports);
+        TimeSpan subscribed = cluster.Elapsed;
+        return await reports.Where(_ => cluster.Elapsed > subscribed).Select(_ => (cluster.Elapsed - start).TotalSeconds).Take(2).ToArrayAsync();
+    }
 
     private static Task<TestHost> StartAsync(TestCluster cluster, string name, Func<Task> setUp) =>
         cluster.StartAsync(name, host => host.Services.AddNodeGroups(options =>

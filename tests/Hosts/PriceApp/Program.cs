@@ -23,10 +23,8 @@ builder.Services.AddNodeGroupsSubscriber(
 using IHost host = builder.Build();
 await host.StartAsync();
 IGroup all = host.Services.GetRequiredService<INode>().All;
-if (all.Schedules.Count == 0)
-{
-    await all.ScheduleGossipAsync(TimeSpan.FromSeconds(builder.Configuration.GetValue<int>("Interval")), reports, 0);
-}
+TimeSpan interval = TimeSpan.FromSeconds(builder.Configuration.GetValue<int>("Interval"));
+await all.ScheduleGossipAsync(interval, reports, 0, new ScheduleOptions { Key = "reports" });
 
 Console.WriteLine("ready");
 while (Console.ReadLine() is { } command)

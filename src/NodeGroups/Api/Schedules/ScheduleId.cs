@@ -1,11 +1,15 @@
+using System.Buffers.Binary;
 using System.Diagnostics.CodeAnalysis;
 using System.Globalization;
+using System.Security.Cryptography;
+using System.Text;
 using System.Text.Json.Serialization;
 
 namespace NodeGroups;
 
 /// <summary>The id of a schedule, unique in the cluster. Immutable.</summary>
-/// <param name="Creator">The node that created the schedule.</param>
+/// <param name="Creator">The node that created the schedule. For a schedule with a
+/// <see cref="ScheduleOptions.Key"/>, it is a hash of that, and names no node.</param>
 /// <param name="Number">A number that is unique on that node.</param>
 [JsonConverter(typeof(ScheduleIdJsonConverter))]
 public readonly record struct ScheduleId(NodeId Creator, long Number) : IParsable<ScheduleId>
@@ -49,4 +53,12 @@ public readonly record struct ScheduleId(NodeId Creator, long Number) : IParsabl
     /// <summary>Returns the id as text.</summary>
     /// <returns>The creator's 32 digits, a hyphen and the number.</returns>
     public override string ToString() => string.Create(CultureInfo.InvariantCulture, $"{Creator}-{Number}");
+
+    /// <summary>Returns the id that every node gives to a key. Released nodes take it for that of a creator that has left.</summary>
+    internal static ScheduleId OfKey(string key)
+    {
+        ReadOnlySpan<byte> hash = SHA256.HashData(Encoding.ASCII.GetBytes(key));
+        NodeId creator = new(BinaryPrimitives.ReadUInt64BigEndian(hash), BinaryPrimitives.ReadUInt64BigEndian(hash[sizeof(ulong)..]));
+        return new ScheduleId(creator, Number: 0);
+    }
 }

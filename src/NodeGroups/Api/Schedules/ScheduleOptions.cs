@@ -1,3 +1,5 @@
+using NodeGroups.Protocol;
+
 namespace NodeGroups;
 
 /// <summary>Options of a schedule. Immutable. Use <c>ScheduleOptions.Default with { ... }</c>.</summary>
@@ -21,7 +23,13 @@ public sealed record ScheduleOptions
     /// <value>1 minute by default; at most one day.</value>
     public TimeSpan RunTimeout { get; init; } = TimeSpan.FromMinutes(1);
 
-    /// <summary>Returns whether <see cref="Validate"/> would succeed.</summary>
+    /// <summary>Gets a name under which the group has at most one schedule, so that every instance can create it at its start.
+    /// If the group has that schedule already, it keeps its rhythm. One with another method, topic, value, interval or time-out
+    /// is replaced.</summary>
+    /// <value>Null by default: each call adds a schedule. A key follows the rules for the names of methods.</value>
+    public string? Key { get; init; }
+
+    /// <summary>Returns whether the times pass <see cref="Validate"/>.</summary>
     internal bool IsValid(TimeSpan interval) =>
         interval >= MinimumInterval && interval <= MaximumInterval
         && (Delay ?? interval) >= TimeSpan.Zero && (Delay ?? interval) <= MaximumInterval
@@ -35,5 +43,9 @@ public sealed record ScheduleOptions
         ArgumentOutOfRangeException.ThrowIfGreaterThan(Delay ?? interval, MaximumInterval, nameof(Delay));
         ArgumentOutOfRangeException.ThrowIfLessThanOrEqual(RunTimeout, TimeSpan.Zero, nameof(RunTimeout));
         ArgumentOutOfRangeException.ThrowIfGreaterThan(RunTimeout, TimeSpan.FromDays(1), nameof(RunTimeout));
+        if (Key is not null)
+        {
+            NameRules.ThrowIfInvalid(Key);
+        }
     }
 }

@@ -39,9 +39,16 @@ internal sealed record LedgerEntry
     public static string KeyOf(ScheduleId schedule) => SchedulePrefix + schedule;
 
     /// <summary>Returns whether another entry under the same key has the same effect, from any author.</summary>
-    public bool StatesSame(LedgerEntry other) => Service is { } service
-        ? other.Service is { } same && service.IsSameAs(same)
-        : other.Service is null && IsRemoved == other.IsRemoved;
+    public bool StatesSame(LedgerEntry other) => this switch
+    {
+        { Service: { } service } => other.Service?.IsSameAs(service) == true,
+        { Schedule: { } schedule } => other.Schedule?.IsSameAs(schedule) == true,
+        _ => other.IsRemoved,
+    };
+
+    /// <summary>Returns whether the schedule that runs for an older entry under the same key has to start anew. Two creators of
+    /// a scheduled message have two rhythms, of which the winner's counts.</summary>
+    public bool Replaces(LedgerEntry older) => !StatesSame(older) || (IsScheduledMessage && Writer != older.Writer);
 
     public bool IsNewerThan(long version, NodeId writer) =>
         Version > version || (Version == version && Writer > writer);

@@ -60,9 +60,15 @@ internal sealed class LedgerWriter(NodeContext context, LedgerKeeper ledgers)
         ArgumentNullException.ThrowIfNull(options);
         options.Validate(interval);
         LedgerRules.ThrowIfTooLarge(value, nameof(value));
-        ScheduleId id = ledgers.NextScheduleId();
+        ScheduleId id = options.Key is { } key ? ScheduleId.OfKey(key) : ledgers.NextScheduleId();
         ScheduleData data = new(id, kind, name, interval, options.Delay ?? interval, options.RunTimeout, value);
         LedgerEntry entry = new() { Key = LedgerEntry.KeyOf(id), Schedule = data };
+        Schedule schedule = new(id, group.Name, kind, name, interval, options.RunTimeout);
+        if (ledgers.Find(group.Name)?.Read((ledger, _) => ledger.Find(entry.Key))?.StatesSame(entry) == true)
+        {
+            return schedule;
+        }
+
         GroupReply<bool> replies = await WriteAsync(group, entry, cancellationToken).ConfigureAwait(false);
         await ThrowIfRefusedAsync(group, replies, id, cancellationToken).ConfigureAwait(false);
         foreach ((Member member, CallError error) in replies.Errors)
@@ -70,7 +76,7 @@ internal sealed class LedgerWriter(NodeContext context, LedgerKeeper ledgers)
             ServiceLog.MemberRefused(context.Logger, member.ToString(), entry.Key, group.Name, error.ToString());
         }
 
-        return new Schedule(id, group.Name, kind, name, interval, options.RunTimeout);
+        return schedule;
     }
 
     public ValueTask<GroupReply<bool>> CancelScheduleAsync(
@@ -104,7 +110,8 @@ internal sealed class LedgerWriter(NodeContext context, LedgerKeeper ledgers)
             return;
         }
 
-        if (replies.RepliedCount > 0)
+        // A schedule with a key is not this node's own, and the others may have had it before.
+        if (replies.RepliedCount > 0 && id.Creator == context.Id)
         {
             await CancelScheduleAsync(group, id, cancellationToken).ConfigureAwait(false);
         }

@@ -237,7 +237,8 @@ internal sealed class SharedGroup
         }
         else if (LedgerRules.ScheduleOf(entry) is { } id)
         {
-            changes = entry.Schedule is { } schedule ? _schedules.Start(schedule) : _schedules.Stop(id);
+            changes = _ledger.Find(entry.Key) is { } older && entry.Replaces(older) && _schedules.Stop(id);
+            changes |= entry.Schedule is { } schedule && _schedules.Start(schedule);
         }
 
         _ledger.Set(entry, Now);

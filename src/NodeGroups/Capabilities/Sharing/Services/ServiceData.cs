@@ -6,10 +6,5 @@ namespace NodeGroups;
 internal sealed record ServiceData(string Name, JsonElement Configuration)
 {
     /// <summary>Returns whether both have the same name and configuration.</summary>
-    public bool IsSameAs(ServiceData other) => Name == other.Name
-        && (IsMissing(Configuration) || IsMissing(other.Configuration)
-            ? IsMissing(Configuration) == IsMissing(other.Configuration)
-            : JsonElement.DeepEquals(Configuration, other.Configuration));
-
-    private static bool IsMissing(JsonElement value) => value.ValueKind == JsonValueKind.Undefined;
+    public bool IsSameAs(ServiceData other) => Name == other.Name && LedgerRules.AreEqual(Configuration, other.Configuration);
 }
