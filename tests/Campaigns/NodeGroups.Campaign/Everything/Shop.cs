@@ -54,8 +54,8 @@ internal sealed class Shop(Referee referee, ShopSettings settings, Type[] worklo
     /// <summary>Adds what every node has, also one without the application.</summary>
     public void AddNode(IHostApplicationBuilder host, Action<NodeOptions> setPlace)
     {
-        WarningLog warnings = new();
-        host.Logging.AddProvider(warnings).AddProvider(new ErrorWatch(referee));
+        WarningLog warnings = new(referee);
+        host.Logging.AddProvider(warnings);
         host.Services.AddSingleton(this).AddSingleton(referee).AddSingleton(warnings).AddNodeGroups(setPlace);
         if (settings.Ages)
         {

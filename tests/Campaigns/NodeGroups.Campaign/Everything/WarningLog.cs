@@ -2,8 +2,9 @@ using Microsoft.Extensions.Logging;
 
 namespace NodeGroups.Campaign;
 
-/// <summary>Passes the warnings of one process to the rules that depend on them.</summary>
-internal sealed class WarningLog : ILoggerProvider, ILogger
+/// <summary>Passes the warnings of one process to the rules that depend on them, and reports its errors. No fault of a
+/// campaign justifies an error.</summary>
+internal sealed class WarningLog(Referee referee) : ILoggerProvider, ILogger
 {
     /// <summary>Occurs with the event's id and its text.</summary>
     public event Action<int, string>? Warned;
@@ -13,7 +14,7 @@ internal sealed class WarningLog : ILoggerProvider, ILogger
     public IDisposable? BeginScope<TState>(TState state)
         where TState : notnull => null;
 
-    public bool IsEnabled(LogLevel logLevel) => logLevel == LogLevel.Warning;
+    public bool IsEnabled(LogLevel logLevel) => logLevel >= LogLevel.Warning;
 
     public void Log<TState>(
         LogLevel logLevel,
@@ -22,9 +23,13 @@ internal sealed class WarningLog : ILoggerProvider, ILogger
         Exception? exception,
         Func<TState, Exception?, string> formatter)
     {
-        if (IsEnabled(logLevel))
+        if (logLevel == LogLevel.Warning)
         {
             Warned?.Invoke(eventId.Id, formatter(state, exception));
+        }
+        else if (IsEnabled(logLevel) && exception is not DatabaseException)
+        {
+            referee.Report($"A node logged the error {eventId.Id}: {formatter(state, exception)} {exception}");
         }
     }
 

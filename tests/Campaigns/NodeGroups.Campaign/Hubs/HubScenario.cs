@@ -40,8 +40,10 @@ internal sealed class HubScenario(TestCluster cluster, FaultPlan plan)
             await cluster.StartAsync($"h{i}", host =>
             {
                 _ = AskDuringJoinAsync();
+                WarningLog warnings = new(_referee);
                 GapLog gaps = new();
-                host.Logging.AddProvider(new ErrorWatch(_referee)).AddProvider(gaps);
+                warnings.Warned += gaps.OnWarning;
+                host.Logging.AddProvider(warnings);
                 host.Services.AddSignalR().AddNodeGroups();
                 host.Services.AddSingleton(_referee).AddSingleton(_messages).AddSingleton(gaps);
                 host.Services.AddSingleton<HubServer>();

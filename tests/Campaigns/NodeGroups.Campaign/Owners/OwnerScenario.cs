@@ -53,7 +53,7 @@ internal sealed class OwnerScenario(TestCluster cluster)
         {
             await cluster.StartAsync($"h{i}", host =>
             {
-                host.Logging.AddProvider(new ErrorWatch(_referee));
+                host.Logging.AddProvider(new WarningLog(_referee));
                 host.Services.AddSingleton(this).AddHostedService<OwnerWorkload>();
             });
         }

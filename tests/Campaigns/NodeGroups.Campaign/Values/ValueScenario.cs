@@ -57,7 +57,7 @@ internal static class ValueScenario
     {
         TestHost started = await referee.Cluster.StartAsync(name, host =>
         {
-            host.Logging.AddProvider(new ErrorWatch(referee));
+            host.Logging.AddProvider(new WarningLog(referee));
             host.Services.AddSingleton(referee).AddSingleton(run).AddHostedService<ValueWorkload>();
             host.Services.AddNodeGroups(options => options.DataFolder = hasFolder ? "/var/lib/campaign" : null);
         });
