@@ -23,10 +23,15 @@ internal static class StoredFormat
     /// <summary>Returns whether an entry has HybridCache's mark, but a version that we cannot read.</summary>
     public static bool HasUnknownVersion(ReadOnlySpan<byte> entry) => entry is [3, not (1 or 2), ..];
 
+    /// <returns>The date that HybridCache compares with the removals of tags; null if the entry has an unknown format.</returns>
+    public static long? ReadCreationTime(ReadOnlySpan<byte> entry) => HasKnownFormat(entry)
+        ? BinaryPrimitives.ReadInt64LittleEndian(entry[(FixedBytes - sizeof(long))..])
+        : null;
+
     /// <returns>The tags of an entry; null if it ends before them, or has an unknown format.</returns>
     public static string[]? ReadTags(ReadOnlySpan<byte> entry)
     {
-        if (entry is not [3, 1 or 2, ..] || entry.Length < FixedBytes)
+        if (!HasKnownFormat(entry))
         {
             return null;
         }
@@ -61,6 +66,8 @@ internal static class StoredFormat
 
         return tags;
     }
+
+    private static bool HasKnownFormat(ReadOnlySpan<byte> entry) => entry is [3, 1 or 2, ..] && entry.Length >= FixedBytes;
 
     private static bool TryReadText(scoped ref ReadOnlySpan<byte> rest, out ReadOnlySpan<byte> text)
     {

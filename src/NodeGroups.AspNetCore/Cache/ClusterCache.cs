@@ -89,7 +89,7 @@ internal sealed class ClusterCache(CacheStarter starter, BlockedCallers blocked)
     private ValueTask<byte[]?> ReadAsync(string key, CancellationToken token)
     {
         CheckKey(key);
-        if (key.StartsWith(CacheEntry.HybridTagPrefix, StringComparison.Ordinal))
+        if (StoredFormat.IsTagKey(key))
         {
             // HybridCache cancels this after four seconds, and then ignores all older entries for the life of the process.
             token = CancellationToken.None;

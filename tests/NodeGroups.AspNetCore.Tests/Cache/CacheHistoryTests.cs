@@ -260,19 +260,6 @@ internal sealed class CacheHistoryTests
     });
 
     [Test]
-    public Task Invalidated_tags_should_give_way_once_no_older_entry_is_left() => TestCluster.RunAsync(1, static async cluster =>
-    {
-        TestHost host = await StartAsync(cluster);
-        await Cache(host).SetStringAsync(Key, "tagged", s_session);
-        await Task.WhenAll(Enumerable.Range(0, 10_000).Select(i => Cache(host).SetAsync($"__MSFT_HCT__user{i}", new byte[8])));
-
-        await cluster.DelayAsync(TimeSpan.FromMinutes(20));
-        Assert.That(host.Get<CacheStarter>().Figures.Entries, Is.EqualTo(10_001));
-        await cluster.DelayAsync(TimeSpan.FromMinutes(5));
-        Assert.That(host.Get<CacheStarter>().Figures.Entries, Is.Zero);
-    });
-
-    [Test]
     [Category("Slow")]
     public Task Thousand_restarts_should_lose_nothing_and_leave_nothing() => TestCluster.RunAsync(1, static async cluster =>
     {

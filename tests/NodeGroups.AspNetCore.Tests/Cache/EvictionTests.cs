@@ -144,18 +144,17 @@ internal sealed class EvictionTests
     }
 
     [Test]
-    public void Tag_should_be_neither_evicted_nor_renewed_and_leave_no_room_at_last()
+    public void Tag_should_be_neither_evicted_nor_renewed()
     {
         ManualInstance instance = new(1, _clock);
         instance.Set("__MSFT_HCT__tag", "invalid");
-        instance.Set("app:__fc:t:tag", new string('x', Limit / 2));
+        instance.Set("app:__fc:t:tag", "invalid");
 
         instance.Crawl(2 * Limit);
 
         Assert.That(instance.Copy.Read("__MSFT_HCT__tag", instance.Now, out bool isRenewed), Is.Not.Null);
         Assert.That(isRenewed, Is.False);
-        Assert.That(() => instance.Set(Key, new string('x', Limit / 2)), Throws.InvalidOperationException);
-        Assert.That(() => instance.Set("app:__fc:t:tag", new string('y', Limit / 2)), Throws.Nothing);
+        Assert.That(instance.Holds("app:__fc:t:tag"), Is.True);
     }
 
     /// <summary>Three instances take the requests in turn, and each miss writes its key.</summary>

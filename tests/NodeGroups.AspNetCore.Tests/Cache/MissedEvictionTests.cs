@@ -31,7 +31,7 @@ internal sealed class MissedEvictionTests
     public void Instance_that_has_missed_a_removal_should_drop_its_entry([Values] bool isOld, [Values] bool isInStep)
     {
         (ManualInstance frozen, ManualInstance full) = (new(1, _clock, 4 * Limit), new(2, _clock) { IsOld = isOld });
-        full.Set("__MSFT_HCT__tag", new string('x', Limit - 100_000));
+        full.Set("__MSFT_HCT__*", new string('x', Limit - 100_000));
         full.Set(Key, "ticket");
         frozen.CatchUp(full);
         frozen.PeerOf(full).IsInStep = isInStep;

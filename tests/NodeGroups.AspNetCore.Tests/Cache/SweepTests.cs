@@ -7,7 +7,7 @@ using static NodeGroups.AspNetCore.Tests.ManualInstance;
 
 namespace NodeGroups.AspNetCore.Tests;
 
-/// <summary>When expired values, marks and tags go.</summary>
+/// <summary>When expired values and marks go.</summary>
 [FixtureLifeCycle(LifeCycle.InstancePerTestCase)]
 internal sealed class SweepTests
 {
@@ -174,21 +174,6 @@ internal sealed class SweepTests
     }
 
     [Test]
-    public void Entry_without_an_absolute_expiry_should_keep_no_tag_by_its_use()
-    {
-        ManualInstance instance = new(1, _clock);
-        instance.Set(Key, "session", new DistributedCacheEntryOptions { SlidingExpiration = Seconds(1200) });
-        instance.Set("__MSFT_HCT__tag", new string('x', Limit / 3));
-        _clock.Advance(Seconds(1000));
-        instance.Read(Key);
-
-        instance.Sweep();
-        instance.Sweep();
-
-        Assert.That(instance.Holds("__MSFT_HCT__tag"), Is.False);
-    }
-
-    [Test]
     public void Sweep_should_take_a_slice_at_a_time()
     {
         ManualInstance instance = new(1, _clock, 8 * Limit);
@@ -207,25 +192,6 @@ internal sealed class SweepTests
             instance.Sweep();
             return instance.Copy.Log.Values;
         }
-    }
-
-    [TestCase(0.2, 7200, true)]
-    [TestCase(0.3, 7200, true)]
-    [TestCase(0.3, 60, false)]
-    [TestCase(0.2, 60, true)]
-    public void Tag_should_stay_while_it_has_room_or_an_older_write_is_left_also_a_renewed_one(double share, int lifetime, bool stays)
-    {
-        ManualInstance instance = new(1, _clock);
-        instance.Set(Key, "tagged", new DistributedCacheEntryOptions { AbsoluteExpirationRelativeToNow = Seconds(lifetime) });
-        instance.Set("__MSFT_HCT__tag", new string('x', (int)(share * Limit)));
-        _clock.Advance(Seconds(1200));
-        instance.Crawl((int)(0.4 * Limit));
-        instance.Read(Key);
-
-        instance.Sweep();
-        instance.Sweep();
-
-        Assert.That(instance.Holds("__MSFT_HCT__tag"), Is.EqualTo(stays));
     }
 
     private static void Exchange(ManualInstance first, ManualInstance second)

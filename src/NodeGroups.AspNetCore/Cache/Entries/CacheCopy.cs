@@ -5,9 +5,6 @@ namespace NodeGroups.Caching;
 /// <summary>An instance's copy of the cache. It turns reads and writes into changes, and takes those of the others.</summary>
 internal sealed class CacheCopy
 {
-    /// <summary>A stamp that is further ahead comes from a wrong clock, and must not move those of all later writes.</summary>
-    private static readonly TimeSpan s_clockSkew = TimeSpan.FromMinutes(1);
-
     private readonly TimeProvider _calendar;
     private LogSweep _sweep;
     private long _lastNumber;
@@ -39,14 +36,21 @@ internal sealed class CacheCopy
     /// <summary>Gets or sets the smallest limit of all instances, which is the first to evict an entry.</summary>
     public long SmallestLimit { get; set; }
 
-    private long Date => _calendar.GetUtcNow().UtcTicks;
+    /// <summary>Gets the application's date, in ticks.</summary>
+    public long Date => _calendar.GetUtcNow().UtcTicks;
 
     /// <summary>Returns the value of a key, and renews its entry if that nears its sliding expiry or its eviction.</summary>
     public byte[]? Read(string key, TimeSpan now, out bool isRenewed)
     {
         isRenewed = false;
         long date = Date;
-        if (Log.Find(key) is not { Value: { } value, Version: var version } entry || version.Expiry.At <= date)
+        if (Log.Find(key) is not { } entry)
+        {
+            return null;
+        }
+
+        Log.FreeIfInvalid(entry, now, date);
+        if (entry is not { Value: { } value, Version: var version } || version.Expiry.At <= date)
         {
             return null;
         }
@@ -99,13 +103,19 @@ internal sealed class CacheCopy
     /// <param name="entry">The change.</param>
     /// <param name="missed">The changes that this copy has evicted and that instance may have missed; null for none.</param>
     /// <param name="transit">The longest time for which the change can have travelled.</param>
-    public void Merge(CacheEntry entry, EvictionHorizon? missed, TimeSpan transit)
+    /// <param name="now">The uptime.</param>
+    public void Merge(CacheEntry entry, EvictionHorizon? missed, TimeSpan transit, TimeSpan now)
     {
         OnStamp(entry.Version.Stamp);
         if (missed?.CoversWithRenewals(entry, transit) == true && !entry.IsPinned && Log.Find(entry.Key) is null)
         {
             Writers.OnEvicted(EvictedChanges.Of(entry));
             return;
+        }
+
+        while (Log.HasTooManyRecordsFor(entry))
+        {
+            ForgetOldestRecords(now);
         }
 
         entry.OwnNumber = entry.Writer == Self ? entry.Number : 0;
@@ -150,31 +160,54 @@ internal sealed class CacheCopy
 
     private void OnStamp(long stamp)
     {
-        if (stamp > _highestStamp && stamp <= Date + s_clockSkew.Ticks)
+        if (stamp > _highestStamp && stamp <= Date + CacheLimits.ClockSkew.Ticks)
         {
             _highestStamp = stamp;
         }
     }
 
+    /// <summary>Raises the watermarks over the oldest records, and forgets the older half of those. The others stay for a reader
+    /// that has just got a value, and asks for its tags next.</summary>
+    private void ForgetOldestRecords(TimeSpan now)
+    {
+        List<CacheEntry> oldest = Log.Tags.ListOldest();
+        foreach (IGrouping<TagScope, CacheEntry> records in oldest
+            .Where(static record => record.Value is not null).GroupBy(static record => TagFormats.ScopeOfRecord(record.Key)))
+        {
+            string key = TagFormats.KeyOfWatermark(records.Key);
+            EntryVersion earlier = Log.Find(key)?.Version ?? default;
+            long stamp = Math.Max(earlier.Stamp + 1, records.Max(static record => record.Version.Stamp));
+            long expiry = Math.Max(earlier.Expiry.At, records.Max(static record => record.Version.Expiry.At));
+            CacheEntry watermark = CreateChange(key, [], new EntryVersion(stamp, Self.Low, new EntryExpiry(expiry, expiry, 0)), now);
+            Log.Merge(watermark);
+            Writers.Learn(Self, watermark.Number);
+        }
+
+        oldest[..((oldest.Count + 1) / 2)].ForEach(Log.Forget);
+    }
+
+    private CacheEntry CreateChange(string key, byte[]? value, EntryVersion version, TimeSpan now) => new()
+    {
+        Key = key,
+        Value = value,
+        Version = version,
+        Writer = Self,
+        Number = ++_lastNumber,
+        OwnNumber = _lastNumber,
+        ChangedAt = now,
+        MayHideValue = value is null,
+    };
+
     private void Change(string key, byte[]? value, EntryVersion version, TimeSpan now)
     {
-        CacheEntry entry = new()
-        {
-            Key = key,
-            Value = value,
-            Version = version,
-            Writer = Self,
-            Number = ++_lastNumber,
-            ChangedAt = now,
-            MayHideValue = value is null,
-        };
+        CacheEntry entry = CreateChange(key, value, version, now);
         if (value is not null && !Log.CanHold(entry))
         {
             throw new InvalidOperationException(
                 $"The cache cannot make room for {value.Length} bytes within its BytesLimit of {Log.BytesLimit}. Raise the limit.");
         }
 
-        Merge(entry, missed: null, transit: TimeSpan.Zero);
+        Merge(entry, missed: null, transit: TimeSpan.Zero, now);
         Writers.Learn(Self, entry.Number);
     }
 }

@@ -3,9 +3,6 @@ namespace NodeGroups.Caching;
 /// <summary>The latest change of a key: a write, a renewal or a removal.</summary>
 internal sealed class CacheEntry
 {
-    /// <summary>The start of the keys under which HybridCache keeps the invalidations of tags.</summary>
-    public const string HybridTagPrefix = "__MSFT_HCT__";
-
     /// <summary>The memory of this object, of the headers of key and value, and of the places in the tables.</summary>
     private const int OverheadBytes = 200;
 
@@ -15,7 +12,7 @@ internal sealed class CacheEntry
         init
         {
             field = value;
-            IsPinned = value.StartsWith(HybridTagPrefix, StringComparison.Ordinal) || value.Contains("__fc:t:", StringComparison.Ordinal);
+            IsPinned = TagFormats.IsRecord(value);
         }
     }
 
@@ -52,4 +49,7 @@ internal sealed class CacheEntry
     /// <summary>Gets whether HybridCache or FusionCache keeps the invalidation of a tag here. Its eviction would revive
     /// what it has invalidated.</summary>
     public bool IsPinned { get; private init; }
+
+    /// <summary>Gets or sets whether it is pinned, but a watermark can replace it. See <see cref="TagRecords"/>.</summary>
+    public bool CanBeForgotten { get; set; }
 }

@@ -19,6 +19,8 @@ internal sealed class EntryLog(long bytesLimit, long start = 0)
 
     public WriterTable Writers { get; } = new();
 
+    public TagRecords Tags { get; } = new(bytesLimit);
+
     /// <summary>Gets the position of the latest entry.</summary>
     public long End { get; private set; } = start;
 
@@ -26,9 +28,6 @@ internal sealed class EntryLog(long bytesLimit, long start = 0)
 
     /// <summary>Gets the memory of entries and marks.</summary>
     public long Bytes { get; private set; }
-
-    /// <summary>Gets the part of <see cref="Bytes"/> that cannot be evicted.</summary>
-    public long PinnedBytes { get; private set; }
 
     /// <summary>Gets the number of entries that have a value.</summary>
     public int Values { get; private set; }
@@ -43,7 +42,11 @@ internal sealed class EntryLog(long bytesLimit, long start = 0)
     public CacheEntry? Find(string key) => _byKey.TryGetValue(key, out CacheEntry? entry) ? entry : null;
 
     /// <summary>Returns whether evictions can make room for an entry.</summary>
-    public bool CanHold(CacheEntry entry) => PinnedBytes + entry.Bytes <= bytesLimit || Find(entry.Key)?.Bytes >= entry.Bytes;
+    public bool CanHold(CacheEntry entry) => Tags.LastingBytes + entry.Bytes <= bytesLimit;
+
+    /// <summary>Returns whether records of tags have to be forgotten before an entry is added.</summary>
+    public bool HasTooManyRecordsFor(CacheEntry entry) =>
+        Tags.Bytes > Math.Max(0, Math.Min(Tags.BytesLimit, bytesLimit - Tags.LastingBytes - entry.Bytes));
 
     /// <summary>Returns the entries beyond a position. The log must not change meanwhile.</summary>
     public IEnumerable<CacheEntry> After(long position) => _byArrival.After(default, position);
@@ -96,6 +99,17 @@ internal sealed class EntryLog(long bytesLimit, long start = 0)
         Count(entry, 1);
     }
 
+    /// <summary>Turns a value into a mark if a forgotten record can have invalidated it. Whoever reads or sends a value calls
+    /// this first, so it does not matter when that value has arrived.</summary>
+    public void FreeIfInvalid(CacheEntry entry, TimeSpan now, long date)
+    {
+        if (entry.Value is not null && Tags.Invalidates(entry, now, date))
+        {
+            entry.MayHideValue = true;
+            FreeValue(entry);
+        }
+    }
+
     /// <summary>Drops an entry that no other instance needs.</summary>
     public void Forget(CacheEntry entry)
     {
@@ -128,13 +142,17 @@ internal sealed class EntryLog(long bytesLimit, long start = 0)
         {
             _byArrival.Add(entry);
             younger = entry.IsPinned ? null : _byAge.Add(entry);
+            if (entry.IsPinned)
+            {
+                Tags.Add(entry);
+            }
+
             _byKey[entry.Key] = entry;
         }
         catch (OutOfMemoryException)
         {
             // The log must stay as it was, and the entry comes again.
-            _byArrival.Remove(entry);
-            _byAge.Remove(entry);
+            RemoveFromOrders(entry);
             throw;
         }
 
@@ -146,10 +164,22 @@ internal sealed class EntryLog(long bytesLimit, long start = 0)
 
     private void Unlink(CacheEntry entry)
     {
-        _byArrival.Remove(entry);
-        _byAge.Remove(entry);
+        RemoveFromOrders(entry);
         Writers.CountEntry(entry.Writer, -1);
         Count(entry, -1);
+    }
+
+    private void RemoveFromOrders(CacheEntry entry)
+    {
+        _byArrival.Remove(entry);
+        if (entry.IsPinned)
+        {
+            Tags.Remove(entry);
+        }
+        else
+        {
+            _byAge.Remove(entry);
+        }
     }
 
     private void Evict(CacheEntry entry)
@@ -167,6 +197,9 @@ internal sealed class EntryLog(long bytesLimit, long start = 0)
     {
         Bytes += sign * entry.Bytes;
         Values += entry.Value is null ? 0 : sign;
-        PinnedBytes += entry.IsPinned ? sign * entry.Bytes : 0;
+        if (entry.IsPinned)
+        {
+            Tags.Count(entry, sign);
+        }
     }
 }

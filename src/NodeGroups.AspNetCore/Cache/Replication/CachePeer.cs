@@ -106,7 +106,7 @@ internal sealed class CachePeer(Peer node, Follower follower, TimeSpan foundAt)
             {
                 // Without a lease, this copy may not have had what the change has replaced.
                 entry.MayHideValue = entry.Value is null || LeaseEnd <= now;
-                copy.Merge(entry, missed, transit: now - sentAt);
+                copy.Merge(entry, missed, transit: now - sentAt, now);
             }
         }
 

@@ -171,6 +171,7 @@ internal sealed class Follower(CacheCopy copy, int pageBytes)
                 continue;
             }
 
+            copy.Log.FreeIfInvalid(entry, now, copy.Date);
             bool isContinued = entry.Position == pull.Cursor + 1 && pull.Offset < entry.Value?.Length;
             EntryPart part = EntryPart.Of(entry, isContinued ? pull.Offset : 0, now);
             if (parts.Count == 0)
@@ -196,7 +197,8 @@ internal sealed class Follower(CacheCopy copy, int pageBytes)
     }
 
     /// <summary>Returns whether an entry is left to its writer, so that it travels once to each instance. One that has
-    /// replaced an unconfirmed write of this instance is not, because the next pull confirms that write.</summary>
+    /// replaced an unconfirmed write of this instance is not, because the next pull confirms that write. A watermark can
+    /// have replaced any record.</summary>
     private bool ComesDirectly(CacheEntry entry, Pull pull) =>
-        entry.OwnNumber <= Confirmed && pull.HasLeaseOf(entry.Writer);
+        entry.OwnNumber <= Confirmed && pull.HasLeaseOf(entry.Writer) && entry is not { IsPinned: true, CanBeForgotten: false };
 }

@@ -4,7 +4,7 @@ using NodeGroups.Testing;
 
 namespace NodeGroups.Campaign;
 
-/// <summary>Keeps the distributed cache full, as a crawler does, and holds the rules of eviction.</summary>
+/// <summary>Keeps the distributed cache full, as a crawler and removed tags do, and holds the rules of eviction.</summary>
 internal sealed class FullCacheRules(Referee referee)
 {
     public const int SmallLimit = 2 << 20;
@@ -24,6 +24,7 @@ internal sealed class FullCacheRules(Referee referee)
     private static readonly DistributedCacheEntryOptions s_halfHour =
         new() { AbsoluteExpirationRelativeToNow = TimeSpan.FromMinutes(30) };
 
+    private readonly RemovedTagRule _tags = new(referee);
     private int _pages;
     private int _pagesBeforeRound;
     private int _pagesAtRead;
@@ -35,7 +36,7 @@ internal sealed class FullCacheRules(Referee referee)
 
     /// <summary>Gets whether the entries that the survivor has read last are still in use. That ends with half of the
     /// limit, of which the clients' large values take a part.</summary>
-    public bool HasRoomForPage => (_pages - _pagesAtRead) * PageBytes < SmallLimit / 3;
+    public bool HasRoomForPage => (_pages - _pagesAtRead) * (PageBytes + RemovedTagRule.OthersBytes) < SmallLimit / 3;
 
     private IEnumerable<TestHost> Running => referee.Cluster.Hosts.Where(static host => host.IsRunning);
 
@@ -48,7 +49,7 @@ internal sealed class FullCacheRules(Referee referee)
     }
 
     public async Task CrawlAsync(IDistributedCache cache) =>
-        await cache.SetAsync($"page-{++_pages}", new byte[PageBytes], s_halfHour);
+        await Task.WhenAll(_tags.RemoveOthersAsync(cache), cache.SetAsync($"page-{++_pages}", new byte[PageBytes], s_halfHour));
 
     public async Task StartRoundAsync(IDistributedCache cache)
     {
@@ -66,6 +67,13 @@ internal sealed class FullCacheRules(Referee referee)
         IDistributedCache cache = survivor.Get<IDistributedCache>();
         string ticket = $"revoked-{referee.NextNumber()}";
         await cache.SetAsync(ticket, [1], s_halfHour);
+        await _tags.FinishFactoryAsync(cache);
+        await _tags.RemoveAsync(cache, survivor.Get<TimeProvider>());
+        if (isCut)
+        {
+            _tags.Excuse();
+        }
+
         _ticket = ticket;
         _isTicketRemoved = false;
         long bytes = BytesOf(survivor);
@@ -108,6 +116,8 @@ internal sealed class FullCacheRules(Referee referee)
         {
             referee.Report($"{reader} lacks the entry {Used}, although it was read all the time.");
         }
+
+        await (isCut ? Task.CompletedTask : _tags.ReadAsync(reader, cache));
     }
 
     /// <summary>Lets the survivor write pages until they have displaced all that nobody has used in this round.</summary>
