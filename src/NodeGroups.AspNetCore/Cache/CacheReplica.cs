@@ -1,15 +1,15 @@
 using System.Diagnostics.CodeAnalysis;
 using Microsoft.Extensions.Caching.Distributed;
+using NodeGroups.Protocol;
 using NodeGroups.Runtime;
 
 namespace NodeGroups.Caching;
 
-/// <summary>The cache of a running node. Reads are local, and a write returns when every instance that may answer reads
-/// has it. Thread-safe: one lock guards all its parts.</summary>
-/// <remarks>This file has what callers do. <c>CacheReplica.Pulls.cs</c> has what the instances exchange, and
-/// <c>CacheReplica.Stop.cs</c> the stop.</remarks>
+/// <summary>Drives the <see cref="CacheMachine"/> of a running node with a lock, a timer and tasks. It decides nothing.
+/// Thread-safe.</summary>
+/// <remarks>This file has the callers, the ticks and the stop, and <c>CacheReplica.Pulls.cs</c> the calls between instances.</remarks>
 [SuppressMessage("Design", "CA1001", Justification = "The node's stop ends the timer.")]
-internal sealed partial class CacheReplica
+internal sealed partial class CacheReplica : ICacheHost
 {
     private readonly Lock _lock = new();
     private readonly NodeContext _node;
@@ -20,19 +20,13 @@ internal sealed partial class CacheReplica
     private readonly Promptness _promptness;
     private readonly long _started;
     private readonly GuardedTimer _ticks;
-    private readonly CacheCopy _copy;
-    private readonly PeerRoster _roster;
-    private readonly PendingWrites _writes = new();
-
-    /// <summary>Is raised after each tick, pull and answer.</summary>
-    private readonly Signal _progress = new();
+    private readonly CacheMachine _machine;
+    private readonly PullCaller _caller;
+    private readonly Signal _callers = new();
+    private readonly Signal _heldPulls = new();
+    private readonly Signal _pullers = new();
     private TimeSpan _tickedAt;
-    private TimeSpan _tidiedAt;
-    private TimeSpan _awakeAt;
-
-    /// <summary>When this instance last caught up, fell behind, or woke.</summary>
-    private TimeSpan _turnedAt;
-    private bool _hasCaughtUp;
+    private bool _isClosed;
 
     /// <summary>Starts to copy the entries of the other instances.</summary>
     public CacheReplica(NodeContext node, NodeGroupsCacheOptions options, CacheDiagnostics diagnostics)
@@ -42,17 +36,13 @@ internal sealed partial class CacheReplica
         _clock = node.Runtime.Platform.Clock;
         _promptness = node.Runtime.Platform.Promptness;
         _started = _clock.GetTimestamp();
-        _method = PullMethod.For(options.Name);
-        _copy = new CacheCopy(node.Id, options.BytesLimit, node.Options.TimeProvider);
-        _roster = new PeerRoster(
-            _copy,
-            Math.Min(CacheLimits.PageBytes, node.Options.Transport.FrameBytes / 2),
-            _promptness,
-            peer => node.Loops.Start("following the distributed cache", () => FollowAsync(peer), node.Runtime.Stopped));
+        _machine = new CacheMachine(node.Id, options.BytesLimit, Math.Min(CacheLimits.PageBytes, node.Options.Transport.FrameBytes / 2), this);
+        RpcMethod<Pull, Page> method = PullMethod.For(options.Name);
+        _caller = new PullCaller(node, method, diagnostics);
         lock (_lock)
         {
             // The handler comes before the first pull. So of two instances that start together, one finds the other.
-            LibraryHandlers.Add(node.Dispatcher.Handlers, _method, AnswerAsync, node.MembersAndTools);
+            LibraryHandlers.Add(node.Dispatcher.Handlers, method, AnswerAsync, node.MembersAndTools);
             _ticks = new GuardedTimer(_clock, node.Loops, _ => Tick(), null, CacheLimits.Tick, CacheLimits.Tick);
             Tick();
         }
@@ -66,64 +56,52 @@ internal sealed partial class CacheReplica
         {
             lock (_lock)
             {
-                EntryLog log = _copy.Log;
-                bool isServing = _hasCaughtUp && !_isClosed && _roster.MayServe(PeerRoster.NoTicket, Uptime);
-                return new CacheFigures(log.Values, log.Bytes, log.Evictions, log.Writers.Count, isServing);
+                CacheFigures figures = _machine.GetFigures(Uptime);
+                return figures with { IsServing = figures.IsServing && !_isClosed };
             }
         }
     }
 
     public NodeContext Node => _node;
 
+    long ICacheHost.Date => _node.Options.TimeProvider.GetUtcNow().UtcTicks;
+
+    GroupView ICacheHost.View => _node.Node.All.View;
+
+    OwnPace ICacheHost.Pace => _promptness.Pace;
+
     private TimeSpan Uptime => _clock.GetElapsedTime(_started);
 
-    /// <summary>Reads a key, unless this instance has to catch up first.</summary>
-    /// <param name="key">The key.</param>
-    /// <param name="ticket">The result of <see cref="CatchUpAsync"/>, or <see cref="PeerRoster.NoTicket"/>.</param>
-    /// <param name="value">The stored array, which nobody may change; null if there is none.</param>
+    /// <inheritdoc cref="CacheMachine.TryRead"/>
     public bool TryRead(string key, long ticket, out byte[]? value)
     {
         lock (_lock)
         {
-            value = null;
-            if (!MayServe(ticket, out TimeSpan now))
-            {
-                return false;
-            }
-
-            value = _copy.Read(key, now, out bool isRenewed);
-            if (isRenewed)
-            {
-                _news.Raise();
-            }
-
-            return true;
+            ThrowIfClosed();
+            return _machine.TryRead(key, ticket, Uptime, out value);
         }
     }
 
-    /// <summary>Sets or removes a key, unless this instance has to catch up first: the stamp must beat all confirmed
-    /// ones.</summary>
+    /// <inheritdoc cref="CacheMachine.TryWrite"/>
     /// <returns>A task that completes with the confirmation; null if nothing was written.</returns>
     public Task? TryWrite(string key, byte[]? value, DistributedCacheEntryOptions? options, long ticket)
     {
+        WriteCaller caller = new();
         lock (_lock)
         {
-            if (!MayServe(ticket, out TimeSpan now))
-            {
-                return null;
-            }
-
-            _copy.Write(key, value, options, now);
-            return ConfirmAsync(now);
+            ThrowIfClosed();
+            return _machine.TryWrite(key, value, options, ticket, caller, Uptime) ? caller.Task : null;
         }
     }
 
-    /// <summary>Like <see cref="TryWrite"/>, for <see cref="CacheCopy.RemoveNext"/>.</summary>
+    /// <inheritdoc cref="CacheMachine.TryRemoveNext"/>
     public (RemovedEntries Removed, Task Confirmed)? TryRemoveNext(string prefix, long position, long ticket)
     {
+        WriteCaller caller = new();
         lock (_lock)
         {
-            return MayServe(ticket, out TimeSpan now) ? (_copy.RemoveNext(prefix, position, now), ConfirmAsync(now)) : null;
+            ThrowIfClosed();
+            return _machine.TryRemoveNext(prefix, position, ticket, caller, Uptime) is { } removed ? (removed, caller.Task) : null;
         }
     }
 
@@ -135,54 +113,62 @@ internal sealed partial class CacheReplica
         long ticket;
         lock (_lock)
         {
-            ticket = _lastTicket = _roster.LastPull;
-            _demand.Raise();
+            ticket = _machine.TakeTicket();
         }
 
-        if (!await WaitUntilAsync(() => MayServe(ticket, out _), limit, cancellationToken).ConfigureAwait(false))
+        return await WaitUntilAsync(TryAdmit, limit, cancellationToken).ConfigureAwait(false)
+            ? ticket
+            : throw WriteCaller.CreateException(WriteResult.NotCaughtUp);
+
+        bool TryAdmit()
         {
-            throw CreateTimeout();
+            ThrowIfClosed();
+            return _machine.TryAdmit(ticket, Uptime);
         }
-
-        return ticket;
     }
 
-    private static TimeoutException CreateTimeout() => new(
-        $"The distributed cache has not caught up with the other instances within {CacheLimits.CallerWait.TotalSeconds} s. "
-        + "This instance or its network is overloaded.");
-
-    private static TimeoutException CreateBacklogTimeout() => new(
-        $"No other instance has confirmed a write to the distributed cache within {CacheLimits.BacklogWait.TotalSeconds} s, "
-        + "because more is written than they can receive, or this instance is overloaded. The write may still take effect.");
-
-    private static InvalidOperationException CreateStopped() => new("The distributed cache has stopped with its node.");
-
-    private bool MayServe(long ticket, out TimeSpan now)
+    /// <summary>Waits until an instance that stays has all entries, and closes the cache. Never throws.</summary>
+    /// <param name="limit">The longest wait for an instance that is not silent, as while it copies.</param>
+    public async Task HandOverAsync(TimeSpan limit)
     {
-        now = ReadClock();
-        return _isClosed ? throw CreateStopped() : _roster.MayServe(ticket, now);
-    }
-
-    /// <summary>Returns a task that completes when the other instances have all changes of this one so far.</summary>
-    private Task ConfirmAsync(TimeSpan now)
-    {
-        _news.Raise();
-        Task confirmed = _writes.Add(_copy.Written, now);
-        _writes.Release(_roster.FindConfirmed(now), madeBy: TimeSpan.MinValue);
-        return confirmed;
-    }
-
-    /// <summary>Returns the uptime. Whatever runs first after a pause notices it here.</summary>
-    private TimeSpan ReadClock()
-    {
-        TimeSpan now = Uptime;
-        if (now - _awakeAt > CacheLimits.Pause)
+        HandOver handOver;
+        lock (_lock)
         {
-            _roster.OnPause(_awakeAt, now);
-            _awakeAt = _turnedAt = now;
+            handOver = _machine.StartHandOver(Uptime);
         }
 
-        return now;
+        int lost = 0;
+        await WaitUntilAsync(IsOver, TimeSpan.Max(limit, CacheLimits.HandOver), CancellationToken.None).ConfigureAwait(false);
+        Close();
+        if (lost > 0)
+        {
+            _diagnostics.OnNotHandedOver(lost);
+        }
+
+        bool IsOver()
+        {
+            lost = handOver.Unconfirmed;
+            return handOver.IsOver(Uptime) || _isClosed;
+        }
+    }
+
+    bool ICacheHost.IsSlow(NodeId member) => _node.IsSlow(member);
+
+    void ICacheHost.Follow(CachePeer peer) =>
+        _node.Loops.Start("following the distributed cache", () => FollowAsync(peer), _node.Runtime.Stopped);
+
+    void ICacheHost.WakeHeldPulls() => _heldPulls.Raise();
+
+    void ICacheHost.WakePullers() => _pullers.Raise();
+
+    void ICacheHost.WakeCallers() => _callers.Raise();
+
+    private void ThrowIfClosed()
+    {
+        if (_isClosed)
+        {
+            throw WriteCaller.CreateException(WriteResult.Stopped);
+        }
     }
 
     private void Tick()
@@ -196,71 +182,30 @@ internal sealed partial class CacheReplica
                 return;
             }
 
-            TimeSpan now = _awakeAt = ReadClock();
+            TimeSpan now = Uptime;
             _promptness.Check(now - _tickedAt - CacheLimits.Tick);
             _tickedAt = now;
-            AbandonPatientPulls(now);
-            _roster.GiveUpSilent(now);
-            Settle(now);
-            _news.Raise();
-            _demand.Raise();
-            _ticked.Raise();
-            if (_hasCaughtUp)
-            {
-                Tidy(now);
-            }
-
-            evictions = _copy.Log.Evictions;
-            isLeftBehind = _roster.Peers.Any(static peer => peer.Standing == PeerStanding.Withholding)
-                || (_diagnostics.IsLeftBehind && !_hasCaughtUp);
+            _caller.OnTick(now);
+            _machine.Tick(now);
+            evictions = _machine.Evictions;
+            isLeftBehind = _machine.IsLeftBehind || (_diagnostics.IsLeftBehind && !_machine.HasCaughtUp);
         }
 
         _diagnostics.OnStanding(isLeftBehind);
         _diagnostics.OnEvictions(evictions, Uptime);
     }
 
-    private void Tidy(TimeSpan now)
+    private void Close()
     {
-        _copy.Sweep(now, _roster.Marks.FindSettled(_roster.Peers, now));
-        if (now - _tidiedAt < CacheLimits.Tidying)
+        lock (_lock)
         {
-            return;
+            _isClosed = true;
+            _ticks.Dispose();
+            _machine.Close();
+            _heldPulls.Raise();
+            _pullers.Raise();
+            _callers.Raise();
         }
-
-        _tidiedAt = now;
-        _copy.Writers.Tidy(_roster.Peers.Select(static peer => peer.Node.Id).Append(_copy.Self).ToHashSet(), now);
-        foreach (CachePeer peer in _roster.Peers)
-        {
-            peer.Follower.Tidy();
-        }
-    }
-
-    /// <summary>Lets the callers continue for whom the wait is over.</summary>
-    private void Settle(TimeSpan now)
-    {
-        _roster.OnView(_node.Node.All.View, now);
-        if (_hasCaughtUp != _roster.HasCaughtUp(now))
-        {
-            _hasCaughtUp = !_hasCaughtUp;
-            _turnedAt = now;
-        }
-
-        if (_hasCaughtUp)
-        {
-            // Each lease that is younger than a write came with that write, but for those after a pause or in a backlog.
-            // And the answers of a late instance may come after their pulls have timed out.
-            TimeSpan leaseAgo = now - CacheLimits.Lease;
-            bool isLeaseEnough = _turnedAt <= leaseAgo && _roster.Peers.All(peer => peer.Follower.BacklogLeaseEnd <= now)
-                && (_writes.FindOldest(madeBy: leaseAgo) is null || !_promptness.Pace.Explains(CacheLimits.Lease));
-            _writes.Release(_roster.FindConfirmed(now), madeBy: isLeaseEnough ? leaseAgo : TimeSpan.MinValue);
-            _writes.Fail(CreateBacklogTimeout, madeBy: now - CacheLimits.BacklogWait);
-        }
-        else if (now - _turnedAt >= CacheLimits.CallerWait)
-        {
-            _writes.Fail(CreateTimeout, madeBy: now);
-        }
-
-        _progress.Raise();
     }
 
     /// <returns>False if the time is over.</returns>
@@ -277,7 +222,7 @@ internal sealed partial class CacheReplica
                     return true;
                 }
 
-                progress = _progress.Next;
+                progress = _callers.Next;
             }
 
             if (_clock.GetElapsedTime(since) >= limit)

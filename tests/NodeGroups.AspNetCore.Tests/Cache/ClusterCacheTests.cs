@@ -3,6 +3,7 @@ using Microsoft.Extensions.Caching.Hybrid;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Testing;
+using Microsoft.Extensions.Time.Testing;
 using NodeGroups.Caching;
 using NodeGroups.Protocol;
 using NodeGroups.Runtime;
@@ -123,8 +124,7 @@ internal sealed class ClusterCacheTests
     [Test]
     public void Awaited_instance_outside_the_view_should_be_given_up_for_a_closed_port_but_not_for_a_reset([Values] bool isPortClosed)
     {
-        CacheCopy copy = new(new NodeId(1, 1), 1 << 20, TimeProvider.System);
-        PeerRoster roster = new(copy, 1000, ProcessPlatform.Instance.Promptness, static _ => { });
+        PeerRoster roster = new ManualInstance(1, new FakeTimeProvider()).Roster;
         CachePeer peer = roster.Meet(new Peer(new NodeId(2, 2), NodeAddress.Loopback(1)), TimeSpan.Zero);
 
         roster.OnFailure(peer, CallResult.Unreachable, isPortClosed, TimeSpan.Zero);
@@ -154,8 +154,9 @@ internal sealed class ClusterCacheTests
         Page released = new([part, part with { Length = 6 }], 7, IsComplete: false) { Known = [new(writer, 6)] };
         byte[] whole = format.Write(released with { BytesLimit = 1, Evicted = [new(writer, 1, TimeSpan.FromSeconds(1), 1)] });
         int releasedLength = format.Write(released).Length;
-        CacheCopy copy = new(new NodeId(3, 4), 1 << 20, TimeProvider.System);
-        CachePeer peer = new(default, new Follower(copy, 1000), TimeSpan.Zero);
+        ManualInstance instance = new(3, new FakeTimeProvider());
+        CacheCopy copy = instance.Copy;
+        OpenPull pull = instance.StartPull(new ManualInstance(4, new FakeTimeProvider()));
 
         for (int place = 0; place < whole.Length; place++)
         {
@@ -164,7 +165,7 @@ internal sealed class ClusterCacheTests
             {
                 if (format.TryRead((byte[])[.. whole[..place], (byte)value, .. whole[(place + 1)..]], out Page? page))
                 {
-                    peer.TryTake(page!, copy, TimeSpan.Zero, TimeSpan.Zero);
+                    pull.Peer.TryTake(pull, page!, TimeSpan.Zero);
                 }
             }
         }

@@ -66,11 +66,8 @@ internal sealed class LeaseTests
     [Test]
     public void Instance_that_wakes_should_wait_for_each_peer_and_trust_no_answer_under_way()
     {
-        int round = _a.Roster.Round;
+        _a.Pull(_c, meanwhile: () => Pause(_a, seconds: 1.5));
 
-        Pause(_a, seconds: 1.5);
-
-        Assert.That(_a.Roster.Round, Is.Not.EqualTo(round));
         _a.CatchUp(_b);
         Assert.That(_a.Serves, Is.False);
         _a.CatchUp(_c);
@@ -123,14 +120,13 @@ internal sealed class LeaseTests
         Pause(_a, seconds: 1.5);
         _clock.Advance(CacheLimits.Silence - Seconds(0.1));
         _a.CatchUp(_b);
-        _a.Roster.GiveUpSilent(_a.Now);
-        Assert.That(_a.PeerOf(_c).Standing, Is.EqualTo(PeerStanding.Awaited));
-        int round = _a.Roster.Round;
+        _a.Roster.OnTick(_a.Now);
+        Assert.That(_a.PeerOf(_c).Held.Standing, Is.EqualTo(PeerStanding.Awaited));
 
         _clock.Advance(Seconds(0.1));
-        _a.Roster.GiveUpSilent(_a.Now);
+        _a.Pull(_b, meanwhile: () => _a.Roster.OnTick(_a.Now));
 
-        Assert.That((_a.Serves, _a.Roster.Round), Is.EqualTo((false, round + 1)));
+        Assert.That(_a.Serves, Is.False);
         _a.CatchUp(_b);
         Assert.That(_a.Serves, Is.True);
     }
@@ -140,7 +136,11 @@ internal sealed class LeaseTests
     [TestCase(false, false)]
     public void Silence_should_count_only_for_a_prompt_instance_that_asks(bool isStarved, bool asks)
     {
-        _a.PeerOf(_c).IsFollowed = asks;
+        if (!asks)
+        {
+            _a.PeerOf(_c).Held.OnPullsStopped();
+        }
+
         if (isStarved)
         {
             _a.Starve();
@@ -152,10 +152,10 @@ internal sealed class LeaseTests
         _a.CatchUp(_b);
         Assert.That(_a.Serves, Is.EqualTo(asks && !isStarved));
 
-        PeerRoster.Await(_a.PeerOf(_c), _a.Now);
+        _a.PeerOf(_c).Await(_a.Now);
         _clock.Advance(CacheLimits.Silence);
-        _a.Roster.GiveUpSilent(_a.Now);
-        Assert.That(_a.PeerOf(_c).Standing == PeerStanding.GivenUp, Is.EqualTo(asks && !isStarved));
+        _a.Roster.OnTick(_a.Now);
+        Assert.That(_a.PeerOf(_c).Held.Standing == PeerStanding.Abandoned, Is.EqualTo(asks && !isStarved));
     }
 
     /// <summary>The campaign <c>sick</c> found this with the seed 14.</summary>
@@ -167,7 +167,7 @@ internal sealed class LeaseTests
 
         for (int i = 0; i < 6; i++)
         {
-            _a.Roster.GiveUpSilent(_a.Now);
+            _a.Roster.OnTick(_a.Now);
             _a.CatchUp(_c);
             int bytes = _a.Pull(_b).Parts.Sum(static part => part.Size);
             _clock.Advance(Seconds(isLinkThin ? 0.5 + (bytes / 5000.0) : 0.9));
@@ -214,11 +214,11 @@ internal sealed class LeaseTests
         joining.PeerOf(_a);
 
         _clock.Advance(CacheLimits.SilenceAtStart - Seconds(0.1));
-        joining.Roster.GiveUpSilent(joining.Now);
+        joining.Roster.OnTick(joining.Now);
         Assert.That(joining.Serves, Is.False);
 
         _clock.Advance(Seconds(0.1));
-        joining.Roster.GiveUpSilent(joining.Now);
+        joining.Roster.OnTick(joining.Now);
         Assert.That(joining.Serves, Is.True);
     }
 
@@ -229,9 +229,12 @@ internal sealed class LeaseTests
         _a.CatchUp(_c);
         _a.Lose(_c, CallResult.Stopping);
         _a.CatchUp(_b);
-        _a.PeerOf(_b).IsInStep = isInStep;
+        if (!isInStep)
+        {
+            _a.PeerOf(_b).Log.FallOutOfStep();
+        }
 
-        Pull pull = _a.Roster.CreatePull(_a.PeerOf(_b), isLeaving: false, _a.Now);
+        Pull pull = _a.StartPull(_b).Request;
 
         Assert.That(pull.Known.Any(progress => progress.Writer == _c.Copy.Self), Is.EqualTo(!isInStep));
     }
@@ -311,7 +314,8 @@ internal sealed class LeaseTests
     {
         _clock.Advance(Seconds(seconds));
 
-        Assert.That(_a.Roster.OnFailure(_a.PeerOf(_b), result, isPortClosed: false, _a.Now), Is.EqualTo(stays));
+        _a.Roster.OnFailure(_a.PeerOf(_b), result, isPortClosed: false, _a.Now);
+
         Assert.That(_a.Roster.Peers, Has.Count.EqualTo(stays ? 2 : 1));
     }
 
@@ -369,11 +373,11 @@ internal sealed class LeaseTests
     {
         EntryPart first = new(Key, new EntryVersion(1, 1, new EntryExpiry(long.MaxValue, 0, 0)), _b.Copy.Self, 1, default, 5, 0, new byte[2]);
         CachePeer peer = _a.PeerOf(_b);
-        peer.TryTake(new Page([first], 0, IsComplete: false), _a.Copy, _a.Now, _a.Now);
+        peer.TryTake(_a.StartPull(_b), new Page([first], 0, IsComplete: false), _a.Now);
 
         Page next = new([first with { Offset = 2 + gap, Length = length }], 0, IsComplete: false);
 
-        Assert.That(peer.TryTake(next, _a.Copy, _a.Now, _a.Now), Is.False);
+        Assert.That(peer.TryTake(_a.StartPull(_b), next, _a.Now), Is.False);
     }
 
     [Test]

@@ -9,7 +9,7 @@ using NodeGroups.Tests;
 namespace NodeGroups.AspNetCore.Tests;
 
 /// <summary>The parts of an instance's cache without a node. The test makes each pull, and moves the clock.</summary>
-internal sealed class ManualInstance
+internal sealed class ManualInstance : ICacheHost
 {
     public const int Limit = 1 << 20;
 
@@ -23,9 +23,9 @@ internal sealed class ManualInstance
     {
         _clock = clock;
         _self = new Peer(new NodeId(number, number << 32), NodeAddress.Loopback((int)number));
-        Copy = new CacheCopy(_self.Id, limit, clock);
+        Copy = new CacheCopy(_self.Id, limit, this);
         _promptness = new PlatformWithClock(clock) { Pool = static _ => { } }.Promptness;
-        Roster = new PeerRoster(Copy, CacheLimits.PageBytes, _promptness, static peer => peer.IsFollowed = true);
+        Roster = new PeerRoster(Copy, CacheLimits.PageBytes, this);
     }
 
     public CacheCopy Copy { get; }
@@ -44,12 +44,18 @@ internal sealed class ManualInstance
     /// <summary>Gets whether its pages name the instances that pull from it.</summary>
     public bool NamesPeers { get; init; }
 
-    public bool Serves => Roster.MayServe(PeerRoster.NoTicket, Now);
+    public bool Serves => Roster.TryEndRecovery(Now) && Roster.MayServe(PeerRoster.NoTicket, Now);
 
     /// <summary>Gets whether all its writes may return.</summary>
     public bool IsConfirmed => Roster.FindConfirmed(Now) >= Copy.Written;
 
     public TimeSpan Now => _clock.GetUtcNow() - _clock.Start;
+
+    long ICacheHost.Date => _clock.GetUtcNow().UtcTicks;
+
+    GroupView ICacheHost.View => throw new NotSupportedException("Only the machine reads the view.");
+
+    OwnPace ICacheHost.Pace => _promptness.Pace;
 
     public CachePeer PeerOf(ManualInstance other) => Roster.Meet(other._self, Now);
 
@@ -92,19 +98,18 @@ internal sealed class ManualInstance
         }
     }
 
+    public OpenPull StartPull(ManualInstance source) => Roster.StartPull(PeerOf(source), isLeaving: false, needsNoLease: false, Now);
+
     /// <summary>Makes one pull.</summary>
     /// <param name="source">The instance that answers.</param>
     /// <param name="meanwhile">What happens while the answer is under way.</param>
     public Page Pull(ManualInstance source, Action? meanwhile = null)
     {
-        CachePeer peer = PeerOf(source);
-        TimeSpan sentAt = Now;
-        Pull pull = Roster.CreatePull(peer, isLeaving: false, sentAt);
-        long number = Roster.LastPull;
-        Assert.That(s_method.ReplyFormat.TryRead(s_method.ReplyFormat.Write(source.Answer(this, pull)), out Page? page), Is.True);
+        OpenPull pull = StartPull(source);
+        Assert.That(s_method.ReplyFormat.TryRead(s_method.ReplyFormat.Write(source.Answer(this, pull.Request)), out Page? page), Is.True);
         meanwhile?.Invoke();
-        Assert.That(peer.TryTake(page!, Copy, sentAt, Now), Is.True);
-        Roster.OnPage(peer, pull, page!, number, sentAt, Now);
+        Roster.OnPullEnded(pull, new PullOutcome(page, CallResult.Replied), Now);
+        Assert.That(pull.Peer.NextPull, Is.Not.EqualTo(PullStep.AtTick));
         return page!;
     }
 
@@ -112,20 +117,48 @@ internal sealed class ManualInstance
     public void Lose(ManualInstance other, CallResult result = CallResult.TimedOut, bool isPortClosed = false)
     {
         CachePeer peer = PeerOf(other);
-        peer.Standing = PeerStanding.GivenUp;
+        peer.Held.Abandon();
         _clock.Advance(CacheLimits.Lease);
-        Assert.That(Roster.OnFailure(peer, result, isPortClosed, Now), Is.False);
+        Roster.OnFailure(peer, result, isPortClosed, Now);
+        Assert.That(Roster.Peers, Does.Not.Contain(peer));
+    }
+
+    bool ICacheHost.IsSlow(NodeId member) => false;
+
+    void ICacheHost.Follow(CachePeer peer) => peer.OnPullsStarted(Now);
+
+    void ICacheHost.WakeHeldPulls()
+    {
+    }
+
+    void ICacheHost.WakePullers()
+    {
+    }
+
+    void ICacheHost.WakeCallers()
+    {
     }
 
     private Page Answer(ManualInstance asker, Pull pull)
     {
         CachePeer peer = PeerOf(asker);
         peer.Follower.OnPull(pull, Now);
-        Page page = peer.Follower.Answer(pull, withholdsLease: asker == FindsSlow, Now) with
+        Page page = peer.Follower.Answer(pull, Now);
+        if (page.IsComplete && asker == FindsSlow)
         {
-            IsBehind = peer.IsExpected,
+            peer.Granted.Withhold();
+        }
+        else if (page.IsComplete)
+        {
+            peer.Granted.Grant(Now);
+        }
+
+        page = page with
+        {
+            IsLease = page.IsComplete && asker != FindsSlow,
+            IsBehind = peer.Held.IsExpected,
             HasStarted = !IsStarting,
-            Peers = NamesPeers ? Roster.ListActive(Now) : [],
+            Peers = NamesPeers ? Roster.ListPulling(Now) : [],
         };
         return IsOld ? page : Roster.AddMemory(page, pull, Now);
     }

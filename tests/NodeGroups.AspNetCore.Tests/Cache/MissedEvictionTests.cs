@@ -34,7 +34,11 @@ internal sealed class MissedEvictionTests
         full.Set("__MSFT_HCT__*", new string('x', Limit - 100_000));
         full.Set(Key, "ticket");
         frozen.CatchUp(full);
-        frozen.PeerOf(full).IsInStep = isInStep;
+        if (!isInStep)
+        {
+            frozen.PeerOf(full).Log.FallOutOfStep();
+        }
+
         _clock.Advance(Seconds(1));
         full.Remove(Key);
         full.Crawl(Limit);
@@ -78,7 +82,7 @@ internal sealed class MissedEvictionTests
         full.Set("second", new string('x', (Limit / 2) - 500));
         Assert.That(new[] { full.Holds(Key), full.Holds("first") }, Is.EqualTo([false, true]));
         full.Remove("second");
-        frozen.PeerOf(full).IsInStep = false;
+        frozen.PeerOf(full).Log.FallOutOfStep();
 
         if (isPulledFirst)
         {
@@ -243,7 +247,7 @@ internal sealed class MissedEvictionTests
         large.Crawl(2 * Limit);
         small.CatchUp(large);
 
-        large.PeerOf(small).IsInStep = false;
+        large.PeerOf(small).Log.FallOutOfStep();
         large.CatchUp(small);
 
         Assert.That(new[] { large.Holds(Key), large.Holds("last") }, Is.All.True);
@@ -266,14 +270,14 @@ internal sealed class MissedEvictionTests
 
         _clock.Advance(Seconds(3590));
         tested.Copy.Writers.Tidy(present, tested.Now);
-        tested.PeerOf(small).IsInStep = false;
+        tested.PeerOf(small).Log.FallOutOfStep();
         tested.CatchUp(small);
         Assert.That(tested.Holds(Key), Is.True);
 
         _clock.Advance(Seconds(20));
         tested.Copy.Writers.Tidy(present, tested.Now);
         Assert.That(tested.Copy.Writers.Contains(departed.Copy.Self), Is.False);
-        tested.PeerOf(small).IsInStep = false;
+        tested.PeerOf(small).Log.FallOutOfStep();
         tested.CatchUp(small);
         Assert.That(tested.Holds(Key), Is.True);
     }

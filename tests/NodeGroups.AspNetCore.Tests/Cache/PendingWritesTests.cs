@@ -38,7 +38,7 @@ internal sealed class PendingWritesTests
     {
         (PendingWrites writes, Task[] callers) = AddThree();
 
-        writes.Fail(static () => new TimeoutException(), madeBy: Seconds(2));
+        writes.Fail(WriteResult.Backlog, madeBy: Seconds(2));
 
         Assert.That(callers.Select(static caller => caller.Exception?.InnerException is TimeoutException), Is.EqualTo([true, true, false]));
         Assert.That((writes.Released, writes.FindOldest(Seconds(3))), Is.EqualTo((0L, (long?)3)));
@@ -47,6 +47,13 @@ internal sealed class PendingWritesTests
     private static (PendingWrites Writes, Task[] Callers) AddThree()
     {
         PendingWrites writes = new();
-        return (writes, [writes.Add(1, Seconds(1)), writes.Add(2, Seconds(2)), writes.Add(3, Seconds(3))]);
+        return (writes, [Add(1), Add(2), Add(3)]);
+
+        Task Add(int number)
+        {
+            WriteCaller caller = new();
+            writes.Add(number, caller, Seconds(number));
+            return caller.Task;
+        }
     }
 }

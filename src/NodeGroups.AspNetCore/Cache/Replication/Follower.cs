@@ -1,9 +1,6 @@
-using NodeGroups.Runtime;
-
 namespace NodeGroups.Caching;
 
-/// <summary>Another instance as it pulls from this one: what it has, what it gets next, and how long writes wait for
-/// it.</summary>
+/// <summary>Another instance as it pulls from this one: what it has, and what it gets next.</summary>
 internal sealed class Follower(CacheCopy copy, int pageBytes)
 {
     private readonly Dictionary<NodeId, long> _known = [];
@@ -25,17 +22,8 @@ internal sealed class Follower(CacheCopy copy, int pageBytes)
     /// <summary>Gets the position in the log up to which it needs nothing.</summary>
     public long Cursor => _latest?.Cursor ?? 0;
 
-    /// <summary>Gets or sets until when it may serve in the belief that it has all writes of this instance.</summary>
-    public TimeSpan LeaseEnd { get; set; }
-
-    /// <summary>Gets until when it has a lease that did not come with all waiting writes.</summary>
-    public TimeSpan BacklogLeaseEnd { get; private set; }
-
     /// <summary>Gets the number up to which it has the changes of this instance.</summary>
     public long Confirmed => _known.GetValueOrDefault(copy.Self);
-
-    /// <summary>Gets whether its last complete answer was no lease.</summary>
-    public bool IsLeaseWithheld { get; private set; }
 
     public bool IsLeaving => _latest is { IsLeaving: true };
 
@@ -47,10 +35,6 @@ internal sealed class Follower(CacheCopy copy, int pageBytes)
     /// <summary>Returns the horizon of the evicted changes that it may have lacked when it gave its latest answer; null if
     /// there are none.</summary>
     public EvictionHorizon? FindMissed(TimeSpan now) => FindMissed(copy.Writers.ListEvicted(now), _knownAtRequest);
-
-    /// <summary>Returns whether it has a lease, or only lacks one because its pull may be waiting in this process.</summary>
-    public bool MayRelyOnLease(TimeSpan now, Promptness promptness) => LeaseEnd > now
-        || (LeaseEnd != default && !IsLeaseWithheld && promptness.Pace.Explains(now - LeaseEnd + CacheLimits.Lease));
 
     /// <summary>Records that this instance pulls from it.</summary>
     public void OnRequest()
@@ -79,7 +63,7 @@ internal sealed class Follower(CacheCopy copy, int pageBytes)
         }
     }
 
-    public Page Answer(Pull pull, bool withholdsLease, TimeSpan now)
+    public Page Answer(Pull pull, TimeSpan now)
     {
         AnsweredAt = now;
         Page page = ReadPage(pull, now, mayDefer: pull.IsInStep);
@@ -95,16 +79,6 @@ internal sealed class Follower(CacheCopy copy, int pageBytes)
             return page with { IsLinkThin = _size.IsLinkThin };
         }
 
-        IsLeaseWithheld = withholdsLease;
-        if (withholdsLease)
-        {
-            page = page with { IsLease = false };
-        }
-        else
-        {
-            LeaseEnd = now + CacheLimits.Lease;
-        }
-
         List<WriterProgress> known = [new(copy.Self, copy.Written)];
         if (!pull.IsInStep)
         {
@@ -114,13 +88,6 @@ internal sealed class Follower(CacheCopy copy, int pageBytes)
 
         page = page with { Known = known };
         return copy.Writers.FindEvicted(copy.Self, now) is { } own && own.Number > Confirmed ? AddEvictions(page, [own], now) : page;
-    }
-
-    /// <summary>Renews the lease with an incomplete page, so that a burst delays its writers, and no readers.</summary>
-    public Page RenewInBacklog(Page page, TimeSpan now)
-    {
-        LeaseEnd = BacklogLeaseEnd = now + CacheLimits.Lease;
-        return page with { IsLease = true };
     }
 
     /// <summary>Forgets the writers that the copy has forgotten.</summary>

@@ -36,7 +36,7 @@ internal sealed class MarkRetention
         TimeSpan completeAt = now;
         foreach (CachePeer peer in peers)
         {
-            if (peer.CompleteAt is not { } at)
+            if (peer.Log.CompleteAt is not { } at)
             {
                 return default;
             }

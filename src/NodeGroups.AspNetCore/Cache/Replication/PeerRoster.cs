@@ -1,23 +1,13 @@
 using NodeGroups.Protocol;
-using NodeGroups.Runtime;
 
 namespace NodeGroups.Caching;
 
-/// <summary>Knows the other instances, and decides whether this one may serve.</summary>
-/// <remarks>
-/// <para>Writers wait for an instance that keeps pulling. So it can lack a confirmed write only after its start, after
-/// a pause, or if a writer has left it behind. It then <em>awaits</em> a complete answer from the peers in
-/// question. A peer that merely falls silent holds up no read.</para>
-/// <para>Without a lease, a caller takes a <em>ticket</em>, and waits for complete answers to later pulls. So a slow instance
-/// pays a round trip for each call, as the client of a server does, and the others need not wait for it.</para>
-/// <para>A <em>recovery</em> follows the start and each pause. It also awaits the instances that the answers name,
-/// because the view may lack them yet.</para>
-/// </remarks>
+/// <summary>The other instances: when one is added, awaited, abandoned and removed, and what all their leases together mean for
+/// a read and for a write.</summary>
 /// <param name="copy">This instance's copy.</param>
 /// <param name="pageBytes">The size of a page.</param>
-/// <param name="promptness">Tells whether silence is evidence.</param>
-/// <param name="follow">Starts to pull from a new peer.</param>
-internal sealed class PeerRoster(CacheCopy copy, int pageBytes, Promptness promptness, Action<CachePeer> follow)
+/// <param name="host">The process.</param>
+internal sealed class PeerRoster(CacheCopy copy, int pageBytes, ICacheHost host)
 {
     /// <summary>The ticket of a caller that has not waited, for which only leases count.</summary>
     public const long NoTicket = long.MaxValue;
@@ -26,33 +16,15 @@ internal sealed class PeerRoster(CacheCopy copy, int pageBytes, Promptness promp
 
     /// <summary>The members that have no cache of this name, or have closed it.</summary>
     private readonly HashSet<NodeId> _outsiders = [];
-
-    /// <summary>The instances that the recovery has awaited; null outside of one. Each gets one chance, or one that
-    /// only others can reach would be awaited for ever.</summary>
-    private HashSet<NodeId>? _recovery = [];
-
-    private Search _search;
-    private TimeSpan _searchEnd;
+    private readonly Recovery _recovery = new();
     private GroupView? _view;
 
-    /// <summary>How far a recovery has come in finding an instance that has started.</summary>
-    private enum Search
-    {
-        /// <summary>No instance has answered yet. This may be the first.</summary>
-        Alone,
-
-        /// <summary>The recovery waits for one, up to <see cref="_searchEnd"/>.</summary>
-        Looking,
-
-        Found,
-    }
+    /// <summary>The answers to the pulls up to this number prove nothing, as they may be older than a pause or a departure.</summary>
+    private long _lastVoidPull;
 
     public IReadOnlyList<CachePeer> Peers => _peers;
 
     public MarkRetention Marks { get; } = new();
-
-    /// <summary>Gets a number that changes whenever the answers under way no longer prove anything.</summary>
-    public int Round { get; private set; }
 
     /// <summary>Gets the number of the latest pull, which is the ticket of a caller that comes now.</summary>
     public long LastPull { get; private set; }
@@ -60,53 +32,26 @@ internal sealed class PeerRoster(CacheCopy copy, int pageBytes, Promptness promp
     /// <summary>Gets whether another instance has ever answered.</summary>
     public bool HasMetOthers { get; private set; }
 
-    /// <summary>Gets whether this instance has had its first copy.</summary>
-    public bool HasStarted { get; private set; }
-
-    private TimeSpan Silence => HasStarted ? CacheLimits.Silence : CacheLimits.SilenceAtStart;
+    /// <inheritdoc cref="Recovery.HasStarted"/>
+    public bool HasStarted => _recovery.HasStarted;
 
     /// <summary>Returns whether this instance has every write that returned before a caller took its ticket.</summary>
     public bool MayServe(long ticket, TimeSpan now)
     {
-        if (!HasCaughtUp(now))
-        {
-            return false;
-        }
-
         foreach (CachePeer peer in _peers)
         {
-            if (peer.MayBeAhead(now, promptness) && peer.CompletePull <= ticket)
+            CallerNeed need = peer.Held.FindNeed(now);
+            if (need == CallerNeed.CatchUp || (need == CallerNeed.LaterAnswer && !peer.Held.HasAnswerAfter(ticket)))
             {
                 return false;
             }
         }
 
-        return true;
-    }
-
-    /// <summary>Returns whether this instance knows the others, and has had all that they had a moment ago.</summary>
-    public bool HasCaughtUp(TimeSpan now)
-    {
-        if (_recovery is not null && _search != Search.Found && now < _searchEnd)
-        {
-            return false;
-        }
-
-        foreach (CachePeer peer in _peers)
-        {
-            if (peer.Blocks(now))
-            {
-                return false;
-            }
-        }
-
-        _recovery = null;
-        HasStarted = true;
-        return true;
+        return !_recovery.IsSearching(now);
     }
 
     /// <summary>Returns the number up to which this instance's writes may return.</summary>
-    /// <remarks>All instances with a lease must have them. If none has a lease, one of the slow ones must, so that one kill
+    /// <remarks>All instances whose lease binds must have them. If none does, one of the slow ones must, so that one kill
     /// loses no write.</remarks>
     public long FindConfirmed(TimeSpan now)
     {
@@ -114,45 +59,62 @@ internal sealed class PeerRoster(CacheCopy copy, int pageBytes, Promptness promp
         long? byAnySlow = null;
         foreach (CachePeer peer in _peers)
         {
-            Follower follower = peer.Follower;
-            if (follower.MayRelyOnLease(now, promptness))
+            if (peer.Granted.Binds(now))
             {
-                byAll = Math.Min(byAll ?? long.MaxValue, follower.Confirmed);
+                byAll = Math.Min(byAll ?? long.MaxValue, peer.Follower.Confirmed);
             }
-            else if (follower.IsLeaseWithheld && IsActive(peer, now))
+            else if (peer.Granted.IsWithheld && peer.IsPulling(now))
             {
-                byAnySlow = Math.Max(byAnySlow ?? 0, follower.Confirmed);
+                byAnySlow = Math.Max(byAnySlow ?? 0, peer.Follower.Confirmed);
             }
         }
 
         return byAll ?? byAnySlow ?? long.MaxValue;
     }
 
-    /// <summary>Returns the instances that have pulled lately.</summary>
-    public Peer[] ListActive(TimeSpan now) =>
-    [
-        .. _peers.Where(peer => IsActive(peer, now)).Select(static peer => peer.Node).Take(CacheLimits.Peers),
-    ];
+    /// <summary>Ends the recovery if this instance knows the others, and has had all that they had a moment ago.</summary>
+    /// <returns>Whether it has so caught up.</returns>
+    public bool TryEndRecovery(TimeSpan now)
+    {
+        foreach (CachePeer peer in _peers)
+        {
+            if (peer.Held.FindNeed(now) == CallerNeed.CatchUp)
+            {
+                return false;
+            }
+        }
+
+        if (_recovery.IsSearching(now))
+        {
+            return false;
+        }
+
+        _recovery.End();
+        return true;
+    }
+
+    public Peer[] ListPulling(TimeSpan now) =>
+        [.. _peers.Where(peer => peer.IsPulling(now)).Select(static peer => peer.Node).Take(CacheLimits.Peers)];
 
     /// <summary>Returns whether a peer with a larger limit is to be copied from first. After a complete answer, the others
     /// would no longer send what the smaller one has evicted.</summary>
     public bool HasLargerSource(CachePeer peer, TimeSpan now) =>
-        _peers.Exists(other => other.Blocks(now) && other.MayHoldMoreThan(peer, now));
+        _peers.Exists(other => other.Held.FindNeed(now) == CallerNeed.CatchUp && other.MayHoldMoreThan(peer, now));
 
     /// <summary>Returns the peer of a node, and adds it if it is new.</summary>
     public CachePeer Meet(Peer node, TimeSpan now)
     {
         if (_peers.Find(one => one.Node.Id == node.Id) is not { } peer)
         {
-            peer = new CachePeer(node, new Follower(copy, pageBytes), now);
+            peer = new CachePeer(node, copy, pageBytes, host, now);
             _peers.Add(peer);
             _outsiders.Remove(node.Id);
-            follow(peer);
+            host.Follow(peer);
         }
 
-        if (_recovery?.Add(node.Id) == true)
+        if (_recovery.TryAdd(node.Id))
         {
-            Await(peer, now);
+            peer.Await(now);
         }
 
         return peer;
@@ -171,49 +133,46 @@ internal sealed class PeerRoster(CacheCopy copy, int pageBytes, Promptness promp
         }
     }
 
-    public void GiveUpSilent(TimeSpan now) =>
-        _peers.FindAll(peer => peer.IsExpected && IsSilent(peer, now)).ForEach(peer => GiveUp(peer, now));
+    public void OnTick(TimeSpan now)
+    {
+        TimeSpan limit = HasStarted ? CacheLimits.Silence : CacheLimits.SilenceAtStart;
+        _peers.FindAll(peer => peer.Held.IsOverdue(limit, now)).ForEach(peer => Abandon(peer, now));
+        _peers.ForEach(static peer => peer.OnTick());
+    }
 
+    /// <summary>Awaits the peers, whose writes have stopped waiting for this instance during its pause.</summary>
     public void OnPause(TimeSpan since, TimeSpan now)
     {
-        Round++;
-        _recovery = [];
+        _lastVoidPull = LastPull;
+        _recovery.OnPause();
         if (now - since >= CacheLimits.Memory && _peers.Count > 0)
         {
             // The others may have forgotten removals.
             copy.Clear();
-            _peers.ForEach(static peer => peer.Rewind());
+            _peers.ForEach(static peer => peer.Log.Rewind());
         }
 
         foreach (CachePeer peer in _peers)
         {
-            if (IsAnswering(peer, since) || since - peer.Follower.PulledAt < CacheLimits.Silence)
+            if (peer.Held.WasInContact(since) || since - peer.Follower.PulledAt < CacheLimits.Silence)
             {
-                _recovery.Add(peer.Node.Id);
-                Await(peer, now);
+                _recovery.TryAdd(peer.Node.Id);
+                peer.Await(now);
             }
         }
 
-        if (_recovery.Count > 0 && now - since > CacheLimits.Silence)
+        if (now - since > CacheLimits.Silence)
         {
-            // All may have been replaced meanwhile, by instances that the node has yet to find.
-            _search = Search.Looking;
-            _searchEnd = now + CacheLimits.Search;
+            _recovery.SearchSuccessors(now);
         }
     }
 
-    public Pull CreatePull(CachePeer target, bool isLeaving, TimeSpan now)
+    public OpenPull StartPull(CachePeer target, bool isLeaving, bool needsNoLease, TimeSpan now)
     {
-        bool isInStep = target.IsInStep && !target.IsComparisonDue;
-        target.IsComparisonDue = false;
         target.Follower.OnRequest();
-        IEnumerable<WriterProgress> known = _peers.Select(
-            peer => new WriterProgress(peer.Node.Id, copy.Writers.KnownOf(peer.Node.Id), peer.LeaseEnd > now));
-        known = isInStep
-            ? known.Append(new WriterProgress(copy.Self, copy.Written, HasLease: true))
-            : known.Concat(copy.Writers.Known.Select(static one => new WriterProgress(one.Writer, one.Number)));
-        LastPull++;
-        return new Pull(target.Cursor, target.Offset, isInStep, isLeaving, [.. known.Take(CacheLimits.Writers)]);
+        Pull request = target.Log.StartPull(
+            _peers.Select(peer => new WriterProgress(peer.Node.Id, copy.Writers.KnownOf(peer.Node.Id), peer.Held.IsValid(now))));
+        return new OpenPull(target, request with { IsLeaving = isLeaving, NeedsNoLease = needsNoLease }, ++LastPull, now);
     }
 
     /// <summary>Adds to a page what the asker needs to know of this instance's memory, unless it knows that.</summary>
@@ -221,167 +180,124 @@ internal sealed class PeerRoster(CacheCopy copy, int pageBytes, Promptness promp
         ? page
         : page with { BytesLimit = copy.Log.BytesLimit, AbsenceAge = Marks.FindAbsenceAge(_peers, now) };
 
-    /// <summary>Handles a page that the copy has taken.</summary>
-    public void OnPage(CachePeer peer, Pull pull, Page page, long pullNumber, TimeSpan sentAt, TimeSpan now)
+    public void OnPullEnded(OpenPull pull, PullOutcome outcome, TimeSpan now)
     {
-        if (!pull.IsInStep)
+        if (pull.Number <= _lastVoidPull)
         {
-            peer.BytesLimit = page.BytesLimit;
-            Marks.OnPage(page, now);
-            UpdateSmallestLimit();
+            // After a pause, an answer may have waited in the socket, and a time-out says nothing about the peer.
+            pull.Peer.RepeatPull();
+        }
+        else if (outcome.Page is not { } page || !TryTake(pull, page, now))
+        {
+            OnFailure(pull.Peer, outcome.Result, outcome.IsPortClosed, now);
+        }
+    }
+
+    /// <summary>Handles a failed pull, and removes a peer that is not to be asked again.</summary>
+    public void OnFailure(CachePeer peer, CallResult result, bool isPortClosed, TimeSpan now)
+    {
+        if (peer.Log.IsInStep)
+        {
+            // The peer's last changes may come through others, but only a comparison records that this copy has them.
+            _peers.ForEach(static other => other.Log.RequestComparison());
+        }
+
+        peer.OnFailure(isPortClosed);
+        if (result == CallResult.Stopping)
+        {
+            Abandon(peer, now);
+            _outsiders.Add(peer.Node.Id);
+            Remove(peer);
+        }
+        else if (result is CallResult.UnknownMethod or CallResult.UnknownService && peer.Follower.PulledAt is null)
+        {
+            // Only if it has never pulled: "no such method" can arrive after the first pull of an instance that was starting.
+            _recovery.OnMemberWithoutCache(now);
+            _outsiders.Add(peer.Node.Id);
+            Remove(peer);
+        }
+        else if (result is CallResult.Unreachable or CallResult.TimedOut && IsLost(peer, now))
+        {
+            Abandon(peer, now);
+            RemoveAfterItsLease(peer, now);
+        }
+    }
+
+    private bool TryTake(OpenPull pull, Page page, TimeSpan now)
+    {
+        if (!pull.Peer.TryTake(pull, page, now))
+        {
+            return false;
         }
 
         HasMetOthers = true;
-        if (page.HasStarted)
-        {
-            _search = Search.Found;
-        }
-        else if (_search == Search.Alone)
-        {
-            // New instances can join each other a moment before they meet the running ones.
-            _search = Search.Looking;
-            _searchEnd = now + CacheLimits.Gathering;
-        }
-
-        foreach (Peer named in page.Peers.Where(one => _recovery is not null && one.Id != copy.Self))
+        _recovery.OnPage(page, now);
+        foreach (Peer named in page.Peers.Where(one => _recovery.IsRunning && one.Id != copy.Self))
         {
             Meet(named, now);
         }
 
-        if (!peer.IsInStep && !page.IsBehind)
+        if (!pull.Request.IsInStep)
         {
-            // The peer has served on without this instance, whose writes must wait for it from now on.
-            peer.Follower.LeaseEnd = now + CacheLimits.Lease;
+            Marks.OnPage(page, now);
+            UpdateSmallestLimit();
         }
 
-        peer.HasEnded = false;
-        peer.IsInStep = page.IsComplete;
-        if (page.IsTrickle)
+        return true;
+    }
+
+    /// <summary>An expected peer keeps its time: after a pause, the view is old, and so may be the end of a connection.</summary>
+    private bool IsLost(CachePeer peer, TimeSpan now) =>
+        _view?.Contains(peer.Node.Id) != true && (peer.HasEnded || !(peer.Held.IsExpected || peer.IsPulling(now)));
+
+    /// <summary>Serves without a peer. If its writes did not wait for this instance, only the others have them now, and may have
+    /// got them after their last answers.</summary>
+    private void Abandon(CachePeer peer, TimeSpan now)
+    {
+        bool mayBeAhead = peer.Held.FindNeed(now) != CallerNeed.Nothing;
+        peer.Held.Abandon();
+        if (!mayBeAhead)
         {
-            // Without a lease, such a link counts as cut. Otherwise one instance could hold up the callers of all.
             return;
         }
 
-        peer.SilentSince = now;
-        if (page.IsComplete)
+        _lastVoidPull = LastPull;
+        foreach (CachePeer other in _peers)
         {
-            peer.CompletePull = pullNumber;
-            peer.CompleteAt = sentAt;
-        }
-
-        if (page.IsLease)
-        {
-            peer.Standing = PeerStanding.Trusted;
-            peer.LeaseEnd = sentAt + CacheLimits.Lease;
-        }
-        else
-        {
-            peer.Standing = page.IsComplete ? PeerStanding.Withholding : PeerStanding.Awaited;
+            if (other.Held.Standing == PeerStanding.Withholding)
+            {
+                other.Held.Surrender();
+            }
+            else if (other.Held.FindNeed(now) != CallerNeed.CatchUp && other.Held.WasInContact(now))
+            {
+                other.Await(now);
+            }
         }
     }
 
-    /// <summary>Handles a failed pull.</summary>
-    /// <returns>Whether to try again. If not, the peer is removed.</returns>
-    public bool OnFailure(CachePeer peer, CallResult result, bool isPortClosed, TimeSpan now)
+    /// <summary>A member can be declared dead sooner than its lease ends.</summary>
+    private void RemoveAfterItsLease(CachePeer peer, TimeSpan now)
     {
-        if (peer.IsInStep)
+        if (peer.Granted.IsValid(now))
         {
-            // The peer's last changes may come through others, but only a comparison records that this copy has them.
-            _peers.ForEach(static other => other.IsComparisonDue = true);
+            return;
         }
 
-        peer.IsInStep = false;
-        peer.HasEnded = isPortClosed;
-        if (isPortClosed)
-        {
-            peer.Follower.LeaseEnd = default;
-        }
-
-        // "No such method" can arrive after the first pull of an instance that was just starting.
-        bool hasNoCache = result is CallResult.UnknownMethod or CallResult.UnknownService && peer.Follower.PulledAt is null;
-
-        // An awaited peer keeps its time: after a pause, the view is old, and so may be the end of a connection.
-        bool isExpected = peer.IsExpected || now - peer.Follower.PulledAt < CacheLimits.Lease;
-        bool isLost = result is CallResult.Unreachable or CallResult.TimedOut && _view?.Contains(peer.Node.Id) != true
-            && (isPortClosed || !isExpected);
-        if (isLost || result == CallResult.Stopping)
-        {
-            GiveUp(peer, now);
-        }
-
-        if (hasNoCache && _search == Search.Alone && !HasStarted)
-        {
-            // It may be a new instance that has just joined, and whose first pull follows in a moment.
-            _searchEnd = now + CacheLimits.Tick;
-        }
-
-        if (hasNoCache || result == CallResult.Stopping)
-        {
-            _outsiders.Add(peer.Node.Id);
-        }
-        else if (!isLost || peer.Follower.LeaseEnd > now)
-        {
-            // A member can be declared dead sooner than its lease ends.
-            return true;
-        }
-        else if (!isPortClosed)
+        if (!peer.HasEnded)
         {
             Marks.OnVanished(now);
         }
 
+        Remove(peer);
+    }
+
+    private void Remove(CachePeer peer)
+    {
+        peer.OnRemoved();
         _peers.Remove(peer);
         UpdateSmallestLimit();
-        return false;
     }
-
-    /// <summary>Stops serving until a peer has answered completely, or is silent.</summary>
-    public static void Await(CachePeer peer, TimeSpan now)
-    {
-        peer.IsInStep = false;
-        peer.LeaseEnd = default;
-        peer.CompletePull = 0;
-        peer.Standing = PeerStanding.Awaited;
-        peer.SilentSince = now;
-    }
-
-    private static bool IsAnswering(CachePeer peer, TimeSpan at) => peer.Standing switch
-    {
-        PeerStanding.Trusted => at - peer.SilentSince < CacheLimits.Lease,
-        PeerStanding.GivenUp => false,
-        _ => true,
-    };
-
-    private static bool IsActive(CachePeer peer, TimeSpan now) =>
-        !peer.HasEnded && now - peer.Follower.PulledAt < CacheLimits.Lease;
 
     private void UpdateSmallestLimit() =>
         copy.SmallestLimit = _peers.Select(static peer => peer.BytesLimit ?? 0).Where(static limit => limit > 0).Append(copy.Log.BytesLimit).Min();
-
-    private bool IsSilent(CachePeer peer, TimeSpan now) =>
-        peer.IsFollowed && now - peer.SilentSince >= Silence && !promptness.Pace.Explains(now - peer.SilentSince);
-
-    private void GiveUp(CachePeer peer, TimeSpan now)
-    {
-        bool hasBlocked = peer.MayBeAhead(now, promptness);
-        peer.Standing = PeerStanding.GivenUp;
-        if (!hasBlocked)
-        {
-            return;
-        }
-
-        // Only the others have the peer's last writes now, and may have got them after their answers.
-        Round++;
-        foreach (CachePeer other in _peers)
-        {
-            if (other.Standing == PeerStanding.Withholding)
-            {
-                // Each caller asks it, but not while its last lease runs.
-                other.LeaseEnd = default;
-            }
-            else if (!other.Blocks(now) && IsAnswering(other, now))
-            {
-                Await(other, now);
-            }
-        }
-    }
 }

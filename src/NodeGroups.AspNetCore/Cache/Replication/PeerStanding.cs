@@ -15,5 +15,5 @@ internal enum PeerStanding
     Withholding,
 
     /// <summary>It was awaited, and has stayed silent. This instance serves without it, as one side of a cut.</summary>
-    GivenUp,
+    Abandoned,
 }

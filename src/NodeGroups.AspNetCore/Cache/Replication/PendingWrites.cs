@@ -3,7 +3,7 @@ namespace NodeGroups.Caching;
 /// <summary>The writes whose callers wait for the other instances, in their order.</summary>
 internal sealed class PendingWrites
 {
-    private readonly Queue<(long Number, TimeSpan Since, TaskCompletionSource Done)> _writes = new();
+    private readonly Queue<(long Number, TimeSpan Since, IWriteCaller Caller)> _writes = new();
 
     /// <summary>Gets the number of the latest write that has returned.</summary>
     public long Released { get; private set; }
@@ -23,12 +23,7 @@ internal sealed class PendingWrites
         return confirmed >= Released && !isOvertaken;
     }
 
-    public Task Add(long number, TimeSpan now)
-    {
-        TaskCompletionSource done = new(TaskCreationOptions.RunContinuationsAsynchronously);
-        _writes.Enqueue((number, now, done));
-        return done.Task;
-    }
+    public void Add(long number, IWriteCaller caller, TimeSpan now) => _writes.Enqueue((number, now, caller));
 
     /// <summary>Ends the writes up to a number, and those that were made by a time.</summary>
     public void Release(long confirmed, TimeSpan madeBy)
@@ -36,15 +31,15 @@ internal sealed class PendingWrites
         while (_writes.TryPeek(out var write) && (write.Number <= confirmed || write.Since <= madeBy))
         {
             Released = write.Number;
-            _writes.Dequeue().Done.SetResult();
+            _writes.Dequeue().Caller.Release(WriteResult.Confirmed);
         }
     }
 
-    public void Fail(Func<Exception> createException, TimeSpan madeBy)
+    public void Fail(WriteResult result, TimeSpan madeBy)
     {
         while (FindOldest(madeBy) is not null)
         {
-            _writes.Dequeue().Done.SetException(createException());
+            _writes.Dequeue().Caller.Release(result);
         }
     }
 }

@@ -1,0 +1,86 @@
+using NodeGroups.Protocol;
+using NodeGroups.Runtime;
+
+namespace NodeGroups.Caching;
+
+/// <summary>Sends pulls as calls, with a time-out that this process can meet. Thread-safe.</summary>
+internal sealed class PullCaller(NodeContext node, RpcMethod<Pull, Page> method, CacheDiagnostics diagnostics)
+{
+    private readonly Promptness _promptness = node.Runtime.Platform.Promptness;
+    private readonly Lock _lock = new();
+
+    /// <summary>The open pulls that have a longer time-out than usual.</summary>
+    private readonly List<(OpenPull Pull, CancellationTokenSource Abandon)> _extended = [];
+
+    public async ValueTask<PullOutcome> CallAsync(OpenPull pull)
+    {
+        // A time-out that a late instance cannot meet would make a cut of its delay.
+        TimeSpan allowance = _promptness.Pace.Allowance;
+        if (allowance <= CacheLimits.Lease)
+        {
+            return await CallAsync(pull, CacheLimits.Lease, CancellationToken.None).ConfigureAwait(false);
+        }
+
+        (OpenPull Pull, CancellationTokenSource Abandon) extended = (pull, new CancellationTokenSource());
+        lock (_lock)
+        {
+            _extended.Add(extended);
+        }
+
+        try
+        {
+            return await CallAsync(pull, TimeSpan.Min(allowance, CacheLimits.BacklogWait), extended.Abandon.Token).ConfigureAwait(false);
+        }
+        finally
+        {
+            lock (_lock)
+            {
+                _extended.Remove(extended);
+            }
+        }
+    }
+
+    /// <summary>Gives the open pulls their usual time-out back once this instance is prompt. A lost one must be repeated
+    /// before its peer counts as silent.</summary>
+    public void OnTick(TimeSpan now)
+    {
+        lock (_lock)
+        {
+            for (int i = _extended.Count - 1; i >= 0; i--)
+            {
+                if (now - _extended[i].Pull.SentAt >= CacheLimits.Lease && !_promptness.Pace.Explains(CacheLimits.Lease))
+                {
+                    Background.Cancel(_extended[i].Abandon);
+                    _extended.RemoveAt(i);
+                }
+            }
+        }
+    }
+
+    private async ValueTask<PullOutcome> CallAsync(OpenPull pull, TimeSpan timeout, CancellationToken abandoned)
+    {
+        Peer peer = pull.Peer.Node;
+        RawReply reply;
+        try
+        {
+            OutgoingCall call = new(peer, default, method.Name, method.RequestFormat.Write(pull.Request), timeout);
+            reply = await node.Caller.CallAsync(call, abandoned).ConfigureAwait(false);
+        }
+        catch (Exception exception) when (exception is ObjectDisposedException or OperationCanceledException)
+        {
+            // The node has stopped, or the pull was abandoned.
+            return new PullOutcome(Page: null, CallResult.Cancelled);
+        }
+
+        Page? page = null;
+        if (reply.Result == CallResult.Replied && !method.ReplyFormat.TryRead(reply.Payload, out page))
+        {
+            diagnostics.OnUnreadable(peer.Address);
+        }
+
+        // No pull was open when such a peer closed its cache.
+        return reply.Result == CallResult.Unreachable && node.History.HasLeft(peer.Id)
+            ? new PullOutcome(Page: null, CallResult.Stopping)
+            : new PullOutcome(page, reply.Result, node.HasFoundPortClosed(peer.Address, reply.Result));
+    }
+}

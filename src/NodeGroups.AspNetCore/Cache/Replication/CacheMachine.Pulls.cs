@@ -1,0 +1,86 @@
+using NodeGroups.Protocol;
+
+namespace NodeGroups.Caching;
+
+// Each instance keeps one pull open at every other. That one call is first copy, replication, confirmation and repair.
+internal sealed partial class CacheMachine
+{
+    /// <summary>The peer that has the turn to send many pages; null if none has.</summary>
+    private CachePeer? _copySource;
+    private long _lastTicket;
+
+    /// <summary>Starts a pull from a peer that has none open.</summary>
+    /// <returns>The pull to send; null if none is due. See <see cref="CachePeer.NextPull"/>.</returns>
+    public OpenPull? TryStartPull(CachePeer peer, TimeSpan now)
+    {
+        NoticePause(now);
+        if (peer.NextPull == PullStep.AtStart)
+        {
+            peer.OnPullsStarted(now);
+        }
+
+        bool isDue = peer.NextPull switch
+        {
+            PullStep.AtOnce => true,
+            PullStep.InTurn => TryTakeTurn(peer, now),
+            PullStep.OnDemand => !peer.Held.HasAnswerAfter(_lastTicket),
+            _ => false,
+        };
+        return isDue ? _roster.StartPull(peer, isLeaving: _handOver is not null, needsNoLease: AdmitsSlownessTo(peer), now) : null;
+    }
+
+    /// <summary>Takes the answer to a pull, or its failure.</summary>
+    public void OnPullEnded(OpenPull pull, PullOutcome outcome, TimeSpan now)
+    {
+        NoticePause(now);
+        _roster.OnPullEnded(pull, outcome, now);
+        if (_copySource == pull.Peer && (pull.Peer.NextPull != PullStep.InTurn || _roster.HasLargerSource(pull.Peer, now)))
+        {
+            _copySource = null;
+        }
+
+        Settle(now);
+    }
+
+    /// <summary>Records that an exception has ended the pulls from a peer. Callers wait until the host starts them again.</summary>
+    public void OnPullsStopped(CachePeer peer, TimeSpan now)
+    {
+        peer.OnPullsStopped(now);
+        if (_copySource == peer)
+        {
+            _copySource = null;
+            _host.WakePullers();
+        }
+    }
+
+    private bool TryTakeTurn(CachePeer peer, TimeSpan now)
+    {
+        if (_copySource is null && !_roster.HasLargerSource(peer, now))
+        {
+            _copySource = peer;
+        }
+
+        if (_copySource != peer)
+        {
+            // The wait for the turn is no silence of the peer.
+            peer.Await(now);
+        }
+
+        return _copySource == peer;
+    }
+
+    /// <summary>Returns whether this instance agrees that it is the slow one of two. If it did so wrongly, every caller here
+    /// would wait for the slower one.</summary>
+    private bool AdmitsSlownessTo(CachePeer target)
+    {
+        if (_host.Pace is { IsSlow: true } or { IsLate: true } && !_host.IsSlow(target.Node.Id))
+        {
+            return true;
+        }
+
+        // A peer behind a bad link takes its own delay for ours, so it takes two. Only one of them must seem prompt, because
+        // behind a bad link, this instance blames some of its peers.
+        return _roster.Peers.Count(static peer => peer.FindsThisSlow) >= 2
+            && _roster.Peers.Any(peer => peer.FindsThisSlow && !_host.IsSlow(peer.Node.Id));
+    }
+}

@@ -1,0 +1,217 @@
+using Microsoft.Extensions.Caching.Distributed;
+
+namespace NodeGroups.Caching;
+
+/// <summary>The replication of the cache as a state machine. Reads are local, and a write returns when every instance that may
+/// answer reads has it. It has no lock, task or clock: each input takes the uptime, and one runs at a time.</summary>
+/// <remarks><c>docs/internals/design.md</c> has its invariant and its transitions. This file has callers and ticks,
+/// <c>CacheMachine.Pulls.cs</c> what this instance requests, and <c>CacheMachine.Answers.cs</c> what it answers.</remarks>
+internal sealed partial class CacheMachine
+{
+    private readonly ICacheHost _host;
+    private readonly CacheCopy _copy;
+    private readonly PeerRoster _roster;
+    private readonly PendingWrites _writes = new();
+    private TimeSpan _tidiedAt;
+
+    /// <summary>The time of the last tick, or of the end of a pause.</summary>
+    private TimeSpan _awakeAt;
+
+    /// <summary>When this instance last caught up, fell behind, or woke.</summary>
+    private TimeSpan _turnedAt;
+    private bool _hasCaughtUp;
+    private HandOver? _handOver;
+
+    /// <param name="self">This instance.</param>
+    /// <param name="bytesLimit">The most memory of the entries.</param>
+    /// <param name="pageBytes">The size of a page.</param>
+    /// <param name="host">The process.</param>
+    public CacheMachine(NodeId self, long bytesLimit, int pageBytes, ICacheHost host)
+    {
+        _host = host;
+        _copy = new CacheCopy(self, bytesLimit, host);
+        _roster = new PeerRoster(_copy, pageBytes, host);
+    }
+
+    /// <inheritdoc cref="Recovery.HasStarted"/>
+    public bool HasStarted => _roster.HasStarted;
+
+    public bool HasCaughtUp => _hasCaughtUp;
+
+    /// <summary>Gets whether another instance finds this one slow, and does not wait for it.</summary>
+    public bool IsLeftBehind => _roster.Peers.Any(static peer => peer.Held.Standing == PeerStanding.Withholding);
+
+    public long Evictions => _copy.Log.Evictions;
+
+    public CacheFigures GetFigures(TimeSpan now)
+    {
+        EntryLog log = _copy.Log;
+        bool isServing = _hasCaughtUp && _roster.MayServe(PeerRoster.NoTicket, now);
+        return new CacheFigures(log.Values, log.Bytes, log.Evictions, log.Writers.Count, isServing);
+    }
+
+    /// <summary>Admits a caller if this instance has every write that returned before its call began.</summary>
+    /// <param name="ticket">The result of <see cref="TakeTicket"/>, or <see cref="PeerRoster.NoTicket"/> at the first attempt.</param>
+    /// <param name="now">The uptime.</param>
+    public bool TryAdmit(long ticket, TimeSpan now)
+    {
+        NoticePause(now);
+        return _roster.MayServe(ticket, now);
+    }
+
+    /// <summary>Returns the ticket of a caller that was not admitted, and lets a pull follow for it.</summary>
+    public long TakeTicket()
+    {
+        _lastTicket = _roster.LastPull;
+        _host.WakePullers();
+        return _lastTicket;
+    }
+
+    /// <summary>Reads a key if the caller is admitted.</summary>
+    /// <param name="key">The key.</param>
+    /// <param name="ticket">The caller's ticket.</param>
+    /// <param name="now">The uptime.</param>
+    /// <param name="value">The stored array, which nobody may change; null if there is none.</param>
+    public bool TryRead(string key, long ticket, TimeSpan now, out byte[]? value)
+    {
+        value = null;
+        if (!TryAdmit(ticket, now))
+        {
+            return false;
+        }
+
+        value = _copy.Read(key, now, out bool isRenewed);
+        if (isRenewed)
+        {
+            _host.WakeHeldPulls();
+        }
+
+        return true;
+    }
+
+    /// <summary>Sets or removes a key if the caller is admitted, because its stamp must beat all confirmed ones.</summary>
+    public bool TryWrite(string key, byte[]? value, DistributedCacheEntryOptions? options, long ticket, IWriteCaller caller, TimeSpan now)
+    {
+        if (!TryAdmit(ticket, now))
+        {
+            return false;
+        }
+
+        _copy.Write(key, value, options, now);
+        AwaitConfirmation(caller, now);
+        return true;
+    }
+
+    /// <summary>Like <see cref="TryWrite"/>, for <see cref="CacheCopy.RemoveNext"/>.</summary>
+    public RemovedEntries? TryRemoveNext(string prefix, long position, long ticket, IWriteCaller caller, TimeSpan now)
+    {
+        if (!TryAdmit(ticket, now))
+        {
+            return null;
+        }
+
+        RemovedEntries removed = _copy.RemoveNext(prefix, position, now);
+        AwaitConfirmation(caller, now);
+        return removed;
+    }
+
+    /// <summary>Is due at the start, and then every <see cref="CacheLimits.Tick"/>.</summary>
+    public void Tick(TimeSpan now)
+    {
+        NoticePause(now);
+        _awakeAt = now;
+        _roster.OnTick(now);
+        Settle(now);
+        _host.WakeHeldPulls();
+        if (_hasCaughtUp)
+        {
+            Prune(now);
+        }
+    }
+
+    /// <summary>Starts the stop, which should wait until the hand-over is over.</summary>
+    public HandOver StartHandOver(TimeSpan now)
+    {
+        _handOver = new HandOver(_copy, _roster, now);
+        _host.WakeHeldPulls();
+        TakeTicket();
+        return _handOver;
+    }
+
+    /// <summary>Fails the waiting writes. No input may follow.</summary>
+    public void Close() => _writes.Fail(WriteResult.Stopped, madeBy: TimeSpan.MaxValue);
+
+    private void AwaitConfirmation(IWriteCaller caller, TimeSpan now)
+    {
+        _host.WakeHeldPulls();
+        _writes.Add(_copy.Written, caller, now);
+        _writes.Release(_roster.FindConfirmed(now), madeBy: TimeSpan.MinValue);
+    }
+
+    /// <summary>Every input starts with this, so whatever runs first after a pause notices it.</summary>
+    private void NoticePause(TimeSpan now)
+    {
+        if (now - _awakeAt > CacheLimits.Pause)
+        {
+            _roster.OnPause(_awakeAt, now);
+            _awakeAt = _turnedAt = now;
+        }
+    }
+
+    /// <summary>Lets the callers continue for whom the wait is over.</summary>
+    private void Settle(TimeSpan now)
+    {
+        _roster.OnView(_host.View, now);
+        if (_hasCaughtUp != _roster.TryEndRecovery(now))
+        {
+            _hasCaughtUp = !_hasCaughtUp;
+            _turnedAt = now;
+        }
+
+        if (_hasCaughtUp)
+        {
+            _writes.Release(_roster.FindConfirmed(now), madeBy: FindOutlived(now));
+            _writes.Fail(WriteResult.Backlog, madeBy: now - CacheLimits.BacklogWait);
+        }
+        else if (now - _turnedAt >= CacheLimits.CallerWait)
+        {
+            _writes.Fail(WriteResult.NotCaughtUp, madeBy: now);
+        }
+
+        _host.WakeCallers();
+        _host.WakePullers();
+    }
+
+    /// <summary>Returns the time by which a write must have been made to return without a confirmation: each lease that is older
+    /// than such a write has ended, and each younger one came with it.</summary>
+    private TimeSpan FindOutlived(TimeSpan now)
+    {
+        TimeSpan leaseAgo = now - CacheLimits.Lease;
+        if (_writes.FindOldest(madeBy: leaseAgo) is null)
+        {
+            return TimeSpan.MinValue;
+        }
+
+        // That does not hold for the leases that are assumed after a pause, or renewed in a backlog. And the answers of a late
+        // instance may come after their pulls have timed out.
+        bool isInDoubt = _turnedAt > leaseAgo || _roster.Peers.Any(peer => peer.Granted.IsInBacklog(now))
+            || _host.Pace.Explains(CacheLimits.Lease);
+        return isInDoubt ? TimeSpan.MinValue : leaseAgo;
+    }
+
+    private void Prune(TimeSpan now)
+    {
+        _copy.Sweep(now, _roster.Marks.FindSettled(_roster.Peers, now));
+        if (now - _tidiedAt < CacheLimits.Tidying)
+        {
+            return;
+        }
+
+        _tidiedAt = now;
+        _copy.Writers.Tidy(_roster.Peers.Select(static peer => peer.Node.Id).Append(_copy.Self).ToHashSet(), now);
+        foreach (CachePeer peer in _roster.Peers)
+        {
+            peer.Follower.Tidy();
+        }
+    }
+}

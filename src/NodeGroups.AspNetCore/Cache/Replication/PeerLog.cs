@@ -1,0 +1,89 @@
+namespace NodeGroups.Caching;
+
+/// <summary>How far this instance has read a peer's log.</summary>
+internal sealed class PeerLog(CacheCopy copy)
+{
+    /// <summary>The entry whose value has arrived up to <see cref="_offset"/>.</summary>
+    private CacheEntry? _unfinished;
+    private long _cursor;
+    private int _offset;
+    private bool _isComparisonDue;
+
+    /// <summary>Gets whether the last pull had a complete answer that still counts.</summary>
+    public bool IsInStep { get; private set; }
+
+    /// <summary>Gets when the last pull was sent that had a complete answer; null if none has had one.</summary>
+    public TimeSpan? CompleteAt { get; private set; }
+
+    /// <summary>Returns the next pull.</summary>
+    /// <param name="peers">The progress of the present writers other than this instance.</param>
+    public Pull StartPull(IEnumerable<WriterProgress> peers)
+    {
+        bool isInStep = IsInStep && !_isComparisonDue;
+        _isComparisonDue = false;
+        IEnumerable<WriterProgress> known = isInStep
+            ? peers.Append(new WriterProgress(copy.Self, copy.Written, HasLease: true))
+            : peers.Concat(copy.Writers.Known.Select(static one => new WriterProgress(one.Writer, one.Number)));
+        return new Pull(_cursor, _offset, isInStep, IsLeaving: false, [.. known.Take(CacheLimits.Writers)]);
+    }
+
+    /// <summary>Merges a page into the copy.</summary>
+    /// <returns>False if a part does not continue the one before. The next pull then asks for the whole value.</returns>
+    public bool TryTake(OpenPull pull, Page page, TimeSpan now)
+    {
+        if (!TryMergeParts(pull, page, now))
+        {
+            return false;
+        }
+
+        // Before the progress, which would hide what this copy has missed.
+        copy.MergeEvictions(page.ListEvicted(pull.SentAt));
+        _cursor = page.Cursor;
+        foreach (WriterProgress progress in page.Known)
+        {
+            copy.Writers.Learn(progress.Writer, progress.Number);
+        }
+
+        IsInStep = page.IsComplete;
+        CompleteAt = page.IsComplete ? pull.SentAt : CompleteAt;
+        return true;
+    }
+
+    /// <summary>Lets the next pull compare all writers even if it is in step.</summary>
+    public void RequestComparison() => _isComparisonDue = true;
+
+    public void FallOutOfStep() => IsInStep = false;
+
+    /// <summary>Lets the next pull start at the beginning of the peer's log.</summary>
+    public void Rewind() => (_unfinished, _cursor, _offset) = (null, 0, 0);
+
+    private bool TryMergeParts(OpenPull pull, Page page, TimeSpan now)
+    {
+        EvictionHorizon? missed = page.Parts.Count > 0 ? pull.Peer.Follower.FindMissed(now) : null;
+        (CacheEntry? started, int filled) = (_unfinished, _offset);
+        (_unfinished, _offset) = (null, 0);
+        foreach (EntryPart part in page.Parts)
+        {
+            if (part.Offset > 0 && (part.Offset != filled || part.Length != started?.Value?.Length))
+            {
+                return false;
+            }
+
+            CacheEntry entry = part.Offset == 0 ? part.ToEntry(now) : started!;
+            filled = 0;
+            part.Bytes.CopyTo(entry.Value.AsMemory(part.Offset));
+            if (part.Offset + part.Bytes.Length < part.Length)
+            {
+                (_unfinished, _offset) = (entry, part.Offset + part.Bytes.Length);
+            }
+            else
+            {
+                // Without a lease, this copy may not have had what the change has replaced.
+                entry.MayHideValue = entry.Value is null || !pull.Peer.Held.IsValid(now);
+                copy.Merge(entry, missed, transit: now - pull.SentAt, now);
+            }
+        }
+
+        return true;
+    }
+}

@@ -1,0 +1,72 @@
+namespace NodeGroups.Caching;
+
+/// <summary>The phase after the start and after each pause, in which an instance finds out who the others are. It also awaits
+/// the instances that the answers name, because the view may lack them yet.</summary>
+internal sealed class Recovery
+{
+    /// <summary>Each instance is awaited once, or one that only others can reach would be awaited for ever.</summary>
+    private readonly HashSet<NodeId> _awaited = [];
+    private Search _search;
+    private TimeSpan _searchEnd;
+
+    /// <summary>How far the recovery has come in finding an instance that has started.</summary>
+    private enum Search
+    {
+        /// <summary>No instance has answered yet. This may be the first.</summary>
+        Alone,
+
+        /// <summary>The recovery waits for one, up to <see cref="_searchEnd"/>.</summary>
+        Looking,
+
+        Found,
+    }
+
+    public bool IsRunning { get; private set; } = true;
+
+    /// <summary>Gets whether the first recovery has ended, so that this instance has had its first copy.</summary>
+    public bool HasStarted { get; private set; }
+
+    public bool IsSearching(TimeSpan now) => IsRunning && _search != Search.Found && now < _searchEnd;
+
+    /// <returns>Whether the instance is to be awaited now.</returns>
+    public bool TryAdd(NodeId instance) => IsRunning && _awaited.Add(instance);
+
+    public void OnPause()
+    {
+        IsRunning = true;
+        _awaited.Clear();
+    }
+
+    /// <summary>Looks for the successors of the awaited instances, which may all have been replaced during a long pause.</summary>
+    public void SearchSuccessors(TimeSpan now)
+    {
+        if (_awaited.Count > 0)
+        {
+            (_search, _searchEnd) = (Search.Looking, now + CacheLimits.Search);
+        }
+    }
+
+    public void OnPage(Page page, TimeSpan now)
+    {
+        if (page.HasStarted)
+        {
+            _search = Search.Found;
+        }
+        else if (_search == Search.Alone)
+        {
+            // New instances can join each other a moment before they meet the running ones.
+            (_search, _searchEnd) = (Search.Looking, now + CacheLimits.Gathering);
+        }
+    }
+
+    /// <summary>Waits a moment at the start, as the member may be a new instance whose first pull is about to follow.</summary>
+    public void OnMemberWithoutCache(TimeSpan now)
+    {
+        if (_search == Search.Alone && !HasStarted)
+        {
+            _searchEnd = now + CacheLimits.Tick;
+        }
+    }
+
+    public void End() => (IsRunning, HasStarted) = (false, true);
+}
