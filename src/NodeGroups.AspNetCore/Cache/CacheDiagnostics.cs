@@ -8,9 +8,6 @@ internal sealed partial class CacheDiagnostics(ILogger logger)
 {
     private const string Prefix = "nodegroups.distributed_cache.";
 
-    /// <summary>The time after its last eviction for which the cache counts as full.</summary>
-    private static readonly TimeSpan s_fullTime = TimeSpan.FromMinutes(5);
-
     private long _waits;
     private long _evictions;
     private long _minuteOfLateAnswer;
@@ -18,6 +15,7 @@ internal sealed partial class CacheDiagnostics(ILogger logger)
     private volatile bool _isFull;
     private bool _isLeftBehind;
     private bool _hasLoggedUnreadable;
+    private bool _hasLoggedIncompleteCopy;
 
     public bool IsFull => _isFull;
 
@@ -43,7 +41,7 @@ internal sealed partial class CacheDiagnostics(ILogger logger)
     {
         if (total > Interlocked.Exchange(ref _evictions, total))
         {
-            _fullUntil = now + s_fullTime;
+            _fullUntil = now + CacheLimits.Warning;
             if (!_isFull)
             {
                 LogFull(logger);
@@ -68,6 +66,14 @@ internal sealed partial class CacheDiagnostics(ILogger logger)
         else
         {
             LogKeepsUp(logger);
+        }
+    }
+
+    public void OnIncompleteCopy(int entries)
+    {
+        if (!Interlocked.Exchange(ref _hasLoggedIncompleteCopy, true))
+        {
+            LogIncompleteCopy(logger, entries);
         }
     }
 
@@ -135,6 +141,11 @@ internal sealed partial class CacheDiagnostics(ILogger logger)
 
     [LoggerMessage(1968, LogLevel.Information, "The distributed cache removes {Entries}, at a request that came through the node at {Asker}.")]
     private static partial void LogClear(ILogger logger, string entries, NodeAddress asker);
+
+    [LoggerMessage(1969, LogLevel.Warning,
+        "The copy of the distributed cache is incomplete, because its source has ended or become too slow. This instance has "
+        + "{Entries} entries, and lacks those that were idle longest.")]
+    private static partial void LogIncompleteCopy(ILogger logger, int entries);
 }
 
 /// <summary>The state of an instance's cache.</summary>
@@ -143,4 +154,11 @@ internal sealed partial class CacheDiagnostics(ILogger logger)
 /// <param name="Evictions">The values that were evicted so far.</param>
 /// <param name="Writers">The present and former instances whose changes are counted.</param>
 /// <param name="IsServing">Whether reads need not wait.</param>
-internal readonly record struct CacheFigures(int Entries, long Bytes, long Evictions, int Writers, bool IsServing);
+internal readonly record struct CacheFigures(int Entries, long Bytes, long Evictions, int Writers, bool IsServing)
+{
+    /// <summary>Gets the part of the memory that the records of removed tags take.</summary>
+    public long TagBytes { get; init; }
+
+    /// <inheritdoc cref="Recovery.IsCopyIncomplete"/>
+    public bool IsCopyIncomplete { get; init; }
+}

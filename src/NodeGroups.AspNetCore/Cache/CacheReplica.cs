@@ -173,7 +173,7 @@ internal sealed partial class CacheReplica : ICacheHost
 
     private void Tick()
     {
-        long evictions;
+        CacheFigures figures;
         bool isLeftBehind;
         lock (_lock)
         {
@@ -187,12 +187,16 @@ internal sealed partial class CacheReplica : ICacheHost
             _tickedAt = now;
             _caller.OnTick(now);
             _machine.Tick(now);
-            evictions = _machine.Evictions;
+            figures = _machine.GetFigures(now);
             isLeftBehind = _machine.IsLeftBehind || (_diagnostics.IsLeftBehind && !_machine.HasCaughtUp);
         }
 
         _diagnostics.OnStanding(isLeftBehind);
-        _diagnostics.OnEvictions(evictions, Uptime);
+        _diagnostics.OnEvictions(figures.Evictions, Uptime);
+        if (figures.IsCopyIncomplete)
+        {
+            _diagnostics.OnIncompleteCopy(figures.Entries);
+        }
     }
 
     private void Close()

@@ -1,5 +1,6 @@
 using Microsoft.Extensions.Caching.Distributed;
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Microsoft.Extensions.Hosting;
 using NodeGroups.Caching;
 using NodeGroups.Protocol;
@@ -32,6 +33,27 @@ internal sealed class CacheDeploymentTests
         await ExpectAsync(cluster, "newest");
         Assert.That(cluster.Transcript, Has.None.Contains(MayBeLost));
     });
+
+    [Test]
+    public Task Unfinished_copy_should_have_the_newest_entries_and_say_what_it_is([Values(0, 1, 2)] int ending) =>
+        TestCluster.RunAsync(1, ending, static async (cluster, ending) =>
+        {
+            TestHost old = await StartAsync(cluster);
+            await FillAsync(old, megabytes: 7);
+            old.UploadLimit = 200_000;
+            Task<TestHost> starting = StartAsync(cluster);
+            await cluster.DelayAsync(Seconds(2));
+
+            Action<TestHost>[] endings = [cluster.Kill, cluster.Crash, host => _ = cluster.StopAsync(host)];
+            endings[ending](old);
+            HealthCheckService health = (await starting).Get<HealthCheckService>();
+
+            Assert.That(await Cache(await starting).GetStringAsync(Key), Is.EqualTo("newest"));
+            Assert.That((await health.CheckHealthAsync()).Entries["nodegroups-cache"].Description, Does.Contain("incomplete"));
+            await cluster.DelayAsync(CacheLimits.Warning);
+            Assert.That(cluster.Transcript, Has.One.Contains("web1 warning: The copy of the distributed cache is incomplete"));
+            Assert.That((await health.CheckHealthAsync()).Status, Is.EqualTo(HealthStatus.Healthy));
+        });
 
     [TestCase(30, 20)]
     [TestCase(12, 8)]

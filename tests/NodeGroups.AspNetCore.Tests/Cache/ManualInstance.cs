@@ -143,7 +143,7 @@ internal sealed class ManualInstance : ICacheHost
     {
         CachePeer peer = PeerOf(asker);
         peer.Follower.OnPull(pull, Now);
-        Page page = peer.Follower.Answer(pull, Now);
+        Page page = peer.Follower.Answer(IsOld ? pull with { Place = null } : pull, Now);
         if (page.IsComplete && asker == FindsSlow)
         {
             peer.Granted.Withhold();

@@ -56,6 +56,9 @@ internal static class CacheLimits
     /// <summary>A stamp that is further ahead comes from a wrong clock, and must not affect other keys.</summary>
     public static readonly TimeSpan ClockSkew = TimeSpan.FromMinutes(1);
 
+    /// <summary>The time for which the health check shows an eviction, or a copy that has ended early.</summary>
+    public static readonly TimeSpan Warning = TimeSpan.FromMinutes(5);
+
     /// <summary>The time between two searches for writers that can be forgotten.</summary>
     public static readonly TimeSpan Tidying = TimeSpan.FromSeconds(30);
 

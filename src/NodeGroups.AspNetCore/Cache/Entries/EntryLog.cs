@@ -51,6 +51,9 @@ internal sealed class EntryLog(long bytesLimit, long start = 0)
     /// <summary>Returns the entries beyond a position. The log must not change meanwhile.</summary>
     public IEnumerable<CacheEntry> After(long position) => _byArrival.After(default, position);
 
+    /// <summary>Returns the entries that are not pinned and older than a change, the youngest first.</summary>
+    public IEnumerable<CacheEntry> OlderThan(TimeSpan changedAt, long position) => _byAge.Before(changedAt, position);
+
     /// <summary>Adds an entry, unless its key has a better one, and evicts what exceeds the limit.</summary>
     public void Merge(CacheEntry entry)
     {

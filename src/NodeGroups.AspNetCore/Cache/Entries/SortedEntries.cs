@@ -26,6 +26,21 @@ internal sealed class SortedEntries(bool isByAge)
         }
     }
 
+    /// <summary>Returns the entries that precede a place, the nearest first. The list must not change meanwhile.</summary>
+    public IEnumerable<CacheEntry> Before(TimeSpan time, long position)
+    {
+        (int segment, int index) = FindAfter(time, position - 1);
+        while (segment > 0 || index > 0)
+        {
+            if (index == 0)
+            {
+                index = _segments[--segment].Count;
+            }
+
+            yield return _segments[segment][--index];
+        }
+    }
+
     /// <returns>The entry that follows it; null if it is the last.</returns>
     public CacheEntry? Add(CacheEntry entry)
     {

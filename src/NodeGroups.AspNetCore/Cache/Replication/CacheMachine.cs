@@ -41,13 +41,15 @@ internal sealed partial class CacheMachine
     /// <summary>Gets whether another instance finds this one slow, and does not wait for it.</summary>
     public bool IsLeftBehind => _roster.Peers.Any(static peer => peer.Held.Standing == PeerStanding.Withholding);
 
-    public long Evictions => _copy.Log.Evictions;
-
     public CacheFigures GetFigures(TimeSpan now)
     {
         EntryLog log = _copy.Log;
         bool isServing = _hasCaughtUp && _roster.MayServe(PeerRoster.NoTicket, now);
-        return new CacheFigures(log.Values, log.Bytes, log.Evictions, log.Writers.Count, isServing);
+        return new CacheFigures(log.Values, log.Bytes, log.Evictions, log.Writers.Count, isServing)
+        {
+            TagBytes = log.Tags.Bytes + log.Tags.LastingBytes,
+            IsCopyIncomplete = _roster.IsCopyIncomplete(now),
+        };
     }
 
     /// <summary>Admits a caller if this instance has every write that returned before its call began.</summary>

@@ -23,6 +23,9 @@ internal sealed class CachePeer(Peer node, CacheCopy copy, int pageBytes, ICache
     /// <summary>Gets the peer's limit; null before its first answer, and 0 for an instance of 0.1.1752.</summary>
     public long? BytesLimit { get; private set; }
 
+    /// <summary>Gets whether the peer had its first copy when it first answered; null until then.</summary>
+    public bool? HadStarted { get; private set; }
+
     /// <summary>Gets whether the peer's last answer has said that this instance is slow.</summary>
     public bool FindsThisSlow { get; private set; }
 
@@ -50,6 +53,7 @@ internal sealed class CachePeer(Peer node, CacheCopy copy, int pageBytes, ICache
         }
 
         HasEnded = false;
+        HadStarted ??= page.HasStarted;
         FindsThisSlow = page.FindsAskerSlow;
         BytesLimit = pull.Request.IsInStep ? BytesLimit : page.BytesLimit;
         if (!wasInStep && !page.IsBehind)

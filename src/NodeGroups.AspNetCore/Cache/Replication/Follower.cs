@@ -48,7 +48,7 @@ internal sealed class Follower(CacheCopy copy, int pageBytes)
 
     public void OnPull(Pull pull, TimeSpan now)
     {
-        _size.OnPull(hasArrived: pull.IsInStep || (pull.Cursor, pull.Offset) != (_latest?.Cursor, _latest?.Offset), now);
+        _size.OnPull(hasArrived: pull.IsInStep || (pull.Cursor, pull.Offset, pull.Place) != (_latest?.Cursor, _latest?.Offset, _latest?.Place), now);
         _latest = pull;
         _answeredBeforePull = AnsweredAt;
         PulledAt = now;
@@ -66,7 +66,9 @@ internal sealed class Follower(CacheCopy copy, int pageBytes)
     public Page Answer(Pull pull, TimeSpan now)
     {
         AnsweredAt = now;
-        Page page = ReadPage(pull, now, mayDefer: pull.IsInStep);
+        Page page = pull is { Place: not null, IsInStep: false }
+            ? new FirstCopy(copy.Log, new PageBuilder(copy, _size, now), pull, IsKnown).ReadPage()
+            : ReadPage(pull, now, mayDefer: pull.IsInStep);
         if (!page.IsComplete && pull.IsInStep)
         {
             // A deferred entry holds the cursor back, so the next page would be this one again.
@@ -120,14 +122,15 @@ internal sealed class Follower(CacheCopy copy, int pageBytes)
         return missed;
     }
 
+    private bool IsKnown(CacheEntry entry) => entry.Number <= _known.GetValueOrDefault(entry.Writer);
+
     private Page ReadPage(Pull pull, TimeSpan now, bool mayDefer)
     {
-        List<EntryPart> parts = [];
+        PageBuilder page = new(copy, _size, now);
         long cursor = copy.Log.End;
-        int room = 0;
         foreach (CacheEntry entry in copy.Log.After(pull.Cursor))
         {
-            if (entry.Number <= _known.GetValueOrDefault(entry.Writer))
+            if (IsKnown(entry))
             {
                 continue;
             }
@@ -135,32 +138,14 @@ internal sealed class Follower(CacheCopy copy, int pageBytes)
             if (mayDefer && ComesDirectly(entry, pull))
             {
                 cursor = Math.Min(cursor, entry.Position - 1);
-                continue;
             }
-
-            copy.Log.FreeIfInvalid(entry, now, copy.Date);
-            bool isContinued = entry.Position == pull.Cursor + 1 && pull.Offset < entry.Value?.Length;
-            EntryPart part = EntryPart.Of(entry, isContinued ? pull.Offset : 0, now);
-            if (parts.Count == 0)
+            else if (!page.TryAdd(entry, entry.Position == pull.Cursor + 1 ? pull.Offset : 0))
             {
-                room = _size.GetRoom(entry.Key);
+                return new Page(page.Parts, entry.Position - 1, IsComplete: false);
             }
-
-            room -= part.Size;
-            if (room < 0)
-            {
-                if (parts.Count == 0)
-                {
-                    parts.Add(part with { Bytes = part.Bytes[..(part.Bytes.Length + room)] });
-                }
-
-                return new Page(parts, entry.Position - 1, IsComplete: false);
-            }
-
-            parts.Add(part);
         }
 
-        return new Page(parts, cursor, IsComplete: true);
+        return new Page(page.Parts, cursor, IsComplete: true);
     }
 
     /// <summary>Returns whether an entry is left to its writer, so that it travels once to each instance. One that has

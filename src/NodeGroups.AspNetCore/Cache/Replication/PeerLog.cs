@@ -7,6 +7,7 @@ internal sealed class PeerLog(CacheCopy copy)
     private CacheEntry? _unfinished;
     private long _cursor;
     private int _offset;
+    private CopyPlace? _place;
     private bool _isComparisonDue;
 
     /// <summary>Gets whether the last pull had a complete answer that still counts.</summary>
@@ -17,14 +18,20 @@ internal sealed class PeerLog(CacheCopy copy)
 
     /// <summary>Returns the next pull.</summary>
     /// <param name="peers">The progress of the present writers other than this instance.</param>
-    public Pull StartPull(IEnumerable<WriterProgress> peers)
+    /// <param name="isStarting">Whether this instance has yet to get its first copy.</param>
+    public Pull StartPull(IEnumerable<WriterProgress> peers, bool isStarting)
     {
+        if (isStarting && _cursor == 0 && CompleteAt is null)
+        {
+            _place ??= default(CopyPlace);
+        }
+
         bool isInStep = IsInStep && !_isComparisonDue;
         _isComparisonDue = false;
         IEnumerable<WriterProgress> known = isInStep
             ? peers.Append(new WriterProgress(copy.Self, copy.Written, HasLease: true))
             : peers.Concat(copy.Writers.Known.Select(static one => new WriterProgress(one.Writer, one.Number)));
-        return new Pull(_cursor, _offset, isInStep, IsLeaving: false, [.. known.Take(CacheLimits.Writers)]);
+        return new Pull(_cursor, _offset, isInStep, IsLeaving: false, [.. known.Take(CacheLimits.Writers)]) { Place = _place };
     }
 
     /// <summary>Merges a page into the copy.</summary>
@@ -38,7 +45,7 @@ internal sealed class PeerLog(CacheCopy copy)
 
         // Before the progress, which would hide what this copy has missed.
         copy.MergeEvictions(page.ListEvicted(pull.SentAt));
-        _cursor = page.Cursor;
+        (_cursor, _place) = (page.Cursor, page.Place);
         foreach (WriterProgress progress in page.Known)
         {
             copy.Writers.Learn(progress.Writer, progress.Number);
@@ -55,7 +62,7 @@ internal sealed class PeerLog(CacheCopy copy)
     public void FallOutOfStep() => IsInStep = false;
 
     /// <summary>Lets the next pull start at the beginning of the peer's log.</summary>
-    public void Rewind() => (_unfinished, _cursor, _offset) = (null, 0, 0);
+    public void Rewind() => (_unfinished, _cursor, _offset, _place) = (null, 0, 0, null);
 
     private bool TryMergeParts(OpenPull pull, Page page, TimeSpan now)
     {

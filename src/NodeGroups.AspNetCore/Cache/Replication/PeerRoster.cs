@@ -35,6 +35,9 @@ internal sealed class PeerRoster(CacheCopy copy, int pageBytes, ICacheHost host)
     /// <inheritdoc cref="Recovery.HasStarted"/>
     public bool HasStarted => _recovery.HasStarted;
 
+    /// <inheritdoc cref="Recovery.IsCopyIncomplete"/>
+    public bool IsCopyIncomplete(TimeSpan now) => _recovery.IsCopyIncomplete(now);
+
     /// <summary>Returns whether this instance has every write that returned before a caller took its ticket.</summary>
     public bool MayServe(long ticket, TimeSpan now)
     {
@@ -171,7 +174,8 @@ internal sealed class PeerRoster(CacheCopy copy, int pageBytes, ICacheHost host)
     {
         target.Follower.OnRequest();
         Pull request = target.Log.StartPull(
-            _peers.Select(peer => new WriterProgress(peer.Node.Id, copy.Writers.KnownOf(peer.Node.Id), peer.Held.IsValid(now))));
+            _peers.Select(peer => new WriterProgress(peer.Node.Id, copy.Writers.KnownOf(peer.Node.Id), peer.Held.IsValid(now))),
+            isStarting: !HasStarted);
         return new OpenPull(target, request with { IsLeaving = isLeaving, NeedsNoLease = needsNoLease }, ++LastPull, now);
     }
 
@@ -232,6 +236,11 @@ internal sealed class PeerRoster(CacheCopy copy, int pageBytes, ICacheHost host)
 
         HasMetOthers = true;
         _recovery.OnPage(page, now);
+        if (pull.Peer.HadStarted == true)
+        {
+            _recovery.OnPageOfOlderInstance(page, now);
+        }
+
         foreach (Peer named in page.Peers.Where(one => _recovery.IsRunning && one.Id != copy.Self))
         {
             Meet(named, now);

@@ -14,6 +14,9 @@ internal sealed record Pull(long Cursor, int Offset, bool IsInStep, bool IsLeavi
     /// <summary>Gets whether the asker agrees to serve without a lease. Instances of 0.1.1752 cannot.</summary>
     public bool NeedsNoLease { get; init; }
 
+    /// <summary>Gets the place in a <see cref="FirstCopy"/> if the asker wants one. Instances up to 0.1.2109 ignore it.</summary>
+    public CopyPlace? Place { get; init; }
+
     public bool HasLeaseOf(NodeId writer) => Known.Any(progress => progress.HasLease && progress.Writer == writer);
 }
 
@@ -62,6 +65,9 @@ internal sealed record Page(IReadOnlyList<EntryPart> Parts, long Cursor, bool Is
 
     /// <summary>Gets whether the page is incomplete, and the rest comes slowly.</summary>
     public bool IsLinkThin { get; init; }
+
+    /// <summary>Gets the <see cref="Pull.Place"/> for the next pull of a first copy.</summary>
+    public CopyPlace? Place { get; init; }
 
     /// <summary>Gets whether callers could wait for minutes for the rest, so that the page is as good as none.</summary>
     public bool IsTrickle => IsLinkThin && !IsLease;

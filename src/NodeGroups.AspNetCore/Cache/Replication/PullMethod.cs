@@ -9,6 +9,7 @@ internal static class PullMethod
 {
     private const int ProgressBytes = NodeId.SizeInBytes + 11;
     private const int EvictedBytes = NodeId.SizeInBytes + 30;
+    private const int PlaceBytes = 48;
     private const int PeerBytes = NodeId.SizeInBytes + NodeAddress.HostLengthLimit + 4;
 
     /// <summary>The limit of stamps, positions and ages, which leaves room to add to them.</summary>
@@ -37,9 +38,29 @@ internal static class PullMethod
         return !progress.Writer.IsNone;
     }
 
+    /// <summary>A place is the last field, and most messages end before it.</summary>
+    private static void WritePlace(ref WireWriter writer, CopyPlace? optional)
+    {
+        if (optional is { } place)
+        {
+            writer.WriteVarint((ulong)place.Start);
+            writer.WriteVarint((ulong)place.Forward);
+            writer.WriteWord((ulong)place.ChangedAt.Ticks);
+            writer.WriteVarint((ulong)place.Backward);
+            writer.WriteVarint((ulong)place.Cut);
+        }
+    }
+
+    private static CopyPlace? ReadPlace(ref WireReader reader) =>
+        reader.TryReadVarint(NumberLimit, out ulong start) && reader.TryReadVarint(NumberLimit, out ulong forward)
+        && reader.TryReadWord(out ulong changedAt)
+        && reader.TryReadVarint(NumberLimit, out ulong backward) && reader.TryReadVarint(NumberLimit, out ulong cut)
+            ? new CopyPlace((long)start, (long)forward, new TimeSpan((long)changedAt), (long)backward, (long)cut)
+            : null;
+
     private sealed class PullFormat : BinaryFormat<Pull>
     {
-        protected override int SizeOfList(Pull value) => value.Known.Count * ProgressBytes;
+        protected override int SizeOfList(Pull value) => (value.Known.Count * ProgressBytes) + PlaceBytes;
 
         protected override void Write(ref WireWriter writer, Pull value)
         {
@@ -49,6 +70,7 @@ internal static class PullMethod
             writer.WriteBoolean(value.IsLeaving);
             WriteProgress(ref writer, value.Known);
             writer.WriteBoolean(value.NeedsNoLease);
+            WritePlace(ref writer, value.Place);
         }
 
         protected override Pull? Read(ref WireReader reader) =>
@@ -58,6 +80,7 @@ internal static class PullMethod
                 ? new Pull((long)cursor, (int)offset, isInStep, isLeaving, known)
                 {
                     NeedsNoLease = reader.TryReadBoolean(out bool needsNoLease) && needsNoLease,
+                    Place = ReadPlace(ref reader),
                 }
                 : null;
     }
@@ -66,7 +89,7 @@ internal static class PullMethod
     {
         protected override int SizeOfList(Page value) =>
             value.Parts.Sum(static part => part.Size) + (value.Known.Count * ProgressBytes) + (value.Peers.Count * PeerBytes)
-            + (value.Evicted.Count * EvictedBytes);
+            + (value.Evicted.Count * EvictedBytes) + PlaceBytes;
 
         protected override void Write(ref WireWriter writer, Page value)
         {
@@ -100,6 +123,7 @@ internal static class PullMethod
             if (value.BytesLimit > 0)
             {
                 WriteMemory(ref writer, value);
+                WritePlace(ref writer, value.Place);
             }
         }
 
@@ -113,7 +137,14 @@ internal static class PullMethod
 
             return reader.TryReadVarint(NumberLimit, out ulong absence) && reader.TryReadBoolean(out bool isLinkThin)
                 && reader.TryReadList(CacheLimits.EvictedWriters, NodeId.SizeInBytes, TryReadEvicted, out EvictedPart[] evicted)
-                    ? page with { BytesLimit = (long)limit, AbsenceAge = ToAge(absence), IsLinkThin = isLinkThin, Evicted = evicted }
+                    ? page with
+                    {
+                        BytesLimit = (long)limit,
+                        AbsenceAge = ToAge(absence),
+                        IsLinkThin = isLinkThin,
+                        Evicted = evicted,
+                        Place = ReadPlace(ref reader),
+                    }
                     : null;
         }
 

@@ -8,6 +8,10 @@ internal sealed class Recovery
     private readonly HashSet<NodeId> _awaited = [];
     private Search _search;
     private TimeSpan _searchEnd;
+    private bool _hasCompleteCopy;
+
+    /// <summary>When the start has last had an incomplete page; null if it has had none.</summary>
+    private TimeSpan? _partlyCopiedAt;
 
     /// <summary>How far the recovery has come in finding an instance that has started.</summary>
     private enum Search
@@ -27,6 +31,9 @@ internal sealed class Recovery
     public bool HasStarted { get; private set; }
 
     public bool IsSearching(TimeSpan now) => IsRunning && _search != Search.Found && now < _searchEnd;
+
+    /// <summary>Returns whether this instance has lately started with only a part of what the running ones had.</summary>
+    public bool IsCopyIncomplete(TimeSpan now) => HasStarted && !_hasCompleteCopy && now - _partlyCopiedAt < CacheLimits.Warning;
 
     /// <returns>Whether the instance is to be awaited now.</returns>
     public bool TryAdd(NodeId instance) => IsRunning && _awaited.Add(instance);
@@ -57,6 +64,13 @@ internal sealed class Recovery
             // New instances can join each other a moment before they meet the running ones.
             (_search, _searchEnd) = (Search.Looking, now + CacheLimits.Gathering);
         }
+    }
+
+    /// <summary>Takes a page of an instance that was running before. Another new one may lack the same entries as this.</summary>
+    public void OnPageOfOlderInstance(Page page, TimeSpan now)
+    {
+        _hasCompleteCopy |= page.IsComplete;
+        _partlyCopiedAt = HasStarted ? _partlyCopiedAt : now;
     }
 
     /// <summary>Waits a moment at the start, as the member may be a new instance whose first pull is about to follow.</summary>

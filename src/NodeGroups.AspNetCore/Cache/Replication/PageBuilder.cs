@@ -1,0 +1,35 @@
+namespace NodeGroups.Caching;
+
+/// <summary>Fills one page with the changes that a follower lacks.</summary>
+/// <param name="copy">This instance's copy.</param>
+/// <param name="size">The size of the follower's pages.</param>
+/// <param name="now">The uptime.</param>
+internal sealed class PageBuilder(CacheCopy copy, PageSize size, TimeSpan now)
+{
+    private readonly List<EntryPart> _parts = [];
+    private int _room;
+
+    public IReadOnlyList<EntryPart> Parts => _parts;
+
+    /// <summary>Adds an entry. The first one is cut if it exceeds the page.</summary>
+    /// <param name="entry">The entry.</param>
+    /// <param name="offset">The bytes of its value that the follower has. Only the first part can continue those.</param>
+    /// <returns>False if the page is full, so that the next one has to start with this entry.</returns>
+    public bool TryAdd(CacheEntry entry, int offset)
+    {
+        copy.Log.FreeIfInvalid(entry, now, copy.Date);
+        bool isFirst = _parts.Count == 0;
+        EntryPart part = EntryPart.Of(entry, isFirst && offset < entry.Value?.Length ? offset : 0, now);
+        _room = (isFirst ? size.GetRoom(entry.Key) : _room) - part.Size;
+        if (_room >= 0)
+        {
+            _parts.Add(part);
+        }
+        else if (isFirst)
+        {
+            _parts.Add(part with { Bytes = part.Bytes[..(part.Bytes.Length + _room)] });
+        }
+
+        return _room >= 0;
+    }
+}
