@@ -44,7 +44,9 @@ public static class NodeGroupsEndpointRouteBuilderExtensions
         group.MapGet("", PageFiles.WritePageAsync).WithMetadata(ViewerCheck.LinkTarget);
         group.MapGet("cluster.js", PageFiles.WriteScriptAsync);
         group.MapGet("cluster.css", PageFiles.WriteStyleAsync);
-        group.MapGet("state", page.WriteStateAsync);
+
+        // A further route could collide with one of a released application.
+        group.MapGet("state", http => http.Request.Query.ContainsKey("cache") ? page.WriteCacheAsync(http) : page.WriteStateAsync(http));
         group.MapGet("member", page.WriteMemberAsync);
         group.MapPost("test", page.WriteTestAsync);
         return group;

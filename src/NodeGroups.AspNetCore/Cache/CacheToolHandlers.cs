@@ -27,7 +27,7 @@ internal static class CacheToolHandlers
         CacheSize Describe(Nothing nothing)
         {
             CacheFigures figures = replica.Figures;
-            return new CacheSize(figures.Entries, figures.Bytes, options.BytesLimit, figures.Evictions);
+            return new CacheSize(figures.Entries, figures.Bytes, options.BytesLimit, figures.Evictions, figures.TagBytes, diagnostics.IsFull);
         }
     }
 

@@ -3,6 +3,7 @@ using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.DependencyInjection;
+using NodeGroups.Caching;
 
 namespace NodeGroups;
 
@@ -40,6 +41,18 @@ internal sealed class ClusterPage(IServiceProvider services)
         NodeId.TryParse(http.Request.Query["id"], null, out NodeId id) && Node.All.View.Find(id) is { } member
             ? Node.GetStatusAsync(member, http.RequestAborted)
             : throw new KeyNotFoundException());
+
+    /// <summary>Writes the size of the distributed cache on each instance; none if this application has no such cache.</summary>
+    public Task WriteCacheAsync(HttpContext http) => AnswerAsync(http, PageJson.Default.CacheSurvey, async () =>
+    {
+        if (services.GetService<CacheStarter>() is not { } starter)
+        {
+            return new CacheSurvey([]);
+        }
+
+        CacheReplica replica = await starter.Replica.WaitAsync(http.RequestAborted).ConfigureAwait(false);
+        return await new CacheInquiry(replica.Node, starter.Name).SurveyAsync(http.RequestAborted).ConfigureAwait(false);
+    });
 
     /// <summary>Sends a test message from the member <c>node</c>, or from the application's own node.</summary>
     public Task WriteTestAsync(HttpContext http) => http.Request.Headers.ContainsKey(TestHeader)

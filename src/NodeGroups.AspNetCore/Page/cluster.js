@@ -348,6 +348,25 @@ function showValues(report) {
   showProblems(find('value-problems'), problems);
 }
 
+// Only numbers here, too. A member that does not answer has no size, and is listed as missing above.
+function showCache(survey) {
+  const instances = survey.instances.filter(instance => instance.size);
+  const key = instance => `${instance.name} ${instance.address}`;
+  find('cache').hidden = instances.length === 0;
+  update(find('cache-sizes'), instances, key, () => {
+    const row = create('tr');
+    row.append(create('td'), ...['number', 'number', 'number', 'wide number', 'wide number'].map(names => create('td', names)));
+    return row;
+  }, (row, instance) => {
+    const { size } = instance;
+    [label(instance), count(size.entries), bytes(size.bytes), bytes(size.bytesLimit), bytes(size.tagBytes), count(size.evictions)]
+      .forEach((text, index) => setText(row.children[index], text));
+  });
+  const advice = 'Its cache is full, so idle sessions end. Raise the BytesLimit on all instances.';
+  showProblems(find('cache-problems'), instances.filter(instance => instance.size.isFull)
+    .map(instance => ({ key: key(instance), texts: [label(instance), 'evicts entries', advice] })));
+}
+
 function showSlow(members) {
   const problems = members.filter(member => member.isSlow).map(member => (
     { key: member.id, texts: [label(member), 'answers late', 'Check its processor, its thread pool and its link.'] }));
@@ -633,12 +652,21 @@ async function ask() {
   }
 }
 
-async function run() {
+// This is asked apart, because its answer waits for a silent member.
+async function askCache() {
+  try {
+    showCache(await read(await fetch(`${base}state?cache`, { cache: 'no-store', signal: AbortSignal.timeout(10000) })));
+  } catch {
+    // The heading says when the application does not answer. During an upgrade, an older instance may have been asked.
+  }
+}
+
+async function repeat(request) {
   if (!document.hidden) {
-    await ask();
+    await request();
   }
 
-  setTimeout(run, 2000);
+  setTimeout(repeat, 2000, request);
 }
 
 for (const list of ['changes', 'members']) {
@@ -653,4 +681,5 @@ find('filter').addEventListener('input', () => latest && showMembers(latest));
 find('send').addEventListener('click', send);
 document.addEventListener('visibilitychange', () => document.hidden || ask());
 setInterval(showSource, 1000);
-run();
+repeat(ask);
+repeat(askCache);
