@@ -1,7 +1,9 @@
+using Microsoft.AspNetCore.Authentication.Cookies;
 using Microsoft.AspNetCore.DataProtection;
 using Microsoft.AspNetCore.OutputCaching;
 using Microsoft.AspNetCore.SignalR;
 using Microsoft.EntityFrameworkCore;
+using Microsoft.Extensions.Caching.Distributed;
 using NodeGroups;
 
 namespace WebFarm;
@@ -22,6 +24,9 @@ public static class Shop
         services.AddAuthorization().AddAntiforgery().AddAuthentication().AddCookie(cookie => cookie.LoginPath = "/");
 
         services.AddNodeGroupsDistributedCache().AddSession();
+        services.AddOptions<CookieAuthenticationOptions>(CookieAuthenticationDefaults.AuthenticationScheme)
+            .Configure<IDistributedCache>((cookie, cache) => cookie.SessionStore = new CacheTicketStore(cache));
+
         services.AddSignalR().AddNodeGroups();
         services.AddHybridCache().AddNodeGroups();
         services.AddSingleton<IOutputCacheStore, HybridOutputCacheStore>().AddOutputCache();

@@ -3,6 +3,7 @@ using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.SignalR.Client;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Playwright;
+using NodeGroups.Conventions.Tests;
 using static Microsoft.Playwright.Assertions;
 
 namespace NodeGroups.Browser.Tests;
@@ -80,6 +81,25 @@ public sealed class BlazorTests : BrowserFixture
         await ClickAsync(page, "Announce");
 
         Assert.That(await announced.Task.WaitAsync(TimeSpan.FromMilliseconds(TimeoutMilliseconds)), Is.EqualTo(1));
+    }
+
+    [Test]
+    [Category("ReleaseCheck")]
+    public async Task Nginx_of_the_manual_should_keep_a_circuit_on_its_instance()
+    {
+        string configuration = Repository.Read("docs/web-farm.md").Split("```nginx")[1].Split("```")[0]
+            .Replace("10.0.0.1:8080", new Uri(_first.Urls.First()).Authority, StringComparison.Ordinal)
+            .Replace("10.0.0.2:8080", new Uri(_second.Urls.First()).Authority, StringComparison.Ordinal)
+            .Replace("server 10.0.0.3:8080;", "", StringComparison.Ordinal);
+        Assert.That(configuration, Does.Not.Contain(":8080"), "All traffic must stay on loopback.");
+        await using Nginx nginx = await Nginx.StartServerAsync(configuration);
+
+        for (int visitor = 0; visitor < 4; visitor++)
+        {
+            IPage page = await OpenAsync(nginx.Address, "/");
+            await ClickAsync(page, "Count");
+            await ExpectTextAsync(page, "#clicks", "1");
+        }
     }
 
     private static async Task<WebApplication> StartInstanceAsync(params string[] settings)
