@@ -20,7 +20,7 @@ log=$work/log
 
 # command_of NAME: prints the campaign that searches for a bug.
 command_of() {
-  if [[ $1 =~ ^[0-9]+-(values|owners|caches|sessions|hubs|deployments|sick|scale)- ]]; then echo "${BASH_REMATCH[1]}"; else echo faults; fi
+  if [[ $1 =~ ^[0-9]+-(values|owners|caches|sessions|hubs|deployments|sick|scale|orders)- ]]; then echo "${BASH_REMATCH[1]}"; else echo faults; fi
 }
 
 # first_of_each_campaign: prints the names of those patches.
@@ -55,11 +55,17 @@ campaign() {
     "$1" --seeds "$2" --processes 1 >"$log" 2>&1
 }
 
+# orders: searches the orders of events in the cache's machine, which is a test and no campaign.
+orders() {
+  NODEGROUPS_SOAK=1 dotnet test tests/NodeGroups.AspNetCore.Tests -c Release -nologo -p:RunAnalyzers=false \
+    -p:TreatWarningsAsErrors=false --filter FullyQualifiedName~EventOrderTests >"$log" 2>&1
+}
+
 # passes_clean: succeeds if the campaigns of the chosen patches pass without a planted bug.
 passes_clean() {
   local patch command
   for command in $(for patch in "${patches[@]}"; do command_of "$(basename "$patch")"; done | sort -u); do
-    campaign "$command" "$clean_seeds" || return 1
+    if [ "$command" = orders ]; then orders; else campaign "$command" "$clean_seeds"; fi || return 1
   done
 }
 
@@ -72,6 +78,13 @@ broken() {
 # search NAME: prints the outcome for the bug that is planted, and succeeds if a seed has failed.
 search() {
   local status=0 seed cause
+  if [ "$(command_of "$1")" = orders ]; then
+    orders && { echo "MISSED $1"; return 1; }
+    cause=$(grep -m 1 'The events were' "$log") || { broken "$1" "failed, but names no order"; return 1; }
+    echo "found  $1 $cause"
+    return 0
+  fi
+
   build --no-restore || { broken "$1" "does not build"; return 1; }
   campaign "$(command_of "$1")" "$seeds" || status=$?
   [ "$status" -ne 0 ] || { echo "MISSED $1"; return 1; }

@@ -1,0 +1,97 @@
+namespace NodeGroups.AspNetCore.Tests;
+
+/// <summary>A bounded model check: from each of some states, it tries every order of a few events among three instances, and
+/// then reads on all.</summary>
+[Parallelizable(ParallelScope.Children)]
+internal sealed class EventOrderTests
+{
+    public enum StartState
+    {
+        InStep,
+
+        /// <summary>The last instance has just started, and has yet to copy.</summary>
+        Joining,
+
+        /// <summary>Both others withhold their leases from the last instance.</summary>
+        Slow,
+
+        /// <summary>One has done so for a while, and the last lease of the other still runs.</summary>
+        BecomingSlow,
+
+        /// <summary>The last instance has evicted a removal, while a renewal of that entry is under way to it.</summary>
+        RemovalEvicted,
+    }
+
+    [Test]
+    public void No_order_of_three_events_should_allow_a_stale_read([Values] StartState start) => Search(start, depth: 3);
+
+    [Test]
+    [Category("Soak")]
+    public void No_order_of_four_events_should_allow_a_stale_read([Values] StartState start) => Search(start, depth: 4);
+
+    /// <summary>Searches breadth first, so that a failure has the fewest events. Each order runs from the start.</summary>
+    private static void Search(StartState start, int depth)
+    {
+        Queue<(ModelEvent[] Events, ModelEvent[] Skipped)> orders = new([([], [])]);
+        int tried = 0;
+        for (; orders.TryDequeue(out var order); tried++)
+        {
+            ModelCluster cluster = Create(start);
+            Array.ForEach(order.Events, cluster.Apply);
+            List<ModelEvent> possible = order.Events.Length < depth ? cluster.ListPossibleEvents() : [];
+            foreach (ModelEvent next in possible.Except(order.Skipped))
+            {
+                // Partial order reduction: of two independent events, that of the lower instance comes first.
+                orders.Enqueue(([.. order.Events, next], [.. possible.Where(other => next.IsLocal && other.IsLocal && other.At < next.At)]));
+            }
+
+            cluster.ReadEverywhere();
+            if (cluster.Violation is { } violation)
+            {
+                Assert.Fail($"{violation} The events were: {string.Join(", ", order.Events)}");
+            }
+        }
+
+        TestContext.Out.WriteLine($"{tried} orders");
+        Assert.That(tried, Is.GreaterThan(1000));
+    }
+
+    private static ModelCluster Create(StartState start)
+    {
+        ModelCluster cluster = new(lastLimit: start == StartState.RemovalEvicted ? 2000 : null);
+        (ModelInstance first, ModelInstance second, ModelInstance last) = (cluster.Instances[0], cluster.Instances[1], cluster.Instances[2]);
+        cluster.Start(start == StartState.Joining ? [first, second] : cluster.Instances);
+        cluster.Write(0, isRemoval: false);
+        cluster.Run(ticks: 0);
+        switch (start)
+        {
+            case StartState.Joining:
+                cluster.Start([last]);
+                break;
+            case StartState.Slow or StartState.BecomingSlow:
+                last.IsSlow = true;
+                first.Slow.Add(last);
+                second.Slow.AddRange(start == StartState.Slow ? [last] : []);
+                cluster.Run(ticks: 12);
+                second.Slow.Add(last);
+                cluster.Run(ticks: 3);
+                break;
+            case StartState.RemovalEvicted:
+                cluster.MakeRenewalDue();
+                cluster.Write(0, isRemoval: true);
+                cluster.Apply(new ModelEvent(EventKind.ReceiveAnswer, 2, 0));
+                cluster.Crawl(0, pages: 3, pageBytes: 700);
+                cluster.Apply(new ModelEvent(EventKind.ReceivePull, 0, 2));
+                cluster.Apply(new ModelEvent(EventKind.ReceiveAnswer, 2, 0));
+                cluster.Read(second);
+                cluster.Apply(new ModelEvent(EventKind.Tick));
+                cluster.Apply(new ModelEvent(EventKind.ReceiveAnswer, 1, 0));
+                cluster.Apply(new ModelEvent(EventKind.ReceivePull, 0, 1));
+                cluster.Apply(new ModelEvent(EventKind.ReceiveAnswer, 1, 0));
+                break;
+        }
+
+        Assert.That(cluster.History.Owed, Is.Not.Null);
+        return cluster;
+    }
+}
