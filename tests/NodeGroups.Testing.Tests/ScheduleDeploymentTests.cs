@@ -64,6 +64,25 @@ internal sealed class ScheduleDeploymentTests
         Assert.That(runs[1] - runs[0], Is.EqualTo(10).Within(0.1));
     });
 
+    /// <summary>The campaign <c>everything</c> found this with the seed 4096.</summary>
+    [Test]
+    public Task Member_that_gets_a_schedule_after_a_cut_should_have_the_rhythm_of_the_others() => TestCluster.RunAsync(1, static async cluster =>
+    {
+        TestHost[] hosts = await cluster.StartManyAsync(2);
+        cluster.CutsEndConnections = true;
+        cluster.Cut([hosts[0]], [hosts[1]]);
+        await cluster.UntilAsync(() => hosts[0].Node.All.View.Members.Count == 1);
+        TimeSpan start = cluster.Elapsed;
+        await ScheduleReportsAsync(hosts[0], seconds: 100);
+        await cluster.DelayAsync(Seconds(5));
+
+        cluster.Heal();
+        await cluster.UntilAsync(() => hosts[1].Node.All.Schedules.Count == 1);
+        await cluster.StopAsync(hosts[0]);
+
+        Assert.That(await ListenToTwoAsync(cluster, hosts[1], start), Is.EqualTo([100.0, 200]).Within(1));
+    });
+
     [TestCase(10, 10)]
     [TestCase(20, 24)]
     public Task Schedule_with_a_key_should_keep_its_rhythm_unless_it_is_changed(int seconds, double firstRun) =>

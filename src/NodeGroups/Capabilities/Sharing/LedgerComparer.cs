@@ -70,6 +70,8 @@ internal sealed class LedgerComparer(NodeContext context, ILogger logger)
         }
     }
 
+    public Task CompareWithAsync(SharedGroup shared, Member other) => CompareAsync(shared, other, takesOptions: false);
+
     private GroupPartners? FindPartners(GroupName group) =>
         group != GroupName.Local && context.Groups.Find(group) is { } state ? new GroupPartners(context, state) : null;
 

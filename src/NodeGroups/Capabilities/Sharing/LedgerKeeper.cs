@@ -76,8 +76,22 @@ internal sealed class LedgerKeeper
     /// <summary>Returns whether this node has just joined a group and may lack entries.</summary>
     public bool IsCatchingUp(GroupName name) => _catchingUp.ContainsKey(name);
 
-    /// <summary>Returns a task that completes when <see cref="IsCatchingUp"/> has ended.</summary>
-    public Task WhenCaughtUp(GroupName name) => _catchingUp.GetValueOrDefault(name)?.Task ?? Task.CompletedTask;
+    /// <summary>Gets the scheduled messages among gossiped entries by a comparison instead. Gossip can be a minute old after a
+    /// join or a cut, and their delays are then outdated.</summary>
+    public async Task FetchRhythmsAsync(SharedGroup shared, IReadOnlyList<LedgerEntry> entries, NodeId publisher)
+    {
+        if (HasNewRhythm() && _catchingUp.GetValueOrDefault(shared.Name) is { } catchingUp)
+        {
+            await catchingUp.Task.ConfigureAwait(false);
+        }
+
+        if (HasNewRhythm() && publisher != _context.Id && _context.Groups.Find(shared.Name)?.View.Find(publisher) is { } member)
+        {
+            await _comparer.CompareWithAsync(shared, member).ConfigureAwait(false);
+        }
+
+        bool HasNewRhythm() => shared.Read((ledger, _) => entries.Any(entry => entry.IsScheduledMessage && ledger.IsNewer(entry)));
+    }
 
     /// <summary>Prepares for a group that this node is about to join; <see cref="CatchUpAsync"/> has to
     /// follow.</summary>

@@ -53,10 +53,9 @@ internal static class LedgerMethods
             Require(change.Entries);
             SharedGroup shared = ledgers.Get(change.Group);
             DemandRightToMerge(context, change.Group, call);
-            if (call.IsGossip && change.Entries.Any(static entry => entry.IsScheduledMessage))
+            if (call.IsGossip)
             {
-                // What a joining node fetches from gossip can be a minute old, and so has an outdated delay.
-                await ledgers.WhenCaughtUp(change.Group).WaitAsync(token).ConfigureAwait(false);
+                await ledgers.FetchRhythmsAsync(shared, change.Entries, call.Caller).WaitAsync(token).ConfigureAwait(false);
             }
 
             await shared.MergeAsync(change.Entries).ConfigureAwait(false);
