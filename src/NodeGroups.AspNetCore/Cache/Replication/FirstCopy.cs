@@ -9,21 +9,18 @@ namespace NodeGroups.Caching;
 /// <param name="isKnown">Tells whether the follower has an entry from another source.</param>
 internal sealed class FirstCopy(EntryLog log, PageBuilder page, Pull pull, Func<CacheEntry, bool> isKnown)
 {
-    private CopyPlace _place = pull.Place is { Start: > 0 } place ? place : new CopyPlace(log.End, Forward: 0, TimeSpan.MaxValue, Backward: 0, Cut: 0);
+    private CopyPlace _place =
+        pull.Place is { Start: > 0 } place ? place : new CopyPlace(log.End, Forward: 0, TimeSpan.MaxValue, Backward: 0, Cut: 0);
 
     public Page ReadPage()
     {
-        // The value at which the last page ended comes first. A steady flow of changes would otherwise leave it no room.
-        bool hasCutValue = ListBackward().FirstOrDefault()?.Position == _place.Cut;
-        bool isComplete = (!hasCutValue || TryAddBackward(ListBackward().Take(1))) && TryAddForward() && TryAddBackward(ListBackward());
+        bool isComplete = TryAddForward() && TryAddBackward();
 
         // The cursor says that nothing before it is needed, so it stays until the copy is complete.
         return isComplete ? new Page(page.Parts, log.End, IsComplete: true) : new Page(page.Parts, pull.Cursor, IsComplete: false) { Place = _place };
     }
 
     private bool GoesForward(CacheEntry entry) => entry.Position > _place.Start || entry.IsPinned || entry.Version.Expiry == default;
-
-    private IEnumerable<CacheEntry> ListBackward() => log.OlderThan(_place.ChangedAt, _place.Backward).Where(entry => !GoesForward(entry));
 
     private bool TryAddForward()
     {
@@ -41,9 +38,9 @@ internal sealed class FirstCopy(EntryLog log, PageBuilder page, Pull pull, Func<
         return true;
     }
 
-    private bool TryAddBackward(IEnumerable<CacheEntry> entries)
+    private bool TryAddBackward()
     {
-        foreach (CacheEntry entry in entries)
+        foreach (CacheEntry entry in log.OlderThan(_place.ChangedAt, _place.Backward).Where(entry => !GoesForward(entry)))
         {
             if (!TryAdd(entry))
             {

@@ -67,7 +67,7 @@ internal sealed class Follower(CacheCopy copy, int pageBytes)
     {
         AnsweredAt = now;
         Page page = pull is { Place: not null, IsInStep: false }
-            ? new FirstCopy(copy.Log, new PageBuilder(copy, _size, now), pull, IsKnown).ReadPage()
+            ? new FirstCopy(copy.Log, new PageBuilder(copy, _size, now, cutsAny: true), pull, IsKnown).ReadPage()
             : ReadPage(pull, now, mayDefer: pull.IsInStep);
         if (!page.IsComplete && pull.IsInStep)
         {
@@ -126,7 +126,7 @@ internal sealed class Follower(CacheCopy copy, int pageBytes)
 
     private Page ReadPage(Pull pull, TimeSpan now, bool mayDefer)
     {
-        PageBuilder page = new(copy, _size, now);
+        PageBuilder page = new(copy, _size, now, cutsAny: false);
         long cursor = copy.Log.End;
         foreach (CacheEntry entry in copy.Log.After(pull.Cursor))
         {

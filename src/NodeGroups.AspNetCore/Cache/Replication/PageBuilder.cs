@@ -4,28 +4,29 @@ namespace NodeGroups.Caching;
 /// <param name="copy">This instance's copy.</param>
 /// <param name="size">The size of the follower's pages.</param>
 /// <param name="now">The uptime.</param>
-internal sealed class PageBuilder(CacheCopy copy, PageSize size, TimeSpan now)
+/// <param name="cutsAny">Whether any value can be cut and continued. Released instances expect that only of a page's first.</param>
+internal sealed class PageBuilder(CacheCopy copy, PageSize size, TimeSpan now, bool cutsAny)
 {
     private readonly List<EntryPart> _parts = [];
     private int _room;
 
     public IReadOnlyList<EntryPart> Parts => _parts;
 
-    /// <summary>Adds an entry. The first one is cut if it exceeds the page.</summary>
+    /// <summary>Adds an entry, or the part of it that fits.</summary>
     /// <param name="entry">The entry.</param>
-    /// <param name="offset">The bytes of its value that the follower has. Only the first part can continue those.</param>
+    /// <param name="offset">The bytes of its value that the follower has.</param>
     /// <returns>False if the page is full, so that the next one has to start with this entry.</returns>
     public bool TryAdd(CacheEntry entry, int offset)
     {
         copy.Log.FreeIfInvalid(entry, now, copy.Date);
         bool isFirst = _parts.Count == 0;
-        EntryPart part = EntryPart.Of(entry, isFirst && offset < entry.Value?.Length ? offset : 0, now);
+        EntryPart part = EntryPart.Of(entry, (isFirst || cutsAny) && offset < entry.Value?.Length ? offset : 0, now);
         _room = (isFirst ? size.GetRoom(entry.Key) : _room) - part.Size;
         if (_room >= 0)
         {
             _parts.Add(part);
         }
-        else if (isFirst)
+        else if (isFirst || (cutsAny && part.Bytes.Length + _room > 0))
         {
             _parts.Add(part with { Bytes = part.Bytes[..(part.Bytes.Length + _room)] });
         }

@@ -77,7 +77,7 @@ internal sealed class PeerLog(CacheCopy copy)
             }
 
             CacheEntry entry = part.Offset == 0 ? part.ToEntry(now) : started!;
-            filled = 0;
+            filled = part.Offset == 0 ? filled : 0;
             part.Bytes.CopyTo(entry.Value.AsMemory(part.Offset));
             if (part.Offset + part.Bytes.Length < part.Length)
             {

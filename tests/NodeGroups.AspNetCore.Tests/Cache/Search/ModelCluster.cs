@@ -48,7 +48,8 @@ internal sealed class ModelCluster
     public void UpdateView() => View = new GroupView(
         GroupName.All,
         version: 1,
-        [.. Instances.Where(static one => one is { HasJoined: true, Ending: null }).Select(static one => new Member(one.Self.Id, "web", one.Self.Address, MemberStatus.Alive, 1, []))]);
+        [.. Instances.Where(static one => one is { HasJoined: true, Ending: null })
+            .Select(static one => new Member(one.Self.Id, "web", one.Self.Address, MemberStatus.Alive, 1, []))]);
 
     /// <summary>Starts some instances. The first ones also wait until they serve.</summary>
     public void Start(ModelInstance[] starting)
