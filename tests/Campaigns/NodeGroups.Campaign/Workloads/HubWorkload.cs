@@ -19,6 +19,9 @@ internal sealed class HubWorkload(IServiceProvider services, HubLifetimeManager<
     /// <summary>The warnings that a member has not confirmed this server's first client, which may miss its messages.</summary>
     private readonly List<string> _unconfirmed = [];
 
+    /// <summary>The warnings that this server has dropped messages.</summary>
+    private readonly List<string> _drops = [];
+
     private DeliveryRule Rule => field ??= new DeliveryRule(Shop, Node, "the hub's message");
 
     public static void AddTo(IHostApplicationBuilder host, Shop _) => host.Services.AddSignalR().AddNodeGroups();
@@ -31,7 +34,11 @@ internal sealed class HubWorkload(IServiceProvider services, HubLifetimeManager<
         await manager.AddToGroupAsync(client.ConnectionId, Group, cancellationToken);
     }
 
-    public override void Check() => Rule.Check();
+    public override void Check()
+    {
+        ExcuseDrops();
+        Rule.Check();
+    }
 
     public override void OnKilled(NodeId killed)
     {
@@ -58,6 +65,8 @@ internal sealed class HubWorkload(IServiceProvider services, HubLifetimeManager<
     private static bool Mentions(string text, NodeId member) =>
         text.Contains($"({member.ToShortString()})@", StringComparison.Ordinal);
 
+    private static bool NamesInHub(string text, NodeId member) => text.Contains("signalr:", StringComparison.Ordinal) && Mentions(text, member);
+
     private bool HasWarnedOf(NodeId sender) =>
         (Ward.IsLate(sender) || Ward.IsLate(Node.Id)) && _unconfirmed.Exists(text => Mentions(text, sender));
 
@@ -71,19 +80,23 @@ internal sealed class HubWorkload(IServiceProvider services, HubLifetimeManager<
 
         // Among many gaps at once, the log only counts the last ones.
         bool leavesOut = text.Contains("Left out", StringComparison.Ordinal);
-        Rule.OnGap(sender => (id == GapEvent && Names(sender)) || (leavesOut && text.Contains("signalr:", StringComparison.Ordinal)));
+        Rule.OnGap(sender => (id == GapEvent && NamesInHub(text, sender)) || (leavesOut && text.Contains("signalr:", StringComparison.Ordinal)));
 
-        // A sender that stops cannot tell a receiver which it does not reach, so its own warning is the only report.
-        if (id == DropEvent && !Shop.Ready.Contains(Instance))
+        if (id == DropEvent)
         {
-            foreach (HubWorkload other in Shop.FindReady<HubWorkload>().Where(one => Names(one.Node.Id)))
-            {
-                other.Rule.OnGap(
-                    sender => sender == Node.Id && (Ward.IsSick(sender) || Ward.IsSick(other.Node.Id)));
-            }
+            _drops.Add(text);
+            ExcuseDrops();
         }
+    }
 
-        bool Names(NodeId member) => text.Contains("signalr:", StringComparison.Ordinal) && Mentions(text, member);
+    /// <summary>A sender that stops cannot tell a receiver which it does not reach, so its own warning is the only report.</summary>
+    private void ExcuseDrops()
+    {
+        HubWorkload[] others = Shop.Ready.Contains(Instance) ? [] : Shop.FindReady<HubWorkload>();
+        foreach (HubWorkload other in others.Where(one => _drops.Exists(text => NamesInHub(text, one.Node.Id))))
+        {
+            other.Rule.OnGap(sender => sender == Node.Id && (Ward.IsSick(sender) || Ward.IsSick(other.Node.Id)));
+        }
     }
 
     private sealed class Client(string id, DeliveryRule rule) : HubConnectionContext(
