@@ -25,6 +25,18 @@ internal static class CacheSteps
     public static async Task<(TestHost, TestHost, TestHost)> StartThreeAsync(TestCluster cluster) =>
         (await StartAsync(cluster), await StartAsync(cluster), await StartAsync(cluster));
 
+    /// <summary>Starts instances with other services than the cache.</summary>
+    public static async Task<TestHost[]> StartWithAsync(TestCluster cluster, int count, Action<IServiceCollection> add)
+    {
+        for (int i = 0; i < count; i++)
+        {
+            await cluster.StartAsync($"web{i}", host => add(host.Services));
+        }
+
+        await cluster.DelayAsync(Seconds(1));
+        return [.. cluster.Hosts];
+    }
+
     public static async Task ExpectAsync(TestCluster cluster, string? value, string key = Key) => Assert.That(
         await Task.WhenAll(cluster.Hosts.Where(static host => host.IsRunning).Select(host => Cache(host).GetStringAsync(key))),
         Is.All.EqualTo(value));
