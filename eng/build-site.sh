@@ -14,7 +14,7 @@ cp -r eng/site/. docs src/icon.png CHANGELOG.md CONTRIBUTING.md SECURITY.md "$so
 cp README.md "$source/index.md"
 packages=(
   NodeGroups NodeGroups.Protocol NodeGroups.AspNetCore NodeGroups.Simulation NodeGroups.Testing
-  NodeGroups.FusionCache NodeGroups.HybridCache NodeGroups.SignalR
+  NodeGroups.FusionCache NodeGroups.HybridCache NodeGroups.ServiceDiscovery NodeGroups.SignalR
 )
 for package in "${packages[@]}"; do
   cp "artifacts/bin/$package/release/$package".{dll,xml} "$source/assemblies"

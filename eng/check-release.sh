@@ -300,6 +300,7 @@ check_benchmarks() {
   has_program redis-server || skip 'All ran, but not beside Redis: redis-server is missing.'
   run_built NodeGroups.Benchmarks footprint --seconds 0.1
   run_built NodeGroups.Benchmarks sessions --seconds 0.05
+  run_built NodeGroups.Benchmarks limits --seconds 0.05 --keys 100
   install_programs nats-server
   run_built NodeGroups.Benchmarks brokers --rounds 1 --seconds 0.2
 }

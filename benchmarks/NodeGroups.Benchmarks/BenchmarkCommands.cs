@@ -23,6 +23,8 @@ internal static class BenchmarkCommands
         BrokersCommand.Create(),
         SessionsCommand.Create(),
         SessionServer.Create(),
+        LimitsCommand.Create(),
+        LimitServer.Create(),
         EvictionCommand.Create(),
         PeerCommand.Create(),
         HandlersCommand.Create(),

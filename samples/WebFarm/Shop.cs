@@ -1,6 +1,5 @@
 using Microsoft.AspNetCore.Authentication.Cookies;
 using Microsoft.AspNetCore.DataProtection;
-using Microsoft.AspNetCore.OutputCaching;
 using Microsoft.AspNetCore.SignalR;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.Extensions.Caching.Distributed;
@@ -29,7 +28,7 @@ public static class Shop
 
         services.AddSignalR().AddNodeGroups();
         services.AddHybridCache().AddNodeGroups();
-        services.AddSingleton<IOutputCacheStore, HybridOutputCacheStore>().AddOutputCache();
+        services.AddNodeGroupsOutputCache();
         services.AddHostedServiceOnOne<NightlyReport>("nightly-report");
 
         // Bound as options, a mistyped value is refused, and the last good one stays.

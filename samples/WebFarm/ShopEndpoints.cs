@@ -1,6 +1,7 @@
 using System.Security.Claims;
 using Microsoft.AspNetCore.Authentication;
 using Microsoft.AspNetCore.Mvc;
+using Microsoft.AspNetCore.OutputCaching;
 using Microsoft.AspNetCore.SignalR;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.Extensions.Caching.Hybrid;
@@ -46,7 +47,13 @@ internal static class ShopEndpoints
     }
 
     private static async Task<IResult> OrderAsync(
-        HttpContext http, [FromForm] string address, ShopContext database, HybridCache cache, IHubContext<OrderHub> hub, TimeProvider clock)
+        HttpContext http,
+        [FromForm] string address,
+        ShopContext database,
+        HybridCache cache,
+        IOutputCacheStore pages,
+        IHubContext<OrderHub> hub,
+        TimeProvider clock)
     {
         await http.Session.LoadAsync();
         DateOnly today = DateOnly.FromDateTime(clock.GetUtcNow().UtcDateTime);
@@ -54,6 +61,7 @@ internal static class ShopEndpoints
         database.Orders.Add(order);
         await database.SaveChangesAsync();
         await cache.RemoveByTagAsync(Orders);
+        await pages.EvictByTagAsync(Orders, CancellationToken.None);
         await hub.Clients.All.SendAsync("Ordered", $"{order.Customer} has ordered {order.Basket}.");
         return Results.Redirect("/");
     }

@@ -4,7 +4,7 @@ using NodeGroups.Harness;
 
 namespace NodeGroups.Browser.Tests;
 
-/// <summary>The running program of samples/Chat or samples/WebFarm.</summary>
+/// <summary>The running program of samples/Chat, samples/Gateway or samples/WebFarm.</summary>
 internal sealed class LaunchedSample : IDisposable
 {
     private readonly DirectoryInfo _temporary = Directory.CreateTempSubdirectory("sample");

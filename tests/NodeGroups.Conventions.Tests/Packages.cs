@@ -27,6 +27,7 @@ internal static class Packages
     [
         new("NodeGroups.FusionCache", "NodeGroups.Caching", "ZiggyCreatures.FusionCache"),
         new("NodeGroups.HybridCache", "NodeGroups.Caching", "Microsoft.Extensions.Caching.Hybrid"),
+        new("NodeGroups.ServiceDiscovery", "NodeGroups", "Microsoft.Extensions.ServiceDiscovery"),
         new("NodeGroups.SignalR", "NodeGroups.SignalR"),
     ];
 

@@ -18,7 +18,6 @@ public sealed class ReadmeTests
     [TestCase("docs/strategies.md", "samples/CustomStrategy/NeighboursAndAStranger.cs")]
     [TestCase("docs/web-farm.md", "samples/WebFarm/NightlyReport.cs")]
     [TestCase("docs/web-farm.md", "samples/WebFarm/CacheTicketStore.cs")]
-    [TestCase("docs/web-farm.md", "samples/WebFarm/HybridOutputCacheStore.cs")]
     public void Class_in_the_manual_should_be_the_sample(string page, string file)
     {
         IEnumerable<string> sample = Repository.ReadLines(file)

@@ -7,7 +7,8 @@ namespace NodeGroups.Benchmarks.Sessions;
 /// <summary>Processes of <see cref="SessionServer"/>, and one browser. Disposing kills them.</summary>
 /// <param name="redis">The address of Redis; null for our cache, with a cluster key.</param>
 /// <param name="token">Ends the measurement.</param>
-internal sealed class SessionFarm(string? redis, CancellationToken token) : IDisposable
+/// <param name="command">The command of the servers.</param>
+internal sealed class SessionFarm(string? redis, CancellationToken token, string command = SessionServer.Name) : IDisposable
 {
     private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("nodegroups-sessions");
     private readonly string _key = ClusterSecurity.CreateKey();
@@ -20,7 +21,7 @@ internal sealed class SessionFarm(string? redis, CancellationToken token) : IDis
     /// <returns>The seconds until the server listens.</returns>
     public async Task<double> AddAsync()
     {
-        ProcessStartInfo start = SelfStart.Create(SessionServer.Name);
+        ProcessStartInfo start = SelfStart.Create(command);
         start.WorkingDirectory = _folder.FullName;
         start.Environment[SessionServer.RedisVariable] = redis;
         start.Environment["NODEGROUPS_KEY"] = _key;

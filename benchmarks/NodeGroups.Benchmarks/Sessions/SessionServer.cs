@@ -19,12 +19,14 @@ internal static class SessionServer
     private static readonly DistributedCacheEntryOptions s_options = new() { SlidingExpiration = TimeSpan.FromMinutes(20) };
     private static readonly byte[] s_value = new byte[ValueBytes];
 
-    public static Command Create()
+    public static Command Create() => Create(Name, "sessions", Build);
+
+    public static Command Create(string name, string benchmark, Func<WebApplication> build)
     {
-        Command command = new(Name, "Runs a server for the command sessions.") { Hidden = true };
-        command.SetAction(static _ =>
+        Command command = new(name, $"Runs a server for the command {benchmark}.") { Hidden = true };
+        command.SetAction(_ =>
         {
-            WebApplication application = Build();
+            WebApplication application = build();
             application.StartAsync().GetAwaiter().GetResult();
             Console.WriteLine(application.Urls.First());
             Console.In.ReadToEnd();

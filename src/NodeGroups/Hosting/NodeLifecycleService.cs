@@ -11,9 +11,13 @@ internal abstract class NodeLifecycleService(IServiceProvider services, string u
 {
     private bool _hasStarted;
 
-    protected NodeStarter Starter { get; } = services.GetService<NodeStarter>() ?? throw new InvalidOperationException(
-        $"{user} needs a node, but none is registered. Add the line "
-        + "builder.Services.AddNodeGroups(builder.Configuration.GetSection(\"NodeGroups\"));");
+    protected NodeStarter Starter { get; } = FindStarter(services, user);
+
+    /// <exception cref="InvalidOperationException">The container has no node.</exception>
+    public static NodeStarter FindStarter(IServiceProvider services, string user) =>
+        services.GetService<NodeStarter>() ?? throw new InvalidOperationException(
+            $"{user} needs a node, but none is registered. Add the line "
+            + "builder.Services.AddNodeGroups(builder.Configuration.GetSection(\"NodeGroups\"));");
 
     /// <summary>Starts the node and this service. If the host stops meanwhile, its start ends here.</summary>
     public async Task StartingAsync(CancellationToken cancellationToken)

@@ -193,6 +193,9 @@ public sealed class Node : INode, INodeParts
     /// <inheritdoc/>
     public void SetTag(string name, string? value) => Values.Tags.Set(name, value);
 
+    /// <inheritdoc cref="NodeGroups.Values.NodeTags.SetForLibrary"/>
+    internal void SetLibraryTag(string name, string? value) => Values.Tags.SetForLibrary(name, value);
+
     /// <inheritdoc/>
     public NodeStatus GetStatus()
     {

@@ -29,6 +29,10 @@ internal static class Instance
 
         services.AddNodeGroups(builder.Configuration.GetSection("NodeGroups"));
         services.AddNodeGroupsDistributedCache();
+        services.AddNodeGroupsOutputCache().AddNodeGroupsRateLimiting().AddRateLimiter(static limits => limits.AddPolicy(
+            "once", static http => NodeGroupsRateLimitPartition.GetFixedWindowLimiter(http.RequestServices, "once", 1, TimeSpan.FromHours(1))));
+        services.AddNodeGroupsServiceEndpoint("shop").AddServiceDiscovery().AddNodeGroupsServiceEndpointProvider();
+        services.AddHttpClient("shop").AddServiceDiscovery().UseSocketsHttpHandler(static (handler, _) => handler.UseProxy = false);
         services.AddHealthChecks().AddNodeGroups();
         services.AddHybridCache().AddNodeGroups();
         services.AddFusionCache().WithNodeGroupsBackplane(static options => options.InvalidateOnSet = false);
@@ -38,6 +42,8 @@ internal static class Instance
         services.AddNodeGroupsSubscriber(News, static (Inbox inbox, Rumor<string> news, CancellationToken _) => inbox.AddAsync(news.Value));
 
         WebApplication app = builder.Build();
+        app.UseRateLimiter();
+        app.MapGet("/once", static _ => Task.CompletedTask).RequireRateLimiting("once");
         app.MapHub<NewsHub>("/news");
         app.MapHealthChecks("/health");
         app.MapNodeGroups("/cluster");

@@ -4,6 +4,7 @@ using System.Diagnostics;
 using System.Diagnostics.Metrics;
 using System.Text.Json;
 using EveryIntegration;
+using Microsoft.AspNetCore.OutputCaching;
 using Microsoft.AspNetCore.SignalR;
 using Microsoft.Extensions.Caching.Distributed;
 using Microsoft.Extensions.Caching.Hybrid;
@@ -68,6 +69,14 @@ await ExpectAsync("asynchronous validators", () => (Get<IOptions<Mail>>(second).
 
 using HttpClient client = new(new SocketsHttpHandler { UseProxy = false }) { BaseAddress = new Uri(second.Urls.First()) };
 await ExpectLaterAsync("health checks", async () => await client.GetStringAsync(new Uri("health", UriKind.Relative), limit.Token) == "Healthy");
+
+await Get<IOutputCacheStore>(second).SetAsync("page", [1], ["prices"], TimeSpan.FromHours(1), limit.Token);
+await Get<IOutputCacheStore>(first).EvictByTagAsync("prices", limit.Token);
+await ExpectLaterAsync("output cache", async () => await Get<IOutputCacheStore>(second).GetAsync("page", limit.Token) is null);
+
+using HttpClient shop = Get<IHttpClientFactory>(second).CreateClient("shop");
+await ExpectLaterAsync("service discovery", async () => await shop.GetStringAsync(new Uri("http://shop/once"), limit.Token) == "");
+await ExpectLaterAsync("rate limit", async () => !(await client.GetAsync(new Uri("once", UriKind.Relative), limit.Token)).IsSuccessStatusCode);
 
 await Get<IFusionCache>(second).SetAsync("job", "old", token: limit.Token);
 await RunJobAsync("remove");

@@ -64,7 +64,7 @@ internal sealed class HostingTableTests(string name, bool isNodeFirst)
             hasArrived = await ChangeEarlyAsync(host.Services);
         }
 
-        await _waits.UntilAsync(() => hasArrived() && NodeOf(Running).All.View.Members.Count == 1);
+        await _waits.UntilAsync(() => hasArrived() != _integration.EndsWithItsNode && NodeOf(Running).All.View.Members.Count == 1);
         Assert.That(((Runtime.INodeParts)NodeOf(Running)).Context.History.Losses, Is.Empty);
     }
 
@@ -100,7 +100,7 @@ internal sealed class HostingTableTests(string name, bool isNodeFirst)
             hasArrived = await ChangeEarlyAsync(second);
         }
 
-        await _waits.UntilAsync(hasArrived);
+        await _waits.UntilAsync(() => _integration.EndsWithItsNode || hasArrived());
         using IHost host = builder.Build();
         await host.StartAsync();
 

@@ -1,7 +1,9 @@
 using System.Collections.Concurrent;
 using System.Text;
 using System.Text.Json;
+using System.Threading.RateLimiting;
 using Microsoft.AspNetCore.Connections;
+using Microsoft.AspNetCore.OutputCaching;
 using Microsoft.AspNetCore.SignalR;
 using Microsoft.AspNetCore.SignalR.Protocol;
 using Microsoft.Extensions.Caching.Distributed;
@@ -10,6 +12,7 @@ using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging.Abstractions;
+using Microsoft.Extensions.ServiceDiscovery;
 using NodeGroups.Values;
 using ZiggyCreatures.Caching.Fusion;
 
@@ -67,6 +70,36 @@ internal sealed record Integration(
             static (services, key) => Task.FromResult<Func<bool>>(() => services.GetRequiredService<IDistributedCache>().GetString(key) == "new"),
             static (services, key) => services.GetRequiredService<IDistributedCache>().SetStringAsync(key, "new")),
         new(
+            "output cache",
+            static (services, _) => services.AddNodeGroupsOutputCache(),
+            static async (services, key) =>
+            {
+                IOutputCacheStore pages = services.GetRequiredService<IOutputCacheStore>();
+                await pages.SetAsync(key, [1], [key], TimeSpan.FromHours(1), default);
+                return () => pages.GetAsync(key, default).AsTask().Result is null;
+            },
+            static (services, key) => services.GetRequiredService<IOutputCacheStore>().EvictByTagAsync(key, default).AsTask()),
+        new(
+            "rate limit",
+            static (services, _) => services.AddNodeGroupsRateLimiting(),
+            static (services, key) => Task.FromResult<Func<bool>>(() => !AcquireAsync(services, key, permits: 0).Result),
+            static (services, key) => AcquireAsync(services, key, permits: 1)),
+        new(
+            "service discovery",
+            static (services, _) => services.AddNodeGroupsServiceEndpoint("shop", "http://shop.test")
+                .AddServiceDiscovery().AddNodeGroupsServiceEndpointProvider(),
+            static (services, key) => Task.FromResult<Func<bool>>(() => IsOffered(services, key) && IsOffered(services, "shop")),
+            static (services, key) =>
+            {
+                // An application offers its services only at its start, so this stands for one more of them.
+                services.GetRequiredService<NodeStarter>().Shared.Running.SetLibraryTag($"nodegroups.endpoint.{key}", "http://shop.test");
+                return Task.CompletedTask;
+            })
+        {
+            IsForHost = true,
+            EndsWithItsNode = true,
+        },
+        new(
             "shared configuration",
             static (_, builder) => builder!.AddSharedConfiguration("Limits"),
             static (services, key) => Task.FromResult<Func<bool>>(() => services.GetRequiredService<IConfiguration>()[$"Limits:{key}"] == "7"),
@@ -106,9 +139,21 @@ internal sealed record Integration(
     /// <summary>Gets whether only the host's container receives, and a change needs a node that runs.</summary>
     public bool IsForHost { get; private init; }
 
+    /// <summary>Gets whether a change lasts only as long as the node that has made it.</summary>
+    public bool EndsWithItsNode { get; private init; }
+
     public static INode NodeOf(IServiceProvider services) => services.GetRequiredService<INode>();
 
     public override string ToString() => Name;
+
+    private static async Task<bool> AcquireAsync(IServiceProvider services, string key, int permits)
+    {
+        await using RateLimiter limiter = NodeGroupsRateLimitPartition.GetFixedWindowLimiter(services, key, 1, TimeSpan.FromHours(1)).Factory(key);
+        return (await limiter.AcquireAsync(permits)).IsAcquired;
+    }
+
+    private static bool IsOffered(IServiceProvider services, string service) => services.GetRequiredService<ServiceEndpointResolver>()
+        .GetEndpointsAsync($"http://{service}", default).AsTask().Result.Endpoints.Any(static one => $"{one.EndPoint}" == "http://shop.test/");
 
     private static Task<Func<bool>> ExpectKeyAsync(IServiceProvider services, string key) =>
         Task.FromResult<Func<bool>>(() => services.GetRequiredService<Keys>().ContainsKey(key));

@@ -37,6 +37,7 @@ public sealed class MetricsPageTests
         await recorder.WaitForAsync(Names.ServerCallDuration, "error.type");
         await recorder.WaitForAsync(Names.ClientCallDuration, "error.type");
         await CacheMeasurements.MakeAsync(server, client, recorder);
+        await WebMeasurements.MakeAsync(recorder);
 
         await using ServiceProvider application = new ServiceCollection().AddNodeGroups(static _ => { })
             .AddNodeGroupsSubscriber(topic, (INode _, Rumor<ReadOnlyMemory<byte>> _, CancellationToken _) => throw new InvalidDataException())

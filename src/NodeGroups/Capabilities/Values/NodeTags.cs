@@ -21,6 +21,7 @@ internal sealed class NodeTags(NodeContext context, GroupValues all, bool hasSto
     private static readonly TimeSpan s_pausePerMember = TimeSpan.FromMilliseconds(2);
 
     private readonly List<ValueEntry> _ofNewNodes = [];
+    private readonly SortedDictionary<string, string> _libraryTags = new(StringComparer.Ordinal);
     private readonly Lock _lock = new();
     private SortedDictionary<string, string> _tags = new(context.Options.Tags, StringComparer.Ordinal);
     private ValueEntry? _announced;
@@ -104,16 +105,31 @@ internal sealed class NodeTags(NodeContext context, GroupValues all, bool hasSto
                 return;
             }
 
-            (_tags, _isDue) = (changed, true);
-            if (_isPausing)
-            {
-                return;
-            }
-
-            _isPausing = true;
+            _tags = changed;
         }
 
-        context.Loops.Start("announcing its tags", AnnounceChangesAsync, context.Runtime.Stopped);
+        AnnounceSoon();
+    }
+
+    /// <summary>Sets or removes a tag with a reserved name. These have a limit of their own.</summary>
+    /// <exception cref="InvalidOperationException">They would exceed it.</exception>
+    public void SetForLibrary(string name, string? value)
+    {
+        lock (_lock)
+        {
+            int others = _libraryTags.Where(tag => tag.Key != name).Sum(static tag => tag.Key.Length + tag.Value.Length);
+            if (value is null)
+            {
+                _libraryTags.Remove(name);
+            }
+            else
+            {
+                _libraryTags[name] = others + name.Length + value.Length <= TagRules.BytesLimit ? value : throw new InvalidOperationException(
+                    $"With '{name}', the names and addresses that this node offers would exceed {TagRules.BytesLimit} characters.");
+            }
+        }
+
+        AnnounceSoon();
     }
 
     private static IEnumerable<KeyValuePair<string, string>> WithReserved(
@@ -125,6 +141,22 @@ internal sealed class NodeTags(NodeContext context, GroupValues all, bool hasSto
         }
 
         return zone is null ? tags : tags.Append(new(TagRules.Zone, zone));
+    }
+
+    private void AnnounceSoon()
+    {
+        lock (_lock)
+        {
+            _isDue = true;
+            if (_isPausing)
+            {
+                return;
+            }
+
+            _isPausing = true;
+        }
+
+        context.Loops.Start("announcing its tags", AnnounceChangesAsync, context.Runtime.Stopped);
     }
 
     private async Task IntroduceAsync(ValueEntry tags)
@@ -209,7 +241,7 @@ internal sealed class NodeTags(NodeContext context, GroupValues all, bool hasSto
 
     private void Post()
     {
-        IEnumerable<KeyValuePair<string, string>> tags = WithReserved(_tags, hasStore, context.Options.Zone);
+        IEnumerable<KeyValuePair<string, string>> tags = WithReserved(_tags.Concat(_libraryTags), hasStore, context.Options.Zone);
 
         // Only this node writes the key, so a count orders its writes.
         EntryKey key = new(EntryKey.TagsMap, context.Id.ToString());

@@ -1,0 +1,41 @@
+using System.Net;
+using Microsoft.AspNetCore.Http;
+
+namespace NodeGroups.Discovery;
+
+/// <summary>One call of <c>AddNodeGroupsServiceEndpoint</c>.</summary>
+/// <param name="Name">The service.</param>
+/// <param name="Url">Its address; null for those of the web server.</param>
+internal sealed record OfferedEndpoint(string Name, string? Url)
+{
+    public static bool IsValid(string url)
+    {
+        string withHost = url.Replace("//*", "//any", StringComparison.Ordinal).Replace("//+", "//any", StringComparison.Ordinal);
+        return Uri.TryCreate(withHost, UriKind.Absolute, out Uri? uri) && url == url.Trim()
+            && uri is { Scheme: "http" or "https", PathAndQuery: "/", UserInfo: "", Fragment: "", Port: > 0 };
+    }
+
+    /// <summary>Returns its addresses as other members reach them.</summary>
+    /// <param name="listening">The addresses of the web server.</param>
+    /// <param name="nodeHost">The host that the node advertises.</param>
+    /// <exception cref="InvalidOperationException">There is none.</exception>
+    public string[] FindUrls(IEnumerable<string> listening, string nodeHost)
+    {
+        string[] candidates = Url is null ? [.. listening] : [Url];
+        string[] urls =
+        [
+            .. candidates.Select(BindingAddress.Parse)
+                .Where(address => !address.IsUnixPipe && !address.IsNamedPipe && (!IsLoopback(address.Host) || IsLoopback(nodeHost)))
+                .Select(address => new UriBuilder(address.Scheme, IsWildcard(address.Host) ? nodeHost : address.Host, address.Port).ToString()),
+        ];
+        return urls.Length > 0 ? urls : throw new InvalidOperationException(
+            $"Other members cannot reach the service '{Name}' at [{string.Join(", ", candidates)}]. Let the web server listen at all "
+            + "interfaces, as with --urls http://*:8080, or pass a URL to AddNodeGroupsServiceEndpoint.");
+    }
+
+    private static bool IsWildcard(string host) => host is "*" or "+" or "0.0.0.0" or "[::]";
+
+    private static bool IsLoopback(string host) =>
+        host.Equals("localhost", StringComparison.OrdinalIgnoreCase)
+            || (IPAddress.TryParse(host, out IPAddress? address) && IPAddress.IsLoopback(address));
+}

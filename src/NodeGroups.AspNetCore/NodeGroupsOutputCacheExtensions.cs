@@ -1,0 +1,55 @@
+using Microsoft.AspNetCore.OutputCaching;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.DependencyInjection.Extensions;
+using NodeGroups.OutputCaching;
+using NodeGroups.Runtime;
+
+namespace NodeGroups;
+
+/// <summary>Lets the evictions of ASP.NET Core's output cache reach all instances.</summary>
+public static class NodeGroupsOutputCacheExtensions
+{
+    /// <summary>Adds the output cache, with an <see cref="IOutputCacheStore.EvictByTagAsync"/> that evicts on all instances.</summary>
+    /// <param name="services">The services, which need a node, too.</param>
+    /// <returns>The same services.</returns>
+    /// <exception cref="InvalidOperationException">Another <see cref="IOutputCacheStore"/> is registered.</exception>
+    /// <remarks>Each instance keeps its own pages in the framework's store, within <see cref="OutputCacheOptions.SizeLimit"/>.
+    /// Call <c>AddOutputCache</c> before or after this to set options and policies.</remarks>
+    public static IServiceCollection AddNodeGroupsOutputCache(this IServiceCollection services)
+    {
+        ArgumentNullException.ThrowIfNull(services);
+        if (services.Any(static service => service.ServiceType == typeof(ClusterOutputCacheStore)))
+        {
+            return services;
+        }
+
+        Func<IServiceProvider, object>? createMemory = services.AddOutputCache()
+            .Last(static service => service.ServiceType == typeof(IOutputCacheStore) && !service.IsKeyedService).ImplementationFactory;
+        if (createMemory?.Target?.GetType().Assembly != typeof(IOutputCacheStore).Assembly)
+        {
+            throw new InvalidOperationException(
+                "AddNodeGroupsOutputCache() uses ASP.NET Core's own store, but another IOutputCacheStore is registered. Remove that one.");
+        }
+
+        services.AddMetrics().AddSingleton(provider => new ClusterOutputCacheStore(provider, createMemory));
+        services.RemoveAll<IOutputCacheStore>()
+            .AddSingleton<IOutputCacheStore>(static provider => provider.GetRequiredService<ClusterOutputCacheStore>());
+
+        // The public method would refuse the reserved name, and hold the calls until the application has started.
+        services.AddSingleton(new HandlerRegistration(
+            ClusterOutputCacheStore.Evict.Name,
+            typeof(ClusterOutputCacheStore),
+            static scopes => new ScopedHandler<ClusterOutputCacheStore, ReadOnlyMemory<byte>, ReadOnlyMemory<byte>>(
+                ClusterOutputCacheStore.Evict,
+                static async (store, hash, _, _) =>
+                {
+                    await store.EvictHereAsync(hash).ConfigureAwait(false);
+                    return default;
+                },
+                scopes)));
+        return services.AddNodeGroupsSubscriber(
+            ClusterOutputCacheStore.Evictions,
+            static (ClusterOutputCacheStore store, Rumor<ReadOnlyMemory<byte>> hash, CancellationToken _) => store.EvictHereAsync(hash.Value),
+            static options => options.OnLoss = static (store, _, _) => store.ClearAsync());
+    }
+}

@@ -1,0 +1,178 @@
+using System.Diagnostics.Metrics;
+using Microsoft.Extensions.Logging;
+using NodeGroups.Protocol;
+using NodeGroups.Runtime;
+
+namespace NodeGroups.RateLimiting;
+
+/// <summary>Counts permits together with the other instances. Thread-safe.</summary>
+/// <remarks>
+/// <list type="number">
+/// <item>The owner of a key counts its permits. The others ask it, and remember its answer.</item>
+/// <item>If the owner is suspected or does not answer in time, an instance decides from the last count that it knows.</item>
+/// <item>When the members change, and at a stop, each instance sends its counts to their owners. A new one waits for
+/// those before it decides, and a former owner forwards what it is still asked.</item>
+/// </list>
+/// </remarks>
+internal sealed partial class PermitCounter
+{
+    /// <summary>The longest time that a request waits for another instance.</summary>
+    private static readonly CallOptions s_options = new() { Timeout = TimeSpan.FromMilliseconds(250) };
+
+    /// <summary>A frozen owner must not use up the host's time to stop.</summary>
+    private static readonly CallOptions s_handOverOptions = new() { Timeout = TimeSpan.FromSeconds(2) };
+
+    private readonly NodeContext _node;
+    private readonly PermitTable _table;
+    private readonly Counter<long> _fallbacks;
+    private readonly TaskCompletionSource<IGroup> _joined = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly TaskCompletionSource _fetched = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private volatile IGroup? _group;
+    private volatile bool _isLeaving;
+
+    private PermitCounter(NodeContext node, Meter meter, ILogger logger)
+    {
+        _node = node;
+        _table = new PermitTable(node.Options.TimeProvider, onFull: () => LogFull(logger, PermitTable.KeyLimit));
+        _fallbacks = meter.CreateCounter<long>("nodegroups.rate_limits.fallbacks", "{request}", "Requests decided without their key's owner.");
+    }
+
+    public static async Task<PermitCounter> StartAsync(INode node, Meter meter, ILogger logger)
+    {
+        NodeContext context = ((INodeParts)node).Context;
+        PermitCounter counter = new(context, meter, logger);
+        HandlerTable handlers = context.Dispatcher.Handlers;
+        LibraryHandlers.Add(handlers, PermitMethods.Take, counter.ServeAsync, context.MembersAndTools);
+        LibraryHandlers.Add(handlers, PermitMethods.Merge, counter.Merge, context.MembersAndTools);
+        LibraryHandlers.Add(handlers, PermitMethods.Fetch, counter.ServeFetchAsync, context.MembersAndTools);
+        IGroup group = counter._group = await context.Node.JoinAsync(PermitMethods.Group).ConfigureAwait(false);
+        counter._joined.SetResult(group);
+        await counter.FetchAsync(group).ConfigureAwait(false);
+        context.Loops.Start("handing rate limits over", () => counter.FollowMembersAsync(group), context.Runtime.Stopped);
+        node.HandOverAtStop((_, _) =>
+        {
+            counter._isLeaving = true;
+            return counter.HandOverAsync(static _ => true);
+        });
+        return counter;
+    }
+
+    public ValueTask<PermitAnswer> TakeAsync(PermitKey key, int permits, int limit, CancellationToken cancellationToken) =>
+        AskOwnerAsync(new PermitRequest(_table.Find(key), permits, limit, IsForwarded: false), cancellationToken);
+
+    [LoggerMessage(1980, LogLevel.Warning,
+        "The rate limits count {Keys} keys, which is their limit. New keys share counters, so their requests may be refused early.")]
+    private static partial void LogFull(ILogger logger, int keys);
+
+    /// <returns>Null if this instance owns the key, or is the last one.</returns>
+    private Member? FindOtherOwner(PermitKey key)
+    {
+        GroupView view = _group!.View;
+        Member? owner = OwnerHash.FindOwner(key.High, _isLeaving ? [.. view.Members.Where(member => member.Id != _node.Id)] : view.AsSpan());
+        return owner?.Id == _node.Id ? null : owner;
+    }
+
+    private async ValueTask<PermitAnswer> AskOwnerAsync(PermitRequest request, CancellationToken cancellationToken)
+    {
+        // A count only grows within its window, so a client that has reached its limit costs no call.
+        if (request.Known.Used >= request.Limit || FindOtherOwner(request.Known.Key) is not { } owner)
+        {
+            return _table.Take(request);
+        }
+
+        try
+        {
+            if (owner.Status == MemberStatus.Alive)
+            {
+                PermitAnswer answer =
+                    await _node.CallAsync(owner.ToPeer(), PermitMethods.Take, request, s_options, cancellationToken).ConfigureAwait(false);
+                _table.Merge(answer.Count);
+                return answer;
+            }
+        }
+        catch (Exception exception) when (exception is CallFailedException or ObjectDisposedException)
+        {
+            // No request fails because of another instance.
+        }
+
+        _fallbacks.Add(1, new KeyValuePair<string, object?>(NodeGroupsTelemetry.NodeTag, _node.Name));
+        return _table.Take(request);
+    }
+
+    private async ValueTask<PermitAnswer> ServeAsync(PermitRequest request, CallContext call, CancellationToken cancellationToken)
+    {
+        await _fetched.Task.WaitAsync(cancellationToken).ConfigureAwait(false);
+        if (request.IsForwarded || FindOtherOwner(request.Known.Key) is null)
+        {
+            return _table.Take(request);
+        }
+
+        _table.Merge(request.Known);
+        return await AskOwnerAsync(request with { Known = _table.Find(request.Known.Key), IsForwarded = true }, cancellationToken)
+            .ConfigureAwait(false);
+    }
+
+    /// <summary>Waits until the other instances and this one see each other in the group, and they have sent its counts.</summary>
+    /// <remarks>It calls all members of the cluster, because the group's view lacks those that have joined at the same time.</remarks>
+    private async Task FetchAsync(IGroup group)
+    {
+        try
+        {
+            using CancellationTokenSource limit = new(s_handOverOptions.Timeout, _node.Options.TimeProvider);
+            GroupReply<ReadOnlyMemory<byte>> replies =
+                await _node.Node.All.CallAllAsync(PermitMethods.Fetch, default, s_handOverOptions).ConfigureAwait(false);
+            Task seen = group.WaitForViewAsync(view => replies.All(reply => !reply.HasValue || view.Contains(reply.Member.Id)), limit.Token).AsTask();
+            await seen.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+        finally
+        {
+            _fetched.SetResult();
+        }
+    }
+
+    private async ValueTask<ReadOnlyMemory<byte>> ServeFetchAsync(ReadOnlyMemory<byte> request, CallContext call, CancellationToken cancellationToken)
+    {
+        IGroup group = await _joined.Task.WaitAsync(cancellationToken).ConfigureAwait(false);
+        await group.WaitForViewAsync(view => view.Contains(call.Caller), cancellationToken).ConfigureAwait(false);
+        await HandOverAsync(owner => owner.Id == call.Caller).ConfigureAwait(false);
+        return default;
+    }
+
+    private ReadOnlyMemory<byte> Merge(PermitCount[] counts)
+    {
+        Array.ForEach(counts, _table.Merge);
+        return default;
+    }
+
+    private async Task FollowMembersAsync(IGroup group)
+    {
+        await foreach (GroupViewChange change in group.WatchAsync(_node.Runtime.Stopped).ConfigureAwait(false))
+        {
+            if (change.Joined.Count + change.Left.Count + change.Failed.Count > 0)
+            {
+                // A silent owner must not hold up the next change.
+                _node.Loops.StartOnce("handing rate limits over", () => HandOverAsync(static _ => true));
+            }
+        }
+    }
+
+    private Task HandOverAsync(Func<Member, bool> isReceiver) => Task.WhenAll(_table.List()
+        .GroupBy(count => FindOtherOwner(count.Key))
+        .Where(share => share.Key is { } owner && isReceiver(owner))
+        .Select(share => SendAsync(share.Key!, share)));
+
+    private async Task SendAsync(Member owner, IEnumerable<PermitCount> counts)
+    {
+        try
+        {
+            foreach (PermitCount[] part in counts.Chunk(PermitMethods.CountsPerCall))
+            {
+                await _node.CallAsync(owner.ToPeer(), PermitMethods.Merge, part, s_handOverOptions, CancellationToken.None).ConfigureAwait(false);
+            }
+        }
+        catch (CallFailedException)
+        {
+            // The next request for a key carries its count, and so does the next change of the members.
+        }
+    }
+}

@@ -1,0 +1,49 @@
+using System.Diagnostics.Metrics;
+using System.Runtime.CompilerServices;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Logging;
+using NodeGroups.Runtime;
+
+namespace NodeGroups.RateLimiting;
+
+/// <summary>Starts the node's one <see cref="PermitCounter"/>, with the host or at its first use. Thread-safe.</summary>
+internal sealed class RateLimitStarter : NodeLifecycleService
+{
+    private readonly IServiceProvider _services;
+
+    /// <summary>One for all containers that share the node.</summary>
+    private readonly StrongBox<Task<PermitCounter>?> _shared;
+
+    public RateLimitStarter(IServiceProvider services)
+        : base(services, "AddNodeGroupsRateLimiting()")
+    {
+        _services = services;
+        _shared = Starter.Shared.GetOrAdd(typeof(RateLimitStarter), static () => new StrongBox<Task<PermitCounter>?>());
+    }
+
+    /// <summary>Gets the counter. After a start that has failed, this starts it again.</summary>
+    public Task<PermitCounter> Counter => Volatile.Read(ref _shared.Value) is { IsCompletedSuccessfully: true } started ? started : StartCounter();
+
+    protected override Task OnNodeStartedAsync(CancellationToken cancellationToken) => Counter.WaitAsync(cancellationToken);
+
+    private Task<PermitCounter> StartCounter()
+    {
+        lock (_shared)
+        {
+            if (_shared.Value is null or { IsFaulted: true } or { IsCanceled: true })
+            {
+                _shared.Value = Background.Run(StartCounterAsync);
+            }
+
+            return _shared.Value;
+        }
+    }
+
+    private async Task<PermitCounter> StartCounterAsync()
+    {
+        await Starter.StartAsync(StartCause.Send, CancellationToken.None).ConfigureAwait(false);
+        Meter meter = _services.GetRequiredService<IMeterFactory>().Create(NodeGroupsTelemetry.SourceName);
+        ILogger logger = Starter.Shared.FollowHost(_services.GetRequiredService<ILoggerFactory>()).CreateLogger("NodeGroups.RateLimiting");
+        return await PermitCounter.StartAsync(Starter.Node, meter, logger).ConfigureAwait(false);
+    }
+}

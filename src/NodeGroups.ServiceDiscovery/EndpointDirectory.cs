@@ -1,0 +1,155 @@
+using System.Diagnostics.CodeAnalysis;
+using System.Diagnostics.Metrics;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
+using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Options;
+using Microsoft.Extensions.ServiceDiscovery;
+using NodeGroups.Runtime;
+
+namespace NodeGroups.Discovery;
+
+/// <summary>Follows the endpoints that the members offer, from the node's start to the disposal of the container: hosted
+/// services still make requests while they stop. Thread-safe.</summary>
+internal sealed partial class EndpointDirectory : IServiceEndpointProviderFactory, IHostedService, IDisposable
+{
+    /// <summary>No view shows when a member becomes slow.</summary>
+    private static readonly TimeSpan s_slownessInterval = TimeSpan.FromSeconds(1);
+
+    private readonly Lock _lock = new();
+    private readonly CancellationTokenSource _disposal = new();
+    private readonly INode _node;
+    private readonly TimeProvider _clock;
+    private readonly ServiceDiscoveryOptions _options;
+    private readonly Task _started;
+    private readonly Task _listed;
+    private volatile EndpointListing _listing = new([], new CancellationTokenSource());
+
+    public EndpointDirectory(IServiceProvider services, IOptions<ServiceDiscoveryOptions> options, IMeterFactory meters, ILoggerFactory loggers)
+    {
+        _node = services.GetService<INode>() ?? throw new InvalidOperationException(
+            "AddNodeGroupsServiceEndpointProvider() needs a node, but none is registered. Add the line "
+            + "builder.Services.AddNodeGroups(builder.Configuration.GetSection(\"NodeGroups\"));");
+        _clock = services.GetService<TimeProvider>() ?? TimeProvider.System;
+        _options = options.Value;
+        ILogger logger = loggers.CreateLogger("NodeGroups.ServiceDiscovery");
+        _started = _node.WhenStartedAsync(_disposal.Token);
+        _listed = StartFollowingAsync(new LoopGuard(_clock, (_, exception) => LogFailed(logger, exception)), meters, _disposal.Token);
+    }
+
+    public bool TryCreateProvider(ServiceEndpointQuery query, [NotNullWhen(true)] out IServiceEndpointProvider? provider)
+    {
+        IReadOnlyList<string> schemes = _options.ApplyAllowedSchemes(query.IncludedSchemes.Count > 0 ? query.IncludedSchemes : ["https", "http"]);
+        bool isOurs = query.EndpointName is null && EndpointTag.IsServiceName(query.ServiceName);
+        provider = isOurs ? new MemberEndpointProvider(this, query.ServiceName, schemes) : null;
+        return isOurs;
+    }
+
+    /// <summary>Never waits for a node that has not started, because YARP asks before <c>Run</c>.</summary>
+    public async ValueTask<EndpointListing> GetListingAsync(CancellationToken cancellationToken)
+    {
+        if (_started.IsCompleted || _node.GetHealth().IsReady)
+        {
+            await _listed.WaitAsync(cancellationToken).ConfigureAwait(false);
+        }
+
+        return _listing;
+    }
+
+    /// <summary>Lets the web server of a proxy start only when it has destinations.</summary>
+    public Task StartAsync(CancellationToken cancellationToken) => GetListingAsync(cancellationToken).AsTask();
+
+    public Task StopAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+
+    public void Dispose() => _disposal.Cancel();
+
+    [LoggerMessage(1985, LogLevel.Error, "Following the members' endpoints has failed, and is repeated.")]
+    private static partial void LogFailed(ILogger logger, Exception exception);
+
+    /// <summary>Completes with the first listing, or when there will be none.</summary>
+    private async Task StartFollowingAsync(LoopGuard loops, IMeterFactory meters, CancellationToken disposal)
+    {
+        try
+        {
+            await _started.ConfigureAwait(false);
+
+            // A call through a selection waits for the members' first tags. This one selects none, and so sends nothing.
+            await _node.All.Where(EndpointTag.Prefix, string.Empty)
+                .CallAllAsync(RpcMethod.CreateBytes(EndpointTag.Prefix), default, options: null, disposal).ConfigureAwait(false);
+            Update();
+            KeyValuePair<string, object?> tag = new(NodeGroupsTelemetry.NodeTag, _node.Name);
+            meters.Create(NodeGroupsTelemetry.SourceName).CreateObservableGauge(
+                "nodegroups.service_discovery.endpoints",
+                () => new Measurement<long>(_listing.Endpoints.Length, tag),
+                "{endpoint}",
+                "Endpoints that the members offer.");
+        }
+        catch (Exception exception) when (exception is OperationCanceledException or ObjectDisposedException)
+        {
+            // The container was disposed, or its node has stopped.
+            return;
+        }
+
+        _ = loops.RunAsync("following endpoints", () => FollowViewAsync(disposal), disposal);
+        _ = loops.RunAsync("following slow members", () => FollowSlownessAsync(disposal), disposal);
+    }
+
+    private async Task FollowViewAsync(CancellationToken disposal)
+    {
+        await foreach (GroupViewChange _ in _node.All.WatchAsync(disposal).ConfigureAwait(false))
+        {
+            Update();
+        }
+    }
+
+    private async Task FollowSlownessAsync(CancellationToken disposal)
+    {
+        while (!_node.Stopped.IsCompleted)
+        {
+            Update();
+            await Task.Delay(s_slownessInterval, _clock, disposal).ConfigureAwait(false);
+        }
+    }
+
+    private void Update()
+    {
+        EndpointListing old;
+        lock (_lock)
+        {
+            old = _listing;
+            MemberEndpoint[] endpoints = [.. _node.All.View.Members.SelectMany(ListEndpoints)];
+            if (endpoints.SequenceEqual(old.Endpoints))
+            {
+                return;
+            }
+
+            _listing = new EndpointListing(endpoints, new CancellationTokenSource());
+        }
+
+        old.Outdated.Cancel();
+    }
+
+    private IEnumerable<MemberEndpoint> ListEndpoints(Member member)
+    {
+        foreach ((string tag, string urls) in member.Tags.Where(static tag => tag.Key.StartsWith(EndpointTag.Prefix, StringComparison.Ordinal)))
+        {
+            foreach (string text in urls.Split(EndpointTag.Separator))
+            {
+                if (Uri.TryCreate(text, UriKind.Absolute, out Uri? url))
+                {
+                    yield return new MemberEndpoint(tag, url, FindTrouble(member));
+                }
+            }
+        }
+    }
+
+    private MemberTrouble FindTrouble(Member member)
+    {
+        if (member.Status == MemberStatus.Suspect)
+        {
+            return MemberTrouble.Suspected;
+        }
+
+        return _node.IsSlow(member.Id) ? MemberTrouble.Slow : MemberTrouble.None;
+    }
+}

@@ -1,0 +1,36 @@
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
+using Microsoft.Extensions.ServiceDiscovery;
+using NodeGroups.Discovery;
+
+namespace NodeGroups;
+
+/// <summary>Lets service discovery find the services that members offer.</summary>
+public static class NodeGroupsServiceDiscoveryExtensions
+{
+    /// <summary>Resolves an address such as <c>http://catalog</c> to the members that have called
+    /// <c>AddNodeGroupsServiceEndpoint("catalog")</c>. Slow and suspected members are left out unless all are.</summary>
+    /// <param name="services">The services, which need a node, too.</param>
+    /// <returns>The same services.</returns>
+    /// <remarks>Endpoints in the configuration win over members, and members over DNS, in any order of the registrations.</remarks>
+    public static IServiceCollection AddNodeGroupsServiceEndpointProvider(this IServiceCollection services)
+    {
+        ArgumentNullException.ThrowIfNull(services);
+        if (services.Any(static service => service.ServiceType == typeof(EndpointDirectory)))
+        {
+            return services;
+        }
+
+        services.AddMetrics().AddSingleton<EndpointDirectory>()
+            .AddSingleton<IHostedService, EndpointDirectory>(static provider => provider.GetRequiredService<EndpointDirectory>());
+
+        // The first provider that finds an endpoint wins.
+        ServiceDescriptor configuration =
+            services.AddConfigurationServiceEndpointProvider().Last(static service => service.ServiceType == typeof(IServiceEndpointProviderFactory));
+        services.Remove(configuration);
+        services.Insert(0, configuration);
+        services.Insert(
+            1, ServiceDescriptor.Singleton<IServiceEndpointProviderFactory>(static provider => provider.GetRequiredService<EndpointDirectory>()));
+        return services;
+    }
+}

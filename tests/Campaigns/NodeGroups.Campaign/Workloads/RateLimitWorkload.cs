@@ -1,0 +1,52 @@
+using System.Threading.RateLimiting;
+using Microsoft.Extensions.Hosting;
+
+namespace NodeGroups.Campaign;
+
+/// <summary>Limits the requests of users who come and go. No request fails, and none is refused before its user has reached
+/// the limit. Without trouble, none is admitted after that.</summary>
+internal sealed class RateLimitWorkload(IServiceProvider services) : Workload(services)
+{
+    private const int Limit = 5;
+
+    private readonly IServiceProvider _services = services;
+
+    /// <summary>Gets the users of this round. The window outlasts it.</summary>
+    private List<User> Users => Shop.Share(static () => new List<User>());
+
+    public static void AddTo(IHostApplicationBuilder host, Shop _) => host.Services.AddNodeGroupsRateLimiting();
+
+    public override async Task ServeAsync()
+    {
+        if (Users.Count == 0 || Referee.Random.Next(2 * Limit) == 0)
+        {
+            Users.Add(new User($"user-{Referee.NextNumber()}"));
+        }
+
+        User user = Users[^Referee.Random.Next(1, Math.Min(Users.Count, 4) + 1)];
+        user.Requests++;
+        await using RateLimiter limiter =
+            NodeGroupsRateLimitPartition.GetFixedWindowLimiter(_services, user.Key, Limit, TimeSpan.FromHours(1)).Factory(user.Key);
+        using RateLimitLease lease = await limiter.AcquireAsync();
+        user.Admitted += lease.IsAcquired ? 1 : 0;
+        if ((!lease.IsAcquired && user.Requests <= Limit) || (user.Admitted > Limit && !Ward.HadTrouble))
+        {
+            Report($"Of {user.Requests} requests of {user.Key}, {user.Admitted} were admitted.");
+        }
+    }
+
+    public override Task CheckAllAsync()
+    {
+        Users.Clear();
+        return Task.CompletedTask;
+    }
+
+    private sealed class User(string key)
+    {
+        public string Key => key;
+
+        public int Requests { get; set; }
+
+        public int Admitted { get; set; }
+    }
+}

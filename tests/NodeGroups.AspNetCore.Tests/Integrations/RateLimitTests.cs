@@ -1,0 +1,76 @@
+using System.Threading.RateLimiting;
+using NodeGroups.Testing;
+using static NodeGroups.AspNetCore.Tests.CacheSteps;
+
+namespace NodeGroups.AspNetCore.Tests;
+
+/// <summary>Three instances share a limit of 10 a minute for each of some keys.</summary>
+[Parallelizable(ParallelScope.Children)]
+internal sealed class RateLimitTests
+{
+    private const int Limit = 10;
+
+    /// <summary>Each instance owns some.</summary>
+    private static readonly string[] s_keys = ["", new('k', 100_000), .. Enumerable.Range(0, 18).Select(static i => $"api:{i}")];
+
+    [Test]
+    public Task Burst_should_get_the_limit_in_each_window_although_clocks_differ() => TestCluster.RunAsync(1, static async cluster =>
+    {
+        TestHost[] hosts = await StartThreeAsync(cluster);
+        await cluster.StartAsync("without-limits");
+        (hosts[0].ClockOffset, hosts[1].ClockOffset) = (TimeSpan.FromHours(1), TimeSpan.FromHours(-1));
+
+        Assert.That(await CountAdmittedAsync(hosts, each: 20), Is.All.EqualTo(Limit));
+        await cluster.DelayAsync(Seconds(45));
+        RateLimitLease[] refusals = await Task.WhenAll(hosts.Select(static host => AcquireAsync(host, s_keys[0])));
+        await cluster.DelayAsync(Seconds(16));
+
+        Assert.That(refusals.Select(static lease => lease.TryGetMetadata(MetadataName.RetryAfter, out TimeSpan time) ? time.TotalSeconds : 0),
+            Is.All.EqualTo(15).Within(0.1));
+        Assert.That(await CountAdmittedAsync(hosts, each: 20), Is.All.EqualTo(Limit));
+    });
+
+    [Test]
+    public Task Counts_should_outlast_a_rolling_restart([Values] bool isOnlyOneAsked) =>
+        TestCluster.RunAsync(1, isOnlyOneAsked, static async (cluster, isOnlyOneAsked) =>
+        {
+            TestHost[] hosts = await StartThreeAsync(cluster);
+            await (isOnlyOneAsked ? CountAdmittedAsync(hosts[..1], each: 6) : CountAdmittedAsync(hosts, each: 2));
+
+            foreach (TestHost old in hosts)
+            {
+                await cluster.StopAsync(old);
+                await cluster.RestartAsync(old);
+            }
+
+            Assert.That(await CountAdmittedAsync(hosts, each: 20), Is.All.EqualTo(Limit - 6));
+        });
+
+    [Test]
+    public Task Failed_owner_should_fail_no_request_and_delay_none_for_long([Values] bool isFrozen) =>
+        TestCluster.RunAsync(1, isFrozen, static async (cluster, isFrozen) =>
+        {
+            TestHost[] hosts = await StartThreeAsync(cluster);
+            await CountAdmittedAsync(hosts[..1], each: 6);
+            Action<TestHost> fail = isFrozen ? cluster.Crash : cluster.Kill;
+            fail(hosts[2]);
+            TimeSpan start = cluster.Elapsed;
+
+            Assert.That(await CountAdmittedAsync(hosts[..1], each: 20), Is.All.EqualTo(Limit - 6));
+            Assert.That(cluster.Elapsed - start, Is.LessThan(Seconds(0.26)));
+        });
+
+    private static Task<TestHost[]> StartThreeAsync(TestCluster cluster) =>
+        StartWithAsync(cluster, 3, static services => services.AddNodeGroupsRateLimiting());
+
+    private static async Task<RateLimitLease> AcquireAsync(TestHost host, string key)
+    {
+        await using RateLimiter limiter = NodeGroupsRateLimitPartition.GetFixedWindowLimiter(host.Services, key, Limit, Seconds(60)).Factory(key);
+        return await limiter.AcquireAsync();
+    }
+
+    /// <summary>Makes requests for all keys on some instances at once, and returns how many of each key were admitted.</summary>
+    private static Task<int[]> CountAdmittedAsync(TestHost[] hosts, int each) => Task.WhenAll(s_keys.Select(async key =>
+        (await Task.WhenAll(hosts.SelectMany(host => Enumerable.Range(0, each).Select(_ => AcquireAsync(host, key)))))
+            .Count(static lease => lease.IsAcquired)));
+}
