@@ -58,6 +58,7 @@ internal sealed class CachePeer(Peer node, CacheCopy copy, int pageBytes, ICache
         BytesLimit = pull.Request.IsInStep ? BytesLimit : page.BytesLimit;
         if (!wasInStep && !page.IsBehind)
         {
+            // The peer has served on without this instance, as during its pause, so writes must wait for it from now on.
             Granted.Assume(now);
         }
 
