@@ -58,7 +58,7 @@ public interface IEffects
     }
 
     /// <summary>Reports that rumors from before this node's time in a group may be gone, although they are younger than the
-    /// application.</summary>
+    /// application, or that history follows a rumor which was not taken for history.</summary>
     internal void WarnOfHistory(GroupName group)
     {
     }

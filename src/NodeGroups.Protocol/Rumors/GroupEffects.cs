@@ -94,6 +94,25 @@ internal sealed class GroupEffects(
     /// <summary>Remembers the rumor that has just been stored: it is sent on with the same payload.</summary>
     public void OnStored(RumorMessage rumor) => _newest = rumor;
 
+    /// <summary>Delivers another node's rumors. What is not newer than a rumor of the history is history, whatever is
+    /// known of its own age.</summary>
+    public void Deliver(OriginLog log, in RumorSlice rumors)
+    {
+        if (rumors.Last > log.BeforeApplication)
+        {
+            log.FirstAsNews = Math.Min(log.FirstAsNews, rumors.Sequence);
+            Deliver(rumors);
+            return;
+        }
+
+        Deliver(rumors.First.IsHistory ? rumors : rumors.With(rumors.First with { IsHistory = true }));
+        if (log.FirstAsNews < rumors.Sequence)
+        {
+            // Subscribers have applied a rumor whose age was in doubt, and skip these, which may supersede it.
+            WarnOfHistory();
+        }
+    }
+
     /// <summary>Delivers rumors if this node is a member.</summary>
     public void Deliver(in RumorSlice rumors)
     {

@@ -38,6 +38,22 @@ public sealed class ApplicationHistoryTests
         Assert.That(probe.SentOf<GossipAges>().Single().Ages.Single().Age, Is.EqualTo(TimeSpan.FromSeconds(2)));
     }
 
+    /// <summary>Only the age of the second rumor arrives. A copy that applies the first and skips the second is stale.</summary>
+    [TestCase(1UL, 2UL, new[] { false, true }, 1)]
+    [TestCase(2UL, 1UL, new[] { true, true }, 0)]
+    public void Rumor_without_an_age_before_history_should_be_history_or_reported(ulong first, ulong then, bool[] history, int warnings)
+    {
+        GossipProbe probe = Start();
+        probe.Receive(1, Ages(20, sequence: 2), seconds: 6);
+        int before = probe.HistoryWarnings;
+
+        probe.Receive(1, GossipProbe.Rumor(1, first), seconds: 6);
+        probe.Receive(1, GossipProbe.Rumor(1, then), seconds: 6);
+
+        Assert.That(probe.Delivered.Select(static rumor => rumor.IsHistory), Is.EqualTo(history));
+        Assert.That(probe.HistoryWarnings - before, Is.EqualTo(warnings));
+    }
+
     [TestCase(7, ExpectedResult = 1)]
     [TestCase(55, ExpectedResult = 0)]
     public int Large_payload_that_no_member_has_any_more_should_count_as_lost_unless_it_is_history(double age)
@@ -60,5 +76,6 @@ public sealed class ApplicationHistoryTests
         return probe;
     }
 
-    private static GossipAges Ages(double seconds) => new("g", GossipProbe.IdOf(1), [new RumorAge(1, TimeSpan.FromSeconds(seconds))]);
+    private static GossipAges Ages(double seconds, ulong sequence = 1) =>
+        new("g", GossipProbe.IdOf(1), [new RumorAge(sequence, TimeSpan.FromSeconds(seconds))]);
 }

@@ -65,6 +65,8 @@ internal sealed class GossipProbe : IEffects
 
     public List<ProtocolNotice> Notices { get; } = [];
 
+    public int HistoryWarnings { get; private set; }
+
     public List<TransferProgress> Transfers { get; } = [];
 
     public static NodeId IdOf(int index) => new(DeterministicRandom.Mix((ulong)index + 1), (ulong)index + 1);
@@ -137,6 +139,8 @@ internal sealed class GossipProbe : IEffects
     public void DeliverRun(RumorRun run) => Delivered.AddRange(IsRecording ? run.ToMessages() : []);
 
     public void ReportLoss(RumorId first, long count) => Losses.Add((first.Sequence, count, Delivered.Count));
+
+    void IEffects.WarnOfHistory(GroupName group) => HistoryWarnings++;
 
     public void Published(long token, RumorId rumor) => Names.Add((token, rumor));
 

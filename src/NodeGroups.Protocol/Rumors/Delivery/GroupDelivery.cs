@@ -72,7 +72,7 @@ internal sealed class GroupDelivery(GroupScope group)
         }
         else
         {
-            group.Effects.Deliver(rumors);
+            group.Effects.Deliver(log, rumors);
         }
 
         log.Order?.Release(log.Window.Floor);

@@ -36,7 +36,7 @@ internal sealed class OriginOrder(GroupScope group, OriginLog log, WaitingRumors
         bool isLarge = LargeKind.IsLarge(rumors.First.Kind);
         if (!isLarge && rumors.Last <= floor && !IsBlocked(rumors.First.Topic))
         {
-            group.Effects.Deliver(rumors);
+            group.Effects.Deliver(log, rumors);
         }
         else
         {
@@ -143,7 +143,7 @@ internal sealed class OriginOrder(GroupScope group, OriginLog log, WaitingRumors
         }
         else
         {
-            group.Effects.Deliver(entry.Rumors);
+            group.Effects.Deliver(log, entry.Rumors);
         }
     }
 
@@ -151,7 +151,7 @@ internal sealed class OriginOrder(GroupScope group, OriginLog log, WaitingRumors
     {
         if (whole is not null)
         {
-            group.Effects.Deliver(new RumorSlice(whole));
+            group.Effects.Deliver(log, new RumorSlice(whole));
         }
         else if (description.Sequence > log.History && !description.IsHistory)
         {

@@ -34,6 +34,9 @@ internal sealed class OriginLog(NodeId origin, int windowSize)
     /// <summary>Gets or sets the last rumor that is known to be older than the application, too.</summary>
     public ulong BeforeApplication { get; set; }
 
+    /// <summary>Gets or sets the first rumor that was not delivered as history.</summary>
+    public ulong FirstAsNews { get; set; } = ulong.MaxValue;
+
     /// <summary>Gets or sets the end of the latest gap that has opened while the origin was in touch.</summary>
     public ulong MissedInTouch { get; set; }
 
