@@ -83,6 +83,26 @@ internal sealed class ScheduleDeploymentTests
         Assert.That(await ListenToTwoAsync(cluster, hosts[1], start), Is.EqualTo([100.0, 200]).Within(1));
     });
 
+    /// <summary>The campaign <c>everything</c> found this with the seed 8011.</summary>
+    [Test]
+    public Task Old_gossip_of_a_creator_that_is_out_of_view_should_not_shift_the_rhythm() => TestCluster.RunAsync(1, static async cluster =>
+    {
+        TestHost[] hosts = await cluster.StartManyAsync(3);
+        cluster.CutsEndConnections = true;
+        cluster.Cut([hosts[0], hosts[1]], [hosts[2]]);
+        await cluster.UntilAsync(() => hosts[0].Node.All.View.Members.Count == 2 && hosts[2].Node.All.View.Members.Count == 1);
+        TimeSpan start = cluster.Elapsed;
+        await ScheduleReportsAsync(hosts[0], seconds: 100);
+        await cluster.StopAsync(hosts[0]);
+        await cluster.DelayAsync(Seconds(5));
+
+        cluster.Heal();
+        await cluster.UntilAsync(() => hosts[2].Node.All.Schedules.Count == 1, Seconds(60));
+        await cluster.StopAsync(hosts[1]);
+
+        Assert.That(await ListenToTwoAsync(cluster, hosts[2], start), Is.EqualTo([100.0, 200]).Within(1));
+    });
+
     [TestCase(10, 10)]
     [TestCase(20, 24)]
     public Task Schedule_with_a_key_should_keep_its_rhythm_unless_it_is_changed(int seconds, double firstRun) =>

@@ -77,7 +77,7 @@ internal sealed class LedgerKeeper
     public bool IsCatchingUp(GroupName name) => _catchingUp.ContainsKey(name);
 
     /// <summary>Gets the scheduled messages among gossiped entries by a comparison instead. Gossip can be a minute old after a
-    /// join or a cut, and their delays are then outdated.</summary>
+    /// join or a cut, and their delays are then outdated. If the publisher is out of reach, the next comparison brings them.</summary>
     public async Task FetchRhythmsAsync(SharedGroup shared, IReadOnlyList<LedgerEntry> entries, NodeId publisher)
     {
         if (HasNewRhythm() && _catchingUp.GetValueOrDefault(shared.Name) is { } catchingUp)
