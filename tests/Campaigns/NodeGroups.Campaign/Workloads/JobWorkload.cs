@@ -20,8 +20,10 @@ internal sealed class JobWorkload(IServiceProvider services) : Workload(services
             () => Record.Completed > before, TimeSpan.FromMinutes(3), $"the job completes, although {trouble}");
     }
 
-    /// <remarks>The job may be moving just now, or pausing after it has failed.</remarks>
-    public override Task CheckAllAsync() => Referee.Cluster.UntilAsync(() => Record.Workers.Count == 1, TimeSpan.FromMinutes(1));
+    /// <remarks>The job may be moving just now, or pausing after it has failed. A process whose time to stop was over has
+    /// ended before its job could sign off.</remarks>
+    public override Task CheckAllAsync() => Referee.Cluster.UntilAsync(
+        () => Record.Workers.Count(worker => Shop.Ready.Exists(running => running.Node == worker)) == 1, TimeSpan.FromMinutes(1));
 
     private sealed class JobRecord
     {
