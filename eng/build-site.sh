@@ -12,6 +12,7 @@ rm -rf "$source" artifacts/site
 mkdir -p "$source/assemblies"
 cp -r eng/site/. docs src/icon.png CHANGELOG.md CONTRIBUTING.md SECURITY.md "$source"
 cp README.md "$source/index.md"
+install -D tests/Campaigns/README.md "$source/tests/Campaigns/README.md"
 packages=(
   NodeGroups NodeGroups.Protocol NodeGroups.AspNetCore NodeGroups.Simulation NodeGroups.Testing
   NodeGroups.FusionCache NodeGroups.HybridCache NodeGroups.ServiceDiscovery NodeGroups.SignalR

@@ -13,7 +13,7 @@ namespace NodeGroups.Conventions.Tests;
 public sealed partial class CommandTests
 {
     private static IEnumerable<TestCaseData> Commands =>
-        from page in Repository.Files(["docs"], ".md").Concat(["README.md", "CONTRIBUTING.md"])
+        from page in Repository.Files(["docs"], ".md").Concat(["README.md", "CONTRIBUTING.md", "tests/Campaigns/README.md"])
         where page != "docs/getting-started.md" // Its commands run in the reader's own project.
         from block in Block().Matches(Repository.Read(page))
         from line in block.Groups["code"].Value.Split('\n')

@@ -7,7 +7,7 @@ internal enum Excuses
     None = 0,
 
     /// <summary>What the victims send and receive may be late or reported as lost, they may refuse requests, and they may be
-    /// declared dead. See "A slow member" in membership.md.</summary>
+    /// declared dead. See "A slow member" in groups.md.</summary>
     Late = 1,
 
     /// <summary>The victims may be silent for so long that a joining node has to do without them.</summary>

@@ -3,7 +3,7 @@ using Microsoft.Extensions.Hosting;
 
 namespace NodeGroups.Campaign;
 
-/// <summary>Keeps a copy of the prices in a database, as handlers.md teaches: it loads them, applies each message, and loads
+/// <summary>Keeps a copy of the prices in a database, as gossip.md teaches: it loads them, applies each message, and loads
 /// them again in <c>OnLoss</c>. At rest, every copy is right.</summary>
 internal sealed class SubscriberWorkload(IServiceProvider services, SubscriberWorkload.Catalog catalog) : Workload(services)
 {
