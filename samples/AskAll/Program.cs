@@ -1,4 +1,4 @@
-// Adds up a figure from all instances of an application, although one of them fails: docs/recipes/ask-all.md.
+// Adds up a figure from all instances of an application, although one of them fails: docs/calls.md.
 // Expected output:
 //   web-1: 12 open orders
 //   web-2: 30 open orders

@@ -1,4 +1,4 @@
-// Spreads jobs over child processes, replaces one that crashes, and repeats its job: docs/recipes/child-workers.md.
+// Spreads jobs over child processes, replaces one that crashes, and repeats its job: docs/processes.md.
 // Expected output:
 //   3 workers are ready.
 //   worker-2 failed at job 2: Unreachable.

@@ -1,5 +1,5 @@
 // Switches a feature on and off in all instances of a web application, also in one that starts later:
-// docs/recipes/feature-flags.md. Expected output:
+// docs/shared-configuration.md. Expected output:
 //   At first, web-1 shows the old checkout.
 //   With the flag, web-1 shows the new checkout.
 //   From its first request on, web-2 shows the new checkout.

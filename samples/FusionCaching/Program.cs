@@ -1,5 +1,5 @@
 // Gives FusionCache a backplane without a server, through which one instance removes and clears for all:
-// docs/recipes/fusion-cache.md. Expected output:
+// docs/caches.md. Expected output:
 //   At first, web-2 has the stock 20.
 //   After the removal, web-2 has the stock 19.
 //   After clearing, web-2 has the stock 0.

@@ -1,5 +1,5 @@
 // Removes a changed price from the HybridCache of all instances, by its key and by a tag:
-// docs/recipes/hybrid-cache.md. Expected output:
+// docs/caches.md. Expected output:
 //   At first, tea costs 3 on web-1 and 3 on web-2, after 2 queries.
 //   After the removal, tea costs 4 on web-2.
 //   After the tag, tea costs 5 on web-2.

@@ -1,5 +1,5 @@
 // Hands a file of 20 MiB to all instances, which write it so that no reader sees half of it:
-// docs/recipes/share-a-file.md. Expected output:
+// docs/gossip.md. Expected output:
 //   The builder publishes 20 MiB.
 //   web-1 has saved an exact copy.
 //   web-2 has saved an exact copy.

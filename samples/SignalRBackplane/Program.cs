@@ -1,4 +1,4 @@
-// Reaches the SignalR clients of another instance, without Redis: docs/recipes/signalr.md.
+// Reaches the SignalR clients of another instance, without Redis: docs/signalr.md.
 // Expected output:
 //   Bob reads: Ada says hello.
 //   Ada is online on web-1.

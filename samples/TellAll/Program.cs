@@ -1,5 +1,5 @@
 // Removes a changed price from the caches of all instances, and clears them when a message may have been lost:
-// docs/recipes/tell-all.md. Expected output:
+// docs/gossip.md. Expected output:
 //   At first, tea costs 3 on web-1 and 3 on web-2.
 //   After the message, tea costs 4 on web-1 and 4 on web-2.
 //   Without a message, tea costs 4 on web-1 and 4 on web-2.

@@ -1,4 +1,4 @@
-// Divides mailboxes among workers, and moves them when a worker comes or goes: docs/recipes/workers-by-key.md.
+// Divides mailboxes among workers, and moves them when a worker comes or goes: docs/owners.md.
 // Expected output:
 //   Two workers read 8 mailboxes, each once.
 //   A third has joined. They read 8 mailboxes, each once.

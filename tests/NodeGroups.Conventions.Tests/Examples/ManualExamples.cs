@@ -32,9 +32,8 @@ internal static partial class ManualExamples
 
     private static Dictionary<string, ManualExample> Find()
     {
-        // These pages show whole programs: eng/check-tutorial.sh runs the tutorial, and each recipe is a sample.
-        IEnumerable<string> pages = Repository.Files(["docs"], ".md")
-            .Except(["docs/getting-started.md", .. RecipeTests.Pages]);
+        // The tutorial shows whole programs, which eng/check-tutorial.sh runs.
+        IEnumerable<string> pages = Repository.Files(["docs"], ".md").Except(["docs/getting-started.md"]);
         Dictionary<string, ManualExample> found = [];
         foreach (string page in pages.Concat(["README.md", "src/PACKAGE.md"]))
         {
