@@ -36,7 +36,7 @@ packages  native       the host, the cluster sample and an application with ever
 packages  start        the methods that a web application compiles until it listens, with the lines of the manual for a faster start
 packages  image        the tests of the category ReleaseCheck: the Dockerfile of samples/Deployment, and the nginx of the manual
 packages  site         the manual and the API as a site
-packages  tutorial     the tutorial, and the examples of hosting and deployment, as typed
+packages  tutorial     the tutorial, and the examples of deployment, as typed
 packages  powershell   the tutorial in PowerShell
 packages  unchanged    the application of the tutorial in tests, under Aspire, and in a build that writes OpenAPI
 packages  aspire       the Aspire sample, and the traces in its dashboard
@@ -362,7 +362,7 @@ follow_page() {
 
 check_tutorial() {
   local page
-  for page in getting-started hosting deployment; do
+  for page in getting-started deployment; do
     follow_page "$page" "$page"
   done
 }

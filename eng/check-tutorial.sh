@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Follows a page of the manual step by step, and compares with the outputs that it shows. Ports become free ones.
 # Usage: eng/check-tutorial.sh PAGE FOLDER
-# PAGE is a path from the repository's root, such as docs/hosting.md. FOLDER is empty. NuGet must find the packages.
+# PAGE is a path from the repository's root, such as docs/deployment.md. FOLDER is empty. NuGet must find the packages.
 # With TUTORIAL_POWERSHELL set to the path of pwsh, the commands run in that shell.
 #
 # The comment above a block of the page says what the block is:

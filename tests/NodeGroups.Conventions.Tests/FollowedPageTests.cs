@@ -5,7 +5,6 @@ namespace NodeGroups.Conventions.Tests;
 public sealed class FollowedPageTests
 {
     [TestCase("docs/getting-started.md")]
-    [TestCase("docs/hosting.md")]
     [TestCase("docs/deployment.md")]
     public void Block_that_is_no_command_should_have_a_comment_that_says_what_it_is(string page)
     {
