@@ -30,11 +30,21 @@ internal sealed partial class CacheReports
         Logger = new SafeLogger(loggers?.CreateLogger("NodeGroups.Caching") ?? NullLogger.Instance);
         _nodeName = nodeName;
         Meter meter = meters?.Create(NodeGroupsTelemetry.SourceName) ?? s_meter;
-        _published = meter.CreateCounter<long>("nodegroups.cache.published", "{notice}", "Notices published.");
-        _received = meter.CreateCounter<long>("nodegroups.cache.received", "{notice}", "Notices of others applied.");
-        _dropped = meter.CreateCounter<long>("nodegroups.cache.dropped", "{notice}", "Notices dropped.");
-        _cleared = meter.CreateCounter<long>("nodegroups.cache.cleared", "{clear}", "Clears after a possible loss.");
-        _failed = meter.CreateCounter<long>("nodegroups.cache.failed", "{exception}", "Exceptions of the cache.");
+        _published = meter.CreateCounter<long>(
+            "nodegroups.cache.published", "{notice}", "The invalidations that this instance has published.");
+        _received = meter.CreateCounter<long>(
+            "nodegroups.cache.received", "{notice}", "The invalidations of other nodes that the cache has applied.");
+        _dropped = meter.CreateCounter<long>(
+            "nodegroups.cache.dropped",
+            "{notice}",
+            "The invalidations that arrived `damaged` or at a `slow` cache, and those that were not published because of an "
+            + "`overflow` of the queue, or because the node had `refused` them or had `stopped`.");
+        _cleared = meter.CreateCounter<long>(
+            "nodegroups.cache.cleared", "{clear}", "How often a cache was cleared because it may have missed an invalidation.");
+        _failed = meter.CreateCounter<long>(
+            "nodegroups.cache.failed",
+            "{exception}",
+            "The exceptions that the cache threw while it was invalidated, or while it took an outdated value out of its L2 cache.");
     }
 
     /// <summary>Gets the cache's name, without characters that could forge a line of a log.</summary>
@@ -121,27 +131,33 @@ internal sealed partial class CacheReports
         "The cache {Cache} clears itself, since it may have missed an invalidation ({Reason}).")]
     private static partial void LogCleared(ILogger logger, string cache, string reason);
 
+    /// <remarks>Check that only the cache packages publish on their topics, and compare their versions.</remarks>
     [LoggerMessage(1901, LogLevel.Warning,
         "The cache {Cache} has dropped a damaged or unknown notice. Further ones are only counted.")]
     private static partial void LogDamaged(ILogger logger, string cache);
 
+    /// <remarks>Correct the cause in the exception.</remarks>
     [LoggerMessage(1902, LogLevel.Warning,
         "The cache {Cache} threw during an invalidation, and will be cleared. Further exceptions are only counted.")]
     private static partial void LogCacheFailed(ILogger logger, string cache, Exception exception);
 
+    /// <remarks>Use asynchronous calls or a tag to remove many entries, and do so after the start.</remarks>
     [LoggerMessage(1903, LogLevel.Warning,
         "The cache {Cache} could not publish notices ({Reason}), so all instances will clear it instead. "
         + "Further cases are only counted.")]
     private static partial void LogUnsent(ILogger logger, string cache, string reason, Exception? exception);
 
+    /// <remarks>Make the last changes before the host has stopped. In a job, read event 1063.</remarks>
     [LoggerMessage(1904, LogLevel.Warning,
         "The cache {Cache} was changed while its node was not running. Other instances keep their old entries.")]
     private static partial void LogStopped(ILogger logger, string cache);
 
+    /// <remarks>If the process ran out of memory, give it more. Otherwise report the exception.</remarks>
     [LoggerMessage(1905, LogLevel.Error,
         "The cache {Cache} failed at {What}. It continues after a pause, and what may be outdated is cleared.")]
     private static partial void LogLoopFailed(ILogger logger, string cache, string what, Exception exception);
 
+    /// <remarks>Correct the cause in the exception, or remove the entry.</remarks>
     [LoggerMessage(1906, LogLevel.Warning,
         "The cache {Cache} could not take an outdated value out of its second level, where it stays until it expires. "
         + "Further cases are only counted.")]

@@ -151,6 +151,7 @@ public sealed partial class NodeGroupsBackplane : IFusionCacheBackplane
         + "WithNodeGroupsBackplane(options => options.InvalidateOnSet = false), and Remove instead of Set.")]
     private static partial void LogFillsEvict(ILogger logger, string cache);
 
+    /// <remarks>Use short expiry times until then.</remarks>
     [LoggerMessage(1951, LogLevel.Warning,
         "The cache {Cache} cannot be cleared when it may have missed an invalidation, because its version of "
         + "FusionCache keeps its memory in an unknown way. Update NodeGroups.FusionCache.")]

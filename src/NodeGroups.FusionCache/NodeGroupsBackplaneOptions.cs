@@ -3,8 +3,9 @@ namespace NodeGroups.Caching;
 /// <summary>Options of a <see cref="NodeGroupsBackplane"/>.</summary>
 public sealed class NodeGroupsBackplaneOptions
 {
-    /// <summary>Gets or sets a value indicating whether storing an entry invalidates it on the other instances.
-    /// </summary>
+    /// <summary>Gets or sets a value indicating whether storing an entry in
+    /// <see href="../docs/caches.md#fusioncache">FusionCache</see> invalidates it on the other instances. Switch it off for a
+    /// cache without an L2 cache.</summary>
     /// <value>True by default.</value>
     /// <remarks>FusionCache reports the result of a factory in the same way as <c>Set</c>. So without a second level,
     /// instances keep evicting each other's entries. With false, removals, tags and clearing still reach all

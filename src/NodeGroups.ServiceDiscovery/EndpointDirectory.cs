@@ -63,6 +63,7 @@ internal sealed partial class EndpointDirectory : IServiceEndpointProviderFactor
 
     public void Dispose() => _disposal.Cancel();
 
+    /// <remarks>If the process ran out of memory, give it more. Otherwise report the exception.</remarks>
     [LoggerMessage(1985, LogLevel.Error, "Following the members' endpoints has failed, and is repeated.")]
     private static partial void LogFailed(ILogger logger, Exception exception);
 

@@ -39,11 +39,13 @@ internal static class Packages
 
     /// <summary>Gets their log events. One in a file that several packages compile counts once.</summary>
     public static IEnumerable<LoggerMessageAttribute> LogEvents =>
+        LogMethods.Select(method => method.GetCustomAttribute<LoggerMessageAttribute>()!);
+
+    public static IEnumerable<MethodInfo> LogMethods =>
         All.SelectMany(assembly => assembly.GetTypes())
             .SelectMany(type => type.GetMethods(Declared))
             .DistinctBy(method => $"{method.DeclaringType} {method}")
-            .Select(method => method.GetCustomAttribute<LoggerMessageAttribute>())
-            .OfType<LoggerMessageAttribute>();
+            .Where(method => method.IsDefined(typeof(LoggerMessageAttribute)));
 }
 
 /// <summary>A package that connects another framework to a node.</summary>

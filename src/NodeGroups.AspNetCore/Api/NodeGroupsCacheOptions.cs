@@ -8,12 +8,13 @@ public sealed class NodeGroupsCacheOptions
     private const int FewestBytes = 1 << 20;
     private const int UsualBytes = 128 << 20;
 
-    /// <summary>Gets or sets the name of the cache. Only instances with the same name share entries.</summary>
+    /// <summary>Gets or sets only instances with the same name share a <see href="../docs/distributed-cache.md">distributed
+    /// cache</see>. It has up to 64 characters.</summary>
     /// <value><c>default</c> by default; at most 64 characters.</value>
     public string Name { get; set; } = "default";
 
-    /// <summary>Gets or sets the memory that the entries may take on each instance. Beyond it, those that were used
-    /// longest ago are evicted.</summary>
+    /// <summary>Gets or sets the memory that the entries may take on each instance. Beyond it, those that were used longest ago
+    /// are evicted. The default is at most a quarter of the heap's limit.</summary>
     /// <value>128 MiB by default, or a quarter of the heap's limit if that is less; at least 1 MiB.</value>
     public long BytesLimit { get; set; } = Math.Clamp(ProcessPlatform.Instance.HeapLimit / 4, FewestBytes, UsualBytes);
 

@@ -25,11 +25,12 @@ internal sealed partial class CacheDiagnostics(ILogger logger)
     public void Publish(Meter meter, string node, Func<CacheFigures> read)
     {
         KeyValuePair<string, object?> tag = new(NodeGroupsTelemetry.NodeTag, node);
-        meter.CreateObservableGauge($"{Prefix}entries", () => Tagged(read().Entries), "{entry}", "Entries with a value.");
-        meter.CreateObservableGauge($"{Prefix}size", () => Tagged(read().Bytes), "By", "Memory of entries and marks.");
-        meter.CreateObservableCounter($"{Prefix}evictions", () => Tagged(read().Evictions), "{entry}", "Evicted entries.");
+        meter.CreateObservableGauge(
+            $"{Prefix}entries", () => Tagged(read().Entries), "{entry}", "The entries with a value. Expired ones count for up to 30 seconds longer.");
+        meter.CreateObservableGauge($"{Prefix}size", () => Tagged(read().Bytes), "By", "The memory that counts toward `BytesLimit`.");
+        meter.CreateObservableCounter($"{Prefix}evictions", () => Tagged(read().Evictions), "{entry}", "The entries that a full cache has evicted.");
         meter.CreateObservableCounter(
-            $"{Prefix}waits", () => Tagged(Volatile.Read(ref _waits)), "{call}", "Calls that waited for the cache to catch up.");
+            $"{Prefix}waits", () => Tagged(Volatile.Read(ref _waits)), "{call}", "The calls that had to wait until this instance had caught up.");
 
         Measurement<long> Tagged(long value) => new(value, tag);
     }
@@ -103,11 +104,14 @@ internal sealed partial class CacheDiagnostics(ILogger logger)
         }
     }
 
+    /// <remarks>Or shorten expiry times. See <see href="../docs/distributed-cache.md#a-full-cache">a full cache</see>.</remarks>
     [LoggerMessage(1960, LogLevel.Warning,
         "The distributed cache is full, and evicts the entries that were used longest ago, idle sessions included. Raise its "
         + "BytesLimit on all instances.")]
     private static partial void LogFull(ILogger logger);
 
+    /// <remarks>That is expected if you stop all instances. Otherwise let a new instance get ready before the last old one
+    /// stops.</remarks>
     [LoggerMessage(1961, LogLevel.Warning,
         "The distributed cache stops, but no instance that stays has confirmed its {Entries} entries. They may be lost.")]
     private static partial void LogNotHandedOver(ILogger logger, int entries);
@@ -117,6 +121,7 @@ internal sealed partial class CacheDiagnostics(ILogger logger)
         + "Require a cluster key.")]
     private static partial void LogPlainText(ILogger logger);
 
+    /// <remarks>Compare the versions of both, and report it.</remarks>
     [LoggerMessage(1963, LogLevel.Warning,
         "The distributed cache cannot read an answer of {Peer}, and keeps asking. Further cases are not logged.")]
     private static partial void LogUnreadable(ILogger logger, NodeAddress peer);
@@ -129,11 +134,13 @@ internal sealed partial class CacheDiagnostics(ILogger logger)
     [LoggerMessage(1965, LogLevel.Information, "The distributed cache keeps up with the other instances again.")]
     private static partial void LogKeepsUp(ILogger logger);
 
+    /// <remarks>Or give the processes more memory.</remarks>
     [LoggerMessage(1966, LogLevel.Warning,
         "The distributed cache may take {Limit} MiB, but the heap of this process only {Heap} MiB. All instances fill up "
         + "together, and may then run out of memory. Keep its BytesLimit below half of the heap.")]
     private static partial void LogLimitTooHigh(ILogger logger, long limit, long heap);
 
+    /// <remarks>They count as late after 2 seconds.</remarks>
     [LoggerMessage(1967, LogLevel.Warning,
         "The instance at {Peer} is running, but its answers to the distributed cache do not arrive in time. If the network "
         + "is the cause, each of both serves its own copy, as in a cut. Check their load and the link between them.")]
@@ -142,6 +149,7 @@ internal sealed partial class CacheDiagnostics(ILogger logger)
     [LoggerMessage(1968, LogLevel.Information, "The distributed cache removes {Entries}, at a request that came through the node at {Asker}.")]
     private static partial void LogClear(ILogger logger, string entries, NodeAddress asker);
 
+    /// <remarks>Let a new instance get ready before the last old one stops, or raise <c>ShutdownTimeout</c>.</remarks>
     [LoggerMessage(1969, LogLevel.Warning,
         "The copy of the distributed cache is incomplete, because its source has ended or become too slow. This instance has "
         + "{Entries} entries, and lacks those that were idle longest.")]

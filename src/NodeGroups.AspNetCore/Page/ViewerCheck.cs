@@ -73,6 +73,8 @@ internal sealed partial class ViewerCheck(IServiceProvider services)
         }
     }
 
+    /// <remarks>Without authorization, the page is <see href="../docs/reference/symptoms.md#the-live-page">only for this
+    /// machine</see>. Only the first refusal is a warning.</remarks>
     [LoggerMessage(EventId = 1600, Message =
         "Refused to show the cluster to {Address}: {Reason}. Add RequireAuthorization(...) or AllowAnonymous() to "
         + "MapNodeGroups to open it to others.")]

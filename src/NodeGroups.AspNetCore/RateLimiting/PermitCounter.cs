@@ -34,7 +34,8 @@ internal sealed partial class PermitCounter
     {
         _node = node;
         _table = new PermitTable(node.Options.TimeProvider, onFull: () => LogFull(logger, PermitTable.KeyLimit));
-        _fallbacks = meter.CreateCounter<long>("nodegroups.rate_limits.fallbacks", "{request}", "Requests decided without their key's owner.");
+        _fallbacks = meter.CreateCounter<long>(
+            "nodegroups.rate_limits.fallbacks", "{request}", "The requests that a rate limit has decided without their key's owner.");
     }
 
     public static async Task<PermitCounter> StartAsync(INode node, Meter meter, ILogger logger)
@@ -60,6 +61,7 @@ internal sealed partial class PermitCounter
     public ValueTask<PermitAnswer> TakeAsync(PermitKey key, int permits, int limit, CancellationToken cancellationToken) =>
         AskOwnerAsync(new PermitRequest(_table.Find(key), permits, limit, IsForwarded: false), cancellationToken);
 
+    /// <remarks>Look for a client that invents keys. Choose keys that it cannot invent, or a shorter window.</remarks>
     [LoggerMessage(1980, LogLevel.Warning,
         "The rate limits count {Keys} keys, which is their limit. New keys share counters, so their requests may be refused early.")]
     private static partial void LogFull(ILogger logger, int keys);

@@ -8,8 +8,8 @@ public sealed record GossipSettings
 
     private const int MostRetainedRumors = 16 * UsualWindowSize;
 
-    /// <summary>Gets the largest payload of a message, in bytes. Payloads above
-    /// <see cref="LargePayloadSettings.ThresholdBytes"/> travel in chunks.</summary>
+    /// <summary>Gets the size of the largest message. Publishing a larger one throws <c>ArgumentException</c>. From about 256
+    /// MiB on, you must raise <c>ChunkBytes</c>, too.</summary>
     /// <value>64 MiB.</value>
     public int PayloadBytesLimit { get; init; } = 64 * 1024 * 1024;
 
@@ -17,37 +17,40 @@ public sealed record GossipSettings
     /// <value>The defaults of <see cref="LargePayloadSettings"/>.</value>
     public LargePayloadSettings Large { get; init; } = new();
 
-    /// <summary>Gets how many rumors each group keeps for repair. The oldest are removed first.</summary>
+    /// <summary>Gets how many messages are kept for each group. If you have lowered <c>WindowSize</c>, this limit must not
+    /// exceed it.</summary>
     /// <value>16,384; at most 262,144, or <see cref="WindowSize"/> if that was lowered.</value>
     /// <remarks>A member profits from a higher limit of the others only if it has that limit itself.</remarks>
     public int RetainedRumorsLimit { get; init; } = 16_384;
 
-    /// <summary>Gets how many payload bytes each group keeps for repair. The oldest are removed first.</summary>
+    /// <summary>Gets how many bytes of messages are kept for each group.</summary>
     /// <value>32 MiB.</value>
     public long RetainedBytesLimit { get; init; } = 32 * 1024 * 1024;
 
-    /// <summary>Gets how long a rumor is kept for repair. Its origin keeps it longer for members that still fetch it.</summary>
+    /// <summary>Gets how long a message is kept. Its publisher keeps it longer while a member that it still hears has not
+    /// confirmed it.</summary>
     /// <value>60 seconds.</value>
     public TimeSpan Retention { get; init; } = TimeSpan.FromSeconds(60);
 
-    /// <summary>Gets the age below which a rumor is not removed to make room for a new publication. The publication
-    /// waits instead, so that repair has time to work, unless all members have confirmed the rumor. With zero,
-    /// publishers request no confirmations and do not wait for them.</summary>
+    /// <summary>Gets the age below which a publisher waits rather than remove a message, unless all members have confirmed it.
+    /// With 0, publishers request no confirmations and do not wait for them.</summary>
     /// <value>100 milliseconds: three attempts to fetch a rumor in a local network. With the other defaults this allows
     /// about 160,000 small rumors or 330 MB a second while a member confirms nothing.</value>
     public TimeSpan MinimumRetention { get; init; } = TimeSpan.FromMilliseconds(100);
 
-    /// <summary>Gets how long a subscriber that reads nothing may delay publications.</summary>
+    /// <summary>Gets how long a <see href="../docs/gossip.md#slow-readers">slow reader</see> that takes no message may pause
+    /// the publishers. They then continue, and it may miss messages.</summary>
     /// <value>30 seconds. Publishers then continue until it reads again, and it counts what it misses.</value>
     public TimeSpan HoldLimit { get; init; } = TimeSpan.FromSeconds(30);
 
-    /// <summary>Gets the one-way latency that a node assumes until its first probe is answered. After that it measures
-    /// the latency.</summary>
+    /// <summary>Gets the one-way latency that the node assumes until it has measured one.</summary>
     /// <value>5 milliseconds.</value>
     public TimeSpan InitialLatency { get; init; } = TimeSpan.FromMilliseconds(5);
 
-    /// <summary>Gets the shortest delay between the expected end of a rumor's spread and a node's first comparison of
-    /// digests with a peer.</summary>
+    /// <summary>Gets the shortest wait before the first comparison, counted from when a message should have reached all
+    /// members. With the default, a broadcast by <c>Auto</c> is
+    /// <see href="../docs/internals/flow-control.md#finding-and-fetching-a-message">compared later</see> unless there is a sign
+    /// of loss.</summary>
     /// <value>0.5 milliseconds; the timers of a node round up to whole ones.</value>
     /// <remarks>
     /// The delay is at least a quarter of the measured latency, and longer where payloads arrive later than digests.
@@ -59,20 +62,21 @@ public sealed record GossipSettings
 
     internal static TimeSpan UsualFirstRepairDelay => TimeSpan.FromMilliseconds(0.5);
 
-    /// <summary>Gets the longest time between repair rounds of a group while new rumors keep arriving.</summary>
+    /// <summary>Gets the longest time between comparisons while new messages keep arriving. The node uses four times the
+    /// latency if that is more. With 100 ms, frequent small broadcasts by <c>Auto</c> are compared once a second until there is
+    /// a sign of loss.</summary>
     /// <value>100 milliseconds, or four times the latency if that is more.</value>
-    /// <remarks>With the default, frequent rumors that <c>auto</c> has sent directly to every member are compared only once a
-    /// second, unless there is a sign of loss.</remarks>
     public TimeSpan RepairInterval { get; init; } = UsualRepairInterval;
 
     internal static TimeSpan UsualRepairInterval => TimeSpan.FromMilliseconds(100);
 
-    /// <summary>Gets the time between repair rounds of a group that keeps rumors but gets no new ones. After a fault, a
-    /// member has what it missed within about twice this time.</summary>
+    /// <summary>Gets the time between comparisons in a group without new messages. After a fault, a member has what it missed
+    /// within about twice this time.</summary>
     /// <value>10 seconds.</value>
     public TimeSpan IdleRepairInterval { get; init; } = TimeSpan.FromSeconds(10);
 
-    /// <summary>Gets the shortest time that a node waits for a rumor which a peer has, before it requests it.</summary>
+    /// <summary>Gets the shortest time that the node waits for a missing message to arrive by itself before it fetches
+    /// it.</summary>
     /// <value>0.5 milliseconds; the timers of a node round up to whole ones.</value>
     /// <remarks>
     /// The node waits longer if its measurements suggest it: an eighth of <see cref="GossipConditions.LatencyBound"/>,
@@ -81,15 +85,15 @@ public sealed record GossipSettings
     /// </remarks>
     public TimeSpan MinimumPullDelay { get; init; } = TimeSpan.FromMilliseconds(0.5);
 
-    /// <summary>Gets how long a node remembers the received rumors of an origin that is not a member. The time
-    /// starts again when a rumor or digest mentions the origin.</summary>
+    /// <summary>Gets how long the node remembers the messages of a publisher that is not a member, such as one that has left,
+    /// counted from its last mention. A copy that arrives later may be delivered again.</summary>
     /// <value>10 minutes; at least <see cref="Retention"/>, and preferably much more.</value>
     /// <remarks>After that it remembers only how far the latest 1,024 such origins had counted. A copy of another
     /// origin's rumor that arrives later is delivered again.</remarks>
     public TimeSpan OriginMemory { get; init; } = TimeSpan.FromMinutes(10);
 
-    /// <summary>Gets how many origins that this node does not know as members can publish in a group at a time. Rumors
-    /// of a joining node may arrive before the update that it has joined.</summary>
+    /// <summary>Gets how many publishers that the node does not know as members can publish in a group at a time. Messages of
+    /// further ones are refused, and fetched once their publisher is known as a member.</summary>
     /// <value>1,024.</value>
     /// <remarks>
     /// An unknown origin that is not mentioned for <see cref="Retention"/> makes room for another. Refused rumors count
@@ -97,14 +101,16 @@ public sealed record GossipSettings
     /// </remarks>
     public int StrangersLimit { get; init; } = 1024;
 
-    /// <summary>Gets the number of groups whose received rumors this node remembers after it has left them. The group
-    /// left first is forgotten first.</summary>
+    /// <summary>Gets for how many groups that it has left the node remembers what it has received. If it returns to a group
+    /// that it has forgotten, it starts there like a new member.</summary>
     /// <value>256; 0 to 65,536.</value>
-    /// <remarks>A node that returns to a forgotten group starts there like a new member, but does not reuse the numbers
-    /// of its own rumors.</remarks>
+    /// <remarks>The group left first is forgotten first. A node that returns to it does not reuse the numbers of its own
+    /// rumors.</remarks>
     public int RemovedGroupsLimit { get; init; } = 256;
 
-    /// <summary>Gets how many rumors of each origin, the latest ones, a group tracks as received or missing.</summary>
+    /// <summary>Gets how many of each publisher's latest messages the node tracks as received or missing. It must be a multiple
+    /// of 64. Leave it at its default: the node then tracks as many messages as it keeps, also if you raise
+    /// <c>RetainedRumorsLimit</c>.</summary>
     /// <value>16,384; a multiple of 64, from 64 to 16,384. A higher <see cref="RetainedRumorsLimit"/> raises it
     /// to that.</value>
     public int WindowSize { get; init; } = 16_384;

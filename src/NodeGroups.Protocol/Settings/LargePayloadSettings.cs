@@ -9,33 +9,31 @@ namespace NodeGroups.Protocol;
 /// </remarks>
 public sealed record LargePayloadSettings
 {
-    /// <summary>Gets the largest payload that travels in one frame, in bytes. Larger ones travel in chunks.</summary>
+    /// <summary>Gets a message above this size travels in chunks.</summary>
     /// <value>64 KiB; at least 1 KiB below the largest frame.</value>
     public int ThresholdBytes { get; init; } = 64 * 1024;
 
-    /// <summary>Gets the largest chunk, in bytes. A payload of less than 512 such chunks is cut into smaller
-    /// ones.</summary>
+    /// <summary>Gets the size of the largest chunk. A message of less than 512 such chunks has smaller ones. It must be at
+    /// least 1 KiB below <c>Transport:FrameBytes</c>. <c>PayloadBytesLimit</c> divided by it must not exceed 4,094, so with the
+    /// default limit it must be a little above 16 KiB.</summary>
     /// <value>64 KiB; 1 KiB to 256 KiB, and at least 1 KiB below the largest frame. The largest payload must fit into
     /// 4,094 chunks.</value>
     public int ChunkBytes { get; init; } = 64 * 1024;
 
-    /// <summary>Gets the most requested chunks that may be on their way from one peer. A node requests fewer while they
-    /// wait in queues.</summary>
+    /// <summary>Gets the most requested chunks that may be on their way from one node. A node requests fewer while they wait in
+    /// queues.</summary>
     /// <value>64; 1 to 64.</value>
     public int ChunksInFlightPerPeer { get; init; } = 64;
 
-    /// <summary>Gets how many bytes of large payloads this node holds, over all groups: those that it receives, and
-    /// those that it keeps for others.</summary>
+    /// <summary>Gets how much memory the node uses for large messages, over all groups. At the limit, it removes the oldest
+    /// ones that no member is fetching. If that is not enough, new large messages wait.</summary>
     /// <value>256 MiB; at least twice <see cref="GossipSettings.PayloadBytesLimit"/>.</value>
-    /// <remarks>
-    /// At the limit, the oldest complete payloads that no member is fetching are removed. If that is not enough, new
-    /// publications, which get at most half of the memory, and announced payloads wait. A payload that waits longer
-    /// than <see cref="GossipSettings.Retention"/> is lost, and counted.
-    /// </remarks>
+    /// <remarks>New publications get at most half of the memory. A payload that waits longer than <c>Retention</c> is lost, and
+    /// counted.</remarks>
     public long BytesLimit { get; init; } = 256L * 1024 * 1024;
 
-    /// <summary>Gets how long an incomplete payload is kept after its last new chunk. Then it is lost, and
-    /// counted. It is kept ten times as long while this node hears its origin.</summary>
+    /// <summary>Gets how long the node waits for the next chunk of a message. After that, the message counts as lost. It waits
+    /// ten times as long while it still hears the publisher.</summary>
     /// <value>30 seconds; at most one day.</value>
     public TimeSpan StallTimeout { get; init; } = TimeSpan.FromSeconds(30);
 

@@ -1,4 +1,5 @@
 using System.Diagnostics.Metrics;
+using System.Reflection;
 using Microsoft.Extensions.DependencyInjection;
 using Names = NodeGroups.NodeGroupsTelemetry;
 
@@ -51,12 +52,19 @@ public sealed class MetricsPageTests
     }
 
     [Test]
-    public void Page_should_list_every_instrument_with_its_kind_and_unit()
+    public void Page_should_list_every_instrument_once() => Assert.That(
+        ReferencePage.Column(Page, "Metric"), Is.EquivalentTo(_instruments.Select(one => one.Name)));
+
+    /// <summary>The meaning is the comment of the name's constant, and without one the instrument's description.</summary>
+    [Test]
+    public void Page_should_have_the_kind_the_unit_and_the_meaning_of_every_instrument() => GeneratedTables.VerifyCells(Page, "Metric", row =>
     {
-        Assert.That(
-            ReferencePage.Rows(Page, "Metric").Select(row => $"{row["Metric"]} {row["Kind"]} {row["Unit"]}"),
-            Is.EquivalentTo(_instruments.Select(one => $"{one.Name} {KindOf(one)} {one.Unit}")));
-    }
+        Instrument instrument = _instruments.First(one => one.Name == row["Metric"].Trim('`'));
+        FieldInfo? constant = Array.Find(typeof(Names).GetFields(), field => instrument.Name.Equals(field.GetRawConstantValue()));
+        row["Kind"] = KindOf(instrument);
+        row["Unit"] = $"`{instrument.Unit}`";
+        row["Meaning"] = constant is null ? instrument.Description! : SourceComments.Read(constant, "summary");
+    });
 
     [Test]
     public void Page_should_list_the_tags_of_every_instrument()

@@ -27,6 +27,15 @@ internal static class OptionAmount
         ? TimeSpan.FromTicks(amount)
         : Convert.ChangeType(amount, type, CultureInfo.InvariantCulture);
 
+    /// <summary>Writes the value of an option in the largest unit of which it is a whole multiple.</summary>
+    public static string Write(object value, string option)
+    {
+        long amount = Of(value);
+        Dictionary<string, long> units = value is TimeSpan ? s_times : option.Contains("Bytes", StringComparison.Ordinal) ? s_sizes : new() { [""] = 1 };
+        (string unit, long size) = units.Where(one => amount % one.Value == 0).DefaultIfEmpty(units.First()).MaxBy(static one => one.Value);
+        return string.Create(CultureInfo.InvariantCulture, $"{(decimal)amount / size:#,0.###} {unit}").TrimEnd();
+    }
+
     /// <summary>Reads a cell such as <c>0.5 ms</c>, <c>above 0</c> or <c>twice PayloadBytesLimit</c>. The name of an
     /// option stands for its default.</summary>
     public static long Read(string cell, Type type) => cell.Split(' ') switch

@@ -46,8 +46,10 @@ internal static class OptionModel
         ? Activator.CreateInstance(OtherTypes.Single(one => NameOf(one) == type))!
         : new NodeOptions();
 
+    public static PropertyInfo? FindProperty(string name) => Locate(CreateRoot(name), name).Property;
+
     /// <summary>Returns the type of an option, without <see cref="Nullable{T}"/>; null if it is no property.</summary>
-    public static Type? TypeOf(string name) => Locate(CreateRoot(name), name).Property?.PropertyType is { } type
+    public static Type? TypeOf(string name) => FindProperty(name)?.PropertyType is { } type
         ? Nullable.GetUnderlyingType(type) ?? type
         : null;
 

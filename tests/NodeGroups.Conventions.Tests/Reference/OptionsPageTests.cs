@@ -1,10 +1,11 @@
 using System.Collections;
+using System.Text.RegularExpressions;
 using Microsoft.Extensions.Logging.Abstractions;
 
 namespace NodeGroups.Conventions.Tests;
 
-/// <summary>The reference has every option, with the default that the code gives it.</summary>
-public sealed class OptionsPageTests
+/// <summary>The reference has every option, with the default and the comment that the code gives it.</summary>
+public sealed partial class OptionsPageTests
 {
     private const string Page = "options.md";
 
@@ -23,33 +24,28 @@ public sealed class OptionsPageTests
             ReferencePage.Rows(Page, "Default").Select(row => row["Option"]), Is.EquivalentTo(OptionModel.Names));
     }
 
+    /// <summary>A few settings, such as <c>Security:Key</c>, are no property, and have their meaning on the page.</summary>
     [Test]
-    public void Defaults_should_be_those_of_the_code()
+    public void Page_should_have_the_default_and_the_summary_of_every_property() => GeneratedTables.VerifyCells(Page, "Default", row =>
     {
-        IEnumerable<string> wrong =
-            from row in ReferencePage.Rows(Page, "Default")
-            let name = row["Option"]
-            let value = OptionModel.Get(OptionModel.CreateRoot(name), name)
-            where !Describes(row["Default"], value)
-            select $"{name} is {value}, not {row["Default"]}";
+        string name = row["Option"].Trim('`');
+        object root = OptionModel.CreateRoot(name);
+        object? value = OptionModel.Get(root, name);
 
-        Assert.That(wrong, Is.Empty);
-    }
+        // The page may say a default in other words, such as one for each processor.
+        if (!Describes(row["Default"].Trim('`'), value))
+        {
+            row["Default"] = OptionAmount.IsAmount(value?.GetType()) ? OptionAmount.Write(value!, name) : $"{value ?? "none"}";
+        }
 
-    [Test]
-    public void Options_that_no_configuration_sets_should_be_marked()
-    {
-        // The sections of the other types say it once for all their options.
-        IEnumerable<string> wrong =
-            from row in ReferencePage.Rows(Page, "Default")
-            let name = row["Option"]
-            where OptionModel.CreateRoot(name) is NodeOptions or NodeProcessOptions
-            where row["Meaning"].StartsWith("Only in code.", StringComparison.Ordinal)
-                == OptionModel.IsConfigurable(name)
-            select name;
-
-        Assert.That(wrong, Is.Empty);
-    }
+        if (OptionModel.FindProperty(name) is { } property)
+        {
+            // The sections of the other types say once that all their options exist only in code.
+            bool isOnlyInCode = root is NodeOptions or NodeProcessOptions && !OptionModel.IsConfigurable(name);
+            string meaning = Verb().Replace(SourceComments.Read(property, "summary"), "");
+            row["Meaning"] = $"{(isOnlyInCode ? "Only in code. " : "")}{char.ToUpperInvariant(meaning[0])}{meaning[1..]}";
+        }
+    });
 
     [Test]
     public void Presets_should_list_the_options_in_which_they_differ()
@@ -88,4 +84,7 @@ public sealed class OptionsPageTests
         int or long or TimeSpan => cell != "none" && OptionAmount.Read(cell, value.GetType()) == OptionAmount.Of(value),
         _ => s_objects.TryGetValue(cell, out object? named) ? named == value : cell == value.ToString(),
     };
+
+    [GeneratedRegex("^Gets (or sets )?(a value indicating )?")]
+    private static partial Regex Verb();
 }

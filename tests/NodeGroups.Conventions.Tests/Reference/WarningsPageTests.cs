@@ -1,3 +1,4 @@
+using System.Reflection;
 using Microsoft.Extensions.Logging;
 
 namespace NodeGroups.Conventions.Tests;
@@ -17,18 +18,33 @@ public sealed class WarningsPageTests
 
     private static IEnumerable<LoggerMessageAttribute> Events => Packages.LogEvents;
 
-    [Test]
-    public void Page_should_list_every_warning_and_error_with_its_level()
-    {
-        IEnumerable<string> expected =
-            from one in Events
-            let level = one.Level == LogLevel.None ? s_chosen.GetValueOrDefault(one.EventId) : one.Level
-            where level >= LogLevel.Warning
-            select $"{one.EventId} {level}";
+    private static IEnumerable<(LoggerMessageAttribute Event, LogLevel Level, MethodInfo Method)> Warnings =>
+        from method in Packages.LogMethods
+        let one = method.GetCustomAttribute<LoggerMessageAttribute>()!
+        let level = one.Level == LogLevel.None ? s_chosen.GetValueOrDefault(one.EventId) : one.Level
+        where level >= LogLevel.Warning
+        orderby one.EventId
+        select (one, level, method);
 
-        Assert.That(
-            ReferencePage.Rows("warnings.md", "Event").Select(row => $"{row["Event"]} {row["Level"]}"),
-            Is.EquivalentTo(expected));
+    [Test]
+    public void Page_should_have_the_text_and_the_remarks_of_every_warning()
+    {
+        List<int> listed = [];
+
+        GeneratedTables.VerifyRows("warnings.md", ranges =>
+        {
+            List<string[]> rows = [["Event", "Level", "Text", "Remarks"]];
+            foreach ((LoggerMessageAttribute one, LogLevel level, MethodInfo method) in Warnings.Where(warning => IsIn(ranges, warning.Event.EventId)))
+            {
+                listed.Add(one.EventId);
+                string text = one.Message.Replace("<", @"\<", StringComparison.Ordinal);
+                rows.Add([$"{one.EventId}", $"{level}", text, SourceComments.Read(method, "remarks")]);
+            }
+
+            return rows;
+        });
+
+        Assert.That(listed, Is.EquivalentTo(Warnings.Select(warning => warning.Event.EventId)), "Each id belongs into the ranges of one table.");
     }
 
     [Test]
@@ -37,4 +53,9 @@ public sealed class WarningsPageTests
         Assert.That(
             Events.Where(one => one.Level == LogLevel.None).Select(one => one.EventId), Is.EquivalentTo(s_chosen.Keys));
     }
+
+    /// <summary>Ranges are written as in <c>1400-1419 1430-1439</c>.</summary>
+    private static bool IsIn(string ranges, int id) => ranges.Split(' ')
+        .Select(range => Array.ConvertAll(range.Split('-'), int.Parse))
+        .Any(ends => ends[0] <= id && id <= ends[1]);
 }

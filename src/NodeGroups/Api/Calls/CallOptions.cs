@@ -6,12 +6,13 @@ public sealed record CallOptions
     /// <summary>Gets the default options.</summary>
     public static CallOptions Default { get; } = new();
 
-    /// <summary>Gets how long to wait for replies.</summary>
+    /// <summary>Gets how long a <see href="../docs/calls.md">call</see> waits for replies. After that, it ends as
+    /// <c>TimedOut</c>, although the handler may have run.</summary>
     /// <value>5 seconds by default; at most one day.</value>
     public TimeSpan Timeout { get; init; } = TimeSpan.FromSeconds(5);
 
-    /// <summary>Gets how many members have to reply before a call to a group completes. The remaining calls are
-    /// cancelled.</summary>
+    /// <summary>Gets how many members must reply before a call to a group completes; the remaining calls are cancelled. Without
+    /// it, the call waits for all members.</summary>
     /// <value>Null by default: all members. At least 1. Calls to one node ignore it.</value>
     public int? Quorum { get; init; }
 

@@ -8,23 +8,30 @@ namespace NodeGroups;
 /// ones.</remarks>
 public sealed record GroupOptions
 {
-    /// <summary>Gets the gossip strategy, which chooses the receivers of messages.</summary>
+    /// <summary>Gets the <see href="../docs/strategies.md">strategy</see>, which chooses the members that a node sends a
+    /// message to. Each strategy has a <see href="../docs/strategies.md#texts-and-parameters">text with parameters</see>. With
+    /// <c>AddNodeGroups</c>, it can also be the name of one in <c>Strategies</c>.</summary>
     /// <value><see cref="GossipStrategies.Auto"/> by default, which suits nearly all groups.</value>
     public GossipStrategy Strategy { get; init; } = GroupGossipOptions.Default.Strategy;
 
-    /// <summary>Gets the number of members to which a node sends a message in one step.</summary>
+    /// <summary>Gets the number of members to which a node forwards a message. In a configuration, write a count such as
+    /// <c>3</c>, <c>log+2</c> for the natural logarithm of the group's size plus two, or a probability of reaching all members,
+    /// such as <c>0.999999</c>. Only <c>push</c>, <c>ring</c> and <c>pushpull</c> choose their routes by it.</summary>
     /// <value>⌈ln(members)⌉ + 2 by default.</value>
     /// <remarks>A strategy that was created with its own fan-out ignores this one, and so do broadcast, trees and
     /// Plumtree. <see cref="GossipStrategies.Auto"/> never chooses a route by it, and uses a reliability only for its
     /// predictions.</remarks>
     public Fanout Fanout { get; init; } = GroupGossipOptions.Default.Fanout;
 
-    /// <summary>Gets what happens if a subscription on this node does not keep up.</summary>
+    /// <summary>Gets what happens when a subscription has a <see href="../docs/gossip.md#slow-readers">slow reader</see>.
+    /// <c>DropOldest</c> drops its oldest unread messages, and <c>HoldPublishers</c> makes the group's publishers
+    /// wait.</summary>
     /// <value><see cref="SlowReceiverPolicy.DropOldest"/> by default. It applies to subscriptions created
     /// later.</value>
     public SlowReceiverPolicy SlowReceivers { get; init; }
 
-    /// <summary>Gets the order in which this node receives the group's messages.</summary>
+    /// <summary>Gets the order of delivery. <c>Publisher</c> delivers each publisher's messages in
+    /// <see href="../docs/gossip.md#order">order</see>. <c>Arrival</c> delivers each message as soon as it arrives.</summary>
     /// <value><see cref="MessageOrder.Publisher"/> by default.</value>
     /// <remarks>Each member chooses for itself, whatever the publishers have chosen.</remarks>
     public MessageOrder Order { get; init; }

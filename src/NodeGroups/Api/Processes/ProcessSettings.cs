@@ -12,17 +12,17 @@ public sealed class ProcessSettings
 
     private IEnumerable<string> _unreadableProfiles = [];
 
-    /// <summary>Gets or sets the largest number of children. Beyond it, starts fail with
-    /// <see cref="SpawnFailure.LimitReached"/>.</summary>
+    /// <summary>Gets or sets how many children the node can have. Starting one more throws <c>SpawnFailedException</c> with
+    /// <c>LimitReached</c>.</summary>
     /// <value>64 by default; 0 to 4,096.</value>
     public int ChildLimit { get; set; } = 64;
 
-    /// <summary>Gets or sets how many children may start at the same time. Others wait, and their time-out begins
-    /// later.</summary>
+    /// <summary>Gets or sets how many children can be starting at a time; the default is at least 4. Further ones wait, and
+    /// their <c>StartTimeout</c> starts later.</summary>
     /// <value>Twice the number of processors by default, at least 4; 1 to 1,024.</value>
     public int SpawnConcurrencyLimit { get; set; } = Math.Max(4, 2 * Environment.ProcessorCount);
 
-    /// <summary>Gets or sets the launcher that starts children.</summary>
+    /// <summary>Gets or sets what starts the children. The default starts processes on this machine.</summary>
     /// <value><see cref="NodeLaunchers.Process"/> by default.</value>
     public INodeLauncher Launcher { get; set; } = NodeLaunchers.Process;
 
@@ -30,8 +30,8 @@ public sealed class ProcessSettings
     /// <value>False by default.</value>
     public bool AllowRemoteStop { get; set; }
 
-    /// <summary>Gets or sets a value indicating whether other members may start children of this node from
-    /// <see cref="LaunchProfiles"/>.</summary>
+    /// <summary>Gets or sets a value indicating whether other members may start children of this node from its launch
+    /// profiles.</summary>
     /// <value>False by default.</value>
     public bool AllowRemoteSpawn { get; set; }
 
@@ -41,8 +41,8 @@ public sealed class ProcessSettings
     /// <remarks>The caller's id is only as trustworthy as the transport.</remarks>
     public Func<CallContext, bool>? Authorize { get; set; }
 
-    /// <summary>Gets the options of children that other members may start, by name. They can change only the child's
-    /// name and the argument of its start action.</summary>
+    /// <summary>Gets the children that other members may start, each a named <c>NodeProcessOptions</c>. A caller can change
+    /// only the child's name and its <c>StartArgument</c>.</summary>
     /// <value>None by default.</value>
     public IDictionary<string, NodeProcessOptions> LaunchProfiles { get; init; } =
         new Dictionary<string, NodeProcessOptions>(StringComparer.Ordinal);

@@ -14,18 +14,19 @@ public sealed record ScheduleOptions
     /// <summary>Gets the default options.</summary>
     public static ScheduleOptions Default { get; } = new();
 
-    /// <summary>Gets the time from the creation of the schedule on a member to its first run there.</summary>
+    /// <summary>Gets the time until the first run of a <see href="../docs/services.md#schedules">schedule</see> on a member.
+    /// Without it, the first run comes after one interval.</summary>
     /// <value>Null by default: one interval. Up to 30 days.</value>
     public TimeSpan? Delay { get; init; }
 
-    /// <summary>Gets the time-out of a run. After it, the run is cancelled and counts as failed. The next one starts
-    /// once the handler has finished.</summary>
+    /// <summary>Gets how long a run may take. After that, its token is cancelled and it counts as failed. The next run waits
+    /// until the handler has ended.</summary>
     /// <value>1 minute by default; at most one day.</value>
     public TimeSpan RunTimeout { get; init; } = TimeSpan.FromMinutes(1);
 
-    /// <summary>Gets a name under which the group has at most one schedule, so that every instance can create it at its start.
-    /// If the group has that schedule already, it keeps its rhythm. One with another method, topic, value, interval or time-out
-    /// is replaced.</summary>
+    /// <summary>Gets a name under which the group has at most one <see href="../docs/services.md#schedules">schedule</see>, so
+    /// that every instance can create it at its start. An equal schedule keeps its rhythm, and one with another method, topic,
+    /// value, interval or time-out is replaced.</summary>
     /// <value>Null by default: each call adds a schedule. A key follows the rules for the names of methods.</value>
     public string? Key { get; init; }
 

@@ -20,14 +20,16 @@ public sealed class ClusterSecurity
         Place = other.Place;
     }
 
-    /// <summary>Gets the accepted DNS names and URIs. A peer's certificate must have one of them. A leading <c>*.</c>
-    /// matches one label.</summary>
+    /// <summary>Gets the DNS names or URIs of which another node's certificate must have one. A leading <c>*.</c> matches one
+    /// label. Without them, it must <see href="../docs/security.md#names">share a name</see> with this node's
+    /// certificate.</summary>
     /// <value>None: the peer must share a name with this node. Only for
     /// <see cref="FromCertificates(string, string, string)"/>.</value>
     public IList<string> PeerNames { get; } = [];
 
-    /// <summary>Gets or sets whether nodes without a key are accepted. Use it only while you introduce a key: until you
-    /// turn it off, an attacker on the network can force plain text.</summary>
+    /// <summary>Gets or sets a value indicating whether nodes without a key are accepted, too. Turn it on only while you
+    /// <see href="../docs/security.md#secure-a-running-cluster">secure a running cluster</see>, because an attacker on the
+    /// network can force plain text meanwhile.</summary>
     /// <value>False.</value>
     public bool AllowInsecurePeers { get; set; }
 

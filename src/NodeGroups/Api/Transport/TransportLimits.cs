@@ -5,74 +5,79 @@ namespace NodeGroups;
 /// <summary>The limits of a transport. Immutable.</summary>
 public sealed record TransportLimits
 {
-    /// <summary>Gets the largest frame that is sent or accepted, in bytes. A larger one closes the
-    /// connection.</summary>
+    /// <summary>Gets the size of the largest frame, which limits a call's argument and its reply. A larger call fails, and a
+    /// peer that sends a larger frame loses its connection, so give all nodes the same value. Below 65 KiB, you must lower the
+    /// sizes of <see href="../docs/reference/options.md#large-messages">large messages</see>, too. The distributed cache needs
+    /// at least 80 KiB.</summary>
     /// <value>1 MiB; at most <see cref="ProtocolLimits.MaximumFrameBytes"/>.</value>
     public int FrameBytes { get; init; } = ProtocolLimits.DefaultFrameBytes;
 
-    /// <summary>Gets the largest handshake, in bytes. An unknown peer may not send more.</summary>
+    /// <summary>Gets the size of the largest handshake. A peer that sends a larger one is refused.</summary>
     /// <value>4 KiB.</value>
     public int HandshakeBytes { get; init; } = 4096;
 
-    /// <summary>Gets the time limit of a handshake.</summary>
+    /// <summary>Gets how long a handshake may take. After that, the connection is closed.</summary>
     /// <value>5 seconds.</value>
     public TimeSpan HandshakeTimeout { get; init; } = TimeSpan.FromSeconds(5);
 
-    /// <summary>Gets the time limit of connecting to a peer, without the handshake.</summary>
+    /// <summary>Gets how long an attempt to connect may take, without the handshake. After that, the calls that wait for it end
+    /// as <c>Unreachable</c>.</summary>
     /// <value>3 seconds.</value>
     public TimeSpan DialTimeout { get; init; } = TimeSpan.FromSeconds(3);
 
-    /// <summary>Gets the size of the send queue of each peer, in bytes. When it is full, senders wait, and frames
-    /// without a waiting sender are dropped and counted. Calls that pass a stream have as many bytes again.</summary>
+    /// <summary>Gets how many bytes can wait to be sent to one peer. Calls have as much again, so that they can pass a stream.
+    /// Beyond that, your calls to that peer wait. Messages that the node only forwards are dropped, and the peer fetches them
+    /// later.</summary>
     /// <value>8 MiB.</value>
     public int SendQueueBytes { get; init; } = 8 * 1024 * 1024;
 
-    /// <summary>Gets the size of the membership queue of each peer, in bytes. When it is full, frames are dropped and
-    /// counted.</summary>
+    /// <summary>Gets the size of a separate queue for the probes and member updates to one peer. Beyond it, they are
+    /// dropped.</summary>
     /// <value>1 MiB.</value>
     public int MembershipQueueBytes { get; init; } = 1024 * 1024;
 
-    /// <summary>Gets the number of connections that may be in handshake at the same time. When all places are taken, a
-    /// connection of another host replaces the oldest one of the host with most.</summary>
+    /// <summary>Gets how many connections can be in their handshake at a time. Beyond that, a new one is refused, or replaces
+    /// the oldest one of the host that has the most.</summary>
     /// <value>512.</value>
     public int PendingHandshakes { get; init; } = 512;
 
-    /// <summary>Gets the number of connections from one remote address that may be in handshake at the same
-    /// time.</summary>
+    /// <summary>Gets how many connections from one address can be in their handshake at a time. Further ones are
+    /// refused.</summary>
     /// <remarks>IPv6 addresses with the same first 64 bits count as one. This machine is exempt, as all its nodes share
     /// its addresses.</remarks>
     /// <value>100.</value>
     public int PendingHandshakesPerAddress { get; init; } = 100;
 
-    /// <summary>Gets the number of handshakes that one remote address may start in a second. After a pause, it may
-    /// start twice as many at once.</summary>
+    /// <summary>Gets how many handshakes one address may start in a second, or twice as many after a pause. Further ones are
+    /// refused.</summary>
     /// <remarks>Addresses are counted as for <see cref="PendingHandshakesPerAddress"/>.</remarks>
     /// <value>50.</value>
     public int HandshakesPerSecondPerAddress { get; init; } = 50;
 
-    /// <summary>Gets the number of connections that may be open at the same time. Further ones are refused.</summary>
+    /// <summary>Gets how many connections can be open. Further ones are refused. If one peer keeps more than two open, its old
+    /// ones are closed.</summary>
     /// <value>4,096.</value>
     public int Connections { get; init; } = 4096;
 
-    /// <summary>Gets the time without any frame after which a connection is closed.</summary>
+    /// <summary>Gets how long a connection stays open without any frame. It opens again when it is needed. Beyond the 32 that
+    /// were used last, a connection closes after 20 s.</summary>
     /// <value>5 minutes.</value>
     public TimeSpan IdleTimeout { get; init; } = TimeSpan.FromMinutes(5);
 
-    /// <summary>Gets the time without progress of a write or an arriving frame after which the connection is
-    /// closed.</summary>
-    /// <remarks>An arriving frame makes progress when it is complete or 16 KiB more have arrived.</remarks>
+    /// <summary>Gets how long a write or an arriving frame may make no progress before the connection is closed. An arriving
+    /// frame makes progress with each 16 KiB.</summary>
     /// <value>10 seconds.</value>
     public TimeSpan WriteTimeout { get; init; } = TimeSpan.FromSeconds(10);
 
-    /// <summary>Gets the number of received frames that may wait for the reader. Beyond it, connections are not read,
-    /// so that TCP slows the peers down.</summary>
+    /// <summary>Gets how many received frames can wait to be processed. Beyond that, the node stops reading, so its peers
+    /// wait.</summary>
     /// <value>16,384.</value>
     public int ReceiveQueueFrames { get; init; } = 16_384;
 
-    /// <summary>Gets the number of bytes of received frames that may wait for the reader. Beyond it, connections are
-    /// not read, so that TCP slows the peers down.</summary>
-    /// <remarks>Each connection may exceed this by the frames it has just read. Unfinished frames may take as much
-    /// again; beyond it, connections whose frame takes longer than <see cref="WriteTimeout"/> are closed.</remarks>
+    /// <summary>Gets how many bytes of received frames can wait to be processed. Frames that have arrived only in part may
+    /// together take as much again. Beyond that, the node closes the connections whose frame takes longer than
+    /// <c>WriteTimeout</c>.</summary>
+    /// <remarks>Each connection may exceed this by the frames it has just read.</remarks>
     /// <value>64 MiB.</value>
     public int ReceiveQueueBytes { get; init; } = 64 * 1024 * 1024;
 

@@ -8,6 +8,9 @@ internal static partial class TransportLog
     [LoggerMessage(1400, LogLevel.Debug, "Listening at {Address}.")]
     public static partial void Listening(ILogger logger, NodeAddress address);
 
+    /// <remarks><c>Listen</c> has a host name that stands for a loopback address here, so other machines cannot reach the node.
+    /// For other host names, and for <c>localhost</c>, the level is <c>Information</c>. Listen at an IP address of this
+    /// machine.</remarks>
     [LoggerMessage(EventId = 1413, Message = "Listening at {Address}, the address of {Host} here.{Advice}")]
     public static partial void ListensAtName(
         ILogger logger, LogLevel level, string host, System.Net.IPAddress address, string advice);
@@ -15,6 +18,8 @@ internal static partial class TransportLog
     [LoggerMessage(1401, LogLevel.Debug, "Connected to {Peer} (dialled by this node: {Dialled}).")]
     public static partial void Connected(ILogger logger, NodeGroups.Protocol.Peer peer, bool dialled);
 
+    /// <remarks>The peer may belong to another cluster, have another key or version, advertise another node's address, or be no
+    /// node at all.</remarks>
     [LoggerMessage(1402, LogLevel.Warning,
         "Refused a connection from {Remote}: {Reason} "
         + "Other connections are not affected. If this keeps happening to one of your nodes, check its settings.")]
@@ -23,6 +28,7 @@ internal static partial class TransportLog
     [LoggerMessage(1414, LogLevel.Debug, "{Remote} connected and sent nothing, as health checks do.")]
     public static partial void HealthCheck(ILogger logger, string remote);
 
+    /// <remarks>See <see href="../docs/security.md">security</see>.</remarks>
     [LoggerMessage(1420, LogLevel.Warning,
         "The connections at {Address} are not encrypted: everyone who reaches this port can join the cluster and call "
         + "this node. Set {KeyPlace} to the same key on all nodes, or ClusterSecurity.InsecurePlainText() if the "
@@ -36,6 +42,8 @@ internal static partial class TransportLog
     [LoggerMessage(1422, LogLevel.Information, "Connections are encrypted with {Source}. Peers need {Accepted}.")]
     public static partial void Secured(ILogger logger, string source, string accepted);
 
+    /// <remarks>The changed file is missing, half written or wrong. Correct it. The node reads it again within 30 seconds, and
+    /// then logs event 1427.</remarks>
     [LoggerMessage(1423, LogLevel.Error, "New keys or certificates are not used, the old ones still are: {Reason}")]
     public static partial void KeysNotRead(ILogger logger, string reason);
 
@@ -44,11 +52,13 @@ internal static partial class TransportLog
         + "fsGroup).")]
     public static partial void SecretReadByAll(ILogger logger, string file);
 
+    /// <remarks>Remove the key that you do not mean.</remarks>
     [LoggerMessage(1425, LogLevel.Warning,
         "The cluster key in {Place} is not used: the program comes first, then the environment, then the "
         + "configuration.")]
     public static partial void KeyNotUsed(ILogger logger, string place);
 
+    /// <remarks>See <see href="../docs/security.md#renew-a-certificate">renew a certificate</see>.</remarks>
     [LoggerMessage(1426, LogLevel.Warning,
         "Replace {File}: the certificate is valid until {End:yyyy-MM-dd HH:mm} UTC. After that, other nodes refuse "
         + "this one. A new file needs no restart.")]
@@ -70,6 +80,7 @@ internal static partial class TransportLog
         + "or certificate to the TCP transport. Let all nodes connect through that, and pass senders on unchanged.")]
     public static partial void NotAdmitted(ILogger logger, NodeGroups.Protocol.Peer peer);
 
+    /// <remarks>See <see href="../docs/security.md#accepted-names">accepted names</see>.</remarks>
     [LoggerMessage(1440, LogLevel.Warning,
         "Admitted a peer with the names {Names}. It shares only localhost with this node, or a URI in another case, as "
         + "certificates of other services may. Set PeerNames to the names of your nodes.")]
@@ -80,10 +91,14 @@ internal static partial class TransportLog
         + "names to PeerNames on all nodes.")]
     public static partial void OwnNameNotAccepted(ILogger logger, string file, string names);
 
+    /// <remarks>The node may also be short of <see href="../docs/deployment.md#size">file descriptors</see>.</remarks>
     [LoggerMessage(1412, LogLevel.Warning,
         "Refused a connection from {Remote}: {Reason} Nodes retry by themselves. If it continues, raise the limit.")]
     public static partial void NoRoom(ILogger logger, string remote, string reason);
 
+    /// <remarks>This node connected to an address, but one side refused the other. It is a warning only if the application
+    /// needed the connection, and repeats have the level <c>Debug</c> for a while. Correct the setting that the line names,
+    /// such as <c>ClusterId</c> or the key.</remarks>
     [LoggerMessage(EventId = 1403, Message = "No connection to {Address}{Member}: {Reason}")]
     public static partial void RejectedByPeer(
         ILogger logger, LogLevel level, NodeAddress address, string member, string reason);
@@ -92,12 +107,15 @@ internal static partial class TransportLog
     public static partial void DialFailed(
         ILogger logger, LogLevel level, NodeAddress address, string member, string reason);
 
+    /// <remarks>Give all nodes the same <c>Transport:FrameBytes</c>. If they have it, check what else uses the port.</remarks>
     [LoggerMessage(1405, LogLevel.Warning,
         "Closed the connection to {Peer}: a frame claims {Length} bytes, allowed are {Minimum} to {Maximum}. "
         + "{Advice}")]
     public static partial void BadFrameLength(
         ILogger logger, NodeGroups.Protocol.Peer peer, uint length, int minimum, int maximum, string advice);
 
+    /// <remarks>If the process has no file descriptors left, <see href="../docs/deployment.md#size">raise its limit</see> or look
+    /// for a leak.</remarks>
     [LoggerMessage(1406, LogLevel.Error, "Could not accept a connection: {Reason} Trying again shortly.")]
     public static partial void AcceptFailed(ILogger logger, string reason);
 
@@ -105,6 +123,9 @@ internal static partial class TransportLog
     public static partial void Ended(
         ILogger logger, NodeGroups.Protocol.Peer peer, NodeGroups.Protocol.PeerSignal signal);
 
+    /// <remarks>If either node has a <see href="../docs/transports.md#frames-and-queues">transport</see> of your own, check that
+    /// it delivers frames whole, copies those that it keeps, and never reuses a received one. Otherwise check which program and
+    /// version the peer runs, and whether something on the network changes data.</remarks>
     [LoggerMessage(
         1410, LogLevel.Warning, "Dropped a frame from {Peer} and those received with it: {Problem}{Outcome}")]
     public static partial void BadFrame(

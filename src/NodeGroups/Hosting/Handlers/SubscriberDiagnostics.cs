@@ -95,12 +95,16 @@ internal sealed partial class SubscriberDiagnostics
         }
     }
 
+    /// <remarks>It does not get this message again. Correct the cause in the exception.</remarks>
     [LoggerMessage(1220, LogLevel.Error, "The subscriber {Service} of topic {Topic} threw at message {Message}, and continues with the next.")]
     private static partial void LogMessageFailed(ILogger logger, string service, string topic, RumorId message, Exception exception);
 
+    /// <remarks>The subscriber's data may be outdated until then. Correct the cause in the exception.</remarks>
     [LoggerMessage(1221, LogLevel.Error, "OnLoss of the subscriber {Service} of topic {Topic} threw. It is repeated after a pause.")]
     private static partial void LogLossFailed(ILogger logger, string service, string topic, Exception exception);
 
+    /// <remarks>Make it faster, or read event 1200. Reload its data in
+    /// <see href="../docs/gossip.md#when-messages-are-missed"><c>OnLoss</c></see>.</remarks>
     [LoggerMessage(1222, LogLevel.Warning,
         "The subscriber {Service} of topic {Topic} has missed messages. So far: {Dropped} because it is too slow, and up to "
         + "{Lost} that never reached this node.")]
@@ -112,6 +116,7 @@ internal sealed partial class SubscriberDiagnostics
     [LoggerMessage(1224, LogLevel.Information, "The subscriber {Service} of topic {Topic} has stopped. Messages that it has not read: {Count}.")]
     private static partial void LogStopped(ILogger logger, string service, string topic, int count);
 
+    /// <remarks>Or raise the host's <c>ShutdownTimeout</c>.</remarks>
     [LoggerMessage(1225, LogLevel.Warning,
         "The node stops while the subscriber {Service} of topic {Topic} still runs. Pass its token on to what it awaits. "
         + "Messages that it has not read: {Count}.")]

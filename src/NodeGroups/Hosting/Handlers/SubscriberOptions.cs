@@ -4,18 +4,18 @@ namespace NodeGroups.Delivery;
 /// <typeparam name="TService">The subscriber's service.</typeparam>
 public sealed class SubscriberOptions<TService>
 {
-    /// <summary>Gets or sets the group whose messages it gets. The node joins that live group for it.</summary>
+    /// <summary>Gets or sets the group whose messages the subscriber gets. The node joins that live group for it.</summary>
     /// <value><see cref="GroupName.All"/> by default.</value>
     public GroupName Group { get; set; } = GroupName.All;
 
-    /// <summary>Gets or sets a value indicating whether it also gets the messages that are older than the application; see
-    /// <see cref="Rumor{T}.IsHistory"/>.</summary>
+    /// <summary>Gets or sets a value indicating whether it also gets the messages that are
+    /// <see href="../docs/gossip.md#history">older than the application</see>.</summary>
     /// <value>False by default.</value>
     public bool IncludesHistory { get; set; }
 
-    /// <summary>Gets or sets a function that learns when messages were or may have been missed, and can reload the data.
-    /// It has a scope of its own, and never runs beside a message. If it throws, it is repeated after a pause. If messages
-    /// were waiting, it runs again after them.</summary>
+    /// <summary>Gets or sets a function that runs when messages <see href="../docs/gossip.md#when-messages-are-missed">were or
+    /// may have been missed</see>, and can reload your data. It has a scope of its own, and never runs beside a message. If it
+    /// throws, it is repeated after a pause. If messages were waiting, it runs again after them.</summary>
     /// <value>Null by default: losses are only logged and counted.</value>
     public Func<TService, LossReport, CancellationToken, Task>? OnLoss { get; set; }
 }

@@ -12,6 +12,7 @@ internal static partial class ProcessLog
     public static partial void Spawned(
         ILogger logger, string child, string id, NodeAddress address, int processId, double milliseconds);
 
+    /// <remarks>Look up <see href="../docs/processes.md#why-a-start-failed">the failure</see> that the line names.</remarks>
     [LoggerMessage(1501, LogLevel.Warning, "Child {Child} did not start ({Failure}): {Problem}")]
     public static partial void SpawnFailed(ILogger logger, string child, SpawnFailure failure, string problem);
 
@@ -23,12 +24,15 @@ internal static partial class ProcessLog
         + "needs more time, raise StopGrace.")]
     public static partial void StopForced(ILogger logger, string child);
 
+    /// <remarks>Look up its <see href="../docs/hosting.md#arguments-and-exit-codes-of-the-stand-alone-host">exit
+    /// code</see>.</remarks>
     [LoggerMessage(
         1504,
         LogLevel.Warning,
         "Child {Child} ended unexpectedly with exit code {ExitCode}. Its last output: {LastWords}")]
     public static partial void Ended(ILogger logger, string child, int exitCode, string lastWords);
 
+    /// <remarks>That function is <c>NodeProcessOptions.Output</c>.</remarks>
     [LoggerMessage(1505, LogLevel.Warning,
         "The application's function for the output of child {Child} failed. Correct it. This is reported once.")]
     public static partial void OutputReceiverFailed(ILogger logger, string child, Exception exception);

@@ -5,10 +5,12 @@ namespace NodeGroups.Runtime;
 /// <summary>Log lines about schedules: 1130 to 1139.</summary>
 internal static partial class ScheduleLog
 {
+    /// <remarks>The schedule continues. If the run needs more time, raise <c>ScheduleOptions.RunTimeout</c>.</remarks>
     [LoggerMessage(1130, LogLevel.Warning, "A run of schedule {Schedule} ({Name} in group {Group}) failed: {Error}")]
     public static partial void RunFailed(
         ILogger logger, ScheduleId schedule, string name, GroupName group, string error);
 
+    /// <remarks>Those are event 1130.</remarks>
     [LoggerMessage(1131, LogLevel.Warning,
         "{Count} more failed runs of schedule {Schedule} in group {Group} were not logged. Earlier messages have the "
         + "error to correct.")]

@@ -16,6 +16,7 @@ internal static partial class ServiceLog
         + "NodeOptions.Services.")]
     public static partial void Unknown(ILogger logger, string service, GroupName group);
 
+    /// <remarks>The node tries again after growing pauses. Correct the cause in the exception.</remarks>
     [LoggerMessage(1113, LogLevel.Warning, "Service {Service} could not be set up for group {Group}.")]
     public static partial void ActivationFailed(ILogger logger, string service, GroupName group, Exception exception);
 
@@ -51,6 +52,7 @@ internal static partial class ServiceLog
     [LoggerMessage(1121, LogLevel.Information, "Service {Service} is set up again for group {Group} in {Pause}.")]
     public static partial void TriedAgain(ILogger logger, string service, GroupName group, TimeSpan pause);
 
+    /// <remarks>Make the function end when its token is cancelled.</remarks>
     [LoggerMessage(
         1122,
         LogLevel.Warning,
