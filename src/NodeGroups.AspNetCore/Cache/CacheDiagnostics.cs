@@ -155,18 +155,3 @@ internal sealed partial class CacheDiagnostics(ILogger logger)
         + "{Entries} entries, and lacks those that were idle longest.")]
     private static partial void LogIncompleteCopy(ILogger logger, int entries);
 }
-
-/// <summary>The state of an instance's cache.</summary>
-/// <param name="Entries">The entries with a value.</param>
-/// <param name="Bytes">The memory of entries and marks.</param>
-/// <param name="Evictions">The values that were evicted so far.</param>
-/// <param name="Writers">The present and former instances whose changes are counted.</param>
-/// <param name="IsServing">Whether reads need not wait.</param>
-internal readonly record struct CacheFigures(int Entries, long Bytes, long Evictions, int Writers, bool IsServing)
-{
-    /// <summary>Gets the part of the memory that the records of removed tags take.</summary>
-    public long TagBytes { get; init; }
-
-    /// <inheritdoc cref="Recovery.IsCopyIncomplete"/>
-    public bool IsCopyIncomplete { get; init; }
-}
