@@ -4,14 +4,13 @@ namespace NodeGroups.Caching;
 
 /// <summary>Lets synchronous callers wait, as those of sessions are. They hold the threads that would receive their
 /// answer, so the pool gets others meanwhile. Thread-safe.</summary>
-internal sealed class BlockedCallers(PoolWatch? watch) : IPoolUser
+internal sealed class BlockedCallers(PoolWatch? watch) : PoolUser
 {
     private int _count;
-    private bool _isWatched;
 
-    public int Running => Volatile.Read(ref _count);
+    public override int Running => Volatile.Read(ref _count);
 
-    public bool HoldsThreads => Running > 0;
+    public override bool HoldsThreads => Running > 0;
 
     public T Wait<T>(ValueTask<T> call)
     {
@@ -30,7 +29,7 @@ internal sealed class BlockedCallers(PoolWatch? watch) : IPoolUser
         Interlocked.Increment(ref _count);
         try
         {
-            if (!call.IsCompleted && !Interlocked.Exchange(ref _isWatched, true))
+            if (!call.IsCompleted)
             {
                 watch?.Add(this);
             }
@@ -43,11 +42,5 @@ internal sealed class BlockedCallers(PoolWatch? watch) : IPoolUser
         }
     }
 
-    public bool EndsWatch()
-    {
-        Interlocked.Exchange(ref _isWatched, false);
-        return Running == 0 || Interlocked.Exchange(ref _isWatched, true);
-    }
-
-    public int CountHeldThreads() => Running;
+    public override int CountHeldThreads() => Running;
 }

@@ -13,13 +13,11 @@ internal sealed class BlockedCallersTests
         TaskCompletionSource<int> answer = new();
         BlockedCallers callers = new(new PoolWatch(_ => watched.SetResult(), TimeProvider.System, idleMilliseconds: 1));
 
-        // The watch forgets idle users, so this must hold after such a time, too.
-        Assert.That(callers.EndsWatch(), Is.True);
         Task<int> caller = Task.Run(() => callers.Wait(new ValueTask<int>(answer.Task)));
         try
         {
             await watched.Task.WaitAsync(TimeSpan.FromMinutes(1));
-            Assert.That((callers.HoldsThreads, callers.CountHeldThreads(), callers.EndsWatch()), Is.EqualTo((true, 1, false)));
+            Assert.That((callers.HoldsThreads, callers.CountHeldThreads(), callers.IsBusy), Is.EqualTo((true, 1, true)));
         }
         finally
         {
@@ -27,7 +25,7 @@ internal sealed class BlockedCallersTests
         }
 
         Assert.That(await caller, Is.EqualTo(7));
-        Assert.That((callers.HoldsThreads, callers.CountHeldThreads(), callers.EndsWatch()), Is.EqualTo((false, 0, true)));
+        Assert.That((callers.HoldsThreads, callers.CountHeldThreads(), callers.IsBusy), Is.EqualTo((false, 0, false)));
     }
 
     [Test]

@@ -11,7 +11,7 @@ namespace NodeGroups.Runtime;
 /// <param name="logger">The log of calls.</param>
 /// <param name="findName">Returns the name that a caller has proved; null for none.</param>
 internal sealed class HandlerDispatcher(
-    INodeLoop loop, NodeId self, NodeOptions options, ILogger logger, Func<NodeId, string?> findName) : IPoolUser
+    INodeLoop loop, NodeId self, NodeOptions options, ILogger logger, Func<NodeId, string?> findName) : PoolUser
 {
     /// <summary>The most ended calls whose objects are kept.</summary>
     private const int EndedLimit = 1024;
@@ -31,7 +31,6 @@ internal sealed class HandlerDispatcher(
 
     /// <summary>The objects of ended calls, for the next ones. For the loop alone.</summary>
     private readonly Stack<Invocation> _ended = [];
-    private int _isWatched;
     private long _dropped;
 
     public INodeLoop Loop => loop;
@@ -43,7 +42,7 @@ internal sealed class HandlerDispatcher(
 
     public InvocationLog Log { get; } = new(loop, logger, options.TimeProvider);
 
-    public int Running => _invocations.Running;
+    public override int Running => _invocations.Running;
 
     public int Waiting => _invocations.Waiting;
 
@@ -52,7 +51,7 @@ internal sealed class HandlerDispatcher(
     public long Dropped => Volatile.Read(ref _dropped);
 
     /// <inheritdoc/>
-    public bool HoldsThreads => Array.Exists(_invocations.ToArray(), static run => run.Scope.HoldsThread);
+    public override bool HoldsThreads => Array.Exists(_invocations.ToArray(), static run => run.Scope.HoldsThread);
 
     public void Invoke(in Peer caller, CallRequest request)
     {
@@ -191,19 +190,7 @@ internal sealed class HandlerDispatcher(
     public void StartHeld() => _work.Start();
 
     /// <inheritdoc/>
-    public bool EndsWatch()
-    {
-        if (Running > 0)
-        {
-            return false;
-        }
-
-        Interlocked.Exchange(ref _isWatched, 0);
-        return Running == 0 || Interlocked.Exchange(ref _isWatched, 1) == 1;
-    }
-
-    /// <inheritdoc/>
-    public int CountHeldThreads() => _blocking.Count(_invocations.ToArray());
+    public override int CountHeldThreads() => _blocking.Count(_invocations.ToArray());
 
     public bool IsExpired(long expires) => expires != long.MaxValue && loop.Now.Ticks > expires;
 
@@ -301,10 +288,9 @@ internal sealed class HandlerDispatcher(
             };
         }
 
-        if (_poolWatch is not null && Volatile.Read(ref _isWatched) == 0 && !invocation.IsBuiltIn
-            && Interlocked.Exchange(ref _isWatched, 1) == 0)
+        if (!invocation.IsBuiltIn)
         {
-            _poolWatch.Add(this);
+            _poolWatch?.Add(this);
         }
 
         _work.Hold(invocation);

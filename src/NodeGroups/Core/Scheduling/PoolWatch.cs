@@ -30,7 +30,7 @@ internal sealed class PoolWatch(Action<Thread> start, TimeProvider time, int idl
         static thread => thread.UnsafeStart(), NodeTime.Of(TimeProvider.System), CalmMilliseconds);
 
     private readonly object _gate = new();
-    private readonly List<IPoolUser> _busy = [];
+    private readonly List<PoolUser> _busy = [];
     private readonly PoolMinimum _minimum = new(ReadMinimum, WriteMinimum);
     private bool _hasThread;
     private ITimer? _retry;
@@ -45,9 +45,15 @@ internal sealed class PoolWatch(Action<Thread> start, TimeProvider time, int idl
     public static PoolWatch? Shared =>
         AppContext.TryGetSwitch(SwitchName, out bool isOn) && !isOn ? null : s_shared;
 
-    /// <summary>Watches while a user runs handlers.</summary>
-    public void Add(IPoolUser user)
+    /// <summary>Watches a user until it is no longer busy. Call it each time after a handler has made the user busy. It takes
+    /// no lock if the user is watched already.</summary>
+    public void Add(PoolUser user)
     {
+        if (Volatile.Read(ref user.IsWatched) || Interlocked.Exchange(ref user.IsWatched, true))
+        {
+            return;
+        }
+
         lock (_gate)
         {
             _busy.Add(user);
@@ -70,11 +76,24 @@ internal sealed class PoolWatch(Action<Thread> start, TimeProvider time, int idl
     {
         lock (_gate)
         {
-            _busy.RemoveAll(static user => user.EndsWatch());
+            _busy.RemoveAll(TryEndWatch);
         }
     }
 
     void IThreadPoolWorkItem.Execute() => _hasRun = true;
+
+    /// <summary>A handler can start between the first look and the clearing of the flag, and then skips <see cref="Add"/>. So
+    /// look again, and take the flag back. If <see cref="Add"/> has taken it first, that adds the user anew.</summary>
+    private static bool TryEndWatch(PoolUser user)
+    {
+        if (user.IsBusy)
+        {
+            return false;
+        }
+
+        Interlocked.Exchange(ref user.IsWatched, false);
+        return !user.IsBusy || Interlocked.Exchange(ref user.IsWatched, true);
+    }
 
     private static int ReadMinimum()
     {
@@ -202,7 +221,7 @@ internal sealed class PoolWatch(Action<Thread> start, TimeProvider time, int idl
 
     private bool IsAnyHeld() => Array.Exists(CopyBusy(), static user => user.HoldsThreads);
 
-    private IPoolUser[] CopyBusy()
+    private PoolUser[] CopyBusy()
     {
         lock (_gate)
         {

@@ -2,11 +2,10 @@ namespace NodeGroups.Runtime;
 
 /// <summary>The readers of a node's subscriptions that have been woken and do not wait again yet. If they block, the pool gets
 /// other threads, as it does for handlers. Thread-safe.</summary>
-internal sealed class WokenReaders(PoolWatch watch, SlowReaderDiagnostics diagnostics) : IPoolUser
+internal sealed class WokenReaders(PoolWatch watch, SlowReaderDiagnostics diagnostics) : PoolUser
 {
     private readonly Lock _lock = new();
     private readonly HashSet<ReaderWakeUp> _woken = [];
-    private bool _isWatched;
 
     /// <summary>The calls of subscribers. They can block after an await, when they are no longer woken readers.</summary>
     private int _calls;
@@ -16,7 +15,7 @@ internal sealed class WokenReaders(PoolWatch watch, SlowReaderDiagnostics diagno
 
     /// <inheritdoc/>
     /// <remarks>Readers that are only busy do not count, because more threads would slow them down.</remarks>
-    public int Running
+    public override int Running
     {
         get
         {
@@ -28,11 +27,35 @@ internal sealed class WokenReaders(PoolWatch watch, SlowReaderDiagnostics diagno
     }
 
     /// <inheritdoc/>
-    public bool HoldsThreads => CountBlocked() > 0;
+    public override bool HoldsThreads => CountBlocked() > 0;
 
-    public void Add(ReaderWakeUp reader) => Watch(reader, calls: 0);
+    /// <inheritdoc/>
+    public override bool IsBusy
+    {
+        get
+        {
+            lock (_lock)
+            {
+                return _woken.Count > 0 || Volatile.Read(ref _calls) > 0;
+            }
+        }
+    }
 
-    public void OnCallStarted() => Watch(reader: null, calls: 1);
+    public void Add(ReaderWakeUp reader)
+    {
+        lock (_lock)
+        {
+            _woken.Add(reader);
+        }
+
+        watch.Add(this);
+    }
+
+    public void OnCallStarted()
+    {
+        Interlocked.Increment(ref _calls);
+        watch.Add(this);
+    }
 
     public void OnCallEnded() => Interlocked.Decrement(ref _calls);
 
@@ -41,26 +64,12 @@ internal sealed class WokenReaders(PoolWatch watch, SlowReaderDiagnostics diagno
         lock (_lock)
         {
             _woken.Remove(reader);
+            _blocked = Math.Min(_blocked, _woken.Count);
         }
     }
 
     /// <inheritdoc/>
-    public bool EndsWatch()
-    {
-        lock (_lock)
-        {
-            _isWatched = _woken.Count > 0 || Volatile.Read(ref _calls) > 0;
-            if (!_isWatched)
-            {
-                _blocked = 0;
-            }
-
-            return !_isWatched;
-        }
-    }
-
-    /// <inheritdoc/>
-    public int CountHeldThreads()
+    public override int CountHeldThreads()
     {
         TopicKey[] topics;
         lock (_lock)
@@ -74,27 +83,6 @@ internal sealed class WokenReaders(PoolWatch watch, SlowReaderDiagnostics diagno
         }
 
         return CountBlocked();
-    }
-
-    private void Watch(ReaderWakeUp? reader, int calls)
-    {
-        bool wasWatched;
-        lock (_lock)
-        {
-            if (reader is not null)
-            {
-                _woken.Add(reader);
-            }
-
-            Interlocked.Add(ref _calls, calls);
-            wasWatched = _isWatched;
-            _isWatched = true;
-        }
-
-        if (!wasWatched)
-        {
-            watch.Add(this);
-        }
     }
 
     private int CountBlocked()

@@ -29,7 +29,7 @@ internal sealed class PoolWatchTests
     {
         PoolWatch watch = new(Start, _time, idleMilliseconds: 1);
         _isRefused = true;
-        User user = new() { Running = 1 };
+        User user = new() { Handlers = 1 };
         watch.Add(user);
         watch.Add(new User());
         Assert.That(_threads, Has.Count.EqualTo(1), "not at once");
@@ -39,7 +39,7 @@ internal sealed class PoolWatchTests
         _isRefused = false;
         _time.Advance(TimeSpan.FromSeconds(1));
         Assert.That(_threads, Has.Count.EqualTo(3));
-        user.Running = 0;
+        user.Handlers = 0;
         await EndAsync(_threads[2]);
     }
 
@@ -57,20 +57,38 @@ internal sealed class PoolWatchTests
         thread.UnsafeStart();
     }
 
-    private sealed class User : IPoolUser
+    [Test]
+    public void User_should_be_forgotten_only_while_it_is_idle_and_be_watched_again_with_its_next_handler()
     {
-        private volatile int _running;
+        PoolWatch watch = new(static _ => { }, TimeProvider.System, idleMilliseconds: 1);
+        User user = new() { Handlers = 1 };
+        List<bool> watched = [];
 
-        public int Running
+        foreach (int handlers in (int[])[1, 0, 1])
         {
-            get => _running;
-            set => _running = value;
+            watch.Add(user);
+            user.Handlers = handlers;
+            watch.ForgetIdle();
+            watched.Add(user.IsWatched);
         }
 
-        public bool HoldsThreads => false;
+        Assert.That(watched, Is.EqualTo([true, false, true]));
+    }
 
-        public bool EndsWatch() => _running == 0;
+    private sealed class User : PoolUser
+    {
+        private volatile int _handlers;
 
-        public int CountHeldThreads() => 0;
+        public int Handlers
+        {
+            get => _handlers;
+            set => _handlers = value;
+        }
+
+        public override int Running => _handlers;
+
+        public override bool HoldsThreads => false;
+
+        public override int CountHeldThreads() => 0;
     }
 }
