@@ -7,6 +7,7 @@ namespace NodeGroups;
 
 /// <summary>The node of an application's containers, from before its start to its stop. Every <see cref="StartCause"/>
 /// leads here. Thread-safe.</summary>
+/// <remarks>"A hosted start" in docs/internals/design.md has its states and its path.</remarks>
 [SuppressMessage("Design", "CA1001", Justification = "The source has no timer, and a start that is ending uses it.")]
 internal sealed class ApplicationNode
 {
@@ -24,9 +25,8 @@ internal sealed class ApplicationNode
 
     /// <summary>That of the host's container. Until there is one, that of the container which has started the node.</summary>
     private NodeSetup _setup;
-    private bool _hasHost;
+    private HostState _host;
     private volatile ILoggerFactory? _hostLoggers;
-    private bool _hasHostStarted;
     private Task<Node>? _starting;
     private Node? _created;
     private volatile ApplicationHandlers? _handlers;
@@ -40,6 +40,29 @@ internal sealed class ApplicationNode
     {
         _setup = first;
         _containers.Add(first);
+    }
+
+    /// <summary>How far the latest start is. The stop is no state of it, because a stopping node still serves.</summary>
+    private enum StartState
+    {
+        NotStarted,
+        Joining,
+        Running,
+
+        /// <summary>The node of that start has stopped. The next cause tries again.</summary>
+        Failed,
+    }
+
+    private enum HostState
+    {
+        /// <summary>There are only containers, the last of which stops the node.</summary>
+        None,
+
+        /// <summary>The host's container gives the options and the services, and its disposal stops the node.</summary>
+        Built,
+
+        /// <summary>The host has asked for the start, and will stop the node itself.</summary>
+        Started,
     }
 
     /// <summary>Gets whether the stop has begun.</summary>
@@ -72,11 +95,16 @@ internal sealed class ApplicationNode
         get
         {
             Task<Node>? starting = Volatile.Read(ref _starting);
-            return starting is { IsCompletedSuccessfully: true } ? starting.Result
-                : starting?.IsCompleted == true ? null
-                : Volatile.Read(ref _created);
+            return StateOf(starting) switch
+            {
+                StartState.Running => starting!.Result,
+                StartState.Failed => null,
+                _ => Volatile.Read(ref _created),
+            };
         }
     }
+
+    private bool HasHost => _host != HostState.None;
 
     /// <returns>False if the stop has begun.</returns>
     public bool TryAddContainer(NodeSetup container)
@@ -93,7 +121,7 @@ internal sealed class ApplicationNode
         lock (_lock)
         {
             _containers.Remove(container);
-            if (_hasHost ? container != _setup : _containers.Count > 0)
+            if (HasHost ? container != _setup : _containers.Count > 0)
             {
                 if (!_containers.Contains(_setup))
                 {
@@ -120,7 +148,7 @@ internal sealed class ApplicationNode
 
     /// <summary>Returns loggers for something that one container creates for all.</summary>
     public ILoggerFactory FollowHost(ILoggerFactory own) =>
-        _hasHost || _setup.Lifetime is null ? own : new EarlyLoggerFactory(own, () => _hostLoggers);
+        HasHost || _setup.Lifetime is null ? own : new EarlyLoggerFactory(own, () => _hostLoggers);
 
     /// <summary>Takes the options and services of the host's container. A node that runs already only gets its
     /// handlers and its log.</summary>
@@ -128,9 +156,9 @@ internal sealed class ApplicationNode
     {
         lock (_lock)
         {
-            if (!_hasHost)
+            if (!HasHost)
             {
-                _hasHost = true;
+                _host = HostState.Built;
                 _setup = host;
                 _hostLoggers = host.Options.LoggerFactory;
                 if (Current is not null && !_hasEnded)
@@ -162,22 +190,26 @@ internal sealed class ApplicationNode
         Task<Node> starting;
         lock (_lock)
         {
-            if (cause == StartCause.Send && _starting is { IsCompletedSuccessfully: true })
+            if (cause == StartCause.Send && StateOf(_starting) == StartState.Running)
             {
                 // Also after the stop, which the operation reports in its own way.
                 return;
             }
 
             ObjectDisposedException.ThrowIf(_hasEnded, typeof(NodeStarter));
-            if (_starting is null or { IsFaulted: true } or { IsCanceled: true })
+            if (StateOf(_starting) is StartState.NotStarted or StartState.Failed)
             {
-                _setup = _hasHost ? _setup : container;
+                _setup = HasHost ? _setup : container;
                 Volatile.Write(ref _created, null); // the node of a failed start has stopped
                 _starting = StartOnceAsync(cause, isApplication ? cancellationToken : CancellationToken.None);
             }
 
-            starting = _starting;
-            _hasHostStarted |= cause == StartCause.Host;
+            starting = _starting!;
+            if (cause == StartCause.Host)
+            {
+                _host = HostState.Started;
+            }
+
             UpdateExitWatch();
         }
 
@@ -255,6 +287,14 @@ internal sealed class ApplicationNode
 
         return StopOnceAsync(hurry);
     }
+
+    private static StartState StateOf(Task<Node>? start) => start switch
+    {
+        null => StartState.NotStarted,
+        { IsCompleted: false } => StartState.Joining,
+        { IsCompletedSuccessfully: true } => StartState.Running,
+        _ => StartState.Failed,
+    };
 
     private async Task<Node> StartOnceAsync(StartCause cause, CancellationToken cancellationToken)
     {
@@ -357,7 +397,7 @@ internal sealed class ApplicationNode
     /// that has started stops the node itself.</summary>
     private void UpdateExitWatch()
     {
-        if (_hasHostStarted)
+        if (_host == HostState.Started)
         {
             _exitWatch?.Dispose();
         }
