@@ -81,9 +81,9 @@ internal static class CacheCommands
             {
                 json.WriteString("name", instance.GetProperty("name").GetString());
                 json.WriteString("address", instance.GetProperty("address").GetString());
-                foreach (JsonProperty figure in instance.GetProperty("size").EnumerateObject())
+                foreach (string figure in (string[])["entries", "bytes", "bytesLimit", "evictions"])
                 {
-                    figure.WriteTo(json);
+                    json.WriteNumber(figure, instance.GetProperty("size").GetProperty(figure).GetInt64());
                 }
             });
         }
