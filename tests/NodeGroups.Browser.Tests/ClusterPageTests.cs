@@ -214,7 +214,7 @@ public sealed class ClusterPageTests : BrowserFixture
         List<string> reporters = [];
         for (int answer = 0; answer < 3; answer++)
         {
-            IResponse response = await page.WaitForResponseAsync(one => one.Url.Contains("/ops/cluster/state"));
+            IResponse response = await page.WaitForResponseAsync(one => one.Url.Contains("/ops/cluster/state?node="));
             reporters.Add((await response.JsonAsync())!.Value.GetProperty("reporterName").GetString()!);
         }
 
