@@ -23,7 +23,7 @@ internal sealed class ManualInstance : ICacheHost
     {
         _clock = clock;
         _self = new Peer(new NodeId(number, number << 32), NodeAddress.Loopback((int)number));
-        Copy = new CacheCopy(_self.Id, limit, this);
+        Copy = new CacheCopy(_self.Id, limit, () => ((ICacheHost)this).Date);
         _promptness = new PlatformWithClock(clock) { Pool = static _ => { } }.Promptness;
         Roster = new PeerRoster(Copy, CacheLimits.PageBytes, this);
     }

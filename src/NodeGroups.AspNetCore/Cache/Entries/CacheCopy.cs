@@ -5,7 +5,7 @@ namespace NodeGroups.Caching;
 /// <summary>An instance's copy of the cache. It turns reads and writes into changes, and takes those of the others.</summary>
 internal sealed class CacheCopy
 {
-    private readonly ICacheHost _host;
+    private readonly Func<long> _readDate;
     private LogSweep _sweep;
     private long _lastNumber;
 
@@ -14,14 +14,14 @@ internal sealed class CacheCopy
 
     /// <param name="self">This instance.</param>
     /// <param name="bytesLimit">The most memory of the entries.</param>
-    /// <param name="host">Tells the date.</param>
-    public CacheCopy(NodeId self, long bytesLimit, ICacheHost host)
+    /// <param name="readDate">Returns the application's date, in ticks.</param>
+    public CacheCopy(NodeId self, long bytesLimit, Func<long> readDate)
     {
         Self = self;
         Log = new EntryLog(bytesLimit);
         SmallestLimit = bytesLimit;
         _sweep = new LogSweep(Log);
-        _host = host;
+        _readDate = readDate;
     }
 
     public NodeId Self { get; }
@@ -37,7 +37,7 @@ internal sealed class CacheCopy
     public long SmallestLimit { get; set; }
 
     /// <summary>Gets the application's date, in ticks.</summary>
-    public long Date => _host.Date;
+    public long Date => _readDate();
 
     /// <summary>Returns the value of a key, and renews its entry if that nears its sliding expiry or its eviction.</summary>
     public byte[]? Read(string key, TimeSpan now, out bool isRenewed)

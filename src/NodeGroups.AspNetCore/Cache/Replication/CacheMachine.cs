@@ -29,7 +29,7 @@ internal sealed partial class CacheMachine
     public CacheMachine(NodeId self, long bytesLimit, int pageBytes, ICacheHost host)
     {
         _host = host;
-        _copy = new CacheCopy(self, bytesLimit, host);
+        _copy = new CacheCopy(self, bytesLimit, () => host.Date);
         _roster = new PeerRoster(_copy, pageBytes, host);
     }
 

@@ -22,10 +22,6 @@ internal static class LedgerRules
         entry.Key.StartsWith(LedgerEntry.SchedulePrefix, StringComparison.Ordinal)
         && ScheduleId.TryParse(entry.Key[LedgerEntry.SchedulePrefix.Length..], null, out ScheduleId id) ? id : null;
 
-    /// <summary>Compares two configurations or arguments, either of which may be missing.</summary>
-    public static bool AreEqual(JsonElement one, JsonElement other) =>
-        one.ValueKind == other.ValueKind && (one.ValueKind == JsonValueKind.Undefined || JsonElement.DeepEquals(one, other));
-
     public static void ThrowIfTooLarge(JsonElement value, string parameterName)
     {
         if (!Fits(value))

@@ -15,7 +15,7 @@ internal sealed record ScheduleData(
     /// <summary>Returns whether both do the same at the same interval, whenever they start.</summary>
     public bool IsSameAs(ScheduleData other) =>
         (Kind, Name, Interval, RunTimeout) == (other.Kind, other.Name, other.Interval, other.RunTimeout)
-        && LedgerRules.AreEqual(Value, other.Value);
+        && JsonEquality.AreEqual(Value, other.Value);
 
     /// <summary>Returns the schedule that starts after a time, and has the same runs from then on.</summary>
     public ScheduleData After(TimeSpan time) =>

@@ -6,5 +6,5 @@ namespace NodeGroups;
 internal sealed record ServiceData(string Name, JsonElement Configuration)
 {
     /// <summary>Returns whether both have the same name and configuration.</summary>
-    public bool IsSameAs(ServiceData other) => Name == other.Name && LedgerRules.AreEqual(Configuration, other.Configuration);
+    public bool IsSameAs(ServiceData other) => Name == other.Name && JsonEquality.AreEqual(Configuration, other.Configuration);
 }
