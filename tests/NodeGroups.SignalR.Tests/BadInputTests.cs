@@ -40,6 +40,9 @@ internal sealed class BadInputTests
         Client client = await farm.ConnectAsync(farm[0]);
         ServiceCollection services = [];
         services.AddLogging().AddNodeGroups(options => options.Seeds.Add(farm[0].Node.Address));
+
+        // The first send starts the node, which must not succeed before the test lets it.
+        services.AddNodeGroups(static options => options.MinimumMembers = 3);
         services.AddSignalR().AddNodeGroups();
         await using ServiceProvider worker = services.BuildServiceProvider();
         IClientProxy all = worker.GetRequiredService<IHubContext<ChatHub>>().Clients.All;
@@ -47,6 +50,7 @@ internal sealed class BadInputTests
 
         Task sending = Task.WhenAll(texts.Append(Client.End).Select(text => all.SendAsync("Say", text)));
         Assert.That(sending.IsCompleted, Is.False);
+        await farm.StartManyAsync(1);
         await worker.StartNodeAsync();
 
         await sending;
