@@ -24,9 +24,10 @@ done
 # The packages use types of ASP.NET Core's framework, which has the abstractions of Microsoft.Extensions, too.
 framework=$(dotnet --list-runtimes | sed -n 's/^Microsoft.AspNetCore.App \(10\.[^ ]*\) \[\(.*\)\]$/\2\/\1/p' | tail -n 1)
 cp "$framework"/Microsoft.*.dll "$source/assemblies"
-# The cache packages also use types of their frameworks, which only a program's folder has.
+# Some packages also use types of their frameworks, which only a program's folder has.
 cp artifacts/bin/FusionCaching/release/ZiggyCreatures.FusionCache.dll \
-  artifacts/bin/HybridCaching/release/Microsoft.Extensions.Caching.Hybrid.dll "$source/assemblies"
+  artifacts/bin/HybridCaching/release/Microsoft.Extensions.Caching.Hybrid.dll \
+  artifacts/bin/Gateway/release/Microsoft.Extensions.ServiceDiscovery{,.Abstractions}.dll "$source/assemblies"
 
 # A site has no folders to browse, so each sample becomes a page with its files.
 for sample in samples/*/; do
