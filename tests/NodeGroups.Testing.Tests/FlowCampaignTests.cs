@@ -54,6 +54,16 @@ internal sealed class FlowCampaignTests
         Assert.That((limits with { Share = 0.4, Late = 2 }).FindMisses(limits), Is.EqualTo(["share misses 0.5", "late misses 1"]));
     }
 
+    [Test]
+    public void Rounds_should_show_the_median_of_a_figure_and_every_loss()
+    {
+        FlowScore usual = new(0, 0, Share: 0.5, Copies: 2, Wait: 1, Late: 1, Light: 1, Call: 1, Failed: 0);
+
+        FlowScore combined = FlowScore.Combine(usual with { Wait = 9, Lost = 1 }, usual with { Wait = 2, Late = 5 }, usual);
+
+        Assert.That(combined, Is.EqualTo(usual with { Wait = 2, Lost = 1 }));
+    }
+
     private static async Task<FlowScore> MeasureAsync(string name)
     {
         int place = FlowCase.All.Index().Single(one => one.Item.Name == name).Index;

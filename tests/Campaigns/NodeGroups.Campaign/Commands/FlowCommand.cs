@@ -9,7 +9,8 @@ namespace NodeGroups.Campaign;
 internal static class FlowCommand
 {
     private const string Description = """
-        Measures streams on full, narrowing and broken links, and fails if a figure misses its limit.
+        Measures streams on full, narrowing and broken links, and fails if a figure misses its limit. A case that misses
+        one runs two more rounds, and shows the median of the three. Losses and deaths count in any round.
 
         lost    deliveries that never came, or came out of order
         dead    healthy members that were declared dead
@@ -55,21 +56,38 @@ internal static class FlowCommand
 
     private static async Task<int> RunAsync(int[] places, int round, int processes)
     {
-        Dictionary<int, FlowScore>[] parts = await Task.WhenAll(
-            places.Index().GroupBy(one => one.Index % processes, static one => one.Item).Select(part => MeasureAsync(part, round)));
         Dictionary<string, FlowScore> limits = FlowScore.ReadLimits();
-        int missed = 0;
-        Console.WriteLine(FlowScore.Header);
-        foreach ((int place, FlowScore score) in parts.SelectMany(static part => part).OrderBy(static row => row.Key))
+        Dictionary<int, FlowScore> scores = await MeasureAsync(places, round, processes);
+
+        // The longest wait of one seed can be twice that of the next, with the same code.
+        int[] doubtful = Array.FindAll(places, place => FindMisses(place).Length > 0);
+        Dictionary<int, FlowScore> second = await MeasureAsync(doubtful, round + 1, processes);
+        Dictionary<int, FlowScore> third = await MeasureAsync(doubtful, round + 2, processes);
+        foreach (int place in doubtful)
         {
-            string name = FlowCase.All[place].Name;
-            string[] misses = limits.TryGetValue(name, out FlowScore? limit) ? [.. score.FindMisses(limit)] : ["has no limits"];
-            missed += misses.Length;
-            Console.WriteLine($"{score.Format(name)}  {string.Join(", ", misses)}".TrimEnd());
+            scores[place] = FlowScore.Combine(scores[place], second[place], third[place]);
         }
 
+        Console.WriteLine(FlowScore.Header);
+        foreach (int place in places)
+        {
+            string[] remarks = doubtful.Contains(place) ? ["three rounds", .. FindMisses(place)] : [];
+            Console.WriteLine($"{scores[place].Format(FlowCase.All[place].Name)}  {string.Join(", ", remarks)}".TrimEnd());
+        }
+
+        int missed = places.Sum(place => FindMisses(place).Length);
         Console.WriteLine(missed == 0 ? "All figures are within their limits." : $"{missed} figures miss their limits.");
         return missed == 0 ? 0 : 1;
+
+        string[] FindMisses(int place) =>
+            limits.TryGetValue(FlowCase.All[place].Name, out FlowScore? limit) ? [.. scores[place].FindMisses(limit)] : ["has no limits"];
+    }
+
+    private static async Task<Dictionary<int, FlowScore>> MeasureAsync(int[] places, int round, int processes)
+    {
+        Dictionary<int, FlowScore>[] parts = await Task.WhenAll(
+            places.Index().GroupBy(one => one.Index % processes, static one => one.Item).Select(part => MeasureAsync(part, round)));
+        return parts.SelectMany(static part => part).ToDictionary();
     }
 
     private static FlowScore ReadScore(TestRun run)

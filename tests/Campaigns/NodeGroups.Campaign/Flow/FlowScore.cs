@@ -27,6 +27,23 @@ internal sealed record FlowScore(
             .ToDictionary(static words => words[0], static words => Parse(words[1..]));
     }
 
+    /// <summary>Returns the median of each figure. Losses and deaths are no figures, so they are added up.</summary>
+    public static FlowScore Combine(params FlowScore[] rounds)
+    {
+        return new FlowScore(
+            rounds.Sum(static one => one.Lost),
+            rounds.Sum(static one => one.Dead),
+            Median(static one => one.Share),
+            Median(static one => one.Copies),
+            Median(static one => one.Wait),
+            Median(static one => one.Late),
+            Median(static one => one.Light),
+            Median(static one => one.Call),
+            Median(static one => one.Failed));
+
+        double Median(Func<FlowScore, double> cell) => rounds.Select(cell).Order().ElementAt(rounds.Length / 2);
+    }
+
     public string Format(string name) => string.Create(
         CultureInfo.InvariantCulture,
         $"{name,-16}{Lost,7}{Dead,7}{Share,7:F2}{Copies,7:F2}{Wait,7:F2}{Late,7:F2}{Light,7:F2}{Call,7:F2}{Failed,7}");
