@@ -3,7 +3,7 @@ using Microsoft.Extensions.Logging;
 namespace NodeGroups.Campaign;
 
 /// <summary>Passes the warnings of one process to the rules that depend on them, and reports its errors. No fault of a
-/// campaign justifies an error.</summary>
+/// campaign justifies an error. A failed join also ends the start, where the <see cref="Fleet"/> judges it.</summary>
 internal sealed class WarningLog(Referee referee) : ILoggerProvider, ILogger
 {
     /// <summary>Occurs with the event's id and its text.</summary>
@@ -27,7 +27,7 @@ internal sealed class WarningLog(Referee referee) : ILoggerProvider, ILogger
         {
             Warned?.Invoke(eventId.Id, formatter(state, exception));
         }
-        else if (IsEnabled(logLevel) && exception is not DatabaseException)
+        else if (IsEnabled(logLevel) && exception is not (DatabaseException or JoinFailedException))
         {
             referee.Report($"A node logged the error {eventId.Id}: {formatter(state, exception)} {exception}");
         }

@@ -36,6 +36,8 @@ internal sealed class HubWorkload(IServiceProvider services, HubLifetimeManager<
 
     public override void Check()
     {
+        // A receiver that has outlived the round has to report its gaps itself.
+        _drops.RemoveAll(_ => Ward.HasRecovered);
         ExcuseDrops();
         Rule.Check();
     }
@@ -56,6 +58,8 @@ internal sealed class HubWorkload(IServiceProvider services, HubLifetimeManager<
             receiver.Rule.OnSent(Node, number);
         }
 
+        // The last requests of a stopping server reach no receiver that it has abandoned.
+        ExcuseDrops();
         object[] arguments = [Node.Id.High, Node.Id.Low, number];
         return Referee.Random.Next(2) == 0
             ? manager.SendAllAsync("news", arguments)
