@@ -14,6 +14,7 @@ internal static class Selections
     private static readonly string[] s_faults =
     [
         nameof(Partition), nameof(BrokenLink), nameof(OneWayLink), nameof(PoorNetwork), nameof(Pause), nameof(Crash), nameof(WrongClock),
+        nameof(UnheardCrash),
     ];
 
     public static Selection Faults { get; } = new()
@@ -26,8 +27,12 @@ internal static class Selections
         // Schedules that differ make members compare their services, too, and so can hide a fault.
         OptionalWorkloads = [nameof(ScheduleWorkload)],
 
-        // Only one kind of seed nodes allows the last one, so it gets more weight.
-        Incidents = [.. s_faults, .. Enumerable.Repeat(nameof(ReturnWithoutSeeds), 7)],
+        // Only one kind of seed nodes allows each of the last two, so they get more weight.
+        Incidents =
+        [
+            .. s_faults, nameof(Partition),
+            .. Enumerable.Repeat(nameof(ReturnWithoutSeeds), 7), .. Enumerable.Repeat(nameof(PartitionWithoutSeeds), 7),
+        ],
         SecondIncidents = s_faults,
     };
 

@@ -80,6 +80,9 @@ internal sealed class EverythingScenario
         await _cluster.DelayAsync(_referee.Draw(1, 10));
         _referee.CalmSince = null;
         await RunIncidentsAsync();
+
+        // Later changes can overwrite what an incident has left wrong, so half of the rounds have none.
+        _shop.HasLoad &= _referee.Random.Next(2) == 0;
         await Fleet.RestoreAsync();
         await RecoverAsync();
         await CheckAtRestAsync();

@@ -44,6 +44,46 @@ internal sealed class Partition(Shop shop) : Cut(shop)
     }
 }
 
+/// <summary>An instance is cut off while the only seed node is down. Afterwards, the two sides have to find each other alone.</summary>
+internal sealed class PartitionWithoutSeeds(Shop shop) : Cut(shop)
+{
+    public override bool CanStart =>
+        Shop.Settings.Seeds == SeedChoice.OneInstance && Fleet.Instances.Count > 2 && Fleet.Instances.Exists(Fleet.IsSeed);
+
+    public override bool IsOperation => true;
+
+    public override async Task RunAsync()
+    {
+        TestHost seed = Fleet.Instances.Find(Fleet.IsSeed)!;
+        TestHost[] others = [.. DrawVictims().Except([seed])];
+        Cluster.Cut(others[..1], others[1..]);
+        await Task.WhenAll(KeepBrokenAsync(others[..1], others[1..]), Fleet.StopAsync(seed));
+        if (IsAlone)
+        {
+            await Cluster.UntilAsync(() => others[0].Node.All.View.Members.Count == others.Length, TimeSpan.FromMinutes(1));
+        }
+
+        await Fleet.RestartAsync(seed);
+    }
+}
+
+/// <summary>A machine loses its network, and dies soon after. What it has sent meanwhile never arrives.</summary>
+internal sealed class UnheardCrash(Shop shop) : Incident(shop)
+{
+    public override async Task RunAsync()
+    {
+        TestHost victim = DrawVictims()[0];
+        TestHost[] others = [.. Cluster.Hosts.Where(host => host.Address != victim.Address)];
+        TimeSpan duration = Referee.Draw(0.5, 3);
+        Ward.Excuse(Excuses.Cut, duration, victim);
+        Cluster.Cut([victim], others);
+        await LastAsync(victim, duration);
+        bool isKilled = Fleet.TryKill(victim, isSilent: true);
+        Array.ForEach(others, other => Cluster.Heal(victim, other));
+        await (isKilled ? Fleet.RestartAsync(victim) : Task.CompletedTask);
+    }
+}
+
 internal sealed class BrokenLink(Shop shop) : Cut(shop)
 {
     public override Task RunAsync()
