@@ -24,6 +24,7 @@ internal sealed partial class EndpointDirectory : IServiceEndpointProviderFactor
     private readonly Task _started;
     private readonly Task _listed;
     private volatile EndpointListing _listing = new([], new CancellationTokenSource());
+    private volatile IReadOnlyList<NodeId> _slow = [];
 
     public EndpointDirectory(IServiceProvider services, IOptions<ServiceDiscoveryOptions> options, IMeterFactory meters, ILoggerFactory loggers)
     {
@@ -77,6 +78,7 @@ internal sealed partial class EndpointDirectory : IServiceEndpointProviderFactor
             // A call through a selection waits for the members' first tags. This one selects none, and so sends nothing.
             await _node.All.Where(EndpointTag.Prefix, string.Empty)
                 .CallAllAsync(RpcMethod.CreateBytes(EndpointTag.Prefix), default, options: null, disposal).ConfigureAwait(false);
+            _slow = _node.GetStatus().SlowMembers;
             Update();
             KeyValuePair<string, object?> tag = new(NodeGroupsTelemetry.NodeTag, _node.Name);
             meters.Create(NodeGroupsTelemetry.SourceName).CreateObservableGauge(
@@ -105,10 +107,18 @@ internal sealed partial class EndpointDirectory : IServiceEndpointProviderFactor
 
     private async Task FollowSlownessAsync(CancellationToken disposal)
     {
-        while (!_node.Stopped.IsCompleted)
+        try
         {
-            Update();
-            await Task.Delay(s_slownessInterval, _clock, disposal).ConfigureAwait(false);
+            while (true)
+            {
+                await Task.Delay(s_slownessInterval, _clock, disposal).ConfigureAwait(false);
+                _slow = _node.GetStatus().SlowMembers;
+                Update();
+            }
+        }
+        catch (ObjectDisposedException)
+        {
+            // The node has stopped, and the last listing stays.
         }
     }
 
@@ -151,6 +161,6 @@ internal sealed partial class EndpointDirectory : IServiceEndpointProviderFactor
             return MemberTrouble.Suspected;
         }
 
-        return _node.IsSlow(member.Id) ? MemberTrouble.Slow : MemberTrouble.None;
+        return _slow.Contains(member.Id) ? MemberTrouble.Slow : MemberTrouble.None;
     }
 }

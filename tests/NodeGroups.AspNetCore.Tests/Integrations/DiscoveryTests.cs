@@ -48,7 +48,9 @@ internal sealed class DiscoveryTests
                 cluster.Pause(a, Seconds(60));
             }
 
-            await cluster.UntilAsync(() => isSlow ? caller.Node.IsSlow(victim) : caller.Node.All.View.Find(victim)?.Status == MemberStatus.Suspect);
+            await cluster.UntilAsync(() => isSlow
+                ? caller.Node.GetStatus().SlowMembers.Contains(victim)
+                : caller.Node.All.View.Find(victim)?.Status == MemberStatus.Suspect);
             await cluster.DelayAsync(Seconds(isSlow ? 1.1 : 0.01));
             Assert.That(await ResolveAsync(caller, Catalog), Is.EqualTo("http://b/"));
 
