@@ -65,7 +65,9 @@ internal sealed class SlowMembers(MembershipState state)
         // A slow node has no reason to prefer itself, and probably shares its machine or its load with the member.
         if (!state.Pace.IsSlow && state.Table.Find(member) is { IsPresent: true })
         {
-            Accuse(member);
+            // Many a process is busy once, while it compiles its code. A probation would leave the load of a whole deployment
+            // to the last old instance.
+            Accuse(member, probation: IsFirstSpell(member) ? 0 : ProbationIntervals);
             Update();
         }
     }
@@ -73,7 +75,7 @@ internal sealed class SlowMembers(MembershipState state)
     /// <summary>Records that a member is back after it was declared dead. It has yet to show that it is prompt.</summary>
     public void OnReturned(NodeId member)
     {
-        Accuse(member);
+        Accuse(member, ProbationIntervals);
         Update();
     }
 
@@ -111,7 +113,7 @@ internal sealed class SlowMembers(MembershipState state)
         history.Late = (byte)((history.Late << 1) | (isLate ? 1 : 0));
         if (isLate && BitOperations.PopCount(history.Late) >= LateProbes)
         {
-            Accuse(member);
+            Accuse(member, ProbationIntervals);
         }
     }
 
@@ -137,13 +139,17 @@ internal sealed class SlowMembers(MembershipState state)
         return history;
     }
 
-    private void Accuse(NodeId member)
+    private bool IsFirstSpell(NodeId member) => HistoryOf(member).Spells == (_accused.Contains(member) ? 1 : 0);
+
+    private void Accuse(NodeId member, int probation)
     {
         // Within two rounds, the member is probed again.
-        int intervals = Math.Max(ProbationIntervals, 2 * ProbedCount);
-        HistoryOf(member).SlowUntil = state.Now + (state.Settings.ProbeInterval * intervals);
+        int intervals = Math.Max(probation, 2 * ProbedCount);
+        History history = HistoryOf(member);
+        history.SlowUntil = MonotonicTime.Max(history.SlowUntil, state.Now + (state.Settings.ProbeInterval * intervals));
         if (!_accused.Contains(member))
         {
+            history.Spells++;
             _accused.Add(member);
         }
     }
@@ -180,6 +186,9 @@ internal sealed class SlowMembers(MembershipState state)
         public byte Late { get; set; }
 
         public MonotonicTime SlowUntil { get; set; }
+
+        /// <summary>How often the member has become slow.</summary>
+        public int Spells { get; set; }
 
         public void OnAnswered(TimeSpan roundTrip, MonotonicTime now)
         {

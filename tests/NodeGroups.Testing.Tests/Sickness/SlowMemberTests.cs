@@ -60,6 +60,24 @@ internal sealed class SlowMemberTests
         });
 
     [Test]
+    public Task Host_that_was_busy_at_its_start_should_be_on_probation_only_after_a_relapse() =>
+        TestCluster.RunAsync(seed: 1, static async cluster =>
+        {
+            TestHost[] hosts = await cluster.StartManyAsync(4);
+
+            Assert.That(await MeasureRecoveryAsync(), Is.LessThan(Seconds(11)));
+            Assert.That(await MeasureRecoveryAsync(), Is.GreaterThan(Seconds(15)));
+
+            async Task<TimeSpan> MeasureRecoveryAsync()
+            {
+                hosts[3].Starve(Seconds(0.05));
+                await cluster.UntilAsync(() => hosts[0].Node.GetStatus().SlowMembers.Count == 1);
+                hosts[3].Starve(TimeSpan.Zero);
+                return await cluster.MeasureAsync(() => cluster.UntilAsync(() => hosts[0].Node.GetStatus().SlowMembers.Count == 0));
+            }
+        });
+
+    [Test]
     public Task Starved_host_should_suspect_no_healthy_member() => TestCluster.RunAsync(seed: 1, static async cluster =>
     {
         TestHost[] hosts = await StartSickAsync(cluster, Sickness.Starvation, Seconds(3));
