@@ -16,6 +16,7 @@ internal sealed partial class CacheDiagnostics(ILogger logger)
     private bool _isLeftBehind;
     private bool _hasLoggedUnreadable;
     private bool _hasLoggedIncompleteCopy;
+    private bool _hasLoggedForgottenTags;
 
     public bool IsFull => _isFull;
 
@@ -75,6 +76,14 @@ internal sealed partial class CacheDiagnostics(ILogger logger)
         if (!Interlocked.Exchange(ref _hasLoggedIncompleteCopy, true))
         {
             LogIncompleteCopy(logger, entries);
+        }
+    }
+
+    public void OnTagsForgotten()
+    {
+        if (!Interlocked.Exchange(ref _hasLoggedForgottenTags, true))
+        {
+            LogTagsForgotten(logger);
         }
     }
 
@@ -154,4 +163,9 @@ internal sealed partial class CacheDiagnostics(ILogger logger)
         "The copy of the distributed cache is incomplete, because its source has ended or become too slow. This instance has "
         + "{Entries} entries, and lacks those that were idle longest.")]
     private static partial void LogIncompleteCopy(ILogger logger, int entries);
+
+    [LoggerMessage(1970, LogLevel.Information,
+        "The distributed cache forgets its oldest records of removed tags, and drops the cached values that they may have "
+        + "invalidated. To keep more, raise its BytesLimit. Further cases are not logged.")]
+    private static partial void LogTagsForgotten(ILogger logger);
 }

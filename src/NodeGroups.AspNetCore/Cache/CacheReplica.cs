@@ -197,6 +197,11 @@ internal sealed partial class CacheReplica : ICacheHost
         {
             _diagnostics.OnIncompleteCopy(figures.Entries);
         }
+
+        if (figures.HasForgottenTags)
+        {
+            _diagnostics.OnTagsForgotten();
+        }
     }
 
     private void Close()

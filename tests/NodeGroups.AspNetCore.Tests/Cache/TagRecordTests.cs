@@ -3,6 +3,7 @@ using Microsoft.Extensions.Caching.Hybrid;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Time.Testing;
 using NodeGroups.Caching;
+using NodeGroups.Testing;
 using ZiggyCreatures.Caching.Fusion;
 using ZiggyCreatures.Caching.Fusion.Serialization.SystemTextJson;
 using static NodeGroups.AspNetCore.Tests.CacheSteps;
@@ -54,6 +55,24 @@ internal sealed class TagRecordTests
             Assert.That(reader.Copy.Log.Bytes, Is.LessThan(Limit / 7));
         }
     }
+
+    [Test]
+    public Task Each_instance_should_log_once_that_records_are_forgotten() => TestCluster.RunAsync(1, static async cluster =>
+    {
+        TestHost[] hosts = await StartWithAsync(
+            cluster, 2, static services => services.AddNodeGroupsDistributedCache(static cache => cache.BytesLimit = 1 << 20));
+
+        Assert.That(await RemoveAsync(0, 100), Is.Zero);
+        Assert.That(await RemoveAsync(100, 1000), Is.EqualTo(2));
+        Assert.That(await RemoveAsync(1100, 200), Is.EqualTo(2));
+
+        async Task<int> RemoveAsync(int first, int count)
+        {
+            await Task.WhenAll(Enumerable.Range(first, count).Select(tag => Cache(hosts[0]).SetAsync($"__MSFT_HCT__{tag}", new byte[8], s_ticket)));
+            await cluster.DelayAsync(Seconds(2));
+            return cluster.Transcript.Count(static line => line.Contains("forgets its oldest records", StringComparison.Ordinal));
+        }
+    });
 
     [Test]
     public async Task Value_that_arrives_after_its_record_is_forgotten_should_not_return([Values] Framework framework, [Values] bool isOld)

@@ -19,6 +19,9 @@ internal sealed class TagRecords(long logLimit)
     /// <summary>Gets the bound of <see cref="Bytes"/>. With the default limit, that is about 67,000 records.</summary>
     public long BytesLimit => logLimit / 8;
 
+    /// <summary>Gets whether this or another instance has forgotten a record.</summary>
+    public bool HasForgotten => _watermarks.Count > 0;
+
     public void Add(CacheEntry record)
     {
         if (TagFormats.ScopeOfWatermark(record.Key) is { } scope)

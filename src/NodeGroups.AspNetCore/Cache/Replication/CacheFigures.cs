@@ -11,6 +11,9 @@ internal readonly record struct CacheFigures(int Entries, long Bytes, long Evict
     /// <summary>Gets the part of the memory that the records of removed tags take.</summary>
     public long TagBytes { get; init; }
 
+    /// <inheritdoc cref="TagRecords.HasForgotten"/>
+    public bool HasForgottenTags { get; init; }
+
     /// <inheritdoc cref="Recovery.IsCopyIncomplete"/>
     public bool IsCopyIncomplete { get; init; }
 }

@@ -48,6 +48,7 @@ internal sealed partial class CacheMachine
         return new CacheFigures(log.Values, log.Bytes, log.Evictions, log.Writers.Count, isServing)
         {
             TagBytes = log.Tags.Bytes + log.Tags.LastingBytes,
+            HasForgottenTags = log.Tags.HasForgotten,
             IsCopyIncomplete = _roster.IsCopyIncomplete(now),
         };
     }
