@@ -12,7 +12,7 @@ internal static class CacheCommands
     public static async Task<int> RunAsync(Session session, CancellationToken cancellationToken)
     {
         Arguments arguments = session.Arguments;
-        bool clears = arguments[0] is not null;
+        bool clears = arguments.Command == "cache clear";
         JsonElement reply = await session.CallNodeAsync(
             clears ? "nodegroups.cache.clear" : "nodegroups.cache.survey",
             WriteRequest,

@@ -5,13 +5,9 @@ namespace NodeGroups.Tool;
 /// <summary>The commands about cluster keys, which query no node.</summary>
 internal static class KeyCommands
 {
-    /// <summary>Returns whether the values after <c>key</c> are a command.</summary>
-    public static bool Accepts(string? command, string? file) =>
-        (command, file) is ("new", null) or ("show", not null);
-
     public static int Run(Arguments arguments, Output output)
     {
-        if (arguments[1] is { } file)
+        if (arguments[0] is { } file)
         {
             WriteIds(file, arguments.ClusterId, output);
         }

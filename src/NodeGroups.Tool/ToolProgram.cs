@@ -29,7 +29,7 @@ internal static class ToolProgram
             Output lines = new(output, arguments.IsJson);
             if (arguments.ShowsHelp || arguments.ShowsVersion)
             {
-                string text = arguments.ShowsHelp ? Arguments.Help : $"{AssemblyVersions.Library}\n";
+                string text = arguments.ShowsHelp ? arguments.FormatHelp() : $"{AssemblyVersions.Library}\n";
                 lines.Text(text.ReplaceLineEndings());
                 return ToolExitCode.Ok;
             }
@@ -39,7 +39,7 @@ internal static class ToolProgram
                 errors.Error($"warning: {warning}");
             }
 
-            if (arguments.Command == "key")
+            if (arguments.Command is "key new" or "key show")
             {
                 return KeyCommands.Run(arguments, lines);
             }
@@ -91,8 +91,8 @@ internal static class ToolProgram
         "ping" => CallCommands.PingAsync,
         "call" => CallCommands.CallAsync,
         "send" => CallCommands.SendAsync,
-        "values" => ValueCommands.RunAsync,
-        "cache" => CacheCommands.RunAsync,
+        "values list" or "values get" or "values set" or "values remove" => ValueCommands.RunAsync,
+        "cache" or "cache clear" => CacheCommands.RunAsync,
         _ => CallCommands.StopAsync,
     };
 }

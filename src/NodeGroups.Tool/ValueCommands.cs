@@ -9,32 +9,21 @@ internal static class ValueCommands
     /// <summary>How long a member waits for the confirmation of a write, before it answers.</summary>
     private static readonly TimeSpan s_confirmation = TimeSpan.FromSeconds(2);
 
-    /// <summary>Returns the values that follow <c>values</c> for an action, as <see cref="Arguments"/> checks
-    /// them.</summary>
-    /// <exception cref="ToolException">There is no such action.</exception>
-    public static string[] UsageOf(string? action) => action switch
-    {
-        "list" => [action, "[MAP]"],
-        "get" or "remove" => [action, "MAP", "KEY"],
-        "set" => [action, "MAP", "KEY", "JSON"],
-        _ => throw ToolException.Usage("Write: nodegroups values list|get|set|remove. Try nodegroups --help."),
-    };
-
     public static Task<int> RunAsync(Session session, CancellationToken cancellationToken)
     {
         Arguments arguments = session.Arguments;
-        if (arguments[1] is not { } name)
+        if (arguments[0] is not { } name)
         {
             return ListMapsAsync(session, cancellationToken);
         }
 
         string map = MapOf(name);
-        return arguments[0] switch
+        return arguments.Command switch
         {
-            "list" => ListAsync(session, map, cancellationToken),
-            "get" => GetAsync(session, map, KeyOf(arguments[2]!), cancellationToken),
-            "set" => WriteAsync(session, map, KeyOf(arguments[2]!), ValueOf(arguments[3]!), cancellationToken),
-            _ => WriteAsync(session, map, KeyOf(arguments[2]!), value: null, cancellationToken),
+            "values list" => ListAsync(session, map, cancellationToken),
+            "values get" => GetAsync(session, map, KeyOf(arguments[1]!), cancellationToken),
+            "values set" => WriteAsync(session, map, KeyOf(arguments[1]!), ValueOf(arguments[2]!), cancellationToken),
+            _ => WriteAsync(session, map, KeyOf(arguments[1]!), value: null, cancellationToken),
         };
     }
 

@@ -82,8 +82,9 @@ public sealed class DependencyArrowTests
             "System.Text.Json", "Microsoft.CodeAnalysis.BannedApiAnalyzers",
         ];
         const string Testing = "src/NodeGroups.Testing/NodeGroups.Testing.csproj";
+        const string Tool = "src/NodeGroups.Tool/NodeGroups.Tool.csproj";
         IEnumerable<string> others = Repository.Files(["src"], ".csproj", ".props")
-            .Except([Testing, .. Packages.Integrations.Select(one => one.Project)]);
+            .Except([Testing, Tool, .. Packages.Integrations.Select(one => one.Project)]);
 
         using (Assert.EnterMultipleScope())
         {
@@ -92,6 +93,7 @@ public sealed class DependencyArrowTests
                 PackagesOf(Testing),
                 Is.EqualTo(["Microsoft.Extensions.Caching.Memory", "Microsoft.Extensions.Hosting"]),
                 "It builds generic hosts, and sets the clock of their caches.");
+            Assert.That(PackagesOf(Tool), Is.EqualTo(["System.CommandLine"]), "No application gets what the CLI depends on.");
         }
     }
 

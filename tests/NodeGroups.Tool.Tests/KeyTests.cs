@@ -52,14 +52,14 @@ public sealed class KeyTests
         Assert.That(run.Output, Is.Empty);
     }
 
-    [TestCase("key")]
-    [TestCase("key show")]
-    [TestCase("key new file")]
-    public async Task Wrong_usage_should_show_both_commands(string line)
+    [TestCase("key", "Write: nodegroups key new|show. Try nodegroups key --help.")]
+    [TestCase("key show", "Write: nodegroups key show FILE")]
+    [TestCase("key new file", "Write: nodegroups key new")]
+    public async Task Wrong_usage_should_show_the_right_one(string line, string usage)
     {
         ToolRun run = await ToolRun.OfAsync(s_nothing, line.Split(' '));
 
         Assert.That(run.ExitCode, Is.EqualTo(2));
-        Assert.That(run.Error.Trim(), Is.EqualTo("Write: nodegroups key new|show [FILE]"));
+        Assert.That(run.Error.Trim(), Is.EqualTo(usage));
     }
 }

@@ -1,0 +1,126 @@
+using System.CommandLine;
+using System.CommandLine.Parsing;
+
+namespace NodeGroups.Tool;
+
+/// <summary>A command line as the <see cref="CommandSyntax"/> divides it: a command, its values, and options anywhere.</summary>
+internal sealed class TypedLine
+{
+    private const string EndOfOptions = "--";
+
+    /// <summary>A value such as <c>@alice</c> or <c>-hx</c> is neither a file of arguments nor a bundle of options.</summary>
+    private static readonly ParserConfiguration s_literal = new() { ResponseFileTokenReplacer = null, EnablePosixBundling = false };
+
+    private readonly ParseResult _result;
+
+    /// <exception cref="ToolException">An option is unknown, is given twice or lacks its value.</exception>
+    public TypedLine(IEnumerable<string> args)
+    {
+        _result = Parse(new Queue<string>(args));
+        foreach (Option option in _result.RootCommandResult.Command.Options)
+        {
+            if (_result.GetResult(option) is { Implicit: false } given)
+            {
+                Options[option.Name] = given.IdentifierTokenCount == 1
+                    ? string.Concat(given.Tokens.Select(static token => token.Value))
+                    : throw ToolException.Usage($"{option.Name} is given twice.");
+            }
+        }
+
+        Values = [.. _result.CommandResult.Children.OfType<ArgumentResult>().SelectMany(static value => value.Tokens).Select(static token => token.Value)];
+    }
+
+    /// <summary>Gets the words of the command, such as <c>values get</c>.</summary>
+    public string Command => CommandSyntax.NameOf(_result.CommandResult.Command);
+
+    public IReadOnlyList<string> Values { get; }
+
+    /// <summary>Gets the value of each option that is given. That of a flag is empty.</summary>
+    public Dictionary<string, string> Options { get; } = [];
+
+    public string FormatHelp() => CommandSyntax.FormatHelp(_result);
+
+    /// <exception cref="ToolException">The command is unknown, has too few or too many values, or an option of another.</exception>
+    public void CheckCommand()
+    {
+        Command command = _result.CommandResult.Command;
+        if (Command.Length == 0)
+        {
+            throw ToolException.Usage(_result.UnmatchedTokens is [var word, ..]
+                ? $"'{word}' is no command. Try nodegroups --help."
+                : "A command is missing. Try nodegroups --help.");
+        }
+
+        if (Command is "values" or "key" || (command.Subcommands.Count > 0 && _result.UnmatchedTokens.Count > 0))
+        {
+            string actions = string.Join('|', command.Subcommands.Select(static action => action.Name));
+            throw ToolException.Usage($"Write: nodegroups {Command} {actions}. Try nodegroups {Command} --help.");
+        }
+
+        if (Options.Keys.FirstOrDefault(option => !CommandSyntax.Takes(Command, option)) is { } foreign)
+        {
+            throw ToolException.Usage($"{Command} takes no {foreign}. Try nodegroups {Command} --help.");
+        }
+
+        // In a call, --group stands for the first value.
+        Argument[] expected = [.. command.Arguments.Skip(Command == "call" && Options.ContainsKey("--group") ? 1 : 0)];
+        if (Values.Count < expected.Count(IsRequired) || Values.Count > expected.Length || _result.UnmatchedTokens.Count > 0)
+        {
+            IEnumerable<string> names = expected.Select(static value => IsRequired(value) ? value.Name : $"[{value.Name}]");
+            throw ToolException.Usage($"Write: nodegroups {string.Join(' ', names.Prepend(Command))}");
+        }
+    }
+
+    private static bool IsRequired(Argument value) => value.Arity.MinimumNumberOfValues > 0;
+
+    /// <summary>Attaches each option's value to it. The library would give <c>--node=</c> the next word, and would take a misspelt
+    /// option for a value, which could then be written to the cluster.</summary>
+    private static List<string> AttachValues(Queue<string> args, Command root)
+    {
+        List<string> words = [];
+        while (args.TryPeek(out string? next) && next != EndOfOptions)
+        {
+            string word = args.Dequeue();
+            if (!word.StartsWith("--", StringComparison.Ordinal))
+            {
+                words.Add(word);
+                continue;
+            }
+
+            string[] parts = word.Split('=', 2);
+            Option option = root.Options.FirstOrDefault(one => one.Name == parts[0])
+                ?? throw ToolException.Usage($"{parts[0]} is no option. Try nodegroups --help.");
+            if (option.Arity.MaximumNumberOfValues == 0)
+            {
+                words.Add(parts.Length == 1 ? word : throw ToolException.Usage($"{option.Name} takes no value."));
+                continue;
+            }
+
+            string? value = parts.ElementAtOrDefault(1);
+            if (value is null && !args.TryDequeue(out value))
+            {
+                throw ToolException.Usage($"{option.Name} needs a value.");
+            }
+
+            words.AddRange(value.Length == 0 ? [option.Name, value] : [$"{option.Name}={value}"]);
+        }
+
+        return words;
+    }
+
+    private static ParseResult Parse(Queue<string> args)
+    {
+        Command root = CommandSyntax.Create();
+        List<string> words = AttachValues(args, root);
+        List<string> rest = [.. args];
+
+        // The library finds no command behind the end of the options.
+        while (rest.Count > 1 && root.Parse(words, s_literal).CommandResult.Command.Subcommands.Any(command => command.Name == rest[1]))
+        {
+            words.Add(rest[1]);
+            rest.RemoveAt(1);
+        }
+
+        return root.Parse([.. words, .. rest], s_literal);
+    }
+}
