@@ -42,6 +42,28 @@ internal sealed class ChannelFaultTests
         });
 
     [Test]
+    public Task Opening_during_a_cut_should_report_a_gap_when_that_ends([Values] bool isCut) =>
+        TestCluster.RunAsync(1, isCut, static async (cluster, isCut) =>
+        {
+            TestHost[] hosts = await cluster.StartManyAsync(2);
+            INodeChannel channel = await hosts[0].Node.OpenChannelAsync("numbers", new Pair(cluster, hosts[1], hosts[0]));
+            Pair late = new(cluster, hosts[0], hosts[1]);
+            if (isCut)
+            {
+                cluster.Cut(hosts[0], hosts[1]);
+            }
+
+            await hosts[1].Node.OpenChannelAsync("numbers", late);
+            Assert.That(channel.Recipients, Has.Count.EqualTo(isCut ? 0 : 1));
+            cluster.Heal();
+            await cluster.UntilAsync(() => channel.Members.Count == 1);
+            await channel.SendAsync(channel.Members[0], Pair.Message(1, 10));
+            await cluster.UntilAsync(() => late.Seen.Contains("1"));
+
+            Assert.That(late.Seen, Is.EqualTo(isCut ? ["gap", "1"] : (string[])["1"]));
+        });
+
+    [Test]
     public Task Starved_sender_should_wait_rather_than_drop_messages() => TestCluster.RunAsync(1, static async cluster =>
     {
         Pair pair = await Pair.OpenAsync(cluster);

@@ -131,6 +131,19 @@ internal sealed class ChannelRoster(
         }
     }
 
+    /// <summary>Records the end of the opening. A node that has not answered may still think that this one has no channel, and
+    /// leave it out of its messages.</summary>
+    public void OnOpened()
+    {
+        lock (_lock)
+        {
+            foreach (Entry entry in _entries.Values)
+            {
+                entry.HasMissedOpening = entry.Link.Outbox.ReceiverToken == 0;
+            }
+        }
+    }
+
     public void OnMet(ChannelLink link, ulong token)
     {
         if (token <= link.Outbox.ReceiverToken)
@@ -147,9 +160,9 @@ internal sealed class ChannelRoster(
             }
 
             report.OnDropped(link.Member, link.Outbox.Address(token));
-            if (_givenUp.Remove(link.Member.Id) || earlier != 0)
+            if (_givenUp.Remove(link.Member.Id) || earlier != 0 || entry.HasMissedOpening)
             {
-                // One end has started again, and has dropped what it had queued.
+                // One end has started again and dropped what it had queued, or the other has not known this one.
                 link.Inbox.Report(entry.IsMember ? LinkLoss.Member : LinkLoss.None, hasGap: true);
             }
 
@@ -327,6 +340,8 @@ internal sealed class ChannelRoster(
 
         /// <summary>Gets or sets whether the node has left, or has said that it has no channel.</summary>
         public bool HasClosed { get; set; }
+
+        public bool HasMissedOpening { get; set; }
 
         public bool WasInView { get; set; }
 

@@ -37,6 +37,7 @@ internal sealed class NodeChannel(NodeContext context, ChannelReport report, Cha
         await GreetAsync().WaitAsync(ChannelLimits.Greeting, context.Options.TimeProvider, cancellationToken)
             .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         cancellationToken.ThrowIfCancellationRequested();
+        roster.OnOpened();
     }
 
     public ValueTask<bool> SendAsync(
