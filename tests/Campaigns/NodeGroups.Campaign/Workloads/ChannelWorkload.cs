@@ -40,6 +40,8 @@ internal sealed class ChannelWorkload(IServiceProvider services, WarningLog log)
 
     public void OnMemberLost(Member member) => OnGap(member);
 
+    public void OnRecipientLost(Member recipient, bool hasFailed) => OnGap(recipient);
+
     /// <summary>A receiver that has never had an answer of a sick sender cannot know that it has the channel. If that sender
     /// stops, its own warning is the only report.</summary>
     private void OnWarned(int id, string text)
