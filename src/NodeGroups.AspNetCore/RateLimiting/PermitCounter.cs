@@ -16,8 +16,7 @@ namespace NodeGroups.RateLimiting;
 /// </remarks>
 internal sealed partial class PermitCounter
 {
-    /// <summary>The longest time that a request waits for another instance.</summary>
-    private static readonly CallOptions s_options = new() { Timeout = TimeSpan.FromMilliseconds(250) };
+    private static readonly CallOptions s_options = new() { Timeout = PermitMethods.TakeTimeout };
 
     /// <summary>A frozen owner must not use up the host's time to stop.</summary>
     private static readonly CallOptions s_handOverOptions = new() { Timeout = TimeSpan.FromSeconds(2) };

@@ -11,6 +11,9 @@ internal static class PermitMethods
 
     private const int CountBytes = 40;
 
+    /// <summary>Gets the longest time that a request waits for another instance.</summary>
+    public static TimeSpan TakeTimeout { get; } = TimeSpan.FromMilliseconds(250);
+
     public static GroupName Group { get; } = "nodegroups.rate-limits";
 
     public static RpcMethod<PermitRequest, PermitAnswer> Take { get; } = new("nodegroups.rate-limits.take", new RequestFormat(), new AnswerFormat());

@@ -49,6 +49,14 @@ internal sealed class PermitTable(TimeProvider clock, Action onFull)
     /// <summary>Takes the count of another instance. The higher one wins, so counts may arrive twice and in any order.</summary>
     public void Merge(PermitCount count) => Update(count, permits: 0, limit: 0);
 
+    /// <summary>Returns whether a count has ended about when the present window began. Its way has delayed that end, by at most
+    /// an answer and a request.</summary>
+    private static bool IsOfEarlierWindow(PermitCount count, TimeSpan presentTimeLeft)
+    {
+        TimeSpan overlap = count.TimeLeft + (count.Key.Window - presentTimeLeft);
+        return overlap < count.Key.Window / 2 && overlap < 2 * PermitMethods.TakeTimeout;
+    }
+
     private PermitAnswer Update(PermitCount known, int permits, int limit)
     {
         PermitAnswer answer;
@@ -59,7 +67,7 @@ internal sealed class PermitTable(TimeProvider clock, Action onFull)
             Prune(now);
             (Dictionary<PermitKey, Window> table, PermitKey place) = FindPlace(known.Key, now);
             (int used, TimeSpan end) = table.TryGetValue(place, out Window count) && count.End > now ? count : new Window(0, now + known.Key.Window);
-            if (known.Used > used && known.TimeLeft > TimeSpan.Zero)
+            if (known.Used > used && known.TimeLeft > TimeSpan.Zero && (used == 0 || !IsOfEarlierWindow(known, end - now)))
             {
                 (used, end) = (known.Used, used == 0 ? now + known.TimeLeft : end);
             }

@@ -50,6 +50,17 @@ internal sealed class PermitTableTests
         Assert.That(Take(key: 0, requests: 20), Is.EqualTo(10));
     }
 
+    [TestCase(0.01, 9)]
+    [TestCase(5, 3)]
+    public void Count_should_enter_a_new_window_unless_it_was_ending(double secondsLeft, int permitsLeft)
+    {
+        Take(key: 0, requests: 1);
+
+        _table.Merge(new PermitCount(KeyOf(0), Used: 7, Seconds(secondsLeft)));
+
+        Assert.That(Take(key: 0, requests: 20), Is.EqualTo(permitsLeft));
+    }
+
     private static PermitKey KeyOf(ulong key) => new(High: 1, key, Seconds(60));
 
     private int Take(ulong key, int requests) =>

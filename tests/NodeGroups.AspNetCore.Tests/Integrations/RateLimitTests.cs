@@ -31,6 +31,24 @@ internal sealed class RateLimitTests
     });
 
     [Test]
+    public Task Client_below_its_limit_should_not_be_charged_for_the_window_before() => TestCluster.RunAsync(1, static async cluster =>
+    {
+        TestHost[] hosts = await StartThreeAsync(cluster);
+        cluster.Latency = Seconds(0.01);
+        RateLimiter[] limiters =
+            [.. hosts.Select(static host => NodeGroupsRateLimitPartition.GetFixedWindowLimiter(host.Services, "busy", 250, Seconds(1)).Factory("busy"))];
+
+        List<Task<RateLimitLease>> requests = [];
+        for (int i = 0; i < 1000; i++)
+        {
+            requests.Add(limiters[i % 3].AcquireAsync().AsTask());
+            await cluster.DelayAsync(Seconds(0.005));
+        }
+
+        Assert.That((await Task.WhenAll(requests)).Count(static lease => !lease.IsAcquired), Is.Zero);
+    });
+
+    [Test]
     public Task Counts_should_outlast_a_rolling_restart([Values] bool isOnlyOneAsked) =>
         TestCluster.RunAsync(1, isOnlyOneAsked, static async (cluster, isOnlyOneAsked) =>
         {
