@@ -100,6 +100,18 @@ internal sealed class FirstCopyTests
     }
 
     [Test]
+    public void Instance_should_know_that_its_copy_is_incomplete_if_its_source_ends_before_the_first_page([Values] bool hasCache)
+    {
+        (ManualInstance source, ManualInstance joining) = (new(1, _clock), new(2, _clock));
+
+        joining.Lose(source, hasCache ? CallResult.Stopping : CallResult.UnknownMethod);
+        _clock.Advance(CacheLimits.Tick);
+
+        Assert.That(joining.Roster.TryEndRecovery(joining.Now), Is.True);
+        Assert.That(joining.Roster.IsCopyIncomplete(joining.Now), Is.EqualTo(hasCache));
+    }
+
+    [Test]
     public void Place_should_follow_the_fields_that_released_instances_read()
     {
         ValueFormat<Pull> format = PullMethod.For("default").RequestFormat;

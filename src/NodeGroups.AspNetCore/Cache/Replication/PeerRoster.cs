@@ -265,6 +265,11 @@ internal sealed class PeerRoster(CacheCopy copy, int pageBytes, ICacheHost host)
     {
         bool mayBeAhead = peer.Held.FindNeed(now) != CallerNeed.Nothing;
         peer.Held.Abandon();
+        if (peer.HadStarted is null)
+        {
+            _recovery.OnUnheardMember(now);
+        }
+
         if (!mayBeAhead)
         {
             return;

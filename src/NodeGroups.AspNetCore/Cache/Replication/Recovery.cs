@@ -10,7 +10,7 @@ internal sealed class Recovery
     private TimeSpan _searchEnd;
     private bool _hasCompleteCopy;
 
-    /// <summary>When the start has last had an incomplete page; null if it has had none.</summary>
+    /// <summary>When the start has last had an incomplete page or lost a source; null if it never has.</summary>
     private TimeSpan? _partlyCopiedAt;
 
     /// <summary>How far the recovery has come in finding an instance that has started.</summary>
@@ -72,6 +72,9 @@ internal sealed class Recovery
         _hasCompleteCopy |= page.IsComplete;
         _partlyCopiedAt = HasStarted ? _partlyCopiedAt : now;
     }
+
+    /// <summary>Records that a member is abandoned before its first page. It may have had all entries.</summary>
+    public void OnUnheardMember(TimeSpan now) => _partlyCopiedAt = HasStarted ? _partlyCopiedAt : now;
 
     /// <summary>Waits a moment at the start, as the member may be a new instance whose first pull is about to follow.</summary>
     public void OnMemberWithoutCache(TimeSpan now)
