@@ -1,3 +1,5 @@
+using NodeGroups.Caching;
+
 namespace NodeGroups.AspNetCore.Tests;
 
 /// <summary>A bounded model check: from each of some states, it tries every order of a few events among three instances, and
@@ -20,6 +22,12 @@ internal sealed class EventOrderTests
 
         /// <summary>The last instance has evicted a removal, while a renewal of that entry is under way to it.</summary>
         RemovalEvicted,
+
+        /// <summary>The first instance has written several pages that the others lack, and then the key.</summary>
+        Backlog,
+
+        /// <summary>The last instance has just started, and the key is on the last of several pages of its copy.</summary>
+        JoiningInPages,
     }
 
     [Test]
@@ -58,15 +66,26 @@ internal sealed class EventOrderTests
 
     private static ModelCluster Create(StartState start)
     {
-        ModelCluster cluster = new(lastLimit: start == StartState.RemovalEvicted ? 2000 : null);
+        ModelCluster cluster = new(
+            lastLimit: start == StartState.RemovalEvicted ? 2000 : null,
+            pageBytes: start is StartState.Backlog or StartState.JoiningInPages ? 1024 : CacheLimits.PageBytes);
         (ModelInstance first, ModelInstance second, ModelInstance last) = (cluster.Instances[0], cluster.Instances[1], cluster.Instances[2]);
-        cluster.Start(start == StartState.Joining ? [first, second] : cluster.Instances);
+        cluster.Start(start is StartState.Joining or StartState.JoiningInPages ? [first, second] : cluster.Instances);
         cluster.Write(0, isRemoval: false);
         cluster.Run(ticks: 0);
         switch (start)
         {
             case StartState.Joining:
                 cluster.Start([last]);
+                break;
+            case StartState.JoiningInPages:
+                cluster.Crawl(0, pages: 3, pageBytes: 700);
+                cluster.Run(ticks: 0);
+                cluster.Start([last]);
+                break;
+            case StartState.Backlog:
+                cluster.Crawl(0, pages: 4, pageBytes: 700);
+                cluster.Write(0, isRemoval: false);
                 break;
             case StartState.Slow or StartState.BecomingSlow:
                 last.IsSlow = true;

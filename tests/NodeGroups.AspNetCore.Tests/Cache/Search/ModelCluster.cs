@@ -21,11 +21,12 @@ internal sealed class ModelCluster
     private TimeSpan _dateOffset = TimeSpan.FromDays(1);
 
     /// <param name="lastLimit">A limit for the last instance that makes it evict; null for none.</param>
-    public ModelCluster(long? lastLimit = null)
+    /// <param name="pageBytes">The size of a page.</param>
+    public ModelCluster(long? lastLimit, int pageBytes)
     {
         const long Ample = 1 << 20;
         _mayEvict = lastLimit is not null;
-        Instances = [new(this, 0, Ample), new(this, 1, Ample), new(this, 2, lastLimit ?? Ample)];
+        Instances = [new(this, 0, Ample, pageBytes), new(this, 1, Ample, pageBytes), new(this, 2, lastLimit ?? Ample, pageBytes)];
         Links = [.. Instances.SelectMany(asker => Instances.Where(other => other != asker).Select(other => new ModelLink(asker, other)))];
         UpdateView();
     }

@@ -16,12 +16,12 @@ internal sealed class ModelInstance : ICacheHost
     private HandOver? _handOver;
     private bool _areHeldPullsWoken;
 
-    public ModelInstance(ModelCluster cluster, int number, long limit)
+    public ModelInstance(ModelCluster cluster, int number, long limit, int pageBytes)
     {
         _cluster = cluster;
         Number = number;
         Self = new Peer(new NodeId(1, (ulong)number + 1), NodeAddress.Loopback(number + 1));
-        Machine = new CacheMachine(Self.Id, limit, CacheLimits.PageBytes, this);
+        Machine = new CacheMachine(Self.Id, limit, pageBytes, this);
     }
 
     public int Number { get; }
