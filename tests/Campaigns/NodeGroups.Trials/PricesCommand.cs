@@ -121,10 +121,13 @@ internal sealed class PricesCommand(HostNetwork network, string database) : IDis
                 .Select(static arrivals => TimeSpan.FromTicks(arrivals.Min()).TotalSeconds).Order(),
         ];
         int due = 1 + (int)Math.Round((times[^1] - times[0]) / IntervalSeconds);
-        int punctual = Enumerable.Range(0, due).Count(run => times.Any(time => Math.Abs(time - times[0] - (run * IntervalSeconds)) < 1));
-        output.WriteLine($"{punctual} of {due} scheduled messages came within a second of their time.");
+        int[] copies = [.. Enumerable.Range(0, due).Select(run => times.Count(time => Math.Abs(time - times[0] - (run * IntervalSeconds)) < 1))];
+        int punctual = copies.Count(static count => count > 0);
+        int doubled = copies.Count(static count => count > 1);
+        output.WriteLine($"{punctual} of {due} scheduled messages came within a second of their time, and {doubled} of them twice.");
 
-        // A run may be missing while the larger side has not yet replaced a publisher that is cut off.
-        return punctual >= due - 1 && due > 10;
+        // A run may be missing while the larger side has not yet replaced a publisher that is cut off. One may be doubled at
+        // each change of the publisher: in each replacement, and when the partition ends.
+        return punctual >= due - 1 && doubled <= Instances + 1 && due > 10;
     }
 }
