@@ -16,7 +16,7 @@ soak      campaigns    a short run of each campaign that no test runs, and more 
 soak      twins        2,000 seeds of the tests that compare each integration with its framework alone
 soak      redis        those tests with Redis as the second level, and beside its backplanes
 soak      fuzzer       damaged input for every decoder
-processes upgrades     rolling upgrades from every release
+processes upgrades     rolling upgrades from every release, and each integration beside a node of it
 processes rotation     a change of the cluster key under load
 processes recipes      the recipes for flags and workers as processes, after an upgrade from the oldest and the newest release
 processes deployments  20 deployments of a web application under load, from the packages and with one seed node
@@ -60,7 +60,19 @@ check_upgrades() {
   local release
   for release in $releases; do
     upgrade_from "$release"
+    integrate_beside_release
   done
+}
+
+# Uses each of today's integrations in a cluster whose seed node is the released_node, which has none of them.
+integrate_beside_release() {
+  local address
+  coproc old { exec dotnet "$released_node" old; }
+  local pid=$! input=${old[1]}
+  read -r address _ <&"${old[0]}"
+  artifacts/bin/EveryIntegration/release/EveryIntegration "$address"
+  exec {input}>&-
+  wait "$pid"
 }
 
 check_rotation() {

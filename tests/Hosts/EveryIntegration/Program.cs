@@ -1,5 +1,6 @@
 // Runs two instances with every integration on Microsoft.Extensions 11, and uses each integration once. The release check
-// compiles it natively. It prints a line for each, and "All work." at its end.
+// compiles it natively. It prints a line for each, and "All work." at its end. With an address as its argument, both
+// join the node there, which may be of an earlier release.
 using System.Diagnostics;
 using System.Diagnostics.Metrics;
 using System.Text.Json;
@@ -36,12 +37,12 @@ metrics.InstrumentPublished = static (instrument, listener) =>
 metrics.SetMeasurementEventCallback<long>((_, count, _, _) => Interlocked.Add(ref hubMessages, count));
 metrics.Start();
 
-await using WebApplication first = Instance.Build([]);
+await using WebApplication first = Instance.Build([.. args.Select(static address => $"--NodeGroups:Seeds={address}")]);
 await first.StartAsync(limit.Token);
 INode node = Get<INode>(first);
 await using WebApplication second = Instance.Build([$"--NodeGroups:Seeds={node.Address}"]);
 await second.StartAsync(limit.Token);
-await node.All.WaitForMembersAsync(2, limit.Token);
+await node.All.WaitForMembersAsync(2 + args.Length, limit.Token);
 
 GroupReply<string> replies = await node.All.CallAllAsync(Instance.Greet, "Ada", limit.Token);
 await ExpectAsync("handler", () => replies.Count(static reply => reply is { HasValue: true, Value: "Hello Ada" }) == 2);
