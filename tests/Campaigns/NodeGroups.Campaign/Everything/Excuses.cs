@@ -10,7 +10,8 @@ internal enum Excuses
     /// declared dead. See "A slow member" in groups.md.</summary>
     Late = 1,
 
-    /// <summary>The victims may be silent for so long that a joining node has to do without them.</summary>
+    /// <summary>The victims may be silent for so long that a joining node has to do without them. See "First start" in
+    /// deployment.md, and "When something fails" in distributed-cache.md.</summary>
     Silent = 2,
 
     /// <summary>The victims may serve their own copies. See "When something fails" in distributed-cache.md.</summary>
@@ -20,7 +21,8 @@ internal enum Excuses
     /// messages" in gossip.md, and owners.md.</summary>
     Fault = 8,
 
-    /// <summary>Any two instances may serve different sessions, and the later date wins afterwards.</summary>
+    /// <summary>Any two instances may serve different sessions, and the later date wins afterwards. See "When something
+    /// fails" in distributed-cache.md.</summary>
     Divided = 16,
 
     /// <summary>From now on, clocks may decide wrongly between writes that did not know of each other. See values.md.</summary>
