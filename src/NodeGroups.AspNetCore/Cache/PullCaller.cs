@@ -81,6 +81,13 @@ internal sealed class PullCaller(NodeContext node, RpcMethod<Pull, Page> method,
         // No pull was open when such a peer closed its cache.
         return reply.Result == CallResult.Unreachable && node.History.HasLeft(peer.Id)
             ? new PullOutcome(Page: null, CallResult.Stopping)
-            : new PullOutcome(page, reply.Result, node.HasFoundPortClosed(peer.Address, reply.Result));
+            : new PullOutcome(page, reply.Result, node.HasFoundPortClosed(peer.Address, reply.Result) || IsReplaced(peer, reply.Result));
+    }
+
+    /// <summary>After a quick restart, the port of the former process is not closed, but has its successor.</summary>
+    private bool IsReplaced(Peer peer, CallResult result)
+    {
+        GroupView view = node.Node.All.View;
+        return result == CallResult.Unreachable && !view.Contains(peer.Id) && view.Members.Any(member => member.Address == peer.Address);
     }
 }

@@ -55,6 +55,23 @@ internal sealed class CacheDeploymentTests
             Assert.That((await health.CheckHealthAsync()).Status, Is.EqualTo(HealthStatus.Healthy));
         });
 
+    [Test]
+    public Task Instance_should_not_wait_for_the_killed_one_whose_address_it_has() => TestCluster.RunAsync(1, static async cluster =>
+    {
+        (TestHost first, TestHost second, _) = await StartThreeAsync(cluster);
+        await Cache(first).SetStringAsync(Key, "kept");
+        await cluster.DelayAsync(Seconds(5));
+
+        TimeSpan start = cluster.Elapsed;
+        cluster.Kill(second);
+        await cluster.RestartAsync(second);
+
+        Assert.That(cluster.Elapsed - start, Is.LessThan(Seconds(2)));
+        await ExpectAsync(cluster, "kept");
+        await cluster.DelayAsync(Seconds(1));
+        Assert.That(cluster.Transcript, Has.None.Contains("incomplete"));
+    });
+
     [TestCase(30, 20)]
     [TestCase(12, 8)]
     public Task Copy_should_leave_a_third_of_the_time_to_stop(int timeout, int expected) =>
