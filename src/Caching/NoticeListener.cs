@@ -61,6 +61,7 @@ internal sealed class NoticeListener : IDisposable
             await Task.WhenAll(
                 KeepRunningAsync("following the members", () => members.RunAsync(stopping)),
                 KeepRunningAsync("watching for lost notices", () => WatchLossAsync(subscription, members, stopping)),
+                KeepRunningAsync("watching for late changes of the distributed cache", () => WatchLateChangesAsync(stopping)),
                 KeepRunningAsync("reading notices", () => ReadAsync(subscription, members, stopping)))
                 .ConfigureAwait(false);
         }
@@ -91,6 +92,18 @@ internal sealed class NoticeListener : IDisposable
             else if (report.WasDeclaredDead)
             {
                 await members.OnDeclaredDeadAsync(stopping).ConfigureAwait(false);
+            }
+        }
+    }
+
+    private async Task WatchLateChangesAsync(CancellationToken stopping)
+    {
+        ISubscription<ReadOnlyMemory<byte>> subscription = _context.Node.Local.Subscribe(LateChanges.Topic);
+        await using (((IAsyncDisposable)subscription).ConfigureAwait(false))
+        {
+            await foreach (Rumor<ReadOnlyMemory<byte>> _ in subscription.WithCancellation(stopping).ConfigureAwait(false))
+            {
+                _inbox.Clear(ClearReasons.Merge);
             }
         }
     }

@@ -26,6 +26,7 @@ internal sealed partial class CacheReplica : ICacheHost
     private readonly Signal _heldPulls = new();
     private readonly Signal _pullers = new();
     private TimeSpan _tickedAt;
+    private long _lateChanges;
     private bool _isClosed;
 
     /// <summary>Starts to copy the entries of the other instances.</summary>
@@ -189,6 +190,11 @@ internal sealed partial class CacheReplica : ICacheHost
             _machine.Tick(now);
             figures = _machine.GetFigures(now);
             isLeftBehind = _machine.IsLeftBehind || (_diagnostics.IsLeftBehind && !_machine.HasCaughtUp);
+        }
+
+        if (Interlocked.Exchange(ref _lateChanges, figures.LateChanges) != figures.LateChanges)
+        {
+            _node.Loops.StartOnce("reporting late changes", () => _node.Node.Local.GossipAsync(LateChanges.Topic, default).AsTask());
         }
 
         _diagnostics.OnStanding(isLeftBehind);

@@ -36,6 +36,9 @@ internal sealed class CacheCopy
     /// <summary>Gets or sets the smallest limit of all instances, which is the first to evict an entry.</summary>
     public long SmallestLimit { get; set; }
 
+    /// <summary>Gets the number of changes that have come after this instance may have served what they replace.</summary>
+    public long LateChanges { get; private set; }
+
     /// <summary>Gets the application's date, in ticks.</summary>
     public long Date => _readDate();
 
@@ -97,6 +100,15 @@ internal sealed class CacheCopy
         long date = Date;
         found.ForEach(entry => Write(entry.Key, value: null, options: null, now));
         return new RemovedEntries(found.Count(entry => entry.Version.Expiry.At > date), isDone ? null : position);
+    }
+
+    /// <summary>Counts a change that is about to be merged, if it replaces a value or removes a tag.</summary>
+    public void OnLateChange(CacheEntry change)
+    {
+        bool outdates = Log.Find(change.Key) is { Value: not null } present
+            ? change.Version.Stamp != present.Version.Stamp && change.Version.Beats(present.Version)
+            : change.IsPinned;
+        LateChanges += outdates ? 1 : 0;
     }
 
     /// <summary>Takes a change from another instance.</summary>

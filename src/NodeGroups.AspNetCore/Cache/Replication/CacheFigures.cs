@@ -14,6 +14,9 @@ internal readonly record struct CacheFigures(int Entries, long Bytes, long Evict
     /// <inheritdoc cref="TagRecords.HasForgotten"/>
     public bool HasForgottenTags { get; init; }
 
+    /// <inheritdoc cref="CacheCopy.LateChanges"/>
+    public long LateChanges { get; init; }
+
     /// <inheritdoc cref="Recovery.IsCopyIncomplete"/>
     public bool IsCopyIncomplete { get; init; }
 }

@@ -49,6 +49,7 @@ internal sealed partial class CacheMachine
         {
             TagBytes = log.Tags.Bytes + log.Tags.LastingBytes,
             HasForgottenTags = log.Tags.HasForgotten,
+            LateChanges = _copy.LateChanges,
             IsCopyIncomplete = _roster.IsCopyIncomplete(now),
         };
     }

@@ -27,6 +27,9 @@ internal sealed class HeldLease(ICacheHost host, TimeSpan metAt)
 
     public bool IsValid(TimeSpan now) => _end > now;
 
+    /// <summary>Returns whether a write of the peer has waited for this instance: by a lease, or because they had just met.</summary>
+    public bool Covers(TimeSpan writtenAt, TimeSpan now) => IsValid(now) || (writtenAt >= _metAt && now - _metAt < CacheLimits.Lease);
+
     /// <summary>Returns what a caller has to wait for, so that it sees every write that the peer has confirmed.</summary>
     public CallerNeed FindNeed(TimeSpan now)
     {

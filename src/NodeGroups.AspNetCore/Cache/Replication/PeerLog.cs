@@ -9,6 +9,7 @@ internal sealed class PeerLog(CacheCopy copy)
     private int _offset;
     private CopyPlace? _place;
     private bool _isComparisonDue;
+    private bool _isStarting;
 
     /// <summary>Gets whether the last pull had a complete answer that still counts.</summary>
     public bool IsInStep { get; private set; }
@@ -21,6 +22,7 @@ internal sealed class PeerLog(CacheCopy copy)
     /// <param name="isStarting">Whether this instance has yet to get its first copy.</param>
     public Pull StartPull(IEnumerable<WriterProgress> peers, bool isStarting)
     {
+        _isStarting = isStarting;
         if (isStarting && _cursor == 0 && CompleteAt is null)
         {
             _place ??= default(CopyPlace);
@@ -64,6 +66,12 @@ internal sealed class PeerLog(CacheCopy copy)
     /// <summary>Lets the next pull start at the beginning of the peer's log.</summary>
     public void Rewind() => (_unfinished, _cursor, _offset, _place) = (null, 0, 0, null);
 
+    /// <summary>Returns whether this instance may have served callers after the write of a change had returned. A lease excludes
+    /// that only for the peer's own writes, and without one, the callers of a slow instance wait.</summary>
+    private static bool MayBeLate(CacheEntry change, CachePeer source, TimeSpan now) => source.Held.Covers(change.ChangedAt, now)
+        ? change.Writer != source.Node.Id && now - change.ChangedAt >= CacheLimits.Lease
+        : source.Held.Standing != PeerStanding.Withholding;
+
     private bool TryMergeParts(OpenPull pull, Page page, TimeSpan now)
     {
         EvictionHorizon? missed = page.Parts.Count > 0 ? pull.Peer.Follower.FindMissed(now) : null;
@@ -87,6 +95,11 @@ internal sealed class PeerLog(CacheCopy copy)
             {
                 // Without a lease, this copy may not have had what the change has replaced.
                 entry.MayHideValue = entry.Value is null || !pull.Peer.Held.IsValid(now);
+                if (!_isStarting && MayBeLate(entry, pull.Peer, now))
+                {
+                    copy.OnLateChange(entry);
+                }
+
                 copy.Merge(entry, missed, transit: now - pull.SentAt, now);
             }
         }
