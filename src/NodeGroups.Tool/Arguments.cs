@@ -77,7 +77,7 @@ internal sealed class Arguments
     public TimeSpan Timeout => Filled("--timeout") is not { } text ? TimeSpan.FromSeconds(5)
         : double.TryParse(text, NumberStyles.AllowDecimalPoint, CultureInfo.InvariantCulture, out double seconds)
             && seconds is >= 0.001 and <= 86_400 ? TimeSpan.FromSeconds(seconds)
-        : throw ToolException.Usage($"--timeout is a number of seconds up to 86400, not '{text}'.");
+        : throw ToolException.Usage($"--timeout is a number of seconds from 0.001 to 86400, not '{text}'.");
 
     public string FormatHelp() => _line.FormatHelp();
 

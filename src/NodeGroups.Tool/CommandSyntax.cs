@@ -39,7 +39,7 @@ internal static class CommandSyntax
         new Command("members", "Lists all members, failed ones first."),
         new Command("watch", "Prints changes as they happen, until Ctrl-C."),
         new Command("ping", "Measures how long a node takes to answer.") { Value("NODE", NodeHelp) },
-        new Command("call", "Calls a method, and prints a line for each reply.")
+        new Command("call", "Calls a method, and prints a line for each reply. JSON is optional.")
         {
             Value("NODE|GROUP", $"{NodeHelp} Or a group. If a group has the name of a node, write --group GROUP instead."),
             Value("METHOD", "The name of the method."),
@@ -68,7 +68,7 @@ internal static class CommandSyntax
             new Command("new", "Prints a new cluster key."),
             new Command("show", "Prints the ids that the keys of a file have in a cluster.") { Value("FILE", "The key file.") },
         },
-        Text("--group", "GROUP", "The group. For members and values, the default is all."),
+        Text("--group", "GROUP", "The group. Members and values are those of all by default."),
         Flag("--check", "In the map configuration, writes only what a member that shares the section accepts."),
         Text("--name", "NAME", "The name of the cache. The default is default."),
         Text("--prefix", "TEXT", "Removes the entries whose keys start so."),
@@ -104,7 +104,9 @@ internal static class CommandSyntax
         string command = NameOf(line.CommandResult.Command);
         foreach (Option option in line.RootCommandResult.Command.Options)
         {
-            option.Hidden = !Takes(command, option.Name);
+            // The commands about keys accept the options of a connection, but open none.
+            option.Hidden = !Takes(command, option.Name)
+                || (command.StartsWith("key", StringComparison.Ordinal) && option.Name is not ("--cluster" or "--json"));
         }
 
         using StringWriter help = new();
