@@ -102,7 +102,8 @@ internal sealed class ModelInstance : ICacheHost
         IsPaused = kind == EventKind.Pause;
         if (kind == EventKind.Starve)
         {
-            _starvation = (Now, null);
+            // A process remembers a delay that has only just ended, as Promptness does.
+            _starvation = _starvation is (var start, { } end) && Now - end < CacheLimits.Tick ? (start, null) : (Now, null);
         }
         else if (kind == EventKind.Stop)
         {
