@@ -26,13 +26,7 @@ internal static class Selections
 
         // Schedules that differ make members compare their services, too, and so can hide a fault.
         OptionalWorkloads = [nameof(ScheduleWorkload)],
-
-        // Only one kind of seed nodes allows each of the last two, so they get more weight.
-        Incidents =
-        [
-            .. s_faults, nameof(Partition),
-            .. Enumerable.Repeat(nameof(ReturnWithoutSeeds), 7), .. Enumerable.Repeat(nameof(PartitionWithoutSeeds), 7),
-        ],
+        Incidents = [.. s_faults, nameof(Partition), nameof(ReturnWithoutSeeds), nameof(PartitionWithoutSeeds)],
         SecondIncidents = s_faults,
     };
 

@@ -137,7 +137,8 @@ internal sealed class EverythingScenario
         Incident[] possible =
         [
             .. names.Select(name => (Incident)Activator.CreateInstance(Selection.FindClass(name), _shop)!)
-                .Where(incident => incident.CanStart && fits(incident)),
+                .Where(incident => incident.CanStart && fits(incident))
+                .SelectMany(static incident => Enumerable.Repeat(incident, incident.Weight)),
         ];
         return possible.Length == 0 ? null : _referee.Choose(possible);
     }

@@ -9,6 +9,9 @@ internal abstract class Incident(Shop shop)
     /// <summary>Gets whether the cluster has what it needs just now.</summary>
     public virtual bool CanStart => Fleet.Instances.Count > 1;
 
+    /// <summary>Gets how many times as often as others it is drawn, because few clusters have what it needs.</summary>
+    public virtual int Weight => 1;
+
     /// <summary>Gets whether it is an operation of the platform, which runs one at a time.</summary>
     public virtual bool IsOperation => false;
 

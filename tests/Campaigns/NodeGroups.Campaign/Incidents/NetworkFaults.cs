@@ -50,6 +50,8 @@ internal sealed class PartitionWithoutSeeds(Shop shop) : Cut(shop)
     public override bool CanStart =>
         Shop.Settings.Seeds == SeedChoice.OneInstance && Fleet.Instances.Count > 2 && Fleet.Instances.Exists(Fleet.IsSeed);
 
+    public override int Weight => 7;
+
     public override bool IsOperation => true;
 
     public override async Task RunAsync()
@@ -157,6 +159,8 @@ internal sealed class FullLink(Shop shop) : Incident(shop)
 internal sealed class LongerRoute(Shop shop) : Incident(shop)
 {
     public override bool CanStart => Fleet.Instances.DistinctBy(static host => host.Zone).Count() > 1;
+
+    public override int Weight => 3;
 
     public override async Task RunAsync()
     {

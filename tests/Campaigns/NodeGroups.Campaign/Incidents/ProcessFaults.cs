@@ -39,6 +39,8 @@ internal sealed class ReturnWithoutSeeds(Shop shop) : Incident(shop)
 {
     public override bool CanStart => base.CanStart && Shop.Settings.Seeds == SeedChoice.ReadyName;
 
+    public override int Weight => 7;
+
     public override bool IsOperation => true;
 
     public override async Task RunAsync()
