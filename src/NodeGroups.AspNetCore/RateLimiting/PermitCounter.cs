@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Diagnostics.Metrics;
 using Microsoft.Extensions.Logging;
 using NodeGroups.Protocol;
@@ -26,6 +27,9 @@ internal sealed partial class PermitCounter
     private readonly Counter<long> _fallbacks;
     private readonly TaskCompletionSource<IGroup> _joined = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly TaskCompletionSource _fetched = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+    /// <summary>The members that have turned out to leave together with this instance, and so cannot keep its counts.</summary>
+    private readonly ConcurrentDictionary<NodeId, bool> _alsoLeaving = new();
     private volatile IGroup? _group;
     private volatile bool _isLeaving;
 
@@ -49,11 +53,7 @@ internal sealed partial class PermitCounter
         counter._joined.SetResult(group);
         await counter.FetchAsync(group).ConfigureAwait(false);
         context.Loops.Start("handing rate limits over", () => counter.FollowMembersAsync(group), context.Runtime.Stopped);
-        node.HandOverAtStop((_, _) =>
-        {
-            counter._isLeaving = true;
-            return counter.HandOverAsync(static _ => true);
-        });
+        node.HandOverAtStop((_, _) => counter.LeaveAsync());
         return counter;
     }
 
@@ -69,7 +69,8 @@ internal sealed partial class PermitCounter
     private Member? FindOtherOwner(PermitKey key)
     {
         GroupView view = _group!.View;
-        Member? owner = OwnerHash.FindOwner(key.High, _isLeaving ? [.. view.Members.Where(member => member.Id != _node.Id)] : view.AsSpan());
+        Member? owner = OwnerHash.FindOwner(
+            key.High, _isLeaving ? [.. view.Members.Where(member => member.Id != _node.Id && !_alsoLeaving.ContainsKey(member.Id))] : view.AsSpan());
         return owner?.Id == _node.Id ? null : owner;
     }
 
@@ -139,10 +140,24 @@ internal sealed partial class PermitCounter
         return default;
     }
 
+    /// <returns>A byte if this instance is leaving, so that it may not hand these counts over any more.</returns>
     private ReadOnlyMemory<byte> Merge(PermitCount[] counts)
     {
         Array.ForEach(counts, _table.Merge);
-        return default;
+        return _isLeaving ? new byte[1] : default;
+    }
+
+    /// <summary>Hands all counts over, and again whenever a receiver leaves, too.</summary>
+    private async Task LeaveAsync()
+    {
+        _isLeaving = true;
+        int known;
+        do
+        {
+            known = _alsoLeaving.Count;
+            await HandOverAsync(static _ => true).ConfigureAwait(false);
+        }
+        while (_alsoLeaving.Count > known);
     }
 
     private async Task FollowMembersAsync(IGroup group)
@@ -168,7 +183,13 @@ internal sealed partial class PermitCounter
         {
             foreach (PermitCount[] part in counts.Chunk(PermitMethods.CountsPerCall))
             {
-                await _node.CallAsync(owner.ToPeer(), PermitMethods.Merge, part, s_handOverOptions, CancellationToken.None).ConfigureAwait(false);
+                ReadOnlyMemory<byte> answer =
+                    await _node.CallAsync(owner.ToPeer(), PermitMethods.Merge, part, s_handOverOptions, CancellationToken.None).ConfigureAwait(false);
+                if (_isLeaving && !answer.IsEmpty)
+                {
+                    _alsoLeaving[owner.Id] = true;
+                    return;
+                }
             }
         }
         catch (CallFailedException)

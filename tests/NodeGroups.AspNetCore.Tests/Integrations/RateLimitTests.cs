@@ -65,6 +65,17 @@ internal sealed class RateLimitTests
         });
 
     [Test]
+    public Task Counts_should_outlast_instances_that_stop_together() => TestCluster.RunAsync(1, static async cluster =>
+    {
+        TestHost[] hosts = await StartWithAsync(cluster, 6, static services => services.AddNodeGroupsRateLimiting());
+        await CountAdmittedAsync(hosts[..3], each: 2);
+
+        await Task.WhenAll(hosts[..5].Select(host => cluster.StopAsync(host)));
+
+        Assert.That(await CountAdmittedAsync(hosts[5..], each: 20), Is.All.EqualTo(Limit - 6));
+    });
+
+    [Test]
     public Task Failed_owner_should_fail_no_request_and_delay_none_for_long([Values] bool isFrozen) =>
         TestCluster.RunAsync(1, isFrozen, static async (cluster, isFrozen) =>
         {
