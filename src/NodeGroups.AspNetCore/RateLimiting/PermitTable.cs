@@ -1,3 +1,5 @@
+using NodeGroups.Transport;
+
 namespace NodeGroups.RateLimiting;
 
 /// <summary>The counts that an instance knows: those of its own keys, and the last answers for the others. Thread-safe.</summary>
@@ -12,14 +14,13 @@ internal sealed class PermitTable(TimeProvider clock, Action onFull)
     public const int SharedCounters = 65_536;
 
     private static readonly TimeSpan s_pruneInterval = TimeSpan.FromSeconds(1);
-    private static readonly TimeSpan s_logInterval = TimeSpan.FromMinutes(1);
 
     private readonly Lock _lock = new();
     private readonly long _started = clock.GetTimestamp();
     private readonly Dictionary<PermitKey, Window> _own = [];
     private readonly Dictionary<PermitKey, Window> _shared = [];
+    private readonly RateLimit _warnings = new(clock, 1, TimeSpan.FromMinutes(1));
     private TimeSpan _nextPruning;
-    private TimeSpan _nextLog;
 
     private TimeSpan Now => clock.GetElapsedTime(_started);
 
@@ -60,7 +61,7 @@ internal sealed class PermitTable(TimeProvider clock, Action onFull)
     private PermitAnswer Update(PermitCount known, int permits, int limit)
     {
         PermitAnswer answer;
-        bool isLogDue;
+        bool isShared;
         lock (_lock)
         {
             TimeSpan now = Now;
@@ -80,11 +81,10 @@ internal sealed class PermitTable(TimeProvider clock, Action onFull)
             }
 
             answer = new PermitAnswer(isGranted, new PermitCount(known.Key, used, end - now));
-            isLogDue = table == _shared && now >= _nextLog;
-            _nextLog = isLogDue ? now + s_logInterval : _nextLog;
+            isShared = table == _shared;
         }
 
-        if (isLogDue)
+        if (isShared && _warnings.TryAcquire())
         {
             onFull();
         }
