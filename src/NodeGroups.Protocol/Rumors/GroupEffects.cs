@@ -52,12 +52,19 @@ internal sealed class GroupEffects(
     /// <summary>Sends payloads.</summary>
     public void Send(int member, in RunPart rumors, bool isRepair, MonotonicTime now)
     {
-        if (IsOld(rumors, now))
+        bool isOld = IsOld(rumors, now);
+        bool joinsRun = isOld && CanGather(member, rumors);
+        if (isOld && !joinsRun)
         {
             SendAges(member, [rumors], now);
         }
 
         SendPayloads(member, rumors, isRepair, now);
+        if (joinsRun)
+        {
+            // A backlog is forwarded one rumor at a time. With a message of ages before each, none would join a run.
+            outbox.AddAges(peers.Members.StreamOf(member).OutboxPlace, ListAges(rumors, now));
+        }
     }
 
     /// <summary>Sends payloads to every other member.</summary>
@@ -169,11 +176,12 @@ internal sealed class GroupEffects(
     /// <summary>Counts a message or a request of the strategy that broke a rule.</summary>
     public void Drop() => counters.MessagesDropped++;
 
+    private static IEnumerable<RumorAge> ListAges(RunPart rumors, MonotonicTime now) =>
+        Enumerable.Range(0, rumors.Count).Select(index => new RumorAge(rumors[index].Sequence, rumors.Run.KnownAgeAt(now)));
+
     private void SendAges(int member, List<RunPart> rumors, MonotonicTime now)
     {
-        IEnumerable<RumorAge> all = rumors.SelectMany(part => Enumerable.Range(0, part.Count)
-            .Select(index => new RumorAge(part[index].Sequence, part.Run.KnownAgeAt(now))));
-        foreach (RumorAge[] ages in all.Chunk(ProtocolLimits.AgesPerMessage))
+        foreach (RumorAge[] ages in rumors.SelectMany(part => ListAges(part, now)).Chunk(ProtocolLimits.AgesPerMessage))
         {
             SendAhead(member, new GossipAges(peers.Group, rumors[0].Run.Origin.Origin, ages));
         }
@@ -222,21 +230,17 @@ internal sealed class GroupEffects(
         }
     }
 
+    private bool CanGather(int member, in RunPart rumors) => peers.Members.StreamOf(member).KnowsStreams && outbox.Takes(rumors);
+
     private bool TryGather(int member, in RunPart rumors)
     {
-        GossipMembers members = peers.Members;
-        if (!outbox.Takes(rumors))
+        if (!CanGather(member, rumors))
         {
             return false;
         }
 
-        ref StreamPeer peer = ref members.StreamOf(member);
-        if (peer.KnowsStreams)
-        {
-            outbox.Add(members[member], ref peer.OutboxPlace, peers.Group, rumors);
-        }
-
-        return peer.KnowsStreams;
+        outbox.Add(peers.Members[member], ref peers.Members.StreamOf(member).OutboxPlace, peers.Group, rumors);
+        return true;
     }
 
     private void SendTrace(int member, in RunPart rumor)

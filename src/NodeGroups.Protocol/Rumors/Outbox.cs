@@ -34,6 +34,10 @@ internal sealed class Outbox(int limit, IEffects effects)
         || (SizeOf(rumors) <= limit && !LargeKind.IsLarge(rumors.Run.Kind)
             && (rumors.Count > 1 || rumors.Bytes <= ProtocolLimits.RunPayloadBytes));
 
+    /// <summary>Returns whether a rumor follows the one that was added last, so that both can share a frame.</summary>
+    public bool Continues(in RunPart rumor) =>
+        rumor.Run.Origin == _latest.Origin && rumor.Sequence == _latest.Sequence + (ulong)_latest.Count;
+
     /// <summary>Sends a message after those that wait.</summary>
     public void Send(in Peer to, GossipEnvelope message)
     {
@@ -55,6 +59,11 @@ internal sealed class Outbox(int limit, IEffects effects)
     /// <param name="rumors">The rumors.</param>
     public void Add(in Peer to, ref int place, GroupName group, in RunPart rumors) =>
         Add(to, all: null, ref place, group, rumors);
+
+    /// <summary>Lets the ages of rumors that were just added go ahead of their run, in one message for all of it.</summary>
+    /// <param name="place">The run's place here.</param>
+    /// <param name="ages">The ages.</param>
+    public void AddAges(int place, IEnumerable<RumorAge> ages) => (CollectionsMarshal.AsSpan(_entries)[place].Ages ??= []).AddRange(ages);
 
     /// <summary>Adds rumors that it <see cref="Takes"/> for all other members.</summary>
     public void AddForAll(GossipMembers members, GroupName group, in RunPart rumors) =>
@@ -115,11 +124,7 @@ internal sealed class Outbox(int limit, IEffects effects)
                     run = (entry.Start, entry.End, ToMessage(entry));
                 }
 
-                if (entry is { Trace: { } trace, Message: RumorMessage first })
-                {
-                    Send(entry, new RumorTrace(first.Group, first.Origin, entry.Sequence, trace) { Count = entry.Count });
-                }
-
+                SendAhead(entry);
                 Send(entry, entry.Count > 0 ? run.Message! : entry.Message);
             }
         }
@@ -127,6 +132,23 @@ internal sealed class Outbox(int limit, IEffects effects)
         {
             _entries.Clear();
             (_first, _latest, _end) = (null, default, 0);
+        }
+    }
+
+    /// <summary>Sends what a receiver must know before the rumors of an entry.</summary>
+    private void SendAhead(in Entry entry)
+    {
+        if (entry is { Ages: { } all, Message: RumorMessage old })
+        {
+            foreach (RumorAge[] ages in all.Chunk(ProtocolLimits.AgesPerMessage))
+            {
+                Send(entry, new GossipAges(old.Group, old.Origin, ages));
+            }
+        }
+
+        if (entry is { Trace: { } trace, Message: RumorMessage first })
+        {
+            Send(entry, new RumorTrace(first.Group, first.Origin, entry.Sequence, trace) { Count = entry.Count });
         }
     }
 
@@ -208,6 +230,7 @@ internal sealed class Outbox(int limit, IEffects effects)
         public GossipMembers? All;
         public GossipEnvelope Message;
         public string? Trace;
+        public List<RumorAge>? Ages;
         public ulong Sequence;
         public int Count;
         public int Start;

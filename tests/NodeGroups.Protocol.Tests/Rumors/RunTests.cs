@@ -83,6 +83,25 @@ public sealed class RunTests
     }
 
     [Test]
+    public void Old_rumors_of_different_ages_should_be_forwarded_as_one_run_after_their_ages()
+    {
+        GossipProbe probe = new(0, runBytes: 4096);
+        probe.SetView(new GroupGossipOptions(GossipStrategies.Push(), Fanout.Constant(3)), 0, 1, 2, 3);
+        probe.Receive(3, new ReceiptRequest("g", 0, 0, 0));
+        RumorAge[] ages = [.. Enumerable.Range(1, 10).Select(i => new RumorAge((ulong)i, TimeSpan.FromSeconds(20 - i)))];
+        probe.Receive(2, new GossipAges("g", GossipProbe.IdOf(1), ages));
+        probe.Sent.Clear();
+
+        probe.Receive(2, Run(1, 10));
+        probe.Engine.Outbox.Flush();
+
+        ProtocolMessage[] sent = [.. probe.Sent.Where(one => one.To.Id == GossipProbe.IdOf(3)).Select(static one => one.Message)];
+        Assert.That(sent, Has.Length.EqualTo(2));
+        Assert.That(((GossipAges)sent[0]).Ages, Is.EqualTo(ages));
+        Assert.That(((RumorRun)sent[1]).Count, Is.EqualTo(10));
+    }
+
+    [Test]
     public void Strategy_of_an_application_should_see_each_rumor_with_a_state_of_its_own()
     {
         Recorder recorder = new();
