@@ -30,6 +30,9 @@ internal sealed class AnnouncementTable(AnnouncementWaits waits)
     private LearnedDelay _answer = new(8, waits.Maximum);
     private bool _wasAnswered;
 
+    /// <summary>Gets a value indicating whether so many rumors are awaited that they stand in queues.</summary>
+    public bool AreManyAwaited => QueueTime.Of(_announced.Count) > TimeSpan.Zero;
+
     /// <summary>Gets the present minimum wait for a late payload.</summary>
     public TimeSpan DelayIn(IGossipContext context) => DelayOf(waits.Arrival, context);
 

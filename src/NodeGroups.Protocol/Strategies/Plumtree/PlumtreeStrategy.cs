@@ -25,15 +25,11 @@ internal sealed class PlumtreeStrategy(PlumtreeOptions options) : IRunAware
     /// <summary>Eight latencies, between the mean and the upper bound.</summary>
     private static readonly LatencyMultiple s_wait = new(Means: 4, Bounds: 4);
 
-    /// <summary>After a rumor was missing here, all are announced for so long: others may miss more.</summary>
-    private static readonly TimeSpan s_repairMemory = TimeSpan.FromMilliseconds(250);
-
     private readonly NodeId[] _neighbours = new NodeId[2 * options.Rings];
     private readonly AnnouncementTable _announced =
         new(new AnnouncementWaits(s_wait, s_wait, Jitter: 0.5, options.MinimumGraftDelay, options.MaximumGraftDelay));
     private readonly RumorPace _pace = new();
     private readonly HeldAnnouncements _held = new();
-    private MonotonicTime _lastRepair;
     private MonotonicTime _lastGraft;
 
     /// <summary>Gets the present minimum wait for an announced rumor.</summary>
@@ -54,9 +50,8 @@ internal sealed class PlumtreeStrategy(PlumtreeOptions options) : IRunAware
             MendLink(rumor.From, rumor.Id, context);
         }
 
-        _lastRepair = rumor.IsRepair ? context.Now : _lastRepair;
-        bool isHeld = isOnRoute && _pace.IsFast && context.Now - _lastRepair > s_repairMemory
-            && !ChangesLinks(rumor.Id, context) && _held.TryHold(rumor, context);
+        // An overloaded node gets few new rumors, and an announcement of each would overload its neighbours, too.
+        bool isHeld = (_pace.IsFast || _announced.AreManyAwaited) && !ChangesLinks(rumor.Id, context) && _held.TryHold(rumor, context);
         Forward(rumor.Id, rumor.From, rumor.Hops, isOnRoute, context, isHeld);
     }
 
@@ -67,7 +62,7 @@ internal sealed class PlumtreeStrategy(PlumtreeOptions options) : IRunAware
             GossipMessage announcement = GossipMessage.Announce(rumor.Id, rumor.Hops);
             foreach (NodeId neighbour in _neighbours.AsSpan(0, FindNeighbours(context)))
             {
-                if (neighbour != rumor.From && IsLazy(neighbour, context))
+                if (neighbour != rumor.From && (rumor.IsRepair || IsLazy(neighbour, context)))
                 {
                     context.Send(neighbour, announcement);
                 }
