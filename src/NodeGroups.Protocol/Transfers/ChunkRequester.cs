@@ -51,9 +51,9 @@ internal sealed class ChunkRequester
     public TransferQueue Active { get; } = new();
 
     /// <summary>Gets how long a chunk may take. Before the first one, the links may be slow, and asking other members,
-    /// too, would only slow them further.</summary>
-    private TimeSpan Patience =>
-        _patience.Longest == TimeSpan.Zero ? LongestPatience : _patience.AtLeast(ShortestPatience);
+    /// too, would only slow them further. A chunk is never overdue while the network's latency explains its delay.</summary>
+    private TimeSpan Patience => TimeSpan.Max(
+        _lost.Lateness, _patience.Longest == TimeSpan.Zero ? LongestPatience : _patience.AtLeast(ShortestPatience));
 
     /// <summary>Requests the next chunks of each stripe from its parent.</summary>
     public void RequestFromParents(Transfer transfer, MonotonicTime now)
