@@ -103,8 +103,10 @@ internal sealed class RepairWindow(
         && now - (holder.Requested > 0 ? holder.ActiveAt : holder.Query?.SentAt) < FreeAnswer;
 
     /// <summary>Returns when to try again after a refusal. A long wait shows a slow link.</summary>
-    public MonotonicTime FindRetry(MonotonicTime now) =>
-        now + TimeSpan.Min(TimeSpan.Max((now - _requestedAt) / 2, RoundTrip), s_queueTime);
+    /// <param name="missingSince">When the rumor was first mentioned. A time without requests before that is no wait.</param>
+    /// <param name="now">The time.</param>
+    public MonotonicTime FindRetry(MonotonicTime missingSince, MonotonicTime now) =>
+        now + TimeSpan.Min(TimeSpan.Max((now - MonotonicTime.Max(_requestedAt, missingSince)) / 2, RoundTrip), s_queueTime);
 
     /// <summary>Records rumors that a holder has sent on request.</summary>
     public void OnAnswer(NodeId from, int rumors, MonotonicTime now)

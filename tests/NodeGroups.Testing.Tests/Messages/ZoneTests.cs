@@ -86,7 +86,7 @@ internal sealed class ZoneTests
     [Sweep]
     [Seeds]
     public Task Relay_that_fails_should_cost_its_zone_no_message_and_little_time(bool crashes) =>
-        Seeded.RunAsync([1, 2, 3], crashes, static async (cluster, crashes) =>
+        Seeded.RunAsync([1, 2, 3, 4, 5, 6, 7, 8], crashes, static async (cluster, crashes) =>
         {
             Listener[] all = await StartAsync(cluster, ["a", "a", "a", "b", "b", "b", "b"]);
             await CarryAsync(cluster, all[0], all, count: 20, bytes: 2_000);
