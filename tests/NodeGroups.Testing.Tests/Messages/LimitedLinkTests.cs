@@ -67,7 +67,7 @@ internal sealed class LimitedLinkTests
     [Sweep(HasDistinctCases = true)]
     [Seeds]
     public Task Stream_should_stay_ahead_of_a_broadcast_when_a_forwarder_falls_sick(Trouble trouble) =>
-        Seeded.RunAsync([1, 2], trouble, static async (cluster, trouble) =>
+        Seeded.RunAsync([1, 2, 3, 4], trouble, static async (cluster, trouble) =>
         {
             Listener[] all = await StartAsync(cluster, 10, Upload);
             Task<double> share = MeasureShareAsync(cluster, all[..^1], count: 8_000, bytes: 1_000);
