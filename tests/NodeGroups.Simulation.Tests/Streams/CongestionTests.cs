@@ -37,6 +37,7 @@ public sealed class CongestionTests
             Assert.That(cluster.Nodes.Min(static node => node.All.ReceivedCount), Is.EqualTo(published), "drained");
             Assert.That(backlog, Is.LessThan(strategy == "plumtree" ? 1500 : 1000), "two or three seconds of work");
             Assert.That(publishers.Min(static publisher => publisher.Published), Is.GreaterThan(16), "progress");
+            Assert.That(published, Is.GreaterThan(8_000), "what has waited travels in runs, so most of the 12,800 pass");
         }
     }
 
