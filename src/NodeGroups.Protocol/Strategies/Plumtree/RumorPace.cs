@@ -27,10 +27,10 @@ internal sealed class RumorPace
     public void OnRumors(int count, MonotonicTime now)
     {
         long passed = Math.Min((now - _last).Ticks, LongestTicks);
-        _intervalTicks += (passed - _intervalTicks) / Weight;
+        Add(passed);
         for (int i = 1; i < count && _intervalTicks >= Weight; i++)
         {
-            _intervalTicks -= _intervalTicks / Weight;
+            Add(passed: 0);
         }
 
         _last = now;
@@ -54,6 +54,10 @@ internal sealed class RumorPace
 
         return passed + 1;
     }
+
+    /// <remarks>After a rest, the usual weight would need a hundred rumors to notice a stream, and would select them all.</remarks>
+    private void Add(long passed) =>
+        _intervalTicks += (passed - _intervalTicks) / (_intervalTicks > Weight * Math.Max(passed, FastTicks) ? 2 : Weight);
 
     private ulong MaskFor(TimeSpan span)
     {
