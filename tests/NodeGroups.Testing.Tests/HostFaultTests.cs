@@ -53,6 +53,22 @@ public sealed class HostFaultTests
         });
 
     [Test]
+    public Task Process_that_pauses_often_should_get_what_has_arrived_over_a_long_route() => TestCluster.RunAsync(
+        seed: 1,
+        static async cluster =>
+        {
+            TestHost[] hosts = await cluster.StartManyAsync(2);
+            cluster.Latency = Seconds(0.1);
+            cluster.Pause(hosts[1], Seconds(0.2));
+            Task call = hosts[0].PostAsync(hosts[1], "waits in the socket");
+            await cluster.DelayAsync(Seconds(0.25));
+            cluster.Pause(hosts[1], Seconds(0.2));
+
+            Assert.That(hosts[1].Mail(), Has.Count.EqualTo(1));
+            await call;
+        });
+
+    [Test]
     public Task Pause_should_delay_a_stop_and_end_with_its_process() => TestCluster.RunAsync(
         seed: 1,
         static async cluster =>

@@ -17,6 +17,9 @@ internal sealed class Wire
     /// <summary>The same for a link between zones, whose router has one buffer for all connections.</summary>
     private const int UncrossedLimit = 64 * 1024;
 
+    /// <summary>The longest time in which a process that continues reads what its system has received meanwhile.</summary>
+    private static readonly TimeSpan s_readingTime = TimeSpan.FromMilliseconds(1);
+
     private readonly TestNetwork _network;
     private readonly ConnectionEnd _sender;
     private readonly Passage _upload;
@@ -28,6 +31,9 @@ internal sealed class Wire
 
     /// <summary>Whether the timer is set for the first segment, or the network keeps this wire as blocked.</summary>
     private bool _isWaiting;
+
+    /// <summary>Whether a cut has blocked the first segment, which then has to travel again. A pause loses no packet.</summary>
+    private bool _wasCut;
 
     /// <param name="sender">The end that sends.</param>
     /// <param name="target">The endpoint that receives.</param>
@@ -83,7 +89,7 @@ internal sealed class Wire
 
         if (IsOpen)
         {
-            Wait(DrawLatency());
+            Wait(_wasCut ? DrawLatency() : TimeSpan.Min(DrawLatency(), s_readingTime));
         }
 
         return IsOpen;
@@ -130,6 +136,7 @@ internal sealed class Wire
     {
         if (!IsOpen && _segments.Count > 0)
         {
+            _wasCut = _sender.Owner.Endpoint.Cuts.ContainsKey(_sender.Other.Owner.Endpoint);
             _network.Block(this);
             return;
         }
