@@ -34,10 +34,6 @@ internal sealed class Outbox(int limit, IEffects effects)
         || (SizeOf(rumors) <= limit && !LargeKind.IsLarge(rumors.Run.Kind)
             && (rumors.Count > 1 || rumors.Bytes <= ProtocolLimits.RunPayloadBytes));
 
-    /// <summary>Returns whether a rumor follows the one that was added last, so that both can share a frame.</summary>
-    public bool Continues(in RunPart rumor) =>
-        rumor.Run.Origin == _latest.Origin && rumor.Sequence == _latest.Sequence + (ulong)_latest.Count;
-
     /// <summary>Sends a message after those that wait.</summary>
     public void Send(in Peer to, GossipEnvelope message)
     {
