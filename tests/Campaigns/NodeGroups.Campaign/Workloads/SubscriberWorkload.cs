@@ -13,6 +13,9 @@ internal sealed class SubscriberWorkload(IServiceProvider services, SubscriberWo
     private static readonly Topic<Price> s_changes = Topic.Create<Price>("price-changes");
     private static readonly TimeSpan s_applying = TimeSpan.FromMilliseconds(150);
 
+    /// <summary>When the latest message has been applied, or will have been.</summary>
+    private TimeSpan _appliedAt;
+
     private Database Prices => Shop.Share(static () => new Database());
 
     public static void AddTo(IHostApplicationBuilder host, Shop shop)
@@ -47,8 +50,11 @@ internal sealed class SubscriberWorkload(IServiceProvider services, SubscriberWo
 
     public override async Task CheckAllAsync()
     {
-        // A reload that has failed is repeated after up to 30 seconds, and imports take their time.
+        // What has waited during a long warm-up takes minutes to apply.
         SubscriberWorkload[] all = Shop.FindReady<SubscriberWorkload>();
+        await Referee.Cluster.UntilAsync(() => all.All(one => Now > one._appliedAt + s_applying), TimeSpan.FromMinutes(5));
+
+        // A reload that has failed is repeated after up to 30 seconds.
         for (TimeSpan end = Now + TimeSpan.FromSeconds(45); all.Any(static one => one.FindStale() is not null) && Now < end;)
         {
             await Referee.Cluster.DelayAsync(TimeSpan.FromSeconds(1));
@@ -78,6 +84,7 @@ internal sealed class SubscriberWorkload(IServiceProvider services, SubscriberWo
 
     private async Task ApplyAsync(Price price, CancellationToken stop)
     {
+        _appliedAt = Now + s_applying;
         await Task.Delay(s_applying, Clock, stop);
         catalog.Prices[price.Product] = price.Value;
     }
