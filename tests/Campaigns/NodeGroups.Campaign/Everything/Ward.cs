@@ -10,7 +10,9 @@ internal sealed class Ward(Shop shop)
     private static readonly TimeSpan s_recovery = TimeSpan.FromSeconds(20);
 
     private readonly Dictionary<NodeId, Excuses> _victims = [];
-    private readonly HashSet<NodeId> _newcomers = [];
+
+    /// <summary>The instances that have started in this round, and when.</summary>
+    private readonly Dictionary<NodeId, TimeSpan> _newcomers = [];
     private readonly HashSet<NodeId> _killed = [];
     private Excuses _excuses;
     private TimeSpan _faultEnd = TimeSpan.MinValue;
@@ -54,11 +56,15 @@ internal sealed class Ward(Shop shop)
     /// <summary>Returns whether an instance may be serving its own copy of the sessions, as in a cut.</summary>
     public bool IsCutOff(NodeId node) => !HasRecovered && (WasDeserted || _victims.GetValueOrDefault(node).HasFlag(Excuses.CutOff));
 
+    /// <summary>Returns whether an instance has started after a time, while the sides of a cut may not have agreed yet.</summary>
+    public bool HasStartedNearCut(NodeId node, TimeSpan after) =>
+        _newcomers.TryGetValue(node, out TimeSpan start) && start > after && HadCutSince(start);
+
     /// <summary>Returns whether an incident has kept a new node and another one from meeting. Neither can then know
     /// that it has missed something of the other.</summary>
     public bool AreStrangers(INode one, INode other) =>
         (IsLate(one.Id) || IsLate(other.Id))
-        && (_newcomers.Contains(one.Id) || _newcomers.Contains(other.Id))
+        && (_newcomers.ContainsKey(one.Id) || _newcomers.ContainsKey(other.Id))
         && !(one.All.View.Contains(other.Id) && other.All.View.Contains(one.Id));
 
     /// <summary>Records what an incident excuses that starts now.</summary>
@@ -82,7 +88,7 @@ internal sealed class Ward(Shop shop)
     /// <summary>Counts a new instance as cut off if only victims could have told it of the healthy ones.</summary>
     public void OnStarted(INode node)
     {
-        _newcomers.Add(node.Id);
+        _newcomers[node.Id] = shop.Now;
         if ((MayKeepOut || shop.Fleet.IsNameEmpty)
             && !shop.Ready.Exists(one => !IsSick(one.Node.Id) && node.All.View.Contains(one.Node.Id)))
         {

@@ -55,7 +55,9 @@ internal sealed class ValueRule
     public void Check(INode reader, Func<string, long?> read)
     {
         Ward ward = _shop.Ward;
-        if (ward.IsLate(reader.Id) || ward.IsCutOff(reader.Id))
+
+        // A new instance may have copied either side of a cut. Those "agree within seconds after the partition has ended".
+        if (ward.IsLate(reader.Id) || ward.IsCutOff(reader.Id) || ward.HasStartedNearCut(reader.Id, after: _shop.Now - s_arrival))
         {
             return;
         }
