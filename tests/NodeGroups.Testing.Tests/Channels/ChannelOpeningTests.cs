@@ -37,15 +37,34 @@ internal sealed class ChannelOpeningTests
             }
         });
 
+    [Test]
+    public Task Member_should_hear_of_a_gap_if_a_channel_has_opened_and_dropped_messages_behind_a_cut() =>
+        TestCluster.RunAsync(1, static async cluster =>
+        {
+            TestHost[] hosts = await cluster.StartManyAsync(2);
+            NoReceiver receiver = new();
+            await hosts[0].Node.OpenChannelAsync("news", receiver);
+            cluster.Cut(hosts[0], hosts[1]);
+            INodeChannel late = await hosts[1].Node.OpenChannelAsync("news", new NoReceiver());
+            await late.SendAsync(late.Recipients.Single(), new byte[1]);
+            await cluster.DelayAsync(Seconds(90));
+
+            cluster.Heal();
+
+            await cluster.UntilAsync(() => late.Members.Count == 1);
+            await cluster.DelayAsync(Seconds(1));
+            Assert.That(receiver.Gaps, Is.EqualTo(1));
+        });
+
     private sealed class NoReceiver : IChannelReceiver
     {
+        public int Gaps { get; private set; }
+
         public void OnMessage(Member sender, ReadOnlyMemory<byte> message)
         {
         }
 
-        public void OnGap(Member sender)
-        {
-        }
+        public void OnGap(Member sender) => Gaps++;
 
         public void OnMemberLost(Member member)
         {

@@ -25,7 +25,7 @@ internal sealed class ChannelRoster(
     private readonly Lock _lock = new();
     private readonly SortedDictionary<NodeId, Entry> _entries = [];
 
-    /// <summary>The members whose links ended in their absence. If one returns, its messages have a gap.</summary>
+    /// <summary>The members that were absent without a link. If one returns, its messages have a gap.</summary>
     private readonly HashSet<NodeId> _givenUp = [];
     private volatile LinkSnapshot _snapshot = new(new Dictionary<NodeId, ChannelLink>(), [], []);
     private GroupView? _view;
@@ -63,6 +63,12 @@ internal sealed class ChannelRoster(
             foreach (Member member in change.Left)
             {
                 _entries.GetValueOrDefault(member.Id)?.HasClosed = true;
+            }
+
+            // One that had no channel may open it behind a cut, and drop what it has queued for this node.
+            foreach (Member member in change.Failed.Where(member => !_entries.ContainsKey(member.Id)))
+            {
+                RememberGivenUp(member.Id);
             }
 
             foreach (Member member in change.Joined.Where(member => member.Id != context.Id && !_isClosing))
@@ -238,13 +244,18 @@ internal sealed class ChannelRoster(
             return;
         }
 
+        RememberGivenUp(link.Member.Id);
+        report.OnDropped(link.Member, messages);
+    }
+
+    private void RememberGivenUp(NodeId member)
+    {
         if (_givenUp.Count >= GivenUpLimit)
         {
             _givenUp.Clear();
         }
 
-        _givenUp.Add(link.Member.Id);
-        report.OnDropped(link.Member, messages);
+        _givenUp.Add(member);
     }
 
     /// <summary>Reports every change after which no answer can come, so that no question outlives its link.</summary>
