@@ -5,6 +5,8 @@ namespace NodeGroups.Campaign;
 /// <summary>One process of the application. It serves requests from the moment it is ready until it stops.</summary>
 internal sealed class ShopInstance(Shop shop, INode node, TimeProvider clock, IEnumerable<Workload> workloads) : BackgroundService
 {
+    private bool _hasAbandonedRequests;
+
     public INode Node => node;
 
     public Workload[] Workloads { get; } = [.. workloads];
@@ -44,6 +46,7 @@ internal sealed class ShopInstance(Shop shop, INode node, TimeProvider clock, IE
             // When the host's time is over, a web server takes no further request either.
             Task lastRequests = cancellationToken.IsCancellationRequested ? Task.CompletedTask : Task.WhenAll(Workloads.Select(ServeAsync));
             await lastRequests.WaitAsync(cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            _hasAbandonedRequests = cancellationToken.IsCancellationRequested;
         }
     }
 
@@ -91,6 +94,10 @@ internal sealed class ShopInstance(Shop shop, INode node, TimeProvider clock, IE
             && (stopping.IsCancellationRequested || !shop.Ready.Contains(this)))
         {
             // The process ends.
+        }
+        catch (InvalidOperationException) when (_hasAbandonedRequests)
+        {
+            // The request has outlasted the host's time to stop, and what it uses has stopped.
         }
         catch (Exception exception)
         {
