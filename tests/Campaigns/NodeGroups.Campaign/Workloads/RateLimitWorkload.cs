@@ -11,8 +11,13 @@ internal sealed class RateLimitWorkload(IServiceProvider services) : Workload(se
 
     private readonly IServiceProvider _services = services;
 
-    /// <summary>Gets the users of this round. The window outlasts it.</summary>
-    private List<User> Users => Shop.Share(static () => new List<User>());
+    /// <summary>Gets the users of this round. The window outlasts it, but the counts end with the last instance.</summary>
+    private List<User> Users => Shop.Share(() =>
+    {
+        List<User> users = [];
+        Ward.CopiesLost += _ => users.Clear();
+        return users;
+    });
 
     public static void AddTo(IHostApplicationBuilder host, Shop _) => host.Services.AddNodeGroupsRateLimiting();
 
