@@ -95,7 +95,8 @@ internal sealed class ShopInstance(Shop shop, INode node, TimeProvider clock, IE
         {
             // The process ends.
         }
-        catch (InvalidOperationException) when (_hasAbandonedRequests)
+        catch (InvalidOperationException exception)
+            when (_hasAbandonedRequests && exception.Message.Contains("has stopped", StringComparison.Ordinal))
         {
             // The request has outlasted the host's time to stop, and what it uses has stopped.
         }
