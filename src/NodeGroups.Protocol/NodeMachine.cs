@@ -41,7 +41,8 @@ public sealed class NodeMachine
             id => _membership.Table.Find(id) is { IsPresent: true },
             () => Pace,
             id => Slow.Contains(id) || _membership.Table.Find(id) is { Status: MemberStatus.Suspect },
-            id => Slow.FindBest(id) ?? TimeSpan.Zero);
+            id => Slow.FindBest(id) ?? TimeSpan.Zero,
+            _membership.IsSilenceExplained);
         _links = new PeerLinks(
             settings.Gossip, settings.Membership.ProbeInterval, _membership.Table, _membership.QueryLink);
         _groups = new GroupViews(settings, _membership, _gossip, Counters, _effects);

@@ -130,6 +130,11 @@ internal sealed class MemberTransitions(
         }
     }
 
+    /// <summary>Returns whether a member's frames may still be under way. On a full link, they can wait on a busy connection
+    /// many times longer than the answers that this node has measured on others.</summary>
+    public bool IsExplained(NodeId member, TimeSpan silence) => prober.IsExplained(silence, this)
+        || silence < prober.FindPatience(member, Now) * _suspicions.ConfiguredTimeout(state.Table.PresentCount);
+
     /// <summary>Takes a member that died or left during this input, and whether another process has its
     /// address.</summary>
     public bool TryTakeLost(out (Member Member, bool IsReplaced) lost) => _lost.TryDequeue(out lost);
@@ -191,11 +196,6 @@ internal sealed class MemberTransitions(
         DeathCause.Replaced => "another process has its address now.",
         _ => "its process has ended.",
     };
-
-    /// <summary>Returns whether an objection may still be under way. On a full link, it can wait on a busy connection many
-    /// times longer than the answers that this node has measured on others.</summary>
-    private bool IsExplained(NodeId member, TimeSpan silence) => prober.IsExplained(silence, this)
-        || silence < prober.FindPatience(member, Now) * _suspicions.ConfiguredTimeout(state.Table.PresentCount);
 
     private Member? FindPredecessor(NodeAddress address) =>
         state.Table.FindRecentlyLeft(Now).FirstOrDefault(left => left.Member.Address == address)?.Member;

@@ -115,6 +115,9 @@ internal sealed class MembershipEngine
         return pause;
     }
 
+    /// <inheritdoc cref="MemberTransitions.IsExplained"/>
+    public bool IsSilenceExplained(NodeId member, TimeSpan silence) => _transitions.IsExplained(member, silence);
+
     /// <inheritdoc cref="Prober.QueryLink"/>
     public void QueryLink(Member member) => _prober.QueryLink(member, _transitions);
 

@@ -61,7 +61,7 @@ internal sealed class PayloadReceipts(ITransferGroup group, PayloadWindow window
             return false;
         }
 
-        peer.OwesPayloadReceipt = now >= transfer.NeededUntil && !window.IsFetching(members[member].Id, now);
+        peer.OwesPayloadReceipt = now >= transfer.NeededUntil && !window.IsFetching(members[member].Id, transfer, now);
         return !peer.OwesPayloadReceipt;
     }
 

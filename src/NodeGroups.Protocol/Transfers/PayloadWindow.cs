@@ -6,7 +6,8 @@ namespace NodeGroups.Gossip;
 /// <remarks>Their descriptions are so small that they pass any link at once. Members would then fetch more payloads side
 /// by side than a thin link carries before each of them counts as stalled.</remarks>
 /// <param name="heard">The peers that have sent this node anything lately.</param>
-internal sealed class PayloadWindow(RecentPeers heard)
+/// <param name="isSilenceExplained">The test whether a full link explains a member's silence.</param>
+internal sealed class PayloadWindow(RecentPeers heard, Func<NodeId, TimeSpan, bool> isSilenceExplained)
 {
     /// <summary>The second keeps the link busy while the first ends.</summary>
     private const int SmallestCount = 2;
@@ -52,11 +53,14 @@ internal sealed class PayloadWindow(RecentPeers heard)
     /// <summary>Records that a member has confirmed any payload of this node.</summary>
     public void OnReceipt(NodeId member, MonotonicTime now) => _confirming.Mark(member, now);
 
-    /// <summary>Returns whether a member still fetches. It may not have asked for a later payload yet, whose description
-    /// stands behind chunks. Its requests may stand behind its own chunks, too, so one that sends receipts only has to be
-    /// heard.</summary>
-    public bool IsFetching(NodeId member, MonotonicTime now) =>
-        _pulling.Contains(member, now) || (_confirming.Contains(member, now) && heard.Contains(member, Transfer.OwnNeededFor, now));
+    /// <summary>Returns whether a member still fetches a payload for which nobody asks. It may not have asked for it yet,
+    /// because the description stands behind chunks. Its requests may stand behind its own chunks, too, so one that sends
+    /// receipts only has to be heard. A full link delays the requests of a whole site, and further payloads would only
+    /// lengthen its queue.</summary>
+    public bool IsFetching(NodeId member, Transfer transfer, MonotonicTime now) =>
+        _pulling.Contains(member, now)
+        || (_confirming.Contains(member, now) && heard.Contains(member, Transfer.OwnNeededFor, now))
+        || isSilenceExplained(member, now - transfer.NeededUntil);
 
     /// <summary>Returns whether a member is at work on a payload of this node that it has not confirmed.</summary>
     public bool IsAwaiting(NodeId member, MonotonicTime now) =>

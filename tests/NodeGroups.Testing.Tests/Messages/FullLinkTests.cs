@@ -70,6 +70,25 @@ internal sealed class FullLinkTests
         await cluster.UntilAsync(() => byGroup.All(static members => members.All(static one => one.Received == 1)), Seconds(10));
     });
 
+    /// <summary>The queue of the link is so long here that no request of the far site reaches the publisher for seconds.</summary>
+    [Test]
+    [Sweep]
+    public Task Large_messages_should_wait_for_a_site_behind_a_long_queue() => TestCluster.RunAsync(1, static async cluster =>
+    {
+        Listener[][] byGroup = await StartAsync(cluster, groups: 8, [.. Enumerable.Repeat("near", 6), .. Enumerable.Repeat("far", 6)]);
+        cluster.LinkBetween("near", "far").Limit = 20_000;
+
+        int[] underWay = await Task.WhenAll(byGroup.Select(async members =>
+        {
+            await members[0].PublishAsync(count: 1, bytes: 70_000);
+            await cluster.DelayAsync(Seconds(0.1));
+            return byGroup.Count(static group => group[0].Received == 1 && group.Count(static one => one.Received == 0) > 1);
+        }));
+
+        Assert.That(underWay.Max(), Is.LessThanOrEqualTo(2));
+        await cluster.UntilAsync(() => byGroup.All(static members => members.All(static one => one.Received == 1)), Seconds(150));
+    });
+
     [Test]
     [Sweep]
     public Task Groups_should_take_turns_at_a_full_link() => TestCluster.RunAsync(1, static async cluster =>
