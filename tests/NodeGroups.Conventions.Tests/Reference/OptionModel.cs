@@ -48,6 +48,12 @@ internal static class OptionModel
 
     public static PropertyInfo? FindProperty(string name) => Locate(CreateRoot(name), name).Property;
 
+    /// <summary>Returns the member whose comment describes an option. A few settings, such as <c>Security:Key</c>, are no
+    /// property, but have a constant with their name.</summary>
+    public static MemberInfo FindDescription(string name) => FindProperty(name)
+        ?? (MemberInfo?)Internal("Transport.ConfiguredSecurity").GetField(name.Split(':')[^1], Hidden)
+        ?? throw new InvalidOperationException($"No comment describes the option {name}.");
+
     /// <summary>Returns the type of an option, without <see cref="Nullable{T}"/>; null if it is no property.</summary>
     public static Type? TypeOf(string name) => FindProperty(name)?.PropertyType is { } type
         ? Nullable.GetUnderlyingType(type) ?? type

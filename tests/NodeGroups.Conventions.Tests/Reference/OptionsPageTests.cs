@@ -24,9 +24,8 @@ public sealed partial class OptionsPageTests
             ReferencePage.Rows(Page, "Default").Select(row => row["Option"]), Is.EquivalentTo(OptionModel.Names));
     }
 
-    /// <summary>A few settings, such as <c>Security:Key</c>, are no property, and have their meaning on the page.</summary>
     [Test]
-    public void Page_should_have_the_default_and_the_summary_of_every_property() => GeneratedTables.VerifyCells(Page, "Default", row =>
+    public void Page_should_have_the_default_and_the_summary_of_every_option() => GeneratedTables.VerifyCells(Page, "Default", row =>
     {
         string name = row["Option"].Trim('`');
         object root = OptionModel.CreateRoot(name);
@@ -38,13 +37,10 @@ public sealed partial class OptionsPageTests
             row["Default"] = OptionAmount.IsAmount(value?.GetType()) ? OptionAmount.Write(value!, name) : $"{value ?? "none"}";
         }
 
-        if (OptionModel.FindProperty(name) is { } property)
-        {
-            // The sections of the other types say once that all their options exist only in code.
-            bool isOnlyInCode = root is NodeOptions or NodeProcessOptions && !OptionModel.IsConfigurable(name);
-            string meaning = Verb().Replace(SourceComments.Read(property, "summary"), "");
-            row["Meaning"] = $"{(isOnlyInCode ? "Only in code. " : "")}{char.ToUpperInvariant(meaning[0])}{meaning[1..]}";
-        }
+        // The sections of the other types say once that all their options exist only in code.
+        bool isOnlyInCode = root is NodeOptions or NodeProcessOptions && !OptionModel.IsConfigurable(name);
+        string meaning = Verb().Replace(SourceComments.Read(OptionModel.FindDescription(name), "summary"), "");
+        row["Meaning"] = $"{(isOnlyInCode ? "Only in code. " : "")}{char.ToUpperInvariant(meaning[0])}{meaning[1..]}";
     });
 
     [Test]

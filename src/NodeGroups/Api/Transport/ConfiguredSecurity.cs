@@ -6,12 +6,26 @@ namespace NodeGroups.Transport;
 /// <remarks>Problems name their place and quote no value: each can be a key in the wrong place.</remarks>
 internal sealed class ConfiguredSecurity
 {
+    /// <summary>The cluster key itself, a secret that all nodes share.</summary>
     private const string Key = "Key";
+
+    /// <summary>The path of a file with cluster keys, one to a line. The node presents the first key and accepts all of
+    /// them. It notices a changed file within 30 seconds.</summary>
     private const string KeyFile = "KeyFile";
+
+    /// <summary>The path of a PEM file with the node's certificate, followed by its intermediate certificates.</summary>
+    private const string CertificateFile = "CertificateFile";
+
+    /// <summary>The path of a PEM file with the certificate's private key, without a password.</summary>
+    private const string CertificateKeyFile = "CertificateKeyFile";
+
+    /// <summary>The path of a PEM file with the authorities that the certificates of other nodes must come from.</summary>
+    private const string AuthorityFile = "AuthorityFile";
+
     private const string PeerNames = "PeerNames";
     private const string AllowInsecure = "AllowInsecurePeers";
 
-    private static readonly string[] s_certificates = ["CertificateFile", "CertificateKeyFile", "AuthorityFile"];
+    private static readonly string[] s_certificates = [CertificateFile, CertificateKeyFile, AuthorityFile];
     private static readonly string[] s_sources = [Key, KeyFile, .. s_certificates];
     private readonly List<string> _problems = [];
     private readonly string? _folder;
