@@ -11,16 +11,16 @@ namespace NodeGroups.SignalR;
 internal sealed partial class HubReport(string hub, INode node, ILogger logger, Meter? meter)
 {
     private readonly Counter<long>? _sent = meter?.CreateCounter<long>(
-        "nodegroups.signalr.sent", "{message}", "Copies of messages sent to other servers.");
+        "nodegroups.signalr.sent", "{message}", "The copies of messages that were sent to other instances.");
 
     private readonly Counter<long>? _skipped = meter?.CreateCounter<long>(
-        "nodegroups.signalr.skipped", "{message}", "Copies not sent, because the server has no client for them.");
+        "nodegroups.signalr.skipped", "{message}", "The copies that were not sent because the other instance has no client for them.");
 
     private readonly Counter<long>? _received = meter?.CreateCounter<long>(
-        "nodegroups.signalr.received", "{message}", "Messages received from other servers.");
+        "nodegroups.signalr.received", "{message}", "The messages from other instances.");
 
     private readonly Counter<long>? _dropped = meter?.CreateCounter<long>(
-        "nodegroups.signalr.dropped", "{message}", "Messages dropped, by reason.");
+        "nodegroups.signalr.dropped", "{message}", "The messages that were dropped, by reason.");
 
     private int _hasLoggedUnreadable;
     private int _hasLoggedProtocol;
@@ -36,7 +36,7 @@ internal sealed partial class HubReport(string hub, INode node, ILogger logger, 
 
     public void OnUnreadable(Member sender)
     {
-        CountDropped("unreadable", 1);
+        CountDropped(HubDropReasons.Unreadable, 1);
         if (Interlocked.Exchange(ref _hasLoggedUnreadable, 1) == 0)
         {
             LogUnreadable(logger, hub, sender);
@@ -45,7 +45,7 @@ internal sealed partial class HubReport(string hub, INode node, ILogger logger, 
 
     public void OnProtocolMissing(string protocol)
     {
-        CountDropped("protocol", 1);
+        CountDropped(HubDropReasons.Protocol, 1);
         if (Interlocked.Exchange(ref _hasLoggedProtocol, 1) == 0)
         {
             LogProtocolMissing(logger, hub, protocol);
@@ -54,7 +54,7 @@ internal sealed partial class HubReport(string hub, INode node, ILogger logger, 
 
     public void OnSentAfterStop()
     {
-        CountDropped("stopped", 1);
+        CountDropped(HubDropReasons.Stopped, 1);
         if (Interlocked.Exchange(ref _hasLoggedStop, 1) == 0)
         {
             LogSentAfterStop(logger, hub);
@@ -65,7 +65,7 @@ internal sealed partial class HubReport(string hub, INode node, ILogger logger, 
 
     public void OnSlowClient(string connectionId, int dropped)
     {
-        CountDropped("slow-client", dropped);
+        CountDropped(HubDropReasons.SlowClient, dropped);
         LogSlowClient(logger, connectionId, hub, dropped);
     }
 
@@ -74,7 +74,7 @@ internal sealed partial class HubReport(string hub, INode node, ILogger logger, 
     {
         try
         {
-            CountDropped("write-failed", 1);
+            CountDropped(HubDropReasons.WriteFailed, 1);
             LogWriteFailed(logger, connectionId, hub, exception);
         }
         catch (Exception)

@@ -51,22 +51,22 @@ internal sealed class MeasuredNode(NodeContext context, ReceivePump pump, ValueK
 
     public IEnumerable<(string Reason, long Count)> Drops()
     {
-        yield return ("unreadable", pump.Unreadable);
-        yield return ("misdirected", pump.Misdirected);
-        yield return ("no-sender", pump.WithoutSender);
-        yield return ("not-admitted", (context.Transport as WrappedTcp)?.NotAdmitted ?? 0);
-        yield return ("send-queue-full", _runtime.Sender.Dropped);
-        yield return ("send-failed", _runtime.Sender.Failures.Count);
-        yield return ("handler", context.Dispatcher.Dropped);
-        yield return ("failed-input", _runtime.Failures.Count);
-        yield return ("protocol", Counters.MessagesDropped);
+        yield return (FrameDropReasons.Unreadable, pump.Unreadable);
+        yield return (FrameDropReasons.Misdirected, pump.Misdirected);
+        yield return (FrameDropReasons.NoSender, pump.WithoutSender);
+        yield return (FrameDropReasons.NotAdmitted, (context.Transport as WrappedTcp)?.NotAdmitted ?? 0);
+        yield return (FrameDropReasons.SendQueueFull, _runtime.Sender.Dropped);
+        yield return (FrameDropReasons.SendFailed, _runtime.Sender.Failures.Count);
+        yield return (FrameDropReasons.Handler, context.Dispatcher.Dropped);
+        yield return (FrameDropReasons.FailedInput, _runtime.Failures.Count);
+        yield return (FrameDropReasons.Protocol, Counters.MessagesDropped);
         if (TransportCounters is { } counters)
         {
-            yield return ("unreachable", counters.DroppedFor(TransportDropReason.Unreachable));
-            yield return ("membership-queue-full", counters.DroppedFor(TransportDropReason.QueueFull));
-            yield return ("broken-connection", counters.DroppedFor(TransportDropReason.Broken));
-            yield return ("closed", counters.DroppedFor(TransportDropReason.Closed));
-            yield return ("loss", counters.DroppedFor(TransportDropReason.Loss));
+            yield return (FrameDropReasons.Unreachable, counters.DroppedFor(TransportDropReason.Unreachable));
+            yield return (FrameDropReasons.MembershipQueueFull, counters.DroppedFor(TransportDropReason.QueueFull));
+            yield return (FrameDropReasons.BrokenConnection, counters.DroppedFor(TransportDropReason.Broken));
+            yield return (FrameDropReasons.Closed, counters.DroppedFor(TransportDropReason.Closed));
+            yield return (FrameDropReasons.Loss, counters.DroppedFor(TransportDropReason.Loss));
         }
     }
 

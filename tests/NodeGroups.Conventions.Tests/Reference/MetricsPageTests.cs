@@ -1,5 +1,6 @@
 using System.Diagnostics.Metrics;
 using System.Reflection;
+using System.Text.Json;
 using Microsoft.Extensions.DependencyInjection;
 using Names = NodeGroups.NodeGroupsTelemetry;
 
@@ -39,6 +40,7 @@ public sealed class MetricsPageTests
         await recorder.WaitForAsync(Names.ClientCallDuration, "error.type");
         await CacheMeasurements.MakeAsync(server, client, recorder);
         await WebMeasurements.MakeAsync(recorder);
+        HubMeasurements.Make(server);
 
         await using ServiceProvider application = new ServiceCollection().AddNodeGroups(static _ => { })
             .AddNodeGroupsSubscriber(topic, (INode _, Rumor<ReadOnlyMemory<byte>> _, CancellationToken _) => throw new InvalidDataException())
@@ -57,36 +59,37 @@ public sealed class MetricsPageTests
 
     /// <summary>The meaning is the comment of the name's constant, and without one the instrument's description.</summary>
     [Test]
-    public void Page_should_have_the_kind_the_unit_and_the_meaning_of_every_instrument() => GeneratedTables.VerifyCells(Page, "Metric", row =>
+    public void Page_should_have_the_description_of_every_instrument() => GeneratedTables.VerifyCells(Page, "Metric", row =>
     {
         Instrument instrument = _instruments.First(one => one.Name == row["Metric"].Trim('`'));
         FieldInfo? constant = Array.Find(typeof(Names).GetFields(), field => instrument.Name.Equals(field.GetRawConstantValue()));
         row["Kind"] = KindOf(instrument);
         row["Unit"] = $"`{instrument.Unit}`";
+        row["Tag"] = string.Join(", ", TagsOf(instrument).Select(static tag => $"`{tag}`"));
         row["Meaning"] = constant is null ? instrument.Description! : SourceComments.Read(constant, "summary");
     });
 
+    /// <summary>The comment above such a table names the type whose constants or enum values are the reasons.</summary>
     [Test]
-    public void Page_should_list_the_tags_of_every_instrument()
+    public void Page_should_have_the_comment_of_every_reason() => GeneratedTables.VerifyRows(Page, name =>
     {
-        string[] further = ReferencePage.Column(Page, "Further tag");
-        IEnumerable<string> documented =
-            from row in ReferencePage.Rows(Page, "Metric")
-            from tag in (row["Metric"].StartsWith("rpc.", StringComparison.Ordinal) ? further : [])
-                .Concat([Names.NodeTag, row["Tag"]])
-            where tag.Length > 0
-            select $"{row["Metric"]} {tag}";
+        Type type = Packages.InApplications.SelectMany(static assembly => assembly.GetTypes()).First(one => one.Name == name);
+        List<string[]> rows = [["Reason", "What happened", "What to do"]];
+        rows.AddRange(type.GetFields(BindingFlags.Public | BindingFlags.Static).OrderBy(static field => field.MetadataToken)
+            .Select(field => (string[])[$"`{TagValueOf(field)}`", SourceComments.Read(field, "summary"), SourceComments.Read(field, "remarks")]));
+        return rows.Skip(1).Any(static row => row[^1].Length > 0) ? rows : rows.ConvertAll(static row => row[..^1]);
+    });
 
-        Assert.That(documented, Is.EquivalentTo(_tags.Select(one => $"{one.Metric} {one.Tag}").Distinct()));
-    }
+    [TestCase(Names.FramesDropped)]
+    [TestCase(Names.ConnectionsFailed)]
+    [TestCase(Names.ValuesRefused)]
+    public void Page_should_list_every_reason_that_a_node_reports(string metric) =>
+        Assert.That(ValuesOf(metric), Is.Not.Empty.And.SubsetOf(ReferencePage.Column(Page, "Reason")));
 
-    [TestCase(Names.FramesDropped, "Reason for a drop")]
-    [TestCase(Names.ConnectionsFailed, "Reason for a failure")]
-    [TestCase(Names.ValuesRefused, "Reason for a refusal")]
-    public void Page_should_list_every_reason(string metric, string column)
-    {
-        Assert.That(ReferencePage.Column(Page, column), Is.Not.Empty.And.EquivalentTo(ValuesOf(metric)));
-    }
+    [TestCase(Names.ClientCallDuration)]
+    [TestCase(Names.ServerCallDuration)]
+    public void Metric_of_calls_should_have_the_further_tags(string metric) => Assert.That(
+        ReferencePage.Column(Page, "Further tag"), Is.Not.Empty.And.SubsetOf(_tags.Where(one => one.Metric == metric).Select(one => one.Tag)));
 
     [TestCase(Names.Members)]
     [TestCase(Names.QueueLength)]
@@ -108,6 +111,16 @@ public sealed class MetricsPageTests
         Histogram<double> => "histogram",
         _ => instrument.GetType().Name,
     };
+
+    /// <summary>The values of a public enum are reported by their names, and those of an internal one in lower case.</summary>
+    private static string TagValueOf(FieldInfo reason) => reason.GetRawConstantValue() as string
+        ?? (reason.DeclaringType!.IsPublic ? reason.Name : JsonNamingPolicy.KebabCaseLower.ConvertName(reason.Name));
+
+    /// <summary>Returns the tags of an instrument, except those that the page explains once for several.</summary>
+    private IEnumerable<string> TagsOf(Instrument instrument) =>
+        _tags.Where(one => one.Metric == instrument.Name).Select(static one => one.Tag)
+            .Except([Names.NodeTag, .. ReferencePage.Column(Page, "Further tag")])
+            .Order(StringComparer.Ordinal);
 
     private IEnumerable<string?> ValuesOf(string metric) =>
         _tags.Where(one => one.Metric == metric && one.Tag != Names.NodeTag).Select(one => one.Value);

@@ -46,15 +46,16 @@ internal static partial class SourceComments
 
     private static ILookup<string, MemberDeclarationSyntax> FindMembers() => Repository.Files(["src"], ".cs")
         .SelectMany(static file => CSharpSyntaxTree.ParseText(Repository.Read(file)).GetRoot()
-            .DescendantNodes(static node => node is CompilationUnitSyntax or BaseNamespaceDeclarationSyntax or TypeDeclarationSyntax)
+            .DescendantNodes(static node => node is CompilationUnitSyntax or BaseNamespaceDeclarationSyntax or BaseTypeDeclarationSyntax)
             .OfType<MemberDeclarationSyntax>())
-        .ToLookup(static member => $"{(member.Parent as TypeDeclarationSyntax)?.Identifier}.{NameOf(member)}");
+        .ToLookup(static member => $"{(member.Parent as BaseTypeDeclarationSyntax)?.Identifier}.{NameOf(member)}");
 
     private static SyntaxToken NameOf(MemberDeclarationSyntax member) => member switch
     {
         MethodDeclarationSyntax method => method.Identifier,
         PropertyDeclarationSyntax property => property.Identifier,
         FieldDeclarationSyntax field => field.Declaration.Variables[0].Identifier,
+        EnumMemberDeclarationSyntax value => value.Identifier,
         _ => default,
     };
 

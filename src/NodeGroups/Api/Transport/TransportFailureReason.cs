@@ -9,25 +9,26 @@ public enum TransportFailureReason
     /// <summary>The connection ended or broke in the middle of the handshake.</summary>
     Truncated = 1,
 
-    /// <summary>The handshake took too long.</summary>
+    /// <summary>The handshake took longer than <c>Transport:HandshakeTimeout</c>.</summary>
     Timeout = 2,
 
-    /// <summary>The handshake is larger than allowed.</summary>
+    /// <summary>The handshake was larger than <c>Transport:HandshakeBytes</c>.</summary>
     TooLarge = 3,
 
-    /// <summary>The peer belongs to another cluster.</summary>
+    /// <summary>The peer has another <c>ClusterId</c>.</summary>
     WrongCluster = 4,
 
     /// <summary>The two nodes have no common version of the handshake.</summary>
     WrongVersion = 5,
 
-    /// <summary>A node connected to itself.</summary>
+    /// <summary>A node connected to itself, as happens when it is one of its own seed nodes.</summary>
     Self = 6,
 
     /// <summary>A limit of connections, handshakes or file descriptors was reached.</summary>
     Limit = 7,
 
-    /// <summary>A frame was shorter than a header or longer than the limit. The connection was closed.</summary>
+    /// <summary>A frame was shorter than a header, or longer than <c>Transport:FrameBytes</c>. The connection was
+    /// closed.</summary>
     BadFrameLength = 8,
 
     /// <summary>The other side refused this node.</summary>

@@ -10,13 +10,13 @@ internal enum ValueRefusal
     /// <summary>A write of this node would have exceeded the group's limits.</summary>
     Full,
 
-    /// <summary>An entry of another member would have exceeded twice the limits.</summary>
+    /// <summary>A value of another member would have exceeded twice the limits.</summary>
     Overfull,
 
     /// <summary>An entry of another member breaks the rules.</summary>
     Invalid,
 
-    /// <summary>A value does not fit its reader's type.</summary>
+    /// <summary>A value does not fit the type with which the application reads it.</summary>
     Unreadable,
 
     /// <summary>The application's options do not accept a shared setting.</summary>

@@ -1,0 +1,20 @@
+namespace NodeGroups.SignalR;
+
+/// <summary>Why a hub dropped a message, as the metric says it.</summary>
+internal static class HubDropReasons
+{
+    /// <summary>A client was too far behind, so its connection was closed.</summary>
+    public const string SlowClient = "slow-client";
+
+    /// <summary>The sending instance lacks the protocol of a client.</summary>
+    public const string Protocol = "protocol";
+
+    /// <summary>Writing to a client's connection failed.</summary>
+    public const string WriteFailed = "write-failed";
+
+    /// <summary>This instance could not read a message of another one.</summary>
+    public const string Unreadable = "unreadable";
+
+    /// <summary>A message was sent after the node had stopped, and so reached no other instance.</summary>
+    public const string Stopped = "stopped";
+}
