@@ -15,8 +15,9 @@ internal static class CommandSyntax
         Exit codes: 0 done, 1 status found a failed node, a call failed, a value is
         missing or refused, a write is not confirmed or an instance of the cache has
         not answered, 2 wrong usage, 3 no connection to the node or its values are
-        incomplete, 4 it refuses or is too old, 5 the output cannot be written.
-        members only lists: it ends with 0 also if some have failed.
+        incomplete, 4 it refuses or is too old, 5 the output cannot be written, 70 a
+        defect, 130 interrupted. members only lists: it ends with 0 also if some have
+        failed.
 
         """;
 
@@ -68,9 +69,9 @@ internal static class CommandSyntax
             new Command("new", "Prints a new cluster key."),
             new Command("show", "Prints the ids that the keys of a file have in a cluster.") { Value("FILE", "The key file.") },
         },
-        Text("--group", "GROUP", "The group. Members and values are those of all by default."),
+        Text("--group", "GROUP", "The group whose members or values are meant. The default is 'all', except in a call."),
         Flag("--check", "In the map configuration, writes only what a member that shares the section accepts."),
-        Text("--name", "NAME", "The name of the cache. The default is default."),
+        Text("--name", "NAME", "The name of the cache. The default is 'default'."),
         Text("--prefix", "TEXT", "Removes the entries whose keys start so."),
         Flag("--all", "Removes all entries, and so ends all sessions."),
         Text(
@@ -78,7 +79,7 @@ internal static class CommandSyntax
             "HOST:PORT",
             "The node to connect to, also behind a port forward. The default is NODEGROUPS_NODE, else NODEGROUPS_LISTEN, else 127.0.0.1:7400."),
         Text("--seeds-folder", "FOLDER", "Connects to a node that is listed in this folder."),
-        Text("--cluster", "ID", "The cluster's name. The default is NODEGROUPS_CLUSTER, else default."),
+        Text("--cluster", "ID", "The cluster's name. The default is NODEGROUPS_CLUSTER, else 'default'."),
         Text("--key-file", "FILE", "The cluster key. The default is NODEGROUPS_KEY_FILE or NODEGROUPS_KEY."),
         Text("--certificate-file", "FILE", "Your own certificate, if the cluster has no key."),
         Text("--certificate-key-file", "FILE", "The private key of that certificate."),

@@ -14,9 +14,9 @@ internal sealed class TypedLine
     private readonly ParseResult _result;
 
     /// <exception cref="ToolException">An option is unknown, is given twice or lacks its value.</exception>
-    public TypedLine(IEnumerable<string> args)
+    public TypedLine(IReadOnlyList<string> args)
     {
-        _result = Parse(new Queue<string>(args));
+        _result = Parse(new Queue<string>(args is ["help", ..] ? [.. args.Skip(1), "--help"] : args));
         foreach (Option option in _result.RootCommandResult.Command.Options)
         {
             if (_result.GetResult(option) is { Implicit: false } given)
@@ -54,17 +54,22 @@ internal sealed class TypedLine
         if (Command is "values" or "key" || (command.Subcommands.Count > 0 && _result.UnmatchedTokens.Count > 0))
         {
             string actions = string.Join('|', command.Subcommands.Select(static action => action.Name));
-            throw ToolException.Usage($"Write: nodegroups {Command} {actions}. Try nodegroups {Command} --help.");
+            throw ToolException.Usage($"Write: nodegroups {Command} {actions}. {AdviseHelp(command)}");
         }
 
         if (Options.Keys.FirstOrDefault(option => !CommandSyntax.Takes(Command, option)) is { } foreign)
         {
-            throw ToolException.Usage($"{Command} takes no {foreign}. Try nodegroups {Command} --help.");
+            throw ToolException.Usage($"{Command} takes no {foreign}. {AdviseHelp(command)}");
         }
 
         // In a call, --group stands for the first value.
         Argument[] expected = [.. command.Arguments.Skip(Command == "call" && Options.ContainsKey("--group") ? 1 : 0)];
-        if (Values.Count < expected.Count(IsRequired) || Values.Count > expected.Length || _result.UnmatchedTokens.Count > 0)
+        if (_result.UnmatchedTokens.Concat(Values.Skip(expected.Length)).FirstOrDefault() is { } extra)
+        {
+            throw ToolException.Usage($"'{extra}' is not expected. {AdviseHelp(command)}");
+        }
+
+        if (Values.Count < expected.Count(IsRequired))
         {
             IEnumerable<string> names = expected.Select(static value => IsRequired(value) ? value.Name : $"[{value.Name}]");
             throw ToolException.Usage($"Write: nodegroups {string.Join(' ', names.Prepend(Command))}");
@@ -72,6 +77,10 @@ internal sealed class TypedLine
     }
 
     private static bool IsRequired(Argument value) => value.Arity.MinimumNumberOfValues > 0;
+
+    private static string AdviseHelp(Command command) => $"Try {$"nodegroups {CommandSyntax.NameOf(command)}".TrimEnd()} --help.";
+
+    private static Option? FindOption(Command root, string word) => root.Options.FirstOrDefault(one => one.Name == word.Split('=')[0]);
 
     /// <summary>Attaches each option's value to it. The library would give <c>--node=</c> the next word, and would take a misspelt
     /// option for a value, which could then be written to the cluster.</summary>
@@ -88,16 +97,17 @@ internal sealed class TypedLine
             }
 
             string[] parts = word.Split('=', 2);
-            Option option = root.Options.FirstOrDefault(one => one.Name == parts[0])
-                ?? throw ToolException.Usage($"{parts[0]} is no option. Try nodegroups --help.");
+            Option option = FindOption(root, word)
+                ?? throw ToolException.Usage($"{parts[0]} is no option. {AdviseHelp(root.Parse(words, s_literal).CommandResult.Command)}");
             if (option.Arity.MaximumNumberOfValues == 0)
             {
                 words.Add(parts.Length == 1 ? word : throw ToolException.Usage($"{option.Name} takes no value."));
                 continue;
             }
 
+            // In a script, an empty variable leaves the next option where the value should be.
             string? value = parts.ElementAtOrDefault(1);
-            if (value is null && !args.TryDequeue(out value))
+            if (value is null && (!args.TryDequeue(out value) || FindOption(root, value) is not null))
             {
                 throw ToolException.Usage($"{option.Name} needs a value.");
             }

@@ -16,7 +16,9 @@ internal sealed class ArgumentTests
     [TestCase("send all news [1,2]", "send", "all news [1,2]")]
     [TestCase("call --group shop count", "call", "count")]
     [TestCase("--node= ping web-1", "ping", "web-1")]
-    [TestCase("cache clear --prefix --node=old", "cache clear", "")]
+    [TestCase("cache clear --prefix --old", "cache clear", "")]
+    [TestCase("cache clear --prefix=--node=old", "cache clear", "")]
+    [TestCase("values get help key", "values get", "help key")]
     public void Line_should_have_its_command_and_values(string line, string command, string values)
     {
         Arguments arguments = new(line.Split(' '), s_nothing.GetValueOrDefault);
@@ -25,15 +27,20 @@ internal sealed class ArgumentTests
         Assert.That(string.Join(' ', arguments[0], arguments[1], arguments[2]).TrimEnd(), Is.EqualTo(values));
     }
 
-    [TestCase("values set map --jsno 1", "--jsno is no option.")]
+    [TestCase("values set map --jsno 1", "--jsno is no option. Try nodegroups values set --help.")]
     [TestCase("values set map key --json=1", "--json takes no value.")]
     [TestCase("status --node", "--node needs a value.")]
     [TestCase("status --node a:1 --node b:1", "--node is given twice.")]
     [TestCase("status --all", "status takes no --all.")]
     [TestCase("cache clear --prefix= --json", "--prefix is empty.")]
+    [TestCase("cache clear --prefix --json", "--prefix needs a value.")]
+    [TestCase("cache clear --prefix --timeout=9", "--prefix needs a value.")]
+    [TestCase("cache clear pages:", "'pages:' is not expected. Try nodegroups cache clear --help.")]
+    [TestCase("call web-1", "Write: nodegroups call NODE|GROUP METHOD [JSON]")]
+    [TestCase("call --group shop", "Write: nodegroups call METHOD [JSON]")]
     [TestCase("cache claer --all", "Write: nodegroups cache clear.")]
-    [TestCase("call --group shop web-1 count 1", "Write: nodegroups call METHOD [JSON]")]
-    [TestCase("web-1 call web-2 count", "Write: nodegroups call NODE|GROUP METHOD [JSON]")]
+    [TestCase("call --group shop web-1 count 1", "'1' is not expected.")]
+    [TestCase("web-1 call web-2 count", "'web-1' is not expected.")]
     [TestCase("stauts", "'stauts' is no command.")]
     public void Wrong_line_should_name_its_fault(string line, string problem) => Assert.That(
         () => new Arguments(line.Split(' '), s_nothing.GetValueOrDefault), Throws.TypeOf<ToolException>().With.Message.StartsWith(problem));
@@ -49,6 +56,10 @@ internal sealed class ArgumentTests
         Assert.That(help.Output, Does.Contain(usage).And.Contain(own).And.Not.Contain(foreign));
         Assert.That(help.Lines, Is.All.Length.LessThanOrEqualTo(80));
     }
+
+    [Test]
+    public async Task Word_help_should_mean_the_option() => Assert.That(
+        (await ToolRun.OfAsync(s_nothing, "help", "values", "set")).Output, Does.Contain("nodegroups values set <MAP> <KEY> <JSON>"));
 
     [TestCase("{0}")]
     [TestCase("status --node {0}")]

@@ -234,7 +234,7 @@ public sealed class ValueTests
             ([], "list|get|set|remove"),
             (["drop", "limits"], "list|get|set|remove"),
             (["get", "limits"], "Write: nodegroups values get MAP KEY"),
-            (["list", "limits", "eu"], "Write: nodegroups values list [MAP]"),
+            (["list", "limits", "eu"], "'eu' is not expected. Try nodegroups values list --help."),
             (["set", "limits", "eu", "high"], "a text needs quotes of its own"),
             (["set", "limits", "eu", "True"], "This is no JSON: True (JSON writes true)"),
             (["set", "two words", "eu", "1"], "MAP is a name"),
