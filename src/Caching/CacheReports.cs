@@ -133,7 +133,7 @@ internal sealed partial class CacheReports
 
     /// <remarks>Check that only the cache packages publish on their topics, and compare their versions.</remarks>
     [LoggerMessage(1901, LogLevel.Warning,
-        "The cache {Cache} has dropped a damaged or unknown notice. Further ones are only counted.")]
+        "The cache {Cache} has dropped a damaged or unknown invalidation. Further ones are only counted.")]
     private static partial void LogDamaged(ILogger logger, string cache);
 
     /// <remarks>Correct the cause in the exception.</remarks>
@@ -143,7 +143,7 @@ internal sealed partial class CacheReports
 
     /// <remarks>Use asynchronous calls or a tag to remove many entries, and do so after the start.</remarks>
     [LoggerMessage(1903, LogLevel.Warning,
-        "The cache {Cache} could not publish notices ({Reason}), so all instances will clear it instead. "
+        "The cache {Cache} could not publish invalidations ({Reason}), so all instances will clear it instead. "
         + "Further cases are only counted.")]
     private static partial void LogUnsent(ILogger logger, string cache, string reason, Exception? exception);
 
@@ -159,12 +159,12 @@ internal sealed partial class CacheReports
 
     /// <remarks>Correct the cause in the exception, or remove the entry.</remarks>
     [LoggerMessage(1906, LogLevel.Warning,
-        "The cache {Cache} could not take an outdated value out of its second level, where it stays until it expires. "
+        "The cache {Cache} could not take an outdated value out of its L2 cache, where it stays until it expires. "
         + "Further cases are only counted.")]
     private static partial void LogTakingBackFailed(ILogger logger, string cache, Exception exception);
 
     [LoggerMessage(1907, LogLevel.Warning,
-        "The second level of the cache {Cache} has an entry in version {Version} of HybridCache's format, whose tags "
+        "The L2 cache of {Cache} has an entry in version {Version} of HybridCache's format, whose tags "
         + "NodeGroups cannot read. After a missed removal of a tag, such entries can stay. Update NodeGroups.HybridCache.")]
     private static partial void LogUnknownFormat(ILogger logger, string cache, int version);
 

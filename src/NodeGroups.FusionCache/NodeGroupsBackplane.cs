@@ -147,7 +147,7 @@ public sealed partial class NodeGroupsBackplane : IFusionCacheBackplane
     }
 
     [LoggerMessage(1950, LogLevel.Warning,
-        "The cache {Cache} has no second level, so each instance that fills an entry evicts it on the others. Use "
+        "The cache {Cache} has no L2 cache, so each instance that fills an entry evicts it on the others. Use "
         + "WithNodeGroupsBackplane(options => options.InvalidateOnSet = false), and Remove instead of Set.")]
     private static partial void LogFillsEvict(ILogger logger, string cache);
 

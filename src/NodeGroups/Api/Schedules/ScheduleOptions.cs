@@ -26,7 +26,7 @@ public sealed record ScheduleOptions
 
     /// <summary>Gets a name under which the group has at most one <see href="../docs/services.md#schedules">schedule</see>, so
     /// that every instance can create it at its start. An equal schedule keeps its rhythm, and one with another method, topic,
-    /// value, interval or time-out is replaced.</summary>
+    /// value, interval or timeout is replaced.</summary>
     /// <value>Null by default: each call adds a schedule. A key follows the rules for the names of methods.</value>
     public string? Key { get; init; }
 

@@ -8,7 +8,7 @@ internal static partial class GossipLog
     /// <remarks>See <see href="../docs/gossip.md#lost-messages">lost messages</see>.</remarks>
     [LoggerMessage(1200, LogLevel.Warning,
         "This node has lost messages ({Detail}): no member kept them until it could fetch them, or it left the group while "
-        + "they were under way. The usual cause is a network cut or a pause that outlasted Gossip.Retention. If the cause "
+        + "they were under way. The usual cause is a network partition or a pause that outlasted Gossip.Retention. If the cause "
         + "is load, publish more slowly, or raise Gossip.RetainedRumorsLimit (up to 262,144) or Gossip.RetainedBytesLimit "
         + "on all members, and for large messages Gossip.Large.BytesLimit.")]
     public static partial void RumorLost(ILogger logger, string detail);

@@ -93,7 +93,7 @@ internal static partial class NodeLog
 
     [LoggerMessage(1008, LogLevel.Warning,
         "Left the group '{Group}' before all members had confirmed the messages published here. They may lose the "
-        + "last ones. Look for an overloaded member, or give the stop more time.")]
+        + "last ones. Look for a slow member, or give the stop more time.")]
     public static partial void ReceiptsGivenUp(ILogger logger, GroupName group);
 
     [LoggerMessage(1029, LogLevel.Warning,

@@ -160,6 +160,6 @@ internal static partial class TransportLog
 
     [LoggerMessage(1430, LogLevel.Warning,
         "Stopped before {Peer} had read everything, so it may miss the last messages of this node. Check whether it "
-        + "hangs or is overloaded.")]
+        + "hangs or is slow.")]
     public static partial void ClosedEarly(ILogger logger, NodeGroups.Protocol.Peer peer);
 }
