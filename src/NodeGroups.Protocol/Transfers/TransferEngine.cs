@@ -18,7 +18,10 @@ internal sealed class TransferEngine(
     PayloadWindow window,
     DeterministicRandom random)
 {
-    private const int WaitingLimit = 1024;
+    /// <summary>History can fill its part at once, and must leave the rest to the payloads that this node has to get.</summary>
+    private const int WaitingHistoryLimit = 1024;
+    private const int WaitingLimit = 2 * WaitingHistoryLimit;
+
     private readonly GossipSettings _settings = settings.Gossip;
     private readonly ChunkRequester _requester = new(group, settings, counters, effects, random);
     private readonly ChunkServer _server = new(group, counters, effects);
@@ -56,12 +59,12 @@ internal sealed class TransferEngine(
     }
 
     /// <summary>Starts to fetch a payload whose description has arrived for the first time.</summary>
-    public void Begin(RumorMessage rumor, LargeDescription description, in Peer announcer, MonotonicTime now)
+    public void Begin(RumorMessage rumor, LargeDescription description, in Peer announcer, bool isHistory, MonotonicTime now)
     {
         Transfer transfer = new(this, rumor, description, new ChunkStore(description), announcer, now);
         bool isTooLarge = description.TotalBytes > Math.Min(_settings.PayloadBytesLimit, budget.Limit / 2);
         bool isAdmitted = !isTooLarge && TryAdmit(transfer, now);
-        if (!isAdmitted && (isTooLarge || _waiting.Count >= WaitingLimit))
+        if (!isAdmitted && (isTooLarge || _waiting.Count >= (isHistory ? WaitingHistoryLimit : WaitingLimit)))
         {
             Lose(transfer);
             return;
