@@ -70,22 +70,31 @@ internal sealed class FullLinkTests
         await cluster.UntilAsync(() => byGroup.All(static members => members.All(static one => one.Received == 1)), Seconds(10));
     });
 
-    /// <summary>The queue of the link is so long here that no request of the far site reaches the publisher for seconds.</summary>
+    /// <summary>The delay stands for the queue that dozens of other hosts keep on a link. When it grows, no request for a
+    /// chunk reaches the publisher for six seconds.</summary>
     [Test]
-    [Sweep]
-    public Task Large_messages_should_wait_for_a_site_behind_a_long_queue() => TestCluster.RunAsync(1, static async cluster =>
+    public Task Large_messages_should_wait_for_a_site_behind_a_long_queue([Range(1, 4)] int seed) => TestCluster.RunAsync(seed, static async cluster =>
     {
-        Listener[][] byGroup = await StartAsync(cluster, groups: 8, [.. Enumerable.Repeat("near", 6), .. Enumerable.Repeat("far", 6)]);
-        cluster.LinkBetween("near", "far").Limit = 20_000;
+        Listener[][] byGroup = await StartAsync(cluster, groups: 4, ["near", "near", "near", "far", "far", "far"]);
+        TestZoneLink link = cluster.LinkBetween("near", "far");
+        link.Limit = 125_000;
+        link.Delay = Seconds(0.4);
 
-        int[] underWay = await Task.WhenAll(byGroup.Select(async members =>
+        // Meanwhile, the publisher's probes find that several members answer late.
+        await cluster.DelayAsync(Seconds(25));
+
+        Task<int[]> underWay = Task.WhenAll(byGroup.Select(async members =>
         {
-            await members[0].PublishAsync(count: 1, bytes: 70_000);
+            await members[0].PublishAsync(count: 1, bytes: 500_000);
             await cluster.DelayAsync(Seconds(0.1));
             return byGroup.Count(static group => group[0].Received == 1 && group.Count(static one => one.Received == 0) > 1);
         }));
+        await cluster.DelayAsync(Seconds(3));
+        link.Delay = Seconds(6.4);
+        await cluster.DelayAsync(Seconds(6));
+        link.Delay = Seconds(0.4);
 
-        Assert.That(underWay.Max(), Is.LessThanOrEqualTo(2));
+        Assert.That((await underWay).Max(), Is.LessThanOrEqualTo(2));
         await cluster.UntilAsync(() => byGroup.All(static members => members.All(static one => one.Received == 1)), Seconds(150));
     });
 
