@@ -161,10 +161,7 @@ internal sealed class MemberTransitions(
             Apply(member.With(MemberStatus.Suspect), spread: true);
         }
 
-        // A node that has just joined has seen no late answers, which would show it a full link. So the word of helpers
-        // shortens a suspicion only if the member has answered this node before.
-        bool hasAnswered = slow.FindBest(target) is not null;
-        _suspicions.Confirm(target, hasAnswered ? confirmations : 0, refusals, hard, state.Table.PresentCount, Now);
+        _suspicions.Confirm(target, confirmations, refusals, hard, state.Table.PresentCount, Now);
     }
 
     /// <inheritdoc/>
