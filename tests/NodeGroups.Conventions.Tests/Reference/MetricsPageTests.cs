@@ -73,18 +73,24 @@ public sealed class MetricsPageTests
     [Test]
     public void Page_should_have_the_comment_of_every_reason() => GeneratedTables.VerifyRows(Page, name =>
     {
-        Type type = Packages.InApplications.SelectMany(static assembly => assembly.GetTypes()).First(one => one.Name == name);
         List<string[]> rows = [["Reason", "What happened", "What to do"]];
-        rows.AddRange(type.GetFields(BindingFlags.Public | BindingFlags.Static).OrderBy(static field => field.MetadataToken)
+        rows.AddRange(FindReasons(name)
             .Select(field => (string[])[$"`{TagValueOf(field)}`", SourceComments.Read(field, "summary"), SourceComments.Read(field, "remarks")]));
         return rows.Skip(1).Any(static row => row[^1].Length > 0) ? rows : rows.ConvertAll(static row => row[..^1]);
     });
 
-    [TestCase(Names.FramesDropped)]
-    [TestCase(Names.ConnectionsFailed)]
-    [TestCase(Names.ValuesRefused)]
-    public void Page_should_list_every_reason_that_a_node_reports(string metric) =>
-        Assert.That(ValuesOf(metric), Is.Not.Empty.And.SubsetOf(ReferencePage.Column(Page, "Reason")));
+    [TestCase(Names.FramesDropped, "FrameDropReasons")]
+    [TestCase(Names.ConnectionsFailed, "TransportFailureReason")]
+    [TestCase(Names.ValuesRefused, "ValueRefusal")]
+    public void Page_should_list_the_reasons_that_a_node_reports(string metric, string type)
+    {
+        Assert.That(Repository.Read($"docs/reference/{Page}"), Does.Contain($"<!-- generated: {type} -->"));
+        Assert.That(ValuesOf(metric), Is.Not.Empty.And.EquivalentTo(FindReasons(type).Select(TagValueOf)));
+    }
+
+    [Test]
+    public void Every_metric_should_have_the_tag_of_its_node() => Assert.That(
+        _tags.Where(one => one.Tag == Names.NodeTag).Select(one => one.Metric).Distinct(), Is.EquivalentTo(_instruments.Select(one => one.Name)));
 
     [TestCase(Names.ClientCallDuration)]
     [TestCase(Names.ServerCallDuration)]
@@ -111,6 +117,10 @@ public sealed class MetricsPageTests
         Histogram<double> => "histogram",
         _ => instrument.GetType().Name,
     };
+
+    private static IEnumerable<FieldInfo> FindReasons(string type) =>
+        Packages.InApplications.SelectMany(static assembly => assembly.GetTypes()).First(one => one.Name == type)
+            .GetFields(BindingFlags.Public | BindingFlags.Static).OrderBy(static field => field.MetadataToken);
 
     /// <summary>The values of a public enum are reported by their names, and those of an internal one in lower case.</summary>
     private static string TagValueOf(FieldInfo reason) => reason.GetRawConstantValue() as string
