@@ -40,7 +40,16 @@ public sealed partial class TestCluster : IAsyncDisposable
         if (checkInterval is { } interval)
         {
             _processes = [];
-            _checks = world.Clock.CreateTimer(_ => Conditions.Check(), null, interval, interval);
+            _checks = world.Clock.CreateTimer(CheckConditions, null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
+            _checks.Change(interval, Timeout.InfiniteTimeSpan);
+        }
+
+        // The timer is not periodic: beside a condition that blocks, each tick would take one more thread from the pool,
+        // until none is left for the hosts, or for what the condition waits for.
+        void CheckConditions(object? state)
+        {
+            Conditions.Check();
+            _checks!.Change(checkInterval.Value, Timeout.InfiniteTimeSpan);
         }
     }
 
