@@ -70,6 +70,10 @@ follow_readme() {
   printed=$(dotnet "$program/out/QuickStart.dll" | sort)
   sed -n 's|^//   ||p' "$program/Program.cs" | sort | diff - <(echo "$printed")
 
+  # In an editor, a relative link of the comments would lead nowhere.
+  [ "$(cat "$work"/home/.nuget/packages/nodegroups/*/lib/*/NodeGroups.xml | grep -c '<c>docs/')" -gt 0 ]
+  [ "$(cat "$work"/home/.nuget/packages/nodegroups*/*/lib/*/*.xml | grep -c 'href="\.\./')" -eq 0 ]
+
   as_new_user eng/check-backplanes.sh "$work/Backplanes"
 }
 
