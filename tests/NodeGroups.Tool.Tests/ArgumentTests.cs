@@ -65,9 +65,11 @@ internal sealed class ArgumentTests
     [TestCase("status --node {0}")]
     [TestCase("status --key={0}")]
     [TestCase("status --help {0}")]
-    public async Task Error_should_never_show_a_key(string line)
+    [TestCase("key show {0}", 1)]
+    [TestCase("status --key-file={0}", 7)]
+    public async Task Error_should_never_show_a_key(string line, int lostCharacters = 0)
     {
-        string key = ClusterSecurity.CreateKey();
+        string key = ClusterSecurity.CreateKey()[lostCharacters..];
 
         ToolRun run = await ToolRun.OfAsync(s_nothing, line.Replace("{0}", key, StringComparison.Ordinal).Split(' '));
 

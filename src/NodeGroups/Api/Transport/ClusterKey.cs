@@ -34,9 +34,10 @@ internal sealed class ClusterKey
     /// <exception cref="FormatException">There is none, or one is not valid.</exception>
     public static IReadOnlyList<ClusterKey> ParseFile(string path, string content) => KeyText.ReadFile(path, content);
 
-    /// <summary>Returns whether a text has a key, also a damaged one.</summary>
-    public static bool IsIn(string? text) => text?.IndexOf(Prefix, StringComparison.Ordinal) is >= 0 and int start
-        && text.Length - start >= TextLength / 2;
+    /// <summary>Returns whether a text has a key, also a damaged one, or ends with one that has lost its prefix.</summary>
+    public static bool IsIn(string? text) =>
+        (text?.IndexOf(Prefix, StringComparison.Ordinal) is >= 0 and int start && text.Length - start >= TextLength / 2)
+        || (text is { Length: >= TextLength } && ReadSecret(text.AsSpan()[^TextLength..]) is not null);
 
     /// <summary>Returns nothing that is secret.</summary>
     public override string ToString() => "cluster key";
@@ -57,12 +58,17 @@ internal sealed class ClusterKey
                 $"The cluster key has {text.Length} characters, not {Length}: it is cut, or something follows it.");
         }
 
+        return new ClusterKey(ReadSecret(text[Prefix.Length..])
+            ?? throw new FormatException("The checksum of the cluster key does not fit: a character was changed."));
+    }
+
+    /// <summary>Returns the secret in the characters after the prefix; null if its checksum does not fit.</summary>
+    private static byte[]? ReadSecret(ReadOnlySpan<char> text)
+    {
         byte[] bytes = new byte[SecretBytes + ChecksumBytes];
-        bool isRead = Base64Url.IsValid(text[Prefix.Length..], out int length) && length == bytes.Length
-            && Base64Url.DecodeFromChars(text[Prefix.Length..], bytes) == bytes.Length;
+        bool isRead = Base64Url.IsValid(text, out int length) && length == bytes.Length
+            && Base64Url.DecodeFromChars(text, bytes) == bytes.Length;
         byte[] secret = bytes[..SecretBytes];
-        return isRead && SHA256.HashData(secret).AsSpan(0, ChecksumBytes).SequenceEqual(bytes.AsSpan(SecretBytes))
-            ? new ClusterKey(secret)
-            : throw new FormatException("The checksum of the cluster key does not fit: a character was changed.");
+        return isRead && SHA256.HashData(secret).AsSpan(0, ChecksumBytes).SequenceEqual(bytes.AsSpan(SecretBytes)) ? secret : null;
     }
 }
