@@ -55,7 +55,7 @@ internal static class CommandSyntax
         new Command("stop", "Lets a node leave and stop, if it allows that.") { Value("NODE", NodeHelp) },
         new Command("values", "Reads and writes shared values.")
         {
-            new Command("list", "Lists the maps, or the values of one.") { OptionalValue("MAP", "The name of a map.") },
+            new Command("list", "Lists the values of a map. Without MAP, lists the maps.") { OptionalValue("MAP", "The name of a map.") },
             new Command("get", "Prints a value's JSON.") { Map(), Key() },
             new Command("set", "Sets a value on all members.") { Map(), Key(), Value("JSON", "The value.") },
             new Command("remove", "Removes a value on all members.") { Map(), Key() },
