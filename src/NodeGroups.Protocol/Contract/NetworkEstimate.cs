@@ -19,6 +19,9 @@ internal sealed class NetworkEstimate
     /// <summary>Gets the latency of messages.</summary>
     public LatencyEstimate Latency { get; } = new();
 
+    /// <summary>Gets what large payloads show of a full link.</summary>
+    public LateChunks LateChunks { get; } = new();
+
     /// <summary>Gets the mean round trip; zero if unknown.</summary>
     public TimeSpan RoundTrip => Latency.RoundTrip;
 

@@ -6,6 +6,8 @@ namespace NodeGroups.Protocol.Membership;
 /// of the kind, so it takes two.</remarks>
 internal sealed class LateAnswers(MembershipSettings settings)
 {
+    public const int PatienceOnFullLinks = 6;
+
     private const int PingsLimit = 64;
 
     /// <summary>The queues may still be growing, and a helper's answer crosses the link twice.</summary>
@@ -17,7 +19,6 @@ internal sealed class LateAnswers(MembershipSettings settings)
     /// <summary>A lost packet or a short cut causes late answers and objections, too. If a real failure follows, owned
     /// work must still move within 20 seconds at the default times.</summary>
     private const int PatienceAfterMisjudgements = 2;
-    private const int PatienceOnFullLinks = 6;
 
     private readonly List<(uint Sequence, NodeId Target, MonotonicTime SentAt)> _unanswered = [];
     private readonly List<(NodeId Member, TimeSpan Delay, MonotonicTime At)> _late = [];

@@ -123,6 +123,11 @@ internal sealed class TransferEngine(
                 window.OnPull(from.Id, now);
             }
 
+            if (transfer is { IsComplete: true } && LateChunks.IsLate(now - transfer.LastProgress, settings.Membership))
+            {
+                counters.Network.LateChunks.Record(from.Id, now);
+            }
+
             _server.Receive(from, pull, transfer, now);
             return;
         }
@@ -171,6 +176,7 @@ internal sealed class TransferEngine(
         PublishWaiting(now);
         Expire(now);
         AdmitWaiting(now);
+        _requester.ReportSilentPeers(now);
         for (int i = 0; i < Active.Count;)
         {
             Transfer transfer = Active[i];

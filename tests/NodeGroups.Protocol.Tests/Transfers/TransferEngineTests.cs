@@ -247,6 +247,32 @@ public sealed class TransferEngineTests
         Assert.That(probe.SentOf<GossipChunkPull>().SelectMany(p => p.Chunks), Is.EqualTo(new[] { 1 }));
     }
 
+    /// <summary>A node that only sends has no other sign that its chunks stand in a queue.</summary>
+    [TestCase(1, ExpectedResult = false)]
+    [TestCase(3, ExpectedResult = true)]
+    public bool Members_that_still_ask_for_a_payload_after_seconds_should_show_a_full_link(int second)
+    {
+        GossipProbe probe = Create();
+        probe.Publish(0, Payload.Length);
+        probe.Receive(1, new GossipChunkPull("g", probe.Id, 1, true, [0, 1, 2]));
+
+        probe.Receive(1, new GossipChunkPull("g", probe.Id, 1, false, [3]), second);
+        probe.Receive(2, new GossipChunkPull("g", probe.Id, 1, false, [3]), second);
+
+        return probe.Counters.Network.LateChunks.ShowFullLink(GossipProbe.At(second), probe.Settings.Membership);
+    }
+
+    [Test]
+    public void Parents_that_are_silent_for_seconds_should_show_a_full_link()
+    {
+        GossipProbe probe = Create();
+        probe.Receive(1, Announcement(1));
+
+        Run(probe, 0, 3);
+
+        Assert.That(probe.Counters.Network.LateChunks.ShowFullLink(GossipProbe.At(3), probe.Settings.Membership), Is.True);
+    }
+
     private static GossipProbe Create(GossipSettings? settings = null)
     {
         GossipProbe probe = new(0, settings ?? Settings);

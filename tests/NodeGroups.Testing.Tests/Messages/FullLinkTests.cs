@@ -98,6 +98,38 @@ internal sealed class FullLinkTests
         await cluster.UntilAsync(() => byGroup.All(static members => members.All(static one => one.Received == 1)), Seconds(150));
     });
 
+    /// <summary>The first requests for chunks take the link for longer than a suspicion lasts, before any probe is answered late.</summary>
+    [Test]
+    [Sweep]
+    public Task Link_that_large_messages_fill_at_once_should_kill_no_member([Range(1, 8)] int seed) =>
+        TestCluster.RunAsync(seed, static async cluster =>
+        {
+            Listener[][] byGroup = await StartAsync(cluster, groups: 3, [.. Enumerable.Repeat("near", 8), .. Enumerable.Repeat("far", 8)]);
+            cluster.LinkBetween("near", "far").Limit = 125_000;
+
+            await Task.WhenAll(byGroup.Select(static (members, index) => members[index].PublishAsync(count: 1, bytes: 1_000_000)));
+            await cluster.DelayAsync(Seconds(25));
+
+            Assert.That(cluster.Transcript.Where(static line => line.Contains("declared dead:")), Is.Empty);
+        });
+
+    /// <summary>Chunks are late behind a frozen publisher or forwarder, too, but that is no full link.</summary>
+    [Test]
+    [Sweep(HasDistinctCases = true)]
+    public Task Member_that_freezes_in_a_stream_of_large_messages_should_be_removed_in_the_usual_time([Values(0, 5)] int frozen) =>
+        TestCluster.RunAsync(1, frozen, static async (cluster, frozen) =>
+        {
+            Listener[] members = (await StartAsync(cluster, groups: 1, new string?[8]))[0];
+            Array.ForEach(members, static member => member.Host.UploadLimit = 500_000);
+            _ = members[0].PublishAsync(count: 100, bytes: 1_000_000);
+            await cluster.DelayAsync(Seconds(4));
+
+            cluster.Pause(members[frozen].Host, TimeSpan.FromHours(1));
+
+            TestHost[] others = [.. cluster.Hosts.Where(host => host != members[frozen].Host)];
+            await cluster.UntilAsync(() => others.All(static host => host.Node.All.View.Members.Count == 7), Seconds(8));
+        });
+
     [Test]
     [Sweep]
     public Task Groups_should_take_turns_at_a_full_link() => TestCluster.RunAsync(1, static async cluster =>
