@@ -32,8 +32,14 @@ internal sealed class LateAnswers(MembershipSettings settings)
     /// <summary>Those among them whose data kept arriving meanwhile. That tells a full link from a cut.</summary>
     private readonly RecentPeers _busy = new(2 * MemoryInIntervals * settings.ProbeInterval);
 
+    private MonotonicTime? _firstPing;
+
+    /// <summary>Returns whether the first answers across a full link could still be under way.</summary>
+    public bool IsUninformed(MonotonicTime now) => now - _firstPing < MemoryInIntervals / 2 * settings.ProbeInterval;
+
     public void OnPing(uint sequence, NodeId target, MonotonicTime now)
     {
+        _firstPing ??= now;
         if (_unanswered.Count == PingsLimit)
         {
             _unanswered.RemoveAt(0);

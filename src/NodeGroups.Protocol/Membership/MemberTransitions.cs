@@ -131,8 +131,10 @@ internal sealed class MemberTransitions(
     }
 
     /// <summary>Returns whether a member's frames may still be under way. On a full link, they can wait on a busy connection
-    /// many times longer than the answers that this node has measured on others.</summary>
+    /// many times longer than the answers that this node has measured on others. A node that has just joined has measured none, so
+    /// it cannot yet tell such a link from a partition.</summary>
     public bool IsExplained(NodeId member, TimeSpan silence) => prober.IsExplained(silence, this)
+        || (_suspicions.Count > 1 && prober.IsUninformed(Now))
         || silence < prober.FindPatience(member, Now) * _suspicions.ConfiguredTimeout(state.Table.PresentCount);
 
     /// <summary>Takes a member that died or left during this input, and whether another process has its

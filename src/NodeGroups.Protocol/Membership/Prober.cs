@@ -222,6 +222,9 @@ internal sealed class Prober(
     public bool IsExplained(TimeSpan silence, IProbeContext context) =>
         context.Pace.Explains(silence) || silence < _late.FindAllowance(context.Now);
 
+    /// <inheritdoc cref="LateAnswers.IsUninformed"/>
+    public bool IsUninformed(MonotonicTime now) => _late.IsUninformed(now);
+
     /// <inheritdoc cref="LateAnswers.OnObjection"/>
     public void OnObjection(NodeId member, MonotonicTime now) => _late.OnObjection(member, now);
 
