@@ -393,7 +393,18 @@ internal sealed class ChunkRequester
             transfer.Requests![chunk] = pipe.Request(now);
         }
 
-        SendPull(transfer, peer, waits, [.. _chosen]);
+        for (int i = _chosen.Count - 1; waits && i >= 0; i--)
+        {
+            if (transfer.Requests!.TryResume(_chosen[i], peer.Id))
+            {
+                _chosen.RemoveAt(i);
+            }
+        }
+
+        if (_chosen.Count > 0)
+        {
+            SendPull(transfer, peer, waits, [.. _chosen]);
+        }
     }
 
     private void SendPull(Transfer transfer, in Peer to, bool waits, int[] chunks)

@@ -12,6 +12,9 @@ internal sealed class ChunkRequests(Transfer transfer)
     private readonly ChunkRequest[] _requests = new ChunkRequest[transfer.Description.ChunkCount];
     private readonly ChunkMap _strays = new(transfer.Description.ChunkCount);
     private readonly Dictionary<NodeId, ChunkQueries> _queries = [];
+
+    /// <summary>The requests to former parents. Nothing tells those, so they still send the chunk.</summary>
+    private readonly HashSet<(int Chunk, NodeId Parent)> _withdrawn = [];
     private GossipMembers? _plannedFor;
     private Peer[] _parents = [];
 
@@ -96,6 +99,10 @@ internal sealed class ChunkRequests(Transfer transfer)
     /// <summary>Returns whether the tree did not bring a chunk, so that other members get the request.</summary>
     public bool IsStray(int chunk) => _strays.Has(chunk);
 
+    /// <summary>Returns whether a parent that has its place back still has the earlier request for a chunk. If that was lost,
+    /// <see cref="LostChunks"/> notices it.</summary>
+    public bool TryResume(int chunk, NodeId parent) => _withdrawn.Remove((chunk, parent));
+
     /// <summary>Ends the request for a chunk, if there is one.</summary>
     public void Release(int chunk)
     {
@@ -178,6 +185,11 @@ internal sealed class ChunkRequests(Transfer transfer)
             NodeId last = before[i % before.Length].Id;
             if (_parents[i % _parents.Length].Id != last && _requests[i].IsTo(last))
             {
+                if (!IsStray(i))
+                {
+                    _withdrawn.Add((i, last));
+                }
+
                 Release(i);
             }
         }

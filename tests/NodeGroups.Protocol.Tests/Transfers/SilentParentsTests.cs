@@ -26,6 +26,18 @@ public sealed class SilentParentsTests
     }
 
     [Test]
+    public void Parent_that_gets_its_place_back_should_get_no_request_twice()
+    {
+        GossipProbe probe = Start();
+        Peer[] parents = OtherParents(probe);
+        Run(probe, 0, 0.2, answering: parents[1..]);
+
+        Run(probe, 0.2, 0.4, answering: parents);
+
+        Assert.That(ChunksRequestedFrom(probe, parents[0]), Is.Not.Empty.And.Unique);
+    }
+
+    [Test]
     public void Late_node_should_replace_no_parent()
     {
         GossipProbe probe = Start();

@@ -113,6 +113,20 @@ internal sealed class FullLinkTests
             Assert.That(cluster.Transcript.Where(static line => line.Contains("declared dead:")), Is.Empty);
         });
 
+    /// <summary>Each far parent seems silent now and then. One copy for each far member takes a minute.</summary>
+    [Test]
+    [Sweep]
+    public Task Large_messages_should_not_be_requested_again_and_again_across_a_full_link([Range(1, 4)] int seed) =>
+        TestCluster.RunAsync(seed, static async cluster =>
+        {
+            Listener[] members = (await StartAsync(cluster, groups: 1, [.. Enumerable.Repeat("near", 5), .. Enumerable.Repeat("far", 5)]))[0];
+            cluster.LinkBetween("near", "far").Limit = 125_000;
+
+            await Task.WhenAll(members[..5].Select(static member => member.PublishAsync(count: 1, bytes: 300_000)));
+
+            await cluster.UntilAsync(() => members.All(static one => one.Received == 5), Seconds(90));
+        });
+
     /// <summary>Chunks are late behind a frozen publisher or forwarder, too, but that is no full link.</summary>
     [Test]
     [Sweep(HasDistinctCases = true)]
