@@ -30,6 +30,9 @@ internal sealed class TransferEngine(
     private readonly TransferQueue _waiting = new();
     private readonly List<Transfer> _complete = []; // the oldest first
     private readonly Queue<PublishRumor> _publications = new();
+
+    /// <summary>The origins of the payloads for which members have lately asked. They ask for later ones only after those.</summary>
+    private readonly RecentPeers _askedOrigins = new(settings.Gossip.Large.StallTimeout);
     private long _admittedBytes;
     private MonotonicTime? _heldSince;
 
@@ -121,6 +124,11 @@ internal sealed class TransferEngine(
             if (transfer is { IsOwn: true })
             {
                 window.OnPull(from.Id, now);
+            }
+
+            if (transfer is not null)
+            {
+                _askedOrigins.Mark(pull.Origin, now);
             }
 
             if (transfer is { IsComplete: true } && LateChunks.IsLate(now - transfer.LastProgress, settings.Membership))
@@ -322,7 +330,7 @@ internal sealed class TransferEngine(
     private Transfer? Find(NodeId origin, ulong sequence) => _transfers.GetValueOrDefault((origin, sequence));
 
     /// <summary>Removes the complete payloads that have had their time. Members on slow links may fetch one for
-    /// longer.</summary>
+    /// longer: from its origin, or from any holder if that is gone.</summary>
     private void Expire(MonotonicTime now)
     {
         for (int i = 0; i < _complete.Count;)
@@ -335,7 +343,8 @@ internal sealed class TransferEngine(
             }
 
             TimeSpan idle = now - MonotonicTime.Max(transfer.Completed, window.LastPull);
-            if (now < transfer.NeededUntil || (idle / QueuedStreams.Patience < _settings.Retention && _receipts.IsOwed(transfer)))
+            bool replacesOrigin = !IsOriginMember(transfer) && _askedOrigins.Contains(transfer.Rumor.Origin, now);
+            if (now < transfer.NeededUntil || replacesOrigin || (idle / QueuedStreams.Patience < _settings.Retention && _receipts.IsOwed(transfer)))
             {
                 Wake(now + Transfer.OwnNeededFor);
                 i++;

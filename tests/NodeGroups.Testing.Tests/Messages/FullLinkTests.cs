@@ -127,6 +127,23 @@ internal sealed class FullLinkTests
             await cluster.UntilAsync(() => members.All(static one => one.Received == 5), Seconds(90));
         });
 
+    /// <summary>The far site needs longer than the retention, and its chunks of these messages pause behind the others.</summary>
+    [Test]
+    [Sweep]
+    public Task Far_site_should_complete_the_large_messages_of_a_dead_publisher([Range(1, 8)] int seed) =>
+        TestCluster.RunAsync(seed, static async cluster =>
+        {
+            Listener[] members = (await StartAsync(cluster, groups: 1, ["near", "near", "near", "far", "far", "far"]))[0];
+            cluster.LinkBetween("near", "far").Limit = 125_000;
+            await Task.WhenAll(members[..3].Select(static member => member.PublishAsync(count: 2, bytes: 1_500_000)));
+            await cluster.UntilAsync(() => members[0].Received == 6);
+
+            cluster.Kill(members[2].Host);
+
+            await cluster.UntilAsync(() => members[3..].All(static one => one.Received + one.Subscription.Lost == 6));
+            Assert.That(members[3..].Select(static one => one.Received), Is.All.EqualTo(6));
+        });
+
     /// <summary>Chunks are late behind a frozen publisher or forwarder, too, but that is no full link.</summary>
     [Test]
     [Sweep(HasDistinctCases = true)]
