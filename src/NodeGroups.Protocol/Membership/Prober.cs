@@ -38,6 +38,7 @@ internal sealed class Prober(
     private readonly ProbeRound _round = new(self, table, random);
     private uint _sequence;
     private MonotonicTime _nextProbe = MonotonicTime.Zero;
+    private (long Count, MonotonicTime TravelUntil) _chunks;
 
     /// <summary>Lifeguard's multiplier, from 0, the best, to 8.</summary>
     public int LocalHealth { get; private set; }
@@ -104,6 +105,7 @@ internal sealed class Prober(
     public void Advance(IProbeContext context)
     {
         MonotonicTime now = context.Now;
+        WatchChunks(now);
         foreach (Probe probe in _probes.ToArray())
         {
             if (probe.DirectDeadline <= now)
@@ -230,7 +232,7 @@ internal sealed class Prober(
 
     /// <inheritdoc cref="LateAnswers.FindPatience"/>
     public int FindPatience(NodeId member, MonotonicTime now) =>
-        AreChunksLate(now) ? LateAnswers.PatienceOnFullLinks : _late.FindPatience(member, now);
+        counters.Network.LateChunks.ShowFullLink(now, settings) ? LateAnswers.PatienceOnFullLinks : _late.FindPatience(member, now);
 
     /// <summary>Drops what concerns a member that is gone.</summary>
     public void Forget(NodeId id)
@@ -310,7 +312,14 @@ internal sealed class Prober(
         }
     }
 
-    private bool AreChunksLate(MonotonicTime now) => counters.Network.LateChunks.ShowFullLink(now, settings);
+    private void WatchChunks(MonotonicTime now)
+    {
+        long count = counters.ChunksSent + counters.ChunksReceived;
+        if (count != _chunks.Count)
+        {
+            _chunks = (count, now + (settings.ProbeInterval * LocalHealthLimit));
+        }
+    }
 
     private bool IsVerifierOf(Member member) => table.IsLarge
         ? table.NeighboursOf(self).Contains(member.Id)
@@ -411,8 +420,8 @@ internal sealed class Prober(
 
         // Silent helpers point to an overload. Each suspicion is work for all members, so among many, false ones would
         // keep it going. There, the worse health already counts for the probe that has shown it. So it does while
-        // chunks are late, which can fill the link of a member that sends this node nothing.
-        bool expectsLoad = table.IsLarge || AreChunksLate(context.Now);
+        // chunks travel, which fill the link of a member that sends this node nothing.
+        bool expectsLoad = table.IsLarge || context.Now < _chunks.TravelUntil;
         if (expectsLoad && probe is { IsRefused: false, Helpers.Count: > 0 } && probe.TryExtend(Patience))
         {
             return;
