@@ -288,7 +288,16 @@ internal sealed class ChunkRequester
         _chosen.Clear();
         for (int i = stripe; i < requests.Count && _chosen.Count < room; i += parents.Length)
         {
-            if (requests.IsOpen(i) && !requests.IsStray(i))
+            if (!requests.IsOpen(i) || requests.IsStray(i))
+            {
+                continue;
+            }
+
+            if (requests.TryResume(i, pipe.Peer))
+            {
+                requests[i] = pipe.Request(now);
+            }
+            else
             {
                 _chosen.Add(i);
             }
@@ -393,18 +402,7 @@ internal sealed class ChunkRequester
             transfer.Requests![chunk] = pipe.Request(now);
         }
 
-        for (int i = _chosen.Count - 1; waits && i >= 0; i--)
-        {
-            if (transfer.Requests!.TryResume(_chosen[i], peer.Id))
-            {
-                _chosen.RemoveAt(i);
-            }
-        }
-
-        if (_chosen.Count > 0)
-        {
-            SendPull(transfer, peer, waits, [.. _chosen]);
-        }
+        SendPull(transfer, peer, waits, [.. _chosen]);
     }
 
     private void SendPull(Transfer transfer, in Peer to, bool waits, int[] chunks)

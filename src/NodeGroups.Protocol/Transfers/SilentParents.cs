@@ -7,8 +7,8 @@ namespace NodeGroups.Gossip;
 /// <remarks>
 /// A parent may be late because it waits for the chunks itself. So it first gets a query, a request for the chunk after
 /// the last, which every running member answers with a <see cref="GossipChunkDigest"/>. If many peers are silent at
-/// once, or a link is full, the trees stay as they are: each replacement would add copies to the queue. A parent
-/// that membership takes for slow needs no query.
+/// once, the network or this node is slow, and the trees stay as they are. A parent that membership takes for slow
+/// needs no query.
 /// </remarks>
 internal sealed class SilentParents(
     ITransferGroup group,
@@ -141,8 +141,7 @@ internal sealed class SilentParents(
             return end;
         }
 
-        bool isSilenceExplained = group.IsLate || counters.Network.LateChunks.ShowFullLink(now, settings.Membership);
-        if (!isSilenceExplained && pipes.Values.Count(one => one.AbsentUntil > now) <= pipes.Count / 4)
+        if (!group.IsLate && pipes.Values.Count(one => one.AbsentUntil > now) <= pipes.Count / 4)
         {
             pipe.AbsentUntil = now + Absence;
         }
