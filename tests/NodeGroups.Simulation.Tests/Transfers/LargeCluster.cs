@@ -70,9 +70,11 @@ internal sealed class LargeCluster : IDisposable
     public static bool Has(SimulatedNode node, RumorId id) =>
         node.All.Received.Any(r => r.Id == id && r.Receiver == node.Id);
 
-    public void RunUntilAllHave(RumorId id)
+    public void RunUntilAllHave(RumorId id) => RunUntilAllHave(id, Limit);
+
+    public void RunUntilAllHave(RumorId id, TimeSpan within)
     {
-        Simulation.RunUntil(() => Running.All(n => Has(n, id)), Limit);
+        Simulation.RunUntil(() => Running.All(n => Has(n, id)), within);
         foreach (SimulatedNode node in Running)
         {
             byte[] got = node.All.Received.Single(r => r.Id == id && r.Receiver == node.Id).Payload.ToArray();

@@ -48,8 +48,10 @@ public sealed class LargePayloadTests
     public void The_origin_should_not_serve_every_member_when_the_trees_are_slow(int jitter)
     {
         // A single run varies by a third.
-        double mean = Enumerable.Range(1, 4).Average(seed => CopiesOfTheOrigin((ulong)seed, jitter));
-        Assert.That(mean, Is.LessThanOrEqualTo(3 + (3 * jitter)), "11 and 20 when it serves whoever asks");
+        (double Copies, double Minutes)[] runs = [.. Enumerable.Range(1, 4).Select(seed => RunWithSlowTrees((ulong)seed, jitter))];
+
+        Assert.That(runs.Average(static run => run.Copies), Is.LessThanOrEqualTo(3 + jitter), "11 and 20 when it serves whoever asks");
+        Assert.That(runs.Average(static run => run.Minutes), Is.LessThanOrEqualTo(jitter));
     }
 
     [TestCase(2)]
@@ -190,7 +192,8 @@ public sealed class LargePayloadTests
     }
 
     /// <summary>Returns how many copies of a message its origin sends to 49 members.</summary>
-    private static double CopiesOfTheOrigin(ulong seed, int jitter)
+    /// <summary>Returns how many copies the origin has sent, and how long all members have needed.</summary>
+    private static (double Copies, double Minutes) RunWithSlowTrees(ulong seed, int jitter)
     {
         // So slow a network needs a minute, as long as messages are retained by default.
         GossipSettings settings = new()
@@ -200,9 +203,9 @@ public sealed class LargePayloadTests
         };
         using LargeCluster cluster = new(seed, 50, settings);
         cluster.Simulation.Network.Latency = new Latency(TimeSpan.FromSeconds(0.2), TimeSpan.FromSeconds(jitter));
-        cluster.RunUntilAllHave(cluster.Publish(0, Bytes));
+        cluster.RunUntilAllHave(cluster.Publish(0, Bytes), within: TimeSpan.FromMinutes(5));
         Report(cluster);
-        return cluster.Nodes[0].Counters.ChunkBytesSent / (double)Bytes;
+        return (cluster.Nodes[0].Counters.ChunkBytesSent / (double)Bytes, cluster.Elapsed.TotalMinutes);
     }
 
     private static void Report(LargeCluster cluster) => TestContext.Out.WriteLine(
