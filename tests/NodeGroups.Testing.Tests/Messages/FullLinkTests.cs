@@ -151,7 +151,7 @@ internal sealed class FullLinkTests
         TestCluster.RunAsync(1, frozen, static async (cluster, frozen) =>
         {
             Listener[] members = (await StartAsync(cluster, groups: 1, new string?[8]))[0];
-            Array.ForEach(members, static member => member.Host.UploadLimit = 500_000);
+            Array.ForEach(members, static member => member.Host.UploadLimit = 2_500_000);
             _ = members[0].PublishAsync(count: 100, bytes: 1_000_000);
             await cluster.DelayAsync(Seconds(4));
 
