@@ -161,6 +161,28 @@ internal sealed class FullLinkTests
             await cluster.UntilAsync(() => others.All(static host => host.Node.All.View.Members.Count == 7), Seconds(8));
         });
 
+    /// <summary>A step of small messages counts only at its end, and all groups wait for the same room.</summary>
+    [Test]
+    [Sweep]
+    public Task Waiting_groups_should_not_all_start_a_step_in_the_room_for_one([Range(1, 4)] int seed) =>
+        TestCluster.RunAsync(seed, static async cluster =>
+        {
+            Listener[][] byGroup = await StartAsync(cluster, groups: 60, new string?[4]);
+            cluster.Hosts[0].UploadLimit = 125_000;
+            List<int> underWay = [];
+
+            await Task.WhenAll(byGroup.Select(async members =>
+            {
+                for (int i = 0; i < 10; i++)
+                {
+                    await members[0].PublishAsync(count: 1, bytes: 3_000);
+                    underWay.Add(byGroup.Sum(static group => group[0].Received - group[1].Received));
+                }
+            }));
+
+            Assert.That(underWay.Max(), Is.LessThan(60), "or their copies queue for more than four seconds");
+        });
+
     [Test]
     [Sweep]
     public Task Groups_should_take_turns_at_a_full_link() => TestCluster.RunAsync(1, static async cluster =>
