@@ -16,7 +16,11 @@ internal interface IProbeContext
     IReadOnlyList<Member> Piggyback(NodeId target);
 
     /// <summary>Suspects a member: its probe failed, or there is hard evidence against it.</summary>
-    void Suspect(NodeId target, int confirmations, int refusals, bool hard);
+    void Suspect(NodeId target, int confirmations, int refusals, bool hard, TimeSpan overtime);
+
+    /// <summary>Returns how long a member may take to object, because silence has lately meant nothing; zero if that is not so.
+    /// For <see cref="NodeId.None"/>, it is the time that every member has.</summary>
+    TimeSpan FindPatience(NodeId target);
 
     /// <summary>Records that a member that was reported dead has refused this node's connection.</summary>
     void OnDeathConfirmed(NodeId target);

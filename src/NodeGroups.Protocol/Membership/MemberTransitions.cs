@@ -106,8 +106,16 @@ internal sealed class MemberTransitions(
     /// <inheritdoc cref="SuspicionTracker.OnSuspended"/>
     public void OnSuspended() => _suspicions.OnSuspended(Now, state.Table.PresentCount);
 
-    /// <inheritdoc cref="SuspicionTracker.OnData"/>
-    public void OnData(NodeId sender) => _suspicions.OnData(sender, Now, state.Table.PresentCount);
+    /// <summary>Takes the data of a suspected member for its objection, which may wait behind more of that. If its port is
+    /// closed, the data is only what an ended process has left in the sockets.</summary>
+    public void OnData(NodeId sender)
+    {
+        if (_suspicions.FindSilence(sender, Now) is not null)
+        {
+            _suspicions.Restart(sender, Now, state.Table.PresentCount);
+            prober.OnObjection(sender, Now);
+        }
+    }
 
     /// <summary>Declares members dead whose suspicion has ended.</summary>
     public void Advance()
@@ -135,7 +143,10 @@ internal sealed class MemberTransitions(
     /// it cannot yet tell such a link from a partition.</summary>
     public bool IsExplained(NodeId member, TimeSpan silence) => prober.IsExplained(silence, this)
         || (_suspicions.Count > 1 && prober.IsUninformed(Now))
-        || silence < prober.FindPatience(member, Now) * _suspicions.ConfiguredTimeout(state.Table.PresentCount);
+        || silence < FindPatience(member);
+
+    /// <inheritdoc/>
+    public TimeSpan FindPatience(NodeId target) => prober.FindPatience(target, Now) * _suspicions.ConfiguredTimeout(state.Table.PresentCount);
 
     /// <summary>Takes a member that died or left during this input, and whether another process has its
     /// address.</summary>
@@ -155,12 +166,13 @@ internal sealed class MemberTransitions(
     public IReadOnlyList<Member> Piggyback(NodeId target) => updates.Piggyback(target);
 
     /// <inheritdoc/>
-    public void Suspect(NodeId target, int confirmations, int refusals, bool hard)
+    public void Suspect(NodeId target, int confirmations, int refusals, bool hard, TimeSpan overtime)
     {
         if (state.Table.Find(target) is { Status: MemberStatus.Alive } member)
         {
             state.Counters.SuspicionsRaised++;
             Apply(member.With(MemberStatus.Suspect), spread: true);
+            _suspicions.SetOvertime(target, overtime);
         }
 
         _suspicions.Confirm(target, confirmations, refusals, hard, state.Table.PresentCount, Now);

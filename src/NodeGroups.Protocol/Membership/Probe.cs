@@ -34,6 +34,9 @@ internal sealed class Probe(
     /// <summary>Whether data of the target has arrived since the probe started or was postponed.</summary>
     public bool HasSeenData { get; set; }
 
+    /// <summary>How much of its member's time to object it has used up since that was last heard.</summary>
+    public TimeSpan Overtime { get; set; }
+
     /// <summary>Whether another node has reported the target dead meanwhile.</summary>
     public bool IsReportedDead { get; set; }
 

@@ -215,6 +215,7 @@ internal sealed class Prober(
             if (probe.Target.Id == sender)
             {
                 probe.HasSeenData = true;
+                probe.Overtime = TimeSpan.Zero;
             }
         }
     }
@@ -416,6 +417,15 @@ internal sealed class Prober(
             return;
         }
 
+        // A suspicion and its objection cross a full link hundreds of times, and so cause further ones. Therefore half of
+        // the time that every member now has to object passes before it is suspected.
+        if (!probe.IsRefused && probe.Overtime < context.FindPatience(NodeId.None) / 2)
+        {
+            probe.Overtime += settings.ProbeInterval;
+            probe.Postpone(context.Now);
+            return;
+        }
+
         LocalHealth = Math.Min(LocalHealthLimit, LocalHealth + probe.Helpers.Count);
 
         // Silent helpers point to an overload. Each suspicion is work for all members, so among many, false ones would
@@ -430,7 +440,7 @@ internal sealed class Prober(
         _probes.Remove(probe);
         counters.ProbesFailed++;
         context.OnMissed(probe.Target.Id);
-        context.Suspect(probe.Target.Id, probe.Confirmations, probe.Refusals, probe.IsRefused);
+        context.Suspect(probe.Target.Id, probe.Confirmations, probe.Refusals, probe.IsRefused, probe.Overtime);
         if (!table.IsLarge)
         {
             probe.Helpers.ForEach(helper => FollowUp(helper, context));
@@ -460,7 +470,7 @@ internal sealed class Prober(
     {
         if (probe.IsRefused && probe.Refusals >= Math.Min(1, SuspicionTracker.RefusalsNeeded(table.PresentCount)))
         {
-            context.Suspect(probe.Target.Id, probe.Confirmations, probe.Refusals, true);
+            context.Suspect(probe.Target.Id, probe.Confirmations, probe.Refusals, true, probe.Overtime);
         }
     }
 }

@@ -81,6 +81,9 @@ internal sealed class SuspicionTracker(MembershipSettings settings)
         Move(suspicion, MonotonicTime.Min(suspicion.Deadline, deadline));
     }
 
+    /// <summary>Counts the <see cref="Probe.Overtime"/> of the probe that has raised a suspicion as part of its silence.</summary>
+    public void SetOvertime(NodeId id, TimeSpan overtime) => Find(id)?.Overtime = overtime;
+
     /// <summary>Restarts all suspicions as hearsay: this process was suspended, and may have missed objections. So only
     /// a new probe can end one with a death.</summary>
     public void OnSuspended(MonotonicTime now, int members)
@@ -98,18 +101,9 @@ internal sealed class SuspicionTracker(MembershipSettings settings)
         if (Find(id) is { } suspicion)
         {
             suspicion.Started = now;
+            suspicion.Overtime = TimeSpan.Zero;
             suspicion.IsRefused = false;
             Move(suspicion, now + Timeout(members, 0));
-        }
-    }
-
-    /// <summary>Restarts a suspicion, because the member's objection may wait behind its data. If its port is closed,
-    /// the data is only what an ended process has left in the sockets.</summary>
-    public void OnData(NodeId id, MonotonicTime now, int members)
-    {
-        if (Find(id) is { IsRefused: false })
-        {
-            Restart(id, now, members);
         }
     }
 
@@ -128,7 +122,7 @@ internal sealed class SuspicionTracker(MembershipSettings settings)
     /// <summary>Returns for how long a member has not objected; null if its port is closed, so that no delay explains
     /// that.</summary>
     public TimeSpan? FindSilence(NodeId id, MonotonicTime now) =>
-        Find(id) is { IsRefused: false } suspicion ? now - suspicion.Started : null;
+        Find(id) is { IsRefused: false } suspicion ? now - suspicion.Started + suspicion.Overtime : null;
 
     /// <summary>Takes the suspicions whose time is over, in the order of their start. One that is not removed is due
     /// again after a probe interval.</summary>
@@ -162,6 +156,8 @@ internal sealed class SuspicionTracker(MembershipSettings settings)
         public long Order { get; } = order;
 
         public MonotonicTime Started { get; set; }
+
+        public TimeSpan Overtime { get; set; }
 
         public bool IsHearsay { get; set; } = true;
 

@@ -270,8 +270,10 @@ internal sealed class ProberTests : IProbeContext
 
     IReadOnlyList<Member> IProbeContext.Piggyback(NodeId about) => [];
 
-    void IProbeContext.Suspect(NodeId target, int confirmations, int refusals, bool hard) =>
+    void IProbeContext.Suspect(NodeId target, int confirmations, int refusals, bool hard, TimeSpan overtime) =>
         _suspicions.Add((target, confirmations, refusals, hard));
+
+    TimeSpan IProbeContext.FindPatience(NodeId target) => TimeSpan.Zero;
 
     void IProbeContext.OnDeathConfirmed(NodeId target) => Assert.Fail("No death was reported.");
 

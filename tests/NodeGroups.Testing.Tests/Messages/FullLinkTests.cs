@@ -183,6 +183,30 @@ internal sealed class FullLinkTests
             Assert.That(underWay.Max(), Is.LessThan(60), "or their copies queue for more than four seconds");
         });
 
+    /// <summary>The joins alone fill the link for seconds. Each false suspicion adds to that, and causes further ones.</summary>
+    [Test]
+    [Sweep(IsLastCostly = true)]
+    public Task Start_across_a_thin_link_should_cause_no_storm_of_suspicions([Range(1, 4)] int seed) =>
+        TestCluster.RunAsync(seed, static async cluster =>
+        {
+            const int Hosts = 30;
+            const int Groups = 16;
+            TestZoneLink link = cluster.LinkBetween("near", "far");
+            link.Limit = 125_000;
+            link.Delay = Seconds(0.015);
+            for (int i = 0; i < Hosts; i++)
+            {
+                TestHost host = await cluster.StartAsync($"w{i}", null, new TestHostSetup { Zone = i % 2 == 0 ? "near" : "far" });
+                await Task.WhenAll(Enumerable.Range(0, Groups).Select(async group => await host.Node.JoinAsync($"group-{group}")));
+            }
+
+            await cluster.DelayAsync(Seconds(12));
+
+            // Each group and each objection raises a node's incarnation by one.
+            long objections = cluster.Hosts.Sum(static host => host.Node.All.View.Find(host.Node.Id)!.Incarnation - Groups);
+            Assert.That(objections, Is.LessThan(Hosts));
+        });
+
     [Test]
     [Sweep]
     public Task Groups_should_take_turns_at_a_full_link() => TestCluster.RunAsync(1, static async cluster =>
