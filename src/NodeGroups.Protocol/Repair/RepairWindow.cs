@@ -34,7 +34,7 @@ internal sealed class RepairWindow(
     /// <summary>The time that a batch may spend in queues: a fraction of what a probe has for its answer.</summary>
     private static readonly TimeSpan s_queueTime = TimeSpan.FromMilliseconds(250);
 
-    /// <summary>After this time without a request or an answer, nothing is known of a holder any more.</summary>
+    /// <summary>After this time without a request or an answer, nothing is known any more of a holder that owes none.</summary>
     private static readonly TimeSpan s_memory = TimeSpan.FromSeconds(15);
 
     private readonly Dictionary<NodeId, Holder> _holders = [];
@@ -151,7 +151,10 @@ internal sealed class RepairWindow(
         foreach ((NodeId id, Holder holder) in _holders)
         {
             MonotonicTime heardAt = MonotonicTime.Max(holder.ActiveAt, holder.ChunkAt ?? holder.ActiveAt);
-            if (now - heardAt >= s_memory || (holder.Requested > 0 && !isPresent(id)))
+
+            // An answer can take much longer on a link that dozens of them share, and each further request lengthens that.
+            TimeSpan memory = holder.Requested > 0 ? QueuedStreams.Patience * s_memory : s_memory;
+            if (now - heardAt >= memory || (holder.Requested > 0 && !isPresent(id)))
             {
                 _holders.Remove(id);
                 _owing -= Math.Sign(holder.Requested);
@@ -214,7 +217,8 @@ internal sealed class RepairWindow(
     private void Query(Holder holder, MonotonicTime now)
     {
         TimeSpan pause = TimeSpan.Max(RoundTrip, holder.Pause);
-        if (now - holder.QueriedAt < TimeSpan.Max(pause, holder.QueriedAt - holder.Query?.SentAt ?? TimeSpan.Zero))
+        TimeSpan doubled = TimeSpan.Min(holder.QueriedAt - holder.Query?.SentAt ?? TimeSpan.Zero, s_memory / 2);
+        if (now - holder.QueriedAt < TimeSpan.Max(pause, doubled))
         {
             return;
         }

@@ -12,9 +12,26 @@ public sealed class RepairWindowTests
     {
         GossipProbe probe = Start(offering: [2, 3, 4, 5]);
 
-        AdvanceTo(probe, 10);
+        AdvanceTo(probe, 50);
 
         Assert.That(CountRequested(probe), Is.EqualTo(2));
+    }
+
+    [Test]
+    public void Holder_should_get_requests_again_soon_after_a_long_cut()
+    {
+        GossipProbe probe = Start(offering: [2]);
+        AdvanceTo(probe, 40);
+        probe.Sent.Clear();
+
+        for (int tenths = 401; tenths <= 490; tenths++)
+        {
+            int before = probe.Sent.Count;
+            AdvanceTo(probe, tenths / 10.0);
+            probe.ReplyToQueries(before, tenths / 10.0);
+        }
+
+        Assert.That(CountRequested(probe), Is.Positive);
     }
 
     [TestCase(2, false, 20_000, true)]
