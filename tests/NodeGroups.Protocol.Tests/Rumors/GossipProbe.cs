@@ -29,7 +29,8 @@ internal sealed class GossipProbe : IEffects
         DeterministicRandom random = new DeterministicRandom(seed).Split((ulong)index);
         Engine = new GossipEngine(
             Settings, Counters, this, ClusterMembers.Contains, Connected, random, null,
-            () => IsLate ? new OwnPace(Delay: TimeSpan.FromSeconds(1), Spell: TimeSpan.Zero) : default, Slow.Contains);
+            () => IsLate ? new OwnPace(Delay: TimeSpan.FromSeconds(1), Spell: TimeSpan.Zero) : default, Slow.Contains,
+            isSilenceExplained: (_, silence) => silence < ExplainedSilence);
     }
 
     public NodeId Id { get; }
@@ -47,6 +48,9 @@ internal sealed class GossipProbe : IEffects
 
     /// <summary>Gets the members that membership takes for slow.</summary>
     public HashSet<NodeId> Slow { get; } = [];
+
+    /// <summary>Gets or sets the silence that membership puts down to a full link.</summary>
+    public TimeSpan ExplainedSilence { get; set; }
 
     /// <summary>Gets or sets whether this node is late itself.</summary>
     public bool IsLate { get; set; }
