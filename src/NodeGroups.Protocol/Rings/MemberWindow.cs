@@ -9,7 +9,7 @@ namespace NodeGroups.Gossip;
 internal sealed class MemberWindow
 {
     /// <summary>What passes without a receipt, for a member that lags alone or is quiet: three seconds of 1 Mbit/s.</summary>
-    private const int GraceBytes = 384 * 1024;
+    public const int GraceBytes = 384 * 1024;
 
     /// <summary>The largest frame of a stream. A member confirms its progress after each of that size.</summary>
     private const int FrameBytes = 64 * 1024;

@@ -65,22 +65,6 @@ internal sealed class PayloadReceipts(ITransferGroup group, PayloadWindow window
         return !peer.OwesPayloadReceipt;
     }
 
-    /// <summary>Returns whether a member still fetches an own payload whose description it has confirmed. That sets it apart
-    /// from a frozen one, which confirms neither.</summary>
-    public bool IsAnyBehind(Transfer transfer, MonotonicTime now)
-    {
-        GossipMembers members = group.Members;
-        for (int member = 0; member < members.Count; member++)
-        {
-            if (members.StreamOf(member).Reached >= transfer.Rumor.Sequence && IsOpen(member, transfer, now))
-            {
-                return true;
-            }
-        }
-
-        return false;
-    }
-
     /// <summary>Returns whether an own payload is meant for a node that is still a member, and has not confirmed it.</summary>
     public bool IsOwed(Transfer transfer) => transfer.PublishedTo is { } view
         && view.Members.Any(member => member.Id != transfer.Rumor.Origin && transfer.ConfirmedBy?.Contains(member.Id) != true

@@ -21,15 +21,16 @@ internal sealed class PayloadWindow(RecentPeers heard, Func<NodeId, TimeSpan, bo
     /// <summary>By how many payloads a single member may lag, so that a short burst reaches the others at their own pace.</summary>
     private const int LongestLag = 32;
 
-    private readonly Backlog _ofSeveral = new(members: 2);
-    private readonly Backlog _ofAny = new(members: 1);
+    /// <summary>A payload needs several round trips and hops, so its horizon is longer than that of a small rumor.</summary>
+    private readonly Backlog _ofSeveral = new(members: 2, horizon: TimeSpan.FromSeconds(1));
+    private readonly Backlog _ofAny = new(members: 1, horizon: Transfer.OwnNeededFor);
     private readonly RecentPeers _pulling = new(Transfer.OwnNeededFor);
 
     /// <summary>The members that have confirmed a payload in the time for which a publisher awaits one that it hears.</summary>
     private readonly RecentPeers _confirming = new(MemberWindow.LongestWait);
 
-    /// <summary>How many payloads any member lacked when the latest was published.</summary>
-    private int _lagAtLatest;
+    /// <summary>The bytes that the slowest member has completed since the latest payload was published.</summary>
+    private long _drained;
 
     /// <summary>Gets when a member has last asked for any payload of this node.</summary>
     public MonotonicTime LastPull { get; private set; }
@@ -39,8 +40,10 @@ internal sealed class PayloadWindow(RecentPeers heard, Func<NodeId, TimeSpan, bo
     public bool HasRoom(long bytes, MonotonicTime now)
     {
         _ofSeveral.RemoveFetched(now);
-        _ofAny.RemoveFetched(now);
-        return _ofSeveral.HasRoom(bytes) && (_ofAny.HasRoom(bytes) || (_ofAny.CountGroups() <= FewGroups && IsLagAllowed(now)));
+        _drained += _ofAny.RemoveFetched(now);
+
+        // As for small rumors, one byte passes for two that drain. After a link has narrowed, the publisher would stand for minutes.
+        return _drained >= 2 * bytes || (_ofSeveral.HasRoom(bytes) && (_ofAny.HasRoom(bytes) || IsWithinGrace()));
     }
 
     /// <summary>Records that a member has asked for any payload of this node.</summary>
@@ -70,7 +73,7 @@ internal sealed class PayloadWindow(RecentPeers heard, Func<NodeId, TimeSpan, bo
     {
         _ofSeveral.Payloads.Add(transfer);
         _ofAny.Payloads.Add(transfer);
-        _lagAtLatest = _ofAny.Payloads.Count;
+        _drained = 0;
     }
 
     /// <summary>Releases a payload that its group forgets.</summary>
@@ -80,16 +83,13 @@ internal sealed class PayloadWindow(RecentPeers heard, Func<NodeId, TimeSpan, bo
         _ofAny.Payloads.Remove(transfer);
     }
 
-    /// <summary>A burst passes the limit before the member has confirmed its descriptions. So each payload that it then
-    /// completes makes room for one, or the publisher would stand for minutes.</summary>
-    private bool IsLagAllowed(MonotonicTime now) =>
-        _ofAny.Payloads.Count < _lagAtLatest || _ofAny.Payloads.Count(transfer => transfer.Owner.IsAnyBehind(transfer, now)) < LongestLag;
+    private bool IsWithinGrace() => _ofAny.Payloads.Count < LongestLag && _ofAny.CountGroups() <= FewGroups;
 
     /// <summary>The payloads that a number of members still fetch. They may be as large as those that were fetched
-    /// lately.</summary>
-    private sealed class Backlog(int members)
+    /// within a horizon.</summary>
+    private sealed class Backlog(int members, TimeSpan horizon)
     {
-        private RecentBytes _fetched = new(TimeSpan.FromSeconds(4));
+        private RecentBytes _fetched = new(horizon);
 
         public List<Transfer> Payloads { get; } = [];
 
@@ -98,10 +98,11 @@ internal sealed class PayloadWindow(RecentPeers heard, Func<NodeId, TimeSpan, bo
         public bool HasRoom(long bytes)
         {
             long[] sizes = [.. Payloads.Select(static one => one.Description.TotalBytes).Where(size => size <= OtherScale * bytes)];
-            return sizes.Length < SmallestCount || sizes.Sum() < _fetched.Sum;
+            return sizes.Length < SmallestCount || sizes.Sum() < _fetched.Sum + MemberWindow.GraceBytes;
         }
 
-        public void RemoveFetched(MonotonicTime now)
+        /// <returns>The bytes of the removed payloads that members have confirmed.</returns>
+        public long RemoveFetched(MonotonicTime now)
         {
             long fetched = 0;
             for (int i = Payloads.Count - 1; i >= 0; i--)
@@ -115,6 +116,7 @@ internal sealed class PayloadWindow(RecentPeers heard, Func<NodeId, TimeSpan, bo
             }
 
             _fetched.Add(fetched, now - MonotonicTime.Zero);
+            return fetched;
         }
     }
 }

@@ -299,9 +299,6 @@ internal sealed class TransferEngine(
     public bool IsFetchedBy(NodeId member, Transfer transfer, MonotonicTime now) =>
         group.Members.IndexOf(member) is >= 0 and int index && _receipts.IsOpen(index, transfer, now);
 
-    /// <inheritdoc cref="PayloadReceipts.IsAnyBehind"/>
-    public bool IsAnyBehind(Transfer transfer, MonotonicTime now) => _receipts.IsAnyBehind(transfer, now);
-
     /// <summary>Returns whether this node has the only copy of a chunk that members should get.</summary>
     public bool HasUnsentChunks(MonotonicTime now) => _complete.Exists(transfer => !IsDispensable(transfer, now));
 

@@ -7,7 +7,7 @@ public sealed class PayloadWindowTests
 {
     private const int Count = 20;
 
-    [TestCase(true, true, ExpectedResult = 4, Description = "Its requests may stand behind its own chunks.")]
+    [TestCase(true, true, ExpectedResult = 8, Description = "Its requests may stand behind its own chunks.")]
     [TestCase(true, false, ExpectedResult = Count, Description = "It has frozen.")]
     [TestCase(false, true, ExpectedResult = Count, Description = "It may be of 0.1.1067, which confirms no payloads.")]
     public int Member_should_hold_payloads_while_it_is_heard_if_it_has_confirmed_one(bool hasConfirmed, bool isHeard)
