@@ -57,6 +57,12 @@ internal sealed record FlowCase(string Name, int Near, int Far, int Bytes, doubl
         new("group-64-far", 62, 2, 10_000, 20) { Link = Mbit },
         new("group-64-lags", 64, 0, 10_000, 8) { Upload = 8 * Mbit, Incident = FlowIncident.TwoHostsLag, At = -20 },
         new("group-300", 300, 0, 10_000, 4) { Upload = 8 * Mbit },
+        new("even-light", 12, 0, 1_000, 30) { Upload = Mbit, Groups = 40 },
+        new("large-distant", 3, 0, 100_000, 8) { Upload = 80 * Mbit, Latency = 0.06 },
+        new("large-narrows", 3, 2, 200_000, 60) { Link = 100 * Mbit, Incident = FlowIncident.LinkNarrows, At = 3 },
+        new("large-burst", 2, 1, 500_000, 20) { Link = Mbit, KnowsZones = true },
+        new("large-frozen", 4, 0, 100_000, 8) { Upload = 80 * Mbit, Incident = FlowIncident.HostFreezes, At = 1 },
+        new("large-crowd", 5, 5, 300_000, 20) { Link = Mbit, Publishers = 3 },
     ];
 
     /// <summary>Gets the bytes a second that each host can send; null for no limit.</summary>
