@@ -52,7 +52,8 @@ internal static class UpgradeCheck
         int first = heard.Min();
         int last = heard.Max();
         return heard.Distinct().Count() != heard.Count ? "a message came twice."
-            : heard.Count != last - first + 1 ? $"{last - first + 1 - heard.Count} messages are missing."
+            : heard.Count != last - first + 1 ? $"{last - first + 1 - heard.Count} of the messages {first} to {last} are missing, "
+                + $"from {Enumerable.Range(first, last - first).Except(heard).First()} on."
             : hasMetStart && first != 1 ? $"the first {first - 1} messages are missing."
             : hasMetEnd && last != published ? $"the last {published - last} messages are missing."
             : null;
