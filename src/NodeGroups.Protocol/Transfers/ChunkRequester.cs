@@ -50,6 +50,9 @@ internal sealed class ChunkRequester
     /// <summary>Gets the payloads whose chunks are requested.</summary>
     public TransferQueue Active { get; } = new();
 
+    /// <summary>Gets a value indicating whether chunks have lately taken as long as they do on a full link of low bandwidth.</summary>
+    public bool AreChunksSlow => _patience.AtLeast(ShortestPatience) > ShortestPatience;
+
     /// <summary>Gets how long a chunk may take. Before the first one, the links may be slow, and asking other members,
     /// too, would only slow them further. A chunk is never overdue while the network's latency explains its delay.</summary>
     private TimeSpan Patience => TimeSpan.Max(

@@ -126,7 +126,8 @@ internal sealed class TransferEngine(
                 window.OnPull(from.Id, now);
             }
 
-            if (transfer is not null)
+            // A member may still try to complete an earlier payload that this node has given up.
+            if (transfer is not null || _complete.Exists(kept => kept.Rumor.Origin == pull.Origin))
             {
                 _askedOrigins.Mark(pull.Origin, now);
             }
@@ -355,12 +356,14 @@ internal sealed class TransferEngine(
 
     /// <summary>Returns the multiple of its time limit that a payload gets. Its origin keeps it for this node, so while that
     /// can be asked, the chunks or their requests only stand in queues. Among dozens of members that fetch from each other, a
-    /// minute can pass without a frame of the origin, so any chunk is a sign of such queues, too.</summary>
-    private int FindPatience(Transfer transfer, MonotonicTime now) =>
-        (group.IsInTouch(transfer.Rumor.Origin, now) || (IsOriginMember(transfer) && now < budget.LastChunk + _settings.Large.StallTimeout))
-        && transfer.Requests?.IsLackedBy(transfer.Rumor.Origin) != true
-            ? QueuedStreams.Patience
-            : 1;
+    /// minute can pass without a frame of the origin, so any chunk is a sign of such queues, too. If the origin is gone,
+    /// the payload may be incomplete everywhere, so only slow chunks are.</summary>
+    private int FindPatience(Transfer transfer, MonotonicTime now)
+    {
+        bool doChunksArrive = now < budget.LastChunk + _settings.Large.StallTimeout;
+        bool isQueued = group.IsInTouch(transfer.Rumor.Origin, now) || (doChunksArrive && (IsOriginMember(transfer) || _requester.AreChunksSlow));
+        return isQueued && transfer.Requests?.IsLackedBy(transfer.Rumor.Origin) != true ? QueuedStreams.Patience : 1;
+    }
 
     private void PublishWaiting(MonotonicTime now)
     {

@@ -144,6 +144,28 @@ internal sealed class FullLinkTests
             Assert.That(members[3..].Select(static one => one.Received), Is.All.EqualTo(6));
         });
 
+    /// <summary>The publisher dies in the middle of its messages, whose chunks then pause for long behind those of the others.</summary>
+    [TestCase(9, Description = "Nobody can complete the first message.")]
+    [TestCase(4)]
+    [TestCase(14)]
+    [TestCase(17)]
+    [Sweep(IsLastCostly = true)]
+    public Task Far_site_should_get_the_same_large_messages_of_a_dead_publisher_as_the_near_one(int seed) =>
+        TestCluster.RunAsync(seed, static async cluster =>
+        {
+            Listener[] members = (await StartAsync(cluster, groups: 1, [.. Enumerable.Repeat("near", 4), .. Enumerable.Repeat("far", 4)]))[0];
+            TestZoneLink link = cluster.LinkBetween("near", "far");
+            link.Limit = 125_000;
+            link.Delay = Seconds(0.02);
+            await Task.WhenAll(members[..4].Select(static member => member.PublishAsync(count: 2, bytes: 1_000_000)));
+            await cluster.DelayAsync(Seconds(5));
+
+            cluster.Kill(members[0].Host);
+
+            await cluster.UntilAsync(() => members[1..].All(static one => one.Received + one.Subscription.Lost == 8), Seconds(600));
+            Assert.That(members[1..].Select(static one => one.Received), Is.All.EqualTo(members[1].Received));
+        });
+
     /// <summary>Chunks are late behind a frozen publisher or forwarder, too, but that is no full link.</summary>
     [Test]
     [Sweep(HasDistinctCases = true)]
