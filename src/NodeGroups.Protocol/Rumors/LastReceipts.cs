@@ -5,7 +5,7 @@ namespace NodeGroups.Gossip;
 /// <summary>Decides when a node that is about to leave a group is no longer needed for what it has published. Only the
 /// origin keeps a rumor until each member has it, so it has to stay that long.</summary>
 /// <remarks>No fixed time suits every size and link, so the wait lasts as long as members advance.</remarks>
-internal sealed class LastReceipts(GroupScope group, UnconfirmedSteps steps, TransferEngine transfers)
+internal sealed class LastReceipts(GroupScope group, UnconfirmedSteps steps, KeptPayloads payloads)
 {
     private static readonly TimeSpan s_stallTimeout = TimeSpan.FromSeconds(4);
 
@@ -36,9 +36,9 @@ internal sealed class LastReceipts(GroupScope group, UnconfirmedSteps steps, Tra
             return;
         }
 
-        bool isConfirmed = steps.TryConfirmAll(now) && !transfers.HasUnsentChunks(now);
+        bool isConfirmed = steps.TryConfirmAll(now) && !payloads.HasUnsentChunks(now);
         isConfirmed &= !ReviewMembers();
-        bool isFetched = group.Node.Settings.AwaitsReceipts && now < transfers.FindNeededUntil(_last);
+        bool isFetched = group.Node.Settings.AwaitsReceipts && now < payloads.FindNeededUntil(_last);
         if (isFetched || (now < _end && !isConfirmed))
         {
             Next = now + group.Settings.RepairInterval;

@@ -129,7 +129,7 @@ internal sealed class TransferBudget(long limit, NodeCounters counters)
 
         // A member on a slow link may not have asked for this one yet.
         bool isAwaited = transfer.PublishedTo is not null && transfer.Owner.IsFetchedBy(count: 1, transfer, now);
-        return !isAwaited && now >= transfer.NeededUntil && transfer.Owner.IsDispensable(transfer, now);
+        return !isAwaited && now >= transfer.NeededUntil && transfer.Owner.Kept.IsDispensable(transfer, now);
     }
 
     /// <summary>Returns whether nobody depends on this copy. A member that is an eighth of the memory behind this node

@@ -2,8 +2,7 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups.Gossip;
 
-/// <summary>Publishes, receives and delivers the large payloads of one group, and keeps them for other
-/// members.</summary>
+/// <summary>Publishes, receives and delivers the large payloads of one group.</summary>
 /// <remarks>
 /// A payload's description spreads as an ordinary rumor, by the group's strategy. A member that has the description
 /// requests chunks from its parent in each stripe's tree, a few at a time, and the parent sends each one as soon as it
@@ -28,16 +27,15 @@ internal sealed class TransferEngine(
     private readonly PayloadReceipts _receipts = new(group, window, counters, effects);
     private readonly Dictionary<(NodeId Origin, ulong Sequence), Transfer> _transfers = [];
     private readonly TransferQueue _waiting = new();
-    private readonly List<Transfer> _complete = []; // the oldest first
     private readonly Queue<PublishRumor> _publications = new();
-
-    /// <summary>The origins of the payloads for which members have lately asked. They ask for later ones only after those.</summary>
-    private readonly RecentPeers _askedOrigins = new(settings.Gossip.Large.StallTimeout);
     private long _admittedBytes;
     private MonotonicTime? _heldSince;
 
     /// <summary>Gets when <see cref="Advance"/> is next due.</summary>
     public MonotonicTime Next { get; private set; } = MonotonicTime.Never;
+
+    /// <summary>Gets the complete payloads.</summary>
+    public KeptPayloads Kept => field ??= new KeptPayloads(group, settings, counters, window, _receipts);
 
     public int WaitingPublications => _publications.Count;
 
@@ -126,17 +124,7 @@ internal sealed class TransferEngine(
                 window.OnPull(from.Id, now);
             }
 
-            // A member may still try to complete an earlier payload that this node has given up.
-            if (transfer is not null || _complete.Exists(kept => kept.Rumor.Origin == pull.Origin))
-            {
-                _askedOrigins.Mark(pull.Origin, now);
-            }
-
-            if (transfer is { IsComplete: true } && LateChunks.IsLate(now - transfer.LastProgress, settings.Membership))
-            {
-                counters.Network.LateChunks.Record(from.Id, now);
-            }
-
+            Kept.OnPull(from.Id, pull.Origin, transfer, now);
             _server.Receive(from, pull, transfer, now);
             return;
         }
@@ -160,8 +148,7 @@ internal sealed class TransferEngine(
         _requester.Refill(from, now);
     }
 
-    /// <summary>Turns to the parents in the new view, and confirms payloads to origins that were not in the old
-    /// one.</summary>
+    /// <summary>Turns to the parents in the new view.</summary>
     public void OnViewChanged(GroupViewChange change, MonotonicTime now)
     {
         if (Active.Count > 0 && change.Joined.Count + change.Left.Count + change.Failed.Count > 0)
@@ -169,13 +156,7 @@ internal sealed class TransferEngine(
             Wake(now);
         }
 
-        foreach (Transfer transfer in _complete)
-        {
-            if (!transfer.IsOwn && change.Joined.Any(member => member.Id == transfer.Rumor.Origin))
-            {
-                _receipts.Send(transfer);
-            }
-        }
+        Kept.OnViewChanged(change);
     }
 
     /// <summary>Does what is due.</summary>
@@ -183,7 +164,7 @@ internal sealed class TransferEngine(
     {
         Next = MonotonicTime.Never;
         PublishWaiting(now);
-        Expire(now);
+        Wake(Kept.Expire(now));
         AdmitWaiting(now);
         _requester.ReportSilentPeers(now);
         for (int i = 0; i < Active.Count;)
@@ -279,16 +260,10 @@ internal sealed class TransferEngine(
         transfer.Requests?.Clear();
         _transfers.Remove(transfer.Key);
         Active.Remove(transfer);
-        _complete.Remove(transfer);
+        Kept.Remove(transfer);
         window.Remove(transfer);
         budget.Release(transfer);
     }
-
-    /// <summary>Returns whether a complete payload may be removed when memory is needed: others have it, or do not
-    /// fetch it.</summary>
-    public bool IsDispensable(Transfer transfer, MonotonicTime now) =>
-        transfer.IsSeeded || group.Members.PeerCount == 0
-        || now - transfer.LastProgress >= _settings.Large.StallTimeout;
 
     /// <summary>Returns whether all members have an own payload.</summary>
     public bool IsConfirmed(Transfer transfer) => _receipts.AreComplete(transfer, excusesSilent: true);
@@ -300,59 +275,10 @@ internal sealed class TransferEngine(
     public bool IsFetchedBy(NodeId member, Transfer transfer, MonotonicTime now) =>
         group.Members.IndexOf(member) is >= 0 and int index && _receipts.IsOpen(index, transfer, now);
 
-    /// <summary>Returns whether this node has the only copy of a chunk that members should get.</summary>
-    public bool HasUnsentChunks(MonotonicTime now) => _complete.Exists(transfer => !IsDispensable(transfer, now));
-
-    /// <summary>Returns until when members may still need the own payloads up to a number, unless they request more.
-    /// Each member counts, because those that have confirmed may leave together with this node.</summary>
-    public MonotonicTime FindNeededUntil(ulong last)
-    {
-        MonotonicTime needed = MonotonicTime.Zero;
-        MonotonicTime latest = MonotonicTime.Zero;
-        foreach (Transfer transfer in _complete.Where(one => one.IsOwn && one.Rumor.Sequence <= last))
-        {
-            // On a slow link, a description waits behind the chunks of earlier payloads.
-            latest = MonotonicTime.Max(latest, transfer.NeededUntil);
-            if (group.Members.PeerCount > 0 && !_receipts.AreComplete(transfer, excusesSilent: false))
-            {
-                needed = latest;
-            }
-        }
-
-        return needed;
-    }
-
     /// <summary>Returns whether members can still fetch a payload from its origin.</summary>
     public bool IsOriginMember(Transfer transfer) => group.Members.IndexOf(transfer.Rumor.Origin) >= 0;
 
     private Transfer? Find(NodeId origin, ulong sequence) => _transfers.GetValueOrDefault((origin, sequence));
-
-    /// <summary>Removes the complete payloads that have had their time. Members on slow links may fetch one for
-    /// longer: from its origin, or from any holder if that is gone.</summary>
-    private void Expire(MonotonicTime now)
-    {
-        for (int i = 0; i < _complete.Count;)
-        {
-            Transfer transfer = _complete[i];
-            if (now - transfer.Completed < _settings.Retention)
-            {
-                Wake(transfer.Completed + _settings.Retention);
-                return;
-            }
-
-            TimeSpan idle = now - MonotonicTime.Max(transfer.Completed, window.LastPull);
-            bool replacesOrigin = !IsOriginMember(transfer) && _askedOrigins.Contains(transfer.Rumor.Origin, now);
-            if (now < transfer.NeededUntil || replacesOrigin || (idle / QueuedStreams.Patience < _settings.Retention && _receipts.IsOwed(transfer)))
-            {
-                Wake(now + Transfer.OwnNeededFor);
-                i++;
-            }
-            else
-            {
-                Forget(transfer);
-            }
-        }
-    }
 
     /// <summary>Returns the multiple of its time limit that a payload gets. Its origin keeps it for this node, so while that
     /// can be asked, the chunks or their requests only stand in queues. Among dozens of members that fetch from each other, a
@@ -487,8 +413,7 @@ internal sealed class TransferEngine(
 
     private void Keep(Transfer transfer, MonotonicTime now)
     {
-        transfer.Completed = now;
-        _complete.Add(transfer);
+        Kept.Add(transfer, now);
         budget.Keep(transfer);
         Wake(now + _settings.Retention);
     }
