@@ -257,17 +257,8 @@ internal sealed class ChunkRequester
         }
     }
 
-    /// <summary>Tells membership of the peers that owe chunks, and have long sent neither those nor an answer.</summary>
-    public void ReportSilentPeers(MonotonicTime now)
-    {
-        foreach (PeerPipe pipe in _pipes.Values)
-        {
-            if (pipe.Outstanding > 0 && LateChunks.IsLate(now - pipe.SilentSince, _settings.Membership))
-            {
-                _counters.Network.LateChunks.Record(pipe.Peer, pipe.SilentSince);
-            }
-        }
-    }
+    /// <inheritdoc cref="SilentParents.Report"/>
+    public void ReportSilentPeers(MonotonicTime now) => _silent.Report(now);
 
     /// <summary>Forgets what it knows of peers, when no chunk is requested.</summary>
     public void ForgetPeers() => _pipes.Clear();

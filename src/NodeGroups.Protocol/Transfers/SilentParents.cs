@@ -91,6 +91,18 @@ internal sealed class SilentParents(
         }
     }
 
+    /// <summary>Tells membership of the peers that owe chunks, and have long sent neither those nor an answer.</summary>
+    public void Report(MonotonicTime now)
+    {
+        foreach (PeerPipe pipe in pipes.Values)
+        {
+            if (pipe.Outstanding > 0 && LateChunks.IsLate(now - pipe.SilentSince, settings.Membership))
+            {
+                counters.Network.LateChunks.Record(pipe.Peer, pipe.SilentSince);
+            }
+        }
+    }
+
     private void Replace(ChunkRequests requests, MonotonicTime now) => requests.ReplaceParents(
         group.Members,
         id => (pipes.TryGetValue(id, out PeerPipe? pipe) && pipe.AbsentUntil > now)
