@@ -36,13 +36,7 @@ public sealed class NodeMachine
         _effects = new MachineEffects(Counters);
         _membership = new MembershipEngine(settings, Counters, _effects);
         DeterministicRandom random = new DeterministicRandom(settings.RandomSeed).Split("gossip");
-        _gossip = new GossipEngine(
-            settings, Counters, _effects, id => _membership.Table.Find(id) is not null, _membership.Connected, random,
-            id => _membership.Table.Find(id) is { IsPresent: true },
-            () => Pace,
-            id => Slow.Contains(id) || _membership.Table.Find(id) is { Status: MemberStatus.Suspect },
-            id => Slow.FindBest(id) ?? TimeSpan.Zero,
-            _membership.IsSilenceExplained);
+        _gossip = new GossipEngine(settings, Counters, _effects, _membership, random);
         _links = new PeerLinks(
             settings.Gossip, settings.Membership.ProbeInterval, _membership.Table, _membership.QueryLink);
         _groups = new GroupViews(settings, _membership, _gossip, Counters, _effects);

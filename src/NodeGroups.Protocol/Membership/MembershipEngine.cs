@@ -1,7 +1,7 @@
 namespace NodeGroups.Protocol.Membership;
 
 /// <summary>Knows who is in the cluster: gives each input to the part that handles it.</summary>
-internal sealed class MembershipEngine
+internal sealed class MembershipEngine : IMembership
 {
     /// <summary>The most members to which this node sends its leave message because they are connected.</summary>
     private const int ConnectedLeaveLimit = 512;
@@ -115,8 +115,15 @@ internal sealed class MembershipEngine
         return pause;
     }
 
-    /// <inheritdoc cref="MemberTransitions.IsExplained"/>
-    public bool IsSilenceExplained(NodeId member, TimeSpan silence) => _transitions.IsExplained(member, silence);
+    bool IMembership.IsKnown(NodeId node) => Table.Find(node) is not null;
+
+    bool IMembership.IsPresent(NodeId node) => Table.Find(node) is { IsPresent: true };
+
+    bool IMembership.IsSlow(NodeId member) => Slow.Contains(member) || Table.Find(member) is { Status: MemberStatus.Suspect };
+
+    TimeSpan IMembership.FindDistance(NodeId member) => Slow.FindBest(member) ?? TimeSpan.Zero;
+
+    bool IMembership.IsSilenceExplained(NodeId member, TimeSpan silence) => _transitions.IsExplained(member, silence);
 
     /// <inheritdoc cref="Prober.QueryLink"/>
     public void QueryLink(Member member) => _prober.QueryLink(member, _transitions);

@@ -1,4 +1,5 @@
 using NodeGroups.Protocol;
+using NodeGroups.Protocol.Membership;
 
 namespace NodeGroups.Gossip;
 
@@ -13,15 +14,9 @@ namespace NodeGroups.Gossip;
 /// </remarks>
 /// <param name="isEnabled">False for simulated nodes without runs, which have no links to fill.</param>
 /// <param name="delays">The node's delays.</param>
-/// <param name="isPresent">The test for a member that has neither left nor died.</param>
-/// <param name="findDistance">Tells the shortest round trip to a member.</param>
+/// <param name="membership">The node's membership.</param>
 /// <param name="send">Sends a query with a number.</param>
-internal sealed class RepairWindow(
-    bool isEnabled,
-    GossipDelays delays,
-    Predicate<NodeId> isPresent,
-    Func<NodeId, TimeSpan> findDistance,
-    Action<Peer, GroupName, ulong> send)
+internal sealed class RepairWindow(bool isEnabled, GossipDelays delays, IMembership membership, Action<Peer, GroupName, ulong> send)
 {
     /// <summary>One of them may be frozen, or its answer lost.</summary>
     private const int UntestedHolders = 2;
@@ -154,7 +149,7 @@ internal sealed class RepairWindow(
 
             // An answer can take much longer on a link that dozens of them share, and each further request lengthens that.
             TimeSpan memory = holder.Requested > 0 ? QueuedStreams.Patience * s_memory : s_memory;
-            if (now - heardAt >= memory || (holder.Requested > 0 && !isPresent(id)))
+            if (now - heardAt >= memory || (holder.Requested > 0 && !membership.IsPresent(id)))
             {
                 _holders.Remove(id);
                 _owing -= Math.Sign(holder.Requested);
@@ -203,7 +198,7 @@ internal sealed class RepairWindow(
 
         // A batch may itself have filled the way for as long as it is meant to.
         TimeSpan ownQueue = holder.Answered > 0 ? 2 * s_queueTime : TimeSpan.Zero;
-        bool isFree = delay <= FreeAnswer + findDistance(holder.Peer.Id) + ownQueue;
+        bool isFree = delay <= FreeAnswer + membership.FindDistance(holder.Peer.Id) + ownQueue;
         holder.FreeUntil = isFree ? now + delay + s_queueTime : now;
         holder.Pause = isFree ? TimeSpan.Zero : TimeSpan.Min(4 * delay, LongestPause);
         _owing -= Math.Sign(holder.Requested);

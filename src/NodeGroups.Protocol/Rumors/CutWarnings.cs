@@ -34,7 +34,7 @@ internal sealed class CutWarnings(GroupScope group)
             && now - _joinedAt >= group.Node.Settings.Membership.ProbeInterval)
         {
             _departures.AddRange(change.Left
-                .Where(member => group.Node.IsClusterMember(member.Id))
+                .Where(member => group.Node.Membership.IsKnown(member.Id))
                 .Select(member => (member.Id, now, false)));
         }
     }

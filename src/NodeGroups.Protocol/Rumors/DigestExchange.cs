@@ -85,7 +85,7 @@ internal sealed class DigestExchange(GroupScope scope, MissingRumors missing, Gr
         List<DigestEntry> entries = [];
         int words = 0;
         bool hasAll = _store.Origins.Where(static log => log.Window.Top > 0).All(log => TryAdd(entries, log, ref words));
-        entries.InsertRange(0, _store.FormerFloors.FindShared(scope.Node.IsPresent)
+        entries.InsertRange(0, _store.FormerFloors.FindShared(scope.Node.Membership.IsPresent)
             .Select(static former => new DigestEntry(former.Key, 0, former.Value, []))
             .Take(ProtocolLimits.EntriesPerDigest - entries.Count));
         return new Floors(scope.Peers.Group, hasAll && _store.AreStartsKnown, entries)

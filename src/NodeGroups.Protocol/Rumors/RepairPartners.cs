@@ -8,7 +8,7 @@ internal sealed class RepairPartners(GroupPeers peers, GossipNode node, Determin
 {
     private const int Draws = 4;
 
-    private readonly ConnectedPeers _connected = node.Connected;
+    private readonly ConnectedPeers _connected = node.Membership.Connected;
 
     /// <summary>Gets whether this node is so new in a large group that probes have connected it with few
     /// neighbours.</summary>
@@ -87,7 +87,7 @@ internal sealed class RepairPartners(GroupPeers peers, GossipNode node, Determin
         return drawn.Count > 0 ? drawn : DrawSeveral(count);
     }
 
-    private bool IsSlow(int member) => node.IsSlow(peers.Members[member].Id);
+    private bool IsSlow(int member) => node.Membership.IsSlow(peers.Members[member].Id);
 
     /// <summary>Draws any members, but only neighbours in a large group.</summary>
     private int DrawUnconnected(Span<NodeId> destination)

@@ -37,7 +37,7 @@ internal sealed class Witness(GroupScope group, DigestExchange exchange, int rin
         NodeId self = group.Peers.Self;
         ulong own = RingTable.KeyOf(ring, self);
         Member? previous = group.Peers.View.Members
-            .Where(member => member.Id != self && group.Node.IsPresent(member.Id))
+            .Where(member => member.Id != self && group.Node.Membership.IsPresent(member.Id))
             .MaxBy(member => RingTable.KeyOf(ring, member.Id) - own);
         Peer chosen = previous is null || previous.Id == taken || !group.Peers.IsMember ? default : previous.ToPeer();
         if (chosen == Peer)

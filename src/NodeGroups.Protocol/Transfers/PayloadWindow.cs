@@ -1,4 +1,5 @@
 using NodeGroups.Protocol;
+using NodeGroups.Protocol.Membership;
 
 namespace NodeGroups.Gossip;
 
@@ -6,8 +7,8 @@ namespace NodeGroups.Gossip;
 /// <remarks>Their descriptions are so small that they pass any link at once. Members would then fetch more payloads side
 /// by side than a thin link carries before each of them counts as stalled.</remarks>
 /// <param name="heard">The peers that have sent this node anything lately.</param>
-/// <param name="isSilenceExplained">The test whether a full link explains a member's silence.</param>
-internal sealed class PayloadWindow(RecentPeers heard, Func<NodeId, TimeSpan, bool> isSilenceExplained)
+/// <param name="membership">The node's membership.</param>
+internal sealed class PayloadWindow(RecentPeers heard, IMembership membership)
 {
     /// <summary>The second keeps the link busy while the first ends.</summary>
     private const int SmallestCount = 2;
@@ -63,7 +64,7 @@ internal sealed class PayloadWindow(RecentPeers heard, Func<NodeId, TimeSpan, bo
     public bool IsFetching(NodeId member, Transfer transfer, MonotonicTime now) =>
         _pulling.Contains(member, now)
         || (_confirming.Contains(member, now) && heard.Contains(member, Transfer.OwnNeededFor, now))
-        || isSilenceExplained(member, now - transfer.NeededUntil);
+        || membership.IsSilenceExplained(member, now - transfer.NeededUntil);
 
     /// <summary>Returns whether a member is at work on a payload of this node that it has not confirmed.</summary>
     public bool IsAwaiting(NodeId member, MonotonicTime now) =>

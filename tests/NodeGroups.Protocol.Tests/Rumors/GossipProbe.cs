@@ -4,7 +4,7 @@ using NodeGroups.Protocol.Membership;
 namespace NodeGroups.Tests.Gossip;
 
 /// <summary>One engine with its effects written down.</summary>
-internal sealed class GossipProbe : IEffects
+internal sealed class GossipProbe : IEffects, IMembership
 {
     public GossipProbe(
         int index,
@@ -27,10 +27,7 @@ internal sealed class GossipProbe : IEffects
             Gossip = settings ?? new GossipSettings(),
         };
         DeterministicRandom random = new DeterministicRandom(seed).Split((ulong)index);
-        Engine = new GossipEngine(
-            Settings, Counters, this, ClusterMembers.Contains, Connected, random, null,
-            () => IsLate ? new OwnPace(Delay: TimeSpan.FromSeconds(1), Spell: TimeSpan.Zero) : default, Slow.Contains,
-            isSilenceExplained: (_, silence) => silence < ExplainedSilence);
+        Engine = new GossipEngine(Settings, Counters, this, this, random);
     }
 
     public NodeId Id { get; }
@@ -72,6 +69,8 @@ internal sealed class GossipProbe : IEffects
     public int HistoryWarnings { get; private set; }
 
     public List<TransferProgress> Transfers { get; } = [];
+
+    OwnPace IMembership.Pace => IsLate ? new OwnPace(Delay: TimeSpan.FromSeconds(1), Spell: TimeSpan.Zero) : default;
 
     public static NodeId IdOf(int index) => new(DeterministicRandom.Mix((ulong)index + 1), (ulong)index + 1);
 
@@ -166,4 +165,14 @@ internal sealed class GossipProbe : IEffects
 
     public void CallCompleted(long token, CallResult result, string errorText, ReadOnlyMemory<byte> payload) =>
         Assert.Fail("not an effect of gossip");
+
+    bool IMembership.IsKnown(NodeId node) => ClusterMembers.Contains(node);
+
+    bool IMembership.IsPresent(NodeId node) => ClusterMembers.Contains(node);
+
+    bool IMembership.IsSlow(NodeId member) => Slow.Contains(member);
+
+    TimeSpan IMembership.FindDistance(NodeId member) => TimeSpan.Zero;
+
+    bool IMembership.IsSilenceExplained(NodeId member, TimeSpan silence) => silence < ExplainedSilence;
 }
