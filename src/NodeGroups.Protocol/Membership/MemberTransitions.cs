@@ -146,7 +146,8 @@ internal sealed class MemberTransitions(
         || silence < FindPatience(member);
 
     /// <inheritdoc/>
-    public TimeSpan FindPatience(NodeId target) => prober.FindPatience(target, Now) * _suspicions.ConfiguredTimeout(state.Table.PresentCount);
+    public TimeSpan FindPatience(NodeId target) =>
+        prober.FindPatience(target, Now) * _suspicions.ConfiguredTimeout(state.Table.PresentCount);
 
     /// <summary>Takes a member that died or left during this input, and whether another process has its
     /// address.</summary>

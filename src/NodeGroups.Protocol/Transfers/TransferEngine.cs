@@ -283,11 +283,12 @@ internal sealed class TransferEngine(
     /// <summary>Returns the multiple of its time limit that a payload gets. Its origin keeps it for this node, so while that
     /// can be asked, the chunks or their requests only stand in queues. Among dozens of members that fetch from each other, a
     /// minute can pass without a frame of the origin, so any chunk is a sign of such queues, too. If the origin is gone,
-    /// the payload may be incomplete everywhere, so only slow chunks are.</summary>
+    /// the payload may be incomplete everywhere, so only slow chunks are such a sign.</summary>
     private int FindPatience(Transfer transfer, MonotonicTime now)
     {
         bool doChunksArrive = now < budget.LastChunk + _settings.Large.StallTimeout;
-        bool isQueued = group.IsInTouch(transfer.Rumor.Origin, now) || (doChunksArrive && (IsOriginMember(transfer) || _requester.AreChunksSlow));
+        bool isQueued = group.IsInTouch(transfer.Rumor.Origin, now)
+            || (doChunksArrive && (IsOriginMember(transfer) || _requester.AreChunksSlow));
         return isQueued && transfer.Requests?.IsLackedBy(transfer.Rumor.Origin) != true ? QueuedStreams.Patience : 1;
     }
 

@@ -153,7 +153,8 @@ internal sealed class FullLinkTests
     public Task Far_site_should_get_the_same_large_messages_of_a_dead_publisher_as_the_near_one(int seed) =>
         TestCluster.RunAsync(seed, static async cluster =>
         {
-            Listener[] members = (await StartAsync(cluster, groups: 1, [.. Enumerable.Repeat("near", 4), .. Enumerable.Repeat("far", 4)]))[0];
+            string[] zones = [.. Enumerable.Repeat("near", 4), .. Enumerable.Repeat("far", 4)];
+            Listener[] members = (await StartAsync(cluster, groups: 1, zones))[0];
             TestZoneLink link = cluster.LinkBetween("near", "far");
             link.Limit = 125_000;
             link.Delay = Seconds(0.02);
