@@ -36,7 +36,7 @@ public sealed class NodeMachine
         _effects = new MachineEffects(Counters);
         _membership = new MembershipEngine(settings, Counters, _effects);
         DeterministicRandom random = new DeterministicRandom(settings.RandomSeed).Split("gossip");
-        _gossip = new GossipEngine(settings, Counters, _effects, _membership, random);
+        _gossip = new GossipEngine(settings, Counters, _effects, _membership, _membership.Connected, random);
         _links = new PeerLinks(
             settings.Gossip, settings.Membership.ProbeInterval, _membership.Table, _membership.QueryLink);
         _groups = new GroupViews(settings, _membership, _gossip, Counters, _effects);

@@ -8,7 +8,7 @@ internal sealed class RepairPartners(GroupPeers peers, GossipNode node, Determin
 {
     private const int Draws = 4;
 
-    private readonly ConnectedPeers _connected = node.Membership.Connected;
+    private readonly ConnectedPeers _connected = node.Connected;
 
     /// <summary>Gets whether this node is so new in a large group that probes have connected it with few
     /// neighbours.</summary>

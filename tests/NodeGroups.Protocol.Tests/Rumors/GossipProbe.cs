@@ -27,7 +27,7 @@ internal sealed class GossipProbe : IEffects, IMembership
             Gossip = settings ?? new GossipSettings(),
         };
         DeterministicRandom random = new DeterministicRandom(seed).Split((ulong)index);
-        Engine = new GossipEngine(Settings, Counters, this, this, random);
+        Engine = new GossipEngine(Settings, Counters, this, this, Connected, random);
     }
 
     public NodeId Id { get; }

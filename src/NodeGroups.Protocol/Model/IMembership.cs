@@ -1,11 +1,8 @@
-namespace NodeGroups.Protocol.Membership;
+namespace NodeGroups.Protocol;
 
 /// <summary>What membership knows of the other nodes and of this one, as gossip needs it.</summary>
 internal interface IMembership
 {
-    /// <summary>Gets the peers with an open connection.</summary>
-    ConnectedPeers Connected { get; }
-
     /// <summary>Gets how promptly this node runs.</summary>
     OwnPace Pace { get; }
 
@@ -15,7 +12,7 @@ internal interface IMembership
     /// <summary>Returns whether a node is a member that has neither left nor died.</summary>
     bool IsPresent(NodeId node);
 
-    /// <summary>Returns whether a member is among the <see cref="SlowMembers"/>, or suspected.</summary>
+    /// <summary>Returns whether a member is slow or suspected.</summary>
     bool IsSlow(NodeId member);
 
     /// <summary>Returns the shortest round trip to a member; zero if none is known.</summary>
