@@ -100,7 +100,7 @@ internal sealed class FullLinkTests
 
     /// <summary>The first requests for chunks take the link for longer than a suspicion lasts, before any probe is answered late.</summary>
     [Test]
-    [Sweep]
+    [Sweep(IsLastCostly = true)]
     public Task Link_that_large_messages_fill_at_once_should_kill_no_member([Range(1, 8)] int seed) =>
         TestCluster.RunAsync(seed, static async cluster =>
         {
@@ -115,7 +115,7 @@ internal sealed class FullLinkTests
 
     /// <summary>Each far parent seems silent now and then. One copy for each far member takes a minute.</summary>
     [Test]
-    [Sweep]
+    [Sweep(IsLastCostly = true)]
     public Task Large_messages_should_not_be_requested_again_and_again_across_a_full_link([Range(1, 4)] int seed) =>
         TestCluster.RunAsync(seed, static async cluster =>
         {
@@ -129,7 +129,7 @@ internal sealed class FullLinkTests
 
     /// <summary>The far site needs longer than the retention, and its chunks of these messages pause behind the others.</summary>
     [Test]
-    [Sweep]
+    [Sweep(IsLastCostly = true)]
     public Task Far_site_should_complete_the_large_messages_of_a_dead_publisher([Range(1, 8)] int seed) =>
         TestCluster.RunAsync(seed, static async cluster =>
         {
@@ -186,7 +186,7 @@ internal sealed class FullLinkTests
 
     /// <summary>A step of small messages counts only at its end, and all groups wait for the same room.</summary>
     [Test]
-    [Sweep]
+    [Sweep(IsLastCostly = true)]
     public Task Waiting_groups_should_not_all_start_a_step_in_the_room_for_one([Range(1, 4)] int seed) =>
         TestCluster.RunAsync(seed, static async cluster =>
         {
