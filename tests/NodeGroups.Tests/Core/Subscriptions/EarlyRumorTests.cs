@@ -103,8 +103,9 @@ internal sealed class EarlyRumorTests
             await node.All.GossipAsync(s_news, i, cluster.Token);
         }
 
+        node.Runtime.CatchUp();
         Assert.That(node.Context.Subscriptions.Kept, Is.EqualTo((10, 0)));
-        Advance(time, 1.5 * node.Context.Options.Gossip.Retention);
+        await AdvanceAsync(node, time, 1.5 * node.Context.Options.Gossip.Retention);
         Assert.That(node.Context.Subscriptions.Kept, Is.EqualTo((0, 0)));
     }
 
@@ -122,11 +123,11 @@ internal sealed class EarlyRumorTests
 
         await node.All.Subscribe(s_news).DisposeAsync();
         Assert.That(node.Context.Subscriptions.Kept, Is.EqualTo((0, 101)));
-        Advance(time, 0.9 * retention);
+        await AdvanceAsync(node, time, 0.9 * retention);
         await node.All.GossipAsync(s_news, 1, cluster.Token);
-        Advance(time, 0.9 * retention);
+        await AdvanceAsync(node, time, 0.9 * retention);
         Assert.That(node.Context.Subscriptions.Kept, Is.EqualTo((0, 1)), "news still come");
-        Advance(time, 0.9 * retention);
+        await AdvanceAsync(node, time, 0.9 * retention);
         Assert.That(node.Context.Subscriptions.Kept, Is.EqualTo((0, 0)));
     }
 
@@ -227,12 +228,14 @@ internal sealed class EarlyRumorTests
         static string Describe(RumorMessage rumor) => $"{rumor.Id} {rumor.Hops} {Convert.ToHexString(rumor.Payload.Span)}";
     }
 
-    /// <summary>Advances in steps, as a timer that is set again counts from when it fired.</summary>
-    private static void Advance(FakeTimeProvider time, TimeSpan by)
+    /// <summary>Advances once the node has delivered what was published. It does so in steps, as a timer that is set again
+    /// counts from when it fired.</summary>
+    private static async Task AdvanceAsync(Node node, FakeTimeProvider time, TimeSpan by)
     {
+        node.Runtime.CatchUp();
         for (int step = 0; step < 20; step++)
         {
-            time.Advance(by / 20);
+            await time.AdvanceAndFireAsync(by / 20);
         }
     }
 }
