@@ -133,7 +133,21 @@ internal sealed class RepairWindow(bool isEnabled, GossipDelays delays, IMembers
         }
     }
 
-    /// <summary>Queries the holders whose answers are overdue, and forgets those that are gone or idle.</summary>
+    /// <summary>Forgets the answers that holders owe in a group that they no longer share with this node. No query could settle those.</summary>
+    /// <param name="group">The group.</param>
+    /// <param name="view">Its members; null if this node has left it.</param>
+    public void OnViewChanged(GroupName group, GroupView? view)
+    {
+        foreach ((NodeId id, Holder holder) in _holders)
+        {
+            if (holder.Requested > 0 && holder.Group == group && view?.Contains(id) != true)
+            {
+                Forget(holder);
+            }
+        }
+    }
+
+    /// <summary>Queries the holders whose answers are overdue, and forgets those that are idle.</summary>
     public void Review(MonotonicTime now)
     {
         if (_holders.Count == 0 || now < _nextReview)
@@ -142,16 +156,15 @@ internal sealed class RepairWindow(bool isEnabled, GossipDelays delays, IMembers
         }
 
         _nextReview = now + (delays.Answer / 4);
-        foreach ((NodeId id, Holder holder) in _holders)
+        foreach (Holder holder in _holders.Values)
         {
             MonotonicTime heardAt = MonotonicTime.Max(holder.ActiveAt, holder.ChunkAt ?? holder.ActiveAt);
 
             // An answer can take much longer on a link that dozens of them share, and each further request lengthens that.
             TimeSpan memory = holder.Requested > 0 ? QueuedStreams.Patience * s_memory : s_memory;
-            if (now - heardAt >= memory || (holder.Requested > 0 && !membership.IsPresent(id)))
+            if (now - heardAt >= memory)
             {
-                _holders.Remove(id);
-                _owing -= Math.Sign(holder.Requested);
+                Forget(holder);
             }
             else if (holder.Requested > 0 && now - holder.ActiveAt >= FreeAnswer)
             {
@@ -170,6 +183,12 @@ internal sealed class RepairWindow(bool isEnabled, GossipDelays delays, IMembers
 
         holder.Group = group;
         return holder;
+    }
+
+    private void Forget(Holder holder)
+    {
+        _holders.Remove(holder.Peer.Id);
+        _owing -= Math.Sign(holder.Requested);
     }
 
     private bool TestWay(Holder holder, MonotonicTime now)

@@ -7,6 +7,8 @@ public sealed class RepairWindowTests
 {
     private const int Missing = 1_000;
 
+    private static readonly GroupGossipOptions s_options = new(GossipStrategies.Broadcast, Fanout.Constant(3));
+
     [Test]
     public void Silent_links_should_get_two_requests_however_many_members_offer_the_rumors()
     {
@@ -92,19 +94,47 @@ public sealed class RepairWindowTests
             sent.Message is GossipChunkPull && !probe.Sent.Exists(one => one.Message is GossipPull && one.To == sent.To);
     }
 
+    [Test]
+    public void Answers_that_are_owed_in_a_group_should_not_delay_others_after_a_leave([Values] bool isOwnLeave)
+    {
+        GossipProbe probe = Start(offering: [2, 3]);
+        AdvanceTo(probe, 1);
+        Assert.That(FindRequested(probe).Count(), Is.EqualTo(2));
+        if (isOwnLeave)
+        {
+            probe.Engine.RemoveGroup("g", GossipProbe.At(1));
+        }
+        else
+        {
+            probe.SetViewAt(1, s_options, 0, 4, 5);
+        }
+
+        probe.Engine.SetView(GossipProbe.View("h", 1, 0, 1, 4), s_options, GossipProbe.At(1));
+        probe.Receive(1, GossipProbe.Rumor(1, 1) with { Group = "h" }, seconds: 1);
+        probe.Receive(4, Offer("h", last: 2), seconds: 1);
+        AdvanceTo(probe, 2);
+
+        Assert.That(probe.SentOf<GossipPull>().Select(static pull => pull.Group.Value), Has.Member("h"));
+    }
+
     private static GossipProbe Start(int[] offering, bool isLate = false)
     {
         GossipProbe probe = new(0, runBytes: 4096) { IsLate = isLate };
-        probe.SetView(new GroupGossipOptions(GossipStrategies.Broadcast, Fanout.Constant(3)), [.. Enumerable.Range(0, 6)]);
+        probe.SetView(s_options, [.. Enumerable.Range(0, 6)]);
         probe.Receive(1, GossipProbe.Rumor(1, 1));
         probe.Delivered.Clear();
         foreach (int member in offering)
         {
-            probe.Receive(member, new GossipDigest("g", WantsReply: false, [new(GossipProbe.IdOf(1), 1, Missing + 1, [])]));
+            probe.Receive(member, Offer("g", last: Missing + 1));
         }
 
         return probe;
     }
+
+    private static GossipDigest Offer(GroupName group, ulong last) => new(group, WantsReply: false, [new(GossipProbe.IdOf(1), 1, last, [])]);
+
+    private static IEnumerable<Peer> FindRequested(GossipProbe probe) =>
+        probe.Sent.Where(static sent => sent.Message is GossipPull).Select(static sent => sent.To).Distinct();
 
     private static int CountRequested(GossipProbe probe) => probe.SentOf<GossipPull>().Sum(static pull => pull.Sequences.Count);
 
