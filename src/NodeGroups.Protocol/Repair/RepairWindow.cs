@@ -28,6 +28,10 @@ internal sealed class RepairWindow(bool isEnabled, GossipDelays delays, IMembers
     /// <summary>The time that a batch may spend in queues: a fraction of what a probe has for its answer.</summary>
     private static readonly TimeSpan s_queueTime = TimeSpan.FromMilliseconds(250);
 
+    /// <summary>How long a way counts as free. That outlasts the longest wait of a refused request, half a second, and a late
+    /// timer. Otherwise each try would find the last test expired, and only start another.</summary>
+    private static readonly TimeSpan s_freeTime = TimeSpan.FromMilliseconds(600);
+
     /// <summary>After this time without a request or an answer, nothing is known any more of a holder that owes none.</summary>
     private static readonly TimeSpan s_memory = TimeSpan.FromSeconds(15);
 
@@ -217,7 +221,7 @@ internal sealed class RepairWindow(bool isEnabled, GossipDelays delays, IMembers
         // A batch may itself have filled the way for as long as it is meant to.
         TimeSpan ownQueue = holder.Answered > 0 ? 2 * s_queueTime : TimeSpan.Zero;
         bool isFree = delay <= FreeAnswer + membership.FindDistance(holder.Peer.Id) + ownQueue;
-        holder.FreeUntil = isFree ? now + delay + s_queueTime : now;
+        holder.FreeUntil = isFree ? now + delay + s_freeTime : now;
         holder.Pause = isFree ? TimeSpan.Zero : TimeSpan.Min(4 * delay, LongestPause);
         _owing -= Math.Sign(holder.Requested);
         holder.Requested = 0;

@@ -95,6 +95,28 @@ public sealed class RepairWindowTests
     }
 
     [Test]
+    public void Way_that_has_become_free_should_get_the_next_request_also_if_timers_are_late([Values(1, 16, 70)] int timerStep)
+    {
+        GossipProbe probe = Start(offering: [2, 3, 4]);
+        AdvanceTo(probe, 5);
+        Peer[] owing = [.. FindRequested(probe)];
+        probe.Sent.Clear();
+        probe.Receive(5, Offer("g", last: 2), seconds: 5);
+
+        for (int millisecond = 5_001; millisecond <= 6_500; millisecond += timerStep)
+        {
+            int before = probe.Sent.Count;
+            probe.Engine.Advance(GossipProbe.At(millisecond / 1000.0));
+            probe.Engine.Outbox.Flush();
+            probe.Sent.RemoveAll(sent => sent.To != GossipProbe.PeerOf(5));
+            probe.ReplyToQueries(before, millisecond / 1000.0);
+        }
+
+        Assert.That(owing, Has.Length.EqualTo(2));
+        Assert.That(CountRequested(probe), Is.Positive);
+    }
+
+    [Test]
     public void Answers_that_are_owed_in_a_group_should_not_delay_others_after_a_leave([Values] bool isOwnLeave)
     {
         GossipProbe probe = Start(offering: [2, 3]);
