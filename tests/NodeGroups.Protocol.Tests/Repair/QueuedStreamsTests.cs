@@ -23,4 +23,22 @@ public sealed class QueuedStreamsTests
         Assert.That(MonotonicTime.Max(now, streams.FindOverdue(s_origin, now, now)), Is.EqualTo(GossipProbe.At(expected)));
         Assert.That(streams.FindOverdue(GossipProbe.IdOf(2), now, now), Is.EqualTo(now), "other origins have other queues");
     }
+
+    [TestCase("broadcast", ExpectedResult = false)]
+    [TestCase("rumor", ExpectedResult = true)]
+    [TestCase("push-forever", ExpectedResult = true)]
+    public bool Request_should_not_wait_if_the_strategy_repeats_its_copies(string strategy)
+    {
+        GossipProbe probe = new(0, runBytes: 4096);
+        probe.SetView(new GroupGossipOptions(GossipStrategies.FromName(strategy)!, Fanout.Constant(1)), 0, 1, 2);
+        probe.Receive(1, GossipProbe.Rumor(1, 1));
+        probe.Receive(2, new GossipDigest("g", WantsReply: false, [new(s_origin, 1, 2, [])]));
+        probe.Receive(1, GossipProbe.Rumor(1, 2), seconds: 1);
+
+        probe.Receive(2, new GossipDigest("g", WantsReply: false, [new(s_origin, 1, 3, [])]), seconds: 1);
+        probe.Engine.Advance(GossipProbe.At(2));
+        probe.Engine.Outbox.Flush();
+
+        return probe.SentOf<GossipPull>().Any();
+    }
 }
