@@ -18,9 +18,9 @@ internal interface IProbeContext
     /// <summary>Suspects a member: its probe failed, or there is hard evidence against it.</summary>
     void Suspect(NodeId target, int confirmations, int refusals, bool hard, TimeSpan overtime);
 
-    /// <summary>Returns how long a member may take to object, because silence has lately meant nothing; zero if that is not so.
-    /// For <see cref="NodeId.None"/>, it is the time that every member has.</summary>
-    TimeSpan FindPatience(NodeId target);
+    /// <summary>Returns how long every member may take to object, because silence has lately meant nothing; zero if that is not
+    /// so.</summary>
+    TimeSpan FindCommonPatience();
 
     /// <summary>Records that a member that was reported dead has refused this node's connection.</summary>
     void OnDeathConfirmed(NodeId target);

@@ -146,8 +146,7 @@ internal sealed class MemberTransitions(
         || silence < FindPatience(member);
 
     /// <inheritdoc/>
-    public TimeSpan FindPatience(NodeId target) =>
-        prober.FindPatience(target, Now) * _suspicions.ConfiguredTimeout(state.Table.PresentCount);
+    public TimeSpan FindCommonPatience() => FindPatience(NodeId.None);
 
     /// <summary>Takes a member that died or left during this input, and whether another process has its
     /// address.</summary>
@@ -203,6 +202,9 @@ internal sealed class MemberTransitions(
 
     /// <inheritdoc/>
     public void OnLinkSilent(NodeId target) => _silentLinks.Enqueue(target);
+
+    private TimeSpan FindPatience(NodeId member) =>
+        prober.FindPatience(member, Now) * _suspicions.ConfiguredTimeout(state.Table.PresentCount);
 
     private static string Describe(DeathCause cause) => cause switch
     {

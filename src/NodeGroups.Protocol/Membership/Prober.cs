@@ -419,7 +419,7 @@ internal sealed class Prober(
 
         // A suspicion and its objection cross a full link hundreds of times, and so cause further ones. Therefore half of
         // the time that every member now has to object passes before it is suspected.
-        if (!probe.IsRefused && probe.Overtime < context.FindPatience(NodeId.None) / 2)
+        if (!probe.IsRefused && probe.Overtime < context.FindCommonPatience() / 2)
         {
             probe.Overtime += settings.ProbeInterval;
             probe.Postpone(context.Now);

@@ -273,7 +273,7 @@ internal sealed class ProberTests : IProbeContext
     void IProbeContext.Suspect(NodeId target, int confirmations, int refusals, bool hard, TimeSpan overtime) =>
         _suspicions.Add((target, confirmations, refusals, hard));
 
-    TimeSpan IProbeContext.FindPatience(NodeId target) => TimeSpan.Zero;
+    TimeSpan IProbeContext.FindCommonPatience() => TimeSpan.Zero;
 
     void IProbeContext.OnDeathConfirmed(NodeId target) => Assert.Fail("No death was reported.");
 
