@@ -253,7 +253,7 @@ internal sealed class FullLinkTests
     });
 
     /// <summary>The far member needs longer than the retention for what the publisher may send ahead.</summary>
-    [TestCase(1, 35, 60_000, 3, 3)]
+    [TestCase(1, 45, 60_000, 3, 3)]
     [TestCase(3, 15, 200_000, 5, 10)]
     [Sweep]
     public Task Messages_should_outlast_the_retention_while_a_member_fetches_them(

@@ -59,13 +59,14 @@ internal sealed class SlowMemberTests
             Assert.That(joining.Node.GetStatus().SlowMembers, Is.EqualTo([hosts[3].Node.Id]));
         });
 
+    /// <summary>By the order of the probes, a recovery takes 8 to 12 seconds without a probation.</summary>
     [Test]
-    public Task Host_that_was_busy_at_its_start_should_be_on_probation_only_after_a_relapse() =>
-        TestCluster.RunAsync(seed: 1, static async cluster =>
+    public Task Host_that_was_busy_at_its_start_should_be_on_probation_only_after_a_relapse([Range(1, 4)] int seed) =>
+        TestCluster.RunAsync(seed, static async cluster =>
         {
             TestHost[] hosts = await cluster.StartManyAsync(4);
 
-            Assert.That(await MeasureRecoveryAsync(), Is.LessThan(Seconds(11)));
+            Assert.That(await MeasureRecoveryAsync(), Is.LessThan(Seconds(12)));
             Assert.That(await MeasureRecoveryAsync(), Is.GreaterThan(Seconds(15)));
 
             async Task<TimeSpan> MeasureRecoveryAsync()
