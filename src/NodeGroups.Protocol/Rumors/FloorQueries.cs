@@ -10,7 +10,8 @@ namespace NodeGroups.Gossip;
 /// settled, the first contact with an origin is its start.
 /// <para>
 /// When two clusters merge, this node joins the other one, and asks again. It takes for a merge that several members,
-/// a quarter of all, are new to it within a while. So it counts the history of a much smaller cluster as lost.
+/// a quarter of all, are new to it within a while. So it counts the history of a much smaller cluster as lost. That also
+/// holds in a young group, because nodes that start together often find each other before the running ones.
 /// </para>
 /// </remarks>
 internal sealed class FloorQueries(GroupScope group, RepairPartners partners)
@@ -26,7 +27,7 @@ internal sealed class FloorQueries(GroupScope group, RepairPartners partners)
     private const int AttemptsLimit = 8;
 
     private readonly HashSet<NodeId> _answered = [];
-    private MonotonicTime _firstStart = MonotonicTime.Never;
+    private bool _hasStarted;
     private GroupView _view = group.Peers.View;
     private (int Count, GroupView Before, MonotonicTime Until) _unseen = (0, group.Peers.View, default);
     private NodeId[] _asked = [];
@@ -51,11 +52,9 @@ internal sealed class FloorQueries(GroupScope group, RepairPartners partners)
         int unseen = change.Joined.Count(member => !group.Peers.HasFailed(member.Id));
         _unseen.Count = Math.Max(0, _unseen.Count - passed) + unseen;
         IReadOnlyList<Member> members = change.Current.Members;
-        if (group.Store.AreStartsKnown && !_firstStart.IsNever)
+        if (group.Store.AreStartsKnown && _hasStarted)
         {
-            // A young group without rumors that gains members is only growing.
-            bool isMerging = unseen > 0 && _unseen.Count > 1 && 4 * _unseen.Count >= members.Count
-                && (group.Store.Origins.Count > 0 || now - _firstStart >= group.Settings.IdleRepairInterval);
+            bool isMerging = unseen > 0 && _unseen.Count > 1 && 4 * _unseen.Count >= members.Count;
             group.Store.AreStartsKnown = !isMerging;
             group.Store.BeforeMerge = isMerging ? _unseen.Before : null;
         }
@@ -73,7 +72,7 @@ internal sealed class FloorQueries(GroupScope group, RepairPartners partners)
         if (!group.Store.AreStartsKnown && Next.IsNever && group.Peers.IsMember)
         {
             _attempts = Math.Min(_attempts, AttemptsBeforeTrust);
-            _firstStart = MonotonicTime.Min(_firstStart, now);
+            _hasStarted = true;
             Next = now;
         }
     }

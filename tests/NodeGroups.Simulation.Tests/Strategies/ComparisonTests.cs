@@ -72,6 +72,24 @@ public sealed class ComparisonTests
     }
 
     [Test]
+    public void New_nodes_that_have_found_each_other_first_should_count_no_old_message_as_lost([Range(1, 3)] int seed)
+    {
+        using Simulation simulation = TestSimulation.Create((ulong)seed);
+        SimulatedNode[] running = StartCluster(simulation);
+        simulation.Run(5 * Second);
+        running[1].Group(Orders).Gossip("order", "expires");
+        simulation.Run(62 * Second);
+        running[1].Group(Orders).Gossip("order", "is kept");
+
+        SimulatedNode[] started = StartCluster(simulation);
+        simulation.Run(Second);
+        Merge(simulation);
+        simulation.Run(30 * Second);
+
+        Assert.That(started.Select(node => (node.Group(Orders).ReceivedCount, node.Counters.RumorsLost)), Is.All.EqualTo((1, 0)));
+    }
+
+    [Test]
     public void Member_that_was_cut_off_should_count_its_loss_though_the_origin_is_silent([Range(1, 4)] int seed)
     {
         using Simulation simulation = TestSimulation.Create((ulong)seed);
@@ -111,15 +129,21 @@ public sealed class ComparisonTests
     /// <summary>Starts two clusters of six nodes that have a group of the same name.</summary>
     private static SimulatedNode[] StartTwoClusters(Simulation simulation)
     {
-        SimulatedNode[] nodes = new SimulatedNode[12];
+        SimulatedNode[] nodes = [.. StartCluster(simulation), .. StartCluster(simulation)];
+        simulation.Run(5 * Second);
+        return nodes;
+    }
+
+    private static SimulatedNode[] StartCluster(Simulation simulation)
+    {
+        SimulatedNode[] nodes = new SimulatedNode[6];
         for (int i = 0; i < nodes.Length; i++)
         {
-            NodeAddress[] seeds = i % 6 == 0 ? [] : [nodes[i / 6 * 6].Address];
-            nodes[i] = simulation.AddNode($"n{i}", own => own with { Seeds = seeds });
+            NodeAddress[] seeds = i == 0 ? [] : [nodes[0].Address];
+            nodes[i] = simulation.AddNode($"n{simulation.Nodes.Count}", own => own with { Seeds = seeds });
             nodes[i].Join(Orders);
         }
 
-        simulation.Run(5 * Second);
         return nodes;
     }
 
