@@ -10,8 +10,8 @@ internal sealed class StrategyHost(GossipContext context, GroupEffects effects)
     /// <summary>Gets the group's options.</summary>
     public GroupGossipOptions Options => context.Options;
 
-    /// <summary>Gets whether the strategy is an <see cref="IRepeatingStrategy"/>.</summary>
-    public bool RepeatsCopies => _strategy is IRepeatingStrategy;
+    /// <summary>Gets whether the strategy is an <see cref="IRepeatsCopies"/>.</summary>
+    public bool RepeatsCopies => _strategy is IRepeatsCopies;
 
     /// <summary>Gets the number of timers that the strategy has set.</summary>
     public int TimerCount => context.Timers.Count;

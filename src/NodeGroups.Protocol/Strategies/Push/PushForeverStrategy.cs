@@ -7,7 +7,7 @@ namespace NodeGroups.Gossip;
 /// 1985; Pittel, 1987).
 /// </summary>
 /// <remarks>State of a rumor: bit 0, it is hot; above, the ticks at which its hot time ends.</remarks>
-internal sealed class PushForeverStrategy(PushForeverOptions options) : IRepeatingStrategy
+internal sealed class PushForeverStrategy(PushForeverOptions options) : IRepeatsCopies
 {
     private readonly HotRumorList _hot = new();
     private readonly DrawnPeers _peers = new();

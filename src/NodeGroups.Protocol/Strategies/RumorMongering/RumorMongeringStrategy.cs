@@ -12,7 +12,7 @@ namespace NodeGroups.Gossip;
 /// 0, it is hot; bit 1, feedback arrived since the last round; from bit 8 the contacts counted, from bit 32 the rounds.
 /// Once feedback has ended it: bit 2, and from bit 8 the millisecond of that.
 /// </remarks>
-internal sealed class RumorMongeringStrategy(RumorMongeringOptions options) : IRepeatingStrategy
+internal sealed class RumorMongeringStrategy(RumorMongeringOptions options) : IRepeatsCopies
 {
     private const int RoundLimit = 64;
     private const ulong HotBit = 1;
