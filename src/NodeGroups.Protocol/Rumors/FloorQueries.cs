@@ -10,8 +10,8 @@ namespace NodeGroups.Gossip;
 /// settled, the first contact with an origin is its start.
 /// <para>
 /// When two clusters merge, this node joins the other one, and asks again. It takes for a merge that several members,
-/// a quarter of all, are new to it within a while. So it counts the history of a much smaller cluster as lost. That also
-/// holds in a young group, because nodes that start together often find each other before the running ones.
+/// a quarter of all, are new to it within a while. So it counts the history of a much smaller cluster as lost. A young
+/// group can merge, too, because nodes that start together often find each other before the running ones.
 /// </para>
 /// </remarks>
 internal sealed class FloorQueries(GroupScope group, RepairPartners partners)
