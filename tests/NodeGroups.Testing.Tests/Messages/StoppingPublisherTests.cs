@@ -69,6 +69,27 @@ internal sealed class StoppingPublisherTests
             });
 
     [Test]
+    public Task Handler_should_publish_a_burst_while_its_node_stops() =>
+        TestCluster.RunAsync(1, static async cluster =>
+        {
+            Listener[] all = await Listener.StartManyAsync(cluster, 10);
+            RpcMethod<int, Nothing> publish = RpcMethod.Create<int, Nothing>("publish");
+            all[0].Host.Node.Handle(publish, async (count, _, cancellationToken) =>
+            {
+                await Task.Delay(Seconds(1), cluster.Clock, cancellationToken);
+                await all[0].PublishAsync(count, bytes: 200);
+            });
+            Task call = all[1].Host.Node.CallAsync(all[0].Host.Address, publish, 200).AsTask();
+            await cluster.DelayAsync(Seconds(0.1));
+
+            TimeSpan stop = await cluster.MeasureAsync(() => cluster.StopAsync(all[0].Host));
+
+            await call;
+            await cluster.UntilAsync(() => all.Skip(1).All(one => one.Received == 200), Seconds(1));
+            Assert.That(stop, Is.LessThan(Seconds(2)));
+        });
+
+    [Test]
     public Task Stop_should_not_wait_long_for_a_member_that_fetches_nothing() =>
         TestCluster.RunAsync(1, static async cluster =>
         {
