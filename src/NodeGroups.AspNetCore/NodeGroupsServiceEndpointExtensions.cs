@@ -17,7 +17,8 @@ public static class NodeGroupsServiceEndpointExtensions
     /// <returns>The same services.</returns>
     /// <exception cref="ArgumentException">The name is <c>localhost</c>, an IP address or otherwise not valid, or the URL is not
     /// one of HTTP or HTTPS without a path.</exception>
-    /// <remarks>The host's stop takes 1.5 seconds longer, in which callers learn of it while the web server still runs.</remarks>
+    /// <remarks>The host's stop takes 1.5 seconds longer, in which callers learn of it while the web server still runs. That wait takes
+    /// at most a third of <c>ShutdownTimeout</c>, and <c>StopApplication</c> returns after it.</remarks>
     public static IServiceCollection AddNodeGroupsServiceEndpoint(this IServiceCollection services, string name, string? url = null)
     {
         ArgumentNullException.ThrowIfNull(services);

@@ -1,19 +1,36 @@
+using System.Globalization;
+using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Hosting.Server;
 using Microsoft.AspNetCore.Hosting.Server.Features;
+using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
+using Microsoft.Extensions.Options;
+using NodeGroups.Protocol;
+using NodeGroups.Runtime;
 
 namespace NodeGroups.Discovery;
 
 /// <summary>Offers the application's services for as long as its web server accepts requests.</summary>
 internal sealed class EndpointAnnouncer(IServiceProvider services, IEnumerable<OfferedEndpoint> offers) : IHostedLifecycleService
 {
+    /// <summary>The most of the host's time to stop that the withdrawal takes. The rest is for requests and the node's hand-over.</summary>
+    private const double Share = 1.0 / 3;
+
     /// <summary>A node announces its tags at most once a second, and the callers then need a moment.</summary>
     private static readonly TimeSpan s_timeToSpread = TimeSpan.FromSeconds(1.5);
 
     private readonly NodeStarter _starter = NodeLifecycleService.FindStarter(services, "AddNodeGroupsServiceEndpoint()");
     private readonly List<string> _tags = [];
+    private readonly Lock _lock = new();
+
+    /// <summary>Completes when the host waits no longer, which also releases the callback of <c>ApplicationStopping</c>.</summary>
+    private readonly TaskCompletionSource _hostContinues = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private Task? _withdrawal;
+    private TimeSpan _withdrawalTime;
     private bool _hasLifecycle;
+
+    private IHostApplicationLifetime Lifetime => services.GetRequiredService<IHostApplicationLifetime>();
 
     public Task StartingAsync(CancellationToken cancellationToken)
     {
@@ -25,10 +42,8 @@ internal sealed class EndpointAnnouncer(IServiceProvider services, IEnumerable<O
     {
         if (!_hasLifecycle)
         {
-            // WebHost calls only StartAsync and StopAsync, but it waits for these callbacks.
-            IHostApplicationLifetime lifetime = services.GetRequiredService<IHostApplicationLifetime>();
-            lifetime.ApplicationStarted.Register(Announce);
-            lifetime.ApplicationStopping.Register(() => StoppingAsync(CancellationToken.None).GetAwaiter().GetResult());
+            // WebHost calls only StartAsync and StopAsync, but it waits for the callbacks of its lifetime.
+            Lifetime.ApplicationStarted.Register(Announce);
         }
 
         return Task.CompletedTask;
@@ -43,17 +58,8 @@ internal sealed class EndpointAnnouncer(IServiceProvider services, IEnumerable<O
     /// <summary>The web server closes its port before the node leaves, so callers have to learn of the stop earlier.</summary>
     public async Task StoppingAsync(CancellationToken cancellationToken)
     {
-        if (_tags.Count == 0 || _starter.Shared.Current is not { Context.IsStopping: false } node)
-        {
-            return;
-        }
-
-        _tags.ForEach(tag => node.SetLibraryTag(tag, value: null));
-        _tags.Clear();
-        if (node.All.View.Members.Count > 1)
-        {
-            await Task.Delay(s_timeToSpread, node.Runtime.Platform.Clock, cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        }
+        await WithdrawOnceAsync().WaitAsync(cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        _hostContinues.TrySetResult();
     }
 
     public Task StopAsync(CancellationToken cancellationToken) => Task.CompletedTask;
@@ -68,6 +74,68 @@ internal sealed class EndpointAnnouncer(IServiceProvider services, IEnumerable<O
             return;
         }
 
+        _withdrawalTime = FindWithdrawalTime();
+        WithdrawFirstAtStop(node.Runtime.Platform);
+        lock (_lock)
+        {
+            if (_withdrawal is null)
+            {
+                SetTags(node);
+            }
+        }
+    }
+
+    private TimeSpan FindWithdrawalTime()
+    {
+        TimeSpan timeout = services.GetService<StartPlan>()?.FindShutdownTimeout?.Invoke()
+            ?? services.GetRequiredService<IOptions<HostOptions>>().Value.ShutdownTimeout;
+        string? ofWebHost = _hasLifecycle ? null : services.GetService<IConfiguration>()?[WebHostDefaults.ShutdownTimeoutKey];
+        if (int.TryParse(ofWebHost, NumberStyles.None, CultureInfo.InvariantCulture, out int seconds))
+        {
+            timeout = TimeSpan.FromSeconds(seconds);
+        }
+
+        return timeout < TimeSpan.Zero ? s_timeToSpread : TimeSpan.Min(timeout * Share, s_timeToSpread);
+    }
+
+    /// <summary>SignalR closes its connections once, in a callback of <c>ApplicationStopping</c>. If the port stayed open after that,
+    /// the clients would return, and the web server would wait for them. The callback that is registered last runs first.</summary>
+    private void WithdrawFirstAtStop(Platform platform)
+    {
+        if (platform is not ProcessPlatform)
+        {
+            // The thread that runs the callback may be the one that has to advance the clock.
+            Lifetime.ApplicationStopping.Register(() => _ = WithdrawOnceAsync());
+            return;
+        }
+
+        SignalRLifetime.EnsureRegistered(services);
+
+        // The timeout holds even if the pool has no thread left for a timer.
+        Lifetime.ApplicationStopping.Register(() => Task.WaitAny([WithdrawOnceAsync(), _hostContinues.Task], _withdrawalTime));
+    }
+
+    private Task WithdrawOnceAsync()
+    {
+        lock (_lock)
+        {
+            return _withdrawal ??= WithdrawAsync();
+        }
+    }
+
+    private Task WithdrawAsync()
+    {
+        if (_tags.Count == 0 || _starter.Shared.Current is not { Context.IsStopping: false } node)
+        {
+            return Task.CompletedTask;
+        }
+
+        _tags.ForEach(tag => node.SetLibraryTag(tag, value: null));
+        return node.All.View.Members.Count > 1 ? Task.Delay(_withdrawalTime, node.Runtime.Platform.Clock) : Task.CompletedTask;
+    }
+
+    private void SetTags(Node node)
+    {
         ICollection<string> listening = services.GetService<IServer>()?.Features.Get<IServerAddressesFeature>()?.Addresses ?? [];
         foreach (IGrouping<string, OfferedEndpoint> service in offers.GroupBy(static offer => EndpointTag.Of(offer.Name)))
         {

@@ -32,6 +32,20 @@ internal sealed class DiscoveryTests
     });
 
     [Test]
+    public Task Withdrawal_should_leave_most_of_a_short_timeout_to_the_rest_of_the_stop() => TestCluster.RunAsync(1, static async cluster =>
+    {
+        await StartCallerAsync(cluster);
+        TestHost instance = await cluster.StartAsync("a", static host => host.Services
+            .AddNodeGroupsServiceEndpoint("catalog", "http://a").Configure<HostOptions>(static options => options.ShutdownTimeout = Seconds(1.5)));
+        await cluster.DelayAsync(Seconds(5));
+        TimeSpan start = cluster.Elapsed;
+
+        await cluster.StopAsync(instance);
+
+        Assert.That(cluster.Elapsed - start, Is.InRange(Seconds(0.49), Seconds(1)));
+    });
+
+    [Test]
     public Task Slow_and_suspected_instances_should_be_left_out_unless_all_are([Values] bool isSlow) =>
         TestCluster.RunAsync(1, isSlow, static async (cluster, isSlow) =>
         {
