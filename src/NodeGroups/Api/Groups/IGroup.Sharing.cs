@@ -64,7 +64,7 @@ public partial interface IGroup
     /// <param name="cancellationToken">Cancels waiting. The schedule may still be created.</param>
     /// <returns>The schedule. Any member can cancel it by its id.</returns>
     /// <remarks>
-    /// <para>The schedule belongs to the group: members that join later run it, too, and it continues if the node that
+    /// <para>The schedule belongs to the group: members that join later run it in the same rhythm, and it continues if the node that
     /// created it leaves. It ends with the last member.</para>
     /// <para>Runs do not overlap on a member. Those that are due while one is running are skipped and counted. A run
     /// that fails is logged and counted, and the next one takes place; see <see cref="NodeStatus.Schedules"/>.</para>

@@ -14,7 +14,7 @@ public sealed record ScheduleOptions
     /// <summary>Gets the default options.</summary>
     public static ScheduleOptions Default { get; } = new();
 
-    /// <summary>Gets the time until the first run of a <see href="../docs/services.md#schedules">schedule</see> on a member.
+    /// <summary>Gets the time from the creation of a <see href="../docs/services.md#schedules">schedule</see> to its first run.
     /// Without it, the first run comes after one interval.</summary>
     /// <value>Null by default: one interval. Up to 30 days.</value>
     public TimeSpan? Delay { get; init; }

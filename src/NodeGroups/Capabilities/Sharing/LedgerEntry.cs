@@ -47,7 +47,8 @@ internal sealed record LedgerEntry
     };
 
     /// <summary>Returns whether the schedule that runs for an older entry under the same key has to start anew. Two creators of
-    /// a scheduled message have two rhythms, of which the winner's counts.</summary>
+    /// a scheduled message have two rhythms, of which the winner's counts. A scheduled call is aligned instead, because a new start
+    /// would cancel or repeat a run.</summary>
     public bool Replaces(LedgerEntry older) => !StatesSame(older) || (IsScheduledMessage && Writer != older.Writer);
 
     public bool IsNewerThan(long version, NodeId writer) =>

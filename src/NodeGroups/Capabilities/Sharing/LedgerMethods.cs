@@ -53,7 +53,7 @@ internal static class LedgerMethods
             Require(change.Entries);
             SharedGroup shared = ledgers.Get(change.Group);
             DemandRightToMerge(context, change.Group, call);
-            await shared.MergeAsync([.. change.Entries.Where(entry => !call.IsGossip || !entry.IsScheduledMessage)]).ConfigureAwait(false);
+            await shared.MergeAsync([.. change.Entries.Where(entry => !call.IsGossip || entry.Schedule is null)]).ConfigureAwait(false);
             if (call.IsGossip)
             {
                 await ledgers.FetchRhythmsAsync(shared, change.Entries, call.Caller).WaitAsync(token).ConfigureAwait(false);

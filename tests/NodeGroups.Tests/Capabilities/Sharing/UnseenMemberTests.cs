@@ -8,6 +8,7 @@ internal sealed class UnseenMemberTests
     private static readonly ScheduleOptions s_atOnce = new() { Delay = TimeSpan.Zero };
 
     [Test]
+    [Category("Slow")]
     public async Task Schedule_should_reach_a_member_that_requested_the_ledger_just_before_its_creation()
     {
         await using MemoryCluster cluster = new();

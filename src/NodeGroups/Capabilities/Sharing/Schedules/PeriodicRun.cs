@@ -1,3 +1,4 @@
+using NodeGroups.Protocol;
 using NodeGroups.Runtime;
 
 namespace NodeGroups;
@@ -12,8 +13,11 @@ internal sealed class PeriodicRun : IDisposable
     private readonly Func<CancellationToken, ValueTask<RunOutcome>> _run;
     private readonly Lock _lock = new();
     private readonly CancellationTokenSource _ended = new();
-    private readonly ITimer _timer;
     private readonly long _origin;
+    private ITimer _timer;
+
+    /// <summary>The number of the current timer. One that was replaced may still fire.</summary>
+    private int _generation;
     private TimeSpan _due;
     private bool _disposed;
     private RunCounts _counts;
@@ -30,11 +34,7 @@ internal sealed class PeriodicRun : IDisposable
         _run = run;
         _origin = time.GetTimestamp();
         _due = delay;
-        _timer = time.CreateTimer(
-            static state => ((PeriodicRun)state!).Elapse(),
-            this,
-            Timeout.InfiniteTimeSpan,
-            Timeout.InfiniteTimeSpan);
+        _timer = CreateTimer(_generation);
     }
 
     public RunCounts Counts
@@ -50,6 +50,24 @@ internal sealed class PeriodicRun : IDisposable
 
     public void Start() => _timer.Change(_due, Timeout.InfiniteTimeSpan);
 
+    /// <summary>Moves the runs to another rhythm by at most half an interval, so that none is repeated or left out.</summary>
+    /// <param name="delay">The time until any run of that rhythm.</param>
+    public void Align(TimeSpan delay)
+    {
+        lock (_lock)
+        {
+            TimeSpan now = _time.GetElapsedTime(_origin);
+            TimeSpan distance = now + delay - _due;
+            _due += distance - (_interval * Math.Round(distance / _interval));
+            if (!_disposed && !_counts.IsRunning)
+            {
+                _timer.Dispose();
+                _timer = CreateTimer(++_generation);
+                _timer.Change(TimeSpan.Max(_due - now, TimeSpan.Zero), Timeout.InfiniteTimeSpan);
+            }
+        }
+    }
+
     /// <summary>Ends the runs and cancels one that is running.</summary>
     public void Dispose()
     {
@@ -62,13 +80,16 @@ internal sealed class PeriodicRun : IDisposable
         _ = _ended.CancelAsync();
     }
 
-    private void Elapse() => _ = _loops.ObserveAsync("running a schedule", RunAsync());
+    private ITimer CreateTimer(int generation) =>
+        _time.CreateTimer(_ => Elapse(generation), state: null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
 
-    private async Task RunAsync()
+    private void Elapse(int generation) => _ = _loops.ObserveAsync("running a schedule", RunAsync(generation));
+
+    private async Task RunAsync(int generation)
     {
         lock (_lock)
         {
-            if (_disposed)
+            if (_disposed || generation != _generation)
             {
                 return;
             }
@@ -93,7 +114,7 @@ internal sealed class PeriodicRun : IDisposable
         }
         finally
         {
-            // Only this sets the time of the next run.
+            // No timer is set during a run, so runs cannot overlap.
             lock (_lock)
             {
                 _counts = _counts.After(outcome);

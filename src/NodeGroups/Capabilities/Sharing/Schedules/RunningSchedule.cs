@@ -43,6 +43,15 @@ internal sealed class RunningSchedule : IDisposable
 
     private TimeProvider Time => _context.Options.TimeProvider;
 
+    /// <summary>Follows a newer entry that states the same schedule.</summary>
+    public void Update(ScheduleData newer)
+    {
+        if (_data.Kind == ScheduleKind.Call)
+        {
+            _periodic.Align(newer.Delay);
+        }
+    }
+
     public void Dispose() => _periodic.Dispose();
 
     private async ValueTask<RunOutcome> RunAsync(CancellationToken cancellationToken)

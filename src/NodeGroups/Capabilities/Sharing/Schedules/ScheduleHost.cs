@@ -22,15 +22,21 @@ internal sealed class ScheduleHost(NodeContext context, IGroup group, ScheduleSl
         }
     }
 
-    /// <summary>Starts a schedule unless it is running.</summary>
+    /// <summary>Starts a schedule, or updates it if it is running.</summary>
     /// <returns>Whether it has started.</returns>
     /// <exception cref="CallRefusedException">The node has reached its limit of schedules.</exception>
     public bool Start(ScheduleData data)
     {
         lock (_lock)
         {
-            if (_closed || _running.ContainsKey(data.Id))
+            if (_closed)
             {
+                return false;
+            }
+
+            if (_running.TryGetValue(data.Id, out RunningSchedule? running))
+            {
+                running.Update(data);
                 return false;
             }
 
