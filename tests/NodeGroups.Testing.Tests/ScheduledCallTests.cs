@@ -66,6 +66,22 @@ internal sealed class ScheduledCallTests
         Assert.That(runs.SelectMany(static times => times.Zip(times.Skip(1), static (one, next) => next - one)), Is.All.InRange(50, 150));
     });
 
+    [Test]
+    public Task Later_instance_should_see_the_key_and_cancel_by_it() => TestCluster.RunAsync(1, static async cluster =>
+    {
+        List<double> runs = [];
+        Schedule created = await ScheduleAsync(await StartAsync(cluster, "old", runs), delay: 10);
+        IGroup all = (await StartAsync(cluster, "new", runs)).Node.All;
+        Assert.That(created.Key, Is.EqualTo("recount"));
+        Assert.That((await all.GetStatusAsync()).Members.Select(static node => node.Schedules.Single().Schedule), Is.EqualTo([created, created]));
+
+        Assert.That((await all.CancelScheduleAsync("other")).Results, Is.EqualTo([false, false]));
+        Assert.That((await all.CancelScheduleAsync("recount")).Results, Is.EqualTo([true, true]));
+        await cluster.DelayAsync(Seconds(20));
+
+        Assert.That(runs, Is.Empty);
+    });
+
     private static Task<Schedule> ScheduleAsync(TestHost host, int delay) =>
         host.Node.All.ScheduleAsync(Seconds(100), s_recount, 0, new ScheduleOptions { Key = "recount", Delay = Seconds(delay) }).AsTask();
 

@@ -62,7 +62,7 @@ public partial interface IGroup
     /// <param name="request">The argument for every run, at most 64 KiB of JSON.</param>
     /// <param name="options">The delay of the first run, and the time-out of each.</param>
     /// <param name="cancellationToken">Cancels waiting. The schedule may still be created.</param>
-    /// <returns>The schedule. Any member can cancel it by its id.</returns>
+    /// <returns>The schedule. Any member can cancel it by its id or key.</returns>
     /// <remarks>
     /// <para>The schedule belongs to the group: members that join later run it in the same rhythm, and it continues if the node that
     /// created it leaves. It ends with the last member.</para>
@@ -89,7 +89,7 @@ public partial interface IGroup
     /// <param name="value">The message, at most 64 KiB of JSON.</param>
     /// <param name="options">The delay of the first message.</param>
     /// <param name="cancellationToken">Cancels waiting. The schedule may still be created.</param>
-    /// <returns>The schedule. Any member can cancel it by its id.</returns>
+    /// <returns>The schedule. Any member can cancel it by its id or key.</returns>
     /// <remarks>This node publishes the message. If it leaves, the member with the smallest id continues. While the
     /// members' views differ, a message can be published twice or not at all.</remarks>
     /// <exception cref="ArgumentException">The interval, an option or the message's size is out of range.</exception>

@@ -8,4 +8,10 @@ namespace NodeGroups;
 /// <param name="Interval">The time between the starts of two runs.</param>
 /// <param name="RunTimeout">The time-out of a run; see <see cref="ScheduleOptions.RunTimeout"/>.</param>
 public sealed record Schedule(
-    ScheduleId Id, GroupName Group, ScheduleKind Kind, string Name, TimeSpan Interval, TimeSpan RunTimeout);
+    ScheduleId Id, GroupName Group, ScheduleKind Kind, string Name, TimeSpan Interval, TimeSpan RunTimeout)
+{
+    /// <summary>Gets the <see cref="ScheduleOptions.Key"/>, by which any member can cancel the schedule.</summary>
+    /// <value>Null if it has none, or if it came through a node that
+    /// <see href="../docs/upgrading.md#with-nodes-of-012338">does not forward keys</see>.</value>
+    public string? Key { get; init; }
+}

@@ -1,6 +1,8 @@
+using NodeGroups.Protocol;
+
 namespace NodeGroups;
 
-/// <summary>Creates schedules with the default options.</summary>
+/// <summary>Creates schedules with the default options, and cancels them by key.</summary>
 public static class ScheduleExtensions
 {
     /// <summary>Runs a method on every member at an interval. See <see cref="IGroup.ScheduleAsync"/>.</summary>
@@ -61,5 +63,19 @@ public static class ScheduleExtensions
     {
         ArgumentNullException.ThrowIfNull(node);
         return node.Local.ScheduleAsync(interval, method, request, ScheduleOptions.Default, cancellationToken);
+    }
+
+    /// <summary>Cancels the schedule with a key on every member, if there is one. A run in progress is cancelled, too.</summary>
+    /// <param name="group">The group.</param>
+    /// <param name="key">The <see cref="ScheduleOptions.Key"/> with which the schedule was created.</param>
+    /// <param name="cancellationToken">Cancels waiting. The members still cancel the schedule.</param>
+    /// <returns>For each member, whether the schedule ran there, or an error.</returns>
+    /// <exception cref="ArgumentException">The key breaks the rules for the names of methods.</exception>
+    /// <exception cref="UnknownGroupException">This node no longer knows the group.</exception>
+    public static ValueTask<GroupReply<bool>> CancelScheduleAsync(this IGroup group, string key, CancellationToken cancellationToken = default)
+    {
+        ArgumentNullException.ThrowIfNull(group);
+        NameRules.ThrowIfInvalid(key);
+        return group.CancelScheduleAsync(ScheduleId.OfKey(key), cancellationToken);
     }
 }

@@ -59,6 +59,7 @@ internal static class LedgerRules
     private static bool IsValid(ScheduleData schedule) =>
         NameRules.IsValid(schedule.Name) && !ReservedNames.Contains(schedule.Name)
         && new ScheduleOptions { Delay = schedule.Delay, RunTimeout = schedule.RunTimeout }.IsValid(schedule.Interval)
+        && (schedule.Key is null || (NameRules.IsValid(schedule.Key) && ScheduleId.OfKey(schedule.Key) == schedule.Id))
         && Enum.IsDefined(schedule.Kind) && Fits(schedule.Value);
 
     private static bool Fits(JsonElement value) =>

@@ -61,10 +61,10 @@ internal sealed class LedgerWriter(NodeContext context, LedgerKeeper ledgers)
         options.Validate(interval);
         LedgerRules.ThrowIfTooLarge(value, nameof(value));
         ScheduleId id = options.Key is { } key ? ScheduleId.OfKey(key) : ledgers.NextScheduleId();
-        ScheduleData data = new(id, kind, name, interval, options.Delay ?? interval, options.RunTimeout, value);
+        ScheduleData data = new(id, kind, name, interval, options.Delay ?? interval, options.RunTimeout, value) { Key = options.Key };
         LedgerEntry entry = new() { Key = LedgerEntry.KeyOf(id), Schedule = data };
-        Schedule schedule = new(id, group.Name, kind, name, interval, options.RunTimeout);
-        if (ledgers.Find(group.Name)?.Read((ledger, _) => ledger.Find(entry.Key))?.StatesSame(entry) == true)
+        Schedule schedule = new(id, group.Name, kind, name, interval, options.RunTimeout) { Key = options.Key };
+        if (ledgers.Find(group.Name)?.TryKeepSchedule(data) == true)
         {
             return schedule;
         }

@@ -53,7 +53,7 @@ internal sealed class SharedGroup
 
     public IEnumerable<ServiceStatus> Services => _services.Statuses;
 
-    public IEnumerable<ScheduleStatus> Schedules => _schedules.Statuses;
+    public IEnumerable<ScheduleStatus> Schedules => Read((ledger, _) => _schedules.Statuses.Select(status => WithKey(status, ledger)).ToArray());
 
     private MonotonicTime Now => _context.Runtime.Now;
 
@@ -131,6 +131,22 @@ internal sealed class SharedGroup
         }
     }
 
+    /// <summary>Keeps an equal schedule that the group already has, and restores its key, which an older node may have dropped.</summary>
+    /// <returns>False if the group has no such schedule.</returns>
+    public bool TryKeepSchedule(ScheduleData schedule)
+    {
+        lock (_lock)
+        {
+            if (_ledger.Find(LedgerEntry.KeyOf(schedule.Id)) is not { Schedule: { } known } entry || !known.IsSameAs(schedule))
+            {
+                return false;
+            }
+
+            _ledger.SetScheduleKey(entry, schedule.Key);
+            return true;
+        }
+    }
+
     public void EndSchedules() => _schedules.Close();
 
     /// <summary>Ends all schedules and services, because the node leaves the group or stops.</summary>
@@ -140,6 +156,9 @@ internal sealed class SharedGroup
         _schedules.Close();
         return _services.CloseAsync(handlersTimeout);
     }
+
+    private static ScheduleStatus WithKey(ScheduleStatus status, GroupLedger ledger) =>
+        status with { Schedule = status.Schedule with { Key = ledger.Find(LedgerEntry.KeyOf(status.Schedule.Id))?.Schedule?.Key } };
 
     private static bool IsSameWrite(LedgerEntry one, LedgerEntry other) =>
         (one.Key, one.Version, one.Writer) == (other.Key, other.Version, other.Writer);
