@@ -68,6 +68,7 @@ public partial interface IGroup
     /// created it leaves. It ends with the last member.</para>
     /// <para>Runs do not overlap on a member. Those that are due while one is running are skipped and counted. A run
     /// that fails is logged and counted, and the next one takes place; see <see cref="NodeStatus.Schedules"/>.</para>
+    /// <para>A member that stops gracefully lets a run in progress finish, like any handler.</para>
     /// </remarks>
     /// <exception cref="ArgumentException">The interval, an option or the argument's size is out of range.</exception>
     /// <exception cref="CallFailedException">No member accepted the schedule, or this node is a member and refused

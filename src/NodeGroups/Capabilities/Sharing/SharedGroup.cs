@@ -147,7 +147,8 @@ internal sealed class SharedGroup
         }
     }
 
-    public void EndSchedules() => _schedules.Close();
+    /// <inheritdoc cref="ScheduleHost.Drain"/>
+    public void DrainSchedules() => _schedules.Drain();
 
     /// <summary>Ends all schedules and services, because the node leaves the group or stops.</summary>
     /// <param name="handlersTimeout">How long running handlers of services may continue.</param>

@@ -19,7 +19,7 @@ internal sealed class PeriodicRun : IDisposable
     /// <summary>The number of the current timer. One that was replaced may still fire.</summary>
     private int _generation;
     private TimeSpan _due;
-    private bool _disposed;
+    private bool _stopped;
     private RunCounts _counts;
 
     public PeriodicRun(
@@ -59,7 +59,7 @@ internal sealed class PeriodicRun : IDisposable
             TimeSpan now = _time.GetElapsedTime(_origin);
             TimeSpan distance = now + delay - _due;
             _due += distance - (_interval * Math.Round(distance / _interval));
-            if (!_disposed && !_counts.IsRunning)
+            if (!_stopped && !_counts.IsRunning)
             {
                 _timer.Dispose();
                 _timer = CreateTimer(++_generation);
@@ -68,15 +68,20 @@ internal sealed class PeriodicRun : IDisposable
         }
     }
 
-    /// <summary>Ends the runs and cancels one that is running.</summary>
-    public void Dispose()
+    /// <summary>Starts no further run. One that is running continues.</summary>
+    public void Drain()
     {
         lock (_lock)
         {
-            _disposed = true;
+            _stopped = true;
             _timer.Dispose();
         }
+    }
 
+    /// <summary>Ends the runs and cancels one that is running.</summary>
+    public void Dispose()
+    {
+        Drain();
         _ = _ended.CancelAsync();
     }
 
@@ -89,7 +94,7 @@ internal sealed class PeriodicRun : IDisposable
     {
         lock (_lock)
         {
-            if (_disposed || generation != _generation)
+            if (_stopped || generation != _generation)
             {
                 return;
             }
@@ -118,7 +123,7 @@ internal sealed class PeriodicRun : IDisposable
             lock (_lock)
             {
                 _counts = _counts.After(outcome);
-                if (!_disposed)
+                if (!_stopped)
                 {
                     Arm();
                 }

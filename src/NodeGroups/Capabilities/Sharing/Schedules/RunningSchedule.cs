@@ -52,6 +52,9 @@ internal sealed class RunningSchedule : IDisposable
         }
     }
 
+    /// <inheritdoc cref="PeriodicRun.Drain"/>
+    public void Drain() => _periodic.Drain();
+
     public void Dispose() => _periodic.Dispose();
 
     private async ValueTask<RunOutcome> RunAsync(CancellationToken cancellationToken)
@@ -115,7 +118,8 @@ internal sealed class RunningSchedule : IDisposable
         {
             RawReply reply = await run.WaitAsync(ending.Token).ConfigureAwait(false);
             return new RunOutcome(
-                HasRun: true, reply.Result == CallResult.Replied ? null : $"{reply.Result}: {reply.ErrorText}");
+                HasRun: reply.Result != CallResult.Stopping,
+                reply.Result is CallResult.Replied or CallResult.Stopping ? null : $"{reply.Result}: {reply.ErrorText}");
         }
         catch (OperationCanceledException)
         {

@@ -76,7 +76,20 @@ internal sealed class ScheduleHost(NodeContext context, IGroup group, ScheduleSl
         }
     }
 
-    /// <summary>Stops all schedules; no other can start.</summary>
+    /// <summary>Starts no further run or schedule. Runs in progress continue until <see cref="Close"/>.</summary>
+    public void Drain()
+    {
+        lock (_lock)
+        {
+            _closed = true;
+            foreach (RunningSchedule schedule in _running.Values)
+            {
+                schedule.Drain();
+            }
+        }
+    }
+
+    /// <summary>Stops all schedules and cancels their runs; no other can start.</summary>
     public void Close()
     {
         lock (_lock)
