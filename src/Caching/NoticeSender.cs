@@ -9,7 +9,7 @@ internal sealed class NoticeSender
     private readonly NoticeQueue _queue;
     private readonly TaskCompletionSource _opened = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private volatile Topic<ReadOnlyMemory<byte>>? _topic;
-    private bool _hasSent;
+    private bool _awaitsHandOver;
 
     public NoticeSender(CacheContext context)
     {
@@ -56,18 +56,22 @@ internal sealed class NoticeSender
 
     private bool TryAdd(Notice notice)
     {
+        bool isAdded = _queue.TryAdd(notice);
+
         // Not earlier, because a job that has changed nothing needs no node.
-        if (!Volatile.Read(ref _hasSent) && !Interlocked.Exchange(ref _hasSent, true))
+        if (!Volatile.Read(ref _awaitsHandOver) && !Interlocked.Exchange(ref _awaitsHandOver, true))
         {
             _context.Node.HandOverAtStop(HandOverAsync);
         }
 
-        return _queue.TryAdd(notice);
+        return isAdded;
     }
 
     /// <summary>Waits until a node has all notices, or the token is cancelled.</summary>
     private async Task HandOverAsync(INode? node, CancellationToken cancellationToken)
     {
+        // Handlers run on during the stop, so their next notice requests a further hand-over.
+        Volatile.Write(ref _awaitsHandOver, false);
         if (_context.Started.IsCompleted)
         {
             while (IsOpen && !cancellationToken.IsCancellationRequested && _queue.WhenProgressed() is { } progress)

@@ -253,6 +253,9 @@ public sealed class NodeMachine
     /// <returns>The totals, or null if this node does not know the group.</returns>
     public GroupCounters? FindCounters(GroupName group) => _gossip.FindTotals(group);
 
+    /// <summary>Returns whether a member has left, but still finishes its calls.</summary>
+    internal bool IsFinishing(NodeId member) => _membership.Table.Find(member) is { } gone && _membership.IsFinishing(gone);
+
     /// <summary>Measures what waits for its turn of one origin in a group.</summary>
     internal (int Count, long Bytes) MeasureWaiting(GroupName group, NodeId origin) =>
         _gossip.MeasureWaiting(group, origin);
@@ -319,7 +322,7 @@ public sealed class NodeMachine
         {
             _effects.CallCompleted(token, CallResult.Unreachable, "This node has left the cluster.", default);
         }
-        else if (_membership.Table.Find(target.Id) is { IsPresent: false } gone && !_membership.IsFinishing(gone))
+        else if (_membership.Table.Find(target.Id) is { IsPresent: false } gone && gone.Id != Settings.Id && !_membership.IsFinishing(gone))
         {
             _effects.CallCompleted(token, CallResult.Unreachable, $"The member is {gone.Status} here.", default);
         }
@@ -421,6 +424,9 @@ public sealed class NodeMachine
                 }
 
                 _lost.Report(report);
+                break;
+            case AnnounceDrain when !_membership.HasLeft:
+                _membership.Drain();
                 break;
             case AnnounceLeave or LeaveCluster when !_left:
                 _gossip.HandOver(now);

@@ -67,7 +67,7 @@ internal sealed partial class CacheReplica : ICacheHost
 
     long ICacheHost.Date => _node.Options.TimeProvider.GetUtcNow().UtcTicks;
 
-    GroupView ICacheHost.View => _node.Node.All.View;
+    GroupView ICacheHost.View => _node.Groups.Running.View;
 
     OwnPace ICacheHost.Pace => _promptness.Pace;
 
@@ -128,7 +128,7 @@ internal sealed partial class CacheReplica : ICacheHost
         }
     }
 
-    /// <summary>Waits until an instance that stays has all entries, and closes the cache. Never throws.</summary>
+    /// <summary>Waits until an instance that stays has all entries. Never throws.</summary>
     /// <param name="limit">The longest wait for an instance that is not silent, as while it copies.</param>
     public async Task HandOverAsync(TimeSpan limit)
     {
@@ -140,7 +140,6 @@ internal sealed partial class CacheReplica : ICacheHost
 
         int lost = 0;
         await WaitUntilAsync(IsOver, TimeSpan.Max(limit, CacheLimits.HandOver), CancellationToken.None).ConfigureAwait(false);
-        Close();
         if (lost > 0)
         {
             _diagnostics.OnNotHandedOver(lost);
@@ -151,6 +150,23 @@ internal sealed partial class CacheReplica : ICacheHost
             lost = handOver.Unconfirmed;
             return handOver.IsOver(Uptime) || _isClosed;
         }
+    }
+
+    /// <summary>Hands over once more if this instance has written since its last hand-over, and closes the cache. Never throws.</summary>
+    public async Task CloseAsync(TimeSpan limit)
+    {
+        bool hasWritten;
+        lock (_lock)
+        {
+            hasWritten = _machine.HasWrittenSinceHandOver;
+        }
+
+        if (hasWritten)
+        {
+            await HandOverAsync(limit).ConfigureAwait(false);
+        }
+
+        Close();
     }
 
     bool ICacheHost.IsSlow(NodeId member) => _node.IsSlow(member);

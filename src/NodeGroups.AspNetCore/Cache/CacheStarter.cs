@@ -89,6 +89,7 @@ internal sealed class CacheStarter : NodeLifecycleService
 
         CacheReplica replica = new(node, _options, Diagnostics);
         node.BeforeLeaving = limit => replica.HandOverAsync(limit ?? (_shared.HostTime ?? _handOverTime).Left);
+        node.CloseCache = replica.CloseAsync;
         CacheToolHandlers.Register(node, _options, replica, Diagnostics);
         Diagnostics.Publish(_meters.Create(NodeGroupsTelemetry.SourceName), node.Name, () => replica.Figures);
         await replica.CatchUpAsync(TimeSpan.MaxValue, CancellationToken.None).ConfigureAwait(false);

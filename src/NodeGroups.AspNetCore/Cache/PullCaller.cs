@@ -87,7 +87,7 @@ internal sealed class PullCaller(NodeContext node, RpcMethod<Pull, Page> method,
     /// <summary>After a quick restart, the port of the former process is not closed, but has its successor.</summary>
     private bool IsReplaced(Peer peer, CallResult result)
     {
-        GroupView view = node.Node.All.View;
+        GroupView view = node.Groups.Running.View;
         return result == CallResult.Unreachable && !view.Contains(peer.Id) && view.Members.Any(member => member.Address == peer.Address);
     }
 }

@@ -123,6 +123,9 @@ public sealed record CompleteInvocation(
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record ReportPeerSignal(Peer Peer, PeerSignal Signal, string Problem = "") : NodeCommand;
 
+/// <summary>Notifies all members of <see cref="Member.IsDraining"/>.</summary>
+internal sealed record AnnounceDrain : NodeCommand;
+
 /// <summary>Removes this node from the views of other members. Until <see cref="LeaveCluster"/>, it still answers and
 /// starts calls, and hands over what it has published.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]

@@ -177,7 +177,7 @@ internal sealed class GroupTable(NodeId self, GroupGossipOptions allOptions)
             for (int i = 0; i < groups.Count; i++)
             {
                 GroupName group = groups[i];
-                if (group.IsReserved)
+                if (group.IsReserved || group == GroupName.Draining)
                 {
                     continue;
                 }

@@ -29,6 +29,9 @@ public readonly record struct GroupName : IComparable<GroupName>
     /// <summary>Gets the built-in group of this node alone.</summary>
     public static GroupName Local { get; } = new("local");
 
+    /// <summary>Gets the name by which a member's record shows <see cref="Member.IsDraining"/>. It has no view.</summary>
+    internal static GroupName Draining { get; } = new("nodegroups.draining");
+
     /// <summary>Gets the text; empty for the default value.</summary>
     public string Value => _value ?? string.Empty;
 

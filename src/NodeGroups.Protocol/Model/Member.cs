@@ -62,6 +62,10 @@ public sealed class Member(
     [JsonIgnore]
     public bool IsPresent => Status is MemberStatus.Alive or MemberStatus.Suspect;
 
+    /// <summary>Gets a value indicating whether the node stops, and only finishes its running work. The protocol treats it as
+    /// any member, but other applications do not see it.</summary>
+    internal bool IsDraining { get; } = groups.Count > 0 && groups.Contains(GroupName.Draining);
+
     /// <summary>Gets the node's zone; null if it has none, or its tags have not arrived.</summary>
     internal string? Zone => Tags.GetValueOrDefault(ZoneTag);
 

@@ -153,7 +153,7 @@ public sealed class Node : INode, INodeParts
     {
         ArgumentNullException.ThrowIfNull(method);
         ArgumentNullException.ThrowIfNull(handler);
-        Context.ThrowIfStopping();
+        Context.ThrowIfStopped();
         ReservedNames.ThrowIfReserved(method.Name);
         return Context.Dispatcher.Handlers.Add(new Handler<TRequest, TReply>(method, handler));
     }
@@ -186,7 +186,7 @@ public sealed class Node : INode, INodeParts
     public async ValueTask<IReadOnlyList<NodeProcess>> SpawnManyAsync(
         IReadOnlyList<NodeProcessOptions> options, CancellationToken cancellationToken = default)
     {
-        Context.ThrowIfStopping();
+        Context.ThrowIfLeft();
         return await ChildTable.SpawnAsync(options, group: null, start: null, cancellationToken).ConfigureAwait(false);
     }
 

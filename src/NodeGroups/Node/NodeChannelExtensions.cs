@@ -16,7 +16,7 @@ public static class NodeChannelExtensions
     /// <exception cref="InvalidOperationException">This node has a channel of that name open.</exception>
     /// <exception cref="NotSupportedException">The node is a fake.</exception>
     /// <exception cref="OperationCanceledException"><paramref name="cancellationToken"/> was cancelled.</exception>
-    /// <exception cref="ObjectDisposedException">The node is stopping or has stopped.</exception>
+    /// <exception cref="ObjectDisposedException">The node has stopped.</exception>
     public static ValueTask<INodeChannel> OpenChannelAsync(
         this INode node, string name, IChannelReceiver receiver, CancellationToken cancellationToken = default) =>
         node.OpenChannelAsync(name, receiver, new NodeChannelOptions(), cancellationToken);
@@ -32,7 +32,7 @@ public static class NodeChannelExtensions
     /// <exception cref="InvalidOperationException">This node has a channel of that name open.</exception>
     /// <exception cref="NotSupportedException">The node is a fake.</exception>
     /// <exception cref="OperationCanceledException"><paramref name="cancellationToken"/> was cancelled.</exception>
-    /// <exception cref="ObjectDisposedException">The node is stopping or has stopped.</exception>
+    /// <exception cref="ObjectDisposedException">The node has stopped.</exception>
     public static async ValueTask<INodeChannel> OpenChannelAsync(
         this INode node,
         string name,

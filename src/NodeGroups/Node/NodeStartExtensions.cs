@@ -38,7 +38,8 @@ public static class NodeStartExtensions
     }
 
     /// <summary>Lets code publish what it has queued when the node's host stops, its container is disposed, or its process
-    /// exits. Call it once, when there is something to publish.</summary>
+    /// exits. Call it once, when there is something to publish. If a handler queues more after the function has started, call it
+    /// again.</summary>
     /// <param name="node">The node. For one that is not from <c>AddNodeGroups</c>, nothing happens.</param>
     /// <param name="handOver">Gets the node, which still runs, and a token that ends its time. If the node has never
     /// started, as in a migration job, it gets a short-lived one at a free port. It gets null if that has reached no

@@ -29,6 +29,27 @@ internal sealed class NodeShutdownTests
         Assert.That(waits, Is.EqualTo(new[] { 7, 0.5 }));
     }
 
+    [Test]
+    public async Task Handler_should_start_a_child_while_its_node_stops()
+    {
+        await using MemoryCluster cluster = new();
+        Node node = await cluster.StartAsync("alpha", static options => options.Processes.Launcher = NodeLaunchers.InProcess());
+        Node other = await cluster.StartAsync("beta");
+        await node.All.WaitForMembersAsync(2, cluster.Token);
+        node.Handle(Methods.Echo, async (_, call, token) =>
+        {
+            Task stopping = node.StopAsync(grace: null, cluster.Token);
+            await other.All.WaitForViewAsync(view => !view.Contains(node.Id), token);
+            await node.All.SpawnAsync(new NodeProcessOptions(), token);
+            return stopping.IsCompleted ? 0 : node.Children.Count;
+        });
+
+        CallOptions options = new() { Timeout = TimeSpan.FromMinutes(1) };
+        Assert.That(await other.CallAsync(node.Address, Methods.Echo, 0, options, cluster.Token), Is.EqualTo(1));
+        await node.Stopped.WaitAsync(cluster.Token);
+        await other.All.WaitForViewAsync(static view => view.Members.Count == 1, cluster.Token);
+    }
+
     /// <summary>Gives a node a handler and a service that do not end.</summary>
     private static async Task HangAsync(Node node, Task mayEnd, CancellationToken cancellationToken)
     {

@@ -36,6 +36,8 @@ internal sealed partial class CacheMachine
     /// <inheritdoc cref="Recovery.HasStarted"/>
     public bool HasStarted => _roster.HasStarted;
 
+    public bool HasWrittenSinceHandOver => _handOver is not { IsOutdated: false };
+
     public bool HasCaughtUp => _hasCaughtUp;
 
     /// <summary>Gets whether another instance finds this one slow, and does not wait for it.</summary>

@@ -9,6 +9,10 @@ namespace NodeGroups.Caching;
 internal sealed class HandOver(CacheCopy copy, PeerRoster roster, TimeSpan since)
 {
     private readonly long _end = copy.Log.End;
+    private readonly long _written = copy.Written;
+
+    /// <summary>Gets whether this instance has written since the start of this hand-over.</summary>
+    public bool IsOutdated => copy.Written > _written;
 
     /// <summary>Gets the entries that may be lost if the instance ends now.</summary>
     public int Unconfirmed => IsTaken || !roster.HasMetOthers ? 0 : copy.Log.Values;

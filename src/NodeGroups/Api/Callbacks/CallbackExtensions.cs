@@ -18,7 +18,7 @@ public static class CallbackExtensions
     /// <exception cref="ArgumentOutOfRangeException"><paramref name="lease"/> is not positive.</exception>
     /// <exception cref="InvalidOperationException">The node has reached
     /// <see cref="NodeOptions.CallbackLimit"/>.</exception>
-    /// <exception cref="ObjectDisposedException">The node is stopping or has stopped.</exception>
+    /// <exception cref="ObjectDisposedException">The node has stopped.</exception>
     public static RemoteCallback<T> CreateCallback<T>(
         this INode node,
         Func<T, CallContext, CancellationToken, ValueTask> handler,
@@ -51,7 +51,7 @@ public static class CallbackExtensions
     /// <exception cref="ArgumentOutOfRangeException"><paramref name="lease"/> is not positive.</exception>
     /// <exception cref="InvalidOperationException">The node has reached
     /// <see cref="NodeOptions.CallbackLimit"/>.</exception>
-    /// <exception cref="ObjectDisposedException">The node is stopping or has stopped.</exception>
+    /// <exception cref="ObjectDisposedException">The node has stopped.</exception>
     [RequiresUnreferencedCode(ReflectionJson.Message)]
     [RequiresDynamicCode(ReflectionJson.Message)]
     public static RemoteCallback<T> CreateCallback<T>(
@@ -71,7 +71,7 @@ public static class CallbackExtensions
     /// <exception cref="ArgumentOutOfRangeException"><paramref name="lease"/> is not positive.</exception>
     /// <exception cref="InvalidOperationException">The node has reached
     /// <see cref="NodeOptions.CallbackLimit"/>.</exception>
-    /// <exception cref="ObjectDisposedException">The node is stopping or has stopped.</exception>
+    /// <exception cref="ObjectDisposedException">The node has stopped.</exception>
     [RequiresUnreferencedCode(ReflectionJson.Message)]
     [RequiresDynamicCode(ReflectionJson.Message)]
     public static RemoteCallback<TRequest, TReply> CreateCallback<TRequest, TReply>(
@@ -96,7 +96,7 @@ public static class CallbackExtensions
     /// <exception cref="CallFailedException">The call failed; see
     /// <see cref="ICallbackRegistry.InvokeAsync"/>.</exception>
     /// <exception cref="OperationCanceledException"><paramref name="cancellationToken"/> was cancelled.</exception>
-    /// <exception cref="ObjectDisposedException">The node is stopping or has stopped.</exception>
+    /// <exception cref="ObjectDisposedException">The node has stopped.</exception>
     public static async ValueTask InvokeAsync<T>(
         this INode node,
         RemoteCallback<T> callback,
@@ -125,7 +125,7 @@ public static class CallbackExtensions
     /// <exception cref="CallFailedException">The call failed; see
     /// <see cref="ICallbackRegistry.InvokeAsync"/>.</exception>
     /// <exception cref="OperationCanceledException"><paramref name="cancellationToken"/> was cancelled.</exception>
-    /// <exception cref="ObjectDisposedException">The node is stopping or has stopped.</exception>
+    /// <exception cref="ObjectDisposedException">The node has stopped.</exception>
     [RequiresUnreferencedCode(ReflectionJson.Message)]
     [RequiresDynamicCode(ReflectionJson.Message)]
     public static ValueTask InvokeAsync<T>(
@@ -149,7 +149,7 @@ public static class CallbackExtensions
     /// <exception cref="CallFailedException">The call failed; see
     /// <see cref="ICallbackRegistry.InvokeAsync"/>.</exception>
     /// <exception cref="OperationCanceledException"><paramref name="cancellationToken"/> was cancelled.</exception>
-    /// <exception cref="ObjectDisposedException">The node is stopping or has stopped.</exception>
+    /// <exception cref="ObjectDisposedException">The node has stopped.</exception>
     [RequiresUnreferencedCode(ReflectionJson.Message)]
     [RequiresDynamicCode(ReflectionJson.Message)]
     public static ValueTask<TReply> InvokeAsync<TRequest, TReply>(

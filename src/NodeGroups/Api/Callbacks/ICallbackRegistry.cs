@@ -19,7 +19,7 @@ public interface ICallbackRegistry
     /// <exception cref="ArgumentOutOfRangeException"><paramref name="lease"/> is not positive.</exception>
     /// <exception cref="InvalidOperationException">The node has reached
     /// <see cref="NodeOptions.CallbackLimit"/>.</exception>
-    /// <exception cref="ObjectDisposedException">The node is stopping or has stopped.</exception>
+    /// <exception cref="ObjectDisposedException">The node has stopped.</exception>
     RemoteCallback<TRequest, TReply> Create<TRequest, TReply>(
         Func<TRequest, CallContext, CancellationToken, ValueTask<TReply>> handler,
         JsonTypeInfo<TRequest> request,
@@ -40,7 +40,7 @@ public interface ICallbackRegistry
     /// <see cref="CallResult.CallbackRevoked"/> or <see cref="CallResult.CallbackUnknown"/> if the callback is not
     /// valid any more.</exception>
     /// <exception cref="OperationCanceledException"><paramref name="cancellationToken"/> was cancelled.</exception>
-    /// <exception cref="ObjectDisposedException">The node is stopping or has stopped.</exception>
+    /// <exception cref="ObjectDisposedException">The node has stopped.</exception>
     ValueTask<TReply> InvokeAsync<TRequest, TReply>(
         RemoteCallback<TRequest, TReply> callback,
         TRequest request,

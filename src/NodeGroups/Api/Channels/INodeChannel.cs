@@ -23,7 +23,7 @@ public interface INodeChannel : IAsyncDisposable
     /// seconds and may return, and nodes that have not yet said whether they have the channel.</remarks>
     IReadOnlyList<Member> Recipients { get; }
 
-    /// <summary>Gets whether the channel accepts no more sends, because it is disposed or its node stops.</summary>
+    /// <summary>Gets whether the channel accepts no more sends, because it is disposed or its node has stopped.</summary>
     bool IsClosed => false;
 
     /// <summary>Queues a message for a member.</summary>
@@ -36,7 +36,7 @@ public interface INodeChannel : IAsyncDisposable
     /// <see cref="NodeChannelOptions.LagLimit"/>.</remarks>
     /// <exception cref="ArgumentException">The message is too large, or the member is this node.</exception>
     /// <exception cref="OperationCanceledException"><paramref name="cancellationToken"/> was cancelled.</exception>
-    /// <exception cref="ObjectDisposedException">The channel is closed, or the node is stopping.</exception>
+    /// <exception cref="ObjectDisposedException">The channel is closed, or the node has stopped.</exception>
     ValueTask<bool> SendAsync(
         Member member, ReadOnlyMemory<byte> message, CancellationToken cancellationToken = default);
 

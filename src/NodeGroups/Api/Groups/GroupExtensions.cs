@@ -20,7 +20,7 @@ public static class GroupExtensions
     /// member that serves the method.</exception>
     /// <exception cref="UnknownGroupException">This node no longer knows the group.</exception>
     /// <exception cref="OperationCanceledException"><paramref name="cancellationToken"/> was cancelled.</exception>
-    /// <exception cref="ObjectDisposedException">The node is stopping or has stopped.</exception>
+    /// <exception cref="ObjectDisposedException">The node has stopped.</exception>
     public static async ValueTask<TReply> CallFirstAsync<TRequest, TReply>(
         this IGroup group,
         RpcMethod<TRequest, TReply> method,
@@ -58,7 +58,7 @@ public static class GroupExtensions
     /// <returns>A registration. Dispose it to remove the handler.</returns>
     /// <exception cref="InvalidOperationException">The method already has a handler.</exception>
     /// <exception cref="ArgumentException">The method's name is reserved (<c>nodegroups.</c>...).</exception>
-    /// <exception cref="ObjectDisposedException">The node is stopping or has stopped.</exception>
+    /// <exception cref="ObjectDisposedException">The node has stopped.</exception>
     public static IDisposable Handle<TRequest>(
         this INode node,
         RpcMethod<TRequest, Nothing> method,

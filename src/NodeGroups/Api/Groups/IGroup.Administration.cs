@@ -8,7 +8,7 @@ public partial interface IGroup
     /// <returns>The status of each member, or its error.</returns>
     /// <exception cref="UnknownGroupException">This node no longer knows the group.</exception>
     /// <exception cref="OperationCanceledException"><paramref name="cancellationToken"/> was cancelled.</exception>
-    /// <exception cref="ObjectDisposedException">The node is stopping or has stopped.</exception>
+    /// <exception cref="ObjectDisposedException">The node has stopped.</exception>
     ValueTask<GroupStatus> GetStatusAsync(CancellationToken cancellationToken = default);
 
     /// <summary>Defines a group on every member, as <see cref="IGroupRegistry.Put"/> does on this node.</summary>
@@ -19,7 +19,7 @@ public partial interface IGroup
     /// <exception cref="ArgumentException">The name is reserved or missing.</exception>
     /// <exception cref="UnknownGroupException">This node no longer knows the group.</exception>
     /// <exception cref="OperationCanceledException"><paramref name="cancellationToken"/> was cancelled.</exception>
-    /// <exception cref="ObjectDisposedException">The node is stopping or has stopped.</exception>
+    /// <exception cref="ObjectDisposedException">The node has stopped.</exception>
     ValueTask<GroupReply<GroupView>> PutGroupAsync(
         GroupName group, IEnumerable<NodeAddress> members, CancellationToken cancellationToken = default);
 
@@ -34,7 +34,7 @@ public partial interface IGroup
     /// (<see cref="Fanout.Of"/>), which cannot be sent.</exception>
     /// <exception cref="UnknownGroupException">This node no longer knows the group.</exception>
     /// <exception cref="OperationCanceledException"><paramref name="cancellationToken"/> was cancelled.</exception>
-    /// <exception cref="ObjectDisposedException">The node is stopping or has stopped.</exception>
+    /// <exception cref="ObjectDisposedException">The node has stopped.</exception>
     ValueTask<GroupReply<GroupView>> PutGroupAsync(
         GroupName group,
         IEnumerable<NodeAddress> members,
@@ -48,7 +48,7 @@ public partial interface IGroup
     /// <exception cref="ArgumentException">The name is missing.</exception>
     /// <exception cref="UnknownGroupException">This node no longer knows the group.</exception>
     /// <exception cref="OperationCanceledException"><paramref name="cancellationToken"/> was cancelled.</exception>
-    /// <exception cref="ObjectDisposedException">The node is stopping or has stopped.</exception>
+    /// <exception cref="ObjectDisposedException">The node has stopped.</exception>
     ValueTask<GroupReply<GroupView>> GetGroupAsync(GroupName group, CancellationToken cancellationToken = default);
 
     /// <summary>Adds an address to a defined group on every member.</summary>
@@ -60,7 +60,7 @@ public partial interface IGroup
     /// port.</exception>
     /// <exception cref="UnknownGroupException">This node no longer knows the group.</exception>
     /// <exception cref="OperationCanceledException"><paramref name="cancellationToken"/> was cancelled.</exception>
-    /// <exception cref="ObjectDisposedException">The node is stopping or has stopped.</exception>
+    /// <exception cref="ObjectDisposedException">The node has stopped.</exception>
     ValueTask<GroupReply<bool>> AddToGroupAsync(
         GroupName group, NodeAddress member, CancellationToken cancellationToken = default);
 
@@ -73,7 +73,7 @@ public partial interface IGroup
     /// port.</exception>
     /// <exception cref="UnknownGroupException">This node no longer knows the group.</exception>
     /// <exception cref="OperationCanceledException"><paramref name="cancellationToken"/> was cancelled.</exception>
-    /// <exception cref="ObjectDisposedException">The node is stopping or has stopped.</exception>
+    /// <exception cref="ObjectDisposedException">The node has stopped.</exception>
     ValueTask<GroupReply<bool>> RemoveFromGroupAsync(
         GroupName group, NodeAddress member, CancellationToken cancellationToken = default);
 
@@ -84,6 +84,6 @@ public partial interface IGroup
     /// <exception cref="ArgumentException">The name is reserved or missing.</exception>
     /// <exception cref="UnknownGroupException">This node no longer knows the group.</exception>
     /// <exception cref="OperationCanceledException"><paramref name="cancellationToken"/> was cancelled.</exception>
-    /// <exception cref="ObjectDisposedException">The node is stopping or has stopped.</exception>
+    /// <exception cref="ObjectDisposedException">The node has stopped.</exception>
     ValueTask<GroupReply<bool>> DeleteGroupAsync(GroupName group, CancellationToken cancellationToken = default);
 }

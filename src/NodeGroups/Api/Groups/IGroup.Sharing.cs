@@ -40,7 +40,7 @@ public partial interface IGroup
     /// <exception cref="ArgumentException">The name is not valid, or the configuration is too large.</exception>
     /// <exception cref="UnknownGroupException">This node no longer knows the group.</exception>
     /// <exception cref="OperationCanceledException"><paramref name="cancellationToken"/> was cancelled.</exception>
-    /// <exception cref="ObjectDisposedException">The node is stopping or has stopped.</exception>
+    /// <exception cref="ObjectDisposedException">The node has stopped.</exception>
     ValueTask<GroupReply<bool>> ActivateServiceAsync(
         string service, JsonElement configuration = default, CancellationToken cancellationToken = default);
 
@@ -51,7 +51,7 @@ public partial interface IGroup
     /// <exception cref="ArgumentException">The name is not valid.</exception>
     /// <exception cref="UnknownGroupException">This node no longer knows the group.</exception>
     /// <exception cref="OperationCanceledException"><paramref name="cancellationToken"/> was cancelled.</exception>
-    /// <exception cref="ObjectDisposedException">The node is stopping or has stopped.</exception>
+    /// <exception cref="ObjectDisposedException">The node has stopped.</exception>
     ValueTask<GroupReply<bool>> RemoveServiceAsync(string service, CancellationToken cancellationToken = default);
 
     /// <summary>Runs a method on every member at an interval.</summary>
@@ -75,7 +75,7 @@ public partial interface IGroup
     /// it.</exception>
     /// <exception cref="UnknownGroupException">This node no longer knows the group.</exception>
     /// <exception cref="OperationCanceledException"><paramref name="cancellationToken"/> was cancelled.</exception>
-    /// <exception cref="ObjectDisposedException">The node is stopping or has stopped.</exception>
+    /// <exception cref="ObjectDisposedException">The node has stopped.</exception>
     ValueTask<Schedule> ScheduleAsync<TRequest, TReply>(
         TimeSpan interval,
         RpcMethod<TRequest, TReply> method,
@@ -98,7 +98,7 @@ public partial interface IGroup
     /// it.</exception>
     /// <exception cref="UnknownGroupException">This node no longer knows the group.</exception>
     /// <exception cref="OperationCanceledException"><paramref name="cancellationToken"/> was cancelled.</exception>
-    /// <exception cref="ObjectDisposedException">The node is stopping or has stopped.</exception>
+    /// <exception cref="ObjectDisposedException">The node has stopped.</exception>
     ValueTask<Schedule> ScheduleGossipAsync<T>(
         TimeSpan interval,
         Topic<T> topic,
@@ -112,6 +112,6 @@ public partial interface IGroup
     /// <returns>For each member, whether the schedule ran there, or an error.</returns>
     /// <exception cref="UnknownGroupException">This node no longer knows the group.</exception>
     /// <exception cref="OperationCanceledException"><paramref name="cancellationToken"/> was cancelled.</exception>
-    /// <exception cref="ObjectDisposedException">The node is stopping or has stopped.</exception>
+    /// <exception cref="ObjectDisposedException">The node has stopped.</exception>
     ValueTask<GroupReply<bool>> CancelScheduleAsync(ScheduleId schedule, CancellationToken cancellationToken = default);
 }

@@ -54,7 +54,7 @@ public partial interface IGroup : IAsyncDisposable
     /// how.</exception>
     /// <exception cref="UnknownGroupException">This node no longer knows the group.</exception>
     /// <exception cref="OperationCanceledException"><paramref name="cancellationToken"/> was cancelled.</exception>
-    /// <exception cref="ObjectDisposedException">The node is stopping or has stopped.</exception>
+    /// <exception cref="ObjectDisposedException">The node has stopped.</exception>
     ValueTask<TReply> CallAsync<TRequest, TReply>(
         Member member,
         RpcMethod<TRequest, TReply> method,
@@ -80,7 +80,7 @@ public partial interface IGroup : IAsyncDisposable
     /// replied.</exception>
     /// <exception cref="UnknownGroupException">This node no longer knows the group.</exception>
     /// <exception cref="OperationCanceledException"><paramref name="cancellationToken"/> was cancelled.</exception>
-    /// <exception cref="ObjectDisposedException">The node is stopping or has stopped.</exception>
+    /// <exception cref="ObjectDisposedException">The node has stopped.</exception>
     ValueTask<TReply> CallAnyAsync<TRequest, TReply>(
         RpcMethod<TRequest, TReply> method,
         TRequest request,
@@ -100,7 +100,7 @@ public partial interface IGroup : IAsyncDisposable
     /// <see cref="TransportLimits.FrameBytes"/>, or an option is out of range.</exception>
     /// <exception cref="UnknownGroupException">This node no longer knows the group.</exception>
     /// <exception cref="OperationCanceledException"><paramref name="cancellationToken"/> was cancelled.</exception>
-    /// <exception cref="ObjectDisposedException">The node is stopping or has stopped.</exception>
+    /// <exception cref="ObjectDisposedException">The node has stopped.</exception>
     ValueTask<GroupReply<TReply>> CallAllAsync<TRequest, TReply>(
         RpcMethod<TRequest, TReply> method,
         TRequest request,
@@ -121,7 +121,7 @@ public partial interface IGroup : IAsyncDisposable
     /// <see cref="TransportLimits.FrameBytes"/>, or an option is out of range.</exception>
     /// <exception cref="UnknownGroupException">This node no longer knows the group.</exception>
     /// <exception cref="OperationCanceledException"><paramref name="cancellationToken"/> was cancelled.</exception>
-    /// <exception cref="ObjectDisposedException">The node is stopping or has stopped.</exception>
+    /// <exception cref="ObjectDisposedException">The node has stopped.</exception>
     IAsyncEnumerable<MemberReply<TReply>> CallEachAsync<TRequest, TReply>(
         RpcMethod<TRequest, TReply> method,
         TRequest request,
@@ -145,7 +145,7 @@ public partial interface IGroup : IAsyncDisposable
     /// <exception cref="UnknownGroupException">This node has not joined the live group, or no longer knows the
     /// group.</exception>
     /// <exception cref="OperationCanceledException"><paramref name="cancellationToken"/> was cancelled.</exception>
-    /// <exception cref="ObjectDisposedException">The node is stopping or has stopped.</exception>
+    /// <exception cref="ObjectDisposedException">The node has stopped.</exception>
     ValueTask<RumorId> GossipAsync<T>(Topic<T> topic, T value, CancellationToken cancellationToken = default);
 
     /// <summary>Predicts how <see cref="GossipStrategies.Auto"/> would spread a message in this group now. Sends
@@ -172,7 +172,7 @@ public partial interface IGroup : IAsyncDisposable
     /// <exception cref="UnknownGroupException">This node has not joined the live group, or no longer knows the
     /// group.</exception>
     /// <exception cref="OperationCanceledException"><paramref name="cancellationToken"/> was cancelled.</exception>
-    /// <exception cref="ObjectDisposedException">The node is stopping or has stopped.</exception>
+    /// <exception cref="ObjectDisposedException">The node has stopped.</exception>
     ValueTask<RumorId> GossipCallAsync<TRequest, TReply>(
         RpcMethod<TRequest, TReply> method, TRequest request, CancellationToken cancellationToken = default);
 
@@ -188,7 +188,7 @@ public partial interface IGroup : IAsyncDisposable
     /// deleted and returns.</para>
     /// </remarks>
     /// <exception cref="ArgumentOutOfRangeException">An option is out of range.</exception>
-    /// <exception cref="ObjectDisposedException">The node is stopping or has stopped.</exception>
+    /// <exception cref="ObjectDisposedException">The node has stopped.</exception>
     ISubscription<T> Subscribe<T>(Topic<T> topic, SubscriptionOptions? options = null);
 
     /// <summary>Starts child nodes in parallel as members of this group. If one fails, all are stopped.</summary>
@@ -201,7 +201,7 @@ public partial interface IGroup : IAsyncDisposable
     /// <exception cref="ArgumentException">An option is not valid.</exception>
     /// <exception cref="UnknownGroupException">This node no longer knows the group.</exception>
     /// <exception cref="OperationCanceledException"><paramref name="cancellationToken"/> was cancelled.</exception>
-    /// <exception cref="ObjectDisposedException">The node is stopping or has stopped.</exception>
+    /// <exception cref="ObjectDisposedException">The node has left the cluster.</exception>
     ValueTask<IReadOnlyList<NodeProcess>> SpawnManyAsync(
         IReadOnlyList<NodeProcessOptions> options, CancellationToken cancellationToken = default);
 
@@ -215,7 +215,7 @@ public partial interface IGroup : IAsyncDisposable
     /// <see cref="ProcessSettings.AllowRemoteStop"/>.</remarks>
     /// <exception cref="UnknownGroupException">This node no longer knows the group.</exception>
     /// <exception cref="OperationCanceledException"><paramref name="cancellationToken"/> was cancelled.</exception>
-    /// <exception cref="ObjectDisposedException">The node is stopping or has stopped.</exception>
+    /// <exception cref="ObjectDisposedException">The node has stopped.</exception>
     ValueTask<GroupReply<bool>> StopMembersAsync(bool includeSelf, CancellationToken cancellationToken = default);
 
     /// <summary>Streams the progress of large messages that this node sends or receives in the group.</summary>

@@ -20,7 +20,7 @@ public interface IGroupRegistry
     /// port.</exception>
     /// <exception cref="InvalidOperationException">This node has joined a live group of that name, or has reached the
     /// limit of 1,024 groups.</exception>
-    /// <exception cref="ObjectDisposedException">The node is stopping or has stopped.</exception>
+    /// <exception cref="ObjectDisposedException">The node has left the cluster.</exception>
     IGroup Put(GroupName group, IEnumerable<NodeAddress> members, GroupOptions? options = null);
 
     /// <summary>Gets the view of any group.</summary>
@@ -46,7 +46,7 @@ public interface IGroupRegistry
     /// <returns>False if the group is not defined here or already has the address.</returns>
     /// <exception cref="ArgumentException">The name is reserved or missing, or the address has no host or
     /// port.</exception>
-    /// <exception cref="ObjectDisposedException">The node is stopping or has stopped.</exception>
+    /// <exception cref="ObjectDisposedException">The node has left the cluster.</exception>
     bool Add(GroupName group, NodeAddress member);
 
     /// <summary>Removes an address from a defined group.</summary>
@@ -54,7 +54,7 @@ public interface IGroupRegistry
     /// <param name="member">The address to remove.</param>
     /// <returns>False if the group is not defined here or does not have the address.</returns>
     /// <exception cref="ArgumentException">The name is reserved or missing.</exception>
-    /// <exception cref="ObjectDisposedException">The node is stopping or has stopped.</exception>
+    /// <exception cref="ObjectDisposedException">The node has left the cluster.</exception>
     bool Remove(GroupName group, NodeAddress member);
 
     /// <summary>Deletes a defined group.</summary>
@@ -62,6 +62,6 @@ public interface IGroupRegistry
     /// <exception cref="ArgumentException">The name is reserved or missing.</exception>
     /// <exception cref="UnknownGroupException">The group is not defined here.</exception>
     /// <exception cref="InvalidOperationException">This node has joined a live group of that name.</exception>
-    /// <exception cref="ObjectDisposedException">The node is stopping or has stopped.</exception>
+    /// <exception cref="ObjectDisposedException">The node has left the cluster.</exception>
     void Delete(GroupName group);
 }

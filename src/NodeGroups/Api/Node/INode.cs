@@ -6,9 +6,10 @@ namespace NodeGroups;
 /// <remarks>
 /// <para>Start one with <see cref="Node.StartAsync"/>.</para>
 /// <para>
-/// Disposing a node leaves the cluster: running handlers finish, services and child nodes stop, connections close. This
-/// takes at most seven seconds, plus the grace of the child nodes. Members that are slow to confirm this node's last
-/// messages can add 2.5 seconds. After that, methods throw
+/// Disposing a node leaves the cluster: running handlers finish, services and child nodes stop, connections close. Handlers
+/// and services can use the node until they return. Disposing takes at most about 14 seconds, plus the grace of the child nodes.
+/// Members that are still receiving this node's last messages can add five minutes before its handlers finish, and again
+/// afterwards. After that, methods throw
 /// <see cref="ObjectDisposedException"/>, streams end, and properties keep their last value.
 /// </para>
 /// <para>Work on keys that the node owns is cancelled first, and has up to 30 seconds more to end.</para>
@@ -62,7 +63,7 @@ public interface INode : IAsyncDisposable
     /// <exception cref="InvalidOperationException">The group is defined by a list of addresses here, or the node has
     /// reached the limit of 1,024 groups.</exception>
     /// <exception cref="OperationCanceledException"><paramref name="cancellationToken"/> was cancelled.</exception>
-    /// <exception cref="ObjectDisposedException">The node is stopping or has stopped.</exception>
+    /// <exception cref="ObjectDisposedException">The node has left the cluster.</exception>
     ValueTask<IGroup> JoinAsync(
         GroupName group, GroupOptions? options = null, CancellationToken cancellationToken = default);
 
@@ -78,7 +79,7 @@ public interface INode : IAsyncDisposable
     /// such a handler.</remarks>
     /// <exception cref="InvalidOperationException">The method already has a handler.</exception>
     /// <exception cref="ArgumentException">The method's name is reserved (<c>nodegroups.</c>...).</exception>
-    /// <exception cref="ObjectDisposedException">The node is stopping or has stopped.</exception>
+    /// <exception cref="ObjectDisposedException">The node has stopped.</exception>
     IDisposable Handle<TRequest, TReply>(
         RpcMethod<TRequest, TReply> method, Func<TRequest, CallContext, CancellationToken, ValueTask<TReply>> handler);
 
@@ -96,7 +97,7 @@ public interface INode : IAsyncDisposable
     /// <exception cref="CallFailedException">The call failed; <see cref="CallFailedException.Status"/> tells
     /// how.</exception>
     /// <exception cref="OperationCanceledException"><paramref name="cancellationToken"/> was cancelled.</exception>
-    /// <exception cref="ObjectDisposedException">The node is stopping or has stopped.</exception>
+    /// <exception cref="ObjectDisposedException">The node has stopped.</exception>
     ValueTask<TReply> CallAsync<TRequest, TReply>(
         NodeAddress address,
         RpcMethod<TRequest, TReply> method,
@@ -119,7 +120,7 @@ public interface INode : IAsyncDisposable
     /// <exception cref="CallFailedException">The call failed; <see cref="CallFailedException.Status"/> tells
     /// how.</exception>
     /// <exception cref="OperationCanceledException"><paramref name="cancellationToken"/> was cancelled.</exception>
-    /// <exception cref="ObjectDisposedException">The node is stopping or has stopped.</exception>
+    /// <exception cref="ObjectDisposedException">The node has stopped.</exception>
     ValueTask<TReply> CallAsync<TRequest, TReply>(
         Member member,
         RpcMethod<TRequest, TReply> method,
@@ -135,7 +136,7 @@ public interface INode : IAsyncDisposable
     /// <exception cref="SpawnFailedException">A child did not start.</exception>
     /// <exception cref="ArgumentException">An option is not valid.</exception>
     /// <exception cref="OperationCanceledException"><paramref name="cancellationToken"/> was cancelled.</exception>
-    /// <exception cref="ObjectDisposedException">The node is stopping or has stopped.</exception>
+    /// <exception cref="ObjectDisposedException">The node has left the cluster.</exception>
     ValueTask<IReadOnlyList<NodeProcess>> SpawnManyAsync(
         IReadOnlyList<NodeProcessOptions> options, CancellationToken cancellationToken = default);
 
@@ -146,7 +147,7 @@ public interface INode : IAsyncDisposable
     /// members may see only the last of several changes.</remarks>
     /// <exception cref="ArgumentException">The name is not valid or is reserved (<c>nodegroups.</c>...), or the node
     /// would have more than 32 tags, or more than 1 KiB of names and values.</exception>
-    /// <exception cref="ObjectDisposedException">The node is stopping or has stopped.</exception>
+    /// <exception cref="ObjectDisposedException">The node has stopped.</exception>
     void SetTag(string name, string? value) =>
         throw new NotSupportedException($"{GetType().Name} does not implement {nameof(SetTag)}.");
 

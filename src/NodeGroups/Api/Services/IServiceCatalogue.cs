@@ -19,6 +19,6 @@ public interface IServiceCatalogue
     /// <returns>The offer. Dispose it to withdraw the service; where it is active, it continues.</returns>
     /// <exception cref="ArgumentException"><paramref name="service"/> is not valid.</exception>
     /// <exception cref="InvalidOperationException">A service of that name is already offered.</exception>
-    /// <exception cref="ObjectDisposedException">The node is stopping or has stopped.</exception>
+    /// <exception cref="ObjectDisposedException">The node has stopped.</exception>
     IDisposable Offer(string service, ServiceFactory factory);
 }

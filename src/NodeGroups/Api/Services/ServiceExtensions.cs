@@ -17,7 +17,7 @@ public static class ServiceExtensions
     /// <exception cref="ArgumentException">The name is not valid, or the configuration is too large.</exception>
     /// <exception cref="UnknownGroupException">This node no longer knows the group.</exception>
     /// <exception cref="OperationCanceledException"><paramref name="cancellationToken"/> was cancelled.</exception>
-    /// <exception cref="ObjectDisposedException">The node is stopping or has stopped.</exception>
+    /// <exception cref="ObjectDisposedException">The node has stopped.</exception>
     public static ValueTask<GroupReply<bool>> ActivateServiceAsync<T>(
         this IGroup group,
         string service,

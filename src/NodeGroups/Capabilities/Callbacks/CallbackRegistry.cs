@@ -37,7 +37,7 @@ internal sealed class CallbackRegistry : ICallbackRegistry, IDisposable
     {
         ArgumentNullException.ThrowIfNull(handler);
         RpcMethod<TRequest, TReply> method = RpcMethod.Create(MethodName, request, reply);
-        _context.ThrowIfStopping();
+        _context.ThrowIfStopped();
         MonotonicTime now = Now;
         CallbackToken token =
             new(_context.Id, _context.Address, _context.Runtime.Platform.DrawSecret(CallbackToken.SecretDigits));

@@ -54,7 +54,7 @@ internal sealed class ChannelRoster(
 
     public LinkSnapshot Snapshot => _snapshot;
 
-    /// <summary>Follows a change of the view of all nodes.</summary>
+    /// <summary>Follows a change of the <see cref="RunningNodes"/>.</summary>
     public void Apply(GroupViewChange change)
     {
         lock (_lock)
@@ -188,8 +188,22 @@ internal sealed class ChannelRoster(
         }
     }
 
+    /// <summary>Waits until the nodes in view have what was sent to them so far.</summary>
+    public Task FlushAsync()
+    {
+        lock (_lock)
+        {
+            foreach (Entry entry in _entries.Values.Where(static entry => !entry.Link.HasFailed))
+            {
+                entry.Flushed = entry.Link.Outbox.FlushAsync();
+            }
+
+            return Task.WhenAll(_entries.Values.Select(static entry => entry.Flushed));
+        }
+    }
+
     /// <summary>Starts no further link, and lets each send what it has, and then its goodbye.</summary>
-    /// <returns>A task that completes when all links have ended.</returns>
+    /// <returns>A task that completes when all links have ended, but for those that have had their time in a flush.</returns>
     public Task HandOverAsync()
     {
         lock (_lock)
@@ -201,7 +215,7 @@ internal sealed class ChannelRoster(
             }
 
             Review();
-            return Task.WhenAll(_entries.Values.Select(static entry => entry.Link.Ended));
+            return Task.WhenAll(_entries.Values.Where(static entry => entry.Flushed.IsCompleted).Select(static entry => entry.Link.Ended));
         }
     }
 
@@ -353,6 +367,8 @@ internal sealed class ChannelRoster(
         public bool HasClosed { get; set; }
 
         public bool HasMissedOpening { get; set; }
+
+        public Task Flushed { get; set; } = Task.CompletedTask;
 
         public bool WasInView { get; set; }
 

@@ -12,7 +12,7 @@ public static class ClusterStatusExtensions
     /// <param name="node">The node.</param>
     /// <param name="cancellationToken">Cancels the call.</param>
     /// <returns>The report. The figures of other members are at most some seconds old.</returns>
-    /// <exception cref="ObjectDisposedException">The node is stopping or has stopped.</exception>
+    /// <exception cref="ObjectDisposedException">The node has stopped.</exception>
     /// <exception cref="OperationCanceledException"><paramref name="cancellationToken"/> was cancelled.</exception>
     public static ValueTask<ClusterStatus> GetClusterStatusAsync(
         this INode node, CancellationToken cancellationToken = default)
@@ -28,7 +28,7 @@ public static class ClusterStatusExtensions
     /// <returns>The report.</returns>
     /// <exception cref="CallFailedException">The member did not answer within three seconds, or its version is too
     /// old.</exception>
-    /// <exception cref="ObjectDisposedException">The node is stopping or has stopped.</exception>
+    /// <exception cref="ObjectDisposedException">The node has stopped.</exception>
     /// <exception cref="OperationCanceledException"><paramref name="cancellationToken"/> was cancelled.</exception>
     public static ValueTask<ClusterStatus> GetClusterStatusAsync(
         this INode node, Member reporter, CancellationToken cancellationToken = default)
@@ -42,7 +42,7 @@ public static class ClusterStatusExtensions
     /// <param name="cancellationToken">Cancels waiting for members.</param>
     /// <returns>The result, after five seconds at the latest.</returns>
     /// <exception cref="CallFailedException">The last test message was sent less than a second ago.</exception>
-    /// <exception cref="ObjectDisposedException">The node is stopping or has stopped.</exception>
+    /// <exception cref="ObjectDisposedException">The node has stopped.</exception>
     /// <exception cref="OperationCanceledException"><paramref name="cancellationToken"/> was cancelled.</exception>
     public static ValueTask<TestMessageResult> SendTestMessageAsync(
         this INode node, CancellationToken cancellationToken = default)
@@ -70,7 +70,7 @@ public static class ClusterStatusExtensions
     /// <param name="cancellationToken">Cancels the call.</param>
     /// <returns>The status.</returns>
     /// <exception cref="CallFailedException">The member did not answer.</exception>
-    /// <exception cref="ObjectDisposedException">The node is stopping or has stopped.</exception>
+    /// <exception cref="ObjectDisposedException">The node has stopped.</exception>
     /// <exception cref="OperationCanceledException"><paramref name="cancellationToken"/> was cancelled.</exception>
     public static ValueTask<NodeStatus> GetStatusAsync(
         this INode node, Member member, CancellationToken cancellationToken = default)

@@ -154,7 +154,7 @@ internal sealed class LedgerWriter(NodeContext context, LedgerKeeper ledgers)
     private async ValueTask<GroupReply<bool>> WriteAsync(
         IGroup group, LedgerEntry entry, CancellationToken cancellationToken)
     {
-        context.ThrowIfStopping();
+        context.ThrowIfStopped();
         if (await FindVetoAsync(group, cancellationToken).ConfigureAwait(false) is { } refused)
         {
             return refused;

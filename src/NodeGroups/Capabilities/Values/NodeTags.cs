@@ -77,7 +77,7 @@ internal sealed class NodeTags(NodeContext context, GroupValues all, bool hasSto
     public void Set(string name, string? value)
     {
         ArgumentNullException.ThrowIfNull(name);
-        context.ThrowIfStopping();
+        context.ThrowIfStopped();
         lock (_lock)
         {
             SortedDictionary<string, string> changed = new(_tags, StringComparer.Ordinal);

@@ -18,6 +18,11 @@ internal static class BuiltInMethods
     public static RpcMethod<string, string> Ping { get; } =
         new("nodegroups.ping", TextFormat.Instance, TextFormat.Instance);
 
+    /// <summary>Returns when the called node has taken a draining caller out of its views. Nodes of 0.1.2338 or older do not
+    /// know the method, and would keep calling it.</summary>
+    public static RpcMethod<string, bool> ConfirmDrain { get; } =
+        new("nodegroups.drain", TextFormat.Instance, FlagFormat.Instance);
+
     /// <summary>Returns whether the called node can connect to the caller at the address that it advertises.</summary>
     public static RpcMethod<string, bool> DialBack { get; } =
         new("nodegroups.dialback", TextFormat.Instance, FlagFormat.Instance);
@@ -49,6 +54,11 @@ internal static class BuiltInMethods
         IGroupRegistry groups = node.Groups;
         LibraryHandlers.Add(handlers, Status, _ => node.GetStatus());
         LibraryHandlers.Add(handlers, Ping, text => text);
+        LibraryHandlers.Add(handlers, ConfirmDrain, async (_, call, cancellationToken) =>
+        {
+            await node.All.WaitForViewAsync(view => !view.Contains(call.Caller), cancellationToken).ConfigureAwait(false);
+            return true;
+        });
         LibraryHandlers.Add(handlers, DialBack, (_, call, _) => DialBackAsync(context, call.Caller));
         LibraryHandlers.Add(
             handlers, Subscribes, topic => context.Subscriptions.Contains(new TopicKey(GroupName.All, topic)));

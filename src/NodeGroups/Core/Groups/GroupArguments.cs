@@ -16,7 +16,7 @@ internal static class GroupArguments
     public static void ThrowIfNotDefinable(GroupName group)
     {
         ThrowIfNone(group);
-        if (group.IsReserved)
+        if (group.IsReserved || group == GroupName.Draining)
         {
             throw new ArgumentException($"The group '{group}' is built in and cannot be changed.", nameof(group));
         }

@@ -22,7 +22,7 @@ internal sealed class HandlerDispatcher(
     /// <summary>Every release takes this reason to mean that the handler has not run.</summary>
     private static readonly RawReply s_starting = new(CallResult.Busy, "The application is starting.", default);
 
-    private readonly InvocationTable _invocations = new(options);
+    private readonly InvocationTable _invocations = new(self, options);
     private readonly WorkQueue<Invocation> _work = new(
         loop.Platform, NodeTime.Of(options.TimeProvider).Loops, static invocation => invocation.Start(), loop.Flush);
 
@@ -44,10 +44,12 @@ internal sealed class HandlerDispatcher(
 
     public override int Running => _invocations.Running;
 
+    public bool RunsApplication => _invocations.RunsApplication;
+
     public int Waiting => _invocations.Waiting;
 
-    /// <summary>The number of gossiped invocations that did not run: no handler, no room, an argument that cannot be
-    /// read, or a stopping node.</summary>
+    /// <summary>The number of gossiped invocations that did not run: no handler, no room, or an argument that cannot be
+    /// read.</summary>
     public long Dropped => Volatile.Read(ref _dropped);
 
     /// <inheritdoc/>
@@ -196,6 +198,8 @@ internal sealed class HandlerDispatcher(
 
     public void Completed(Invocation invocation, in RawReply reply)
     {
+        // Another call may have the object as soon as the reply is posted.
+        bool isBuiltIn = invocation.IsBuiltIn;
         Invocation? next = _invocations.End(invocation);
         if (invocation.IsCall)
         {
@@ -214,11 +218,34 @@ internal sealed class HandlerDispatcher(
         }
 
         Start(next);
-        _invocations.OnAnswered();
+        _invocations.OnAnswered(isBuiltIn);
     }
 
-    /// <inheritdoc cref="InvocationTable.StopAsync"/>
-    public Task StopAsync() => _invocations.StopAsync();
+    /// <summary>Refuses new calls of the application's handlers, and waits for the running ones.</summary>
+    public Task StopAsync() => _invocations.StopAsync(isBuiltIn: false);
+
+    /// <summary>Does the same for the library's methods.</summary>
+    public Task StopBuiltInAsync() => _invocations.StopAsync(isBuiltIn: true);
+
+    /// <summary>Ends the services of a stopping node, and serves the calls that they cause here.</summary>
+    public async Task ServeDuringAsync(Func<Task> endServices)
+    {
+        bool hasOverdueHandlers = RunsApplication;
+        _invocations.AreServicesEnding = true;
+        try
+        {
+            await endServices().ConfigureAwait(false);
+        }
+        finally
+        {
+            _invocations.AreServicesEnding = false;
+        }
+
+        if (!hasOverdueHandlers)
+        {
+            await StopAsync().ConfigureAwait(false);
+        }
+    }
 
     public void CancelAll()
     {
@@ -262,12 +289,17 @@ internal sealed class HandlerDispatcher(
         + "Return a hint and let the caller fetch the rest, or raise Transport.FrameBytes on all nodes.",
         default);
 
-    /// <summary>Counts a gossiped invocation that did not run, and logs the problem, if any. A stopping node logs
-    /// none.</summary>
+    /// <summary>Counts a gossiped invocation that did not run, and logs the problem, if any. A stopping node does
+    /// neither: it still receives gossip, but is no member to the publishers.</summary>
     private void Drop(in CallContext context, string? problem)
     {
+        if (_invocations.IsStopping)
+        {
+            return;
+        }
+
         Interlocked.Increment(ref _dropped);
-        if (problem is not null && !_invocations.IsStopping)
+        if (problem is not null)
         {
             Log.Dropped(context, problem);
         }

@@ -44,6 +44,9 @@ internal sealed class Invocation(HandlerDispatcher dispatcher) : ICallingHandler
     /// <summary>The caller's number of the call. Without a caller, <see cref="InvocationTable"/> sets it.</summary>
     public ulong CallId { get; set; }
 
+    /// <summary>Whether it came while the node was stopping.</summary>
+    public bool IsLate { get; set; }
+
     /// <summary>Whether it has a place. This and the next properties belong to <see cref="HandlerPlaces"/>.</summary>
     public bool HasPlace { get; set; }
 

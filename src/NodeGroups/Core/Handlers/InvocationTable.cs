@@ -4,8 +4,8 @@ namespace NodeGroups.Runtime;
 
 /// <summary>The running and waiting invocations of a node. Thread-safe.</summary>
 /// <remarks>The library's methods have places of their own, so that the node can be administered whatever the
-/// application's handlers do.</remarks>
-internal sealed class InvocationTable(NodeOptions options)
+/// application's handlers do. They also stop later, because those handlers need channels, values and caches.</remarks>
+internal sealed class InvocationTable(NodeId self, NodeOptions options)
 {
     /// <summary>How many methods of the library may run at a time.</summary>
     private const int BuiltInLimit = 256;
@@ -14,14 +14,15 @@ internal sealed class InvocationTable(NodeOptions options)
     private readonly HandlerPlaces _places = new(options.HandlerConcurrencyLimit, options.HandlerQueueLimit);
     private readonly HandlerPlaces _builtInPlaces = new(BuiltInLimit, options.HandlerQueueLimit);
     private readonly Dictionary<(NodeId Caller, ulong CallId), Invocation> _invocations = [];
+    private readonly RunningInvocations _running = new();
+    private readonly RunningInvocations _runningBuiltIn = new();
     private ulong _withoutCaller;
-    private TaskCompletionSource? _idle;
-    private int _running;
-    private volatile bool _isStopping;
     private bool _isClosed;
 
     /// <summary>The number of running invocations, with those that have ended but whose answer is not posted.</summary>
-    public int Running => Volatile.Read(ref _running);
+    public int Running => _running.Count + _runningBuiltIn.Count;
+
+    public bool RunsApplication => _running.Count > 0;
 
     public int Waiting
     {
@@ -34,7 +35,14 @@ internal sealed class InvocationTable(NodeOptions options)
         }
     }
 
-    public bool IsStopping => _isStopping;
+    public bool IsStopping => _running.IsStopping;
+
+    /// <summary>Gets or sets whether a stopping node runs the last code of its services, which may call this node.</summary>
+    public bool AreServicesEnding
+    {
+        get => Volatile.Read(ref field);
+        set => Volatile.Write(ref field, value);
+    }
 
     /// <summary>Adds an invocation.</summary>
     /// <param name="invocation">The invocation.</param>
@@ -46,8 +54,9 @@ internal sealed class InvocationTable(NodeOptions options)
         {
             runs = false;
             invocation.OpenCalls = 0;
-            bool isNeeded = invocation.IsNested && _running > 0 && !_isClosed;
-            if (_isStopping && !isNeeded)
+            RunningInvocations running = RunningLike(invocation.IsBuiltIn);
+            invocation.IsLate = running.IsStopping;
+            if (_isClosed || (invocation.IsLate && !IsNeeded(invocation)))
             {
                 return CallResult.Stopping;
             }
@@ -63,7 +72,11 @@ internal sealed class InvocationTable(NodeOptions options)
             }
 
             _invocations[invocation.Key] = invocation;
-            _running += runs ? 1 : 0;
+            if (runs)
+            {
+                running.Add();
+            }
+
             return CallResult.Replied;
         }
     }
@@ -133,37 +146,31 @@ internal sealed class InvocationTable(NodeOptions options)
         lock (_lock)
         {
             Invocation? next = PlacesFor(other).TakeNext();
-            _running += next is null ? 0 : 1;
+            if (next is not null)
+            {
+                RunningLike(next.IsBuiltIn).Add();
+            }
+
             return next;
         }
     }
 
     /// <summary>Notes that the answer of an invocation that has ended is posted.</summary>
-    public void OnAnswered()
+    public void OnAnswered(bool isBuiltIn)
     {
         lock (_lock)
         {
-            if (--_running == 0)
-            {
-                _idle?.TrySetResult();
-            }
+            RunningLike(isBuiltIn).Remove();
         }
     }
 
-    /// <summary>Refuses new invocations, except those that running handlers may wait for. Completes when none
-    /// runs.</summary>
-    public Task StopAsync()
+    /// <summary>Refuses new invocations of the application or of the library, except those that running handlers may wait
+    /// for. Completes when none of that kind runs.</summary>
+    public Task StopAsync(bool isBuiltIn)
     {
         lock (_lock)
         {
-            _isStopping = true;
-            _idle ??= new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-            if (_running == 0)
-            {
-                _idle.TrySetResult();
-            }
-
-            return _idle.Task;
+            return RunningLike(isBuiltIn).StopAsync();
         }
     }
 
@@ -172,7 +179,7 @@ internal sealed class InvocationTable(NodeOptions options)
     {
         lock (_lock)
         {
-            _isStopping = true;
+            _ = _running.StopAsync();
             _isClosed = true;
             _places.Clear();
             _builtInPlaces.Clear();
@@ -191,6 +198,21 @@ internal sealed class InvocationTable(NodeOptions options)
     /// <summary>Returns whether a run has not ended: then its object may have another one.</summary>
     private static bool IsRunning(Invocation invocation, HandlerScope run) =>
         invocation.HasPlace && invocation.Scope == run;
+
+    /// <summary>Returns whether code that still runs during a stop may have caused an invocation. The node's own late calls
+    /// do not count as such code, or a loop of them would keep it from stopping.</summary>
+    private bool IsNeeded(Invocation invocation)
+    {
+        if (invocation.IsNested)
+        {
+            return AreServicesEnding || RunsApplication;
+        }
+
+        return invocation.Context.Caller == self
+            && (AreServicesEnding || _invocations.Values.Any(static other => !other.IsBuiltIn && !other.IsLate));
+    }
+
+    private RunningInvocations RunningLike(bool isBuiltIn) => isBuiltIn ? _runningBuiltIn : _running;
 
     private HandlerPlaces PlacesFor(Invocation invocation) => invocation.IsBuiltIn ? _builtInPlaces : _places;
 }

@@ -37,6 +37,10 @@ internal static class LibraryHandlers
             {
                 throw new CallRefusedException(CallResult.UnknownGroup, ExceptionText.Describe(exception));
             }
+            catch (ObjectDisposedException exception) when (exception.ObjectName == typeof(INode).FullName)
+            {
+                throw new CallRefusedException(CallResult.Stopping, "The node is stopping.");
+            }
             catch (ArgumentException exception)
             {
                 throw new CallRefusedException(CallResult.BadArgument, ExceptionText.Describe(exception));

@@ -16,7 +16,7 @@ internal sealed class EndBudget(TimeSpan? grace, bool hasChildren, TimeProvider 
     public TimeProvider Time => time;
 
     /// <summary>Gets the token that ends each wait which has no usual limit, such as that of an application's host. If it
-    /// can be cancelled, running handlers have until then.</summary>
+    /// can be cancelled, running handlers and ending services have until then.</summary>
     public CancellationToken Hurry => hurry;
 
     /// <summary>Gets how much longer values and receipts may take while members still advance, as on a slow
@@ -53,6 +53,9 @@ internal sealed class EndBudget(TimeSpan? grace, bool hasChildren, TimeProvider 
         _hasChildren = hasChildren;
         _started = time.GetTimestamp();
     }
+
+    /// <summary>Returns the budget for the last hand-over, whose times count from now.</summary>
+    public EndBudget FromNow() => new(GraceLeft, _hasChildren, time, hurry);
 
     private TimeSpan? Usual(EndPart part) => part switch
     {

@@ -11,6 +11,7 @@ namespace NodeGroups.Runtime;
 internal sealed class NodeContext(NodeRuntime runtime, NodeOptions options, PendingCalls calls)
 {
     private volatile bool _isStopping;
+    private volatile bool _hasLeft;
     private volatile bool _refusesCalls;
 
     /// <summary>Gets the node as applications see it. Its properties are complete only after its constructor.</summary>
@@ -52,6 +53,14 @@ internal sealed class NodeContext(NodeRuntime runtime, NodeOptions options, Pend
     /// node's grace, or null if it has to find its own time limit.</summary>
     public Func<TimeSpan?, Task>? BeforeLeaving { get; set; }
 
+    /// <summary>Gets or sets the end of the distributed cache, which never throws. It gets the time to hand over what was
+    /// written since <see cref="BeforeLeaving"/>.</summary>
+    public Func<TimeSpan, Task>? CloseCache { get; set; }
+
+    /// <summary>Gets or sets the function that lets integrations publish what they have queued. It never throws, and gets
+    /// <see cref="EndBudget.Hurry"/>.</summary>
+    public Func<CancellationToken, Task>? PublishQueued { get; set; }
+
     /// <summary>Gets whether other nodes may change this one.</summary>
     public Permission Permission { get; } = new(runtime.Machine.Settings.Id, options.Authorize);
 
@@ -60,7 +69,7 @@ internal sealed class NodeContext(NodeRuntime runtime, NodeOptions options, Pend
     /// whether it may.</remarks>
     public Permission MembersAndTools => field ??= new Permission(Id, AuthorizeTools)
     {
-        IsFree = caller => Node.All.View.Contains(caller),
+        IsFree = caller => Groups.Running.View.Contains(caller),
     };
 
     /// <summary>Gets the application's answer to tools; null for yes.</summary>
@@ -79,23 +88,36 @@ internal sealed class NodeContext(NodeRuntime runtime, NodeOptions options, Pend
     public bool HasFoundPortClosed(NodeAddress address, CallResult result) => result == CallResult.Unreachable
         && (Transport as IInspectableTransport)?.ProblemAt(address) == IInspectableTransport.IsClosedPort;
 
-    /// <summary>Refuses new groups, subscriptions, handlers and children. Calls and gossip go on, as running handlers
-    /// may need them.</summary>
+    /// <summary>Records that the stop has begun. The application's running code can still use the node.</summary>
     public void Stop()
     {
         Loops.OnStopping();
         _isStopping = true;
     }
 
-    /// <summary>Refuses calls and gossip of the application, too.</summary>
+    /// <summary>Ends this node's membership. It can still call and send, but its views and groups stay as they are.</summary>
+    public void AnnounceLeave()
+    {
+        _hasLeft = true;
+        runtime.Post(new AnnounceLeave());
+    }
+
+    /// <summary>Refuses every further operation of the application.</summary>
     public void RefuseCalls() => _refusesCalls = true;
 
     /// <exception cref="ObjectDisposedException">The node stops or has stopped.</exception>
-    public void ThrowIfStopping() => ObjectDisposedException.ThrowIf(_isStopping, typeof(INode));
+    public void ThrowIfStopping() => ThrowIf(_isStopping, "The node is stopping, or has stopped.");
+
+    /// <exception cref="ObjectDisposedException">The node is no member any more.</exception>
+    public void ThrowIfLeft()
+    {
+        ThrowIfStopped();
+        ThrowIf(_hasLeft, "The node is stopping and has left the cluster, so it can neither change groups nor start children.");
+    }
 
     /// <exception cref="ObjectDisposedException">The node has finished its handlers and accepts no calls any
     /// more.</exception>
-    public void ThrowIfStopped() => ObjectDisposedException.ThrowIf(_refusesCalls, typeof(INode));
+    public void ThrowIfStopped() => ThrowIf(_refusesCalls, "The node has stopped.");
 
     public ValueTask<TReply> CallAsync<TRequest, TReply>(
         Peer target,
@@ -109,5 +131,13 @@ internal sealed class NodeContext(NodeRuntime runtime, NodeOptions options, Pend
         CallOptions chosen = callOptions ?? CallOptions.Default;
         chosen.Validate();
         return Caller.CallAsync(target, default, method, request, chosen.Timeout, cancellationToken);
+    }
+
+    private static void ThrowIf(bool condition, string message)
+    {
+        if (condition)
+        {
+            throw new ObjectDisposedException(typeof(INode).FullName, message);
+        }
     }
 }

@@ -94,7 +94,7 @@ internal sealed class RuntimeEffects(
             return;
         }
 
-        NodeAddress origin = groups.GetOrAdd(GroupName.All).View.Find(rumor.Origin)?.Address ?? default;
+        NodeAddress origin = groups.Running.View.Find(rumor.Origin)?.Address ?? default;
         dispatcher.Invoke(rumor, origin);
     }
 

@@ -352,6 +352,7 @@ internal sealed class ApplicationNode
         lock (_lock)
         {
             node.Context.Dispatcher.Gate = gate;
+            node.Context.PublishQueued = hurry => _handOvers.RunAsync(node, hurry);
             _handlers = new ApplicationHandlers(node, _scopes);
             _handlers.Add(_setup.Services, _setup.Options);
             Volatile.Write(ref _created, node);

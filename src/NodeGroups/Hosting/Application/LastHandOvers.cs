@@ -57,6 +57,15 @@ internal sealed class LastHandOvers
     /// <summary>Lets a warning reach the log of a process that exits.</summary>
     public Task WaitForLogAsync(TimeProvider clock) => _hasFailed ? Task.Delay(s_logTime, clock) : Task.CompletedTask;
 
-    private async Task CallAsync(Node? node, CancellationToken over) =>
-        await Task.WhenAll(_handOvers.Select(async handOver => await handOver(node, over).ConfigureAwait(false))).ConfigureAwait(false);
+    /// <summary>Calls each function once. An integration that queues more afterwards adds it again.</summary>
+    private Task CallAsync(Node? node, CancellationToken over)
+    {
+        List<Func<INode?, CancellationToken, Task>> due = [];
+        while (_handOvers.TryDequeue(out Func<INode?, CancellationToken, Task>? next))
+        {
+            due.Add(next);
+        }
+
+        return Task.WhenAll(due.Select(async handOver => await handOver(node, over).ConfigureAwait(false)));
+    }
 }

@@ -103,7 +103,7 @@ internal sealed class Group(GroupRegistry groups, GroupState state, bool leavesO
     public ISubscription<T> Subscribe<T>(Topic<T> topic, SubscriptionOptions? options = null)
     {
         ArgumentNullException.ThrowIfNull(topic);
-        _context.ThrowIfStopping();
+        _context.ThrowIfStopped();
         options ??= new SubscriptionOptions();
         ArgumentOutOfRangeException.ThrowIfLessThan(options.BufferLimit, 1, nameof(options));
         ArgumentOutOfRangeException.ThrowIfGreaterThan(options.BufferLimit, 1_048_576, nameof(options));
@@ -221,7 +221,7 @@ internal sealed class Group(GroupRegistry groups, GroupState state, bool leavesO
     public async ValueTask<IReadOnlyList<NodeProcess>> SpawnManyAsync(
         IReadOnlyList<NodeProcessOptions> options, CancellationToken cancellationToken = default)
     {
-        _context.ThrowIfStopping();
+        _context.ThrowIfLeft();
         state.ThrowIfUnknown();
         IGroup? group = Name == GroupName.Local ? null : this;
         return await groups.Children.SpawnAsync(options, group, DescribeStart(), cancellationToken)

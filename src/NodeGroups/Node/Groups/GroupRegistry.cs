@@ -30,9 +30,15 @@ internal sealed class GroupRegistry(NodeContext context, LedgerKeeper ledgers, V
         GroupName group, GroupOptions? options, CancellationToken cancellationToken)
     {
         GroupArguments.ThrowIfNotDefinable(group);
-        context.ThrowIfStopping();
+        context.ThrowIfStopped();
         cancellationToken.ThrowIfCancellationRequested();
         Group joined = new(this, Join(group, options, out bool isFirst), leavesOnDispose: true);
+        if (!joined.View.Contains(context.Id))
+        {
+            // The machine ignores a join after the departure, so the wait would never end.
+            context.ThrowIfLeft();
+        }
+
         try
         {
             await joined.WaitForViewAsync(view => view.Contains(context.Id), cancellationToken).ConfigureAwait(false);
@@ -116,7 +122,7 @@ internal sealed class GroupRegistry(NodeContext context, LedgerKeeper ledgers, V
 
         // Invalid options are refused before anything has changed.
         _ = options?.ToGossip();
-        context.ThrowIfStopping();
+        context.ThrowIfLeft();
         lock (_changes)
         {
             GroupState state = _groups.GetOrAdd(group);
@@ -165,7 +171,7 @@ internal sealed class GroupRegistry(NodeContext context, LedgerKeeper ledgers, V
     public void Delete(GroupName group)
     {
         GroupArguments.ThrowIfNotDefinable(group);
-        context.ThrowIfStopping();
+        context.ThrowIfLeft();
         lock (_changes)
         {
             GroupState? state = _groups.Find(group);
@@ -231,7 +237,7 @@ internal sealed class GroupRegistry(NodeContext context, LedgerKeeper ledgers, V
     private bool Redefine(GroupName group, Func<List<NodeAddress>, List<NodeAddress>?> change)
     {
         GroupArguments.ThrowIfNotDefinable(group);
-        context.ThrowIfStopping();
+        context.ThrowIfLeft();
         lock (_changes)
         {
             if (_groups.Find(group) is not { Definition: { } old } state || change(old) is not { } definition)

@@ -128,9 +128,10 @@ internal sealed class HandlersThatWaitTests
         });
         Task<int> running = node.CallAsync(node.Address, s_outer, 7, s_patient, cluster.Token).AsTask();
         await started.Task.WaitAsync(cluster.Token);
+        Node other = await StartAsync(cluster, "n1", places: 1);
         Task idle = node.Context.Dispatcher.StopAsync();
         CallFailedException? late = Assert.ThrowsAsync<CallFailedException>(
-            async () => await node.CallAsync(node.Address, Methods.Echo, 1, s_patient, cluster.Token));
+            async () => await other.CallAsync(node.Address, Methods.Echo, 1, s_patient, cluster.Token));
 
         Assert.That(late!.Error.Reason, Is.EqualTo(CallResult.Stopping));
         Assert.That(idle.IsCompleted, Is.False);

@@ -30,7 +30,7 @@ internal sealed class ServiceCatalogue(
     {
         NameRules.ThrowIfInvalid(service);
         ArgumentNullException.ThrowIfNull(factory);
-        context.ThrowIfStopping();
+        context.ThrowIfStopped();
         if (!_offers.TryAdd(service, factory))
         {
             throw new InvalidOperationException($"A service '{service}' is offered already: dispose that offer first.");

@@ -9,6 +9,10 @@ internal sealed class ValueGossip(ValuePeers peers, ValueCopy copy)
     private readonly Lock _lock = new();
     private readonly OrderedDictionary<EntryKey, ValueEntry> _waiting = [];
     private bool _isSending;
+    private volatile Task _sent = Task.CompletedTask;
+
+    /// <summary>Gets a task that completes when the writes so far are published.</summary>
+    public Task Sent => _sent;
 
     public void Send(params ReadOnlySpan<ValueEntry> entries)
     {
@@ -30,7 +34,7 @@ internal sealed class ValueGossip(ValuePeers peers, ValueCopy copy)
             _isSending = true;
         }
 
-        _ = peers.Context.Loops.RunAsync("sending shared values", SendAllAsync, CancellationToken.None);
+        _sent = peers.Context.Loops.RunAsync("sending shared values", SendAllAsync, CancellationToken.None);
     }
 
     private async Task SendAllAsync()
@@ -62,7 +66,9 @@ internal sealed class ValueGossip(ValuePeers peers, ValueCopy copy)
     private async Task SendAsync(List<ValueEntry> entries)
     {
         // A node that is alone compares with the first member that it sees.
-        if (peers.Group.View.Members.Count < 2 || peers.Context.Node.Groups.Find(copy.Group) is not { } group)
+        bool isAlone = peers.Group.View.Members.Count < 2
+            && !peers.Context.Groups.Running.View.Members.Any(static member => member.IsDraining);
+        if (isAlone || peers.Context.Node.Groups.Find(copy.Group) is not { } group)
         {
             return;
         }

@@ -1,0 +1,37 @@
+namespace NodeGroups.Runtime;
+
+/// <summary>Counts the running invocations of one kind, for a stop that awaits them. Change it under the table's lock.</summary>
+internal sealed class RunningInvocations
+{
+    private volatile int _count;
+    private volatile bool _isStopping;
+    private TaskCompletionSource? _idle;
+
+    public int Count => _count;
+
+    public bool IsStopping => _isStopping;
+
+    public void Add() => _count++;
+
+    public void Remove()
+    {
+        if (--_count == 0)
+        {
+            _idle?.SetResult();
+            _idle = null;
+        }
+    }
+
+    /// <returns>A task that completes when none runs.</returns>
+    public Task StopAsync()
+    {
+        _isStopping = true;
+        if (_count == 0)
+        {
+            return Task.CompletedTask;
+        }
+
+        _idle ??= new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        return _idle.Task;
+    }
+}

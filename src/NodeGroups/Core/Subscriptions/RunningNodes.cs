@@ -1,0 +1,51 @@
+using NodeGroups.Protocol;
+
+namespace NodeGroups.Runtime;
+
+/// <summary>The nodes whose code may still send: the members, also those that drain, and those that have left while their
+/// connection is open. Channels and the distributed cache follow these. The loop writes, and any thread may read.</summary>
+internal sealed class RunningNodes
+{
+    private readonly GroupState _state = new(GroupName.All, new GroupOptions());
+    private readonly List<Member> _finishing = [];
+    private GroupView _members = new(GroupName.All, 0, []);
+
+    public GroupView View => _state.View;
+
+    public ViewWatcher Watch() => _state.Watch();
+
+    /// <summary>Follows the machine's view of the group <c>all</c>.</summary>
+    public void OnViewChanged(GroupViewChange change, NodeMachine machine)
+    {
+        _members = change.Current;
+        _finishing.AddRange(change.Left);
+        RemoveFinished(machine);
+        Publish(change.Failed);
+    }
+
+    public void OnConnectionChanged(NodeMachine machine)
+    {
+        if (RemoveFinished(machine) > 0)
+        {
+            Publish(failed: []);
+        }
+    }
+
+    /// <inheritdoc cref="GroupState.End"/>
+    public void End() => _state.End();
+
+    /// <summary>A machine that loses power closes no connection, so a successor at the address counts as an end, too.</summary>
+    private int RemoveFinished(NodeMachine machine) => _finishing.RemoveAll(
+        left => !machine.IsFinishing(left.Id) || _members.Members.Any(member => member.Address == left.Address));
+
+    private void Publish(IReadOnlyList<Member> failed)
+    {
+        Member[] nodes = [.. _members.AsSpan(), .. _finishing];
+        if (_finishing.Count > 0)
+        {
+            Array.Sort(nodes, static (one, other) => one.Id.CompareTo(other.Id));
+        }
+
+        _state.Publish(new GroupView(GroupName.All, View.Version + 1, nodes), failed, known: true);
+    }
+}

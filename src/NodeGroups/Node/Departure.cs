@@ -1,0 +1,76 @@
+using NodeGroups.Protocol;
+using NodeGroups.Runtime;
+
+namespace NodeGroups;
+
+/// <summary>Makes the other nodes stop calling one that stops.</summary>
+/// <remarks>A node whose code may still send <em>drains</em>: other applications see it leave, but it stays a member of the
+/// protocol. So it keeps its flow control, receives messages, and follows who joins and fails. Where that is not possible, it
+/// leaves at once, and reaches the members of that moment over its open connections.</remarks>
+internal sealed class Departure(NodeContext context)
+{
+    /// <summary>The time in which a caller has to confirm that it knows of the shutdown.</summary>
+    private static readonly TimeSpan s_confirmationLimit = TimeSpan.FromSeconds(1);
+
+    /// <summary>Announces the departure, and waits until the callers know of it.</summary>
+    /// <param name="hasServices">Whether services have yet to end.</param>
+    public async Task AnnounceAsync(bool hasServices)
+    {
+        GroupView view = context.Node.All.View;
+        IReadOnlyList<Peer> callers = context.Arrivals.Recent;
+        bool maySend = hasServices || callers.Count > 0 || context.Dispatcher.RunsApplication;
+
+        // A drain calls every member.
+        if (!maySend || GroupSize.LimitsDials(view.Members.Count))
+        {
+            context.AnnounceLeave();
+            await Task.WhenAll(callers.Select(PingAsync)).ConfigureAwait(false);
+            return;
+        }
+
+        context.Runtime.Post(new AnnounceDrain());
+        context.Loops.Start("notifying joining members of the stop", () => FollowJoinsAsync(view), context.Runtime.Stopped);
+        await Task.WhenAll(
+        [
+            .. view.Members.Where(member => member.Id != context.Id).Select(ConfirmDrainAsync),
+            .. callers.Where(caller => !view.Contains(caller.Id)).Select(PingAsync),
+        ]).ConfigureAwait(false);
+    }
+
+    /// <summary>In a rollback, a node of an earlier release can join during the drain.</summary>
+    private async Task FollowJoinsAsync(GroupView first)
+    {
+        await foreach (GroupViewChange change in context.Node.All.WatchAsync().ConfigureAwait(false))
+        {
+            await Task.WhenAll(change.Joined.Where(member => !first.Contains(member.Id)).Select(ConfirmDrainAsync)).ConfigureAwait(false);
+        }
+    }
+
+    private async Task ConfirmDrainAsync(Member member)
+    {
+        CallResult result = await CallAsync(member.ToPeer(), BuiltInMethods.ConfirmDrain.Name).ConfigureAwait(false);
+        if (result is CallResult.UnknownMethod or CallResult.UnknownService)
+        {
+            context.AnnounceLeave();
+            await PingAsync(member.ToPeer()).ConfigureAwait(false);
+        }
+    }
+
+    /// <summary>Messages keep their order: the announcement reaches a caller before the ping, and its reply follows its earlier
+    /// calls.</summary>
+    private Task<CallResult> PingAsync(Peer caller) => CallAsync(caller, BuiltInMethods.Ping.Name);
+
+    private async Task<CallResult> CallAsync(Peer peer, string method)
+    {
+        try
+        {
+            OutgoingCall call = new(peer, default, method, default, s_confirmationLimit);
+            return (await context.Caller.CallAsync(call, CancellationToken.None).ConfigureAwait(false)).Result;
+        }
+        catch (ObjectDisposedException)
+        {
+            // The node was aborted meanwhile.
+            return CallResult.Cancelled;
+        }
+    }
+}
