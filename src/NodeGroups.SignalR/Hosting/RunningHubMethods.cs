@@ -1,0 +1,59 @@
+using Microsoft.AspNetCore.SignalR;
+
+namespace NodeGroups.SignalR;
+
+/// <summary>Keeps a stopping node until the running methods of its hubs have returned. SignalR closes their connections
+/// without waiting for them, so the web server does not wait either. Thread-safe.</summary>
+internal sealed class RunningHubMethods(INode node) : IHubFilter
+{
+    private static readonly RpcMethod<ReadOnlyMemory<byte>, ReadOnlyMemory<byte>> s_finish = RpcMethod.CreateBytes("signalr.finish-hub-methods");
+
+    private readonly TaskCompletionSource _finished = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+    /// <summary>The running methods, and one more until the stop.</summary>
+    private int _count = 1;
+    private bool _awaitsStop;
+
+    public async ValueTask<object?> InvokeMethodAsync(HubInvocationContext invocationContext, Func<HubInvocationContext, ValueTask<object?>> next)
+    {
+        if (!Volatile.Read(ref _awaitsStop) && !Interlocked.Exchange(ref _awaitsStop, true))
+        {
+            node.HandOverAtStop(OnStoppingAsync);
+        }
+
+        Interlocked.Increment(ref _count);
+        try
+        {
+            return await next(invocationContext).ConfigureAwait(false);
+        }
+        finally
+        {
+            Release();
+        }
+    }
+
+    private void Release()
+    {
+        if (Interlocked.Decrement(ref _count) == 0)
+        {
+            _finished.TrySetResult();
+        }
+    }
+
+    /// <summary>Waits in a handler, because a wait here would postpone the hand-over of values and sessions.</summary>
+    private async Task OnStoppingAsync(INode? stopping, CancellationToken cancellationToken)
+    {
+        Release();
+        if (stopping is null || _finished.Task.IsCompleted || cancellationToken.IsCancellationRequested)
+        {
+            return;
+        }
+
+        stopping.Handle(s_finish, async (nothing, _, _) =>
+        {
+            await _finished.Task.ConfigureAwait(false);
+            return nothing;
+        });
+        await stopping.Local.GossipCallAsync(s_finish, default, cancellationToken).ConfigureAwait(false);
+    }
+}
