@@ -8,6 +8,7 @@ internal sealed class Fleet(Shop shop)
 {
     public const string NearZone = "near";
     public const string FarZone = "far";
+    public const string JobName = "job";
 
     private readonly TestCluster _cluster = shop.Referee.Cluster;
     private readonly NodeAddress[] _seeds = shop.Settings.Seeds switch
@@ -164,19 +165,18 @@ internal sealed class Fleet(Shop shop)
     /// <summary>Runs a process that joins, publishes messages of these sizes, and stops.</summary>
     public async Task RunShortJobAsync(params int[] sizes)
     {
-        const string Name = "job";
         try
         {
-            await (FindHost(Name) is { } earlier
+            await (FindHost(JobName) is { } earlier
                 ? _cluster.RestartAsync(earlier)
-                : _cluster.StartAsync(Name, host => shop.AddNode(host, PlaceAt(AddressOf(9))), At(AddressOf(9))));
+                : _cluster.StartAsync(JobName, host => shop.AddNode(host, PlaceAt(AddressOf(9))), At(AddressOf(9))));
         }
         catch (JoinFailedException) when (shop.Ward.MayKeepOut)
         {
             return;
         }
 
-        TestHost job = FindHost(Name)!;
+        TestHost job = FindHost(JobName)!;
         shop.Ward.OnStarted(job.Node);
         IGroup group = await shop.JoinAsync(job.Node);
         foreach (int size in sizes)

@@ -5,6 +5,9 @@ namespace NodeGroups.Campaign;
 /// <summary>One process of the application. It serves requests from the moment it is ready until it stops.</summary>
 internal sealed class ShopInstance(Shop shop, INode node, TimeProvider clock, IEnumerable<Workload> workloads) : BackgroundService
 {
+    /// <summary>A workload serves one request or follow-up at a time, because concurrent sends have no order.</summary>
+    private readonly Dictionary<Workload, SemaphoreSlim> _locks = workloads.ToDictionary(static one => one, static _ => new SemaphoreSlim(1));
+    private CancellationToken _stopTimeout;
     private bool _hasAbandonedRequests;
 
     public INode Node => node;
@@ -16,6 +19,11 @@ internal sealed class ShopInstance(Shop shop, INode node, TimeProvider clock, IE
 
     /// <summary>Gets a group whose lasting members all have the application.</summary>
     public IGroup Instances { get; private set; } = null!;
+
+    public bool IsReady => shop.Ready.Contains(this);
+
+    /// <summary>Gets whether its stop has outlasted the host's time.</summary>
+    public bool IsOutOfTime => _stopTimeout.IsCancellationRequested;
 
     public override async Task StartAsync(CancellationToken cancellationToken)
     {
@@ -39,6 +47,7 @@ internal sealed class ShopInstance(Shop shop, INode node, TimeProvider clock, IE
     {
         if (shop.Ready.Remove(this))
         {
+            _stopTimeout = cancellationToken;
             shop.Ward.OnEnding();
             Check();
             await base.StopAsync(cancellationToken);
@@ -64,6 +73,31 @@ internal sealed class ShopInstance(Shop shop, INode node, TimeProvider clock, IE
 
     public void Check() => Array.ForEach(Workloads, static workload => workload.Check());
 
+    public Task FollowUpAsync(Workload workload) => RunLockedAsync(workload, workload.FollowUpAsync);
+
+    /// <summary>Runs work, and reports its failure unless the end of the process explains that.</summary>
+    public async Task WatchAsync(Func<Task> work, CancellationToken stopping)
+    {
+        try
+        {
+            await work();
+        }
+        catch (Exception exception) when (exception is OperationCanceledException or ObjectDisposedException
+            && (stopping.IsCancellationRequested || !IsReady))
+        {
+            // The process ends.
+        }
+        catch (InvalidOperationException exception)
+            when (_hasAbandonedRequests && exception.Message.Contains("has stopped", StringComparison.Ordinal))
+        {
+            // The request has outlasted the host's time to stop, and what it uses has stopped.
+        }
+        catch (Exception exception)
+        {
+            shop.Referee.Report($"On {this}, a workload has failed: {exception}");
+        }
+    }
+
     public override string ToString() => node.Name;
 
     protected override Task ExecuteAsync(CancellationToken stoppingToken) => Task.WhenAll(
@@ -81,28 +115,18 @@ internal sealed class ShopInstance(Shop shop, INode node, TimeProvider clock, IE
         }
     }
 
-    private Task ServeAsync(Workload workload) =>
-        shop.HasLoad ? WatchAsync(workload.ServeAsync, CancellationToken.None) : Task.CompletedTask;
+    private Task ServeAsync(Workload workload) => WatchAsync(() => RunLockedAsync(workload, workload.ServeAsync), CancellationToken.None);
 
-    private async Task WatchAsync(Func<Task> work, CancellationToken stopping)
+    private async Task RunLockedAsync(Workload workload, Func<Task> work)
     {
+        await _locks[workload].WaitAsync();
         try
         {
-            await work();
+            await (shop.HasLoad && !IsOutOfTime ? work() : Task.CompletedTask);
         }
-        catch (Exception exception) when (exception is OperationCanceledException or ObjectDisposedException
-            && (stopping.IsCancellationRequested || !shop.Ready.Contains(this)))
+        finally
         {
-            // The process ends.
-        }
-        catch (InvalidOperationException exception)
-            when (_hasAbandonedRequests && exception.Message.Contains("has stopped", StringComparison.Ordinal))
-        {
-            // The request has outlasted the host's time to stop, and what it uses has stopped.
-        }
-        catch (Exception exception)
-        {
-            shop.Referee.Report($"On {this}, a workload has failed: {exception}");
+            _locks[workload].Release();
         }
     }
 }

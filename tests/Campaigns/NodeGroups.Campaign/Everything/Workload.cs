@@ -32,6 +32,9 @@ internal abstract class Workload(IServiceProvider services)
     /// <summary>Serves a request. They come at random, and in the first and the last moment of a process.</summary>
     public virtual Task ServeAsync() => Task.CompletedTask;
 
+    /// <summary>Sends from within a handler or a subscriber of <see cref="FollowUpWorkload"/>, also while the node stops.</summary>
+    public virtual Task FollowUpAsync() => ServeAsync();
+
     /// <summary>Checks this process: when it is ready, when it stops, and at rest.</summary>
     public virtual void Check()
     {

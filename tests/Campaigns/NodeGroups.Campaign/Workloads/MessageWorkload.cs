@@ -18,6 +18,18 @@ internal sealed class MessageWorkload(IServiceProvider services) : Workload(serv
 
     public override Task ServeAsync() => PublishAsync(Shop, Node, Instance.Group, NumberedBytes.DrawSize(Referee.Random));
 
+    /// <summary>Publishes a burst, and sometimes a large message. During a stop, the burst often exceeds what flow control
+    /// admits without receipts.</summary>
+    public override async Task FollowUpAsync()
+    {
+        int size = Referee.Choose([200, 1000, 8000]);
+        for (int left = Instance.IsReady ? Referee.Random.Next(1, 10) : Referee.Choose([10, 200]); left > 0 && !Instance.IsOutOfTime; left--)
+        {
+            bool isLarge = left == 1 && Referee.Random.Next(3) == 0;
+            await PublishAsync(Shop, Node, Instance.Group, isLarge ? 100_000 : size);
+        }
+    }
+
     public override void Check() => Rule.Check();
 
     public override void OnKilled(NodeId killed) => Rule.OnKilled(killed);
