@@ -20,6 +20,7 @@ processes upgrades     rolling upgrades from every release, and each integration
 processes rotation     a change of the cluster key under load
 processes recipes      the recipes for flags and workers as processes, after an upgrade from the oldest and the newest release
 processes deployments  20 deployments of a web application under load, from the packages and with one seed node
+processes restarts     ten rolling restarts of a web application with every integration, whose handlers send while it stops
 processes zones        nodes with zones beside those of earlier releases, and two sites in network namespaces
 processes sick         sessions beside a starved, throttled and exhausted instance, compared with Redis, and such an upgrade
 processes full         users beside a crawler that fills the distributed cache, through two deployments and an upgrade
@@ -99,6 +100,11 @@ check_deployments() {
     --version "$(grep -F "\"$client\"" Directory.Packages.props | cut -d '"' -f 4)"
   as_new_user dotnet build "$app" -c Release -o "$app/out"
   trial deployments --program "$app/out/DeployedApp.dll" --out artifacts/release-check/deployments
+}
+
+check_restarts() {
+  trial restarts --program artifacts/bin/EveryIntegration/release/EveryIntegration.dll --count "${NODEGROUPS_RESTARTS:-10}" \
+    --out artifacts/release-check/restarts
 }
 
 check_tool() {

@@ -27,6 +27,7 @@ internal static class TrialList
         RecipesCommand.Command,
         PricesCommand.Command,
         DeploymentsCommand.Command,
+        RestartsCommand.Command,
         SickCommand.Command,
         FullCommand.Command,
         LongRunCommand.Command,

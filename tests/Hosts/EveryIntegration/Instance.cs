@@ -13,7 +13,7 @@ internal static class Instance
 
     public static Topic<string> News { get; } = Topic.Create("news", Json.Default.String);
 
-    public static WebApplication Build(string[] arguments)
+    public static WebApplication Build(string[] arguments, Action<IServiceCollection>? addServices = null)
     {
         WebApplicationBuilder builder = WebApplication.CreateSlimBuilder(["--urls=http://127.0.0.1:0", "--Mail:Server=smtp", .. arguments]);
         builder.Logging.SetMinimumLevel(LogLevel.Warning);
@@ -40,6 +40,7 @@ internal static class Instance
         services.AddSingleton<Inbox>();
         services.AddNodeGroupsHandler(Greet, static (Inbox _, string name) => $"Hello {name}");
         services.AddNodeGroupsSubscriber(News, static (Inbox inbox, Rumor<string> news, CancellationToken _) => inbox.AddAsync(news.Value));
+        addServices?.Invoke(services);
 
         WebApplication app = builder.Build();
         app.UseRateLimiter();
@@ -79,5 +80,6 @@ internal sealed class Limits
 
 internal sealed class NewsHub : Hub;
 
+[JsonSerializable(typeof(long))]
 [JsonSerializable(typeof(string))]
 internal sealed partial class Json : JsonSerializerContext;

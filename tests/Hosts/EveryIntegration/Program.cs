@@ -1,6 +1,7 @@
 // Runs two instances with every integration on Microsoft.Extensions 11, and uses each integration once. The release check
 // compiles it natively. It prints a line for each, and "All work." at its end. With an address as its argument, both
-// join the node there, which may be of an earlier release.
+// join the node there, which may be of an earlier release. With "serve" and settings, it runs one instance for the system
+// test "restarts".
 using System.Diagnostics;
 using System.Diagnostics.Metrics;
 using System.Text.Json;
@@ -13,6 +14,12 @@ using Microsoft.Extensions.Options;
 using NodeGroups;
 using NodeGroups.Values;
 using ZiggyCreatures.Caching.Fusion;
+
+if (args is ["serve", .. string[] settings])
+{
+    await OrderSite.RunAsync(settings);
+    return;
+}
 
 // A migration job neither runs its host nor disposes it.
 if (args is [string job, string seed])

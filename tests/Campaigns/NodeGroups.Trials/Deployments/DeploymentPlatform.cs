@@ -4,7 +4,7 @@ using System.Net.Sockets;
 
 namespace NodeGroups.Trials;
 
-/// <summary>Starts and stops the processes of <c>tests/Hosts/DeployedApp</c>. Like a real platform, it knows of a
+/// <summary>Starts and stops the processes of a web application. Like a real platform, it knows of a
 /// process only whether it is ready.</summary>
 /// <remarks>Each of six places has its own port. The first is the only seed address, as in the tutorial.</remarks>
 internal sealed class DeploymentPlatform : IAsyncDisposable
@@ -33,6 +33,9 @@ internal sealed class DeploymentPlatform : IAsyncDisposable
         }
     }
 
+    /// <summary>Gets the first arguments of each process.</summary>
+    public string[] Arguments { get; init; } = [];
+
     /// <summary>Gets the folder that all processes share.</summary>
     public string Database { get; }
 
@@ -50,6 +53,12 @@ internal sealed class DeploymentPlatform : IAsyncDisposable
 
     /// <summary>Runs a process that sends its last messages at once, and ends.</summary>
     public Task RunJobAsync(int place) => Launch(place, "--Rounds=0").WaitForEndAsync(_end);
+
+    public void SaveLogs(string folder)
+    {
+        Directory.CreateDirectory(folder);
+        Instances.ForEach(one => File.WriteAllLines(Path.Combine(folder, $"{one.Name}.log"), one.Log));
+    }
 
     public async ValueTask DisposeAsync()
     {
@@ -78,6 +87,7 @@ internal sealed class DeploymentPlatform : IAsyncDisposable
         string[] arguments =
         [
             _program,
+            .. Arguments,
             "--urls=http://127.0.0.1:0",
             $"--NodeGroups:Name={name}",
             $"--NodeGroups:Listen=127.0.0.1:{_ports[place]}",

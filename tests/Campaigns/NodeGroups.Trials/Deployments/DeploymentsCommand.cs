@@ -31,6 +31,11 @@ internal static class DeploymentsCommand
             """,
     };
 
+    public static string FindFile(ParseResult arguments, Option<string> option) =>
+        arguments.GetRequiredValue(option) is var path && File.Exists(path)
+            ? path
+            : throw new UsageException($"{option.Name}: there is no file {path}.");
+
     private static async Task<int> RunAsync(ParseResult arguments, TextWriter output, TextWriter error)
     {
         int count = arguments.GetValue(s_count);
@@ -50,8 +55,7 @@ internal static class DeploymentsCommand
 
         if (arguments.GetValue(s_out) is { } folder)
         {
-            Directory.CreateDirectory(folder);
-            platform.Instances.ForEach(one => File.WriteAllLines(Path.Combine(folder, $"{one.Name}.log"), one.Log));
+            platform.SaveLogs(folder);
         }
 
         DeploymentRules rules = new(platform.Instances.ConvertAll(one => new InstanceJournal(one)), platform.Faults);
@@ -62,11 +66,6 @@ internal static class DeploymentsCommand
             + $"{rules.Copies} copies of the values checked, {problems.Count} problems.");
         return problems.Count == 0 ? 0 : 1;
     }
-
-    private static string FindFile(ParseResult arguments, Option<string> option) =>
-        arguments.GetRequiredValue(option) is var path && File.Exists(path)
-            ? path
-            : throw new UsageException($"{option.Name}: there is no file {path}.");
 
     private static string ReadSettings(string page)
     {

@@ -2,7 +2,7 @@ using System.Globalization;
 
 namespace NodeGroups.Trials;
 
-/// <summary>The events that a process of <c>tests/Hosts/DeployedApp</c> has printed so far.</summary>
+/// <summary>The events that a process has printed so far with <c>tests/Hosts/DeployedApp/Journal.cs</c>.</summary>
 internal sealed class InstanceJournal(RecipeInstance instance)
 {
     private readonly ILookup<string, Entry> _entries =
