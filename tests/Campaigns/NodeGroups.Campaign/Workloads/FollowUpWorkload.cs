@@ -69,15 +69,20 @@ internal sealed class FollowUpWorkload(IServiceProvider services, IHostApplicati
 
     public override void OnKilled(NodeId killed) => Running.RemoveAll(one => one.Instance.Node.Id == killed);
 
-    public override Task CheckAllAsync()
+    public override async Task CheckAllAsync()
     {
-        if (Running.Find(one => !(one.Instance.IsOutOfTime && Ward.HadTrouble)) is { } hanging)
+        Running.RemoveAll(one => one.Instance.IsOutOfTime && Ward.HadTrouble);
+
+        // A change of a service waits for a lost reply until its timeout, which outlasts the rest.
+        for (TimeSpan end = Now + TimeSpan.FromMinutes(4); Running.Count > 0 && Now < end;)
+        {
+            await Referee.Cluster.DelayAsync(TimeSpan.FromSeconds(1));
+        }
+
+        if (Running is [var hanging, ..])
         {
             Referee.Report($"{hanging} has not returned.");
         }
-
-        Running.Clear();
-        return Task.CompletedTask;
     }
 
     private async Task PlaceAsync(Order order, CancellationToken stopping)
