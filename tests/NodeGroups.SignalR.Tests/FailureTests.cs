@@ -177,6 +177,18 @@ internal sealed class FailureTests
     }
 
     [Test]
+    public async Task Server_should_accept_no_client_after_it_has_closed_its_connections()
+    {
+        await using Farm farm = await new Farm().StartManyAsync(1);
+        await farm.ConnectAsync(farm[0]);
+
+        // The port stays open, because nothing stops the web server.
+        farm[0].App.Lifetime.StopApplication();
+
+        Assert.CatchAsync(() => farm.ConnectAsync(farm[0]));
+    }
+
+    [Test]
     public async Task Stateful_reconnect_should_repeat_the_messages_of_other_servers_once()
     {
         await using Farm farm = await new Farm().StartManyAsync(2);
