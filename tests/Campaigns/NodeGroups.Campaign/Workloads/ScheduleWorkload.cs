@@ -23,9 +23,6 @@ internal sealed class ScheduleWorkload(IServiceProvider services) : Workload(ser
     public static void AddTo(IHostApplicationBuilder host, Shop _) => host.Services.AddNodeGroups(static (services, options) =>
         options.Handle(s_run, (tick, _, stop) => services.GetRequiredService<ScheduleWorkload>().RunAsync(tick, stop)));
 
-    /// <summary>A stopping node refuses to change schedules.</summary>
-    public override Task FollowUpAsync() => Instance.IsReady ? ServeAsync() : Task.CompletedTask;
-
     public override async Task ServeAsync()
     {
         try

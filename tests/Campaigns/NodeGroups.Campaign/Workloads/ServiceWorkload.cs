@@ -21,9 +21,6 @@ internal sealed class ServiceWorkload(IServiceProvider services) : Workload(serv
         }
     });
 
-    /// <summary>A stopping node refuses to change services.</summary>
-    public override Task FollowUpAsync() => Instance.IsReady ? ServeAsync() : Task.CompletedTask;
-
     public override Task ServeAsync() => Referee.Random.Next(3) == 0 ? ChangeAsync() : Task.CompletedTask;
 
     /// <summary>Checks that a change has reached every node when its call returns, and a node that starts afterwards.</summary>
