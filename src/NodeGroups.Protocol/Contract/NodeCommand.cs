@@ -67,7 +67,12 @@ public sealed record PublishRumor(
 /// when they have stopped to advance.</summary>
 /// <param name="Token">Identifies the command in the report.</param>
 /// <param name="Group">The group.</param>
-internal sealed record AwaitReceipts(long Token, GroupName Group) : NodeCommand;
+internal sealed record AwaitReceipts(long Token, GroupName Group) : NodeCommand
+{
+    /// <summary>Gets a value indicating whether no further wait follows, so that this one also covers what is published
+    /// meanwhile.</summary>
+    public bool IsFinal { get; init; } = true;
+}
 
 /// <summary>Reports whether this node's readers in a group are slow. While they are, members that publish hold
 /// back.</summary>

@@ -14,15 +14,17 @@ internal sealed class LastReceipts(GroupScope group, UnconfirmedSteps steps, Kep
     /// <summary>The last rumor before the wait. Later ones do not extend it, as they may never end.</summary>
     private ulong _last;
     private MonotonicTime _end;
+    private bool _isFinal;
 
     /// <summary>Gets when <see cref="Check"/> is due even if nothing arrives.</summary>
     public MonotonicTime Next { get; private set; } = MonotonicTime.Never;
 
     /// <inheritdoc cref="AwaitReceipts"/>
-    public void Await(long token, MonotonicTime now)
+    public void Await(AwaitReceipts command, MonotonicTime now)
     {
         group.Store.Expire(now);
-        _tokens.Add(token);
+        _tokens.Add(command.Token);
+        _isFinal = command.IsFinal;
         _last = group.Store.Published;
         _end = now + s_stallTimeout;
         Check(now);
@@ -36,7 +38,8 @@ internal sealed class LastReceipts(GroupScope group, UnconfirmedSteps steps, Kep
             return;
         }
 
-        bool isConfirmed = steps.TryConfirmAll(now) && !payloads.HasUnsentChunks(now);
+        ulong awaited = _isFinal ? group.Store.Published : _last;
+        bool isConfirmed = steps.TryConfirm(awaited, now) && !payloads.HasUnsentChunks(awaited, now);
         isConfirmed &= !ReviewMembers();
         bool isFetched = group.Node.Settings.AwaitsReceipts && now < payloads.FindNeededUntil(_last);
         if (isFetched || (now < _end && !isConfirmed))

@@ -52,8 +52,10 @@ internal sealed class KeptPayloads(
         transfer.IsSeeded || group.Members.PeerCount == 0
         || now - transfer.LastProgress >= _settings.Large.StallTimeout;
 
-    /// <summary>Returns whether this node has the only copy of a chunk that members should get.</summary>
-    public bool HasUnsentChunks(MonotonicTime now) => _payloads.Exists(transfer => !IsDispensable(transfer, now));
+    /// <summary>Returns whether this node has the only copy of a chunk that members should get, in its payloads up to a
+    /// number.</summary>
+    public bool HasUnsentChunks(ulong last, MonotonicTime now) =>
+        _payloads.Exists(transfer => transfer.Rumor.Sequence <= last && !IsDispensable(transfer, now));
 
     /// <summary>Returns until when members may still need the own payloads up to a number, unless they request more.
     /// Each member counts, because those that have confirmed may leave together with this node.</summary>

@@ -12,16 +12,17 @@ internal sealed class Departure(NodeContext context)
     /// <summary>The time in which a caller has to confirm that it knows of the shutdown.</summary>
     private static readonly TimeSpan s_confirmationLimit = TimeSpan.FromSeconds(1);
 
+    /// <summary>Returns whether the cluster is small enough for a drain, which calls every member.</summary>
+    public static bool CanDrain(NodeContext context) => !GroupSize.LimitsDials(context.Node.All.View.Members.Count);
+
     /// <summary>Announces the departure, and waits until the callers know of it.</summary>
-    /// <param name="hasServices">Whether services have yet to end.</param>
-    public async Task AnnounceAsync(bool hasServices)
+    /// <param name="hasMoreToSend">Whether services have yet to end, or messages to be handed over.</param>
+    public async Task AnnounceAsync(bool hasMoreToSend)
     {
         GroupView view = context.Node.All.View;
         IReadOnlyList<Peer> callers = context.Arrivals.Recent;
-        bool maySend = hasServices || callers.Count > 0 || context.Dispatcher.RunsApplication;
-
-        // A drain calls every member.
-        if (!maySend || GroupSize.LimitsDials(view.Members.Count))
+        bool maySend = hasMoreToSend || callers.Count > 0 || context.Dispatcher.RunsApplication;
+        if (!maySend || !CanDrain(context))
         {
             context.AnnounceLeave();
             await Task.WhenAll(callers.Select(PingAsync)).ConfigureAwait(false);

@@ -114,6 +114,32 @@ internal sealed class DrainTests
         async Task CallAsync() => await node.CallAsync(node.Address, s_work, 0);
     });
 
+    [Test]
+    public Task Handlers_that_never_pause_should_neither_prolong_the_stop_nor_cause_a_warning([Values(200, 100_000)] int bytes) =>
+        TestCluster.RunAsync(1, bytes, static async (cluster, bytes) =>
+        {
+            cluster.Latency = Seconds(0.005);
+            Listener[] all = await Listener.StartManyAsync(cluster, 3);
+            INode node = all[0].Host.Node;
+            int published = 0;
+            node.Handle(s_work, async (_, _, token) =>
+            {
+                for (; all[1].Host.Node.All.View.Contains(node.Id); published++)
+                {
+                    await all[0].PublishAsync(1, bytes);
+                    await Task.Delay(Seconds(0.003), cluster.Clock, token);
+                }
+            });
+            Task call = all[1].Host.Node.CallAsync(node.Address, s_work, 0, s_long).AsTask();
+            await cluster.DelayAsync(Seconds(0.2));
+
+            Assert.That(await cluster.MeasureAsync(() => cluster.StopAsync(all[0].Host)), Is.LessThan(Seconds(1)));
+
+            await call;
+            Assert.That(all[1..].Select(static one => one.Received), Is.All.EqualTo(published));
+            Assert.That(cluster.Transcript, Has.None.Contains(" warning"));
+        });
+
     /// <summary>Stops the first host while the second has called it, and runs code in that handler a second later.</summary>
     private static async Task StopDuringAsync(TestCluster cluster, Func<INode, Task> code)
     {
