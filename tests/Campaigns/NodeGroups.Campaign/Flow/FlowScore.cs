@@ -69,7 +69,8 @@ internal sealed record FlowScore(
 
     private static FlowScore Parse(string[] words)
     {
-        double[] cells = [.. words.Select(static word => double.Parse(word, CultureInfo.InvariantCulture))];
+        // No figure is above or below NaN.
+        double[] cells = [.. words.Select(static word => word == "-" ? double.NaN : double.Parse(word, CultureInfo.InvariantCulture))];
         return new FlowScore(cells[0], cells[1], cells[2], cells[3], cells[4], cells[5], cells[6], cells[7], cells[8]);
     }
 }
