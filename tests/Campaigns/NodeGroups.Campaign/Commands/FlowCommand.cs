@@ -9,17 +9,20 @@ namespace NodeGroups.Campaign;
 internal static class FlowCommand
 {
     private const string Description = """
-        Measures streams on full, narrowing and broken links, and fails if a figure misses its limit. A case that misses
-        one runs two more rounds, and shows the median of the three. Losses and deaths count in any round.
+        Measures streams on full, narrowing and broken links, and requests on a LAN whose members freeze or starve. It fails
+        if a figure misses its limit. A case that misses one runs two more rounds, and shows the median of the three.
+        Losses and deaths count in any round.
 
         lost    deliveries that never came, or came out of order
         dead    healthy members that were declared dead
         share   what the slowest member has received, as a part of the limited link
         copies  bytes on that link for each byte published
-        wait    the longest GossipAsync of the load, in seconds
+        wait    the longest request or GossipAsync of the load, in seconds
         late    the longest time from the end of a GossipAsync to a delivery
         light   the same for small messages in another group, but from the start of their GossipAsync
         call    the slowest small call, and how many have failed
+        frames  the frames of the healthy hosts for each delivery, in the cases with requests
+        after   the same in the last ten seconds, long after the incident
         """;
 
     public static Command Create()

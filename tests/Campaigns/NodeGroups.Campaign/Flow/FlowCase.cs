@@ -1,6 +1,6 @@
 namespace NodeGroups.Campaign;
 
-/// <summary>A row of the scoreboard: hosts at one or two sites, of which the first publish as fast as they may.</summary>
+/// <summary>A row of the scoreboard: hosts at one or two sites, of which the first publish as fast as they may, or serve requests.</summary>
 /// <param name="Name">The name for <c>--cases</c>.</param>
 /// <param name="Near">The hosts at the site of the first one.</param>
 /// <param name="Far">The hosts at the other site.</param>
@@ -63,6 +63,23 @@ internal sealed record FlowCase(string Name, int Near, int Far, int Bytes, doubl
         new("large-burst", 2, 1, 500_000, 20) { Link = Mbit, KnowsZones = true },
         new("large-frozen", 4, 0, 100_000, 8) { Upload = 80 * Mbit, Incident = FlowIncident.HostFreezes, At = 1 },
         new("large-crowd", 5, 5, 300_000, 20) { Link = Mbit, Publishers = 3 },
+        Requests("lan-crash-10", 10, 200, rate: 1_000, FlowIncident.HostsCrash, affected: 2),
+        Requests("lan-freeze-5", 5, 1_000, rate: 300, FlowIncident.HostsFreeze, affected: 2),
+        Requests("lan-crash-30", 30, 200, rate: 100, FlowIncident.HostsCrash, affected: 10),
+        Requests("lan-freeze-2", 2, 1_000, rate: 300, FlowIncident.HostsFreeze, affected: 1),
+        Requests("lan-crash-50", 50, 1_000, rate: 50, FlowIncident.HostsCrash, affected: 16),
+        Requests("lan-starve-5", 5, 1_000, rate: 300, FlowIncident.HostsStarve, affected: 2),
+        Requests("lan-starve-2", 2, 1_000, rate: 300, FlowIncident.HostsStarve, affected: 1),
+        Requests("lan-tree", 12, 20_000, rate: 20, FlowIncident.HostsFreeze, affected: 4),
+        Requests("lan-large", 5, 100_000, rate: 10, FlowIncident.HostsCrash, affected: 2),
+        Requests("lan-large-starve", 5, 100_000, rate: 10, FlowIncident.HostsStarve, affected: 2),
+        Burst("lan-burst-5", 5, 200, affected: 2),
+        Burst("lan-burst-3", 3, 1_000, affected: 1),
+        Burst("lan-burst-2", 2, 1_000, affected: 1),
+        Requests("lan-light-10", 10, 2_000, rate: 10),
+        Requests("lan-light-25", 25, 4_000, rate: 10),
+        Requests("lan-stall", 10, 1_000, rate: 20, FlowIncident.PublisherStalls) with { Seconds = 45 },
+        new("even-pauses", 8, 0, 1_000, 18) { Upload = 25 * Mbit, Incident = FlowIncident.AllPause, At = -20 },
     ];
 
     /// <summary>Gets the bytes a second that each host can send; null for no limit.</summary>
@@ -87,7 +104,16 @@ internal sealed record FlowCase(string Name, int Near, int Far, int Bytes, doubl
     /// <summary>Gets the seconds between two messages of a stream.</summary>
     public double Pause { get; init; }
 
+    /// <summary>Gets how many requests arrive in a second, whether or not earlier ones have ended; null for a stream that is as
+    /// fast as it may be.</summary>
+    public double? Rate { get; init; }
+
+    public int MessagesPerRequest { get; init; } = 1;
+
     public FlowIncident Incident { get; init; }
+
+    /// <summary>Gets how many hosts crash, freeze or starve.</summary>
+    public int Affected { get; init; }
 
     /// <summary>Gets the seconds from the start of the load to the incident; negative if that comes first.</summary>
     public double At { get; init; }
@@ -99,8 +125,16 @@ internal sealed record FlowCase(string Name, int Near, int Far, int Bytes, doubl
     {
         FlowIncident.HostFreezes or FlowIncident.HostLags or FlowIncident.HostPauses or FlowIncident.HostIsThrottled => 1,
         FlowIncident.TwoHostsLag => 2,
-        _ => 0,
+        _ => Affected,
     };
+
+    /// <summary>The requests continue for a minute after the incident.</summary>
+    private static FlowCase Requests(string name, int hosts, int bytes, int rate, FlowIncident incident = default, int affected = 0) =>
+        new(name, hosts, 0, bytes, 70) { Upload = 1_000 * Mbit, Rate = rate, Incident = incident, At = 5, Affected = affected };
+
+    /// <summary>One request publishes the host's first messages, just after others have frozen.</summary>
+    private static FlowCase Burst(string name, int hosts, int bytes, int affected) =>
+        Requests(name, hosts, bytes, rate: 1, FlowIncident.HostsFreeze, affected) with { Seconds = 1, At = -0.01, MessagesPerRequest = 1_000 };
 
     private static FlowCase Broken(string name, FlowIncident incident) =>
         new(name, 6, 0, 4_000, 20) { Upload = 8 * Mbit, Incident = incident, At = -20 };

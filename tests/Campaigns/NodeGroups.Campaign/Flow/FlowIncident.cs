@@ -37,4 +37,19 @@ internal enum FlowIncident
 
     /// <summary>The last two hosts get their frames 0.9 s late.</summary>
     TwoHostsLag,
+
+    /// <summary>The last hosts lose power.</summary>
+    HostsCrash,
+
+    /// <summary>The last hosts stand still for 15 s, as at a breakpoint.</summary>
+    HostsFreeze,
+
+    /// <summary>The thread pools of the last hosts starve for 30 s, so that they read 3 s late.</summary>
+    HostsStarve,
+
+    /// <summary>The thread pool of the first host starves once, for a second.</summary>
+    PublisherStalls,
+
+    /// <summary>Every host stands still for up to 150 ms at random times, as on a busy machine.</summary>
+    AllPause,
 }

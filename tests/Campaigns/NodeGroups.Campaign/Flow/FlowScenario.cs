@@ -5,7 +5,7 @@ using NodeGroups.Testing;
 namespace NodeGroups.Campaign;
 
 /// <summary>Runs a <see cref="FlowCase"/>, and logs its <see cref="FlowScore"/>.</summary>
-/// <remarks>Beside the load, the first host makes a small call and publishes a light message in another group, four times
+/// <remarks>Beside a stream, the first host makes a small call and publishes a light message in another group, four times
 /// a second.</remarks>
 internal sealed class FlowScenario(TestCluster cluster, FlowCase given)
 {
@@ -70,18 +70,20 @@ internal sealed class FlowScenario(TestCluster cluster, FlowCase given)
 
         double start = Now;
         long sentBefore = BytesSent;
-        await Task.WhenAll(LoadAsync(end: start + given.Seconds), incident);
+        FlowRequests requests = new(cluster, given, _messages);
+        Task load = given.Rate is { } rate ? requests.RunAsync(_groups[0][1], rate) : LoadAsync(end: start + given.Seconds);
+        await Task.WhenAll(load, incident);
         for (double end = Now + DrainingSeconds; Now < end && _messages.Missing > _messages.ReportedLost;)
         {
             await DelayAsync(LightInterval);
         }
 
-        cluster.Log(ResultMark + JsonSerializer.Serialize(Score(_messages.LoadArrivedAt - start, BytesSent - sentBefore)));
+        cluster.Log(ResultMark + JsonSerializer.Serialize(Score(requests, _messages.LoadArrivedAt - start, BytesSent - sentBefore)));
     }
 
-    private FlowScore Score(double seconds, long bytesSent)
+    private FlowScore Score(FlowRequests requests, double seconds, long bytesSent)
     {
-        double payload = (double)_published * given.Bytes;
+        double payload = (double)(_published + requests.Published) * given.Bytes;
         double capacity = given.Incident == FlowIncident.LinkNarrows
             ? (given.At * given.Link!.Value) + ((seconds - given.At) * Link.Limit!.Value)
             : seconds * (given.Link ?? given.Upload!.Value);
@@ -96,13 +98,17 @@ internal sealed class FlowScenario(TestCluster cluster, FlowCase given)
         return new FlowScore(
             _messages.Missing,
             _dead.Count,
-            Share: payload / limitedLinks / capacity,
+            Share: given.Rate is null ? payload / limitedLinks / capacity : 0,
             Copies: bytesSent / payload * (given.Link is null ? limitedLinks : 1),
-            _longestWait,
+            Math.Max(_longestWait, requests.LongestWait),
             _messages.LoadDelay,
             _messages.LightDelay,
             _longestCall,
-            _failedCalls);
+            _failedCalls)
+        {
+            Frames = requests.Frames,
+            FramesAfter = requests.FramesAfter,
+        };
     }
 
     private Task DelayAsync(double seconds) => cluster.DelayAsync(TimeSpan.FromSeconds(seconds));
@@ -194,6 +200,7 @@ internal sealed class FlowScenario(TestCluster cluster, FlowCase given)
         await DelayAsync(Math.Max(0, given.At));
         TestHost first = cluster.Hosts[0];
         TestHost last = cluster.Hosts[^1];
+        TestHost[] degraded = [.. cluster.Hosts.Skip(HealthyHosts)];
         switch (given.Incident)
         {
             case FlowIncident.LinkNarrows:
@@ -206,7 +213,7 @@ internal sealed class FlowScenario(TestCluster cluster, FlowCase given)
                 cluster.Pause(last, TimeSpan.FromHours(1));
                 break;
             case FlowIncident.HostLags or FlowIncident.TwoHostsLag:
-                foreach (TestHost host in cluster.Hosts.Skip(HealthyHosts))
+                foreach (TestHost host in degraded)
                 {
                     host.Lag = TimeSpan.FromSeconds(0.9);
                 }
@@ -236,6 +243,38 @@ internal sealed class FlowScenario(TestCluster cluster, FlowCase given)
             case FlowIncident.LinkBreaksInbound:
                 cluster.CutOneWay(cluster.Hosts[1], first);
                 break;
+            case FlowIncident.HostsCrash:
+                Array.ForEach(degraded, cluster.Crash);
+                break;
+            case FlowIncident.HostsFreeze:
+                Array.ForEach(degraded, host => cluster.Pause(host, TimeSpan.FromSeconds(15)));
+                break;
+            case FlowIncident.HostsStarve:
+                await StarveAsync(degraded, delay: 3, seconds: 30);
+                break;
+            case FlowIncident.PublisherStalls:
+                await StarveAsync([first], delay: 1, seconds: 1);
+                break;
+            case FlowIncident.AllPause:
+                await Task.WhenAll(cluster.Hosts.Select(PauseAtRandomAsync));
+                break;
+        }
+    }
+
+    private async Task StarveAsync(TestHost[] hosts, double delay, double seconds)
+    {
+        Array.ForEach(hosts, host => host.Starve(TimeSpan.FromSeconds(delay)));
+        await DelayAsync(seconds);
+        Array.ForEach(hosts, static host => host.Starve(TimeSpan.Zero));
+    }
+
+    private async Task PauseAtRandomAsync(TestHost host)
+    {
+        for (double end = Now - given.At + given.Seconds; Now < end;)
+        {
+            double pause = cluster.Random.Next(1, 150) / 1000.0;
+            cluster.Pause(host, TimeSpan.FromSeconds(pause));
+            await DelayAsync(pause + cluster.Random.NextDouble());
         }
     }
 }

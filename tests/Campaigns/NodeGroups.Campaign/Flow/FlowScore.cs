@@ -7,7 +7,7 @@ namespace NodeGroups.Campaign;
 /// <param name="Dead">The healthy members that were declared dead.</param>
 /// <param name="Share">What the slowest member has received, as a part of the limited link.</param>
 /// <param name="Copies">The bytes on that link for each byte published.</param>
-/// <param name="Wait">The time of a <c>GossipAsync</c> of the load.</param>
+/// <param name="Wait">The time of a request, or of a <c>GossipAsync</c> of the load.</param>
 /// <param name="Late">The time from the end of such a call to a delivery.</param>
 /// <param name="Light">The time from the start of the <c>GossipAsync</c> of a light message to a delivery.</param>
 /// <param name="Call">The time of a small call.</param>
@@ -15,7 +15,13 @@ namespace NodeGroups.Campaign;
 internal sealed record FlowScore(
     double Lost, double Dead, double Share, double Copies, double Wait, double Late, double Light, double Call, double Failed)
 {
-    public const string Header = "case               lost   dead  share copies   wait   late  light   call failed";
+    public const string Header = "case               lost   dead  share copies   wait   late  light   call failed frames  after";
+
+    /// <summary>Gets the frames that healthy hosts have sent for each delivery of a request's message.</summary>
+    public double Frames { get; init; }
+
+    /// <summary>Gets the same for the last ten seconds of the requests, long after the incident.</summary>
+    public double FramesAfter { get; init; }
 
     /// <summary>Reads the limits of all cases, which have the format of the scoreboard itself.</summary>
     public static Dictionary<string, FlowScore> ReadLimits()
@@ -39,14 +45,18 @@ internal sealed record FlowScore(
             Median(static one => one.Late),
             Median(static one => one.Light),
             Median(static one => one.Call),
-            Median(static one => one.Failed));
+            Median(static one => one.Failed))
+        {
+            Frames = Median(static one => one.Frames),
+            FramesAfter = Median(static one => one.FramesAfter),
+        };
 
         double Median(Func<FlowScore, double> cell) => rounds.Select(cell).Order().ElementAt(rounds.Length / 2);
     }
 
     public string Format(string name) => string.Create(
         CultureInfo.InvariantCulture,
-        $"{name,-16}{Lost,7}{Dead,7}{Share,7:F2}{Copies,7:F2}{Wait,7:F2}{Late,7:F2}{Light,7:F2}{Call,7:F2}{Failed,7}");
+        $"{name,-16}{Lost,7}{Dead,7}{Share,7:F2}{Copies,7:F2}{Wait,7:F2}{Late,7:F2}{Light,7:F2}{Call,7:F2}{Failed,7}{Frames,7:F1}{FramesAfter,7:F1}");
 
     /// <summary>Describes each cell that is worse than its limit.</summary>
     public IEnumerable<string> FindMisses(FlowScore limits)
@@ -62,6 +72,8 @@ internal sealed record FlowScore(
             ("light", Light > limits.Light, limits.Light),
             ("call", Call > limits.Call, limits.Call),
             ("failed", Failed > limits.Failed, limits.Failed),
+            ("frames", Frames > limits.Frames, limits.Frames),
+            ("after", FramesAfter > limits.FramesAfter, limits.FramesAfter),
         ];
         return cells.Where(static cell => cell.IsMissed)
             .Select(static cell => string.Create(CultureInfo.InvariantCulture, $"{cell.Column} misses {cell.Limit}"));
@@ -71,6 +83,10 @@ internal sealed record FlowScore(
     {
         // No figure is above or below NaN.
         double[] cells = [.. words.Select(static word => word == "-" ? double.NaN : double.Parse(word, CultureInfo.InvariantCulture))];
-        return new FlowScore(cells[0], cells[1], cells[2], cells[3], cells[4], cells[5], cells[6], cells[7], cells[8]);
+        return new FlowScore(cells[0], cells[1], cells[2], cells[3], cells[4], cells[5], cells[6], cells[7], cells[8])
+        {
+            Frames = cells[9],
+            FramesAfter = cells[10],
+        };
     }
 }
