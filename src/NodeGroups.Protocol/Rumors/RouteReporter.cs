@@ -44,8 +44,8 @@ internal sealed class RouteReporter(
             return;
         }
 
-        bool isStream = RouteChoice.IsSmall(members, rumor.Bytes) && (route.Strategy == PlannedStrategy.Tree
-            || (route.Strategy == PlannedStrategy.Broadcast && members > RouteChoice.BroadcastMembers));
+        bool isStream = (route.Strategy == PlannedStrategy.Tree && RouteChoice.IsSmall(members, rumor.Bytes))
+            || (route.Strategy == PlannedStrategy.Broadcast && members > RouteChoice.BroadcastMembers);
         GossipConditions conditions = isStream ? _conditions with { IsStream = true } : _conditions;
         Report(new GossipPlan(members, rumor.Bytes, conditions, route, settings));
     }

@@ -43,12 +43,18 @@ public sealed class GossipPlanTests
             Is.EqualTo(PlannedStrategy.Tree), "copies are dear");
     }
 
+    [TestCase(25, 4_096, PlannedStrategy.Broadcast)]
+    [TestCase(25, 4_097, PlannedStrategy.Tree)]
+    [TestCase(10, 10_240, PlannedStrategy.Broadcast)]
+    public void Stream_should_be_broadcast_while_its_copies_are_small_together(int members, int bytes, PlannedStrategy expected) =>
+        Assert.That(GossipPlan.For(members, bytes, new GossipConditions { IsStream = true }).Strategy, Is.EqualTo(expected));
+
     [Test]
     public void Plan_should_keep_the_busiest_node_within_twice_the_fan_out_of_the_group()
     {
         for (int members = 2; members < 3_000; members += 1 + (members / 7))
         {
-            GossipPlan plan = GossipPlan.For(members, 1_025, new GossipConditions { IsStream = true });
+            GossipPlan plan = GossipPlan.For(members, Math.Max(1_024, 102_400 / members) + 1, new GossipConditions { IsStream = true });
             Assert.That(plan.BusiestNodeSends, Is.LessThanOrEqualTo(2 * Fanout.Log(2).For(members)), plan.ToString());
             Assert.That(plan.PayloadSendsPerNode, Is.LessThanOrEqualTo(1));
         }

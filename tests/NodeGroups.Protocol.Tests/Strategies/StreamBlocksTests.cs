@@ -84,7 +84,7 @@ public sealed class StreamBlocksTests
             Changes = 0;
             for (double end = _now + seconds; _now < end; _now += interval)
             {
-                _node.Publish(_now, bytes: 2_000);
+                _node.Publish(_now, bytes: 6_000);
                 string targets = string.Join(
                     ' ', _node.Sent.Where(sent => sent.Message is RumorMessage).Select(sent => sent.To.Id));
                 Changes += targets == former ? 0 : 1;
