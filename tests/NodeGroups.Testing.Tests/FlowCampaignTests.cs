@@ -36,6 +36,16 @@ internal sealed class FlowCampaignTests
         Assert.That(score.Wait, Is.LessThan(2.1));
     }
 
+    [TestCase("lan-freeze-5")]
+    [TestCase("lan-starve-2")]
+    [TestCase("lan-large-starve")]
+    [TestCase("lan-burst-3")]
+    [TestCase("lan-light-10")]
+    [TestCase("lan-stall")]
+    [Sweep(HasDistinctCases = true)]
+    public async Task Requests_on_a_LAN_should_be_responsive_and_cheap(string name) =>
+        Assert.That((await MeasureAsync(name)).FindMisses(FlowScore.ReadLimits()[name]), Is.Empty);
+
     [Test]
     public void Each_case_should_have_limits_that_allow_no_loss()
     {

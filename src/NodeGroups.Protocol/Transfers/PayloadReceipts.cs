@@ -36,13 +36,14 @@ internal sealed class PayloadReceipts(ITransferGroup group, PayloadWindow window
     }
 
     /// <summary>Returns whether at least so many members still fetch an own payload, or all if there are fewer.</summary>
-    public bool AreOpen(int count, Transfer transfer, MonotonicTime now)
+    public bool AreOpen(int count, Transfer transfer, bool excusesStalled, MonotonicTime now)
     {
+        double weight = (double)transfer.Description.TotalBytes / MemberWindow.LargePayloadBytes;
         GossipMembers members = group.Members;
         int open = 0;
         for (int member = 0; member < members.Count; member++)
         {
-            if (IsOpen(member, transfer, now))
+            if (IsOpen(member, transfer, now) && !(excusesStalled && members.StreamOf(member).Window?.IsExcused(now, weight) == true))
             {
                 open++;
             }

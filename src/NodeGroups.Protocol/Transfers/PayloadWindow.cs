@@ -107,7 +107,7 @@ internal sealed class PayloadWindow(RecentPeers heard, IMembership membership)
             long fetched = 0;
             for (int i = Payloads.Count - 1; i >= 0; i--)
             {
-                if (!Payloads[i].Owner.IsFetchedBy(members, Payloads[i], now))
+                if (!Payloads[i].Owner.IsUnderwayTo(members, Payloads[i], now))
                 {
                     // A payload for which all members were passed over proves no rate.
                     fetched += Payloads[i].ConfirmedBy is null ? 0 : Payloads[i].Description.TotalBytes;

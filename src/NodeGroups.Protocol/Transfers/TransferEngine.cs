@@ -269,7 +269,11 @@ internal sealed class TransferEngine(
     public bool IsConfirmed(Transfer transfer) => _receipts.AreComplete(transfer, excusesSilent: true);
 
     /// <inheritdoc cref="PayloadReceipts.AreOpen"/>
-    public bool IsFetchedBy(int count, Transfer transfer, MonotonicTime now) => _receipts.AreOpen(count, transfer, now);
+    public bool IsFetchedBy(int count, Transfer transfer, MonotonicTime now) => _receipts.AreOpen(count, transfer, excusesStalled: false, now);
+
+    /// <summary>Returns the same without the members that have stalled. Those need the payload's memory, but no link.</summary>
+    public bool IsUnderwayTo(int count, Transfer transfer, MonotonicTime now) =>
+        _receipts.AreOpen(count, transfer, excusesStalled: !group.IsLate, now);
 
     /// <inheritdoc cref="PayloadReceipts.IsOpen"/>
     public bool IsFetchedBy(NodeId member, Transfer transfer, MonotonicTime now) =>

@@ -49,6 +49,9 @@ internal sealed class GossipProbe : IEffects, IMembership
     /// <summary>Gets or sets the silence that membership puts down to a full link.</summary>
     public TimeSpan ExplainedSilence { get; set; }
 
+    /// <summary>Gets or sets the round trip to every member.</summary>
+    public TimeSpan Distance { get; set; }
+
     /// <summary>Gets or sets whether this node is late itself.</summary>
     public bool IsLate { get; set; }
 
@@ -172,7 +175,7 @@ internal sealed class GossipProbe : IEffects, IMembership
 
     bool IMembership.IsSlow(NodeId member) => Slow.Contains(member);
 
-    TimeSpan IMembership.FindDistance(NodeId member) => TimeSpan.Zero;
+    TimeSpan IMembership.FindDistance(NodeId member) => Distance;
 
     bool IMembership.IsSilenceExplained(NodeId member, TimeSpan silence) => silence < ExplainedSilence;
 }

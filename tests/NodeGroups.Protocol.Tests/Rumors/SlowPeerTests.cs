@@ -10,9 +10,10 @@ public sealed class SlowPeerTests
     private static readonly GroupGossipOptions s_broadcast = new(GossipStrategies.Broadcast, Fanout.Constant(3));
 
     [Test]
-    public void Single_lagging_member_should_hold_the_publisher_when_its_grace_is_used([Values] bool isSlow)
+    public void Single_lagging_far_member_should_hold_the_publisher_when_its_grace_is_used([Values] bool isSlow)
     {
         GossipProbe probe = Start(members: 4, isSlow ? [3] : []);
+        probe.Distance = TimeSpan.FromMilliseconds(30);
 
         PublishUntilHeld(probe, perTick: 1, prompt: [1, 2], stuck: [3], bytes: 4096);
 
@@ -31,13 +32,34 @@ public sealed class SlowPeerTests
 
     [TestCase(4, 8, 32, Description = "They set the pace at once.")]
     [TestCase(40, 188, 210, Description = "They share the grace of one.")]
-    public void Two_lagging_members_should_hold_the_publisher_sooner(int members, int leastKiB, int mostKiB)
+    public void Two_lagging_far_members_should_hold_the_publisher_sooner(int members, int leastKiB, int mostKiB)
     {
         GossipProbe probe = Start(members);
+        probe.Distance = TimeSpan.FromMilliseconds(30);
 
         PublishUntilHeld(probe, perTick: 1, prompt: [.. Enumerable.Range(3, members - 3)], stuck: [1, 2], bytes: 4096);
 
         Assert.That(probe.Names.Count * 4, Is.InRange(leastKiB, mostKiB));
+    }
+
+    [Test]
+    public void Two_stalled_members_should_hold_the_publisher_only_when_its_share_of_the_retention_is_used()
+    {
+        GossipProbe probe = Start(members: 4);
+
+        PublishUntilHeld(probe, perTick: 16, prompt: [3], stuck: [1, 2], bytes: 100);
+
+        Assert.That(probe.Names, Has.Count.InRange(Retained / 2, Retained - 1));
+    }
+
+    [Test]
+    public void Several_members_that_all_stand_still_should_hold_the_publisher_at_once()
+    {
+        GossipProbe probe = Start(members: 4);
+
+        PublishUntilHeld(probe, perTick: 1, prompt: [], stuck: [1, 2, 3], bytes: 4096);
+
+        Assert.That(probe.Names.Count * 4, Is.LessThanOrEqualTo(32), "KiB");
     }
 
     [Test]
@@ -146,7 +168,10 @@ public sealed class SlowPeerTests
             }
 
             Array.ForEach(prompt, member => probe.Receive(member, new Receipt("g", (ulong)probe.Names.Count), now));
-            Array.ForEach(stuck, member => probe.Receive(member, new Receipt("g", 1), now));
+            if (now >= probe.Distance.TotalSeconds)
+            {
+                Array.ForEach(stuck, member => probe.Receive(member, new Receipt("g", 1), now));
+            }
         }
     }
 
