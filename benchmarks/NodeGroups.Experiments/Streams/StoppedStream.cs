@@ -12,11 +12,16 @@ internal static class StoppedStream
     private static readonly TimeSpan CallInterval = TimeSpan.FromMilliseconds(20);
 
     /// <summary>Returns whether the members that were not stopped for long got every message.</summary>
-    public static async Task<bool> RunAsync(StreamLoad load, bool isThrottled, TextWriter output, TextWriter error)
+    public static async Task<bool> RunAsync(StreamLoad load, bool isThrottled, int stopped, TextWriter output, TextWriter error)
     {
         if (OperatingSystem.IsWindows())
         {
             throw new UsageException("This case needs SIGSTOP, which Windows does not have.");
+        }
+
+        if (stopped >= load.Nodes)
+        {
+            throw new UsageException($"--stopped must be less than --nodes, {load.Nodes}.");
         }
 
         error.WriteLine($"starting {load.Nodes} processes");
@@ -33,7 +38,8 @@ internal static class StoppedStream
         };
         IReadOnlyList<NodeProcess> children = await node.SpawnManyAsync(load.Nodes - 1, child, limit.Token);
         await self.Group.WaitForMembersAsync(load.Nodes, limit.Token);
-        NodeProcess[] healthy = [.. children.SkipLast(1)];
+        NodeProcess[] healthy = [.. children.SkipLast(stopped)];
+        NodeProcess[] disturbed = [.. children.TakeLast(stopped)];
         TimeSpan afterReturn = load.Duration / 2;
         MessageTimes times = new(self, healthy);
         await times.StartAsync(offered: load.Rate * (load.Warm + load.Duration + afterReturn).TotalSeconds);
@@ -52,10 +58,10 @@ internal static class StoppedStream
             }
             else
             {
-                ProcessSignals.Stop(children[^1].ProcessId);
-                await RunPhaseAsync("one stopped", load.Duration);
-                ProcessSignals.Continue(children[^1].ProcessId);
-                await RunPhaseAsync("it returns", afterReturn);
+                Array.ForEach(disturbed, static one => ProcessSignals.Stop(one.ProcessId));
+                await RunPhaseAsync(stopped == 1 ? "one stopped" : $"{stopped} stopped", load.Duration);
+                Array.ForEach(disturbed, static one => ProcessSignals.Continue(one.ProcessId));
+                await RunPhaseAsync(stopped == 1 ? "it returns" : "they return", afterReturn);
             }
 
             long missing = await DrainAsync(node, self, isThrottled ? [.. children] : healthy);
@@ -65,7 +71,7 @@ internal static class StoppedStream
         }
         finally
         {
-            children[^1].Kill();
+            Array.ForEach(disturbed, static one => one.Kill());
         }
 
         async Task RunPhaseAsync(string name, TimeSpan duration)

@@ -52,10 +52,13 @@ internal static class StreamsCommand
     private static readonly Option<int> s_rounds =
         Declare.Number("--rounds", "For burst only: the number of rounds.", 3, 1, 100);
 
+    private static readonly Option<int> s_stopped =
+        Declare.Number("--stopped", "For stopped only: how many children are stopped together.", 1, 1, ProcessLimit - 1);
+
     public static Experiment Command { get; } = new(
         "streams",
         "Publishes streams of messages with a stopped process, under load, or in bursts.",
-        [s_case, s_strategy, s_nodes, s_rate, s_payload, s_seconds, s_warm, s_order, s_messages, s_rounds],
+        [s_case, s_strategy, s_nodes, s_rate, s_payload, s_seconds, s_warm, s_order, s_messages, s_rounds, s_stopped],
         RunAsync)
     {
         Details = """
@@ -84,8 +87,9 @@ internal static class StreamsCommand
         string name = arguments.GetRequiredValue(s_case);
         Option[] foreign = name switch
         {
-            "burst" => [s_nodes, s_rate, s_payload, s_seconds, s_warm, s_order],
-            "load" => [s_messages, s_rounds],
+            "burst" => [s_nodes, s_rate, s_payload, s_seconds, s_warm, s_order, s_stopped],
+            "load" => [s_messages, s_rounds, s_stopped],
+            "throttled" => [s_messages, s_rounds, s_order, s_stopped],
             _ => [s_messages, s_rounds, s_order],
         };
         if (Array.Find(foreign, arguments.Has) is { } option)
@@ -96,9 +100,9 @@ internal static class StreamsCommand
         bool isComplete = name switch
         {
             "stopped" => await StoppedStream.RunAsync(
-                ReadLoad(arguments, 4, ProcessLimit, 1000, 16_384, 3), isThrottled: false, output, error),
+                ReadLoad(arguments, 4, ProcessLimit, 1000, 16_384, 3), isThrottled: false, arguments.GetValue(s_stopped), output, error),
             "throttled" => await StoppedStream.RunAsync(
-                ReadLoad(arguments, 3, ProcessLimit, 3000, 16_384, 3), isThrottled: true, output, error),
+                ReadLoad(arguments, 3, ProcessLimit, 3000, 16_384, 3), isThrottled: true, stopped: 1, output, error),
             "load" => await LoadAsync(arguments, output, error),
             _ => await BurstAsync(arguments, output),
         };
