@@ -1,0 +1,115 @@
+using NodeGroups.Protocol;
+
+namespace NodeGroups.Gossip;
+
+/// <summary>Finds the members of one group that a publisher passes over, by rule 5 of docs/internals/flow-control.md.</summary>
+/// <param name="group">The group.</param>
+/// <param name="isOwing">Returns whether a member is awaited, and owes a receipt.</param>
+internal sealed class SilentMembers(GroupScope group, Predicate<int> isOwing)
+{
+    /// <summary>What the largest frame of a stream needs at 1 Mbit/s.</summary>
+    private static readonly TimeSpan s_frameTime = TimeSpan.FromSeconds(0.55);
+
+    /// <summary>The timeout of a member that is also missed in another way. It still covers a few frames at 1 Mbit/s.</summary>
+    private static readonly TimeSpan s_suspectTimeout = TimeSpan.FromSeconds(2);
+
+    /// <summary>The shortest timeout on a full link, and with <see cref="AwaitsSilent"/>. It outlasts the usual
+    /// stall after a link has narrowed, and a long garbage collection.</summary>
+    private static readonly TimeSpan s_stallTimeout = TimeSpan.FromSeconds(5);
+
+    /// <summary>The timeout of a member whose rate is unknown: a frame for each of 18 connections that share 1 Mbit/s.</summary>
+    private static readonly TimeSpan s_unknownRateTimeout = TimeSpan.FromSeconds(10);
+
+    /// <summary>Gets or sets a value indicating whether even a fast member may be quiet for seconds.</summary>
+    public bool AwaitsSilent { get; set; }
+
+    private GossipMembers Members => group.Peers.Members;
+
+    /// <summary>Returns for how long a member has owed a receipt and sent nothing.</summary>
+    public TimeSpan FindQuiet(int member, MemberWindow window, MonotonicTime now) =>
+        now - MonotonicTime.Max(window.AdvancedAt, group.Node.Heard.FindLast(Members[member].Id));
+
+    public int CountLate(MonotonicTime now)
+    {
+        int late = 0;
+        for (int member = 0; member < Members.Count; member++)
+        {
+            if (isOwing(member) && Members.StreamOf(member).Window is { } window
+                && (!window.IsFast || now - window.AdvancedAt >= MemberWindow.QueueDelay))
+            {
+                late++;
+            }
+        }
+
+        return late;
+    }
+
+    /// <summary>Takes members that are quiet together for a sign of a link that they share.</summary>
+    public void MarkSharedStall(MonotonicTime now)
+    {
+        MemberWindow? first = null;
+        for (int member = 0; member < Members.Count; member++)
+        {
+            if (!isOwing(member) || Members.StreamOf(member).Window is not { } window
+                || FindQuiet(member, window, now) < MemberWindow.QueueDelay + s_frameTime)
+            {
+                continue;
+            }
+
+            if (first is not null)
+            {
+                first.IsCongested = window.IsCongested = true;
+            }
+
+            first ??= window;
+        }
+    }
+
+    /// <summary>Returns whether to pass over a member that owes a receipt.</summary>
+    public bool CheckSilence(int member, MemberWindow window, int late, MonotonicTime now)
+    {
+        ref StreamPeer peer = ref Members.StreamOf(member);
+        TimeSpan standstill = now - window.AdvancedAt;
+
+        // Version 0.1.0 knows no receipts. It shows that by its reply to a query which has followed the request.
+        peer.MissesRequests |= !peer.CanConfirm && standstill >= s_suspectTimeout / 2
+            && group.Node.Repairs.TestWay(Members[member], group.Peers.Group, now);
+
+        // Members that are late together may share a full link. Passing them over would put the rest of the stream into its queue.
+        TimeSpan quiet = FindQuiet(member, window, now);
+        bool isQueued = late > 1 && group.Node.Membership.IsSilenceExplained(Members[member].Id, quiet);
+        TimeSpan longestWait = isQueued ? QueuedStreams.Patience * MemberWindow.LongestWait : MemberWindow.LongestWait;
+        bool hasTimedOut = (!isQueued && quiet >= FindTimeout(member, window, FindShortestTimeout(late), now))
+            || standstill >= (peer.MissesRequests ? s_suspectTimeout : longestWait);
+
+        // A member withholds its receipts on purpose while too much waits for large payloads. One that is not even heard is
+        // not excused by those, or each new payload would renew the wait for a broken link.
+        NodeId id = Members[member].Id;
+        return hasTimedOut && !(group.Node.Heard.Contains(id, s_unknownRateTimeout, now) && group.Node.Payloads.IsAwaiting(id, now));
+    }
+
+    /// <summary>Returns for how long a fast member may be quiet. Members that are late together may share a link, on which
+    /// each needs longer for a frame.</summary>
+    private TimeSpan FindShortestTimeout(int late)
+    {
+        TimeSpan timeout = TimeSpan.Min(MemberWindow.QueueDelay + (late * s_frameTime), s_unknownRateTimeout);
+        return AwaitsSilent ? TimeSpan.Max(timeout, s_stallTimeout) : timeout;
+    }
+
+    /// <summary>Returns for how long a member may be quiet. Passing it over can cost it rumors, so that needs evidence
+    /// against a full link: a high rate, or that membership misses it, too.</summary>
+    private TimeSpan FindTimeout(int member, MemberWindow window, TimeSpan shortest, MonotonicTime now)
+    {
+        if (window is { IsFast: true, IsCongested: false } && !group.Node.IsLate())
+        {
+            // A member's receipts wait behind its own stream and then come together, which looks like a high rate.
+            return shortest + window.RoundTrip;
+        }
+
+        // Behind a broken link, a member is slow and never suspected, because others reach it.
+        NodeId id = Members[member].Id;
+        bool isMissed = Members.IsSuspected(member)
+            || (group.Node.Membership.IsSlow(id) && !group.Node.Heard.Contains(id, s_unknownRateTimeout, now));
+        return isMissed ? TimeSpan.Max(shortest, window.IsCongested ? s_stallTimeout : s_suspectTimeout) : s_unknownRateTimeout;
+    }
+}
