@@ -63,6 +63,11 @@ public interface IEffects
     {
     }
 
+    /// <summary>Reports that this node's readers have held a publication of this node until the limit of holds.</summary>
+    internal void WarnOfOwnHold(GroupName group)
+    {
+    }
+
     /// <summary>Reports that a rumor was published, or refused.</summary>
     /// <param name="token">The <see cref="PublishRumor.Token"/> of the command.</param>
     /// <param name="rumor">The rumor's name. It has no origin if the publication was refused: because too many others

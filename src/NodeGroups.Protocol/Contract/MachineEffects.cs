@@ -61,6 +61,8 @@ internal sealed class MachineEffects(NodeCounters counters) : IEffects
 
     void IEffects.WarnOfHistory(GroupName group) => _shell!.WarnOfHistory(group);
 
+    void IEffects.WarnOfOwnHold(GroupName group) => _shell!.WarnOfOwnHold(group);
+
     public void Published(long token, RumorId rumor) => _shell!.Published(token, rumor);
 
     public void TransferChanged(TransferProgress progress) => _shell!.TransferChanged(progress);

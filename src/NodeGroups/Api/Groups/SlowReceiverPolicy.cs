@@ -10,6 +10,7 @@ public enum SlowReceiverPolicy
     /// <summary>When the buffer is three-quarters full, <see cref="IGroup.GossipAsync"/> waits on all members until it
     /// is below that mark again. A reader that advances loses nothing.</summary>
     /// <remarks>Messages already on their way have room beyond the buffer's limits, up to 65,536 of them. A reader that
-    /// takes no message for <see cref="Protocol.GossipSettings.HoldLimit"/> is ignored until it reads again.</remarks>
+    /// takes no message for <see cref="Protocol.GossipSettings.HoldLimit"/> is ignored until it reads again. A reader
+    /// that publishes must do so in another group, or it waits for itself.</remarks>
     HoldPublishers = 1,
 }

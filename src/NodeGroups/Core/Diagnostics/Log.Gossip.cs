@@ -58,4 +58,11 @@ internal static partial class GossipLog
         "Readers of topic {Topic} of group {Group} have blocked {Threads} threads for a second, and this node had to wait "
         + "for one: await instead of blocking.")]
     public static partial void ReaderBlocks(ILogger logger, string topic, string group, int threads);
+
+    /// <remarks>See <see href="../docs/gossip.md#slow-readers">slow readers</see>.</remarks>
+    [LoggerMessage(1207, LogLevel.Warning,
+        "A reader of topic {Topic} of group {Group} took no message for {Seconds} s, and held up a publication of its own node "
+        + "in that group. If that reader awaits GossipAsync, it waits for itself: publish in another group. Otherwise, find "
+        + "what blocks it.")]
+    public static partial void ReaderHoldsOwnNode(ILogger logger, string topic, string group, double seconds);
 }

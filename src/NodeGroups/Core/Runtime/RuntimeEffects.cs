@@ -114,6 +114,8 @@ internal sealed class RuntimeEffects(
 
     void IEffects.WarnOfHistory(GroupName group) => subscriptions.WarnSubscribers(group);
 
+    void IEffects.WarnOfOwnHold(GroupName group) => subscriptions.WarnOfOwnHold(group);
+
     public void Published(long token, RumorId rumor) => runtime.OnPublished(token, rumor);
 
     public void TransferChanged(TransferProgress progress)

@@ -10,6 +10,15 @@ internal sealed class SlowReaderDiagnostics(ILogger logger, TimeProvider time)
 {
     private readonly RateLimit _blocking = new(time, limit: 1, TimeSpan.FromSeconds(10));
     private readonly RateLimitedLog _overflows = new(time, left => NodeLog.NoticesLeftOut(logger, left, "full subscriptions"));
+    private readonly RateLimit _ownHolds = new(time, limit: 10, TimeSpan.FromMinutes(10));
+
+    public void OnOwnHold(TopicKey key, TimeSpan holdLimit)
+    {
+        if (_ownHolds.TryAcquire())
+        {
+            GossipLog.ReaderHoldsOwnNode(logger, key.Topic, key.Group.Value, holdLimit.TotalSeconds);
+        }
+    }
 
     public void OnFirstOverflow(TopicKey key)
     {
