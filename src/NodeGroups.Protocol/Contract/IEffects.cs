@@ -68,6 +68,11 @@ public interface IEffects
     {
     }
 
+    /// <summary>Reports that a budget has removed a payload which the settings alone would have kept.</summary>
+    internal void WarnOfSmallHeap()
+    {
+    }
+
     /// <summary>Reports that a rumor was published, or refused.</summary>
     /// <param name="token">The <see cref="PublishRumor.Token"/> of the command.</param>
     /// <param name="rumor">The rumor's name. It has no origin if the publication was refused: because too many others

@@ -63,6 +63,8 @@ internal sealed class MachineEffects(NodeCounters counters) : IEffects
 
     void IEffects.WarnOfOwnHold(GroupName group) => _shell!.WarnOfOwnHold(group);
 
+    void IEffects.WarnOfSmallHeap() => _shell!.WarnOfSmallHeap();
+
     public void Published(long token, RumorId rumor) => _shell!.Published(token, rumor);
 
     public void TransferChanged(TransferProgress progress) => _shell!.TransferChanged(progress);

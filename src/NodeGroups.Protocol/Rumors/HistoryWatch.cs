@@ -31,7 +31,7 @@ internal sealed class HistoryWatch(GroupScope group)
             }
         }
 
-        if (now < _fetchingUntil && store.Stored >= 0.5)
+        if (now < _fetchingUntil && (store.Stored >= 0.5 || group.Node.Retention is { IsHalfUsed: true }))
         {
             _fetchingUntil = now;
             if (!store.Origins.Any(static log => log.BeforeApplication > 0))

@@ -7,20 +7,26 @@ namespace NodeGroups.Gossip;
 /// Memory is reserved for the whole payload when it is announced: otherwise several would fill it in part, and none
 /// would be completed. So that a few announcements of one node cannot reserve everything, payloads that it has
 /// published or announced get at most half of the memory together, until a quarter of each has arrived.
+/// <para>A small heap lowers the limit, but not the size of the largest payload. One of more than half of the limit is
+/// oversized: it counts as half, and this node holds only one of its own and one of other origins at a time.</para>
 /// </remarks>
-internal sealed class TransferBudget(long limit, NodeCounters counters)
+internal sealed class TransferBudget(long limit, long? heapShare, NodeCounters counters, IEffects effects)
 {
     private readonly List<Transfer> _complete = [];
     private readonly Dictionary<NodeId, long> _onCredit = [];
     private long _used;
     private long _own;
     private long _completedBytes;
+    private bool _hasForeignOversized;
 
     /// <summary>Gets or sets when a chunk has last arrived in any group; null if none has.</summary>
     public MonotonicTime? LastChunk { get; set; }
 
     /// <summary>Gets the limit in bytes.</summary>
-    public long Limit { get; } = limit;
+    public long Limit { get; } = Math.Min(limit, heapShare ?? limit);
+
+    /// <summary>Gets the size of the largest payload.</summary>
+    public long PayloadLimit => limit / 2;
 
     /// <summary>
     /// Reserves memory, for which the oldest payloads kept for others are removed. This node's own publications get at
@@ -31,8 +37,9 @@ internal sealed class TransferBudget(long limit, NodeCounters counters)
     {
         while (true)
         {
-            bool isOwnShareFull = isOwn && (Limit / 2) - _own < bytes;
-            if (!isOwnShareFull && Limit - _used >= bytes)
+            bool isOwnShareFull = isOwn && (Limit / 2) - _own < ChargeOf(bytes);
+            bool isSecondOversized = _hasForeignOversized && IsForeignOversized(bytes, isOwn);
+            if (!isOwnShareFull && !isSecondOversized && Limit - _used >= ChargeOf(bytes))
             {
                 Use(bytes, isOwn);
                 return true;
@@ -45,6 +52,10 @@ internal sealed class TransferBudget(long limit, NodeCounters counters)
             }
 
             oldest.Owner.Forget(oldest);
+            if (Limit < limit)
+            {
+                effects.WarnOfSmallHeap();
+            }
         }
     }
 
@@ -55,7 +66,7 @@ internal sealed class TransferBudget(long limit, NodeCounters counters)
         long bytes = transfer.Description.TotalBytes;
         long mostOnCredit = Math.Max(
             _onCredit.GetValueOrDefault(transfer.Rumor.Origin), _onCredit.GetValueOrDefault(transfer.Announcer.Id));
-        if (mostOnCredit + bytes > Limit / 2 || !TryReserve(bytes, isOwn: false, now))
+        if (mostOnCredit + ChargeOf(bytes) > Limit / 2 || !TryReserve(bytes, isOwn: false, now))
         {
             return false;
         }
@@ -109,7 +120,7 @@ internal sealed class TransferBudget(long limit, NodeCounters counters)
 
     private void AddCredit(NodeId node, long bytes)
     {
-        long sum = _onCredit.GetValueOrDefault(node) + bytes;
+        long sum = _onCredit.GetValueOrDefault(node) + ChargeOf(bytes);
         if (sum == 0)
         {
             _onCredit.Remove(node);
@@ -138,10 +149,18 @@ internal sealed class TransferBudget(long limit, NodeCounters counters)
         ? transfer.Owner.IsConfirmed(transfer)
         : _completedBytes - transfer.CompletedBytes >= Limit / 8 && transfer.Owner.IsOriginMember(transfer);
 
+    private long ChargeOf(long bytes) => Math.Clamp(bytes, -Limit / 2, Limit / 2);
+
+    private bool IsForeignOversized(long bytes, bool isOwn) => !isOwn && ChargeOf(bytes) != bytes;
+
     private void Use(long bytes, bool isOwn)
     {
-        _used += bytes;
-        _own += isOwn ? bytes : 0;
-        counters.LargeBytesHeld = _used;
+        _used += ChargeOf(bytes);
+        _own += isOwn ? ChargeOf(bytes) : 0;
+        counters.LargeBytesHeld += bytes;
+        if (IsForeignOversized(bytes, isOwn))
+        {
+            _hasForeignOversized = bytes > 0;
+        }
     }
 }

@@ -63,7 +63,7 @@ internal sealed class TransferEngine(
     public void Begin(RumorMessage rumor, LargeDescription description, in Peer announcer, bool isHistory, MonotonicTime now)
     {
         Transfer transfer = new(this, rumor, description, new ChunkStore(description), announcer, now);
-        bool isTooLarge = description.TotalBytes > Math.Min(_settings.PayloadBytesLimit, budget.Limit / 2);
+        bool isTooLarge = description.TotalBytes > Math.Min(_settings.PayloadBytesLimit, budget.PayloadLimit);
         bool isAdmitted = !isTooLarge && TryAdmit(transfer, now);
         if (!isAdmitted && (isTooLarge || _waiting.Count >= (isHistory ? WaitingHistoryLimit : WaitingLimit)))
         {
@@ -318,7 +318,7 @@ internal sealed class TransferEngine(
             ? LargePayload.Describe(command.Payload, _settings)
             : command.Description;
         LargeDescription? description = LargeDescription.Read(bytes);
-        if (description?.TotalBytes != command.Payload.Length || description.TotalBytes > budget.Limit / 2)
+        if (description?.TotalBytes != command.Payload.Length || description.TotalBytes > budget.PayloadLimit)
         {
             counters.MessagesDropped++;
             effects.Published(command.Token, default);

@@ -12,7 +12,8 @@ internal sealed class GossipProbe : IEffects, IMembership
         ulong seed = 1,
         int runBytes = 0,
         bool awaitsReceipts = true,
-        TimeSpan? applicationAge = null)
+        TimeSpan? applicationAge = null,
+        long? budget = null)
     {
         Id = IdOf(index);
         Settings = new MachineSettings
@@ -24,6 +25,8 @@ internal sealed class GossipProbe : IEffects, IMembership
             RunBytes = runBytes,
             AwaitsReceipts = awaitsReceipts,
             ApplicationAge = applicationAge,
+            RetentionBudget = budget,
+            LargeBudget = budget,
             Gossip = settings ?? new GossipSettings(),
         };
         DeterministicRandom random = new DeterministicRandom(seed).Split((ulong)index);

@@ -23,7 +23,7 @@ internal sealed class GroupDelivery(GroupScope group)
     private MessageOrder _order;
 
     /// <summary>Gets what waits for its turn.</summary>
-    public WaitingRumors Waiting { get; } = new(group.Settings);
+    public WaitingRumors Waiting { get; } = new(group.Settings, group.Node);
 
     /// <summary>Gets when <see cref="Advance"/> is due.</summary>
     public MonotonicTime Next =>

@@ -4,9 +4,11 @@ namespace NodeGroups.Gossip;
 
 /// <summary>Counts what waits for its turn in one group. It has the limits of the retention: a gap with more behind it
 /// has been displaced at the other members, too.</summary>
-internal sealed class WaitingRumors(GossipSettings settings)
+internal sealed class WaitingRumors(GossipSettings settings, GossipNode node)
 {
+    private readonly RetentionBudget? _budget = node.Retention;
     private long _largeBytes;
+    private long _footprint;
 
     public int Count { get; private set; }
 
@@ -14,14 +16,30 @@ internal sealed class WaitingRumors(GossipSettings settings)
     public long Bytes { get; private set; }
 
     public bool IsOverLimit => Count > settings.RetainedRumorsLimit
-        || (Count > 1 && Bytes > settings.RetainedBytesLimit) || _largeBytes > settings.Large.BytesLimit;
+        || (Count > 1 && Bytes > settings.RetainedBytesLimit) || _largeBytes > settings.Large.BytesLimit
+        || _budget?.IsTooMuchWaiting(_footprint) == true;
 
     public void Add(int count, int bytes)
     {
         Count += count;
         Bytes += bytes;
+        Charge(bytes + (count * RetentionBudget.EntryBytes));
     }
 
     /// <summary>Counts a complete large payload.</summary>
-    public void AddLarge(int bytes) => _largeBytes += bytes;
+    public void AddLarge(int bytes)
+    {
+        _largeBytes += bytes;
+        if (_budget is not null && node.Settings.LargeBudget is not null)
+        {
+            // A single payload must be able to wait, whatever its size.
+            Charge(Math.Clamp(bytes, -_budget.Limit, _budget.Limit));
+        }
+    }
+
+    private void Charge(long bytes)
+    {
+        _footprint += bytes;
+        _budget?.Waiting += bytes;
+    }
 }

@@ -10,7 +10,7 @@ namespace NodeGroups.Gossip;
 /// those of members always, those of other origins until none of their rumors was received or offered for
 /// <see cref="GossipSettings.OriginMemory"/>.
 /// </remarks>
-internal sealed class RumorStore(GossipSettings settings, GroupPeers peers, Predicate<NodeId> isClusterMember)
+internal sealed class RumorStore(GossipSettings settings, GroupPeers peers, Predicate<NodeId> isClusterMember, RetentionBudget? budget = null)
 {
     private const int FreeLimit = 256;
 
@@ -41,6 +41,10 @@ internal sealed class RumorStore(GossipSettings settings, GroupPeers peers, Pred
     /// last, as long as they take at most half of the room.</summary>
     public ulong NeededAfter { get; set; } = ulong.MaxValue;
 
+    /// <summary>Gets or sets the number after which this node awaits receipts for its needed rumors. The budget does not
+    /// remove those.</summary>
+    public ulong AwaitedAfter { get; set; }
+
     /// <summary>Gets or sets the test for a rumor of this node that a member is still fetching. It does not expire.</summary>
     public Func<ulong, MonotonicTime, bool> IsOwed { get; set; } = static (_, _) => false;
 
@@ -70,8 +74,13 @@ internal sealed class RumorStore(GossipSettings settings, GroupPeers peers, Pred
     public long Bytes { get; private set; }
 
     /// <summary>Gets a value indicating whether another rumor like the latest displaces the oldest.</summary>
-    public bool IsFull =>
-        Count >= settings.RetainedRumorsLimit || (Count > 0 && Bytes + _latestBytes > settings.RetainedBytesLimit);
+    public bool IsFull => IsAtLimit || budget?.IsPruning(this) == true;
+
+    /// <summary>Gets the memory that counts in the budget; 0 without one.</summary>
+    public long Footprint { get; private set; }
+
+    /// <summary>Gets a value indicating whether <see cref="Prune"/> has anything to do.</summary>
+    public bool CanPrune => Count > _needed.Count || CanPruneNeeded;
 
     /// <summary>Gets a value indicating whether all members have confirmed the oldest rumor.</summary>
     public bool IsOldestConfirmed => _order.Oldest is { } oldest && oldest.Sequence <= oldest.Origin.Confirmed;
@@ -81,6 +90,14 @@ internal sealed class RumorStore(GossipSettings settings, GroupPeers peers, Pred
 
     /// <summary>Gets how much has been stored so far, in parts of the limits.</summary>
     public double Stored { get; private set; }
+
+    private bool IsAtLimit =>
+        Count >= settings.RetainedRumorsLimit || (Count > 0 && Bytes + _latestBytes > settings.RetainedBytesLimit);
+
+    /// <summary>Gets a value indicating whether the oldest rumor that was set aside may go. What only silent members need
+    /// keeps half of the store.</summary>
+    private bool CanPruneNeeded => _needed.TryPeek(out StoredRun? oldest)
+        && (oldest.Sequence <= NeededAfter || (oldest.Sequence <= AwaitedAfter && 2 * _needed.Count > Count));
 
     /// <summary>Gets the part of the limits that payloads take.</summary>
     public double ShareOf(long bytes, int rumors = 1) => double.MaxNative(rumors * _shareOfRumor, bytes * _shareOfByte);
@@ -183,6 +200,8 @@ internal sealed class RumorStore(GossipSettings settings, GroupPeers peers, Pred
     /// <param name="now">The time.</param>
     public RunPart Add(in RumorSlice rumors, OriginLog origin, TimeSpan age, MonotonicTime now)
     {
+        // First, because the caller still has to forward the new rumors.
+        budget?.Prune();
         StoredRun run = _free.TryPop(out StoredRun? free) ? free : new StoredRun();
         run.Set(rumors.First, rumors.Sequence, origin, age, now);
         ReadOnlyMemory<byte> payload = rumors.First.Payload;
@@ -194,7 +213,7 @@ internal sealed class RumorStore(GossipSettings settings, GroupPeers peers, Pred
                 _payloads.Add(ref payloads, ref count, settings.RetainedBytesLimit, out RetainedBytes.Block block);
             run.SetPayloads(count, copy, block);
         }
-        else if (payload.Length <= RetainedBytes.PayloadLimit || IsFull)
+        else if (payload.Length <= RetainedBytes.PayloadLimit || IsAtLimit)
         {
             // A larger payload is worth a copy only in a stream, where it takes the memory of the one it displaces.
             run.SetPayloads(1, _payloads.Add(payload.Span, out RetainedBytes.Block block), block);
@@ -231,6 +250,23 @@ internal sealed class RumorStore(GossipSettings settings, GroupPeers peers, Pred
         if (NextForgetting <= now)
         {
             ForgetOrigins(now);
+        }
+    }
+
+    /// <summary>Removes the oldest entry for the budget, or sets it aside if it is needed.</summary>
+    public void Prune()
+    {
+        if (CanPruneNeeded)
+        {
+            Remove(TakeNeeded());
+        }
+        else if (IsNeeded(_order.Oldest!))
+        {
+            SetAside(_order.TakeOldest());
+        }
+        else
+        {
+            Remove(_order.TakeOldest());
         }
     }
 
@@ -271,6 +307,7 @@ internal sealed class RumorStore(GossipSettings settings, GroupPeers peers, Pred
         _order.Add(run, isOld);
         Count += run.Count;
         Bytes += bytes;
+        Charge(bytes + RetentionBudget.EntryBytes);
         Stored += ShareOf(bytes, run.Count);
         _latestBytes = bytes / run.Count;
         while (Count > 1 && (Count > settings.RetainedRumorsLimit || Bytes > settings.RetainedBytesLimit))
@@ -326,8 +363,19 @@ internal sealed class RumorStore(GossipSettings settings, GroupPeers peers, Pred
     {
         run.Origin.Remove(run, count);
         Count -= count;
-        Bytes -= run.BytesOf(run.Sequence, count);
+        int bytes = run.BytesOf(run.Sequence, count);
+        Bytes -= bytes;
         run.RemoveFirst(count);
+        Charge(run.Count == 0 ? -bytes - RetentionBudget.EntryBytes : -bytes);
+    }
+
+    private void Charge(int bytes)
+    {
+        if (budget is not null)
+        {
+            Footprint += bytes;
+            budget.OnResized(this, bytes);
+        }
     }
 
     private void Remove(StoredRun run, bool isInUse = false)

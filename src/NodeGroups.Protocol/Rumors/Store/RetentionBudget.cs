@@ -1,0 +1,81 @@
+using NodeGroups.Protocol;
+
+namespace NodeGroups.Gossip;
+
+/// <summary>The memory for the rumors of all groups, on a node with a small heap.</summary>
+/// <remarks>Beyond the limit, the largest store loses its oldest rumors, so that a busy group does not displace a quiet one.
+/// Own rumors whose receipts this node awaits are never removed: the publisher waits before they fill the budget.</remarks>
+internal sealed class RetentionBudget(long limit, IEffects effects)
+{
+    /// <summary>What a <see cref="StoredRun"/> and its slot take besides the payloads.</summary>
+    public const int EntryBytes = 160;
+
+    /// <summary>The stores that are not empty.</summary>
+    private readonly List<RumorStore> _stores = [];
+    private long _used;
+
+    /// <summary>The size of the store that was pruned last.</summary>
+    private long _largest = long.MaxValue;
+
+    public long Limit => limit;
+
+    public bool IsHalfUsed => _used >= limit / 2;
+
+    /// <summary>Gets or sets the memory of the own rumors whose receipts this node has requested and awaits.</summary>
+    public long Unconfirmed { get; set; }
+
+    /// <summary>Gets a value indicating whether own rumors have used their part. The rest is for those of other origins.</summary>
+    public bool IsOwnShareFull => Unconfirmed >= limit * 2 / 3;
+
+    /// <summary>Gets the memory of the largest step. A group can exceed the own share by one step.</summary>
+    public long StepBytes => limit / 128;
+
+    /// <summary>Gets or sets the memory of the rumors that wait for their turn, which are not part of the limit.</summary>
+    public long Waiting { get; set; }
+
+    /// <summary>Returns whether a group must abandon a gap, given the memory of what waits in it. That loses rumors, so there
+    /// is room for all that three such publishers leave unconfirmed, and light groups are spared.</summary>
+    public bool IsTooMuchWaiting(long bytes) => Waiting > 2 * limit && bytes * _stores.Count > limit;
+
+    /// <summary>Returns whether a store is among those from which further rumors displace some.</summary>
+    public bool IsPruning(RumorStore store) => _used + StepBytes > limit && store.Footprint > _largest / 2;
+
+    /// <summary>Records that the <see cref="RumorStore.Footprint"/> of a store has changed.</summary>
+    public void OnResized(RumorStore store, long change)
+    {
+        _used += change;
+        if (store.Footprint == 0)
+        {
+            _stores.Remove(store);
+        }
+        else if (store.Footprint == change)
+        {
+            _stores.Add(store);
+        }
+    }
+
+    /// <summary>Removes what is beyond the limit.</summary>
+    public void Prune()
+    {
+        while (_used > limit && FindLargest() is { } store)
+        {
+            _largest = store.Footprint;
+            store.Prune();
+            effects.WarnOfSmallHeap();
+        }
+    }
+
+    private RumorStore? FindLargest()
+    {
+        RumorStore? largest = null;
+        foreach (RumorStore store in _stores)
+        {
+            if (store.Footprint > (largest?.Footprint ?? 0) && store.CanPrune)
+            {
+                largest = store;
+            }
+        }
+
+        return largest;
+    }
+}
