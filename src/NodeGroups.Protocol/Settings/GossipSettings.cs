@@ -23,7 +23,8 @@ public sealed record GossipSettings
     /// <remarks>A member profits from a higher limit of the others only if it has that limit itself.</remarks>
     public int RetainedRumorsLimit { get; init; } = 16_384;
 
-    /// <summary>Gets how many bytes of messages are kept for each group.</summary>
+    /// <summary>Gets how many bytes of messages are kept for each group. With the default, all groups together keep
+    /// at most an eighth of a <see href="../docs/deployment.md#size">small heap</see>.</summary>
     /// <value>32 MiB.</value>
     public long RetainedBytesLimit { get; init; } = 32 * 1024 * 1024;
 

@@ -26,7 +26,8 @@ public sealed record LargePayloadSettings
     public int ChunksInFlightPerPeer { get; init; } = 64;
 
     /// <summary>Gets how much memory the node uses for large messages, over all groups. At the limit, it removes the oldest
-    /// ones that no member is fetching. If that is not enough, new large messages wait.</summary>
+    /// ones that no member is fetching. If that is not enough, new large messages wait. The default is lowered to an eighth
+    /// of a <see href="../docs/deployment.md#size">small heap</see>.</summary>
     /// <value>256 MiB; at least twice <see cref="GossipSettings.PayloadBytesLimit"/>.</value>
     /// <remarks>New publications get at most half of the memory. A payload that waits longer than <c>Retention</c> is lost, and
     /// counted.</remarks>

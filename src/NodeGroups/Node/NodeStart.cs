@@ -91,7 +91,7 @@ internal static class NodeStart
                 ClusterId = options.ClusterId,
                 Listen = options.Listen,
                 Advertise = options.Advertise,
-                Limits = options.Transport,
+                Limits = HeapBudget.Fit(options.Transport, plan.Platform.HeapLimit),
                 TimeProvider = options.TimeProvider,
                 LoggerFactory = options.LoggerFactory,
                 Resolver = plan.Resolver,

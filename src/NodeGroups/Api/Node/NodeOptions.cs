@@ -193,7 +193,9 @@ public sealed partial class NodeOptions
     /// <summary>Gets or sets how many calls can wait for a handler. Further calls end as <c>Busy</c>, and further calls from
     /// <c>GossipCallAsync</c> are dropped.</summary>
     /// <value>16,384 by default; up to 1,048,576.</value>
-    public int HandlerQueueLimit { get; set; } = 16_384;
+    public int HandlerQueueLimit { get; set; } = UsualHandlerQueueLimit;
+
+    internal static int UsualHandlerQueueLimit => 16_384;
 
     /// <summary>Gets or sets how many <see href="../docs/calls.md#callbacks">callbacks</see> the node can have. Creating one
     /// more throws <c>InvalidOperationException</c>.</summary>

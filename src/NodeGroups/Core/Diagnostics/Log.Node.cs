@@ -67,6 +67,12 @@ internal static partial class NodeLog
         + "below half of the heap, or the process may run out of memory.")]
     public static partial void LargeLimitTooHigh(ILogger logger, long limit, long heap);
 
+    /// <remarks>A node logs this once. See the <see href="../docs/deployment.md#size">memory of a node</see>.</remarks>
+    [LoggerMessage(1074, LogLevel.Warning,
+        "The heap of this process has only {Heap} MiB, so this node keeps fewer messages than its default limits allow. A "
+        + "member or a reader that pauses misses messages sooner. If that happens, give the process more memory.")]
+    public static partial void SmallHeap(ILogger logger, long heap);
+
     [LoggerMessage(1003, LogLevel.Information, "Stopped.{Detail}")]
     public static partial void Stopped(ILogger logger, string detail);
 

@@ -116,17 +116,20 @@ internal sealed class RuntimeEffects(
 
     void IEffects.WarnOfOwnHold(GroupName group) => subscriptions.WarnOfOwnHold(group);
 
+    void IEffects.WarnOfSmallHeap() => runtime.Heap.OnExceeded();
+
     public void Published(long token, RumorId rumor) => runtime.OnPublished(token, rumor);
 
     public void TransferChanged(TransferProgress progress)
     {
         groups.GetOrAdd(progress.Rumor.Group).Transfers.Publish(progress);
 
-        // Not at the start: the default exceeds many containers whose applications have no large messages.
+        // Not at the start: the limit does no harm without large messages.
         if (!_hasHadTransfer)
         {
             _hasHadTransfer = true;
-            notices.CheckLargeLimit(runtime.Machine.Settings.Gossip.Large.BytesLimit, runtime.Platform.HeapLimit);
+            MachineSettings settings = runtime.Machine.Settings;
+            notices.CheckLargeLimit(settings.LargeBudget ?? settings.Gossip.Large.BytesLimit, runtime.Platform.HeapLimit);
         }
     }
 

@@ -1,0 +1,65 @@
+using Microsoft.Extensions.Logging;
+using NodeGroups.Protocol;
+
+namespace NodeGroups.Runtime;
+
+/// <summary>Divides a small heap among the parts of a node whose limits have their default values. A share is null if only
+/// the part's own limits apply. Thread-safe.</summary>
+/// <remarks>The shares overlap, because the parts hold the same arrays for the latest messages.</remarks>
+/// <param name="heap">The most bytes that the heap can take.</param>
+/// <param name="options">The node's options.</param>
+/// <param name="logger">The log of the node.</param>
+internal sealed class HeapBudget(long heap, NodeOptions options, ILogger logger)
+{
+    /// <summary>The heap whose share for large messages is their default limit.</summary>
+    private const long LargeHeap = 2L << 30;
+
+    private static readonly GossipSettings s_gossip = new();
+    private static readonly TransportLimits s_transport = new();
+    private bool _hasWarned;
+
+    public long? Retention =>
+        options.Gossip.RetainedBytesLimit == s_gossip.RetainedBytesLimit && options.Gossip.RetainedRumorsLimit <= s_gossip.RetainedRumorsLimit
+            ? Divide(heap, 8)
+            : null;
+
+    public long? LargeMessages => options.Gossip.Large.BytesLimit == s_gossip.Large.BytesLimit ? Divide(heap, 8) : null;
+
+    /// <summary>Gets the share of unread messages. It is the largest, because nobody can fetch what it drops.</summary>
+    public long? Subscriptions => Divide(heap, 4);
+
+    public long? WaitingCalls => options.HandlerQueueLimit == NodeOptions.UsualHandlerQueueLimit ? Divide(heap, 8) : null;
+
+    /// <summary>Gets the share of the frames that wait for room in send queues.</summary>
+    public long? WaitingFrames => options.Transport.SendQueueBytes == s_transport.SendQueueBytes ? Divide(heap, 16) : null;
+
+    /// <summary>Gets the share of the channels' queues for members that senders do not wait for.</summary>
+    public EqualShares? Channels { get; } = Divide(heap, 8) is { } bytes ? new EqualShares(bytes) : null;
+
+    /// <summary>Shortens the queues of a transport.</summary>
+    public static TransportLimits Fit(TransportLimits limits, long heap)
+    {
+        if (limits.SendQueueBytes == s_transport.SendQueueBytes && heap / 96 < limits.SendQueueBytes)
+        {
+            limits = limits with { BulkLaneBytes = (int)(heap / 96) };
+        }
+
+        if (limits.ReceiveQueueBytes == s_transport.ReceiveQueueBytes && heap / 16 < limits.ReceiveQueueBytes)
+        {
+            limits = limits with { ReceiveQueueBytes = Math.Max(limits.FrameBytes, (int)(heap / 16)) };
+        }
+
+        return limits;
+    }
+
+    /// <summary>Records that a part keeps less than its own limits allow, and logs that the first time.</summary>
+    public void OnExceeded()
+    {
+        if (!Volatile.Read(ref _hasWarned) && !Interlocked.Exchange(ref _hasWarned, true))
+        {
+            NodeLog.SmallHeap(logger, heap >> 20);
+        }
+    }
+
+    private static long? Divide(long heap, int parts) => heap < LargeHeap ? heap / parts : null;
+}
