@@ -9,7 +9,8 @@ public sealed record SubscriptionOptions
     /// <remarks>See <see cref="SlowReceiverPolicy.HoldPublishers"/> for how it changes the limit.</remarks>
     public int BufferLimit { get; init; } = 65_536;
 
-    /// <summary>Gets how many bytes of messages can wait for the reader. The newest message always fits.</summary>
+    /// <summary>Gets how many bytes of messages can wait for the reader. The newest message always fits. All subscriptions
+    /// with the default share a quarter of a <see href="../docs/deployment.md#size">small heap</see>.</summary>
     /// <value>256 MiB by default; at least 1.</value>
     /// <remarks>See <see cref="SlowReceiverPolicy.HoldPublishers"/> for how it changes the limit.</remarks>
     public long BufferBytesLimit { get; init; } = 256L * 1024 * 1024;
