@@ -61,6 +61,25 @@ internal sealed class FrameSenderTests
     }
 
     [Test]
+    public async Task Stuck_peers_should_share_the_budget_of_a_small_heap()
+    {
+        await using TestNode node = await TestNode.OpenAsync(TcpTransportFactory.Instance, 1, limits: Small);
+        using Socket first = RawPeer.Listen(out NodeAddress stuck);
+        using Socket second = RawPeer.Listen(out NodeAddress other);
+        SendFailures failures = new(NullLogger.Instance, TimeProvider.System, new DialProblems(node.Transport));
+        FrameSender sender = new(node.Transport, TimeProvider.System, failures, budget: 40_000, node.Cancel);
+        RumorMessage rumor = new(GroupName.All, node.Id, 1, 1, RumorKind.Message, "t", new byte[4000]);
+
+        for (int i = 0; i < 100; i++)
+        {
+            sender.Send(new Peer(new NodeId(2, 2), stuck), rumor);
+            sender.Send(new Peer(new NodeId(3, 3), other), rumor);
+        }
+
+        Assert.That(sender.Backlogs.Total, Is.EqualTo(10));
+    }
+
+    [Test]
     public async Task Frames_and_waiters_of_a_dead_member_should_be_dropped_except_those_of_membership()
     {
         await using TestNode node = await TestNode.OpenAsync(TcpTransportFactory.Instance, 1, limits: Small);
@@ -85,7 +104,7 @@ internal sealed class FrameSenderTests
     private static FrameSender CreateSender(TestNode node, CancellationToken stopped)
     {
         SendFailures failures = new(NullLogger.Instance, TimeProvider.System, new DialProblems(node.Transport));
-        return new FrameSender(node.Transport, TimeProvider.System, failures, stopped);
+        return new FrameSender(node.Transport, TimeProvider.System, failures, budget: null, stopped);
     }
 
     private static void Check(TestNode node, NodeAddress stuck)
