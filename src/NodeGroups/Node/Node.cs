@@ -303,6 +303,7 @@ public sealed class Node : INode, INodeParts
             loop,
             settings.Id,
             options,
+            loop.Heap.WaitingCalls,
             options.LoggerFactory.CreateLogger(LogCategories.Calls),
             caller => (transport as IInspectableTransport)?.ProvenNameOf(caller));
         CallArrivals arrivals = new(loop, settings.Id);

@@ -191,7 +191,8 @@ public sealed partial class NodeOptions
     public int HandlerConcurrencyLimit { get; set; } = 256;
 
     /// <summary>Gets or sets how many calls can wait for a handler. Further calls end as <c>Busy</c>, and further calls from
-    /// <c>GossipCallAsync</c> are dropped.</summary>
+    /// <c>GossipCallAsync</c> are dropped. With the default, their arguments can take an eighth of a
+    /// <see href="../docs/deployment.md#size">small heap</see>.</summary>
     /// <value>16,384 by default; up to 1,048,576.</value>
     public int HandlerQueueLimit { get; set; } = UsualHandlerQueueLimit;
 

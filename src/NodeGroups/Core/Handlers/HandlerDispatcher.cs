@@ -8,10 +8,11 @@ namespace NodeGroups.Runtime;
 /// <param name="loop">The node's loop.</param>
 /// <param name="self">The node.</param>
 /// <param name="options">The node's options.</param>
+/// <param name="budget">The bytes that the arguments of waiting calls may take; null for any number.</param>
 /// <param name="logger">The log of calls.</param>
 /// <param name="findName">Returns the name that a caller has proved; null for none.</param>
 internal sealed class HandlerDispatcher(
-    INodeLoop loop, NodeId self, NodeOptions options, ILogger logger, Func<NodeId, string?> findName) : PoolUser
+    INodeLoop loop, NodeId self, NodeOptions options, long? budget, ILogger logger, Func<NodeId, string?> findName) : PoolUser
 {
     /// <summary>The most ended calls whose objects are kept.</summary>
     private const int EndedLimit = 1024;
@@ -22,7 +23,7 @@ internal sealed class HandlerDispatcher(
     /// <summary>Every release takes this reason to mean that the handler has not run.</summary>
     private static readonly RawReply s_starting = new(CallResult.Busy, "The application is starting.", default);
 
-    private readonly InvocationTable _invocations = new(self, options);
+    private readonly InvocationTable _invocations = new(self, options, budget);
     private readonly WorkQueue<Invocation> _work = new(
         loop.Platform, NodeTime.Of(options.TimeProvider).Loops, static invocation => invocation.Start(), loop.Flush);
 
@@ -267,7 +268,7 @@ internal sealed class HandlerDispatcher(
 
     private void Hold(HandlerGate gate, RumorMessage rumor, CallContext context)
     {
-        if (!gate.TryHold(Resume, options.HandlerQueueLimit))
+        if (!gate.TryHold(Resume, rumor.Payload.Length, options.HandlerQueueLimit, budget))
         {
             Drop(context, "Too many calls wait for the application's start.");
         }

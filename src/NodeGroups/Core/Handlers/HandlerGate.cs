@@ -9,25 +9,27 @@ internal sealed class HandlerGate
     private readonly Lock _lock = new();
     private readonly TaskCompletionSource _opened = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly Queue<Action> _waiting = new();
+    private long _waitingBytes;
 
     public bool IsOpen => _opened.Task.IsCompleted;
 
     public Task Opened => _opened.Task;
 
     /// <summary>Starts a call when the gate opens, or at once if it has opened meanwhile.</summary>
-    /// <returns>False if as many calls as the limit wait already.</returns>
-    public bool TryHold(Action start, int limit)
+    /// <returns>False if the waiting calls have reached the limit, or their arguments the budget.</returns>
+    public bool TryHold(Action start, int bytes, int limit, long? budget)
     {
         lock (_lock)
         {
             if (!IsOpen)
             {
-                if (_waiting.Count >= limit)
+                if (_waiting.Count >= limit || _waitingBytes >= budget)
                 {
                     return false;
                 }
 
                 _waiting.Enqueue(start);
+                _waitingBytes += bytes;
                 return true;
             }
         }

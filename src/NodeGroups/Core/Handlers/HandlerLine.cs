@@ -12,4 +12,7 @@ internal sealed class HandlerLine(bool isNested)
 
     /// <summary>The invocations that wait for a place, in order.</summary>
     public LinkedList<Invocation> Waiting { get; } = [];
+
+    /// <summary>The size of their arguments.</summary>
+    public long WaitingBytes { get; set; }
 }

@@ -14,7 +14,8 @@ namespace NodeGroups.Runtime;
 /// </remarks>
 /// <param name="limit">The number of places.</param>
 /// <param name="queueLimit">How many invocations of each kind may wait.</param>
-internal sealed class HandlerPlaces(int limit, int queueLimit)
+/// <param name="budget">The size of the waiting arguments from which the handlers with most of them get no more; null for none.</param>
+internal sealed class HandlerPlaces(int limit, int queueLimit, long? budget = null)
 {
     private readonly int _few = limit / 8;
     private readonly List<HandlerLine> _waitingLines = [];
@@ -24,6 +25,7 @@ internal sealed class HandlerPlaces(int limit, int queueLimit)
     private int _ordinaryInCalls;
     private int _nestedActive;
     private long _arrivals;
+    private long _waitingBytes;
 
     public int Waiting => _ordinaryWaiting + _nestedWaiting;
 
@@ -42,12 +44,13 @@ internal sealed class HandlerPlaces(int limit, int queueLimit)
         }
 
         ref int waiting = ref CountWaiting(line);
-        if (waiting >= queueLimit)
+        if (waiting >= queueLimit || IsOverBudget(line))
         {
             return false;
         }
 
         waiting++;
+        Charge(line, invocation.PayloadBytes);
         invocation.Arrival = _arrivals++;
         line.Waiting.AddLast(invocation.Waiting ??= new LinkedListNode<Invocation>(invocation));
         if (line.Waiting.Count == 1)
@@ -68,6 +71,7 @@ internal sealed class HandlerPlaces(int limit, int queueLimit)
         }
 
         queue.Remove(node);
+        Charge(invocation.Line, -invocation.PayloadBytes);
         CountWaiting(invocation.Line)--;
         if (queue.Count == 0)
         {
@@ -146,6 +150,14 @@ internal sealed class HandlerPlaces(int limit, int queueLimit)
         {
             Resume(invocation);
         }
+    }
+
+    private bool IsOverBudget(HandlerLine line) => _waitingBytes >= budget && line.WaitingBytes * _waitingLines.Count >= budget;
+
+    private void Charge(HandlerLine line, int bytes)
+    {
+        line.WaitingBytes += bytes;
+        _waitingBytes += bytes;
     }
 
     private bool HasPlaceFor(HandlerLine line)

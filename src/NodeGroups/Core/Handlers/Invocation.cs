@@ -18,6 +18,8 @@ internal sealed class Invocation(HandlerDispatcher dispatcher) : ICallingHandler
 
     public bool IsBuiltIn => _handler.IsBuiltIn;
 
+    public int PayloadBytes => _payload.Length;
+
     public HandlerLine Line => IsNested ? _handler.NestedLine : _handler.Line;
 
     /// <summary>Whether a handler made the call.</summary>

@@ -5,13 +5,13 @@ namespace NodeGroups.Runtime;
 /// <summary>The running and waiting invocations of a node. Thread-safe.</summary>
 /// <remarks>The library's methods have places of their own, so that the node can be administered whatever the
 /// application's handlers do. They also stop later, because those handlers need channels, values and caches.</remarks>
-internal sealed class InvocationTable(NodeId self, NodeOptions options)
+internal sealed class InvocationTable(NodeId self, NodeOptions options, long? budget)
 {
     /// <summary>How many methods of the library may run at a time.</summary>
     private const int BuiltInLimit = 256;
 
     private readonly Lock _lock = new();
-    private readonly HandlerPlaces _places = new(options.HandlerConcurrencyLimit, options.HandlerQueueLimit);
+    private readonly HandlerPlaces _places = new(options.HandlerConcurrencyLimit, options.HandlerQueueLimit, budget);
     private readonly HandlerPlaces _builtInPlaces = new(BuiltInLimit, options.HandlerQueueLimit);
     private readonly Dictionary<(NodeId Caller, ulong CallId), Invocation> _invocations = [];
     private readonly RunningInvocations _running = new();
