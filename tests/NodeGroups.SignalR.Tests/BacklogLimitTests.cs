@@ -19,4 +19,9 @@ internal sealed class BacklogLimitTests
 
         return limit.IsExceeded(backlogMiB << 20, otherServers: 2);
     }
+
+    [TestCase(48, ExpectedResult = false)]
+    [TestCase(49, ExpectedResult = true)]
+    public bool Backlog_should_get_at_most_a_quarter_of_the_heap(int backlogMiB) =>
+        new BacklogLimit(new FakeTimeProvider(), heapBytes: 192 << 20).IsExceeded(backlogMiB << 20, otherServers: 20);
 }

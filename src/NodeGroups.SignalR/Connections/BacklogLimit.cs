@@ -4,7 +4,8 @@ namespace NodeGroups.SignalR;
 /// <remarks>Size alone cannot tell: after a pause of this server, every other releases its queue at once, far faster
 /// than a healthy client reads. So a large backlog is kept while its client reads at a good rate.</remarks>
 /// <param name="time">The clock.</param>
-internal sealed class BacklogLimit(TimeProvider time)
+/// <param name="heapBytes">The most that the heap can take, of which a backlog gets at most a quarter.</param>
+internal sealed class BacklogLimit(TimeProvider time, long heapBytes = long.MaxValue)
 {
     /// <summary>The backlog that any client may have. It is also what a server queues for a silent one.</summary>
     public const long FreeBytes = 8 << 20;
@@ -31,5 +32,5 @@ internal sealed class BacklogLimit(TimeProvider time)
     }
 
     public bool IsExceeded(long backlogBytes, int otherServers) =>
-        backlogBytes > BurstBytes + (otherServers * FreeBytes) || time.GetElapsedTime(_periodStart) >= s_period;
+        backlogBytes > Math.Min(BurstBytes + (otherServers * FreeBytes), heapBytes / 4) || time.GetElapsedTime(_periodStart) >= s_period;
 }
