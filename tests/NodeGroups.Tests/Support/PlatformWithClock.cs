@@ -10,6 +10,10 @@ internal sealed class PlatformWithClock(TimeProvider clock, bool watchesWorkers 
 
     private readonly ProcessPlatform _real = ProcessPlatform.Instance;
 
+    public long Heap { get; init; } = long.MaxValue;
+
+    public override long HeapLimit => Heap;
+
     public override PoolWatch? PoolWatch => null;
 
     public override bool WatchesWorkers => watchesWorkers;
