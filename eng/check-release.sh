@@ -24,6 +24,7 @@ processes restarts     ten rolling restarts of a web application with every inte
 processes zones        nodes with zones beside those of earlier releases, and two sites in network namespaces
 processes sick         sessions beside a starved, throttled and exhausted instance, compared with Redis, and such an upgrade
 processes full         users beside a crawler that fills the distributed cache, through two deployments and an upgrade
+processes memory       imports of 300 MB into heaps of 192 MiB, also beside a full cache, stopped readers and frozen peers
 processes tool         the installed command, against a node of today and of every release
 processes network      cuts, pods, limited links and a flood in network namespaces, which need root on Linux
 processes stress       races among real nodes
@@ -195,6 +196,10 @@ check_full() {
     build_released_host SessionApp
     trial full --program "$app" --from "$released_tree/$app" --out "artifacts/release-check/full-upgrade-$release"
   done
+}
+
+check_memory() {
+  trial memory --program artifacts/bin/SessionApp/release/SessionApp.dll --out artifacts/release-check/memory
 }
 
 # test_with PROJECT FILTER PROPERTY...: builds apart, or it would replace the tests that the other stages run.

@@ -30,6 +30,7 @@ internal static class TrialList
         RestartsCommand.Command,
         SickCommand.Command,
         FullCommand.Command,
+        MemoryCommand.Command,
         LongRunCommand.Command,
         StressCommand.Command,
     };

@@ -1,5 +1,5 @@
-// The application of the trials "sick" and "full". Its users count in their sessions, two of its pages make it sick, and
-// one fills its cache. It also compiles against 0.1.1752.
+// The application of the trials "sick", "full" and "memory". Its users count in their sessions, two of its pages make it
+// sick, one fills its cache, and others run an import. It also compiles against 0.1.1752.
 //   --Folder FOLDER    a folder of all instances, for the keys of the cookies
 //   --Redis ADDRESS    keeps the sessions in Redis, and has no node
 using Microsoft.AspNetCore.DataProtection;
@@ -45,4 +45,5 @@ app.MapGet("/cache-pages", static async (IDistributedCache cache, int count, int
 });
 app.MapGet("/block", static (int milliseconds) => Thread.Sleep(milliseconds));
 app.MapGet("/exhaust", Heap.ExhaustAsync);
+Import.Map(app);
 await app.RunAsync();

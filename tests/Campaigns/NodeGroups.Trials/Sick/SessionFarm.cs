@@ -2,14 +2,12 @@ using System.Diagnostics;
 
 namespace NodeGroups.Trials;
 
-/// <summary>Three processes of <c>tests/Hosts/SessionApp</c> that share their sessions.</summary>
+/// <summary>Processes of <c>tests/Hosts/SessionApp</c> that share their sessions.</summary>
 /// <param name="name">What keeps the sessions.</param>
 /// <param name="program">The path of the application.</param>
 /// <param name="redis">The address of Redis; null for our cache, with a cluster key.</param>
 internal sealed class SessionFarm(string name, string program, string? redis) : IAsyncDisposable
 {
-    private const int Size = 3;
-
     /// <summary>The limit in a container of 256 MiB.</summary>
     private const long HeapLimit = 192 << 20;
 
@@ -20,6 +18,8 @@ internal sealed class SessionFarm(string name, string program, string? redis) : 
     private volatile Uri[] _urls = [];
 
     public string Name => name;
+
+    public int Size { get; init; } = 3;
 
     /// <summary>Gets all instances in the order of their start, also those that have been replaced.</summary>
     public List<RecipeInstance> Instances { get; } = [];
