@@ -14,6 +14,9 @@ internal static class MemoryCommand
     [
         new("large", Count: 1500, Bytes: 200_000, Groups: 1),
         new("groups", Count: 15_000, Bytes: 20_000, Groups: 10),
+        new("large-mixed", Count: 1500, Bytes: 200_000, Groups: 1, Unlimited: 1),
+        new("groups-mixed", Count: 15_000, Bytes: 20_000, Groups: 10, Unlimited: 1),
+        new("holding-mixed", Count: 15_000, Bytes: 20_000, Groups: 10, Readers: "holding", Unlimited: 1),
         new("small", Count: 400_000, Bytes: 500, Groups: 20, Readers: "stopped"),
         new("files", Count: 6, Bytes: 30_000_000, Groups: 1),
         new("holding", Count: 15_000, Bytes: 20_000, Groups: 10, Readers: "holding", FillsCache: true),
@@ -54,7 +57,7 @@ internal static class MemoryCommand
         foreach (ImportCase import in cases.TakeWhile(_ => !interrupt.Token.IsCancellationRequested))
         {
             using EarlyEnd end = new(TimeSpan.FromSeconds(arguments.GetValue(s_seconds)));
-            await using SessionFarm farm = new(import.Name, program, redis: null) { Size = Healthy + import.Frozen };
+            await using SessionFarm farm = new(import.Name, program, redis: null) { Size = Healthy + import.Frozen, Unlimited = import.Unlimited };
             try
             {
                 output.WriteLine(await ImportAsync(farm, import, end.Token));
@@ -64,7 +67,7 @@ internal static class MemoryCommand
                 problems.Add($"{import.Name} ended early: {exception.Message}");
             }
 
-            problems.AddRange(farm.Instances.Take(Healthy).Select(one => FindProblem(one, import)).OfType<string>());
+            problems.AddRange(farm.Instances.Take(import.Unlimited..Healthy).Select(one => FindProblem(one, import)).OfType<string>());
             if (arguments.GetValue(s_out) is { } folder)
             {
                 Directory.CreateDirectory(folder);
@@ -129,5 +132,5 @@ internal static class MemoryCommand
     }
 
     private sealed record ImportCase(
-        string Name, int Count, int Bytes, int Groups, string Readers = "healthy", bool FillsCache = false, int Frozen = 0);
+        string Name, int Count, int Bytes, int Groups, string Readers = "healthy", bool FillsCache = false, int Frozen = 0, int Unlimited = 0);
 }

@@ -21,6 +21,9 @@ internal sealed class SessionFarm(string name, string program, string? redis) : 
 
     public int Size { get; init; } = 3;
 
+    /// <summary>Gets how many of the first instances have no limit of the heap.</summary>
+    public int Unlimited { get; init; }
+
     /// <summary>Gets all instances in the order of their start, also those that have been replaced.</summary>
     public List<RecipeInstance> Instances { get; } = [];
 
@@ -87,7 +90,7 @@ internal sealed class SessionFarm(string name, string program, string? redis) : 
         ];
         ProcessStartInfo start = new("dotnet", arguments) { WorkingDirectory = _folder.CreateSubdirectory("app").FullName };
         start.Environment["NODEGROUPS_KEY"] = _key;
-        start.Environment["DOTNET_GCHeapHardLimit"] = $"{HeapLimit:X}";
+        start.Environment["DOTNET_GCHeapHardLimit"] = number > Unlimited ? $"{HeapLimit:X}" : null;
         return new RecipeInstance(number, instance, start);
     }
 }
