@@ -25,6 +25,7 @@ public static class NodeGroupsSignalRExtensions
         services.AddSingleton(provider => new BackplaneSetup(services, provider));
         services.AddHostedService(static provider => provider.GetRequiredService<BackplaneSetup>());
         services.AddSingleton(static provider => new RunningHubMethods(provider.GetRequiredService<BackplaneSetup>().Node));
+        services.AddScoped<RunningHubMethods.Run>();
         services.Configure<HubOptions>(static options => options.AddFilter<RunningHubMethods>());
         services.AddSingleton(new SharedBackplanes());
         services.AddSingleton(typeof(HubBackplane<>));

@@ -1,4 +1,5 @@
 using Microsoft.AspNetCore.SignalR;
+using Microsoft.Extensions.DependencyInjection;
 
 namespace NodeGroups.SignalR;
 
@@ -14,22 +15,15 @@ internal sealed class RunningHubMethods(INode node) : IHubFilter
     private int _count = 1;
     private bool _awaitsStop;
 
-    public async ValueTask<object?> InvokeMethodAsync(HubInvocationContext invocationContext, Func<HubInvocationContext, ValueTask<object?>> next)
+    public ValueTask<object?> InvokeMethodAsync(HubInvocationContext invocationContext, Func<HubInvocationContext, ValueTask<object?>> next)
     {
         if (!Volatile.Read(ref _awaitsStop) && !Interlocked.Exchange(ref _awaitsStop, true))
         {
             node.HandOverAtStop(OnStoppingAsync);
         }
 
-        Interlocked.Increment(ref _count);
-        try
-        {
-            return await next(invocationContext).ConfigureAwait(false);
-        }
-        finally
-        {
-            Release();
-        }
+        _ = invocationContext.ServiceProvider.GetRequiredService<Run>();
+        return next(invocationContext);
     }
 
     private void Release()
@@ -55,5 +49,19 @@ internal sealed class RunningHubMethods(INode node) : IHubFilter
             return nothing;
         });
         await stopping.Local.GossipCallAsync(s_finish, default, cancellationToken).ConfigureAwait(false);
+    }
+
+    /// <summary>Counts a method until SignalR disposes of its scope. A method that returns a stream runs until then.</summary>
+    internal sealed class Run : IDisposable
+    {
+        private readonly RunningHubMethods _methods;
+
+        public Run(RunningHubMethods methods)
+        {
+            _methods = methods;
+            Interlocked.Increment(ref methods._count);
+        }
+
+        public void Dispose() => _methods.Release();
     }
 }

@@ -11,6 +11,7 @@ internal enum Who
     WebRequest,
     Handler,
     HubMethod,
+    HubStream,
     OnDisconnected,
     Subscriber,
     OwnedWork,
@@ -88,6 +89,9 @@ internal sealed class Sender(Who? who, Func<Instance, Task> work) : IHostedServi
             case Who.HubMethod or Who.OnDisconnected:
                 await (await _instance.ConnectAsync()).SendAsync(nameof(WorkHub.RunAsync));
                 break;
+            case Who.HubStream:
+                await (await _instance.ConnectAsync()).StreamAsChannelAsync<int>(nameof(WorkHub.StreamAsync));
+                break;
             case Who.Subscriber:
                 await other.All.GossipAsync(s_orders, Who.Subscriber);
                 break;
@@ -115,6 +119,12 @@ internal sealed class Sender(Who? who, Func<Instance, Task> work) : IHostedServi
 internal sealed class WorkHub(Sender sender) : Hub
 {
     public Task RunAsync() => sender.RunAsync(Who.HubMethod);
+
+    public async IAsyncEnumerable<int> StreamAsync()
+    {
+        yield return 1;
+        await sender.RunAsync(Who.HubStream);
+    }
 
     public override Task OnDisconnectedAsync(Exception? exception) => sender.RunAsync(Who.OnDisconnected);
 }

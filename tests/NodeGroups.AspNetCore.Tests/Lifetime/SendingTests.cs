@@ -7,7 +7,8 @@ namespace NodeGroups.AspNetCore.Tests.Lifetime;
 internal sealed class SendingTests
 {
     private static readonly Who[] s_duringStop = [.. Enum.GetValues<Who>().Except([Who.HostedServiceStart])];
-    private static readonly Who[] s_duringStart = [.. Enum.GetValues<Who>().Except([Who.OnDisconnected, Who.OnRemoved, Who.HostedServiceStop])];
+    private static readonly Who[] s_duringStart =
+        [.. Enum.GetValues<Who>().Except([Who.HubStream, Who.OnDisconnected, Who.OnRemoved, Who.HostedServiceStop])];
 
     internal enum Circumstance
     {
