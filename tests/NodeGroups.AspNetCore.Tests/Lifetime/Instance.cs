@@ -101,7 +101,7 @@ internal sealed class Instance(IServiceProvider services) : IChannelReceiver
     {
     }
 
-    private async Task<INodeChannel> OpenChannelAsync() => _channel ??= await Node.OpenChannelAsync("texts", this);
+    public async Task<INodeChannel> OpenChannelAsync() => _channel ??= await Node.OpenChannelAsync("texts", this);
 
     private Task KeepAsync(string text)
     {

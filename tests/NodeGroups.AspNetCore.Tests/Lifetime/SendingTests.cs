@@ -70,6 +70,22 @@ internal sealed class SendingTests
             await reader.Work!;
         });
 
+    [Test]
+    public Task Channel_that_is_disposed_during_a_stop_should_send_what_it_has_queued() => TestCluster.RunAsync(1, static async cluster =>
+    {
+        cluster.Latency = Seconds(0.02);
+        Payload payload = Payload.Of(What.Channel) with { Count = 5 };
+        List<Instance> instances = await StartReceiversAsync(cluster, payload);
+        await payload.SendAsync(instances[0]);
+
+        Task stopping = cluster.StopAsync(cluster.Hosts[0]);
+        await cluster.DelayAsync(Seconds(0.01));
+        await (await instances[0].OpenChannelAsync()).DisposeAsync();
+
+        await stopping;
+        await ExpectAsync(cluster, payload, instances[1..]);
+    });
+
     private static async Task SendDuringStopAsync(TestCluster cluster, Cell cell)
     {
         Payload payload = Payload.Of(cell.What);

@@ -188,17 +188,19 @@ internal sealed class ChannelRoster(
         }
     }
 
-    /// <summary>Waits until the nodes in view have what was sent to them so far.</summary>
-    public Task FlushAsync()
+    /// <summary>Waits for a limited time until the nodes in view have what was sent to them so far.</summary>
+    public Task FlushAsync(TimeSpan limit)
     {
         lock (_lock)
         {
-            foreach (Entry entry in _entries.Values.Where(static entry => !entry.Link.HasFailed))
-            {
-                entry.Flushed = entry.Link.Outbox.FlushAsync();
-            }
+            return Task.WhenAll(_entries.Values.Where(static entry => !entry.Link.HasFailed).Select(FlushOneAsync));
+        }
 
-            return Task.WhenAll(_entries.Values.Select(static entry => entry.Flushed));
+        async Task FlushOneAsync(Entry entry)
+        {
+            Task flushed = entry.Link.Outbox.FlushAsync();
+            await flushed.WaitAsync(limit, context.Options.TimeProvider).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            entry.OverdueFlush = flushed;
         }
     }
 
@@ -215,7 +217,7 @@ internal sealed class ChannelRoster(
             }
 
             Review();
-            return Task.WhenAll(_entries.Values.Where(static entry => entry.Flushed.IsCompleted).Select(static entry => entry.Link.Ended));
+            return Task.WhenAll(_entries.Values.Where(static entry => entry.OverdueFlush.IsCompleted).Select(static entry => entry.Link.Ended));
         }
     }
 
@@ -368,7 +370,8 @@ internal sealed class ChannelRoster(
 
         public bool HasMissedOpening { get; set; }
 
-        public Task Flushed { get; set; } = Task.CompletedTask;
+        /// <summary>Gets or sets the flush whose wait is over. It is incomplete while the node still lacks those messages.</summary>
+        public Task OverdueFlush { get; set; } = Task.CompletedTask;
 
         public bool WasInView { get; set; }
 
