@@ -9,6 +9,9 @@ internal sealed class RateLimitWorkload(IServiceProvider services) : Workload(se
 {
     private const int Limit = 5;
 
+    /// <summary>After this time an instance decides alone, as web-farm.md says. A key that moves needs several round trips.</summary>
+    private static readonly TimeSpan s_ownerTimeout = TimeSpan.FromMilliseconds(250);
+
     private readonly IServiceProvider _services = services;
 
     /// <summary>Gets the users of this round. The window outlasts it, but the counts end with the last instance.</summary>
@@ -32,9 +35,12 @@ internal sealed class RateLimitWorkload(IServiceProvider services) : Workload(se
         user.Requests++;
         await using RateLimiter limiter =
             NodeGroupsRateLimitPartition.GetFixedWindowLimiter(_services, user.Key, Limit, TimeSpan.FromHours(1)).Factory(user.Key);
+        TimeSpan start = Now;
+        bool isRouteLong = Shop.Settings.HasZones && Referee.Cluster.LinkBetween(Fleet.NearZone, Fleet.FarZone).Delay > TimeSpan.Zero;
         using RateLimitLease lease = await limiter.AcquireAsync();
+        user.Unanswered += isRouteLong && Now - start >= s_ownerTimeout ? 1 : 0;
         user.Admitted += lease.IsAcquired ? 1 : 0;
-        if ((!lease.IsAcquired && user.Requests <= Limit) || (user.Admitted > Limit && !Ward.HadTrouble))
+        if ((!lease.IsAcquired && user.Requests <= Limit) || (user.Admitted > Limit + user.Unanswered && !Ward.HadTrouble))
         {
             Report($"Of {user.Requests} requests of {user.Key}, {user.Admitted} were admitted.");
         }
@@ -53,5 +59,8 @@ internal sealed class RateLimitWorkload(IServiceProvider services) : Workload(se
         public int Requests { get; set; }
 
         public int Admitted { get; set; }
+
+        /// <summary>Gets or sets the requests that were decided without their owner, which was too far away.</summary>
+        public int Unanswered { get; set; }
     }
 }
