@@ -21,11 +21,11 @@ internal sealed class DelayWindow(int smallest, int first, int largest)
     /// <summary>Gets the delay without queues: the shortest one on the present way; null before the first answer.</summary>
     public TimeSpan? RoundTrip { get; private set; }
 
-    /// <summary>Records how long some bytes have been under way.</summary>
-    public void OnAnswer(int bytes, TimeSpan delay)
+    /// <summary>Records how long some bytes have been under way, and how much of that may have passed outside the link.</summary>
+    public void OnAnswer(int bytes, TimeSpan delay, TimeSpan excused = default)
     {
         RoundTrip = TimeSpan.Min(delay, RoundTrip ?? delay);
-        bool isLate = delay > RoundTrip + s_queueTime;
+        bool isLate = delay > RoundTrip + s_queueTime + excused;
         _lateAnswers = isLate && Bytes == smallest && delay <= s_longestRoundTrip ? _lateAnswers + 1 : 0;
         if (_lateAnswers >= LateAnswersLimit)
         {

@@ -14,6 +14,9 @@ internal sealed class ChunkWindow(int chunksPerPeer)
     /// <summary>A peer's other messages need room in its send queue, too.</summary>
     private const int BytesPerPeer = 1 << 20;
 
+    /// <summary>A request and its answer each pass the pool's queue.</summary>
+    private const int OwnDelaysPerAnswer = 2;
+
     private readonly DelayWindow _window = new(SmallestBytes, FirstBytes, LargestBytes);
 
     /// <summary>Gets how many chunks may be requested from one peer.</summary>
@@ -23,6 +26,7 @@ internal sealed class ChunkWindow(int chunksPerPeer)
     public void Divide(int parents, int chunkBytes) =>
         Chunks = Math.Clamp(Math.Min(BytesPerPeer, _window.Bytes / parents) / chunkBytes, 1, chunksPerPeer);
 
-    /// <inheritdoc cref="DelayWindow.OnAnswer"/>
-    public void OnAnswer(int bytes, TimeSpan delay) => _window.OnAnswer(bytes, delay);
+    /// <summary>Records how long a chunk has been under way. What it has waited in this process shows no queue on a link, and a
+    /// starved node needs a larger window to keep up.</summary>
+    public void OnAnswer(int bytes, TimeSpan delay, TimeSpan ownDelay) => _window.OnAnswer(bytes, delay, excused: OwnDelaysPerAnswer * ownDelay);
 }

@@ -17,6 +17,9 @@ internal interface ITransferGroup
     /// <summary>Gets a value indicating whether this node is late itself, so that silence shows nothing.</summary>
     bool IsLate { get; }
 
+    /// <summary>Gets for how long frames have lately waited in this process.</summary>
+    TimeSpan OwnDelay { get; }
+
     /// <summary>Returns whether membership takes a member for slow.</summary>
     bool IsSlow(NodeId member);
 
