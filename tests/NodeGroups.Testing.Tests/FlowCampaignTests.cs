@@ -38,7 +38,8 @@ internal sealed class FlowCampaignTests
 
     [TestCase("lan-freeze-5")]
     [TestCase("lan-starve-2")]
-    [TestCase("lan-large-starve")]
+    [TestCase("lan-creep")]
+    [TestCase("lan-large-creep")]
     [TestCase("lan-burst-3")]
     [TestCase("lan-light-10")]
     [TestCase("lan-stall")]

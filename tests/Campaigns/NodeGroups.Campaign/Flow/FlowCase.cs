@@ -80,6 +80,8 @@ internal sealed record FlowCase(string Name, int Near, int Far, int Bytes, doubl
         Requests("lan-light-25", 25, 4_000, rate: 10),
         Requests("lan-stall", 10, 1_000, rate: 20, FlowIncident.PublisherStalls) with { Seconds = 45 },
         new("even-pauses", 8, 0, 1_000, 18) { Upload = 25 * Mbit, Incident = FlowIncident.AllPause, At = -20 },
+        Requests("lan-creep", 5, 1_000, rate: 300, FlowIncident.HostsStarveGradually, affected: 2),
+        Requests("lan-large-creep", 5, 100_000, rate: 10, FlowIncident.HostsStarveGradually, affected: 2),
     ];
 
     /// <summary>Gets the bytes a second that each host can send; null for no limit.</summary>

@@ -47,6 +47,9 @@ internal enum FlowIncident
     /// <summary>The thread pools of the last hosts starve for 30 s, so that they read 3 s late.</summary>
     HostsStarve,
 
+    /// <summary>The same, but their delay first grows to 2 s within 10 s.</summary>
+    HostsStarveGradually,
+
     /// <summary>The thread pool of the first host starves once, for a second.</summary>
     PublisherStalls,
 

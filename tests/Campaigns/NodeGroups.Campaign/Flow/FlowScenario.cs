@@ -252,6 +252,15 @@ internal sealed class FlowScenario(TestCluster cluster, FlowCase given)
             case FlowIncident.HostsStarve:
                 await StarveAsync(degraded, delay: 3, seconds: 30);
                 break;
+            case FlowIncident.HostsStarveGradually:
+                for (int step = 1; step < 100; step++)
+                {
+                    Array.ForEach(degraded, host => host.Starve(TimeSpan.FromMilliseconds(20 * step)));
+                    await DelayAsync(0.1);
+                }
+
+                await StarveAsync(degraded, delay: 2, seconds: 30);
+                break;
             case FlowIncident.PublisherStalls:
                 await StarveAsync([first], delay: 1, seconds: 1);
                 break;
