@@ -28,7 +28,11 @@ internal sealed class SilentParents(
     /// <summary>How often a parent that was replaced has proved to be only slow.</summary>
     private int _returns;
 
-    private TimeSpan Lateness => _lateness.AtLeast(lost.Lateness);
+    /// <summary>Gets or sets a value indicating whether the latest chunk from an origin has met no queue. Then the network is
+    /// not the cause of late parents, and the origin can afford their stripes.</summary>
+    public bool IsOriginResponsive { get; set; }
+
+    private TimeSpan Lateness => Limit(_lateness.AtLeast(lost.Lateness));
 
     /// <summary>Records a chunk or a digest of a peer.</summary>
     /// <returns>Whether it answers a query.</returns>
@@ -103,6 +107,9 @@ internal sealed class SilentParents(
         }
     }
 
+    /// <summary>The waits are learned from the delays of all peers, so a starved parent would lengthen its own.</summary>
+    private TimeSpan Limit(TimeSpan wait) => IsOriginResponsive ? TimeSpan.Min(wait, MemberWindow.QueueDelay / 2) : wait;
+
     private void Replace(ChunkRequests requests, MonotonicTime now) => requests.ReplaceParents(
         group.Members,
         id => (pipes.TryGetValue(id, out PeerPipe? pipe) && pipe.AbsentUntil > now)
@@ -147,13 +154,13 @@ internal sealed class SilentParents(
             lost.Query(transfer, parent, pipe, now);
         }
 
-        MonotonicTime end = pipe.Queried + _answer.AtLeast(_delays.Answer);
+        MonotonicTime end = pipe.Queried + Limit(_answer.AtLeast(_delays.Answer));
         if (now < end)
         {
             return end;
         }
 
-        if (!group.IsLate && pipes.Values.Count(one => one.AbsentUntil > now) <= pipes.Count / 4)
+        if (!group.IsLate && (IsOriginResponsive || pipes.Values.Count(one => one.AbsentUntil > now) <= pipes.Count / 4))
         {
             pipe.AbsentUntil = now + Absence;
         }

@@ -82,6 +82,7 @@ internal sealed record FlowCase(string Name, int Near, int Far, int Bytes, doubl
         new("even-pauses", 8, 0, 1_000, 18) { Upload = 25 * Mbit, Incident = FlowIncident.AllPause, At = -20 },
         Requests("lan-creep", 5, 1_000, rate: 300, FlowIncident.HostsStarveGradually, affected: 2),
         Requests("lan-large-creep", 5, 100_000, rate: 10, FlowIncident.HostsStarveGradually, affected: 2),
+        Requests("lan-stutter", 5, 100_000, rate: 10, FlowIncident.HostsStutter, affected: 2),
     ];
 
     /// <summary>Gets the bytes a second that each host can send; null for no limit.</summary>

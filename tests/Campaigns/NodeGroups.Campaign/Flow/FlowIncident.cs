@@ -50,6 +50,9 @@ internal enum FlowIncident
     /// <summary>The same, but their delay first grows to 2 s within 10 s.</summary>
     HostsStarveGradually,
 
+    /// <summary>The last hosts run only for moments, between pauses that grow to 3 s. So does a pool whose threads block.</summary>
+    HostsStutter,
+
     /// <summary>The thread pool of the first host starves once, for a second.</summary>
     PublisherStalls,
 

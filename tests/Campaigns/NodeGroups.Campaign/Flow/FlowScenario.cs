@@ -261,6 +261,14 @@ internal sealed class FlowScenario(TestCluster cluster, FlowCase given)
 
                 await StarveAsync(degraded, delay: 2, seconds: 30);
                 break;
+            case FlowIncident.HostsStutter:
+                for (double pause = 0.1; pause < 3; pause *= 1.2)
+                {
+                    Array.ForEach(degraded, host => cluster.Pause(host, TimeSpan.FromSeconds(pause)));
+                    await DelayAsync(pause + 0.001);
+                }
+
+                break;
             case FlowIncident.PublisherStalls:
                 await StarveAsync([first], delay: 1, seconds: 1);
                 break;
