@@ -70,6 +70,33 @@ public sealed class SilentParentsTests
     }
 
     [Test]
+    public void All_silent_parents_should_be_replaced_only_while_the_origin_is_responsive([Values] bool isResponsive)
+    {
+        GossipProbe probe = Start();
+        Peer origin = GossipProbe.PeerOf(1);
+        int chunkBytes = LargeDescription.Read(Described)!.ChunkBytes;
+        int seen = 0;
+        for (double time = 0; time < 0.5; time += isResponsive ? 0.01 : 0.05)
+        {
+            for (int end = probe.Sent.Count; time > 0 && seen < end; seen++)
+            {
+                if (probe.Sent[seen] is (var to, GossipChunkPull { Waits: true } pull) && to == origin)
+                {
+                    foreach (int chunk in pull.Chunks)
+                    {
+                        byte[] bytes = new byte[Math.Min(chunkBytes, Payload.Length - (chunk * chunkBytes))];
+                        probe.Receive(1, new GossipChunk("g", origin.Id, 1, chunk, bytes), time);
+                    }
+                }
+            }
+
+            probe.Engine.Advance(GossipProbe.At(time));
+        }
+
+        Assert.That(probe.Counters.TransfersCompleted, Is.EqualTo(isResponsive ? 1 : 0));
+    }
+
+    [Test]
     public void Parent_that_answers_should_stay()
     {
         GossipProbe probe = Start();
