@@ -12,6 +12,7 @@ internal static class SickCommand
     private const double MostMilliseconds = 50;
     private const double MostFailed = 1.0 / 200;
     private const double LeastStream = 0.4;
+    private const double LeastStreamBesideThinUpload = 0.35;
     private const double MostStartSeconds = 15;
     private const double MostStopSeconds = 10;
 
@@ -82,10 +83,11 @@ internal static class SickCommand
     {
         bool receivesStream =
             sickness is not { Kind: SicknessKind.Lag or SicknessKind.Starvation, Degree: > LongestDelayOfStream };
+        double leastStream = sickness is { Kind: SicknessKind.ThinUpload } ? LeastStreamBesideThinUpload : LeastStream;
         return
         [
             .. rung.Milliseconds.Select(static time => (Format(time, "N0"), time > MostMilliseconds)),
-            (Format(rung.StreamShare, "0.00"), receivesStream && rung.StreamShare < LeastStream),
+            (Format(rung.StreamShare, "0.00"), receivesStream && rung.StreamShare < leastStream),
             (Format(rung.FailedShare, "0.# %"), rung.FailedShare > MostFailed),
             (Format(rung.LostMessages, "N0"), rung.LostMessages != 0),
             (Format(rung.StartSeconds, "0.0 s"), rung.StartSeconds > MostStartSeconds),
