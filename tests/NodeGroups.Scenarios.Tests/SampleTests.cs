@@ -88,7 +88,7 @@ internal sealed class SampleTests
     }
 
     [TestCase(64, "Broadcast")]
-    [TestCase(2000, "Tree")]
+    [TestCase(20_000, "Tree")]
     [TestCase(100_000, "Striped")]
     public async Task Cluster_should_name_the_route_of_auto(int payload, string route)
     {
