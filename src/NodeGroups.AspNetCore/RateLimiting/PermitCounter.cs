@@ -58,7 +58,10 @@ internal sealed partial class PermitCounter
     }
 
     public ValueTask<PermitAnswer> TakeAsync(PermitKey key, int permits, int limit, CancellationToken cancellationToken) =>
-        AskOwnerAsync(new PermitRequest(_table.Find(key), permits, limit, IsForwarded: false), cancellationToken);
+        AskOwnerAsync(key, permits, limit, isForwarded: false, s_options, cancellationToken);
+
+    /// <summary>Returns the last count of a key that this instance knows.</summary>
+    public PermitCount Find(PermitKey key) => _table.Find(key);
 
     /// <remarks>Look for a client that invents keys. Choose keys that it cannot invent, or a shorter window.</remarks>
     [LoggerMessage(1980, LogLevel.Warning,
@@ -74,20 +77,25 @@ internal sealed partial class PermitCounter
         return owner?.Id == _node.Id ? null : owner;
     }
 
-    private async ValueTask<PermitAnswer> AskOwnerAsync(PermitRequest request, CancellationToken cancellationToken)
+    private async ValueTask<PermitAnswer> AskOwnerAsync(
+        PermitKey key, int permits, int limit, bool isForwarded, CallOptions options, CancellationToken cancellationToken)
     {
+        PermitRequest request = new(_table.Find(key), permits, limit, isForwarded);
+
         // A count only grows within its window, so a client that has reached its limit costs no call.
-        if (request.Known.Used >= request.Limit || FindOtherOwner(request.Known.Key) is not { } owner)
+        if (request.Known.Used >= limit || FindOtherOwner(key) is not { } owner)
         {
             return _table.Take(request);
         }
 
+        long start = _node.Options.TimeProvider.GetTimestamp();
+        Decision decision = Decision.OwnerUnreachable;
         try
         {
             if (owner.Status == MemberStatus.Alive)
             {
                 PermitAnswer answer =
-                    await _node.CallAsync(owner.ToPeer(), PermitMethods.Take, request, s_options, cancellationToken).ConfigureAwait(false);
+                    await _node.CallAsync(owner.ToPeer(), PermitMethods.Take, request, options, cancellationToken).ConfigureAwait(false);
                 _table.Merge(answer.Count);
                 return answer;
             }
@@ -95,10 +103,20 @@ internal sealed partial class PermitCounter
         catch (Exception exception) when (exception is CallFailedException or ObjectDisposedException)
         {
             // No request fails because of another instance.
+            TimeSpan left = options.Timeout - _node.Options.TimeProvider.GetElapsedTime(start);
+            if (exception is CallFailedException { Status: ReplyStatus.TimedOut })
+            {
+                decision = Decision.OwnerTimedOut;
+            }
+            else if (left > TimeSpan.Zero && FindOtherOwner(key)?.Id != owner.Id)
+            {
+                // The owner has left while the request was on its way, so its successor has the count.
+                return await AskOwnerAsync(key, permits, limit, isForwarded, new CallOptions { Timeout = left }, cancellationToken).ConfigureAwait(false);
+            }
         }
 
         _fallbacks.Add(1, new KeyValuePair<string, object?>(NodeGroupsTelemetry.NodeTag, _node.Name));
-        return _table.Take(request);
+        return _table.Take(request, decision);
     }
 
     private async ValueTask<PermitAnswer> ServeAsync(PermitRequest request, CallContext call, CancellationToken cancellationToken)
@@ -110,7 +128,7 @@ internal sealed partial class PermitCounter
         }
 
         _table.Merge(request.Known);
-        return await AskOwnerAsync(request with { Known = _table.Find(request.Known.Key), IsForwarded = true }, cancellationToken)
+        return await AskOwnerAsync(request.Known.Key, request.Permits, request.Limit, isForwarded: true, s_options, cancellationToken)
             .ConfigureAwait(false);
     }
 
@@ -179,12 +197,13 @@ internal sealed partial class PermitCounter
 
     private async Task SendAsync(Member owner, IEnumerable<PermitCount> counts)
     {
+        TimeProvider clock = _node.Options.TimeProvider;
+        long listed = clock.GetTimestamp();
         try
         {
             foreach (PermitCount[] part in counts.Chunk(PermitMethods.CountsPerCall))
             {
-                ReadOnlyMemory<byte> answer =
-                    await _node.CallAsync(owner.ToPeer(), PermitMethods.Merge, part, s_handOverOptions, CancellationToken.None).ConfigureAwait(false);
+                ReadOnlyMemory<byte> answer = await MergeAtAsync(owner, part, clock.GetElapsedTime(listed)).ConfigureAwait(false);
                 if (_isLeaving && !answer.IsEmpty)
                 {
                     _alsoLeaving[owner.Id] = true;
@@ -195,6 +214,21 @@ internal sealed partial class PermitCounter
         catch (CallFailedException)
         {
             // The next request for a key carries its count, and so does the next change of the members.
+        }
+    }
+
+    /// <summary>Sends counts of a certain age. Their way extends their windows, so after a slow call it corrects their ends.</summary>
+    private async Task<ReadOnlyMemory<byte>> MergeAtAsync(Member owner, PermitCount[] counts, TimeSpan age)
+    {
+        long start = _node.Options.TimeProvider.GetTimestamp();
+        ReadOnlyMemory<byte> answer = await CallAsync(age).ConfigureAwait(false);
+        TimeSpan roundTrip = _node.Options.TimeProvider.GetElapsedTime(start);
+        return roundTrip < PermitMethods.TakeTimeout ? answer : await CallAsync(age + roundTrip + (roundTrip / 2)).ConfigureAwait(false);
+
+        async Task<ReadOnlyMemory<byte>> CallAsync(TimeSpan ageAtArrival)
+        {
+            PermitCount[] aged = Array.ConvertAll(counts, count => count with { TimeLeft = TimeSpan.Max(count.TimeLeft - ageAtArrival, new TimeSpan(1)) });
+            return await _node.CallAsync(owner.ToPeer(), PermitMethods.Merge, aged, s_handOverOptions, CancellationToken.None).ConfigureAwait(false);
         }
     }
 }

@@ -1,3 +1,4 @@
+using NodeGroups.Protocol;
 using NodeGroups.Transport;
 
 namespace NodeGroups.RateLimiting;
@@ -7,7 +8,7 @@ namespace NodeGroups.RateLimiting;
 /// <param name="onFull">Is called when a key has to share a counter, at most once a minute.</param>
 internal sealed class PermitTable(TimeProvider clock, Action onFull)
 {
-    /// <summary>They take about 10 MiB.</summary>
+    /// <summary>They take about 12 MiB.</summary>
     public const int KeyLimit = 100_000;
 
     /// <summary>The counters that further keys share by their hash, for each length of a window that the application uses.</summary>
@@ -45,20 +46,25 @@ internal sealed class PermitTable(TimeProvider clock, Action onFull)
         }
     }
 
-    public PermitAnswer Take(PermitRequest request) => Update(request.Known, request.Permits, request.Limit);
+    public PermitAnswer Take(PermitRequest request, Decision decision = Decision.AsOwner) => Update(request.Known, request.Permits, request.Limit, decision);
 
-    /// <summary>Takes the count of another instance. The higher one wins, so counts may arrive twice and in any order.</summary>
-    public void Merge(PermitCount count) => Update(count, permits: 0, limit: 0);
+    /// <summary>Takes the count of another instance. The higher count and the earlier end win, so counts may arrive twice and
+    /// in any order, and none outlasts its window.</summary>
+    public void Merge(PermitCount count) => Update(count, permits: 0, limit: 0, Decision.AsOwner);
 
-    /// <summary>Returns whether a count has ended about when the present window began. Its way has delayed that end, by at most
-    /// an answer and a request.</summary>
-    private static bool IsOfEarlierWindow(PermitCount count, TimeSpan presentTimeLeft)
+    /// <summary>Returns whether a count may hold requests of the window before, which must not be charged to the present one.</summary>
+    private static bool IsOfEarlierWindow(PermitCount count, Window present, TimeSpan now)
     {
-        TimeSpan overlap = count.TimeLeft + (count.Key.Window - presentTimeLeft);
-        return overlap < count.Key.Window / 2 && overlap < 2 * PermitMethods.TakeTimeout;
+        // The count's way has delayed its times, usually by at most an answer and a request.
+        TimeSpan length = count.Key.Window;
+        TimeSpan tolerance = TimeSpan.Min(length / 2, 2 * PermitMethods.TakeTimeout);
+        TimeSpan end = now + count.TimeLeft;
+        bool startedInPrevious = end - length + tolerance < present.PreviousEnd;
+        bool endedBeforePresent = present.Used > 0 && end - tolerance < present.End - length;
+        return startedInPrevious || endedBeforePresent;
     }
 
-    private PermitAnswer Update(PermitCount known, int permits, int limit)
+    private PermitAnswer Update(PermitCount known, int permits, int limit, Decision decision)
     {
         PermitAnswer answer;
         bool isShared;
@@ -67,20 +73,30 @@ internal sealed class PermitTable(TimeProvider clock, Action onFull)
             TimeSpan now = Now;
             Prune(now);
             (Dictionary<PermitKey, Window> table, PermitKey place) = FindPlace(known.Key, now);
-            (int used, TimeSpan end) = table.TryGetValue(place, out Window count) && count.End > now ? count : new Window(0, now + known.Key.Window);
-            if (known.Used > used && known.TimeLeft > TimeSpan.Zero && (used == 0 || !IsOfEarlierWindow(known, end - now)))
+            bool isKnown = table.TryGetValue(place, out Window window);
+            if (window.End <= now)
             {
-                (used, end) = (known.Used, used == 0 ? now + known.TimeLeft : end);
+                window = new Window(Used: 0, Estimate: 0, now + known.Key.Window, PreviousEnd: isKnown ? window.End : TimeSpan.MinValue);
             }
 
-            bool isGranted = Math.Max(permits, 1) <= limit - used;
-            used += isGranted ? permits : 0;
-            if (used > 0)
+            // Without an owner, the request's count came from this table, and its time is outdated.
+            if (decision == Decision.AsOwner && known.Used > 0 && known.TimeLeft > TimeSpan.Zero && !IsOfEarlierWindow(known, window, now))
             {
-                table[place] = new Window(used, end);
+                window = window with { Used = Math.Max(window.Used, known.Used), End = TimeSpan.Min(window.End, now + known.TimeLeft) };
             }
 
-            answer = new PermitAnswer(isGranted, new PermitCount(known.Key, used, end - now));
+            bool isGranted = Math.Max(permits, 1) <= limit - window.CountFor(decision);
+            if (isGranted)
+            {
+                window = window.Charge(permits, decision, known.Used);
+            }
+
+            if (window.CountFor(decision) > 0)
+            {
+                table[place] = window;
+            }
+
+            answer = new PermitAnswer(isGranted, new PermitCount(known.Key, window.CountFor(decision), window.End - now));
             isShared = table == _shared;
         }
 
@@ -111,9 +127,11 @@ internal sealed class PermitTable(TimeProvider clock, Action onFull)
         _nextPruning = now + s_pruneInterval;
         foreach (Dictionary<PermitKey, Window> table in (ReadOnlySpan<Dictionary<PermitKey, Window>>)[_own, _shared])
         {
-            foreach ((PermitKey key, (_, TimeSpan end)) in table)
+            // While there is room, a window that has ended stays for as long as counts that overlap it can arrive.
+            bool hasRoom = table.Count < KeyLimit / 2;
+            foreach ((PermitKey key, Window window) in table)
             {
-                if (end <= now)
+                if (window.End + (hasRoom ? key.Window : TimeSpan.Zero) <= now)
                 {
                     table.Remove(key);
                 }
@@ -121,5 +139,31 @@ internal sealed class PermitTable(TimeProvider clock, Action onFull)
         }
     }
 
-    private readonly record struct Window(int Used, TimeSpan End);
+    /// <summary>The present or last window of a key.</summary>
+    /// <param name="Used">The permits that are taken, without those of requests that have timed out. These may still reach an
+    /// owner, which would charge them twice if a count had brought them before.</param>
+    /// <param name="Estimate">The count with those requests. It serves only decisions without the owner.</param>
+    /// <param name="End">When it ends.</param>
+    /// <param name="PreviousEnd">When the window before ended, if that is known.</param>
+    private readonly record struct Window(int Used, int Estimate, TimeSpan End, TimeSpan PreviousEnd)
+    {
+        public int CountFor(Decision decision) => decision == Decision.AsOwner ? Used : Math.Max(Used, Estimate);
+
+        public Window Charge(int permits, Decision decision, int usedWhenSent) => decision switch
+        {
+            Decision.AsOwner => this with { Used = Used + permits },
+            Decision.OwnerUnreachable => this with { Used = Used + permits, Estimate = CountFor(decision) + permits },
+
+            // A count that has arrived since the request was sent may hold it already.
+            _ => this with { Estimate = Math.Max(Estimate, Math.Min(Used, usedWhenSent)) + permits },
+        };
+    }
+}
+
+/// <summary>Why an instance decides a request.</summary>
+internal enum Decision
+{
+    AsOwner,
+    OwnerUnreachable,
+    OwnerTimedOut,
 }

@@ -61,6 +61,44 @@ internal sealed class PermitTableTests
         Assert.That(Take(key: 0, requests: 20), Is.EqualTo(permitsLeft));
     }
 
+    [Test]
+    public void Window_that_an_instance_started_alone_should_end_with_that_of_the_owner()
+    {
+        Take(key: 0, requests: 1);
+        _table.Merge(new PermitCount(KeyOf(0), Used: 9, Seconds(20)));
+
+        _clock.Advance(Seconds(20));
+
+        Assert.That(Take(key: 0, requests: 20), Is.EqualTo(10));
+    }
+
+    [Test]
+    public void Count_that_overlaps_the_window_before_should_not_be_charged_again([Values(0, 1)] int takenSince, [Values(3, 45)] int secondsLeft)
+    {
+        Take(key: 0, requests: 9);
+        _clock.Advance(Seconds(65));
+        Take(key: 0, takenSince);
+
+        _table.Merge(new PermitCount(KeyOf(0), Used: 8, Seconds(secondsLeft)));
+
+        Assert.That(Take(key: 0, requests: 20), Is.EqualTo(10 - takenSince));
+    }
+
+    [TestCase(0, 5)]
+    [TestCase(4, 5)]
+    [TestCase(7, 7)]
+    public void Unanswered_requests_should_be_charged_once_although_a_later_count_holds_them(int laterCount, int used)
+    {
+        _table.Merge(new PermitCount(KeyOf(0), Used: 2, Seconds(50)));
+        PermitRequest request = new(_table.Find(KeyOf(0)), Permits: 1, Limit: 10);
+        _table.Merge(new PermitCount(KeyOf(0), laterCount, Seconds(50)));
+
+        PermitAnswer[] answers = [.. Enumerable.Range(0, 3).Select(_ => _table.Take(request, Decision.OwnerTimedOut))];
+
+        Assert.That(answers[^1], Is.EqualTo(new PermitAnswer(IsGranted: true, new PermitCount(KeyOf(0), used, Seconds(50)))));
+        Assert.That(_table.List().Single().Used, Is.EqualTo(Math.Max(2, laterCount)), "A hand-over must not overtake them.");
+    }
+
     private static PermitKey KeyOf(ulong key) => new(High: 1, key, Seconds(60));
 
     private int Take(ulong key, int requests) =>

@@ -49,6 +49,54 @@ internal sealed class RateLimitTests
     });
 
     [Test]
+    public Task Pause_should_not_charge_a_client_in_its_next_window([Values] bool isOwnerAskedAfterwards) =>
+        TestCluster.RunAsync(1, isOwnerAskedAfterwards, static async (cluster, isOwnerAskedAfterwards) =>
+        {
+            TestHost[] hosts = await StartThreeAsync(cluster);
+            await CountAdmittedAsync(hosts[..1], each: 4);
+            await cluster.DelayAsync(Seconds(40));
+            cluster.Pause(hosts[2], Seconds(0.5));
+            await CountAdmittedAsync(hosts[1..2], each: 4);
+            await cluster.DelayAsync(Seconds(1));
+            await CountAdmittedAsync(hosts[1..2], each: isOwnerAskedAfterwards ? 1 : 0);
+
+            await cluster.DelayAsync(Seconds(20));
+
+            Assert.That(await CountAdmittedAsync(hosts, each: 3), Is.All.EqualTo(9));
+        });
+
+    [Test]
+    public Task Slow_hand_over_should_not_extend_a_window() => TestCluster.RunAsync(1, static async cluster =>
+    {
+        TestHost[] hosts = await StartThreeAsync(cluster);
+        await CountAdmittedAsync(hosts[..1], each: 9);
+        Task nextWindow = cluster.DelayAsync(Seconds(60.1));
+        TimeSpan usual = cluster.Latency;
+
+        cluster.Latency = Seconds(0.3);
+        await cluster.StopAsync(hosts[0]);
+        cluster.Latency = usual;
+        await nextWindow;
+
+        Assert.That(await CountAdmittedAsync(hosts[1..], each: 4), Is.All.EqualTo(8));
+    });
+
+    [Test]
+    public Task Request_that_crosses_the_departure_of_its_owner_should_go_to_the_successor([Range(20, 100, 20)] int milliseconds) =>
+        TestCluster.RunAsync(1, milliseconds, static async (cluster, milliseconds) =>
+        {
+            TestHost[] hosts = await StartThreeAsync(cluster);
+            await CountAdmittedAsync(hosts[2..], each: Limit);
+            cluster.Latency = Seconds(0.02);
+
+            Task stop = cluster.StopAsync(hosts[2]);
+            await cluster.DelayAsync(TimeSpan.FromMilliseconds(milliseconds + 10));
+
+            Assert.That(await CountAdmittedAsync(hosts[..2], each: 1), Is.All.Zero);
+            await stop;
+        });
+
+    [Test]
     public Task Counts_should_outlast_a_rolling_restart([Values] bool isOnlyOneAsked) =>
         TestCluster.RunAsync(1, isOnlyOneAsked, static async (cluster, isOnlyOneAsked) =>
         {
