@@ -28,6 +28,10 @@ internal static class CallSite
     public static string? FindAssembly() => Array.Find(new StackTrace().GetFrames(), static frame => !IsInfrastructure(frame))
         ?.GetMethod()?.DeclaringType?.Assembly.GetName().Name;
 
+    /// <summary>Returns whether that call of .NET has led through one of its assemblies.</summary>
+    public static bool IsWithin(string assembly) => new StackTrace().GetFrames().TakeWhile(IsInfrastructure)
+        .Any(frame => frame.GetMethod()?.DeclaringType?.Assembly.GetName().Name == assembly);
+
     private static bool IsInfrastructure(StackFrame frame)
     {
         Assembly? assembly = frame.GetMethod()?.DeclaringType?.Assembly;

@@ -17,5 +17,6 @@ internal static class HousekeepingTimers
     ];
 
     /// <summary>Returns whether this thread is starting such a timer.</summary>
-    public static bool IsStarting() => s_assemblies.Contains(CallSite.FindAssembly());
+    /// <remarks>The middleware of rate limits always starts one, and so does an application's own global limiter.</remarks>
+    public static bool IsStarting() => s_assemblies.Contains(CallSite.FindAssembly()) || CallSite.IsWithin("System.Threading.RateLimiting");
 }
