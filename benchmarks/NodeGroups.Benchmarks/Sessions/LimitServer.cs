@@ -46,19 +46,17 @@ internal static class LimitServer
         application.MapGet("/page", static () => $"{Guid.NewGuid()}").CacheOutput(static page => page.Tag("pages"));
         application.MapGet("/evict", static (IOutputCacheStore pages) => pages.EvictByTagAsync("pages", CancellationToken.None));
         application.MapGet("/heap", static () => GC.GetTotalMemory(forceFullCollection: true));
+
+        // As in the middleware, a partitioned limiter keeps the limiter of each key until that is idle.
+        PartitionedRateLimiter<string> flooded = PartitionedRateLimiter.Create<string, string>(key => Choose(application.Services, key, 10));
+        application.Lifetime.ApplicationStopped.Register(flooded.Dispose);
         application.MapGet("/flood", (string name, int keys) =>
-            SessionServer.RepeatAsync(64, double.MaxValue, number => TakeAsync($"{name}-{number}"), keys));
+            SessionServer.RepeatAsync(64, double.MaxValue, number => flooded.AcquireAsync($"{name}-{number}").AsTask(), keys));
         return application;
 
         RateLimitPartition<string> Choose(IServiceProvider services, string key, int limit) => redis is null
             ? NodeGroupsRateLimitPartition.GetFixedWindowLimiter(services, key, limit, s_window)
             : RedisRateLimitPartition.GetFixedWindowRateLimiter(
                 key, _ => new RedisFixedWindowRateLimiterOptions { ConnectionMultiplexerFactory = () => redis, PermitLimit = limit, Window = s_window });
-
-        async Task TakeAsync(string key)
-        {
-            await using RateLimiter limiter = Choose(application.Services, key, 10).Factory(key);
-            await limiter.AcquireAsync();
-        }
     }
 }
