@@ -1,3 +1,5 @@
+using System.Threading.RateLimiting;
+using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.RateLimiting;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
@@ -9,7 +11,8 @@ namespace NodeGroups;
 public static class NodeGroupsRateLimitingExtensions
 {
     /// <summary>Lets this instance count permits together with the others, for the limiters of
-    /// <see cref="NodeGroupsRateLimitPartition"/>. A request that they refuse gets the header <c>Retry-After</c>.</summary>
+    /// <see cref="NodeGroupsRateLimitPartition"/> and <see cref="AddNodeGroupsFixedWindowLimiter"/>. A request that they refuse gets the
+    /// header <c>Retry-After</c>, unless the application sets it. The framework's own limiters still count on each instance.</summary>
     /// <param name="services">The services, which need a node, too.</param>
     /// <returns>The same services.</returns>
     public static IServiceCollection AddNodeGroupsRateLimiting(this IServiceCollection services)
@@ -24,7 +27,7 @@ public static class NodeGroupsRateLimitingExtensions
             .AddSingleton<IHostedService, RateLimitStarter>(static provider => provider.GetRequiredService<RateLimitStarter>())
             .PostConfigure<RateLimiterOptions>(static options =>
             {
-                options.GlobalLimiter = options.GlobalLimiter is { } global ? new SingleAttemptLimiter(global) : null;
+                options.GlobalLimiter = new SingleAttemptLimiter(options.GlobalLimiter);
                 Func<OnRejectedContext, CancellationToken, ValueTask>? onRejected = options.OnRejected;
                 options.OnRejected = (context, cancellationToken) =>
                 {
@@ -32,5 +35,34 @@ public static class NodeGroupsRateLimitingExtensions
                     return onRejected?.Invoke(context, cancellationToken) ?? ValueTask.CompletedTask;
                 };
             });
+    }
+
+    /// <summary>Replaces <c>AddFixedWindowLimiter</c> with a policy that has one count for all instances of this application.
+    /// It needs <see cref="AddNodeGroupsRateLimiting"/>.</summary>
+    /// <param name="options">The options of the middleware.</param>
+    /// <param name="policyName">The name by which endpoints require the policy.</param>
+    /// <param name="configureOptions">Sets the limit and the window.</param>
+    /// <returns>The same options.</returns>
+    /// <exception cref="ArgumentException">The options have a queue, no limit, no window, or one of more than 365 days.</exception>
+    public static RateLimiterOptions AddNodeGroupsFixedWindowLimiter(
+        this RateLimiterOptions options, string policyName, Action<FixedWindowRateLimiterOptions> configureOptions)
+    {
+        ArgumentNullException.ThrowIfNull(options);
+        ArgumentNullException.ThrowIfNull(configureOptions);
+        FixedWindowRateLimiterOptions limit = new();
+        configureOptions(limit);
+        PolicyLimiters.Validate(limit);
+        return options.AddPolicy(policyName, http => RateLimitPartition.Get(
+            RateLimitStarter.Of(http.RequestServices),
+            starter => PolicyLimiters.Create(starter, new LimiterScope(policyName, IsGlobal: false), key: null, limit)));
+    }
+
+    /// <summary>Returns how many permits a request has left, in code that runs after <c>UseRateLimiter</c> or in <c>OnRejected</c>.</summary>
+    /// <param name="httpContext">The request.</param>
+    /// <returns>The balance of the limit for all instances that has the fewest permits left, or null if none has decided the request.</returns>
+    public static PermitBalance? GetPermitBalance(this HttpContext httpContext)
+    {
+        ArgumentNullException.ThrowIfNull(httpContext);
+        return httpContext.Features.Get<LimitedRequest>()?.Balance;
     }
 }

@@ -15,6 +15,7 @@
 - href: shared-configuration.md
 - href: caches.md
 - href: distributed-cache.md
+- href: rate-limits.md
 - href: service-discovery.md
 - href: owners.md
 - href: services.md

@@ -2,12 +2,63 @@ using System.Threading.RateLimiting;
 
 namespace NodeGroups.RateLimiting;
 
-/// <summary>The limiter of one key. It has no state, so its partition may drop it at any time.</summary>
-internal sealed class FixedWindowLimiter(RateLimitStarter starter, PermitKey key, int limit) : RateLimiter
+/// <summary>The limiter of one key. Its count is in the <see cref="PermitCounter"/>. Thread-safe.</summary>
+/// <remarks>
+/// A partition drops idle limiters, and .NET 10 drops a whole chain when one of its limiters is idle. So this one is idle only after
+/// its window, as the framework's is. Outside a chain it may go earlier, which bounds the memory for invented keys. It recognises
+/// that by <see cref="TryReplenish"/>, which a partition calls for its own limiters, and a chain of .NET 10 does not forward.
+/// </remarks>
+internal sealed class FixedWindowLimiter(RateLimitStarter starter, PermitKey key, int limit) : ReplenishingRateLimiter
 {
-    public override TimeSpan? IdleDuration => TimeSpan.MaxValue;
+    /// <summary>The partitions' timer runs in real time.</summary>
+    private static readonly TimeProvider s_clock = TimeProvider.System;
 
-    public override RateLimiterStatistics? GetStatistics() => null;
+    private readonly long _created = s_clock.GetTimestamp();
+    private long _busyTicks;
+    private long _granted;
+    private long _refused;
+    private volatile bool _isOutsideChain;
+    private volatile bool _sharesCounter;
+
+    /// <summary>Gets whether this stands in for a limiter of the framework, whose factory of options runs once while a key is in use.</summary>
+    public bool ReplacesFrameworkLimiter { get; init; }
+
+    public override bool IsAutoReplenishing => false;
+
+    public override TimeSpan ReplenishmentPeriod => key.Window;
+
+    public override TimeSpan? IdleDuration
+    {
+        get
+        {
+            if (_isOutsideChain && (!ReplacesFrameworkLimiter || _sharesCounter))
+            {
+                return TimeSpan.MaxValue;
+            }
+
+            TimeSpan idle = Age - new TimeSpan(Volatile.Read(ref _busyTicks));
+            return idle < TimeSpan.Zero ? TimeSpan.Zero : idle;
+        }
+    }
+
+    private TimeSpan Age => s_clock.GetElapsedTime(_created);
+
+    public override bool TryReplenish()
+    {
+        _isOutsideChain = true;
+        return false;
+    }
+
+    public override RateLimiterStatistics GetStatistics()
+    {
+        int used = starter.Counter is { IsCompletedSuccessfully: true } started ? started.Result.Find(key).Used : 0;
+        return new RateLimiterStatistics
+        {
+            CurrentAvailablePermits = Math.Max(0, limit - used),
+            TotalSuccessfulLeases = Volatile.Read(ref _granted),
+            TotalFailedLeases = Volatile.Read(ref _refused),
+        };
+    }
 
     /// <summary>Refuses, because a decision needs the network. The middleware then calls <c>AcquireAsync</c>.</summary>
     protected override RateLimitLease AttemptAcquireCore(int permitCount) => PermitLease.Undecided;
@@ -15,8 +66,20 @@ internal sealed class FixedWindowLimiter(RateLimitStarter starter, PermitKey key
     protected override async ValueTask<RateLimitLease> AcquireAsyncCore(int permitCount, CancellationToken cancellationToken)
     {
         ArgumentOutOfRangeException.ThrowIfGreaterThan(permitCount, limit);
+        LimitedRequest? request = LimitedRequest.Current;
+        if (ReplacesFrameworkLimiter && request is { IsAtGlobalLimiter: true } && !request.TryCharge(key))
+        {
+            return PermitLease.Granted;
+        }
+
+        Volatile.Write(ref _busyTicks, (Age + key.Window).Ticks);
         PermitCounter counter = await starter.Counter.WaitAsync(cancellationToken).ConfigureAwait(false);
         PermitAnswer answer = await counter.TakeAsync(key, permitCount, limit, cancellationToken).ConfigureAwait(false);
-        return answer.IsGranted ? PermitLease.Granted : new PermitLease(isAcquired: false, answer.Count.TimeLeft);
+        _sharesCounter = ReplacesFrameworkLimiter && counter.Find(key).TimeLeft == TimeSpan.Zero;
+        Interlocked.Increment(ref answer.IsGranted ? ref _granted : ref _refused);
+
+        PermitBalance balance = new(limit, Math.Max(0, limit - answer.Count.Used), answer.Count.TimeLeft);
+        request?.Record(balance);
+        return new PermitLease(answer.IsGranted, balance);
     }
 }

@@ -1,32 +1,51 @@
 using System.Globalization;
 using System.Threading.RateLimiting;
 using Microsoft.AspNetCore.Http;
+using Microsoft.Net.Http.Headers;
 
 namespace NodeGroups.RateLimiting;
 
 /// <summary>The decision about a request. Immutable.</summary>
-internal sealed class PermitLease(bool isAcquired, TimeSpan? retryAfter) : RateLimitLease
+internal sealed class PermitLease(bool isAcquired, PermitBalance? balance) : RateLimitLease
 {
-    public static PermitLease Granted { get; } = new(isAcquired: true, retryAfter: null);
+    private static readonly string[] s_names = [MetadataName.RetryAfter.Name, PermitBalance.MetadataName.Name];
 
-    public static PermitLease Undecided { get; } = new(isAcquired: false, retryAfter: null);
+    public static PermitLease Granted { get; } = new(isAcquired: true, balance: null);
+
+    public static PermitLease Undecided { get; } = new(isAcquired: false, balance: null);
 
     public override bool IsAcquired => isAcquired;
 
-    public override IEnumerable<string> MetadataNames => retryAfter is null ? [] : [MetadataName.RetryAfter.Name];
+    public override IEnumerable<string> MetadataNames => s_names.Where(name => TryGetMetadata(name, out _));
+
+    private TimeSpan? RetryAfter => isAcquired ? null : balance?.ResetAfter;
 
     public override bool TryGetMetadata(string metadataName, out object? metadata)
     {
-        metadata = metadataName == MetadataName.RetryAfter.Name ? retryAfter : null;
+        metadata = null;
+        if (metadataName == MetadataName.RetryAfter.Name)
+        {
+            metadata = RetryAfter;
+        }
+        else if (metadataName == PermitBalance.MetadataName.Name)
+        {
+            metadata = balance;
+        }
+
         return metadata is not null;
     }
 
-    /// <summary>Rounds up, so that a client which obeys the header is not refused again.</summary>
+    /// <summary>Adds the header at the last moment, unless the application has. It rounds up, so that a client which obeys it is
+    /// not refused again.</summary>
     public void AddRetryAfter(HttpResponse response)
     {
-        if (retryAfter is { } time)
+        if (RetryAfter is { } time)
         {
-            response.Headers.RetryAfter = Math.Ceiling(time.TotalSeconds).ToString(CultureInfo.InvariantCulture);
+            response.OnStarting(() =>
+            {
+                response.Headers.TryAdd(HeaderNames.RetryAfter, Math.Ceiling(time.TotalSeconds).ToString(CultureInfo.InvariantCulture));
+                return Task.CompletedTask;
+            });
         }
     }
 }

@@ -1,5 +1,6 @@
 using System.Diagnostics.Metrics;
 using System.Runtime.CompilerServices;
+using Microsoft.AspNetCore.Hosting;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 using NodeGroups.Runtime;
@@ -18,11 +19,18 @@ internal sealed class RateLimitStarter : NodeLifecycleService
         : base(services, "AddNodeGroupsRateLimiting()")
     {
         _services = services;
+        ApplicationName = services.GetService<IWebHostEnvironment>()?.ApplicationName;
         _shared = Starter.Shared.GetOrAdd(typeof(RateLimitStarter), static () => new StrongBox<Task<PermitCounter>?>());
     }
 
     /// <summary>Gets the counter. After a start that has failed, this starts it again.</summary>
     public Task<PermitCounter> Counter => Volatile.Read(ref _shared.Value) is { IsCompletedSuccessfully: true } started ? started : StartCounter();
+
+    /// <summary>Gets the name that keeps this application's policies apart from those of others in the cluster.</summary>
+    public string? ApplicationName { get; }
+
+    public static RateLimitStarter Of(IServiceProvider services) => services.GetService<RateLimitStarter>()
+        ?? throw new InvalidOperationException("A rate limit for all instances needs the line builder.Services.AddNodeGroupsRateLimiting();");
 
     protected override Task OnNodeStartedAsync(CancellationToken cancellationToken) => Counter.WaitAsync(cancellationToken);
 

@@ -1,17 +1,83 @@
 using System.Threading.RateLimiting;
 using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.RateLimiting;
 
 namespace NodeGroups.RateLimiting;
 
-/// <summary>Lets the middleware charge the application's <c>GlobalLimiter</c> once.</summary>
+/// <summary>The middleware's first limiter. It lets that charge each of the application's once, and starts a <see cref="LimitedRequest"/>.</summary>
 /// <remarks>The middleware first tries all limiters with <c>AttemptAcquire</c>. If one refuses, as ours always do, it asks all
 /// again with <c>AcquireAsync</c>, and does not return the permits of the first round. So this skips that round.</remarks>
-internal sealed class SingleAttemptLimiter(PartitionedRateLimiter<HttpContext> inner) : PartitionedRateLimiter<HttpContext>
+/// <param name="inner">The application's <c>GlobalLimiter</c>.</param>
+internal sealed class SingleAttemptLimiter(PartitionedRateLimiter<HttpContext>? inner) : PartitionedRateLimiter<HttpContext>
 {
-    public override RateLimiterStatistics? GetStatistics(HttpContext resource) => inner.GetStatistics(resource);
+    public override RateLimiterStatistics? GetStatistics(HttpContext resource) => AsGlobalLimiter(() => inner?.GetStatistics(resource));
 
-    protected override RateLimitLease AttemptAcquireCore(HttpContext resource, int permitCount) => PermitLease.Undecided;
+    protected override RateLimitLease AttemptAcquireCore(HttpContext resource, int permitCount)
+    {
+        Endpoint? endpoint = resource.GetEndpoint();
+        if (inner is null)
+        {
+            return endpoint?.Metadata.GetMetadata<EnableRateLimitingAttribute>() is null ? PermitLease.Granted : PermitLease.Undecided;
+        }
 
-    protected override ValueTask<RateLimitLease> AcquireAsyncCore(HttpContext resource, int permitCount, CancellationToken cancellationToken) =>
-        inner.AcquireAsync(resource, permitCount, cancellationToken);
+        // Once the middleware has let a request pass, the caller is the application.
+        bool hasPassed = endpoint?.Metadata.GetMetadata<DisableRateLimitingAttribute>() is not null
+            || (resource.Features.Get<LimitedRequest>() is { } request && request.Endpoint == endpoint);
+        return hasPassed ? AsGlobalLimiter(() => inner.AttemptAcquire(resource, permitCount)) : PermitLease.Undecided;
+    }
+
+    /// <summary>This method is not <c>async</c>, so that the request stays current while its caller asks the endpoint's policy.</summary>
+    protected override ValueTask<RateLimitLease> AcquireAsyncCore(HttpContext resource, int permitCount, CancellationToken cancellationToken)
+    {
+        LimitedRequest request = new(resource.GetEndpoint());
+        if (resource.Features.Get<LimitedRequest>()?.Balance is { } earlier)
+        {
+            // An error page passes the middleware again.
+            request.Record(earlier);
+        }
+
+        resource.Features.Set(request);
+        LimitedRequest.Current = request;
+        return inner is null ? new ValueTask<RateLimitLease>(PermitLease.Granted) : AcquireGlobalAsync();
+
+        async ValueTask<RateLimitLease> AcquireGlobalAsync()
+        {
+            request.IsAtGlobalLimiter = true;
+            try
+            {
+                return await inner.AcquireAsync(resource, permitCount, cancellationToken).ConfigureAwait(false);
+            }
+            finally
+            {
+                request.IsAtGlobalLimiter = false;
+            }
+        }
+    }
+
+    protected override void Dispose(bool disposing)
+    {
+        if (disposing)
+        {
+            inner?.Dispose();
+        }
+
+        base.Dispose(disposing);
+    }
+
+    protected override ValueTask DisposeAsyncCore() => inner?.DisposeAsync() ?? ValueTask.CompletedTask;
+
+    /// <summary>Each use can create a limiter, which must get the same key as in the middleware.</summary>
+    private static T AsGlobalLimiter<T>(Func<T> use)
+    {
+        LimitedRequest? before = LimitedRequest.Current;
+        LimitedRequest.Current = new LimitedRequest(endpoint: null) { IsAtGlobalLimiter = true };
+        try
+        {
+            return use();
+        }
+        finally
+        {
+            LimitedRequest.Current = before;
+        }
+    }
 }

@@ -5,6 +5,8 @@ using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.RateLimiting;
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Options;
+using NodeGroups.RateLimiting;
 
 namespace NodeGroups.AspNetCore.Tests;
 
@@ -40,6 +42,102 @@ internal sealed class RateLimitMiddlewareTests
         Assert.That(await CountAdmittedAsync(web), Is.EqualTo(6));
     }
 
+    [Test]
+    public async Task Retry_After_of_the_application_should_be_the_only_one()
+    {
+        await using WebNode web = await StartAsync(limit: 1, static options => options.OnRejected = static (context, _) =>
+        {
+            context.HttpContext.Response.Headers.Append("Retry-After", "60");
+            return ValueTask.CompletedTask;
+        });
+        await CountAdmittedAsync(web);
+
+        using HttpResponseMessage refusal = await web.Client.GetAsync(new Uri("/", UriKind.Relative));
+
+        Assert.That(refusal.Headers.NonValidated["Retry-After"].ToString(), Is.EqualTo("60"));
+    }
+
+    [Test]
+    public async Task Limiter_in_the_chain_of_a_policy_should_be_charged_once([Values] bool isOursFirst)
+    {
+        await using TokenBucketRateLimiter bucket = new(new TokenBucketRateLimiterOptions { TokenLimit = 6, TokensPerPeriod = 1, ReplenishmentPeriod = s_day });
+        await using WebNode web = await StartAsync(limit: 100, options => options.AddPolicy("other", http => RateLimitPartition.Get("all", key =>
+        {
+            RateLimiter ours = Choose(http, key, 100).Factory(key);
+            return isOursFirst ? RateLimiter.CreateChained(ours, bucket) : RateLimiter.CreateChained(bucket, ours);
+        })));
+
+        Assert.That(await CountAdmittedAsync(web, "/other"), Is.EqualTo(6));
+    }
+
+    [Test]
+    public async Task Chain_should_not_be_idle_within_our_window_but_a_limiter_alone_should()
+    {
+        await using WebNode web = await StartAsync(limit: 1, static _ => { });
+        RateLimitPartition<string> partition = NodeGroupsRateLimitPartition.GetFixedWindowLimiter(web.Services, "key", 5, s_day);
+        await using ReplenishingRateLimiter alone = (ReplenishingRateLimiter)partition.Factory("key");
+        await using ConcurrencyLimiter oneAtATime = new(new ConcurrencyLimiterOptions { PermitLimit = 1 });
+        await using RateLimiter chain = RateLimiter.CreateChained(partition.Factory("key"), oneAtATime);
+        using RateLimitLease running = await chain.AcquireAsync();
+
+        // A partition does this with each of its limiters, and drops those that are idle.
+        (chain as ReplenishingRateLimiter)?.TryReplenish();
+        alone.TryReplenish();
+
+        Assert.That(chain.IdleDuration, Is.Null.Or.EqualTo(TimeSpan.Zero));
+        Assert.That(alone.IdleDuration, Is.EqualTo(TimeSpan.MaxValue));
+    }
+
+    [TestCase(3, 9)]
+    [TestCase(9, 3)]
+    public async Task Request_should_know_the_permits_of_its_tightest_limit(int global, int policy)
+    {
+        await using WebNode web = await StartAsync(policy, options =>
+            options.GlobalLimiter = PartitionedRateLimiter.Create<HttpContext, string>(http => Choose(http, "all", global)));
+        Uri balance = new("/balance", UriKind.Relative);
+
+        Assert.That(await web.Client.GetStringAsync(balance), Is.EqualTo("2 of 3"));
+        Assert.That(await web.Client.GetStringAsync(balance), Is.EqualTo("1 of 3"));
+    }
+
+    [Test]
+    public async Task Lease_and_statistics_should_have_the_remaining_permits()
+    {
+        await using WebNode web = await StartAsync(limit: 1, static _ => { });
+        await using RateLimiter limiter = NodeGroupsRateLimitPartition.GetFixedWindowLimiter(web.Services, "key", 5, s_day).Factory("key");
+
+        using RateLimitLease lease = await limiter.AcquireAsync(2);
+
+        Assert.That(lease.GetAllMetadata().Single().Value, Is.EqualTo(new PermitBalance(5, 3, s_day)));
+        Assert.That(limiter.GetStatistics()!.CurrentAvailablePermits, Is.EqualTo(3));
+    }
+
+    [Test]
+    public async Task Endpoint_should_be_able_to_charge_a_global_limiter_of_the_framework()
+    {
+        await using WebNode web = await StartAsync(limit: 1, static options => options.GlobalLimiter = PartitionedRateLimiter.Create<HttpContext, int>(
+            static _ => RateLimitPartition.GetFixedWindowLimiter(0, static _ => new FixedWindowRateLimiterOptions { PermitLimit = 6, Window = s_day })));
+
+        Assert.That(await CountAdmittedAsync(web, "/costly"), Is.EqualTo(2));
+    }
+
+    [TestCase(0, 1, 0, "PermitLimit")]
+    [TestCase(1, 0, 0, "Window")]
+    [TestCase(1, 366, 0, "Window")]
+    [TestCase(1, 1, 2, "QueueLimit")]
+    public void Option_that_cannot_be_honoured_should_be_named(int limit, int days, int queue, string option) => Assert.That(
+        () => new RateLimiterOptions().AddNodeGroupsFixedWindowLimiter(
+            "api", window => (window.PermitLimit, window.Window, window.QueueLimit) = (limit, days * s_day, queue)),
+        Throws.InstanceOf<ArgumentException>().With.Message.Contains(option));
+
+    [Test]
+    public void Key_should_have_the_text_of_the_wire_format() => Assert.That(
+        PolicyLimiters.Encode(("shop", (string?)null, true, 1.5, ("", new PathString("/a")))), Is.EqualTo("26:4:shop-4:True3:1.56:0:2:/A"));
+
+    [Test]
+    public void Key_without_a_text_should_be_refused() =>
+        Assert.That(() => PolicyLimiters.Encode(new object()), Throws.ArgumentException.With.Message.Contains("ToString"));
+
     [TestCase(null, 1, "1", "key")]
     [TestCase("key", 0, "1", "permitLimit")]
     [TestCase("key", 1, "0", "window")]
@@ -72,16 +170,21 @@ internal sealed class RateLimitMiddlewareTests
         {
             application.UseRateLimiter();
             application.MapGet("/", static () => "Welcome.").RequireRateLimiting("api");
+            application.MapGet("/other", static () => "Welcome.").RequireRateLimiting("other");
+            application.MapGet("/balance", static (HttpContext http) => $"{http.GetPermitBalance()?.Remaining} of {http.GetPermitBalance()?.Limit}")
+                .RequireRateLimiting("api");
+            application.MapGet("/costly", static (HttpContext http, IOptions<RateLimiterOptions> limits) =>
+                limits.Value.GlobalLimiter!.AttemptAcquire(http, permitCount: 2).IsAcquired);
         },
         services => services.AddNodeGroupsRateLimiting()
             .AddRateLimiter(options => configure(options.AddPolicy("api", http => Choose(http, "api", limit)))));
 
-    private static async Task<int> CountAdmittedAsync(WebNode web)
+    private static async Task<int> CountAdmittedAsync(WebNode web, string path = "/")
     {
         int admitted = 0;
         for (int request = 0; request < 10; request++)
         {
-            using HttpResponseMessage response = await web.Client.GetAsync(new Uri("/", UriKind.Relative));
+            using HttpResponseMessage response = await web.Client.GetAsync(new Uri(path, UriKind.Relative));
             admitted += response.StatusCode == HttpStatusCode.OK ? 1 : 0;
         }
 
