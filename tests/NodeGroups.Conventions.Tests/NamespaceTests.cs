@@ -15,7 +15,7 @@ public sealed class NamespaceTests
                 "NodeGroups", "NodeGroups.Channels", "NodeGroups.Delivery", "NodeGroups.Owners", "NodeGroups.Values",
             }),
         new TestCaseData(Packages.Simulation, new[] { "NodeGroups.Delivery", "NodeGroups.Simulation" }),
-        new TestCaseData(Packages.AspNetCore, new[] { "NodeGroups", "NodeGroups.Caching" }),
+        new TestCaseData(Packages.AspNetCore, new[] { "NodeGroups", "NodeGroups.Caching", "NodeGroups.RateLimiting" }),
         new TestCaseData(Packages.Testing, new[] { "NodeGroups.Testing" }),
         .. Packages.Integrations.Select(one => new TestCaseData(one.Assembly, new[] { "NodeGroups", one.Namespace })),
     ];
