@@ -62,8 +62,8 @@ public partial interface IGroup : IAsyncDisposable
         CallOptions? options = null,
         CancellationToken cancellationToken = default);
 
-    /// <summary>Calls one member, chosen at random, but a slow or suspected one last. Tries another if it is
-    /// unreachable, is too busy or has no handler.</summary>
+    /// <summary>Calls one member, chosen at random, but a suspected one last, and also a slow one while two thirds
+    /// are prompt. Tries another if it is unreachable, is too busy or has no handler.</summary>
     /// <typeparam name="TRequest">The argument's type.</typeparam>
     /// <typeparam name="TReply">The result's type.</typeparam>
     /// <param name="method">The method.</param>

@@ -8,6 +8,8 @@ internal sealed class Caller(INodeLoop loop, PendingCalls calls)
 {
     public INodeLoop Loop => loop;
 
+    public CallBalancer Balancer { get; } = new(loop);
+
     public byte[] WriteRequest<TRequest>(TRequest request, ValueFormat<TRequest> format)
     {
         byte[] payload = format.Write(request);

@@ -69,7 +69,7 @@ internal sealed class GroupCall(Caller caller, GroupState group)
         byte[] payload = caller.WriteRequest(request, method.RequestFormat);
         MonotonicTime deadline = caller.Loop.Now + options.Timeout;
         CallFailedException? failure = null;
-        foreach (Member member in ChooseMembers())
+        foreach (Member member in ChooseMembers(method.Name))
         {
             TimeSpan left = deadline - caller.Loop.Now;
             if (left <= TimeSpan.Zero)
@@ -80,6 +80,7 @@ internal sealed class GroupCall(Caller caller, GroupState group)
             OutgoingCall call = new(member.ToPeer(), group.Name, method.Name, payload, left);
             RawReply raw = await caller.CallAsync(call, cancellationToken).ConfigureAwait(false);
             MemberReply<TReply> reply = Caller.ToReply(member, raw, method.ReplyFormat, latency: default);
+            caller.Balancer.OnCalled(member.Id, group.Name, method.Name, reply.Error);
             if (reply.TryGetValue(out TReply? value))
             {
                 return value;
@@ -105,14 +106,14 @@ internal sealed class GroupCall(Caller caller, GroupState group)
         result is CallResult.Unreachable or CallResult.UnknownMethod or CallResult.UnknownService or CallResult.Busy
             or CallResult.Stopping or CallResult.UnknownGroup or CallResult.Refused;
 
-    /// <summary>Returns the members in their <see cref="MemberOrder"/>, then those that have joined since.</summary>
-    private IEnumerable<Member> ChooseMembers()
+    /// <summary>Returns the members in the order of the <see cref="CallBalancer"/>, then those that have joined since.</summary>
+    private IEnumerable<Member> ChooseMembers(string method)
     {
         Member[] chosen = [];
         Member[] next = [.. group.View.Members];
         while (next.Length > 0)
         {
-            MemberOrder.Draw(next, caller.Loop);
+            caller.Balancer.Draw(next, group.Name, method);
             foreach (Member member in next)
             {
                 yield return member;

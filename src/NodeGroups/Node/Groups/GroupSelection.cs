@@ -44,7 +44,7 @@ public sealed class GroupSelection
         Member[] members = await SelectAsync(method, options, cancellationToken).ConfigureAwait(false);
         if (Context is { } context)
         {
-            MemberOrder.Draw(members, context.Runtime);
+            context.Caller.Balancer.Draw(members, _group.Name, method.Name);
         }
         else
         {
@@ -64,10 +64,13 @@ public sealed class GroupSelection
             try
             {
                 CallOptions rest = failure is null ? options : options with { Timeout = left };
-                return await _group.CallAsync(member, method, request, rest, cancellationToken).ConfigureAwait(false);
+                TReply reply = await _group.CallAsync(member, method, request, rest, cancellationToken).ConfigureAwait(false);
+                Context?.Caller.Balancer.OnCalled(member.Id, _group.Name, method.Name, error: null);
+                return reply;
             }
             catch (CallFailedException exception) when (GroupCall.MayTryAnother(exception.Error.Reason))
             {
+                Context?.Caller.Balancer.OnCalled(member.Id, _group.Name, method.Name, exception.Error);
                 failure = exception;
             }
         }

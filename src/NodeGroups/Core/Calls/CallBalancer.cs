@@ -1,0 +1,55 @@
+using System.Collections.Concurrent;
+using NodeGroups.Protocol;
+
+namespace NodeGroups.Runtime;
+
+/// <summary>Spreads the calls that any member may answer. Thread-safe.</summary>
+internal sealed class CallBalancer(INodeLoop loop)
+{
+    /// <summary>Bounds the entries of members that have left. The next calls restore the others.</summary>
+    private const int EntriesLimit = 16_384;
+
+    /// <summary>Members that have lacked a handler take no load, however prompt they are. They are still called, as they may get one.</summary>
+    private readonly ConcurrentDictionary<(NodeId Member, GroupName Group, string Method), bool> _withoutHandler = new();
+    private readonly SpareCapacity<(GroupName Group, string Method)> _capacity = new();
+
+    /// <summary>Puts members in random order, but suspected ones last, and before them the slow ones if the rest has
+    /// <see cref="SpareCapacity{TService}"/>.</summary>
+    public void Draw(Member[] members, GroupName group, string method)
+    {
+        loop.Random.Shuffle(members);
+        foreach (Member member in members)
+        {
+            if (IsSuspected(member) || loop.IsSlow(member.Id))
+            {
+                Sort(members, group, method);
+                return;
+            }
+        }
+    }
+
+    /// <summary>Records the outcome of a call, whose error is null if the member has replied.</summary>
+    public void OnCalled(NodeId member, GroupName group, string method, CallError? error)
+    {
+        if (error is null)
+        {
+            _withoutHandler.TryRemove((member, group, method), out _);
+        }
+        else if (error.LacksHandler && _withoutHandler.TryAdd((member, group, method), true) && _withoutHandler.Count > EntriesLimit)
+        {
+            _withoutHandler.Clear();
+        }
+    }
+
+    private static bool IsSuspected(Member member) => member.Status == MemberStatus.Suspect;
+
+    private void Sort(Member[] members, GroupName group, string method)
+    {
+        Member[] serving = Array.FindAll(members, member => !IsSuspected(member) && !_withoutHandler.ContainsKey((member.Id, group, method)));
+        int slow = serving.Count(member => loop.IsSlow(member.Id));
+        bool avoidsSlow = _capacity.TryAvoidSlow((group, method), serving.Length - slow, slow, serving.Length, loop.Now - default(MonotonicTime));
+
+        // The sort must be stable, or the choice among equals would not be even.
+        members.OrderBy(IsSuspected).ThenBy(member => loop.IsSlow(member.Id) && (avoidsSlow || !serving.Contains(member))).ToArray().CopyTo(members, 0);
+    }
+}

@@ -1,0 +1,43 @@
+namespace NodeGroups.Runtime;
+
+/// <summary>Limits the load that moves away from slow members. Load is the usual cause of slowness, so too few prompt members
+/// would become slow in turn, and the overload would keep moving from one to the next. Thread-safe.</summary>
+/// <remarks>Service discovery compiles this file, too.</remarks>
+/// <typeparam name="TService">Identifies the members that share a load.</typeparam>
+internal sealed class SpareCapacity<TService>
+    where TService : notnull
+{
+    /// <summary>Hysteresis: overloaded members recover one after another, and avoiding the last would overload the others again.</summary>
+    private const int HoldSeconds = 60;
+
+    private readonly Lock _lock = new();
+    private readonly Dictionary<TService, TimeSpan> _holdEnds = [];
+
+    /// <summary>Records the state of a service, and returns whether its prompt members may get all its load.</summary>
+    /// <param name="service">The service.</param>
+    /// <param name="prompt">The number of members that would remain.</param>
+    /// <param name="slow">The number that would be avoided.</param>
+    /// <param name="all">The number of both, and of those that are avoided anyway.</param>
+    /// <param name="now">A monotonic time.</param>
+    public bool TryAvoidSlow(TService service, int prompt, int slow, int all, TimeSpan now)
+    {
+        bool suffices = 3 * prompt >= 2 * all;
+        lock (_lock)
+        {
+            foreach ((TService held, TimeSpan end) in _holdEnds)
+            {
+                if (end <= now)
+                {
+                    _holdEnds.Remove(held);
+                }
+            }
+
+            if (!suffices && slow > 1)
+            {
+                _holdEnds[service] = now + TimeSpan.FromSeconds(HoldSeconds);
+            }
+
+            return suffices && !_holdEnds.ContainsKey(service);
+        }
+    }
+}
