@@ -24,9 +24,8 @@ internal static class CallSite
         return $"{Environment.NewLine}{shown.ToString().TrimEnd()}";
     }
 
-    /// <summary>Returns the name of the assembly that has called .NET; null if there is none.</summary>
-    public static string? FindAssembly() => Array.Find(new StackTrace().GetFrames(), static frame => !IsInfrastructure(frame))
-        ?.GetMethod()?.DeclaringType?.Assembly.GetName().Name;
+    /// <summary>Returns the method that has called .NET; null if there is none.</summary>
+    public static MethodBase? FindMethod() => Array.Find(new StackTrace().GetFrames(), static frame => !IsInfrastructure(frame))?.GetMethod();
 
     /// <summary>Returns whether that call of .NET has led through one of its assemblies.</summary>
     public static bool IsWithin(string assembly) => new StackTrace().GetFrames().TakeWhile(IsInfrastructure)

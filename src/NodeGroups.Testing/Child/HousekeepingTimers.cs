@@ -1,3 +1,5 @@
+using System.Reflection;
+
 namespace NodeGroups.Testing;
 
 /// <summary>The real timers that an application cannot avoid, and on which no result depends.</summary>
@@ -18,5 +20,13 @@ internal static class HousekeepingTimers
 
     /// <summary>Returns whether this thread is starting such a timer.</summary>
     /// <remarks>The middleware of rate limits always starts one, and so does an application's own global limiter.</remarks>
-    public static bool IsStarting() => s_assemblies.Contains(CallSite.FindAssembly()) || CallSite.IsWithin("System.Threading.RateLimiting");
+    public static bool IsStarting() =>
+        (CallSite.FindMethod() is { } caller && IsHousekeeping(caller)) || CallSite.IsWithin("System.Threading.RateLimiting");
+
+    private static bool IsHousekeeping(MethodBase caller) => caller.DeclaringType?.Assembly.GetName().Name switch
+    {
+        // Its constructor postpones some advice for the log. Its other timers are timeouts, on which results depend.
+        "ZiggyCreatures.FusionCache" => $"{caller.DeclaringType.Name}{caller.Name}".Contains(".ctor", StringComparison.Ordinal),
+        var assembly => s_assemblies.Contains(assembly),
+    };
 }
