@@ -11,22 +11,26 @@ public static class NodeGroupsServiceEndpointExtensions
     /// <summary>Offers this instance as a service while its web server accepts requests. Members with the package
     /// <c>NodeGroups.ServiceDiscovery</c> then reach it at <c>http://name</c> or <c>https://name</c>.</summary>
     /// <param name="services">The services, which need a node, too.</param>
-    /// <param name="name">The service's name: up to 63 ASCII letters, digits, hyphens and underscores. Case does not matter.</param>
+    /// <param name="name">The service's name: up to 63 ASCII letters, digits, hyphens and underscores. Case does not matter.
+    /// A named endpoint of the service has the form <c>_grpc.catalog</c>.</param>
     /// <param name="url">The address to offer, such as a second port or the host name of a certificate. Its host may be <c>*</c> for
-    /// the node's own. By default, all addresses of the web server are offered.</param>
+    /// the node's own. By default, the addresses of the web server are offered, except ports with another name.
+    /// A test server has none.</param>
     /// <returns>The same services.</returns>
     /// <exception cref="ArgumentException">The name is <c>localhost</c>, an IP address or otherwise not valid, or the URL is not
     /// one of HTTP or HTTPS without a path.</exception>
     /// <remarks>The host's stop takes 1.5 seconds longer, in which callers learn of it while the web server still runs. That wait takes
-    /// at most a third of <c>ShutdownTimeout</c>, and <c>StopApplication</c> returns after it.</remarks>
+    /// at most a third of <c>ShutdownTimeout</c>, and <c>StopApplication</c> returns after it. The application's health checks run
+    /// every five seconds, or as <c>HealthCheckPublisherOptions</c> says, and callers avoid an unhealthy instance.</remarks>
     public static IServiceCollection AddNodeGroupsServiceEndpoint(this IServiceCollection services, string name, string? url = null)
     {
         ArgumentNullException.ThrowIfNull(services);
         ArgumentNullException.ThrowIfNull(name);
-        if (!EndpointTag.IsServiceName(name))
+        if (!EndpointTag.IsName(name))
         {
             throw new ArgumentException(
-                $"'{name}' cannot be the name of a service. Use up to 63 ASCII letters, digits, '-' and '_', but neither 'localhost' nor a number.",
+                $"'{name}' cannot be the name of a service. Use up to 63 ASCII letters, digits, '-' and '_', but neither 'localhost' nor a number. "
+                + "A named endpoint has the form '_grpc.catalog'.",
                 nameof(name));
         }
 

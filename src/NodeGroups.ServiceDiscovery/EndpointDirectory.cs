@@ -21,10 +21,13 @@ internal sealed partial class EndpointDirectory : IServiceEndpointProviderFactor
     private readonly INode _node;
     private readonly TimeProvider _clock;
     private readonly ServiceDiscoveryOptions _options;
+    private readonly NodeGroupsServiceEndpointProviderOptions _providerOptions;
+    private readonly EndpointChoice _choice;
     private readonly Task _started;
     private readonly Task _listed;
     private volatile EndpointListing _listing = new([], new CancellationTokenSource());
     private volatile IReadOnlyList<NodeId> _slow = [];
+    private volatile int _offered;
 
     public EndpointDirectory(IServiceProvider services, IOptions<ServiceDiscoveryOptions> options, IMeterFactory meters, ILoggerFactory loggers)
     {
@@ -32,7 +35,9 @@ internal sealed partial class EndpointDirectory : IServiceEndpointProviderFactor
             "AddNodeGroupsServiceEndpointProvider() needs a node, but none is registered. Add the line "
             + "builder.Services.AddNodeGroups(builder.Configuration.GetSection(\"NodeGroups\"));");
         _clock = services.GetService<TimeProvider>() ?? TimeProvider.System;
+        _choice = new EndpointChoice(_clock);
         _options = options.Value;
+        _providerOptions = services.GetRequiredService<IOptions<NodeGroupsServiceEndpointProviderOptions>>().Value;
         ILogger logger = loggers.CreateLogger("NodeGroups.ServiceDiscovery");
         _started = _node.WhenStartedAsync(_disposal.Token);
         _listed = StartFollowingAsync(new LoopGuard(_clock, (_, exception) => LogFailed(logger, exception)), meters, _disposal.Token);
@@ -41,8 +46,8 @@ internal sealed partial class EndpointDirectory : IServiceEndpointProviderFactor
     public bool TryCreateProvider(ServiceEndpointQuery query, [NotNullWhen(true)] out IServiceEndpointProvider? provider)
     {
         IReadOnlyList<string> schemes = _options.ApplyAllowedSchemes(query.IncludedSchemes.Count > 0 ? query.IncludedSchemes : ["https", "http"]);
-        bool isOurs = query.EndpointName is null && EndpointTag.IsServiceName(query.ServiceName);
-        provider = isOurs ? new MemberEndpointProvider(this, query.ServiceName, schemes) : null;
+        bool isOurs = EndpointTag.IsName(MemberEndpointProvider.NameOf(query));
+        provider = isOurs ? new MemberEndpointProvider(this, query, schemes, _providerOptions) : null;
         return isOurs;
     }
 
@@ -83,7 +88,7 @@ internal sealed partial class EndpointDirectory : IServiceEndpointProviderFactor
             KeyValuePair<string, object?> tag = new(NodeGroupsTelemetry.NodeTag, _node.Name);
             meters.Create(NodeGroupsTelemetry.SourceName).CreateObservableGauge(
                 "nodegroups.service_discovery.endpoints",
-                () => new Measurement<long>(_listing.Endpoints.Length, tag),
+                () => new Measurement<long>(_offered, tag),
                 "{endpoint}",
                 "Endpoints that the members offer.");
         }
@@ -128,7 +133,9 @@ internal sealed partial class EndpointDirectory : IServiceEndpointProviderFactor
         lock (_lock)
         {
             old = _listing;
-            MemberEndpoint[] endpoints = [.. _node.All.View.Members.SelectMany(ListEndpoints)];
+            MemberEndpoint[] offers = [.. _node.All.View.Members.SelectMany(ListEndpoints)];
+            _offered = offers.Length;
+            MemberEndpoint[] endpoints = _choice.Choose(offers);
             if (endpoints.SequenceEqual(old.Endpoints))
             {
                 return;
@@ -148,19 +155,14 @@ internal sealed partial class EndpointDirectory : IServiceEndpointProviderFactor
             {
                 if (Uri.TryCreate(text, UriKind.Absolute, out Uri? url))
                 {
-                    yield return new MemberEndpoint(tag, url, FindTrouble(member));
+                    yield return new MemberEndpoint(tag, url, member.Id, FindTroubles(member));
                 }
             }
         }
     }
 
-    private MemberTrouble FindTrouble(Member member)
-    {
-        if (member.Status == MemberStatus.Suspect)
-        {
-            return MemberTrouble.Suspected;
-        }
-
-        return _slow.Contains(member.Id) ? MemberTrouble.Slow : MemberTrouble.None;
-    }
+    private MemberTroubles FindTroubles(Member member) =>
+        (member.Status == MemberStatus.Suspect ? MemberTroubles.Suspected : MemberTroubles.None)
+            | (member.Tags.ContainsKey(EndpointTag.Unhealthy) ? MemberTroubles.Unhealthy : MemberTroubles.None)
+            | (_slow.Contains(member.Id) ? MemberTroubles.Slow : MemberTroubles.None);
 }

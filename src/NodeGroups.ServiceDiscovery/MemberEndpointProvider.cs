@@ -6,11 +6,20 @@ namespace NodeGroups.Discovery;
 
 /// <summary>Chooses the endpoints of one service.</summary>
 /// <param name="directory">What the members offer.</param>
-/// <param name="service">The service's name.</param>
+/// <param name="query">The names of the service and its endpoint.</param>
 /// <param name="schemes">The schemes that the caller accepts, the preferred one first.</param>
-internal sealed class MemberEndpointProvider(EndpointDirectory directory, string service, IReadOnlyList<string> schemes) : IServiceEndpointProvider
+/// <param name="options">The caller's options.</param>
+internal sealed class MemberEndpointProvider(
+    EndpointDirectory directory, ServiceEndpointQuery query, IReadOnlyList<string> schemes, NodeGroupsServiceEndpointProviderOptions options)
+    : IServiceEndpointProvider, IHostNameFeature
 {
-    private readonly string _tag = EndpointTag.Of(service);
+    private readonly string _tag = EndpointTag.Of(NameOf(query));
+
+    public string HostName => query.ServiceName;
+
+    /// <summary>Returns the name under which members offer what a query looks for.</summary>
+    public static string NameOf(ServiceEndpointQuery query) =>
+        query.EndpointName is { } endpoint ? $"_{endpoint}.{query.ServiceName}" : query.ServiceName;
 
     public async ValueTask PopulateAsync(IServiceEndpointBuilder endpoints, CancellationToken cancellationToken)
     {
@@ -23,13 +32,16 @@ internal sealed class MemberEndpointProvider(EndpointDirectory directory, string
         endpoints.AddChangeToken(new CancellationChangeToken(listing.Outdated.Token));
         MemberEndpoint[] offers = Array.FindAll(listing.Endpoints, offer => offer.Tag == _tag);
         string? scheme = schemes.FirstOrDefault(accepted => Array.Exists(offers, offer => Has(offer, accepted)));
-        offers = Array.FindAll(offers, offer => Has(offer, scheme));
-
-        // If all are slow or suspected, the fault may be this node's own.
-        MemberTrouble least = offers.Select(static offer => offer.Trouble).DefaultIfEmpty().Min();
-        foreach (MemberEndpoint offer in offers.Where(offer => offer.Trouble == least))
+        foreach (MemberEndpoint offer in offers.Where(offer => Has(offer, scheme)))
         {
-            endpoints.Endpoints.Add(ServiceEndpoint.Create(new UriEndPoint(offer.Url)));
+            ServiceEndpoint endpoint = ServiceEndpoint.Create(new UriEndPoint(offer.Url));
+            endpoint.Features.Set<IServiceEndpointProvider>(this);
+            if (options.ShouldApplyHostNameMetadata(endpoint))
+            {
+                endpoint.Features.Set<IHostNameFeature>(this);
+            }
+
+            endpoints.Endpoints.Add(endpoint);
         }
     }
 

@@ -9,7 +9,7 @@ namespace NodeGroups;
 public static class NodeGroupsServiceDiscoveryExtensions
 {
     /// <summary>Resolves an address such as <c>http://catalog</c> to the members that have called
-    /// <c>AddNodeGroupsServiceEndpoint("catalog")</c>. Slow and suspected members are left out unless all are.</summary>
+    /// <c>AddNodeGroupsServiceEndpoint("catalog")</c>. Suspected, unhealthy and slow members are left out while enough others remain.</summary>
     /// <param name="services">The services, which need a node, too.</param>
     /// <returns>The same services.</returns>
     /// <remarks>Endpoints in the configuration win over members, and members over DNS, in any order of the registrations.</remarks>
@@ -32,5 +32,15 @@ public static class NodeGroupsServiceDiscoveryExtensions
         services.Insert(
             1, ServiceDescriptor.Singleton<IServiceEndpointProviderFactory>(static provider => provider.GetRequiredService<EndpointDirectory>()));
         return services;
+    }
+
+    /// <inheritdoc cref="AddNodeGroupsServiceEndpointProvider(IServiceCollection)"/>
+    /// <param name="services">The services, which need a node, too.</param>
+    /// <param name="configure">Sets the options.</param>
+    public static IServiceCollection AddNodeGroupsServiceEndpointProvider(
+        this IServiceCollection services, Action<NodeGroupsServiceEndpointProviderOptions> configure)
+    {
+        ArgumentNullException.ThrowIfNull(configure);
+        return services.AddNodeGroupsServiceEndpointProvider().Configure(configure);
     }
 }

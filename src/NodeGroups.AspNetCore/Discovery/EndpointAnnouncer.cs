@@ -1,10 +1,10 @@
 using System.Globalization;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Hosting.Server;
-using Microsoft.AspNetCore.Hosting.Server.Features;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
+using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
 using NodeGroups.Protocol;
 using NodeGroups.Runtime;
@@ -136,12 +136,21 @@ internal sealed class EndpointAnnouncer(IServiceProvider services, IEnumerable<O
 
     private void SetTags(Node node)
     {
-        ICollection<string> listening = services.GetService<IServer>()?.Features.Get<IServerAddressesFeature>()?.Addresses ?? [];
+        ILogger logger = services.GetRequiredService<ILoggerFactory>().CreateLogger("NodeGroups.ServiceDiscovery");
+        ServerAddresses addresses = new(services.GetService<IServer>(), node, offers, logger);
         foreach (IGrouping<string, OfferedEndpoint> service in offers.GroupBy(static offer => EndpointTag.Of(offer.Name)))
         {
-            IEnumerable<string> urls = service.SelectMany(offer => offer.FindUrls(listening, node.Address.Host)).Distinct();
-            node.SetLibraryTag(service.Key, string.Join(EndpointTag.Separator, urls));
-            _tags.Add(service.Key);
+            string[] urls = [.. service.SelectMany(addresses.Assign).Distinct()];
+            if (urls.Length > 0)
+            {
+                node.SetLibraryTag(service.Key, string.Join(EndpointTag.Separator, urls));
+                _tags.Add(service.Key);
+            }
+        }
+
+        if (_tags.Count > 0)
+        {
+            HealthAnnouncer.Start(services, node, logger, Lifetime.ApplicationStopping);
         }
     }
 }

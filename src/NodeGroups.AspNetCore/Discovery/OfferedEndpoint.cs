@@ -1,4 +1,5 @@
 using System.Net;
+using System.Net.Sockets;
 using Microsoft.AspNetCore.Http;
 
 namespace NodeGroups.Discovery;
@@ -8,6 +9,9 @@ namespace NodeGroups.Discovery;
 /// <param name="Url">Its address; null for those of the web server.</param>
 internal sealed record OfferedEndpoint(string Name, string? Url)
 {
+    /// <summary>Gets whether its URL leaves the host to the instance.</summary>
+    public bool HasWildcard => Url is not null && IsWildcard(BindingAddress.Parse(Url).Host);
+
     public static bool IsValid(string url)
     {
         string withHost = url.Replace("//*", "//any", StringComparison.Ordinal).Replace("//+", "//any", StringComparison.Ordinal);
@@ -19,18 +23,48 @@ internal sealed record OfferedEndpoint(string Name, string? Url)
     /// <param name="listening">The addresses of the web server.</param>
     /// <param name="nodeHost">The host that the node advertises.</param>
     /// <exception cref="InvalidOperationException">There is none.</exception>
-    public string[] FindUrls(IEnumerable<string> listening, string nodeHost)
+    public string[] FindUrls(IReadOnlyCollection<string> listening, string nodeHost)
     {
         string[] candidates = Url is null ? [.. listening] : [Url];
+        if (HasWildcard && listening.Any(HasPortOf))
+        {
+            // The web server may have opened this port at only some interfaces.
+            candidates = [.. listening.Where(HasPortOf)];
+        }
+
         string[] urls =
         [
             .. candidates.Select(BindingAddress.Parse)
-                .Where(address => !address.IsUnixPipe && !address.IsNamedPipe && (!IsLoopback(address.Host) || IsLoopback(nodeHost)))
+                .Where(address => !address.IsUnixPipe && !address.IsNamedPipe && IsReachable(address.Host, nodeHost))
                 .Select(address => new UriBuilder(address.Scheme, IsWildcard(address.Host) ? nodeHost : address.Host, address.Port).ToString()),
         ];
         return urls.Length > 0 ? urls : throw new InvalidOperationException(
-            $"Other members cannot reach the service '{Name}' at [{string.Join(", ", candidates)}]. Let the web server listen at all "
-            + "interfaces, as with --urls http://*:8080, or pass a URL to AddNodeGroupsServiceEndpoint.");
+            $"Other members cannot reach the service '{Name}' at [{string.Join(", ", candidates)}], as its node is at {nodeHost}. "
+            + "Let the web server listen at all interfaces, as with --urls http://*:8080, or pass a URL to AddNodeGroupsServiceEndpoint.");
+    }
+
+    /// <summary>Returns whether its URL has the scheme and the port of an address.</summary>
+    public bool HasPortOf(string address)
+    {
+        if (Url is null)
+        {
+            return false;
+        }
+
+        BindingAddress own = BindingAddress.Parse(Url);
+        BindingAddress other = BindingAddress.Parse(address);
+        return own.Port == other.Port && own.Scheme.Equals(other.Scheme, StringComparison.OrdinalIgnoreCase);
+    }
+
+    private static bool IsReachable(string host, string nodeHost)
+    {
+        // The other wildcards accept both versions of IP.
+        if (host == "0.0.0.0" && IPAddress.TryParse(nodeHost, out IPAddress? node))
+        {
+            return node.AddressFamily == AddressFamily.InterNetwork || node.IsIPv4MappedToIPv6;
+        }
+
+        return !IsLoopback(host) || IsLoopback(nodeHost);
     }
 
     private static bool IsWildcard(string host) => host is "*" or "+" or "0.0.0.0" or "[::]";

@@ -196,6 +196,9 @@ public sealed class Node : INode, INodeParts
     /// <inheritdoc cref="NodeGroups.Values.NodeTags.SetForLibrary"/>
     internal void SetLibraryTag(string name, string? value) => Values.Tags.SetForLibrary(name, value);
 
+    /// <inheritdoc cref="NodeTags.SetFlag"/>
+    internal void SetLibraryFlag(string name, bool isSet) => Values.Tags.SetFlag(name, isSet);
+
     /// <inheritdoc/>
     public NodeStatus GetStatus()
     {

@@ -1,4 +1,3 @@
-using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using System.Text;
 using Grpc.Core;
@@ -21,10 +20,7 @@ internal sealed class DiscoveryClientTests
     [Test]
     public async Task HttpClient_gRPC_and_YARP_should_reach_a_service([Values("http", "https")] string scheme)
     {
-        using ECDsa key = ECDsa.Create();
-        using X509Certificate2 created = new CertificateRequest("CN=catalog", key, HashAlgorithmName.SHA256)
-            .CreateSelfSigned(DateTimeOffset.UtcNow.AddDays(-1), DateTimeOffset.UtcNow.AddDays(1));
-        using X509Certificate2 certificate = X509CertificateLoader.LoadPkcs12(created.Export(X509ContentType.Pkcs12), password: null);
+        using X509Certificate2 certificate = DiscoverySteps.CreateCertificate();
         InMemoryNetwork network = new();
         await using WebApplication catalog = await StartCatalogAsync(network, certificate);
         INode seed = catalog.Services.GetRequiredService<INode>();

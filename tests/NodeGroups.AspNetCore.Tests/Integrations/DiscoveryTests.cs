@@ -1,10 +1,10 @@
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
-using Microsoft.Extensions.ServiceDiscovery;
 using NodeGroups.Discovery;
 using NodeGroups.Testing;
 using static NodeGroups.AspNetCore.Tests.CacheSteps;
+using static NodeGroups.AspNetCore.Tests.DiscoverySteps;
 
 namespace NodeGroups.AspNetCore.Tests;
 
@@ -12,8 +12,6 @@ namespace NodeGroups.AspNetCore.Tests;
 [Parallelizable(ParallelScope.Children)]
 internal sealed class DiscoveryTests
 {
-    private const string Catalog = "http://catalog";
-
     [Test]
     public Task Caller_should_know_all_at_its_start_and_lose_an_instance_before_its_web_server_stops() => TestCluster.RunAsync(1, static async cluster =>
     {
@@ -46,10 +44,11 @@ internal sealed class DiscoveryTests
     });
 
     [Test]
-    public Task Slow_and_suspected_instances_should_be_left_out_unless_all_are([Values] bool isSlow) =>
+    public Task Slow_and_suspected_instances_should_be_left_out_while_enough_others_remain([Values] bool isSlow) =>
         TestCluster.RunAsync(1, isSlow, static async (cluster, isSlow) =>
         {
             (TestHost a, TestHost b) = (await OfferAsync(cluster, "a"), await OfferAsync(cluster, "b"));
+            TestHost c = await OfferAsync(cluster, "c");
             TestHost caller = await StartCallerAsync(cluster);
             await cluster.DelayAsync(Seconds(10));
             NodeId victim = a.Node.Id;
@@ -66,10 +65,11 @@ internal sealed class DiscoveryTests
                 ? caller.Node.GetStatus().SlowMembers.Contains(victim)
                 : caller.Node.All.View.Find(victim)?.Status == MemberStatus.Suspect);
             await cluster.DelayAsync(Seconds(isSlow ? 1.1 : 0.01));
-            Assert.That(await ResolveAsync(caller, Catalog), Is.EqualTo("http://b/"));
+            Assert.That(await ResolveAsync(caller, Catalog), Is.EqualTo("http://b/ http://c/"));
 
-            cluster.Kill(b);
-            await cluster.UntilAsync(() => caller.Node.All.View.Members.Count == 2);
+            b.Get<IHostApplicationLifetime>().StopApplication();
+            c.Get<IHostApplicationLifetime>().StopApplication();
+            await cluster.UntilAsync(() => caller.Node.All.View.Members.Count(static member => member.Tags.Count > 0) == 1);
             await cluster.DelayAsync(Seconds(0.01));
             Assert.That(await ResolveAsync(caller, Catalog), Is.EqualTo("http://a/"));
         });
@@ -108,7 +108,7 @@ internal sealed class DiscoveryTests
         });
 
     [Test]
-    public Task Member_should_not_capture_a_public_or_local_host([Values("localhost", "example.com", "127.0.0.1")] string name) =>
+    public Task Member_should_not_capture_a_public_or_local_host([Values("localhost", "example.com", "_a.example.com", "_a.localhost", "127.0.0.1")] string name) =>
         TestCluster.RunAsync(1, name, static async (cluster, name) =>
         {
             TestHost thief = await cluster.StartAsync("thief");
@@ -122,6 +122,9 @@ internal sealed class DiscoveryTests
     [TestCase("LocalHost", null, "name")]
     [TestCase("2130706433", null, "name")]
     [TestCase("shop.example", null, "name")]
+    [TestCase("_grpc.shop.example", null, "name")]
+    [TestCase("_.catalog", null, "name")]
+    [TestCase("_grpc.", null, "name")]
     [TestCase("catalog", "catalog:8080", "url")]
     [TestCase("catalog", "ftp://a", "url")]
     [TestCase("catalog", "http://a/path", "url")]
@@ -135,6 +138,17 @@ internal sealed class DiscoveryTests
     public void Address_should_be_offered_as_others_reach_it(string listening, string node, string offered) =>
         Assert.That(new OfferedEndpoint("catalog", Url: null).FindUrls([listening, "http://unix:/tmp/socket"], node), Is.EqualTo([offered]));
 
+    [TestCase(null, "http://0.0.0.0:8080", "fd00::5")]
+    [TestCase("http://*:8080", "http://0.0.0.0:8080", "fd00::5")]
+    [TestCase("http://*:8080", "http://127.0.0.1:8080", "10.0.0.5")]
+    public void Host_at_which_the_web_server_does_not_listen_should_not_be_offered(string? url, string listening, string node)
+    {
+        OfferedEndpoint offer = new("catalog", url);
+
+        Assert.That(() => offer.FindUrls([listening], node), Throws.InvalidOperationException.With.Message.Contains(listening));
+        Assert.That(offer.FindUrls([listening, "http://10.0.0.7:8080"], node), Is.EqualTo(["http://10.0.0.7:8080/"]));
+    }
+
     [Test]
     public Task Start_should_fail_if_only_this_machine_reaches_the_web_server() => TestCluster.RunAsync(1, static async cluster =>
     {
@@ -143,13 +157,4 @@ internal sealed class DiscoveryTests
 
         Assert.That(starting.Exception?.ToString(), Does.Contain("cannot reach the service 'Catalog'"));
     });
-
-    private static Task<TestHost> OfferAsync(TestCluster cluster, string name, string scheme = "http") =>
-        cluster.StartAsync(name, host => host.Services.AddNodeGroupsServiceEndpoint("Catalog", $"{scheme}://{name}"));
-
-    private static Task<TestHost> StartCallerAsync(TestCluster cluster) =>
-        cluster.StartAsync("caller", static host => host.Services.AddServiceDiscovery().AddNodeGroupsServiceEndpointProvider());
-
-    private static async Task<string> ResolveAsync(TestHost caller, string address) => string.Join(
-        ' ', (await caller.Get<ServiceEndpointResolver>().GetEndpointsAsync(address, default)).Endpoints.Select(static one => $"{one.EndPoint}").Order());
 }

@@ -15,6 +15,7 @@ public sealed partial class OptionsPageTests
         ["NullLoggerFactory.Instance"] = NullLoggerFactory.Instance,
         ["TimeProvider.System"] = TimeProvider.System,
         ["NodeLaunchers.Process"] = NodeLaunchers.Process,
+        ["_ => false"] = new NodeGroupsServiceEndpointProviderOptions().ShouldApplyHostNameMetadata,
     };
 
     [Test]

@@ -22,6 +22,7 @@ internal sealed class NodeTags(NodeContext context, GroupValues all, bool hasSto
 
     private readonly List<ValueEntry> _ofNewNodes = [];
     private readonly SortedDictionary<string, string> _libraryTags = new(StringComparer.Ordinal);
+    private readonly SortedDictionary<string, string> _flags = new(StringComparer.Ordinal);
     private readonly Lock _lock = new();
     private SortedDictionary<string, string> _tags = new(context.Options.Tags, StringComparer.Ordinal);
     private ValueEntry? _announced;
@@ -126,6 +127,24 @@ internal sealed class NodeTags(NodeContext context, GroupValues all, bool hasSto
             {
                 _libraryTags[name] = others + name.Length + value.Length <= TagRules.BytesLimit ? value : throw new InvalidOperationException(
                     $"With '{name}', the names and addresses that this node offers would exceed {TagRules.BytesLimit} characters.");
+            }
+        }
+
+        AnnounceSoon();
+    }
+
+    /// <summary>Sets or removes a tag with a fixed, reserved name and the value <c>true</c>. It counts for no limit.</summary>
+    public void SetFlag(string name, bool isSet)
+    {
+        lock (_lock)
+        {
+            if (isSet)
+            {
+                _flags[name] = "true";
+            }
+            else
+            {
+                _flags.Remove(name);
             }
         }
 
@@ -241,7 +260,7 @@ internal sealed class NodeTags(NodeContext context, GroupValues all, bool hasSto
 
     private void Post()
     {
-        IEnumerable<KeyValuePair<string, string>> tags = WithReserved(_tags.Concat(_libraryTags), hasStore, context.Options.Zone);
+        IEnumerable<KeyValuePair<string, string>> tags = WithReserved(_tags.Concat(_libraryTags).Concat(_flags), hasStore, context.Options.Zone);
 
         // Only this node writes the key, so a count orders its writes.
         EntryKey key = new(EntryKey.TagsMap, context.Id.ToString());

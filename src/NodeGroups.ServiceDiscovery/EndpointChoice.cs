@@ -1,0 +1,39 @@
+using NodeGroups.Runtime;
+
+namespace NodeGroups.Discovery;
+
+/// <summary>Decides which instances of a service get its requests.</summary>
+internal sealed class EndpointChoice(TimeProvider clock)
+{
+    private readonly SpareCapacity<(string Tag, string Scheme)> _capacity = new();
+    private readonly long _start = clock.GetTimestamp();
+
+    /// <summary>Leaves out the instances in trouble, as far as the others of their service and scheme can take their requests.</summary>
+    public MemberEndpoint[] Choose(MemberEndpoint[] offers) =>
+        [.. offers.GroupBy(static offer => (offer.Tag, offer.Url.Scheme)).SelectMany(service => Choose(service.Key, [.. service]))];
+
+    private static MemberEndpoint[] Without(MemberEndpoint[] offers, MemberTroubles trouble) =>
+        Array.FindAll(offers, offer => !offer.Troubles.HasFlag(trouble));
+
+    private static int CountInstances(MemberEndpoint[] offers) => offers.DistinctBy(static offer => offer.Member).Count();
+
+    private MemberEndpoint[] Choose((string Tag, string Scheme) service, MemberEndpoint[] offers)
+    {
+        // If all are suspected, the fault may be this node's own.
+        MemberEndpoint[] answering = Without(offers, MemberTroubles.Suspected);
+        MemberEndpoint[] chosen = answering.Length > 0 ? answering : offers;
+        int instances = CountInstances(chosen);
+
+        // If most are unhealthy, the cause is probably one that all share, such as their database.
+        MemberEndpoint[] healthy = Without(chosen, MemberTroubles.Unhealthy);
+        if (2 * CountInstances(healthy) >= instances)
+        {
+            chosen = healthy;
+        }
+
+        MemberEndpoint[] prompt = Without(chosen, MemberTroubles.Slow);
+        int remaining = CountInstances(prompt);
+        int slow = CountInstances(chosen) - remaining;
+        return _capacity.TryAvoidSlow(service, remaining, slow, instances, clock.GetElapsedTime(_start)) ? prompt : chosen;
+    }
+}

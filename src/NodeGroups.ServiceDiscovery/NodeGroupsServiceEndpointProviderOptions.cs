@@ -1,0 +1,17 @@
+using Microsoft.Extensions.ServiceDiscovery;
+
+namespace NodeGroups;
+
+/// <summary>Options for the endpoints that service discovery finds among the members.</summary>
+public sealed class NodeGroupsServiceEndpointProviderOptions
+{
+    /// <summary>Gets or sets a function that decides whether requests to an endpoint have the service's name as their host.
+    /// With HTTPS, the certificate is then checked against that name.</summary>
+    /// <value>False for every endpoint by default, as in Microsoft's providers.</value>
+    /// <exception cref="ArgumentNullException">The value is null.</exception>
+    public Func<ServiceEndpoint, bool> ShouldApplyHostNameMetadata
+    {
+        get;
+        set => field = value ?? throw new ArgumentNullException(nameof(value));
+    } = static _ => false;
+}

@@ -1,0 +1,139 @@
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Diagnostics.HealthChecks;
+using NodeGroups.Testing;
+using static NodeGroups.AspNetCore.Tests.CacheSteps;
+using static NodeGroups.AspNetCore.Tests.DiscoverySteps;
+
+namespace NodeGroups.AspNetCore.Tests;
+
+/// <summary>How the health checks of an application decide who gets requests.</summary>
+[Parallelizable(ParallelScope.Children)]
+internal sealed class DiscoveryHealthTests
+{
+    private const string Both = "http://a/ http://b/";
+    private const string OnlyB = "http://b/";
+
+    [Test]
+    public Task Unhealthy_instance_should_be_left_out_until_it_recovers() => TestCluster.RunAsync(1, static async cluster =>
+    {
+        Check check = new();
+        TestHost caller = await StartPairAsync(cluster, checks => checks.AddCheck("database", check).AddCheck("silent", new Check { Status = null }));
+        await ExpectAsync(cluster, caller, Both);
+
+        check.Status = HealthStatus.Unhealthy;
+        await ExpectAsync(cluster, caller, OnlyB);
+        await ExpectAsync(cluster, caller, OnlyB);
+
+        check.Status = HealthStatus.Degraded;
+        await ExpectAsync(cluster, caller, Both);
+        Assert.That(cluster.Transcript, Has.One.Contains("The health check database is unhealthy").And.One.Contains("No health check is unhealthy"));
+    });
+
+    [Test]
+    public Task Unhealthy_instances_should_stay_if_they_are_the_majority() => TestCluster.RunAsync(1, static async cluster =>
+    {
+        Check check = new() { Status = HealthStatus.Unhealthy };
+        TestHost caller = await StartPairAsync(cluster, checks => checks.AddCheck("database", check));
+        await cluster.StartAsync("c", host => host.Services
+            .AddNodeGroupsServiceEndpoint("catalog", "http://c").AddNodeGroupsServiceEndpoint("catalog", "http://c:81")
+            .AddHealthChecks().AddCheck("database", check));
+        await ExpectAsync(cluster, caller, $"{Both} http://c:81/ http://c/");
+
+        await OfferAsync(cluster, "d");
+        await ExpectAsync(cluster, caller, "http://b/ http://d/");
+    });
+
+    [TestCase(HealthStatus.Healthy)]
+    [TestCase(HealthStatus.Unhealthy)]
+    public Task Check_without_an_answer_should_be_repeated_and_change_nothing(HealthStatus last) =>
+        TestCluster.RunAsync(1, last, static async (cluster, last) =>
+        {
+            Check check = new() { Status = last };
+            TestHost caller = await StartPairAsync(cluster, checks => checks.AddCheck("database", check)
+                .Services.Configure<HealthCheckPublisherOptions>(static options => options.Timeout = Seconds(1)));
+            await cluster.DelayAsync(Seconds(1));
+            int runs = check.Runs;
+
+            check.Status = null;
+
+            await ExpectAsync(cluster, caller, last == HealthStatus.Healthy ? Both : OnlyB);
+            Assert.That(check.Runs - runs, Is.EqualTo(2));
+        });
+
+    [Test]
+    public Task Predicate_and_periods_should_decide_how_often_a_check_runs() => TestCluster.RunAsync(1, static async cluster =>
+    {
+        Check usual = new();
+        Check rare = new();
+        Check excluded = new() { Status = HealthStatus.Unhealthy };
+        TestHost caller = await StartPairAsync(cluster, checks => checks.AddCheck("usual", usual).AddCheck("excluded", excluded)
+            .Add(new HealthCheckRegistration("rare", rare, failureStatus: null, tags: null) { Period = Seconds(30) })
+            .Services.Configure<HealthCheckPublisherOptions>(static options =>
+            {
+                options.Period = Seconds(20);
+                options.Predicate = static check => check.Name != "excluded";
+            }));
+        await cluster.DelayAsync(Seconds(35));
+
+        await ExpectAsync(cluster, caller, Both);
+        Assert.That((usual.Runs, rare.Runs, excluded.Runs), Is.EqualTo((3, 2, 0)));
+    });
+
+    [Test]
+    public Task Check_that_cannot_be_created_should_fail_and_leave_the_node_live() => TestCluster.RunAsync(1, static async cluster =>
+    {
+        TestHost caller = await StartPairAsync(cluster, static checks => checks.Add(
+            new HealthCheckRegistration("database", static _ => throw new IOException("No connection."), failureStatus: null, tags: null)));
+        await cluster.DelayAsync(Seconds(20));
+
+        await ExpectAsync(cluster, caller, OnlyB);
+        Assert.That(cluster.Hosts[0].Node.GetHealth().IsLive, Is.True);
+    });
+
+    [Test]
+    public Task Instance_whose_offers_fill_their_limit_should_be_left_out_too() => TestCluster.RunAsync(1, static async cluster =>
+    {
+        Check check = new();
+        TestHost caller = await StartPairAsync(cluster, checks => checks.AddCheck("database", check));
+        int room = 1024 - "nodegroups.endpoint.catalog".Length - "http://a:80/".Length - "nodegroups.endpoint.x".Length;
+        cluster.Hosts[0].Get<NodeStarter>().Shared.Running.SetLibraryTag("nodegroups.endpoint.x", new string('x', room));
+
+        check.Status = HealthStatus.Unhealthy;
+
+        await ExpectAsync(cluster, caller, OnlyB);
+    });
+
+    /// <summary>Starts the instance a with health checks and b without, and returns their caller.</summary>
+    private static async Task<TestHost> StartPairAsync(TestCluster cluster, Action<IHealthChecksBuilder> addChecks)
+    {
+        await cluster.StartAsync("a", host => addChecks(host.Services.AddNodeGroupsServiceEndpoint("catalog", "http://a").AddHealthChecks()));
+        await OfferAsync(cluster, "b");
+        return await StartCallerAsync(cluster);
+    }
+
+    private static async Task ExpectAsync(TestCluster cluster, TestHost caller, string endpoints)
+    {
+        await cluster.DelayAsync(Seconds(10));
+        Assert.That((await ResolveAsync(caller, Catalog)).Split(' '), Is.EquivalentTo(endpoints.Split(' ')));
+    }
+
+    private sealed class Check : IHealthCheck
+    {
+        /// <summary>Gets or sets the answer. With null, it hangs, and reports its cancellation as a failure.</summary>
+        public HealthStatus? Status { get; set; } = HealthStatus.Healthy;
+
+        public int Runs { get; private set; }
+
+        public async Task<HealthCheckResult> CheckHealthAsync(HealthCheckContext context, CancellationToken cancellationToken = default)
+        {
+            Runs++;
+            if (Status is { } status)
+            {
+                return new HealthCheckResult(status);
+            }
+
+            await new TaskCompletionSource().Task.WaitAsync(cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            return HealthCheckResult.Unhealthy();
+        }
+    }
+}
