@@ -26,7 +26,7 @@ internal static class HousekeepingTimers
     private static bool IsHousekeeping(MethodBase caller) => caller.DeclaringType?.Assembly.GetName().Name switch
     {
         // Its constructor postpones some advice for the log. Its other timers are timeouts, on which results depend.
-        "ZiggyCreatures.FusionCache" => $"{caller.DeclaringType.Name}{caller.Name}".Contains(".ctor", StringComparison.Ordinal),
+        "ZiggyCreatures.FusionCache" => $"{caller.DeclaringType.Name}{caller.Name}".Contains("ctor>", StringComparison.Ordinal),
         var assembly => s_assemblies.Contains(assembly),
     };
 }
