@@ -64,7 +64,15 @@ internal sealed class SingleAttemptLimiter(PartitionedRateLimiter<HttpContext>? 
         base.Dispose(disposing);
     }
 
-    protected override ValueTask DisposeAsyncCore() => inner?.DisposeAsync() ?? ValueTask.CompletedTask;
+    protected override async ValueTask DisposeAsyncCore()
+    {
+        if (inner is not null)
+        {
+            await inner.DisposeAsync().ConfigureAwait(false);
+        }
+
+        await base.DisposeAsyncCore().ConfigureAwait(false);
+    }
 
     /// <summary>Each use can create a limiter, which must get the same key as in the middleware.</summary>
     private static T AsGlobalLimiter<T>(Func<T> use)
