@@ -15,7 +15,9 @@ internal sealed class DiskAccess(HostDisk disk, TimeProvider clock, Deterministi
     // A host has one process at a time, so no other can hold a lock.
     private readonly HashSet<string> _locked = [];
     private readonly List<Change> _changes = [];
-    private bool _hasEnded;
+    private volatile bool _hasEnded;
+
+    public bool HasEnded => _hasEnded;
 
     public void CreateFolder(string path)
     {

@@ -22,7 +22,7 @@ internal sealed class HostPlatform(
 
     public override IDisk Disk => disk;
 
-    public override ISharedDisk SharedDisk => new SharedDiskAccess(world, disk);
+    public override ISharedDisk SharedDisk => new SharedDiskAccess(world, disk, Clock);
 
     public override void StartThread(string name, Action code)
     {

@@ -3,22 +3,91 @@ using NodeGroups.Runtime;
 namespace NodeGroups.Testing;
 
 /// <summary>The files that all hosts reach, as one process sees them. Cuts do not affect them. Thread-safe.</summary>
-internal sealed class SharedDiskAccess(World world, DiskAccess process) : ISharedDisk
+/// <param name="world">What all hosts share.</param>
+/// <param name="process">The disk of the process, which knows whether that has ended.</param>
+/// <param name="clock">The clock of the process.</param>
+internal sealed class SharedDiskAccess(World world, DiskAccess process, TimeProvider clock) : ISharedDisk
 {
-    public DateTimeOffset Touch(string path) => Use(files => files[path] = world.Clock.GetUtcNow());
+    public DateTimeOffset Touch(string path) => Use(_ => FindOrCreate(path).Written = world.Clock.GetUtcNow());
 
     public IEnumerable<(string Name, DateTimeOffset Written)> ListFiles(string folder, string ending) => Use(files => files
         .Where(file => Path.GetDirectoryName(file.Key) == folder && file.Key.EndsWith(ending, StringComparison.Ordinal))
-        .Select(static file => (Path.GetFileName(file.Key), file.Value))
+        .Select(static file => (Path.GetFileName(file.Key), file.Value.Written))
         .ToArray());
 
     public void Delete(string path) => Use(files => files.Remove(path));
 
-    private T Use<T>(Func<SortedDictionary<string, DateTimeOffset>, T> use) => process.Use(() =>
+    /// <summary>Takes a millisecond, so that a fault or another host can come between two steps.</summary>
+    public async Task<T> RunAsync<T>(Func<T> work)
+    {
+        await Task.Delay(TimeSpan.FromMilliseconds(1), clock).ConfigureAwait(false);
+        return work();
+    }
+
+    public IDisposable? TryLock(string path) => Use(_ =>
+    {
+        SharedFile file = FindOrCreate(path);
+        if (file.LockedBy is { HasEnded: false })
+        {
+            return null;
+        }
+
+        file.LockedBy = process;
+        return new FileLock(world, file, process);
+    });
+
+    public byte[] Read(string path, long offset, int count) => Use(_ =>
+    {
+        MemoryStream content = Find(path).Content;
+        byte[] bytes = new byte[count];
+        content.Position = offset;
+        content.ReadExactly(bytes);
+        return bytes;
+    });
+
+    public void Write(string path, byte[] bytes, long offset) => Use(_ =>
+    {
+        SharedFile file = FindOrCreate(path);
+        file.Content.SetLength(offset == 0 ? 0 : file.Content.Length);
+        file.Content.Position = offset;
+        file.Content.Write(bytes);
+        return file.Written = world.Clock.GetUtcNow();
+    });
+
+    public void Move(string from, string to, DateTimeOffset written) => Use(files =>
+    {
+        files[to] = Find(from);
+        files[to].Written = written;
+        return files.Remove(from);
+    });
+
+    public void Flush(string folder)
+    {
+        // No fault of a test cluster takes a change back.
+    }
+
+    private SharedFile Find(string path) =>
+        world.SharedFiles.GetValueOrDefault(path) ?? throw new FileNotFoundException($"Could not find file '{path}'.", path);
+
+    private SharedFile FindOrCreate(string path) =>
+        world.SharedFiles.TryGetValue(path, out SharedFile? file) ? file : world.SharedFiles[path] = new SharedFile();
+
+    private T Use<T>(Func<SortedDictionary<string, SharedFile>, T> use) => process.Use(() =>
     {
         lock (world.SharedFiles)
         {
             return use(world.SharedFiles);
         }
     });
+
+    private sealed class FileLock(World world, SharedFile file, DiskAccess holder) : IDisposable
+    {
+        public void Dispose()
+        {
+            lock (world.SharedFiles)
+            {
+                file.LockedBy = file.LockedBy == holder ? null : file.LockedBy;
+            }
+        }
+    }
 }

@@ -32,8 +32,8 @@ internal sealed class World
 
     public TestNetwork Network { get; }
 
-    /// <summary>Gets when each file was written that all hosts reach. Lock it for each use.</summary>
-    public SortedDictionary<string, DateTimeOffset> SharedFiles { get; } = new(StringComparer.Ordinal);
+    /// <summary>Gets the files that all hosts reach. Lock it for each use.</summary>
+    public SortedDictionary<string, SharedFile> SharedFiles { get; } = new(StringComparer.Ordinal);
 
     /// <summary>Gets the platform that gives the hosts threads; null in virtual time, which has only one.</summary>
     public Platform? Threads { get; init; }

@@ -59,7 +59,7 @@ internal sealed class ProcessDisk : IDisk
 
     /// <summary>Makes the names in a folder survive a power failure, for which .NET has no method. Errors are ignored,
     /// because some file systems cannot do it, and a parent may be unreadable.</summary>
-    private static void FlushFolder(string path)
+    public static void FlushFolder(string path)
     {
         if (!OperatingSystem.IsWindows() && OpenDirectory(Encoding.UTF8.GetBytes(path + '\0')) is not 0 and nint folder)
         {
@@ -80,7 +80,8 @@ internal sealed class ProcessDisk : IDisk
     [DllImport("libc", EntryPoint = "closedir")]
     private static extern int CloseDirectory(nint directory);
 
-    private static FileStream OpenStream(string path, FileShare share)
+    /// <summary>Opens a file whose writes go through to the disk. A missing one is created for its owner only.</summary>
+    public static FileStream OpenStream(string path, FileShare share)
     {
         FileStreamOptions options = new()
         {

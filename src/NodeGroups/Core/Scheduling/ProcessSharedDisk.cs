@@ -30,4 +30,43 @@ internal sealed class ProcessSharedDisk : ISharedDisk
             .Select(static file => (file.Name, (DateTimeOffset)file.LastWriteTimeUtc));
 
     public void Delete(string path) => File.Delete(path);
+
+    public Task<T> RunAsync<T>(Func<T> work) =>
+        Task.Factory.StartNew(work, CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
+
+    public IDisposable? TryLock(string path)
+    {
+        ProcessDisk.Instance.CreateFolder(Path.GetDirectoryName(path)!);
+        return ProcessDisk.Instance.TryLock(path);
+    }
+
+    public byte[] Read(string path, long offset, int count)
+    {
+        using FileStream file = new(path, FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete, bufferSize: 0);
+        byte[] bytes = new byte[count];
+        file.Position = offset;
+        file.ReadExactly(bytes);
+        return bytes;
+    }
+
+    public void Write(string path, byte[] bytes, long offset)
+    {
+        if (offset == 0)
+        {
+            // A file that exists would keep its permissions.
+            File.Delete(path);
+        }
+
+        using FileStream file = ProcessDisk.OpenStream(path, FileShare.Read);
+        file.Position = offset;
+        file.Write(bytes);
+    }
+
+    public void Move(string from, string to, DateTimeOffset written)
+    {
+        File.SetLastWriteTimeUtc(from, written.UtcDateTime);
+        File.Move(from, to, overwrite: true);
+    }
+
+    public void Flush(string folder) => ProcessDisk.FlushFolder(folder);
 }
