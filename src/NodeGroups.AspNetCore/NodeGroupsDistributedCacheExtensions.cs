@@ -18,8 +18,8 @@ public static class NodeGroupsDistributedCacheExtensions
     /// <param name="configure">Sets options.</param>
     /// <returns>The same services.</returns>
     /// <remarks>Reads are local. A write returns when every instance that may answer reads has it. The entries end with
-    /// the last instance, and while the network is cut, each side serves its own copy. The cache replaces that of
-    /// <c>AddDistributedMemoryCache</c>, in either order.</remarks>
+    /// the last instance, unless that stops in order and has <see cref="NodeGroupsCacheOptions.KeepOnDiskFor"/>. While the network
+    /// is cut, each side serves its own copy. The cache replaces that of <c>AddDistributedMemoryCache</c>, in either order.</remarks>
     public static IServiceCollection AddNodeGroupsDistributedCache(
         this IServiceCollection services, Action<NodeGroupsCacheOptions>? configure = null)
     {

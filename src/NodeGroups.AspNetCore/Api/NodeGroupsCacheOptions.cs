@@ -18,6 +18,12 @@ public sealed class NodeGroupsCacheOptions
     /// <value>128 MiB by default, or a quarter of the heap's limit if that is less; at least 1 MiB.</value>
     public long BytesLimit { get; set; } = Math.Clamp(ProcessPlatform.Instance.HeapLimit / 4, FewestBytes, UsualBytes);
 
+    /// <summary>Gets or sets the longest downtime through which the entries
+    /// <see href="../docs/distributed-cache.md#keep-the-entries-through-a-restart">outlast an orderly stop of all instances</see>. The last
+    /// instance saves them in the <see cref="NodeOptions.SeedsFolder"/>, encrypted by Data Protection. Zero writes no entry to a disk.</summary>
+    /// <value>Zero by default; not negative.</value>
+    public TimeSpan KeepOnDiskFor { get; set; }
+
     /// <exception cref="NodeOptionsException">An option is not valid.</exception>
     internal void Validate()
     {
@@ -31,6 +37,11 @@ public sealed class NodeGroupsCacheOptions
         {
             throw new NodeOptionsException(
                 $"The distributed cache's BytesLimit is {BytesLimit}, but must be at least {FewestBytes}, which is 1 MiB.");
+        }
+
+        if (KeepOnDiskFor < TimeSpan.Zero)
+        {
+            throw new NodeOptionsException($"The distributed cache's KeepOnDiskFor is {KeepOnDiskFor}, but must not be negative.");
         }
     }
 }

@@ -120,9 +120,10 @@ internal sealed partial class CacheDiagnostics(ILogger logger)
     private static partial void LogFull(ILogger logger);
 
     /// <remarks>That is expected if you stop all instances. Otherwise let a new instance get ready before the last old one
-    /// stops.</remarks>
+    /// stops. See <see href="../docs/distributed-cache.md#keep-the-entries-through-a-restart">keep the entries through a restart</see>.</remarks>
     [LoggerMessage(1961, LogLevel.Warning,
-        "The distributed cache stops, but no instance that stays has confirmed its {Entries} entries. They may be lost.")]
+        "The distributed cache stops, but no instance that stays has confirmed its {Entries} entries. They may be lost. "
+        + "The option KeepOnDiskFor keeps them through a restart of all instances.")]
     private static partial void LogNotHandedOver(ILogger logger, int entries);
 
     [LoggerMessage(1962, LogLevel.Warning,

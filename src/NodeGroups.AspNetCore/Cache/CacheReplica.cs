@@ -7,7 +7,8 @@ namespace NodeGroups.Caching;
 
 /// <summary>Drives the <see cref="CacheMachine"/> of a running node with a lock, a timer and tasks. It decides nothing.
 /// Thread-safe.</summary>
-/// <remarks>This file has the callers, the ticks and the stop, and <c>CacheReplica.Pulls.cs</c> the calls between instances.</remarks>
+/// <remarks>This file has the callers and the ticks, <c>CacheReplica.Pulls.cs</c> the calls between instances, and
+/// <c>CacheReplica.Stop.cs</c> the stop.</remarks>
 [SuppressMessage("Design", "CA1001", Justification = "The node's stop ends the timer.")]
 internal sealed partial class CacheReplica : ICacheHost
 {
@@ -29,15 +30,16 @@ internal sealed partial class CacheReplica : ICacheHost
     private long _lateChanges;
     private bool _isClosed;
 
-    /// <summary>Starts to copy the entries of the other instances.</summary>
-    public CacheReplica(NodeContext node, NodeGroupsCacheOptions options, CacheDiagnostics diagnostics)
+    /// <summary>Starts to copy the entries of the other instances. If none answers, it takes the saved ones.</summary>
+    public CacheReplica(NodeContext node, NodeGroupsCacheOptions options, CacheDiagnostics diagnostics, Stack<CacheEntry>? saved = null)
     {
         _node = node;
         _diagnostics = diagnostics;
         _clock = node.Runtime.Platform.Clock;
         _promptness = node.Runtime.Platform.Promptness;
         _started = _clock.GetTimestamp();
-        _machine = new CacheMachine(node.Id, options.BytesLimit, Math.Min(CacheLimits.PageBytes, node.Options.Transport.FrameBytes / 2), this);
+        int pageBytes = Math.Min(CacheLimits.PageBytes, node.Options.Transport.FrameBytes / 2);
+        _machine = new CacheMachine(node.Id, options.BytesLimit, pageBytes, this, saved);
         RpcMethod<Pull, Page> method = PullMethod.For(options.Name);
         _caller = new PullCaller(node, method, diagnostics);
         lock (_lock)
@@ -64,6 +66,12 @@ internal sealed partial class CacheReplica : ICacheHost
     }
 
     public NodeContext Node => _node;
+
+    /// <inheritdoc cref="CacheMachine.HasMetOthers"/>
+    public bool HasMetOthers => _machine.HasMetOthers;
+
+    /// <inheritdoc cref="CacheMachine.HasRestored"/>
+    public bool HasRestored => _machine.HasRestored;
 
     long ICacheHost.Date => _node.Options.TimeProvider.GetUtcNow().UtcTicks;
 
@@ -128,47 +136,6 @@ internal sealed partial class CacheReplica : ICacheHost
         }
     }
 
-    /// <summary>Waits until an instance that stays has all entries. Never throws.</summary>
-    /// <param name="limit">The longest wait for an instance that is not silent, as while it copies.</param>
-    public async Task HandOverAsync(TimeSpan limit)
-    {
-        HandOver handOver;
-        lock (_lock)
-        {
-            handOver = _machine.StartHandOver(Uptime);
-        }
-
-        int lost = 0;
-        await WaitUntilAsync(IsOver, TimeSpan.Max(limit, CacheLimits.HandOver), CancellationToken.None).ConfigureAwait(false);
-        if (lost > 0)
-        {
-            _diagnostics.OnNotHandedOver(lost);
-        }
-
-        bool IsOver()
-        {
-            lost = handOver.Unconfirmed;
-            return handOver.IsOver(Uptime) || _isClosed;
-        }
-    }
-
-    /// <summary>Hands over once more if this instance has written since its last hand-over, and closes the cache. Never throws.</summary>
-    public async Task CloseAsync(TimeSpan limit)
-    {
-        bool hasWritten;
-        lock (_lock)
-        {
-            hasWritten = _machine.HasWrittenSinceHandOver;
-        }
-
-        if (hasWritten)
-        {
-            await HandOverAsync(limit).ConfigureAwait(false);
-        }
-
-        Close();
-    }
-
     bool ICacheHost.IsSlow(NodeId member) => _node.IsSlow(member);
 
     void ICacheHost.Follow(CachePeer peer) =>
@@ -223,19 +190,6 @@ internal sealed partial class CacheReplica : ICacheHost
         if (figures.HasForgottenTags)
         {
             _diagnostics.OnTagsForgotten();
-        }
-    }
-
-    private void Close()
-    {
-        lock (_lock)
-        {
-            _isClosed = true;
-            _ticks.Dispose();
-            _machine.Close();
-            _heldPulls.Raise();
-            _pullers.Raise();
-            _callers.Raise();
         }
     }
 

@@ -1,4 +1,5 @@
 using System.Diagnostics.Metrics;
+using Microsoft.AspNetCore.DataProtection;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 using NodeGroups.Runtime;
@@ -9,10 +10,12 @@ namespace NodeGroups.Caching;
 /// <summary>Starts the node and copies the cache, before the host's other services or at the first use. Thread-safe.</summary>
 internal sealed class CacheStarter : NodeLifecycleService
 {
+    private readonly IServiceProvider _services;
     private readonly NodeGroupsCacheOptions _options;
     private readonly IMeterFactory _meters;
     private readonly HandOverTime _handOverTime;
     private readonly CacheDiagnostics _ownDiagnostics;
+    private readonly RestartDiagnostics _restartDiagnostics;
     private readonly SharedStart _shared;
 
     /// <exception cref="InvalidOperationException">The container has no node.</exception>
@@ -20,19 +23,23 @@ internal sealed class CacheStarter : NodeLifecycleService
         : base(services, "AddNodeGroupsDistributedCache()")
     {
         options.Validate();
+        _services = services;
         _options = options;
         _shared = Starter.Shared.GetOrAdd(typeof(CacheStarter), static () => new SharedStart());
         _meters = services.GetRequiredService<IMeterFactory>();
         _handOverTime = new HandOverTime(services);
         ILoggerFactory loggers = Starter.Shared.FollowHost(services.GetRequiredService<ILoggerFactory>());
-        _ownDiagnostics = new CacheDiagnostics(loggers.CreateLogger("NodeGroups.Caching"));
+        ILogger logger = loggers.CreateLogger("NodeGroups.Caching");
+        _ownDiagnostics = new CacheDiagnostics(logger);
+        _restartDiagnostics = new RestartDiagnostics(logger);
     }
 
     public string Name => First._options.Name;
 
     public CacheDiagnostics Diagnostics => First._ownDiagnostics;
 
-    /// <summary>Gets the cache once it has its first copy. After a start that has failed, this starts it again.</summary>
+    /// <summary>Gets the cache once it has its first copy. After a start that has failed before the copy began, this starts it
+    /// again.</summary>
     public Task<CacheReplica> Replica => _shared.Replica is { IsCompletedSuccessfully: true } started ? started : StartReplica();
 
     /// <summary>Gets the cache's state, without starting it.</summary>
@@ -40,6 +47,11 @@ internal sealed class CacheStarter : NodeLifecycleService
 
     /// <summary>Gets the starter of the container that has started the cache.</summary>
     private CacheStarter First => _shared.Starter ?? this;
+
+    private TimeSpan TimeToHandOver => (_shared.HostTime ?? _handOverTime).Left;
+
+    /// <summary>Gets whether entries may reach a disk. A build that starts the application has no seeds folder.</summary>
+    private bool KeepsOnDisk => _options.KeepOnDiskFor > TimeSpan.Zero && !BuildTimeStart.IsThisProcess;
 
     public override Task StoppingAsync(CancellationToken cancellationToken)
     {
@@ -57,7 +69,7 @@ internal sealed class CacheStarter : NodeLifecycleService
     {
         lock (_shared)
         {
-            if (_shared.Replica is null or { IsFaulted: true } or { IsCanceled: true })
+            if (_shared.Replica is null || (!_shared.HasCreatedReplica && _shared.Replica is { IsFaulted: true } or { IsCanceled: true }))
             {
                 _shared.Starter = this;
                 _shared.Replica = Background.Run(StartReplicaAsync);
@@ -87,12 +99,46 @@ internal sealed class CacheStarter : NodeLifecycleService
             Diagnostics.OnLimitTooHigh(_options.BytesLimit, node.Runtime.Platform.HeapLimit);
         }
 
-        CacheReplica replica = new(node, _options, Diagnostics);
-        node.BeforeLeaving = limit => replica.HandOverAsync(limit ?? (_shared.HostTime ?? _handOverTime).Left);
-        node.CloseCache = replica.CloseAsync;
+        SavedFiles? files = node.Options.SharedFolder is { } folder ? new SavedFiles(node, folder, Name, _restartDiagnostics) : null;
+        return await (KeepsOnDisk ? StartFromDiskAsync(node, files) : StartInMemoryAsync(node, files)).ConfigureAwait(false);
+    }
+
+    private async Task<CacheReplica> StartInMemoryAsync(NodeContext node, SavedFiles? files)
+    {
+        CacheReplica replica = CreateReplica(node, saved: null);
+        node.BeforeLeaving = limit => replica.HandOverAsync(limit ?? TimeToHandOver);
+        node.CloseCache = limit => replica.CloseAsync(limit).WaitAsync(limit, node.Options.TimeProvider);
+        await replica.CatchUpAsync(TimeSpan.MaxValue, CancellationToken.None).ConfigureAwait(false);
+        if (files is not null)
+        {
+            await files.DiscardAsync().ConfigureAwait(false);
+        }
+
+        return replica;
+    }
+
+    private Task<CacheReplica> StartFromDiskAsync(NodeContext node, SavedFiles? files)
+    {
+        if (files is null)
+        {
+            throw new NodeOptionsException("The distributed cache's KeepOnDiskFor needs a SeedsFolder that all instances share. Set one in "
+                + "the node's options, or leave KeepOnDiskFor at zero where there is none.");
+        }
+
+        IDataProtectionProvider keys = _services.GetService<IDataProtectionProvider>() ?? throw new NodeOptionsException(
+            "The distributed cache's KeepOnDiskFor needs Data Protection. Call AddDataProtection() with a key ring that all instances share.");
+        CacheRestart restart = new(node, files, new SavedEntries(node, files, _options, keys), _restartDiagnostics);
+        node.BeforeLeaving = limit => restart.HandOverEarlyAsync(limit ?? TimeToHandOver);
+        node.CloseCache = _ => restart.StopAsync(TimeToHandOver);
+        return restart.StartAsync(saved => CreateReplica(node, saved));
+    }
+
+    private CacheReplica CreateReplica(NodeContext node, Stack<CacheEntry>? saved)
+    {
+        _shared.HasCreatedReplica = true;
+        CacheReplica replica = new(node, _options, Diagnostics, saved);
         CacheToolHandlers.Register(node, _options, replica, Diagnostics);
         Diagnostics.Publish(_meters.Create(NodeGroupsTelemetry.SourceName), node.Name, () => replica.Figures);
-        await replica.CatchUpAsync(TimeSpan.MaxValue, CancellationToken.None).ConfigureAwait(false);
         return replica;
     }
 
@@ -102,5 +148,8 @@ internal sealed class CacheStarter : NodeLifecycleService
         public volatile Task<CacheReplica>? Replica;
         public volatile CacheStarter? Starter;
         public volatile HandOverTime? HostTime;
+
+        /// <summary>Whether the node has the cache's handlers, which it cannot get twice.</summary>
+        public volatile bool HasCreatedReplica;
     }
 }

@@ -179,6 +179,7 @@ internal sealed class HostProcess
             }
 
             options.ClearSeeds();
+            options.SharedFolder = "/seeds";
 
             // One text replaces the application's seed nodes, also those of a configuration that cannot be read.
             options.SeedsSection = new EnvironmentSection(

@@ -16,7 +16,7 @@ internal sealed class Departure(NodeContext context)
     public static bool CanDrain(NodeContext context) => !GroupSize.LimitsDials(context.Node.All.View.Members.Count);
 
     /// <summary>Announces the departure, and waits until the callers know of it.</summary>
-    /// <param name="hasMoreToSend">Whether services have yet to end, or messages to be handed over.</param>
+    /// <param name="hasMoreToSend">Whether services have yet to end, or messages or a cache to be handed over.</param>
     public async Task AnnounceAsync(bool hasMoreToSend)
     {
         GroupView view = context.Node.All.View;

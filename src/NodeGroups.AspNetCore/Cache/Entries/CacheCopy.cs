@@ -77,6 +77,14 @@ internal sealed class CacheCopy
         Change(key, value, new EntryVersion(stamp, Self.Low, expiry), now);
     }
 
+    /// <summary>Takes a saved entry as a change of this instance. It keeps its version and its age.</summary>
+    public void Restore(CacheEntry saved, TimeSpan now)
+    {
+        CacheEntry entry = CreateChange(saved.Key, saved.Value, saved.Version, saved.ChangedAt);
+        Merge(entry, missed: null, transit: TimeSpan.Zero, now);
+        Writers.Learn(Self, entry.Number);
+    }
+
     /// <summary>Removes the next values whose keys have a prefix, as many as one page can tell.</summary>
     /// <param name="prefix">The prefix.</param>
     /// <param name="position">The position after which to start.</param>

@@ -53,6 +53,9 @@ internal static class CacheLimits
     /// <summary>The time for which an instance that stops waits for silent ones.</summary>
     public static readonly TimeSpan HandOver = TimeSpan.FromSeconds(4);
 
+    /// <summary>The time for which an instance that starts waits until another has loaded, handed over or saved its entries.</summary>
+    public static readonly TimeSpan Turn = TimeSpan.FromSeconds(30);
+
     /// <summary>A stamp that is further ahead comes from a wrong clock, and must not affect other keys.</summary>
     public static readonly TimeSpan ClockSkew = TimeSpan.FromMinutes(1);
 

@@ -22,13 +22,18 @@ internal sealed partial class CacheMachine
     private bool _hasCaughtUp;
     private HandOver? _handOver;
 
+    /// <summary>The entries from a disk, until the start has shown whether another instance runs.</summary>
+    private Stack<CacheEntry>? _saved;
+
     /// <param name="self">This instance.</param>
     /// <param name="bytesLimit">The most memory of the entries.</param>
     /// <param name="pageBytes">The size of a page.</param>
     /// <param name="host">The process.</param>
-    public CacheMachine(NodeId self, long bytesLimit, int pageBytes, ICacheHost host)
+    /// <param name="saved">The entries to start with if no other instance answers, the oldest on top; null for none.</param>
+    public CacheMachine(NodeId self, long bytesLimit, int pageBytes, ICacheHost host, Stack<CacheEntry>? saved = null)
     {
         _host = host;
+        _saved = saved;
         _copy = new CacheCopy(self, bytesLimit, () => host.Date);
         _roster = new PeerRoster(_copy, pageBytes, host);
     }
@@ -39,6 +44,12 @@ internal sealed partial class CacheMachine
     public bool HasWrittenSinceHandOver => _handOver is not { IsOutdated: false };
 
     public bool HasCaughtUp => _hasCaughtUp;
+
+    /// <inheritdoc cref="PeerRoster.HasMetOthers"/>
+    public bool HasMetOthers => _roster.HasMetOthers;
+
+    /// <summary>Gets whether this instance has started with the saved entries.</summary>
+    public bool HasRestored { get; private set; }
 
     /// <summary>Gets whether another instance finds this one slow, and does not wait for it.</summary>
     public bool IsLeftBehind => _roster.Peers.Any(static peer => peer.Held.Standing == PeerStanding.Withholding);
@@ -52,7 +63,7 @@ internal sealed partial class CacheMachine
             TagBytes = log.Tags.Bytes + log.Tags.LastingBytes,
             HasForgottenTags = log.Tags.HasForgotten,
             LateChanges = _copy.LateChanges,
-            IsCopyIncomplete = _roster.IsCopyIncomplete(now),
+            IsCopyIncomplete = !HasRestored && _roster.IsCopyIncomplete(now),
         };
     }
 
@@ -136,13 +147,23 @@ internal sealed partial class CacheMachine
     }
 
     /// <summary>Starts the stop, which should wait until the hand-over is over.</summary>
-    public HandOver StartHandOver(TimeSpan now)
+    /// <param name="now">The uptime.</param>
+    /// <param name="isHeir">Selects the instances that may take the entries; null for those that stay.</param>
+    public HandOver StartHandOver(TimeSpan now, Func<NodeId, bool>? isHeir = null)
     {
-        _handOver = new HandOver(_copy, _roster, now);
+        _handOver = new HandOver(_copy, _roster, now, isHeir);
         _host.WakeHeldPulls();
         TakeTicket();
         return _handOver;
     }
+
+    /// <summary>Lists what a disk needs: the records of tags, and then the values from the youngest to the oldest. No input may
+    /// come during the enumeration.</summary>
+    /// <returns>Null if there is another instance.</returns>
+    public IEnumerable<EntryPart>? ListIfAlone(TimeSpan now) => _roster.Peers.Count > 0
+        ? null
+        : _copy.Log.After(0).Where(static entry => entry.IsPinned).Concat(_copy.Log.OlderThan(TimeSpan.MaxValue, 0))
+            .Where(static entry => entry.Value is not null).Select(entry => EntryPart.Of(entry, offset: 0, now));
 
     /// <summary>Fails the waiting writes. No input may follow.</summary>
     public void Close() => _writes.Fail(WriteResult.Stopped, madeBy: TimeSpan.MaxValue);
@@ -174,6 +195,7 @@ internal sealed partial class CacheMachine
             _turnedAt = now;
         }
 
+        RestoreIfAlone(now);
         if (_hasCaughtUp)
         {
             _writes.Release(_roster.FindConfirmed(now), madeBy: FindOutlived(now));
@@ -186,6 +208,24 @@ internal sealed partial class CacheMachine
 
         _host.WakeCallers();
         _host.WakePullers();
+    }
+
+    /// <summary>Takes the saved entries in the step that ends the start, so that no caller and no peer sees a part of them.</summary>
+    private void RestoreIfAlone(TimeSpan now)
+    {
+        if (_saved is not { } saved || !(_hasCaughtUp || HasMetOthers))
+        {
+            return;
+        }
+
+        _saved = null;
+        HasRestored = !HasMetOthers;
+        while (HasRestored && saved.TryPop(out CacheEntry? entry))
+        {
+            _copy.Restore(entry, now);
+        }
+
+        saved.Clear();
     }
 
     /// <summary>Returns the time by which a write must have been made to return without a confirmation: each lease that is older

@@ -2,11 +2,12 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups.Caching;
 
-/// <summary>The wait of an instance that stops, until one that stays has all its entries.</summary>
+/// <summary>The wait of an instance that stops, until another one has all its entries.</summary>
 /// <param name="copy">This instance's copy.</param>
 /// <param name="roster">The other instances.</param>
 /// <param name="since">When the stop has begun.</param>
-internal sealed class HandOver(CacheCopy copy, PeerRoster roster, TimeSpan since)
+/// <param name="isHeir">Selects the instances that may take the entries; null for those that stay.</param>
+internal sealed class HandOver(CacheCopy copy, PeerRoster roster, TimeSpan since, Func<NodeId, bool>? isHeir = null)
 {
     private readonly long _end = copy.Log.End;
     private readonly long _written = copy.Written;
@@ -15,16 +16,20 @@ internal sealed class HandOver(CacheCopy copy, PeerRoster roster, TimeSpan since
     public bool IsOutdated => copy.Written > _written;
 
     /// <summary>Gets the entries that may be lost if the instance ends now.</summary>
-    public int Unconfirmed => IsTaken || !roster.HasMetOthers ? 0 : copy.Log.Values;
+    public int Unconfirmed => IsTaken ? 0 : copy.Log.Values;
 
-    private IEnumerable<CachePeer> Staying => roster.Peers.Where(static peer => !peer.Follower.IsLeaving);
+    public bool IsTaken => Heirs.Any(peer => peer.Follower.Has(_end, since) && peer.Follower.Confirmed >= copy.Written);
 
-    private bool IsTaken => Staying.Any(peer => peer.Follower.Has(_end, since) && peer.Follower.Confirmed >= copy.Written);
+    private IEnumerable<CachePeer> Heirs => roster.Peers.Where(peer => isHeir?.Invoke(peer.Node.Id) ?? !peer.Follower.IsLeaving);
 
-    public bool IsOver(TimeSpan now)
+    public bool IsOver(TimeSpan now) => IsTaken || !MayBeTaken(now) || copy.Log.Bytes == 0;
+
+    public bool MayBeTaken(TimeSpan now)
     {
+        // A selected instance may have only just started, so that its first pull is still under way.
+        bool mayAppear = isHeir is not null && now - since < CacheLimits.HandOver;
+
         // A new instance copies from one at a time, so it need not pull from this one to advance.
-        bool mayBeTaken = Staying.Any(peer => now - TimeSpan.Max(since, peer.HeardAt) < CacheLimits.HandOver);
-        return IsTaken || !mayBeTaken || copy.Log.Bytes == 0;
+        return mayAppear || Heirs.Any(peer => now - TimeSpan.Max(since, peer.HeardAt) < CacheLimits.HandOver);
     }
 }

@@ -53,6 +53,13 @@ public sealed partial class NodeOptions
     /// Older messages are its history.</summary>
     internal long? RegisteredAt { get; set; }
 
+    /// <summary>Gets or sets the folder that the instances share. A test cluster has one even if it replaces the seeds.</summary>
+    internal string? SharedFolder
+    {
+        get => field ?? (string.IsNullOrWhiteSpace(SeedsFolder) ? null : SeedsFolder);
+        set;
+    }
+
     /// <summary>Gets whether there is any way to find other nodes.</summary>
     internal bool NamesOtherNodes => Seeds.Count + SeedSources.Count > 0 || UnreadableSeeds.Any()
         || !string.IsNullOrWhiteSpace(SeedsFile) || !string.IsNullOrWhiteSpace(SeedsFolder);

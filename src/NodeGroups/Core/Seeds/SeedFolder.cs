@@ -12,7 +12,13 @@ internal sealed class SeedFolder(ISharedDisk disk, string path, string clusterId
     private const string Ending = ".seed";
     private const int FileLimit = 10_000;
 
+    /// <summary>Ends the name of a file that only looks like that of a node. No host has the domain <c>invalid</c>.</summary>
+    public const string DecoyEnding = ".invalid+1" + Ending;
+
     private readonly string _folder = Path.Combine(Path.GetFullPath(path), $"cluster-{clusterId.Replace(':', '+')}.seeds");
+
+    /// <summary>Gets the folder of the cluster.</summary>
+    public string Folder => _folder;
 
     /// <summary>Returns whether an exception comes from the folder or its path, and not from a defect.</summary>
     public static bool IsProblem(Exception exception) =>
@@ -27,7 +33,7 @@ internal sealed class SeedFolder(ISharedDisk disk, string path, string clusterId
     [
         .. from file in disk.ListFiles(_folder, Ending).Take(FileLimit)
            let node = FindAddress(file.Name)
-           where node is not null
+           where node is not null && !file.Name.EndsWith(DecoyEnding, StringComparison.Ordinal)
            orderby file.Written descending
            select (node.Value, file.Written),
     ];
@@ -44,6 +50,10 @@ internal sealed class SeedFolder(ISharedDisk disk, string path, string clusterId
             // It belongs to another user, or the folder is gone.
         }
     }
+
+    /// <summary>Returns the path of a file that nodes up to 0.1.2338 take for that of a node. If it is old, they delete it when
+    /// they start, whereas later ones leave it alone.</summary>
+    public string PathOfDecoy(string label) => Path.Combine(_folder, $"{Prefix}{label}{DecoyEnding}");
 
     private static string NameOf(NodeAddress node) => $"{Prefix}{node.ToString().Replace(':', '+')}{Ending}";
 

@@ -1,0 +1,111 @@
+using NodeGroups.Protocol;
+
+namespace NodeGroups.Caching;
+
+// Each limit is the longest wait for an instance that is not silent, as while it copies. No method throws.
+internal sealed partial class CacheReplica
+{
+    /// <summary>Waits until an instance that stays has all entries.</summary>
+    /// <param name="limit">The longest wait.</param>
+    /// <param name="warns">Whether to log that none has.</param>
+    public async Task HandOverAsync(TimeSpan limit, bool warns = true)
+    {
+        HandOver handOver = StartHandOver(isHeir: null);
+        int lost = 0;
+        await WaitForHeirAsync(IsOver, limit).ConfigureAwait(false);
+        if (lost > 0 && warns)
+        {
+            _diagnostics.OnNotHandedOver(lost);
+        }
+
+        bool IsOver()
+        {
+            lost = handOver.Unconfirmed;
+            return handOver.IsOver(Uptime);
+        }
+    }
+
+    /// <summary>Hands over once more if this instance has written since its last hand-over, and closes the cache.</summary>
+    public async Task CloseAsync(TimeSpan limit)
+    {
+        bool hasWritten;
+        lock (_lock)
+        {
+            hasWritten = !_isClosed && _machine.HasWrittenSinceHandOver;
+        }
+
+        if (hasWritten)
+        {
+            await HandOverAsync(limit).ConfigureAwait(false);
+        }
+
+        Close();
+    }
+
+    /// <summary>Closes the cache in the step in which another instance confirms all entries, so that no write follows.</summary>
+    /// <param name="isHeir">Selects the instances that may take the entries; null for those that stay.</param>
+    /// <param name="limit">The longest wait.</param>
+    /// <returns>False if none has confirmed them.</returns>
+    public async Task<bool> TryCloseWithHeirAsync(Func<NodeId, bool>? isHeir, TimeSpan limit)
+    {
+        HandOver handOver = StartHandOver(isHeir);
+        bool isTaken = false;
+        await WaitForHeirAsync(IsOver, limit).ConfigureAwait(false);
+        return isTaken;
+
+        bool IsOver()
+        {
+            isTaken = handOver.IsTaken;
+            if (isTaken)
+            {
+                Close();
+            }
+
+            return !handOver.MayBeTaken(Uptime);
+        }
+    }
+
+    /// <summary>Closes the cache once the instances that have stopped are gone.</summary>
+    /// <returns>The entries, as <see cref="CacheMachine.ListIfAlone"/> has them; null if another instance remains.</returns>
+    public async Task<IEnumerable<EntryPart>?> TryCloseAloneAsync()
+    {
+        IEnumerable<EntryPart>? entries = null;
+        await WaitForHeirAsync(TryClose, TimeSpan.Zero).ConfigureAwait(false);
+        return entries;
+
+        bool TryClose()
+        {
+            entries = _machine.ListIfAlone(Uptime);
+            if (entries is not null)
+            {
+                Close();
+            }
+
+            return entries is not null;
+        }
+    }
+
+    private HandOver StartHandOver(Func<NodeId, bool>? isHeir)
+    {
+        lock (_lock)
+        {
+            return _machine.StartHandOver(Uptime, isHeir);
+        }
+    }
+
+    private Task<bool> WaitForHeirAsync(Func<bool> isOver, TimeSpan limit) =>
+        WaitUntilAsync(() => isOver() || _isClosed, TimeSpan.Max(limit, CacheLimits.HandOver), CancellationToken.None);
+
+    private void Close()
+    {
+        lock (_lock)
+        {
+            _isClosed = true;
+            _ticks.Dispose();
+            _machine.Close();
+            _heldPulls.Raise();
+            _pullers.Raise();
+            _callers.Raise();
+        }
+    }
+}

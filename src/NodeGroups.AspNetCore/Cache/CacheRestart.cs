@@ -1,0 +1,192 @@
+using NodeGroups.Runtime;
+
+namespace NodeGroups.Caching;
+
+/// <summary>Decides which instance saves the entries, and which loads them. Instances start and stop in turn. Each has a file from
+/// before its first call until another with a file has confirmed its entries, so one whose file is the only one has all writes.</summary>
+/// <remarks>"A restart of all instances" in <c>docs/internals/design.md</c> has the rules.</remarks>
+internal sealed class CacheRestart(NodeContext node, SavedFiles files, SavedEntries entries, RestartDiagnostics diagnostics)
+{
+    private readonly InstanceFiles _instances = new(node, files.Disk, files.Folder, diagnostics);
+
+    /// <summary>Completes when the start has done its steps in the folder, or has failed.</summary>
+    private readonly TaskCompletionSource _entered = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private volatile CacheReplica? _replica;
+
+    /// <summary>Why the start has not had its turn; null if it has. Such an instance neither loads nor saves.</summary>
+    private volatile string? _obstacle;
+
+    /// <summary>Why earlier entries were not read; null if they were, or if there is no sign of any.</summary>
+    private string? _loss;
+    private int _readEntries;
+
+    /// <summary>Creates the cache, and waits for its first copy. No saved entries are left afterwards.</summary>
+    /// <param name="create">Creates the cache, given the saved entries or null.</param>
+    /// <exception cref="IOException">Saved entries cannot be deleted.</exception>
+    public async Task<CacheReplica> StartAsync(Func<Stack<CacheEntry>?, CacheReplica> create)
+    {
+        CacheReplica replica;
+        try
+        {
+            replica = await TryEnterInTurnAsync(create).ConfigureAwait(false) ?? (_replica = create(null));
+        }
+        finally
+        {
+            _entered.SetResult();
+        }
+
+        await replica.CatchUpAsync(TimeSpan.MaxValue, CancellationToken.None).ConfigureAwait(false);
+        if (_obstacle is not null)
+        {
+            await files.DiscardAsync().ConfigureAwait(false);
+            diagnostics.OnNotSaved(_obstacle);
+        }
+
+        if (replica.HasRestored)
+        {
+            diagnostics.OnLoaded(_readEntries, files.Entries);
+        }
+        else if (!replica.HasMetOthers && (_obstacle ?? _loss) is { } reason)
+        {
+            diagnostics.OnNotLoaded(reason);
+        }
+
+        return replica;
+    }
+
+    /// <summary>Hands over before the application's handlers end, and so without the turn. Never throws.</summary>
+    public Task HandOverEarlyAsync(TimeSpan limit) => _replica?.HandOverAsync(limit, warns: _obstacle is not null) ?? Task.CompletedTask;
+
+    /// <summary>Hands the entries to another instance, or saves them if this is the last, and closes the cache. Never throws.</summary>
+    /// <param name="limit">The longest wait for other instances. Saving goes beyond it, or one endless request would end all sessions.</param>
+    public async Task StopAsync(TimeSpan limit)
+    {
+        await _entered.Task.ConfigureAwait(false);
+        if (_replica is not { } replica)
+        {
+            return;
+        }
+
+        try
+        {
+            if (_instances.HasOwn && await TryLeaveInTurnAsync(replica, limit).ConfigureAwait(false) is { } reason)
+            {
+                diagnostics.OnNotSaved(reason);
+            }
+        }
+        catch (Exception exception)
+        {
+            // The application's key ring can throw anything.
+            diagnostics.OnNotSaved(exception.Message);
+        }
+
+        await replica.CloseAsync(TimeSpan.Zero).ConfigureAwait(false);
+    }
+
+    /// <returns>The cache; null if the folder or another instance has prevented that.</returns>
+    private async Task<CacheReplica?> TryEnterInTurnAsync(Func<Stack<CacheEntry>?, CacheReplica> create)
+    {
+        try
+        {
+            using IDisposable turn = await _instances.TakeTurnAsync(CacheLimits.Turn, node.ThrowIfStopping).ConfigureAwait(false);
+            await _instances.CheckLocksAsync().ConfigureAwait(false);
+            Stack<CacheEntry>? saved = await EnterAsync().ConfigureAwait(false);
+            _replica = create(saved);
+            if (saved is not null)
+            {
+                // The next instance would count as a peer, and neither would have the entries.
+                await _replica.CatchUpAsync(TimeSpan.MaxValue, CancellationToken.None).ConfigureAwait(false);
+            }
+
+            return _replica;
+        }
+        catch (Exception exception) when (BoundedDisk.IsProblem(exception) && _replica is null)
+        {
+            _obstacle = exception.Message;
+            node.ThrowIfStopping();
+            if (exception is TimeoutException && !_instances.HasOwn)
+            {
+                // The file keeps the instance that has the turn from saving without this one's writes.
+                await _instances.CreateOwnAsync().ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            }
+
+            return null;
+        }
+    }
+
+    /// <summary>Replaces what ended instances have left by this one's file.</summary>
+    /// <returns>The saved entries; null if there are none that are valid.</returns>
+    private async Task<Stack<CacheEntry>?> EnterAsync()
+    {
+        string[] found = await _instances.ListAsync().ConfigureAwait(false);
+        Stack<CacheEntry>? saved = null;
+        if (Array.Exists(found, InstanceFiles.IsOfInstance))
+        {
+            _loss = "An instance has ended without handing its entries over, or does not answer.";
+        }
+        else if (found.Contains(files.Receipt))
+        {
+            _loss = "An instance without KeepOnDiskFor or without the lock has run since they were saved.";
+            saved = await files.AreSealedAsync().ConfigureAwait(false) ? await TryReadAsync().ConfigureAwait(false) : null;
+        }
+
+        // Up to here, a start that ends leaves the entries for the next.
+        node.ThrowIfStopping();
+        await _instances.CreateOwnAsync().ConfigureAwait(false);
+        bool wereSealed = await files.DiscardAsync().ConfigureAwait(false);
+        await _instances.DeleteUnlockedAsync(found).ConfigureAwait(false);
+        return wereSealed ? saved : null;
+    }
+
+    private async Task<Stack<CacheEntry>?> TryReadAsync()
+    {
+        try
+        {
+            Stack<CacheEntry> saved = await entries.ReadAsync().ConfigureAwait(false);
+            _readEntries = saved.Count;
+            return saved;
+        }
+        catch (Exception exception)
+        {
+            // The application's key ring can throw anything.
+            _loss = exception.Message;
+            return null;
+        }
+    }
+
+    /// <returns>Why the entries are neither handed over nor saved; null if they are.</returns>
+    private async Task<string?> TryLeaveInTurnAsync(CacheReplica replica, TimeSpan limit)
+    {
+        TimeProvider clock = node.Runtime.Platform.Clock;
+        long since = clock.GetTimestamp();
+        using IDisposable turn = await _instances.TakeTurnAsync(limit > CacheLimits.HandOver ? limit : CacheLimits.HandOver).ConfigureAwait(false);
+        string[] all = Array.FindAll(await _instances.ListAsync().ConfigureAwait(false), InstanceFiles.IsOfInstance);
+        HashSet<string> others = [.. all.Where(path => path != _instances.Own)];
+
+        // An instance with a file keeps what it confirms until its own turn, even if it is stopping.
+        Func<NodeId, bool>? isHeir = others.Count > 0 ? instance => others.Contains(_instances.PathOf(instance)) : null;
+        if (!await replica.TryCloseWithHeirAsync(isHeir, limit - clock.GetElapsedTime(since)).ConfigureAwait(false))
+        {
+            if (others.Count > 0)
+            {
+                return "Another instance has crashed or does not answer, and may have changed them.";
+            }
+
+            if ((all.Length == 0 ? $"{files.Folder} was emptied while this instance ran." : _obstacle) is { } reason)
+            {
+                return reason;
+            }
+
+            await files.SealAsync().ConfigureAwait(false);
+            if (await replica.TryCloseAloneAsync().ConfigureAwait(false) is not { } parts)
+            {
+                return "An instance without KeepOnDiskFor has not ended, and may change them.";
+            }
+
+            diagnostics.OnSaved(await entries.WriteAsync(parts).ConfigureAwait(false), files.Entries);
+        }
+
+        await _instances.DeleteOwnAsync().ConfigureAwait(false);
+        return null;
+    }
+}

@@ -1,0 +1,99 @@
+using NodeGroups.Runtime;
+
+namespace NodeGroups.Caching;
+
+/// <summary>The locks of the instances that keep entries on a disk: one that they take in turn, and a file of each, which it holds
+/// for as long as it runs.</summary>
+internal sealed class InstanceFiles(NodeContext node, BoundedDisk disk, string folder, RestartDiagnostics diagnostics)
+{
+    private const string Ending = ".instance";
+
+    private readonly TimeProvider _clock = node.Runtime.Platform.Clock;
+    private readonly string _turn = Path.Combine(folder, "turn");
+    private IDisposable? _ownLock;
+
+    /// <summary>Gets the path of this instance's file.</summary>
+    public string Own => PathOf(node.Id);
+
+    public bool HasOwn => _ownLock is not null;
+
+    public static bool IsOfInstance(string path) => path.EndsWith(Ending, StringComparison.Ordinal);
+
+    public string PathOf(NodeId instance) => Path.Combine(folder, $"{instance.High:x16}{instance.Low:x16}{Ending}");
+
+    /// <summary>Waits until no other instance starts or stops.</summary>
+    /// <param name="limit">The longest wait.</param>
+    /// <param name="beforeAttempt">Can end the wait by an exception.</param>
+    /// <exception cref="TimeoutException">Another instance keeps the turn, or the disk does not answer.</exception>
+    public async Task<IDisposable> TakeTurnAsync(TimeSpan limit, Action? beforeAttempt = null)
+    {
+        long since = _clock.GetTimestamp();
+        bool hasLogged = false;
+        while (_clock.GetElapsedTime(since) < limit)
+        {
+            beforeAttempt?.Invoke();
+            if (await disk.UseAsync(_turn, files => files.TryLock(_turn)).ConfigureAwait(false) is { } held)
+            {
+                return new Turn(disk, held);
+            }
+
+            if (!hasLogged && _clock.GetElapsedTime(since) >= BoundedDisk.Notice)
+            {
+                hasLogged = true;
+                diagnostics.OnWait($"another instance, which starts or stops and has locked {_turn}", (int)limit.TotalSeconds);
+            }
+
+            await Task.Delay(CacheLimits.Tick / 10, _clock).ConfigureAwait(false);
+        }
+
+        throw new TimeoutException($"Another instance has kept {_turn} locked for {(int)limit.TotalSeconds} s, and may be frozen.");
+    }
+
+    /// <summary>Probes the lock of the turn, which the caller has.</summary>
+    /// <exception cref="IOException">The folder ignores locks.</exception>
+    public Task CheckLocksAsync() => disk.ChangeAsync(_turn, files =>
+    {
+        using IDisposable? second = files.TryLock(_turn);
+        if (second is not null)
+        {
+            throw new IOException($"Locks have no effect in {folder}.");
+        }
+    });
+
+    /// <summary>Returns the paths of all files in the folder.</summary>
+    public Task<string[]> ListAsync() =>
+        disk.UseAsync(folder, files => files.ListFiles(folder, ending: "").Select(file => Path.Combine(folder, file.Name)).ToArray());
+
+    public async Task CreateOwnAsync()
+    {
+        IDisposable held = await disk.UseAsync(Own, files => files.TryLock(Own)).ConfigureAwait(false)
+            ?? throw new IOException($"{Own} is locked.");
+        _ownLock = held;
+        node.Runtime.Stopped.Register(() => disk.Release(held));
+        await disk.ChangeAsync(folder, files => files.Flush(folder)).ConfigureAwait(false);
+    }
+
+    public Task DeleteOwnAsync() => disk.ChangeAsync(Own, files =>
+    {
+        _ownLock?.Dispose();
+        files.Delete(Own);
+    });
+
+    /// <summary>Deletes those of some files that no instance holds. The caller has the turn.</summary>
+    public Task DeleteUnlockedAsync(IEnumerable<string> paths) => disk.ChangeAsync(folder, files =>
+    {
+        foreach (string path in paths)
+        {
+            if (files.TryLock(path) is { } unheld)
+            {
+                unheld.Dispose();
+                files.Delete(path);
+            }
+        }
+    });
+
+    private sealed class Turn(BoundedDisk disk, IDisposable held) : IDisposable
+    {
+        public void Dispose() => disk.Release(held);
+    }
+}

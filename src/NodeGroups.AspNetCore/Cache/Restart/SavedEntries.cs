@@ -1,0 +1,169 @@
+using System.Buffers.Binary;
+using System.Security.Cryptography;
+using Microsoft.AspNetCore.DataProtection;
+using NodeGroups.Protocol;
+using NodeGroups.Runtime;
+
+namespace NodeGroups.Caching;
+
+/// <summary>Writes and reads the file of the saved entries, a block at a time. <c>docs/internals/wire-format.md</c> describes it.</summary>
+internal sealed class SavedEntries(NodeContext node, SavedFiles files, NodeGroupsCacheOptions options, IDataProtectionProvider keys)
+{
+    private const int BlockBytes = 1 << 20;
+
+    /// <summary>A block ends with the entry that fills it.</summary>
+    private const int LongestBlock = 2 * CacheLimits.ValueBytes;
+
+    private readonly ValueFormat<Page> _pages = PullMethod.For(options.Name).ReplyFormat;
+
+    /// <summary>Gets the name of the format, and its version.</summary>
+    private static ReadOnlySpan<byte> Header => "ngcache1"u8;
+
+    private long Date => node.Options.TimeProvider.GetUtcNow().UtcTicks;
+
+    private IDataProtector Protector => field ??= keys.CreateProtector("NodeGroups.Caching.1", node.Options.ClusterId, options.Name);
+
+    /// <returns>The number of entries.</returns>
+    public async Task<int> WriteAsync(IEnumerable<EntryPart> entries)
+    {
+        long savedAt = Date;
+        long length = 0;
+        int count = 0;
+        try
+        {
+            await AppendAsync(Header.ToArray()).ConfigureAwait(false);
+            foreach (Page page in Divide(entries))
+            {
+                await AppendAsync(await files.Disk.UseKeyRingAsync(() => Encrypt(page, savedAt)).ConfigureAwait(false)).ConfigureAwait(false);
+                count += page.Parts.Count;
+            }
+
+            await files.FinishAsync().ConfigureAwait(false);
+            return count;
+        }
+        catch (Exception exception) when (exception is not TimeoutException)
+        {
+            // A full disk gets its room back.
+            await files.Disk.ChangeAsync(files.Unfinished, disk => disk.Delete(files.Unfinished))
+                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            throw;
+        }
+
+        async Task AppendAsync(byte[] bytes)
+        {
+            long offset = length;
+            await files.Disk.ChangeAsync(files.Unfinished, disk => disk.Write(files.Unfinished, bytes, offset)).ConfigureAwait(false);
+            length += bytes.Length;
+        }
+    }
+
+    /// <summary>Reads the whole file or throws, because a part could lack the record of a removed tag.</summary>
+    /// <returns>The records, and the youngest values that fit the cache. The oldest is on top.</returns>
+    public async Task<Stack<CacheEntry>> ReadAsync()
+    {
+        try
+        {
+            byte[] header = await ReadBytesAsync(offset: 0, Header.Length).ConfigureAwait(false);
+            return Header.SequenceEqual(header)
+                ? await ReadBlocksAsync().ConfigureAwait(false)
+                : throw new IOException($"{files.Entries} is damaged, or has the format of a later version.");
+        }
+        catch (EndOfStreamException exception)
+        {
+            throw new IOException($"{files.Entries} is incomplete.", exception);
+        }
+        catch (CryptographicException exception)
+        {
+            throw new IOException(
+                $"{files.Entries} is damaged, is another cluster's, or needs another key ring or application name of Data Protection. "
+                    + exception.Message,
+                exception);
+        }
+    }
+
+    private static IEnumerable<Page> Divide(IEnumerable<EntryPart> entries)
+    {
+        List<EntryPart> parts = [];
+        long before = 0;
+        int bytes = 0;
+        foreach (EntryPart entry in entries)
+        {
+            parts.Add(entry);
+            bytes += entry.Size;
+            if (bytes >= BlockBytes)
+            {
+                yield return new Page(parts, Cursor: before, IsComplete: false);
+                before += parts.Count;
+                parts = [];
+                bytes = 0;
+            }
+        }
+
+        yield return new Page(parts, Cursor: before, IsComplete: true);
+    }
+
+    private byte[] Encrypt(Page page, long savedAt)
+    {
+        byte[] plain = [.. new byte[sizeof(long)], .. _pages.Write(page)];
+        BinaryPrimitives.WriteInt64LittleEndian(plain, savedAt);
+        byte[] block = [.. new byte[sizeof(int)], .. Protector.Protect(plain)];
+        BinaryPrimitives.WriteInt32LittleEndian(block, block.Length - sizeof(int));
+        return block;
+    }
+
+    private async Task<Stack<CacheEntry>> ReadBlocksAsync()
+    {
+        Stack<CacheEntry> entries = [];
+        long date = Date;
+        long offset = Header.Length;
+        long room = options.BytesLimit;
+        long count = 0;
+        long? savedAt = null;
+        Page? page;
+        do
+        {
+            int length = BinaryPrimitives.ReadInt32LittleEndian(await ReadBytesAsync(offset, sizeof(int)).ConfigureAwait(false));
+            byte[] block = await ReadBytesAsync(offset + sizeof(int), Math.Clamp(length, 0, LongestBlock)).ConfigureAwait(false);
+            byte[] plain = await files.Disk.UseKeyRingAsync(() => Protector.Unprotect(block)).ConfigureAwait(false);
+            offset += sizeof(int) + block.Length;
+
+            // The time and the count tie each block to its file and its position.
+            long time = BinaryPrimitives.ReadInt64LittleEndian(plain);
+            savedAt ??= time;
+            if (time != savedAt || !_pages.TryRead(plain.AsMemory(sizeof(long)), out page) || page?.Cursor != count)
+            {
+                throw new IOException($"{files.Entries} is damaged.");
+            }
+
+            TimeSpan downtime = CheckDowntime(new TimeSpan(date - time));
+            count += page.Parts.Count;
+            foreach (EntryPart part in page.Parts)
+            {
+                CacheEntry entry = part.ToEntry(now: -downtime);
+                room -= entry.Bytes;
+                if (room >= 0 || entry.IsPinned)
+                {
+                    part.Bytes.CopyTo(entry.Value);
+                    entries.Push(entry);
+                }
+            }
+        }
+        while (!page.IsComplete);
+        return entries;
+    }
+
+    /// <returns>The downtime, or zero in place of one that a difference of clocks has made negative.</returns>
+    private TimeSpan CheckDowntime(TimeSpan downtime)
+    {
+        if (downtime < -CacheLimits.ClockSkew)
+        {
+            throw new IOException($"They were saved {(long)-downtime.TotalSeconds} s in the future, so a clock is wrong.");
+        }
+
+        return downtime <= options.KeepOnDiskFor
+            ? TimeSpan.Max(downtime, TimeSpan.Zero)
+            : throw new IOException($"They were saved {(long)downtime.TotalSeconds} s ago, and KeepOnDiskFor is {options.KeepOnDiskFor}.");
+    }
+
+    private Task<byte[]> ReadBytesAsync(long offset, int count) => files.Disk.UseAsync(files.Entries, disk => disk.Read(files.Entries, offset, count));
+}

@@ -1,0 +1,64 @@
+using NodeGroups.Runtime;
+
+namespace NodeGroups.AspNetCore.Tests;
+
+/// <summary>The shared disk of one process in a test cluster, with faults.</summary>
+internal sealed class FaultyShare(ISharedDisk disk) : ISharedDisk
+{
+    /// <summary>Gets or sets how many more steps end before all block for ever.</summary>
+    public int StepsLeft { get; set; } = int.MaxValue;
+
+    /// <summary>Gets or sets what runs before each operation, with its name and its path. It may throw.</summary>
+    public Action<string, string> Before { get; set; } = static (_, _) => { };
+
+    public bool IgnoresLocks { get; set; }
+
+    public bool IsBlocked => StepsLeft < 0;
+
+    public Task<T> RunAsync<T>(Func<T> work) => --StepsLeft < 0 ? new TaskCompletionSource<T>().Task : disk.RunAsync(work);
+
+    public DateTimeOffset Touch(string path) => Use(nameof(Touch), path).Touch(path);
+
+    public IEnumerable<(string Name, DateTimeOffset Written)> ListFiles(string folder, string ending) =>
+        Use(nameof(ListFiles), folder).ListFiles(folder, ending);
+
+    public void Delete(string path) => Use(nameof(Delete), path).Delete(path);
+
+    public IDisposable? TryLock(string path) => IgnoresLocks ? Stream.Null : Use(nameof(TryLock), path).TryLock(path);
+
+    public byte[] Read(string path, long offset, int count) => Use(nameof(Read), path).Read(path, offset, count);
+
+    public void Write(string path, byte[] bytes, long offset) => Use(nameof(Write), path).Write(path, bytes, offset);
+
+    public void Move(string from, string to, DateTimeOffset written) => Use(nameof(Move), to).Move(from, to, written);
+
+    public void Flush(string folder) => Use(nameof(Flush), folder).Flush(folder);
+
+    private ISharedDisk Use(string operation, string path)
+    {
+        Before(operation, path);
+        return disk;
+    }
+}
+
+/// <summary>The platform of a host in virtual time, with another shared disk.</summary>
+internal sealed class PlatformWithShare(Platform host, ISharedDisk share) : Platform(host.Clock)
+{
+    public override PoolWatch? PoolWatch => host.PoolWatch;
+
+    public override bool WatchesWorkers => host.WatchesWorkers;
+
+    public override IDisk Disk => host.Disk;
+
+    public override ISharedDisk SharedDisk => share;
+
+    public override void QueueWork(IThreadPoolWorkItem work) => host.QueueWork(work);
+
+    public override void StartThread(string name, Action code) => host.StartThread(name, code);
+
+    public override ulong DrawSeed() => host.DrawSeed();
+
+    public override string DrawSecret(int digits) => host.DrawSecret(digits);
+
+    public override ProcessFigures ReadFigures() => host.ReadFigures();
+}
