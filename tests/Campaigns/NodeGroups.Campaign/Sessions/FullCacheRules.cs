@@ -48,6 +48,15 @@ internal sealed class FullCacheRules(Referee referee)
         }
     }
 
+    /// <summary>Fills a cache that may have been lost.</summary>
+    public async Task FillAgainAsync(IDistributedCache cache)
+    {
+        for (int page = 0; page * PageBytes < LargeLimit && BytesOf(referee.Cluster.Hosts[0]) < SmallLimit - PageBytes; page++)
+        {
+            await CrawlAsync(cache);
+        }
+    }
+
     public async Task CrawlAsync(IDistributedCache cache) =>
         await Task.WhenAll(_tags.RemoveOthersAsync(cache), cache.SetAsync($"page-{++_pages}", new byte[PageBytes], s_halfHour));
 

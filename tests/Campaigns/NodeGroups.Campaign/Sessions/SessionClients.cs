@@ -72,6 +72,11 @@ internal sealed class SessionClients(SessionRun run, INode node, TimeProvider cl
     private async Task ReadAsync()
     {
         await (run.IsCut ? Task.CompletedTask : run.Rule.ReadAllAsync(node.Name, cache));
+        if (run.IsRestartingAll)
+        {
+            return;
+        }
+
         await cache.GetAsync(SessionRun.Ticket);
         if (run.Survivor?.Name == node.Name)
         {

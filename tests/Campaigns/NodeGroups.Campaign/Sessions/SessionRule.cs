@@ -14,6 +14,9 @@ internal sealed class SessionRule(Referee referee, int largeBytes = 600_000)
 
     public static string[] Keys { get; } = [.. Enumerable.Range(0, 8).Select(static i => $"session-{i}")];
 
+    /// <summary>Gets or sets the number up to which writes may be lost, as all instances have ended. No older one may return.</summary>
+    public long LosableUntil { get; set; }
+
     /// <summary>Demands nothing of the writes so far, as after a cut.</summary>
     public void Excuse() => _excusedUntil = referee.NextNumber();
 
@@ -41,7 +44,8 @@ internal sealed class SessionRule(Referee referee, int largeBytes = 600_000)
         long? found = await cache.GetAsync(key) is { } value
             ? BinaryPrimitives.ReadInt64LittleEndian(value.AsSpan(^sizeof(long)))
             : null;
-        if (owed?.Start > _excusedUntil && isCutOff?.Invoke() != true && _writes.FindLast(Explains) is null)
+        bool isLost = found is null && owed?.Start <= LosableUntil;
+        if (owed?.Start > _excusedUntil && !isLost && isCutOff?.Invoke() != true && _writes.FindLast(Explains) is null)
         {
             referee.Report($"{reader} has read {found ?? 0} for {key}, although the write {owed.Start} of {owed.Time} had returned.");
         }

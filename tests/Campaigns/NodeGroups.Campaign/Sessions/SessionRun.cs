@@ -1,3 +1,4 @@
+using Microsoft.AspNetCore.DataProtection;
 using NodeGroups.Testing;
 
 namespace NodeGroups.Campaign;
@@ -21,6 +22,12 @@ internal sealed class SessionRun(Referee referee)
 
     /// <summary>Gets the rules of a full cache, which the even seeds have; otherwise null.</summary>
     public FullCacheRules? Full { get; } = referee.Cluster.Seed % 2 == 0 ? new FullCacheRules(referee) : null;
+
+    /// <summary>Gets the key ring if the instances keep their entries on the disk, as in four of five seeds; otherwise null.</summary>
+    public IDataProtectionProvider? KeyRing { get; } = referee.Cluster.Seed % 5 == 0 ? null : new EphemeralDataProtectionProvider();
+
+    /// <summary>Gets or sets whether all instances stop and start, so that none is the survivor.</summary>
+    public bool IsRestartingAll { get; set; }
 
     /// <summary>Gets or sets the instance that the present faults spare.</summary>
     public TestHost? Survivor { get; set; }

@@ -7,7 +7,7 @@ using NodeGroups.Testing;
 namespace NodeGroups.Campaign;
 
 /// <summary>The distributed cache with concurrent clients, while up to all but one of its instances freeze, die or
-/// restart. Some rounds also have cuts, and half of the seeds a full cache.</summary>
+/// restart. Some rounds also have cuts, and half of the seeds a full cache. Most also have a <see cref="FullRestart"/>.</summary>
 internal sealed class SessionScenario(TestCluster cluster, Referee referee, SessionRun run)
 {
     private const int StepsInRound = 3;
@@ -63,6 +63,10 @@ internal sealed class SessionScenario(TestCluster cluster, Referee referee, Sess
         {
             await RunRoundAsync();
             await CheckAtRestAsync();
+            if (run.KeyRing is not null)
+            {
+                await new FullRestart(run).RunAsync();
+            }
         }
 
         if (run.Full is not null)
@@ -91,6 +95,10 @@ internal sealed class SessionScenario(TestCluster cluster, Referee referee, Sess
             (options.Membership, options.Gossip, options.Transport) = (preset.Membership, preset.Gossip, preset.Transport));
         host.Services.AddNodeGroupsDistributedCache(cache => cache.BytesLimit = bytesLimit)
             .AddSingleton(run).AddHostedService<SessionClients>();
+        if (run.KeyRing is { } keys)
+        {
+            host.Services.AddSingleton(keys).AddNodeGroupsDistributedCache(static cache => cache.KeepOnDiskFor = TimeSpan.FromMinutes(15));
+        }
     }
 
     private async Task RunRoundAsync()
