@@ -30,9 +30,25 @@ internal sealed class SessionFarm(string? redis, CancellationToken token, string
         // The servers share their key ring there.
         start.Environment["LOCALAPPDATA"] = _folder.FullName;
         Stopwatch time = Stopwatch.StartNew();
-        _processes.Add(new RunningProgram(start));
-        _urls.Add(await _processes[^1].ReadLineAsync(token) ?? throw new IOException("A server has not started."));
+        RunningProgram process = new(start);
+        _processes.Add(process);
+        _urls.Add("");
+        _urls[_processes.IndexOf(process)] = await process.ReadLineAsync(token) ?? throw new IOException("A server has not started.");
         return time.Elapsed.TotalSeconds;
+    }
+
+    /// <summary>Sends SIGTERM to all servers at once.</summary>
+    /// <returns>The seconds until the last has ended.</returns>
+    public async Task<double> StopAllAsync()
+    {
+        Stopwatch time = Stopwatch.StartNew();
+        _processes.ForEach(static process => process.Terminate());
+        await Task.WhenAll(_processes.Select(process => process.WaitForExitAsync(token)));
+        double seconds = time.Elapsed.TotalSeconds;
+        _processes.ForEach(static process => process.Dispose());
+        _processes.Clear();
+        _urls.Clear();
+        return seconds;
     }
 
     public Task<string> VisitAsync(Index server, string path) => _browser.GetStringAsync(_urls[server] + path, token);

@@ -4,12 +4,13 @@ using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Caching.Distributed;
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 
 namespace NodeGroups.Benchmarks.Sessions;
 
 /// <summary>A web application with sessions, whose other endpoints put load on its cache. It takes its settings from
-/// the environment, prints its address, and ends with its input.</summary>
+/// the environment, prints its address, and ends with its input or at a signal.</summary>
 internal static class SessionServer
 {
     public const string Name = "session-server";
@@ -26,10 +27,17 @@ internal static class SessionServer
         Command command = new(name, $"Runs a server for the command {benchmark}.") { Hidden = true };
         command.SetAction(_ =>
         {
-            WebApplication application = build();
-            application.StartAsync().GetAwaiter().GetResult();
+            using WebApplication application = build();
+            application.Start();
             Console.WriteLine(application.Urls.First());
-            Console.In.ReadToEnd();
+            Thread watch = new(() =>
+            {
+                Console.In.ReadToEnd();
+                application.Lifetime.StopApplication();
+            });
+            watch.IsBackground = true;
+            watch.Start();
+            application.WaitForShutdown();
         });
         return command;
     }
@@ -66,7 +74,8 @@ internal static class SessionServer
         }
         else
         {
-            builder.Services.AddNodeGroups(builder.Configuration.GetSection("NodeGroups")).AddNodeGroupsDistributedCache();
+            builder.Services.AddNodeGroups(builder.Configuration.GetSection("NodeGroups"))
+                .AddNodeGroupsDistributedCache(static cache => cache.KeepOnDiskFor = TimeSpan.FromMinutes(15));
         }
 
         WebApplication application = builder.Build();
@@ -81,11 +90,13 @@ internal static class SessionServer
         application.MapGet("/fill", (int keys) => RepeatAsync(64, double.MaxValue, number => SetAsync(number % keys), keys));
         application.MapGet("/write", (int callers, double seconds, int keys) =>
             RepeatAsync(callers, seconds, number => SetAsync(number % keys)));
-        application.MapGet("/read", (int callers, double seconds, int keys) => RepeatAsync(callers, seconds, async number =>
-            _ = await cache.GetAsync($"key{number % keys}") ?? throw new InvalidOperationException("An entry is missing.")));
+        application.MapGet("/read", (int callers, double seconds, int keys) => RepeatAsync(callers, seconds, number => GetAsync(number % keys)));
+        application.MapGet("/check", (int keys) => RepeatAsync(64, double.MaxValue, number => GetAsync(number % keys), keys));
         application.MapGet("/heap", static () => GC.GetTotalMemory(forceFullCollection: true));
         return application;
 
         Task SetAsync(long key) => cache.SetAsync($"key{key}", s_value, s_options);
+
+        async Task GetAsync(long key) => _ = await cache.GetAsync($"key{key}") ?? throw new InvalidOperationException("An entry is missing.");
     }
 }

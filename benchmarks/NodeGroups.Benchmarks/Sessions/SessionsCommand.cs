@@ -27,8 +27,8 @@ internal static class SessionsCommand
     private static async Task<int> RunAsync(ParseResult arguments, CancellationToken token)
     {
         await using BrokerServer redis = await BrokerServer.StartRedisAsync(arguments.GetValue(s_redis));
-        List<Figure> ours = await MeasureAsync(redis: null, arguments, token);
-        List<Figure> theirs = await MeasureAsync(redis.Address, arguments, token);
+        List<Figure> ours = [.. await MeasureAsync(redis: null, arguments, token), .. await MeasureRestartAsync(redis: null, arguments, token)];
+        List<Figure> theirs = [.. await MeasureAsync(redis.Address, arguments, token), .. await MeasureRestartAsync(redis.Address, arguments, token)];
         Console.WriteLine($"{"entries of 1 KiB",-62}{"NodeGroups",12}{"Redis",12}");
         foreach ((Figure our, Figure their) in ours.Zip(theirs))
         {
@@ -36,6 +36,27 @@ internal static class SessionsCommand
         }
 
         return 0;
+    }
+
+    /// <summary>Stops all servers at once and starts them again, as Docker Compose does. Redis keeps running.</summary>
+    private static async Task<Figure[]> MeasureRestartAsync(string? redis, ParseResult arguments, CancellationToken token)
+    {
+        using SessionFarm farm = new(redis, token);
+        await StartAllAsync();
+        await farm.QueryAsync(0, $"/fill?keys={ManyKeys}");
+        double stop = await farm.StopAllAsync();
+        double[] starts = await StartAllAsync();
+
+        // This fails if an entry is missing.
+        await farm.QueryAsync(^1, $"/check?keys={ManyKeys}");
+        return
+        [
+            new("restart of all with 100,000 entries: seconds to stop", stop, "N1"),
+            new("restart of all: seconds until the first listens", starts.Min(), "N1"),
+            new("restart of all: seconds until all listen", starts.Max(), "N1"),
+        ];
+
+        Task<double[]> StartAllAsync() => Task.WhenAll(Enumerable.Range(0, arguments.GetValue(s_servers)).Select(_ => farm.AddAsync()));
     }
 
     private static async Task<List<Figure>> MeasureAsync(string? redis, ParseResult arguments, CancellationToken token)
