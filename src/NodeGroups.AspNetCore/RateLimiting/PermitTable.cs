@@ -80,7 +80,7 @@ internal sealed class PermitTable(TimeProvider clock, Action onFull)
             }
 
             // Without an owner, the request's count came from this table, and its time is outdated.
-            if (decision == Decision.AsOwner && known.Used > 0 && known.TimeLeft > TimeSpan.Zero && !IsOfEarlierWindow(known, window, now))
+            if (decision == Decision.AsOwner && known.TimeLeft > TimeSpan.Zero && !IsOfEarlierWindow(known, window, now))
             {
                 window = window with { Used = Math.Max(window.Used, known.Used), End = TimeSpan.Min(window.End, now + known.TimeLeft) };
             }

@@ -73,6 +73,18 @@ internal sealed class PermitTableTests
     }
 
     [Test]
+    public void Window_that_late_requests_have_started_at_the_owner_should_end_with_that_of_their_sender()
+    {
+        // They had timed out a second before they arrived, so their sender counts none of them as used.
+        Take(key: 0, requests: 9);
+        _table.Take(new PermitRequest(new PermitCount(KeyOf(0), Used: 0, Seconds(59)), Permits: 1, Limit: 10));
+
+        _clock.Advance(Seconds(59));
+
+        Assert.That(Take(key: 0, requests: 20), Is.EqualTo(10));
+    }
+
+    [Test]
     public void Count_that_overlaps_the_window_before_should_not_be_charged_again([Values(0, 1)] int takenSince, [Values(3, 45)] int secondsLeft)
     {
         Take(key: 0, requests: 9);
