@@ -139,10 +139,11 @@ internal sealed class SavedEntries(NodeContext node, SavedFiles files, NodeGroup
             count += page.Parts.Count;
             foreach (EntryPart part in page.Parts)
             {
+                // The entry that exceeds the limit is kept, so that the cache evicts it and reports that it is full.
                 CacheEntry entry = part.ToEntry(now: -downtime);
-                room -= entry.Bytes;
                 if (room >= 0 || entry.IsPinned)
                 {
+                    room -= entry.Bytes;
                     part.Bytes.CopyTo(entry.Value);
                     entries.Push(entry);
                 }
@@ -162,7 +163,8 @@ internal sealed class SavedEntries(NodeContext node, SavedFiles files, NodeGroup
 
         return downtime <= options.KeepOnDiskFor
             ? TimeSpan.Max(downtime, TimeSpan.Zero)
-            : throw new IOException($"They were saved {(long)downtime.TotalSeconds} s ago, and KeepOnDiskFor is {options.KeepOnDiskFor}.");
+            : throw new IOException(FormattableString.Invariant(
+                $"They were saved {downtime.TotalSeconds:0.0} s ago, and KeepOnDiskFor is {options.KeepOnDiskFor.TotalSeconds} s."));
     }
 
     private Task<byte[]> ReadBytesAsync(long offset, int count) => files.Disk.UseAsync(files.Entries, disk => disk.Read(files.Entries, offset, count));

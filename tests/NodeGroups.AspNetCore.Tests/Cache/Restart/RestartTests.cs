@@ -199,7 +199,7 @@ internal sealed class RestartTests
         await ExpectAsync(cluster, null, Basket);
     });
 
-    [TestCase(901, 0, "901 s ago")]
+    [TestCase(901, 0, "901.0 s ago, and KeepOnDiskFor is 900 s")]
     [TestCase(1, 3600, "in the future")]
     public Task Entries_from_another_time_should_not_be_loaded(int downtime, int clockAhead, string reason) =>
         TestCluster.RunAsync(1, (downtime, clockAhead, reason), static async (cluster, state) =>
@@ -231,6 +231,8 @@ internal sealed class RestartTests
         await cluster.StopAsync(old);
         farm.BytesLimit = 1 << 20;
         IDistributedCache cache = Cache(await farm.StartAsync());
+        await cluster.DelayAsync(Seconds(1));
+        Assert.That(await farm.TakeLogAsync(), Has.One.Contains("The distributed cache is full"));
         await cache.SetAsync("new", new byte[100_000]);
 
         byte[]?[] values = await Task.WhenAll(new[] { record, "page-49", "page-41", "page-40" }.Select(key => cache.GetAsync(key)));
