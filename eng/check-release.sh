@@ -21,6 +21,7 @@ processes rotation     a change of the cluster key under load
 processes recipes      the recipes for flags and workers as processes, after an upgrade from the oldest and the newest release
 processes deployments  20 deployments of a web application under load, from the packages and with one seed node
 processes restarts     ten rolling restarts of a web application with every integration, whose handlers send while it stops
+processes day          the benchmark day, which fails for a broken promise of the manual, and never for a time
 processes zones        nodes with zones beside those of earlier releases, and two sites in network namespaces
 processes sick         sessions beside a starved, throttled and exhausted instance, compared with Redis, and such an upgrade
 processes full         users beside a crawler that fills the distributed cache, through two deployments and an upgrade
@@ -150,6 +151,11 @@ check_redis() {
   install_programs redis-server
   start_redis
   TWIN_SEEDS=100 run_twins NodeGroups.AspNetCore.Tests NodeGroups.Caching.Tests NodeGroups.SignalR.Tests
+}
+
+check_day() {
+  install_programs redis-server
+  run_built NodeGroups.Benchmarks day --plot artifacts/release-check/day.svg
 }
 
 check_zones() {

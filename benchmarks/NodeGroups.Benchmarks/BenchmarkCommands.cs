@@ -5,6 +5,7 @@ using NodeGroups.Benchmarks.Brokers;
 using NodeGroups.Benchmarks.Caches;
 using NodeGroups.Benchmarks.Calls;
 using NodeGroups.Benchmarks.Carriers;
+using NodeGroups.Benchmarks.Day;
 using NodeGroups.Benchmarks.Links;
 using NodeGroups.Benchmarks.Peers;
 using NodeGroups.Benchmarks.Sessions;
@@ -18,6 +19,9 @@ internal static class BenchmarkCommands
     public static Command Root { get; } = new("NodeGroups.Benchmarks")
     {
         new HelpOption(),
+        DayCommand.Create(),
+        ShopServer.Create(),
+        ShopProxy.Create(),
         LinksCommand.Create(),
         NarrowingCommand.Create(),
         BrokersCommand.Create(),

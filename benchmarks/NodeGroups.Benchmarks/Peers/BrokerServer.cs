@@ -6,13 +6,15 @@ using NodeGroups.Harness;
 
 namespace NodeGroups.Benchmarks.Peers;
 
-/// <summary>A server of Redis or NATS without persistence, on a free port of loopback.</summary>
+/// <summary>A server of Redis or NATS on loopback. It has a free port and no persistence, unless stated otherwise.</summary>
 internal sealed partial class BrokerServer(RunningProgram running, int port, string? version) : IAsyncDisposable
 {
     /// <summary>Gets the address, as clients read it.</summary>
     public string Address { get; } = $"127.0.0.1:{port}";
 
     public string Version => version ?? "of an unknown version";
+
+    public RunningProgram Program => running;
 
     public TimeSpan ProcessorTime => running.Process.TotalProcessorTime;
 
@@ -22,7 +24,7 @@ internal sealed partial class BrokerServer(RunningProgram running, int port, str
     /// <exception cref="UsageException">The program is missing, or has ended.</exception>
     public static Task<BrokerServer> StartRedisAsync(string? program, LoopbackCertificate? tls = null)
     {
-        int port = FindFreePort();
+        int port = FindFreePorts(1)[0];
         string[] listen = tls is null ? ["--port", $"{port}"] :
         [
             "--port", "0", "--tls-port", $"{port}", "--tls-auth-clients", "no",
@@ -31,16 +33,37 @@ internal sealed partial class BrokerServer(RunningProgram running, int port, str
         return StartAsync("redis", program, port, ["--bind", "127.0.0.1", "--save", "", .. listen], "Ready to accept");
     }
 
+    /// <summary>Starts Redis with its default persistence, by which it saves its entries in a folder at SIGTERM.</summary>
+    public static Task<BrokerServer> StartSavingRedisAsync(string program, int port, string folder) =>
+        StartAsync("redis", program, port, ["--bind", "127.0.0.1", "--port", $"{port}", "--dir", folder], "Ready to accept");
+
     /// <inheritdoc cref="StartRedisAsync"/>
     public static Task<BrokerServer> StartNatsAsync(string? program, LoopbackCertificate tls)
     {
-        int port = FindFreePort();
+        int port = FindFreePorts(1)[0];
         string[] arguments =
         [
             "--addr", "127.0.0.1", "--port", $"{port}", "--log", "/dev/stdout",
             "--tls", "--tlscert", tls.CertificateFile, "--tlskey", tls.KeyFile,
         ];
         return StartAsync("nats", program, port, arguments, "Server is ready");
+    }
+
+    /// <summary>Also looks in /usr/sbin, where Debian puts nats-server.</summary>
+    public static string? TryFindOnPath(string broker) =>
+        (Environment.GetEnvironmentVariable("PATH") ?? string.Empty)
+            .Split(Path.PathSeparator, StringSplitOptions.RemoveEmptyEntries)
+            .Append("/usr/sbin")
+            .Select(folder => Path.Combine(folder, $"{broker}-server"))
+            .FirstOrDefault(File.Exists);
+
+    public static int[] FindFreePorts(int count)
+    {
+        TcpListener[] listeners = [.. Enumerable.Range(0, count).Select(static _ => new TcpListener(IPAddress.Loopback, 0))];
+        Array.ForEach(listeners, static listener => listener.Start());
+        int[] ports = Array.ConvertAll(listeners, static listener => ((IPEndPoint)listener.LocalEndpoint).Port);
+        Array.ForEach(listeners, static listener => listener.Dispose());
+        return ports;
     }
 
     public ValueTask DisposeAsync()
@@ -78,21 +101,7 @@ internal sealed partial class BrokerServer(RunningProgram running, int port, str
     [GeneratedRegex(@"[Vv]ersion[=:] *(?<version>[\d.]+)", RegexOptions.None, matchTimeoutMilliseconds: 1000)]
     private static partial Regex VersionText();
 
-    /// <summary>Also looks in /usr/sbin, where Debian puts nats-server.</summary>
-    private static string FindOnPath(string broker) =>
-        (Environment.GetEnvironmentVariable("PATH") ?? string.Empty)
-            .Split(Path.PathSeparator, StringSplitOptions.RemoveEmptyEntries)
-            .Append("/usr/sbin")
-            .Select(folder => Path.Combine(folder, $"{broker}-server"))
-            .FirstOrDefault(File.Exists)
-        ?? throw new UsageException(
-            $"{broker}-server is not on the PATH. On Debian, install it with 'apt-get install {broker}-server', "
-            + $"or give its path with --{broker}.");
-
-    private static int FindFreePort()
-    {
-        using TcpListener listener = new(IPAddress.Loopback, 0);
-        listener.Start();
-        return ((IPEndPoint)listener.LocalEndpoint).Port;
-    }
+    private static string FindOnPath(string broker) => TryFindOnPath(broker) ?? throw new UsageException(
+        $"{broker}-server is not on the PATH. On Debian, install it with 'apt-get install {broker}-server', "
+        + $"or give its path with --{broker}.");
 }

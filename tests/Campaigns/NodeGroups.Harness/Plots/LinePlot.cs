@@ -38,6 +38,9 @@ public sealed class LinePlot
     /// <value>Null: such points are left out.</value>
     public string? Zero { get; init; }
 
+    /// <summary>Gets the named sections of the axis to the right, each with its start.</summary>
+    public IReadOnlyList<(double Start, string Name)> Sections { get; init; } = [];
+
     /// <summary>Adds a line; points that an axis cannot show are left out, and interrupt it.</summary>
     public void Add(string name, IEnumerable<(double X, double Y)> points) => _lines.Add((name, [.. points]));
 
@@ -95,6 +98,13 @@ public sealed class LinePlot
         Text(svg, (Left + Width - Right) / 2, Height - 16, "middle", x.Title);
         Append(svg, $"""<text transform="translate(20 {(Top + Height - Bottom) / 2:0.#}) rotate(-90)" """);
         Append(svg, $"""text-anchor="middle">{WebUtility.HtmlEncode(y.Title)}</text>""");
+        foreach ((double start, string name) in Sections)
+        {
+            double place = PlaceX(x, start);
+            Append(svg, $"""<path stroke="#8c8c8c" stroke-dasharray="2 3" d="M{place:0.#} {Top}V{Height - Bottom}"/>""");
+            Append(svg, $"""<text class="note" x="{place + 3:0.#}" y="{Height - Bottom - 6}">{WebUtility.HtmlEncode(name)}</text>""");
+        }
+
         if (Zero is not null)
         {
             Text(svg, Width - Right - 8, Height - Bottom - 10, "end", $"marks on this line: {Zero}");
