@@ -54,7 +54,8 @@ platforms loopback     the quick tests where loopback has only 127.0.0.1, as on 
 platforms frameworks   the integrations with other versions of their frameworks than the gate has
 programs  planted-bugs all planted bugs apply, and each campaign finds its first one
 programs  experiments  a short run of each experiment, and of the trial split
-programs  benchmarks   a short run of each benchmark'
+programs  benchmarks   a short run of each benchmark
+programs  peers        one cold round beside Akka.NET and Orleans, whose program is not in the solution'
 
 # Up to 0.1.1752, nodes know neither zones nor slow members, and their cache has other limits.
 export releases_for_mixed_clusters="e8bed667 $newest_release"
@@ -332,6 +333,13 @@ check_benchmarks() {
   run_built NodeGroups.Benchmarks limits --seconds 0.05 --keys 100
   install_programs nats-server
   run_built NodeGroups.Benchmarks brokers --rounds 1 --seconds 0.2
+}
+
+check_peers() {
+  install_programs redis-server
+  dotnet build benchmarks/NodeGroups.Frameworks -c Release
+  dotnet build benchmarks/NodeGroups.Frameworks -c Release --no-dependencies -p:Analyze=true
+  run_built NodeGroups.Frameworks --rounds 1 --warm-up 0
 }
 
 check_install() {

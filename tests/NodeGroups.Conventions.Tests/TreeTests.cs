@@ -17,6 +17,7 @@ public sealed class TreeTests
         string solution = Repository.Read("NodeGroups.sln").Replace('\\', '/');
         IEnumerable<string> missing = Repository.Files(["src", "tests", "samples", "benchmarks"], ".csproj")
             .Where(project => !project.StartsWith("samples/Aspire/", StringComparison.Ordinal)) // a large download
+            .Where(project => !project.StartsWith("benchmarks/NodeGroups.Frameworks/", StringComparison.Ordinal)) // the same
             .Where(project => !solution.Contains($"\"{project}\"", StringComparison.Ordinal));
 
         Assert.That(missing, Is.Empty);
