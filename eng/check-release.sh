@@ -323,7 +323,6 @@ check_benchmarks() {
   run_built NodeGroups.Benchmarks hubs --rounds 1 --seconds 0.05 --messages 20
   run_built NodeGroups.Benchmarks hubs --rounds 1 --seconds 0.05 --messages 20 --round-trip 4
   run_built NodeGroups.Benchmarks clients --clients 30 --rounds 1 --seconds 0.05
-  run_built NodeGroups.Benchmarks busy --rounds 1 --seconds 1
   run_built NodeGroups.Benchmarks faults --restarts 1
   run_built NodeGroups.Benchmarks routing --servers 4 --groups 100 --seconds 0.2 --churn 1000 --rest 0.1
   run_built NodeGroups.Benchmarks --job dry --inProcess --filter '*' --artifacts "$work/benchmarks"

@@ -37,7 +37,6 @@ internal static class BenchmarkCommands
         HubsCommand.Create(),
         ClientsCommand.Create(),
         FootprintCommand.Create(),
-        BusyCommand.Create(),
         FaultsCommand.Create(),
         RoutingCommand.Create(),
         ServerCommand.Create(),

@@ -73,7 +73,6 @@ internal static class ServerCommand
         WebApplication app = builder.Build();
         app.Urls.Add($"http://{host}:0");
         app.MapHub<LoadHub>(LoadHub.Path);
-        app.MapHub<BusyHub>(BusyHub.Path);
         app.Lifetime.ApplicationStarted.Register(
             () => Console.WriteLine($"{app.Urls.Single()} {app.Services.GetService<INode>()?.Address}"));
         app.Run();
