@@ -21,9 +21,11 @@ internal sealed class FullRestart(SessionRun run)
         run.Rule.LosableUntil = _referee.NextNumber();
 
         run.HasLoad = false;
+        await (run.Full?.FillAgainAsync(_cluster.Hosts[0].Get<IDistributedCache>()) ?? Task.CompletedTask);
+
+        // The requests end, and the pages get older than the next entries by more than a copy's travel.
         await _cluster.DelayAsync(TimeSpan.FromSeconds(3));
         run.IsRestartingAll = false;
-        await (run.Full?.FillAgainAsync(_cluster.Hosts[0].Get<IDistributedCache>()) ?? Task.CompletedTask);
     }
 
     private async Task RestartAllAsync(bool hasKills)
