@@ -47,6 +47,12 @@ internal sealed partial class CacheMachine
     /// <summary>Grants a lease only with a page after which the asker has every write of this instance that has returned.</summary>
     private bool TryGrantLease(CachePeer asker, Pull pull, bool isComplete, TimeSpan now)
     {
+        if (!_roster.Peers.Contains(asker))
+        {
+            // The asker was removed while its pull was held, so no write would wait for it.
+            return false;
+        }
+
         if (WithholdsLease(asker, pull, now))
         {
             if (isComplete)

@@ -1,9 +1,10 @@
 using NodeGroups.Caching;
+using NodeGroups.Protocol;
 
 namespace NodeGroups.AspNetCore.Tests;
 
 /// <summary>A bounded model check: from each of some states, it tries every order of a few events among three instances, and
-/// then reads on all.</summary>
+/// then reads on all, and compares their copies.</summary>
 [Parallelizable(ParallelScope.Children)]
 internal sealed class EventOrderTests
 {
@@ -28,6 +29,12 @@ internal sealed class EventOrderTests
 
         /// <summary>The last instance has just started, and the key is on the last of several pages of its copy.</summary>
         JoiningInPages,
+
+        /// <summary>A write of the first instance has reached only the second, a tick ago.</summary>
+        PartlyReplicated,
+
+        /// <summary>A backlog has lasted for nearly a lease, in which one page has arrived in each tick.</summary>
+        LongBacklog,
     }
 
     [Test]
@@ -36,6 +43,33 @@ internal sealed class EventOrderTests
     [Test]
     [Category("Soak")]
     public void No_order_of_four_events_should_allow_a_stale_read([Values] StartState start) => Search(start, depth: 4);
+
+    /// <summary>No write waits for a removed peer, so a lease would let it serve stale reads.</summary>
+    [Test]
+    public void Held_pull_of_a_removed_peer_should_get_no_lease()
+    {
+        ModelCluster cluster = Create(StartState.InStep);
+        cluster.FindLink(asker: 0, answerer: 1).Fail(CallResult.Stopping);
+
+        cluster.Write(0, isRemoval: false);
+
+        Assert.That(cluster.FindLink(asker: 1, answerer: 0).Outcome?.Page?.IsLease, Is.False);
+        Assert.That(cluster.FindLink(asker: 2, answerer: 0).Outcome?.Page?.IsLease, Is.True);
+    }
+
+    [Test]
+    public void Instance_in_a_backlog_should_answer_a_held_pull_after_it_has_removed_all_peers()
+    {
+        ModelCluster cluster = Create(StartState.LongBacklog);
+
+        cluster.Apply(new ModelEvent(EventKind.ReceiveAnswer, 1, 0));
+        cluster.Apply(new ModelEvent(EventKind.Kill, 0));
+        cluster.Apply(new ModelEvent(EventKind.Stop, 1));
+        cluster.ReadEverywhere();
+        cluster.CompareCopies();
+
+        Assert.That(cluster.Violation, Is.Null);
+    }
 
     /// <summary>Searches breadth first, so that a failure has the fewest events. Each order runs from the start.</summary>
     private static void Search(StartState start, int depth)
@@ -54,6 +88,7 @@ internal sealed class EventOrderTests
             }
 
             cluster.ReadEverywhere();
+            cluster.CompareCopies();
             if (cluster.Violation is { } violation)
             {
                 Assert.Fail($"{violation} The events were: {string.Join(", ", order.Events)}");
@@ -68,7 +103,7 @@ internal sealed class EventOrderTests
     {
         ModelCluster cluster = new(
             lastLimit: start == StartState.RemovalEvicted ? 2000 : null,
-            pageBytes: start is StartState.Backlog or StartState.JoiningInPages ? 1024 : CacheLimits.PageBytes);
+            pageBytes: start is StartState.Backlog or StartState.LongBacklog or StartState.JoiningInPages ? 1024 : CacheLimits.PageBytes);
         (ModelInstance first, ModelInstance second, ModelInstance last) = (cluster.Instances[0], cluster.Instances[1], cluster.Instances[2]);
         cluster.Start(start is StartState.Joining or StartState.JoiningInPages ? [first, second] : cluster.Instances);
         cluster.Write(0, isRemoval: false);
@@ -86,6 +121,26 @@ internal sealed class EventOrderTests
             case StartState.Backlog:
                 cluster.Crawl(0, pages: 4, pageBytes: 700);
                 cluster.Write(0, isRemoval: false);
+                break;
+            case StartState.LongBacklog:
+                cluster.Crawl(0, pages: 12, pageBytes: 700);
+                cluster.Write(0, isRemoval: false);
+                for (int tick = 0; tick < 7; tick++)
+                {
+                    cluster.Apply(new ModelEvent(EventKind.Tick));
+                    for (int reader = 1; reader <= 2; reader++)
+                    {
+                        cluster.Apply(new ModelEvent(EventKind.ReceiveAnswer, reader, 0));
+                        cluster.Apply(new ModelEvent(EventKind.ReceivePull, 0, reader));
+                    }
+                }
+
+                break;
+            case StartState.PartlyReplicated:
+                cluster.Write(0, isRemoval: false);
+                cluster.Apply(new ModelEvent(EventKind.ReceiveAnswer, 1, 0));
+                cluster.Apply(new ModelEvent(EventKind.ReceivePull, 0, 1));
+                cluster.Apply(new ModelEvent(EventKind.Tick));
                 break;
             case StartState.Slow or StartState.BecomingSlow:
                 last.IsSlow = true;

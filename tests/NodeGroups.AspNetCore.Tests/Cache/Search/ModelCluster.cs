@@ -18,6 +18,7 @@ internal sealed class ModelCluster
     private static readonly EventKind[] s_faults = [EventKind.Pause, EventKind.Starve, EventKind.Kill, EventKind.Stop];
 
     private readonly bool _mayEvict;
+    private readonly HashSet<string> _keys = [Key];
     private TimeSpan _dateOffset = TimeSpan.FromDays(1);
 
     /// <param name="lastLimit">A limit for the last instance that makes it evict; null for none.</param>
@@ -135,6 +136,7 @@ internal sealed class ModelCluster
     {
         for (int i = 0; i < pages; i++)
         {
+            _keys.Add($"{i}");
             Assert.That(Instances[instance].Machine.TryWrite($"{i}", new byte[pageBytes], s_sliding, PeerRoster.NoTicket, new WriteCaller(), Now));
         }
 
@@ -177,6 +179,35 @@ internal sealed class ModelCluster
         void ReadAll() => Array.ForEach(Array.FindAll(Instances, static one => one.TakesCalls), Read);
     }
 
+    /// <summary>Lets more than a lease pass. All instances must then agree on every key, also on writes that never returned.</summary>
+    public void CompareCopies()
+    {
+        if (_mayEvict)
+        {
+            return;
+        }
+
+        Run(TicksInWait);
+        Dictionary<string, byte?> firstRead = [];
+        foreach (ModelInstance reader in Instances.Where(static one => one.TakesCalls))
+        {
+            reader.Call(ticket => _keys.All(key => TryCompare(reader, key, ticket)));
+        }
+
+        FinishCalls();
+
+        bool TryCompare(ModelInstance reader, string key, long ticket)
+        {
+            bool isAdmitted = reader.Machine.TryRead(key, ticket, Now, out byte[]? value);
+            if (isAdmitted && !firstRead.TryAdd(key, value?[0]) && firstRead[key] != value?[0])
+            {
+                Violation ??= $"At rest, instance {reader.Number} has '{value?[0]}' for '{key}', and another has '{firstRead[key]}'.";
+            }
+
+            return isAdmitted;
+        }
+    }
+
     /// <summary>Lets ticks pass, and each message arrive at once.</summary>
     public void Run(int ticks)
     {
@@ -188,15 +219,15 @@ internal sealed class ModelCluster
         }
     }
 
+    public ModelLink FindLink(int asker, int answerer) =>
+        Array.Find(Links, link => link.Asker.Number == asker && link.Answerer.Number == answerer)!;
+
     private static bool IsSurvivor(ModelInstance instance) => instance is { FailedAt: null, Machine.HasStarted: true };
 
     /// <summary>A full cache may evict. And the manual promises nothing to a slow instance that has lost both others.</summary>
     private bool IsExcused(ModelHistory.Write owed, byte[]? value) => (_mayEvict && value is null)
         || (Array.Exists(Instances, static one => one.IsSlow && one.FailedAt is null)
             && Array.TrueForAll(Instances, one => one.IsSlow || one.FailedAt > owed.Start));
-
-    private ModelLink FindLink(int asker, int answerer) =>
-        Array.Find(Links, link => link.Asker.Number == asker && link.Answerer.Number == answerer)!;
 
     private void FinishCalls()
     {
