@@ -17,12 +17,12 @@ jobs:
     timeout-minutes: 90
     steps:
       # The gate builds the released commits, so it needs the whole history.
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
         with:
           fetch-depth: 0
           persist-credentials: false
 
-      - uses: actions/setup-dotnet@v4
+      - uses: actions/setup-dotnet@v6
         with:
           global-json-file: global.json
 
@@ -32,7 +32,7 @@ jobs:
           sudo git config --system --add safe.directory "$PWD"
           sudo --preserve-env env "PATH=$PATH" HOME=/root NODEGROUPS_BROWSER="$(command -v google-chrome)" bash .ci/run
 
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v7
         if: failure()
         with:
           name: logs
@@ -46,11 +46,11 @@ jobs:
     runs-on: ${{ matrix.system }}
     timeout-minutes: 60
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
         with:
           persist-credentials: false
 
-      - uses: actions/setup-dotnet@v4
+      - uses: actions/setup-dotnet@v6
         with:
           global-json-file: global.json
 
@@ -60,7 +60,7 @@ jobs:
       - name: Run the quick tests of all packages
         run: dotnet test NodeGroups.sln -c Release --filter TestCategory!=Slow
 
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v7
         if: failure()
         with:
           name: test-results-${{ matrix.system }}
@@ -71,17 +71,17 @@ jobs:
     runs-on: ubuntu-latest
     timeout-minutes: 180
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
         with:
           fetch-depth: 0
           persist-credentials: false
 
-      - uses: actions/setup-dotnet@v4
+      - uses: actions/setup-dotnet@v6
         with:
           global-json-file: global.json
 
       # The check fetches actionlint and the Windows runtime with it.
-      - uses: mamba-org/setup-micromamba@v2
+      - uses: mamba-org/setup-micromamba@v3
 
       # As root, the check can make network namespaces.
       - name: Run the release check
@@ -89,7 +89,7 @@ jobs:
           sudo git config --system --add safe.directory "$PWD"
           sudo --preserve-env env "PATH=$PATH" HOME=/root NODEGROUPS_BROWSER="$(command -v google-chrome)" eng/check-release.sh
 
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v7
         if: failure()
         with:
           name: release-check-logs
