@@ -27,7 +27,8 @@ internal static class CacheToolHandlers
         CacheSize Describe(Nothing nothing)
         {
             CacheFigures figures = replica.Figures;
-            return new CacheSize(figures.Entries, figures.Bytes, options.BytesLimit, figures.Evictions, figures.TagBytes, diagnostics.IsFull);
+            return new CacheSize(
+                figures.Entries, figures.Bytes, options.BytesLimit, figures.Evictions, figures.TagBytes, diagnostics.IsFull, figures.IsCopyIncomplete);
         }
     }
 

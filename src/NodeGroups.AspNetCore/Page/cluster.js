@@ -16,6 +16,7 @@ const limits = { changes: 6, members: 50, receipts: 10 };   // How many are show
 const few = 12;                                 // So many nodes need no filter.
 const opened = new Map();                       // The status of each opened member, by id; a text if there is none.
 let shared = new Set();                         // The names that several nodes have.
+let cacheWarning = '';                          // The worst problem of the distributed cache, as the end of the headline.
 let isMixed = false;                            // Whether the nodes use several versions of the library.
 
 // ---- Text ----
@@ -158,9 +159,11 @@ function offerAll(button, limit, length, text) {
 // ---- The parts of the page ----
 
 function showHead(report) {
-  const state = report.failedCount > 0 ? 'bad' : report.suspectedCount > 0 ? 'warn' : '';
+  const state = report.failedCount > 0 ? 'bad' : report.suspectedCount > 0 || cacheWarning ? 'warn' : '';
+  const link = report.failedCount + report.suspectedCount > 0 ? 'and' : 'but';
+  const text = cacheWarning ? `${report.summary}, ${link} ${cacheWarning}` : report.summary;
   find('head').className = state;
-  showSentence(report.summary, { bad: '%23c0242b', warn: '%23d08a00' }[state] ?? '%2312813f');
+  showSentence(text, { bad: '%23c0242b', warn: '%23d08a00' }[state] ?? '%2312813f');
   setText(find('versions'), report.versions ? `${report.versions}.` : '');
 }
 
@@ -172,8 +175,12 @@ function showSentence(text, colour) {
     + `<circle cx="4.5" cy="4.5" r="4" fill="${colour}"/></svg>`;
 }
 
+function isCurrent() {
+  return latest !== null && !document.body.classList.contains('stale');
+}
+
 function showSource() {
-  if (latest && !document.body.classList.contains('stale')) {
+  if (isCurrent()) {
     const age = Math.max(0, Math.round((Date.now() - newsAt) / 1000));
     const source = label({ name: latest.reporterName, address: latest.reporterAddress });
     setText(find('source'), `As ${source} sees it, ${age} s ago.`);
@@ -348,6 +355,28 @@ function showValues(report) {
   showProblems(find('value-problems'), problems);
 }
 
+// The worst comes first.
+const cacheProblems = [
+  {
+    applies: size => size.isFull,
+    warning: 'the cache evicts entries',
+    state: 'evicts entries',
+    advice: 'Its cache is full, so idle sessions end. Raise the BytesLimit on all instances.',
+  },
+  {
+    applies: size => size.isCopyIncomplete,
+    warning: 'a copy of the cache is incomplete',
+    state: 'has an incomplete copy',
+    advice: 'It lacks the entries that were idle longest. Let a new instance get ready before the last old one stops.',
+  },
+  {
+    applies: (size, largest) => size.bytesLimit < largest,
+    warning: 'the limits of the cache differ',
+    state: 'has a smaller limit',
+    advice: 'It will evict entries that the others keep. Give all instances the same BytesLimit.',
+  },
+];
+
 // Only numbers here, too. A member that does not answer has no size, and is listed as missing above.
 function showCache(survey) {
   const instances = survey.instances.filter(instance => instance.size);
@@ -362,9 +391,15 @@ function showCache(survey) {
     [label(instance), count(size.entries), bytes(size.bytes), bytes(size.bytesLimit), bytes(size.tagBytes), count(size.evictions)]
       .forEach((text, index) => setText(row.children[index], text));
   });
-  const advice = 'Its cache is full, so idle sessions end. Raise the BytesLimit on all instances.';
-  showProblems(find('cache-problems'), instances.filter(instance => instance.size.isFull)
-    .map(instance => ({ key: key(instance), texts: [label(instance), 'evicts entries', advice] })));
+  const largest = Math.max(...instances.map(instance => instance.size.bytesLimit));
+  const problems = cacheProblems.flatMap(({ applies, warning, state, advice }) => instances
+    .filter(instance => applies(instance.size, largest))
+    .map(instance => ({ key: `${key(instance)} ${state}`, warning, texts: [label(instance), state, advice] })));
+  showProblems(find('cache-problems'), problems);
+  cacheWarning = problems[0]?.warning ?? '';
+  if (isCurrent()) {
+    showHead(latest);
+  }
 }
 
 function showSlow(members) {

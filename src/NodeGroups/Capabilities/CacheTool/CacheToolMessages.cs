@@ -28,7 +28,10 @@ internal sealed record CacheInstance(string Name, string Address, CacheSize? Siz
 /// <param name="Evictions">The values that it has evicted since its start.</param>
 /// <param name="TagBytes">The part of its memory that the records of removed tags take.</param>
 /// <param name="IsFull">Whether it has evicted values in the last five minutes. Instances up to 0.1.2109 never say so.</param>
-internal sealed record CacheSize(int Entries, long Bytes, long BytesLimit, long Evictions, long TagBytes = 0, bool IsFull = false);
+/// <param name="IsCopyIncomplete">Whether it has started with only a part of the entries in the last five minutes. Instances up to
+/// 0.1.2338 never say so.</param>
+internal sealed record CacheSize(
+    int Entries, long Bytes, long BytesLimit, long Evictions, long TagBytes = 0, bool IsFull = false, bool IsCopyIncomplete = false);
 
 /// <summary>A request that one instance removes some of its entries.</summary>
 /// <param name="Prefix">The start of their keys; empty for all.</param>
