@@ -21,6 +21,7 @@ processes rotation     a change of the cluster key under load
 processes recipes      the recipes for flags and workers as processes, after an upgrade from the oldest and the newest release
 processes deployments  20 deployments of a web application under load, from the packages and with one seed node
 processes restarts     ten rolling restarts of a web application with every integration, whose handlers send while it stops
+processes postgres     the lines of the manual for sessions in PostgreSQL, through a kill of all instances
 processes day          the benchmark day, which fails for a broken promise of the manual, and never for a time
 processes zones        nodes with zones beside those of earlier releases, and two sites in network namespaces
 processes sick         sessions beside a starved, throttled and exhausted instance, compared with Redis, and such an upgrade
@@ -152,6 +153,15 @@ check_redis() {
   install_programs redis-server
   start_redis
   TWIN_SEEDS=100 run_twins NodeGroups.AspNetCore.Tests NodeGroups.Caching.Tests NodeGroups.SignalR.Tests
+}
+
+check_postgres() {
+  install_programs curl jq
+  compgen -G '/usr/lib/postgresql/*/bin/initdb' || has_program initdb || install_programs postgresql
+  PATH=$PATH:/usr/sbin:$(printf '%s\n' /usr/lib/postgresql/*/bin | sort -V | tail -n 1)
+  pack_as_readme_says
+  mkdir "$work/postgres"
+  as_new_user eng/check-postgres.sh "$work/postgres"
 }
 
 check_day() {
