@@ -12,7 +12,7 @@ WORKDIR /app
 COPY --from=build /app .
 ENV ASPNETCORE_HTTP_PORTS=8080
 EXPOSE 7400 8080
-# A new volume takes the owner of this folder.
-RUN install -d -o $APP_UID -m 700 /var/lib/orders
+# A new volume takes the owner of its folder.
+RUN install -d -o $APP_UID -m 700 /var/lib/orders /var/lib/orders-shared
 USER $APP_UID
 ENTRYPOINT ["dotnet", "Deployment.dll"]

@@ -1,8 +1,9 @@
-// A web application whose copies form a cluster, for containers: all copies have the same program and configuration.
-// compose.yaml starts three of them, kubernetes.yaml deploys them. Without either, one runs alone until Ctrl+C:
+// A web application with sign-in and sessions, whose instances form a cluster. compose.yaml, orders@.service and
+// kubernetes.yaml each deploy three of them. Without those, one runs alone until Ctrl+C, with its shop at /shop:
 //   dotnet run -c Release --project samples/Deployment
 using Deployment;
 using Microsoft.AspNetCore.Authentication;
+using Microsoft.AspNetCore.Authorization;
 using Microsoft.AspNetCore.Diagnostics.HealthChecks;
 using NodeGroups;
 using NodeGroups.Values;
@@ -22,10 +23,15 @@ builder.Logging.AddFilter("Microsoft.AspNetCore", LogLevel.Warning); // or each 
 builder.Services.AddNodeGroups(builder.Configuration.GetSection("NodeGroups"));
 builder.Services.AddNodeGroupsHandler(greet, (INode node, string name) => $"{node.Name} greets {name}");
 builder.Services.AddHealthChecks().AddNodeGroups();
+builder.AddKeyRing();
+builder.AddSessionsAndSignIn();
 builder.Services.AddAuthentication().AddScheme<AuthenticationSchemeOptions, OperatorAuthentication>("operator", null);
 builder.Services.AddAuthorization();
 
 WebApplication app = builder.Build();
+await app.CreateFirstKeyAsync();
+app.UseSession().UseAntiforgery();
+app.MapShop();
 app.MapHealthChecks("/health/ready", new HealthCheckOptions { Predicate = check => check.Tags.Contains("ready") });
 app.MapHealthChecks("/health/live", new HealthCheckOptions { Predicate = check => check.Tags.Contains("live") });
 
@@ -34,7 +40,8 @@ app.MapGet("/", async (INode node, CancellationToken ct) => string.Join('\n',
     from reply in await node.All.CallAllAsync(greet, node.Name, ct)
     select reply.HasValue ? reply.Value : $"{reply.Member.Name}: {reply.Error?.Message}"));
 
-app.MapNodeGroups("/cluster").RequireAuthorization();
+// The scheme keeps the shop's customers out.
+app.MapNodeGroups("/cluster").RequireAuthorization(new AuthorizeAttribute { AuthenticationSchemes = "operator" });
 
 CancellationToken stopping = app.Lifetime.ApplicationStopping;
 try

@@ -1,10 +1,19 @@
-# Three nodes with one configuration. From the root of the repository:
-#   export NODEGROUPS_KEY=$(dotnet run -c Release --project samples/StandaloneNode -- --create-key)
-#   export OPERATOR_PASSWORD=$(openssl rand -hex 16)
-#   docker compose -f samples/Deployment/compose.yaml up --build
-# The live page is http://127.0.0.1:8080/cluster, for the user "operator" with that password.
+# Three instances behind a proxy. In this folder, make the two secrets once. 1654 is the image's user.
+#   dotnet run -c Release --project ../StandaloneNode -- --create-key > nodegroups.key
+#   chmod 400 nodegroups.key && sudo chown 1654 nodegroups.key
+#   (umask 077 && echo "OPERATOR_PASSWORD=$(openssl rand -hex 16)" > .env)
+# This starts them, and deploys each later version:
+#   docker compose up --build --detach
+# The shop is http://127.0.0.1:8080/shop, and the live page /cluster, for the user "operator" with the password in .env.
 name: orders
 services:
+  proxy:
+    image: nginx:stable
+    ports:
+      - 127.0.0.1:8080:80 # add HTTPS to nginx.compose.conf before you open it to other machines
+    volumes:
+      - ./nginx.compose.conf:/etc/nginx/conf.d/default.conf:ro
+    restart: unless-stopped
   web:
     build:
       context: ../..
@@ -16,12 +25,21 @@ services:
       NodeGroups__Listen: 0.0.0.0:7400
       NodeGroups__Seeds: web:7400 # the name has the addresses of all three
       NodeGroups__MinimumMembers: 2
+      NodeGroups__SeedsFolder: /var/lib/orders-shared/seeds # sessions wait here while all three are stopped
       NodeGroups__DataFolder: /var/lib/orders # shared values survive a restart of all three
-      NodeGroups__Security__Key: ${NODEGROUPS_KEY:?The first lines of compose.yaml make a key}
+      NodeGroups__Security__KeyFile: /run/secrets/nodegroups
+      KeyRingFolder: /var/lib/orders-shared/keys
+      ASPNETCORE_FORWARDEDHEADERS_ENABLED: "true" # trusts any sender, so publish no port of this service
       OperatorPassword: ${OPERATOR_PASSWORD:-} # without one, the live page is closed
-    ports:
-      - 127.0.0.1:8080-8082:8080
+    secrets:
+      - nodegroups
     volumes:
       - /var/lib/orders # without a name, so that each replica has its own; after "down", they start empty
-    restart: on-failure
+      - shared:/var/lib/orders-shared
+    restart: unless-stopped # also after a reboot
     stop_grace_period: 40s # longer than the host's ShutdownTimeout
+secrets:
+  nodegroups:
+    file: nodegroups.key
+volumes:
+  shared:

@@ -1,10 +1,11 @@
-# Three nodes with one configuration, for Kubernetes 1.30 and later. Put your image in, then:
+# Three instances with one configuration, for Kubernetes 1.30 and later. Put in your image, and a storage class
+# with ReadWriteMany for the key ring, unless the default one has that. Then:
 #   dotnet run -c Release --project samples/StandaloneNode -- --create-key > nodegroups.key
 #   kubectl create secret generic orders-key --from-file=key=nodegroups.key
 #   kubectl create secret generic orders-page --from-literal=OperatorPassword=YOURS
 #   kubectl apply -f samples/Deployment/kubernetes.yaml
 #   kubectl port-forward orders-0 8080
-# The live page is http://127.0.0.1:8080/cluster, for the user "operator" with that password.
+# The shop is http://127.0.0.1:8080/shop, and the live page /cluster, for the user "operator" with that password.
 apiVersion: v1
 kind: Service # headless: its name has the addresses of all pods, through which nodes find each other
 metadata:
@@ -19,7 +20,7 @@ spec:
       port: 7400
 ---
 apiVersion: v1
-kind: Service
+kind: Service # point your ingress or gateway here; it needs no sticky routing
 metadata:
   name: orders
 spec:
@@ -29,6 +30,16 @@ spec:
     - name: http
       port: 80
       targetPort: http
+---
+apiVersion: v1
+kind: PersistentVolumeClaim # all pods need one key ring that outlives them
+metadata:
+  name: orders-key-ring
+spec:
+  accessModes: [ReadWriteMany]
+  resources:
+    requests:
+      storage: 100Mi
 ---
 apiVersion: apps/v1
 kind: StatefulSet
@@ -78,6 +89,10 @@ spec:
               value: /var/lib/orders
             - name: NodeGroups__Gossip__Large__BytesLimit # 128 MiB: a third of the heap that the memory limit allows
               value: "134217728"
+            - name: KeyRingFolder
+              value: /var/lib/orders-shared/keys
+            - name: ASPNETCORE_FORWARDEDHEADERS_ENABLED # trusts any sender, so let only your ingress reach the port
+              value: "true"
           ports:
             - name: nodes
               containerPort: 7400
@@ -120,11 +135,16 @@ spec:
               readOnly: true
             - name: data
               mountPath: /var/lib/orders
+            - name: shared
+              mountPath: /var/lib/orders-shared
       volumes:
         - name: key
           secret:
             secretName: orders-key
             defaultMode: 0440
+        - name: shared
+          persistentVolumeClaim:
+            claimName: orders-key-ring
   volumeClaimTemplates: # each pod gets a volume of its own, and keeps it
     - metadata:
         name: data

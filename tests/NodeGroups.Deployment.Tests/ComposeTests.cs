@@ -15,6 +15,8 @@ public sealed class ComposeTests
 
     private static readonly JsonObject s_service = s_file["services"]!["web"]!.AsObject();
 
+    private static IEnumerable<string> Volumes => s_service["volumes"]!.AsArray().Select(volume => (string)volume!);
+
     [Test]
     public void File_should_follow_the_specification()
     {
@@ -33,8 +35,8 @@ public sealed class ComposeTests
     {
         NodeOptions options = await Sample.ReadOptionsAsync(
             from variable in s_service["environment"]!.AsObject()
-            let isKey = variable.Key.EndsWith("Key", StringComparison.Ordinal)
-            select (variable.Key, isKey ? ClusterSecurity.CreateKey() : $"{variable.Value}"));
+            let isKey = variable.Key == "NodeGroups__Security__KeyFile"
+            select isKey ? ("NodeGroups__Security__Key", ClusterSecurity.CreateKey()) : (variable.Key, $"{variable.Value}"));
 
         using (Assert.EnterMultipleScope())
         {
@@ -44,16 +46,49 @@ public sealed class ComposeTests
     }
 
     [Test]
-    public void Every_node_should_have_a_port_on_this_machine_only()
+    public void Only_the_proxy_should_have_a_port_and_on_this_machine_only()
     {
-        string[] port = ((string)s_service["ports"]!.AsArray().Single()!).Split(':');
-        int[] range = [.. port[1].Split('-').Select(int.Parse)];
+        JsonNode proxy = s_file["services"]!["proxy"]!;
+        string[] port = ((string)proxy["ports"]!.AsArray().Single()!).Split(':');
+        string configuration = Repository.Read($"{Sample.Folder}/{((string)proxy["volumes"]![0]!).Split(':')[0]}");
 
         using (Assert.EnterMultipleScope())
         {
+            Assert.That(s_service["ports"], Is.Null, "The instances trust forwarded headers.");
             Assert.That(port[0], Is.EqualTo("127.0.0.1"), "The password travels in plain text.");
-            Assert.That(range[1] - range[0] + 1, Is.EqualTo((int)s_service["deploy"]!["replicas"]!));
-            Assert.That(Dockerfile.Image("ENV").Single(), Is.EqualTo(new[] { $"ASPNETCORE_HTTP_PORTS={port[2]}" }));
+            Assert.That(configuration, Does.Contain($"listen {port[2]};"));
+            Assert.That(configuration, Does.Contain($" web:{Dockerfile.Image("ENV").Single().Single().Split('=')[1]};"));
+        }
+    }
+
+    [Test]
+    public void Key_should_be_a_secret_file_so_that_no_command_needs_a_variable()
+    {
+        string secret = (string)s_service["secrets"]!.AsArray().Single()!;
+
+        using (Assert.EnterMultipleScope())
+        {
+            Assert.That(Setting("NodeGroups__Security__KeyFile"), Is.EqualTo($"/run/secrets/{secret}"));
+            Assert.That((string?)s_file["secrets"]![secret]!["file"], Does.EndWith(".key"), "Git and the build ignore such files.");
+            Assert.That(s_file.ToJsonString(), Does.Not.Contain(":?"));
+        }
+    }
+
+    [Test]
+    public void Every_service_should_run_again_after_a_reboot() => Assert.That(
+        s_file["services"]!.AsObject().Select(service => (string?)service.Value!["restart"]), Is.All.EqualTo("unless-stopped"));
+
+    [Test]
+    public void Seeds_folder_and_key_ring_should_be_in_one_named_volume_that_the_user_can_write()
+    {
+        string name = s_file["volumes"]!.AsObject().Single().Key;
+        string folder = Volumes.Single(volume => volume.StartsWith($"{name}:", StringComparison.Ordinal)).Split(':')[1];
+
+        using (Assert.EnterMultipleScope())
+        {
+            Assert.That(Setting("NodeGroups__SeedsFolder"), Does.StartWith($"{folder}/"));
+            Assert.That(Setting("KeyRingFolder"), Does.StartWith($"{folder}/"));
+            Assert.That(Dockerfile.Image("RUN").Single(), Does.Contain(folder));
         }
     }
 
@@ -73,11 +108,11 @@ public sealed class ComposeTests
     [Test]
     public void Every_node_should_have_a_volume_of_its_own_that_its_user_can_write()
     {
-        string folder = (string)s_service["environment"]!["NodeGroups__DataFolder"]!;
+        string folder = Setting("NodeGroups__DataFolder");
 
         using (Assert.EnterMultipleScope())
         {
-            Assert.That((string)s_service["volumes"]!.AsArray().Single()!, Is.EqualTo(folder), "It has no name.");
+            Assert.That(Volumes, Has.One.EqualTo(folder), "It has no name.");
             Assert.That(Dockerfile.Image("RUN").Single(), Does.Contain(folder).And.Contain("$APP_UID"));
         }
     }
@@ -93,6 +128,8 @@ public sealed class ComposeTests
         Assert.That(
             TimeSpan.FromSeconds(seconds), Is.AtLeast(new HostOptions().ShutdownTimeout + TimeSpan.FromSeconds(10)));
     }
+
+    private static string Setting(string name) => (string)s_service["environment"]![name]!;
 
     private static JsonObject Read(string yaml)
     {

@@ -116,7 +116,7 @@ public sealed class KubernetesTests
     public void Key_should_be_a_file_that_can_change_and_only_the_group_reads()
     {
         V1VolumeMount mount = KeyMount;
-        V1Volume volume = Pod.Volumes.Single();
+        V1Volume volume = Pod.Volumes.Single(one => one.Secret is not null);
         UnixFileMode mode = (UnixFileMode)volume.Secret.DefaultMode!.Value;
 
         using (Assert.EnterMultipleScope())
@@ -136,6 +136,21 @@ public sealed class KubernetesTests
         Assert.That(
             (await ReadOptionsAsync()).DataFolder,
             Is.EqualTo(Sample.Container.VolumeMounts.Single(mount => mount.Name == claim).MountPath));
+    }
+
+    [Test]
+    public void All_pods_should_share_the_volume_of_the_key_ring()
+    {
+        V1PersistentVolumeClaim claim = Sample.Manifest.OfType<V1PersistentVolumeClaim>().Single();
+        V1Volume volume = Pod.Volumes.Single(one => one.PersistentVolumeClaim?.ClaimName == claim.Metadata.Name);
+
+        using (Assert.EnterMultipleScope())
+        {
+            Assert.That(claim.Spec.AccessModes, Is.EqualTo(["ReadWriteMany"]));
+            Assert.That(
+                Sample.Container.Env.Single(variable => variable.Name == "KeyRingFolder").Value,
+                Does.StartWith($"{Sample.Container.VolumeMounts.Single(mount => mount.Name == volume.Name).MountPath}/"));
+        }
     }
 
     private static int PortNamed(string name) =>
