@@ -39,6 +39,7 @@ packages  api          the assemblies beside those of the newest release
 packages  native       the host, the cluster sample and an application with every integration as native programs
 packages  start        the methods that a web application compiles until it listens, with the lines of the manual for a faster start
 packages  image        the tests of the category ReleaseCheck: the Dockerfile of samples/Deployment, and the nginx of the manual
+packages  manifests    the files of that sample for Compose, systemd, nginx and Kubernetes, with the validators of their vendors
 packages  site         the manual and the API as a site
 packages  tutorial     the tutorial, and the examples of deployment, as typed
 packages  powershell   the tutorial in PowerShell
@@ -391,6 +392,15 @@ check_image() {
   install_programs chromium nginx
   export NODEGROUPS_BROWSER_REQUIRED=1 NODEGROUPS_NGINX_REQUIRED=1
   run_tests dotnet test NodeGroups.sln -c Release --no-build --filter TestCategory=ReleaseCheck
+}
+
+check_manifests() {
+  require_namespaces
+  install_programs nginx openssl systemd-analyze
+  has_program micromamba || skip 'It needs micromamba to fetch Compose and Kubernetes.'
+  micromamba create -y -p "$work/validators" -c conda-forge docker-compose kubernetes-client kubernetes-server etcd
+  mkdir "$work/manifests"
+  PATH=$PATH:/usr/sbin:$work/validators/bin eng/check-manifests.sh "$work/manifests"
 }
 
 check_site() {

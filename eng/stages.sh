@@ -138,6 +138,7 @@ install_programs() {
       gcc) has_program clang || missing+=(gcc libc6-dev) ;;
       wine) missing+=(wine wine64) ;;
       ip) missing+=(iproute2) ;;
+      systemd-analyze) missing+=(systemd) ;;
       *) missing+=("$program") ;;
     esac
   done
