@@ -3,7 +3,7 @@ using Microsoft.AspNetCore.DataProtection;
 namespace Deployment;
 
 /// <summary>The keys that encrypt cookies, the tokens of forms, and saved sessions. All instances need the same ones.</summary>
-internal static class KeyRing
+internal static partial class KeyRing
 {
     private const string Setting = "KeyRingFolder";
     private const int LockAttempts = 300;
@@ -32,7 +32,7 @@ internal static class KeyRing
         folder.Create();
         if (folder.GetFiles("key-*.xml").Length == 0)
         {
-            await using FileStream held = await LockAsync(Path.Combine(folder.FullName, "first-key.lock"));
+            await using FileStream held = await LockAsync(Path.Combine(folder.FullName, "first-key.lock"), app.Logger);
             app.Services.GetDataProtector("first key").Protect("");
         }
     }
@@ -40,7 +40,7 @@ internal static class KeyRing
     private static DirectoryInfo? FindFolder(IConfiguration configuration) =>
         configuration[Setting] is { Length: > 0 } path ? new DirectoryInfo(path) : null;
 
-    private static async Task<FileStream> LockAsync(string path)
+    private static async Task<FileStream> LockAsync(string path, ILogger logger)
     {
         for (int attempt = 1; ; attempt++)
         {
@@ -50,8 +50,16 @@ internal static class KeyRing
             }
             catch (IOException) when (attempt < LockAttempts)
             {
+                if (attempt == 1)
+                {
+                    LogWait(logger, path);
+                }
+
                 await Task.Delay(s_lockInterval);
             }
         }
     }
+
+    [LoggerMessage(LogLevel.Information, "This instance waits for another, which makes the first key and has locked {Path}.")]
+    private static partial void LogWait(ILogger logger, string path);
 }

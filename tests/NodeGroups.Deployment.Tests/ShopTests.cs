@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using System.Net;
 using NodeGroups.AspNetCore.Tests;
 using NodeGroups.Harness;
@@ -20,7 +21,16 @@ public sealed class ShopTests
     public async Task StartAsync()
     {
         await File.WriteAllTextAsync(Path.Combine(_folder.FullName, "nodegroups"), ClusterSecurity.CreateKey());
-        _sites = await Task.WhenAll(SystemdUnit.Instances.Select(StartInstanceAsync));
+
+        // While the test holds the lock, all find the key ring empty.
+        await using (File.Create(Path.Combine(_folder.CreateSubdirectory("orders/keys").FullName, "first-key.lock")))
+        {
+            _programs.AddRange(SystemdUnit.Instances.Select(Launch));
+            await Task.WhenAll(_programs.Select(static program => ExpectLineAsync(program, "makes the first key")));
+        }
+
+        _sites = await Task.WhenAll(_programs.Select(static async program =>
+            new Uri((await ExpectLineAsync(program, Listening)).Split(Listening)[1])));
     }
 
     [OneTimeTearDown]
@@ -94,20 +104,25 @@ public sealed class ShopTests
     private static Task ExpectRefusalAsync(Task request, HttpStatusCode status) => Assert.ThatAsync(
         () => request, Throws.TypeOf<HttpRequestException>().With.Property(nameof(HttpRequestException.StatusCode)).EqualTo(status));
 
-    private async Task<Uri> StartInstanceAsync(string port)
+    /// <summary>Reads up to a line with a text, which must not come after the start.</summary>
+    private static async Task<string> ExpectLineAsync(RunningProgram program, string text)
+    {
+        string? line = await program.WaitForLineAsync(
+            line => line.Contains(text, StringComparison.Ordinal) || line.Contains(Listening, StringComparison.Ordinal));
+        Assert.That(line, Does.Contain(text), string.Join('\n', program.Lines));
+        return line!;
+    }
+
+    private RunningProgram Launch(string port)
     {
         // Without the minimum, they could be ready a moment before they have met.
-        var start = new BuiltProgram("Deployment").Prepare(["--urls=http://127.0.0.1:0", "--NodeGroups:MinimumMembers=3"]);
+        ProcessStartInfo start = new BuiltProgram("Deployment").Prepare(["--urls=http://127.0.0.1:0", "--NodeGroups:MinimumMembers=3"]);
         foreach ((string name, string value) in SystemdUnit.GetEnvironment(port, _folder.FullName))
         {
             start.Environment[name] = value;
         }
 
-        RunningProgram program = new(start);
-        _programs.Add(program);
-        string? line = await program.WaitForLineAsync(static line => line.Contains(Listening, StringComparison.Ordinal));
-        Assert.That(line, Is.Not.Null, string.Join('\n', program.Lines));
-        return new Uri(line.Split(Listening)[1]);
+        return new RunningProgram(start);
     }
 
     private async Task<ShopBrowser> SignInAsync(Uri site)
