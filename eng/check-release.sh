@@ -21,6 +21,7 @@ processes rotation     a change of the cluster key under load
 processes recipes      the recipes for flags and workers as processes, after an upgrade from the oldest and the newest release
 processes deployments  20 deployments of a web application under load, from the packages and with one seed node
 processes restarts     ten rolling restarts of a web application with every integration, whose handlers send while it stops
+processes baskets      20 stops of all processes of the published samples/Deployment under load, with three and with one
 processes postgres     the lines of the manual for sessions in PostgreSQL, through a kill of all instances
 processes day          the benchmark day, which fails for a broken promise of the manual, and never for a time
 processes zones        nodes with zones beside those of earlier releases, and two sites in network namespaces
@@ -154,6 +155,14 @@ check_redis() {
   install_programs redis-server
   start_redis
   TWIN_SEEDS=100 run_twins NodeGroups.AspNetCore.Tests NodeGroups.Caching.Tests NodeGroups.SignalR.Tests
+}
+
+check_baskets() {
+  local instances
+  dotnet publish samples/Deployment -c Release --no-build -o "$work/Deployment"
+  for instances in 3 1; do
+    trial baskets --program "$work/Deployment/Deployment.dll" --instances $instances --out "artifacts/release-check/baskets-$instances"
+  done
 }
 
 check_postgres() {

@@ -28,6 +28,7 @@ internal static class TrialList
         PricesCommand.Command,
         DeploymentsCommand.Command,
         RestartsCommand.Command,
+        BasketsCommand.Command,
         SickCommand.Command,
         FullCommand.Command,
         MemoryCommand.Command,

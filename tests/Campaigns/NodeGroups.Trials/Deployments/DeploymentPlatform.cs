@@ -36,6 +36,9 @@ internal sealed class DeploymentPlatform : IAsyncDisposable
     /// <summary>Gets the first arguments of each process.</summary>
     public string[] Arguments { get; init; } = [];
 
+    /// <summary>Gets whether the first place is the seed node. Otherwise the settings have to name a seeds folder.</summary>
+    public bool HasSeedNode { get; init; } = true;
+
     /// <summary>Gets the folder that all processes share.</summary>
     public string Database { get; }
 
@@ -84,14 +87,14 @@ internal sealed class DeploymentPlatform : IAsyncDisposable
     private RecipeInstance Launch(int place, params string[] further)
     {
         string name = $"web-{Instances.Count + 1}";
+        string[] addresses = [$"--NodeGroups:Listen=127.0.0.1:{_ports[place]}", $"--NodeGroups:Seeds:0=127.0.0.1:{_ports[0]}"];
         string[] arguments =
         [
             _program,
             .. Arguments,
             "--urls=http://127.0.0.1:0",
             $"--NodeGroups:Name={name}",
-            $"--NodeGroups:Listen=127.0.0.1:{_ports[place]}",
-            $"--NodeGroups:Seeds:0=127.0.0.1:{_ports[0]}",
+            .. HasSeedNode ? addresses : [],
             $"--Database={Database}",
             .. RecipeInstance.LogArguments,
             .. further,
