@@ -62,7 +62,6 @@ internal sealed class EventOrderTests
     {
         ModelCluster cluster = Create(StartState.LongBacklog);
 
-        cluster.Apply(new ModelEvent(EventKind.ReceiveAnswer, 1, 0));
         cluster.Apply(new ModelEvent(EventKind.Kill, 0));
         cluster.Apply(new ModelEvent(EventKind.Stop, 1));
         cluster.ReadEverywhere();
@@ -133,6 +132,9 @@ internal sealed class EventOrderTests
                         cluster.Apply(new ModelEvent(EventKind.ReceiveAnswer, reader, 0));
                         cluster.Apply(new ModelEvent(EventKind.ReceivePull, 0, reader));
                     }
+
+                    // A link that is silent for a lease would count as cut.
+                    cluster.Deliver(link => link.Answerer != first);
                 }
 
                 break;

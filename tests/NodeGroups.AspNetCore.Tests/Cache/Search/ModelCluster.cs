@@ -219,6 +219,23 @@ internal sealed class ModelCluster
         }
     }
 
+    /// <summary>Lets the messages on some links arrive, until none is left there.</summary>
+    public void Deliver(Predicate<ModelLink> isChosen)
+    {
+        Array.ForEach(Instances, static instance => instance.Continue());
+        while (Array.Find(Links, link => (link.CanReceiveAnswer || link.CanReceivePull) && isChosen(link)) is { } link)
+        {
+            if (link.CanReceiveAnswer)
+            {
+                link.ReceiveAnswer();
+            }
+            else
+            {
+                link.ReceivePull();
+            }
+        }
+    }
+
     public ModelLink FindLink(int asker, int answerer) =>
         Array.Find(Links, link => link.Asker.Number == asker && link.Answerer.Number == answerer)!;
 
@@ -256,19 +273,5 @@ internal sealed class ModelCluster
         }
     }
 
-    private void DeliverAll()
-    {
-        Array.ForEach(Instances, static instance => instance.Continue());
-        while (Array.Find(Links, static link => link.CanReceiveAnswer || link.CanReceivePull) is { } link)
-        {
-            if (link.CanReceiveAnswer)
-            {
-                link.ReceiveAnswer();
-            }
-            else
-            {
-                link.ReceivePull();
-            }
-        }
-    }
+    private void DeliverAll() => Deliver(static _ => true);
 }
