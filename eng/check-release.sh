@@ -24,6 +24,7 @@ processes restarts     ten rolling restarts of a web application with every inte
 processes baskets      20 stops of all processes of the published samples/Deployment under load, with three and with one
 processes postgres     the lines of the manual for sessions in PostgreSQL, through a kill of all instances
 processes day          the benchmark day, which fails for a broken promise of the manual, and never for a time
+processes services     service discovery and rate limits beside the newest release, and a busy instance beside a static list
 processes zones        nodes with zones beside those of earlier releases, and two sites in network namespaces
 processes sick         sessions beside a starved, throttled and exhausted instance, compared with Redis, and such an upgrade
 processes full         users beside a crawler that fills the distributed cache, through two deployments and an upgrade
@@ -215,6 +216,13 @@ check_rates() {
   trial rates --program "$nodes" --from "$released_tree/$nodes"
 }
 
+check_services() {
+  local app=artifacts/bin/CatalogApp/release/CatalogApp.dll
+  build_release "$newest_release"
+  build_released_host CatalogApp
+  trial services --program "$app" --from "$released_tree/$app"
+}
+
 check_full() {
   local app=artifacts/bin/SessionApp/release/SessionApp.dll release
   trial full --program "$app" --out artifacts/release-check/full
@@ -349,7 +357,7 @@ check_benchmarks() {
   has_program redis-server || skip 'All ran, but not beside Redis: redis-server is missing.'
   run_built NodeGroups.Benchmarks footprint --seconds 0.1
   run_built NodeGroups.Benchmarks sessions --seconds 0.05
-  run_built NodeGroups.Benchmarks limits --seconds 0.05 --keys 100
+  run_built NodeGroups.Benchmarks limits --seconds 0.05 --warm-up 0 --keys 100
   install_programs nats-server
   run_built NodeGroups.Benchmarks brokers --rounds 1 --seconds 0.2
 }

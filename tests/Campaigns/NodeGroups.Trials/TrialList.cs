@@ -29,6 +29,7 @@ internal static class TrialList
         DeploymentsCommand.Command,
         RestartsCommand.Command,
         BasketsCommand.Command,
+        ServicesCommand.Command,
         SickCommand.Command,
         FullCommand.Command,
         MemoryCommand.Command,

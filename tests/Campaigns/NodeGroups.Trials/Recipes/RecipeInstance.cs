@@ -59,6 +59,20 @@ internal sealed class RecipeInstance : IAsyncDisposable
     /// <summary>Gets whether its process has ended by itself.</summary>
     public bool HasCrashed => EndedAt is null && _program.Process.HasExited;
 
+    /// <exception cref="RecipeFailedException">It has ended before.</exception>
+    public async Task WaitUntilStartedAsync(CancellationToken cancellationToken)
+    {
+        while (!HasStarted)
+        {
+            if (HasCrashed)
+            {
+                throw new RecipeFailedException($"{Name} ended before it was ready.");
+            }
+
+            await Task.Delay(TimeSpan.FromMilliseconds(50), cancellationToken);
+        }
+    }
+
     public void Freeze()
     {
         _program.Freeze();

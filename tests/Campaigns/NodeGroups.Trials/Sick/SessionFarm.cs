@@ -61,16 +61,7 @@ internal sealed class SessionFarm(string name, string program, string? redis) : 
     {
         RecipeInstance instance = Launch(Instances.Count + 1, path);
         Instances.Add(instance);
-        while (!instance.HasStarted)
-        {
-            if (instance.HasCrashed)
-            {
-                throw new RecipeFailedException($"{instance.Name} ended before it was ready.");
-            }
-
-            await Task.Delay(TimeSpan.FromMilliseconds(50), end);
-        }
-
+        await instance.WaitUntilStartedAsync(end);
         return instance.Url;
     }
 
