@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.Globalization;
+using System.Runtime;
 using System.Threading.RateLimiting;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
@@ -45,6 +46,7 @@ internal static class LimitServer
         application.MapGet("/limited", static () => Admitted).RequireRateLimiting("api");
         application.MapGet("/page", static () => $"{Guid.NewGuid()}").CacheOutput(static page => page.Tag("pages"));
         application.MapGet("/evict", static (IOutputCacheStore pages) => pages.EvictByTagAsync("pages", CancellationToken.None));
+        application.MapGet("/compiled", static () => JitInfo.GetCompiledMethodCount());
         application.MapGet("/heap", static () => GC.GetTotalMemory(forceFullCollection: true));
 
         // As in the middleware, a partitioned limiter keeps the limiter of each key until that is idle.

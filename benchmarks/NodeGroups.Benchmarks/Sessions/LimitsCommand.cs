@@ -9,56 +9,97 @@ namespace NodeGroups.Benchmarks.Sessions;
 internal static class LimitsCommand
 {
     private const int Servers = 3;
-    private const int WarmUps = 3;
+    private const int Rounds = 11;
     private const int Evictions = 100;
+
+    private static readonly Option<double> s_seconds = Declare.Positive("--seconds", "The time of each load.", 2, 60);
+    private static readonly Option<int> s_warmUp = Declare.Number("--warm-up", "The most seconds of load until the servers hardly compile.", 120, 0, 3600);
+    private static readonly Option<int> s_keys = Declare.Number("--keys", "The different keys with which to flood a server.", 1_000_000, 2, 100_000_000);
+    private static readonly Option<string> s_redis = Declare.Text("--redis", "The path of redis-server, if it is not on the PATH.");
+    private static readonly Option<string> s_from = Declare.Text("--from", "The NodeGroups.Benchmarks.dll of another version, to measure that, too.");
 
     public static Command Create()
     {
-        Option<double> seconds = Declare.Positive("--seconds", "The time of each load.", 7, 60);
-        Option<int> keys = Declare.Number("--keys", "The different keys with which to flood a server.", 1_000_000, 2, 100_000_000);
-        Option<string> program = Declare.Text("--redis", "The path of redis-server, if it is not on the PATH.");
-        Command command = new("limits", "Measures rate limits beside Redis, and the evictions of the output cache.") { seconds, keys, program };
-        command.SetInterruptibleAction((arguments, token) =>
-            RunAsync(arguments.GetValue(program), arguments.GetValue(seconds), arguments.GetValue(keys), token).GetAwaiter().GetResult());
+        Command command = new("limits", "Measures rate limits beside Redis, and the evictions of the output cache.")
+        {
+            s_seconds, s_warmUp, s_keys, s_redis, s_from,
+        };
+        command.SetInterruptibleAction(static (arguments, token) => RunAsync(arguments, token).GetAwaiter().GetResult());
         return command;
     }
 
-    private static async Task<int> RunAsync(string? program, double seconds, int keys, CancellationToken token)
+    private static async Task<int> RunAsync(ParseResult arguments, CancellationToken token)
     {
-        await using BrokerServer redis = await BrokerServer.StartRedisAsync(program);
-        foreach (string? address in (string?[])[redis.Address, null])
+        double seconds = arguments.GetValue(s_seconds);
+        string? from = arguments.GetValue(s_from);
+        if (from is not null && !File.Exists(from))
         {
-            Console.WriteLine(address is null ? "NodeGroups" : "RedisRateLimiting");
-            using SessionFarm farm = new(address, token, LimitServer.Name);
+            throw new UsageException($"--from: there is no file '{from}'.");
+        }
+
+        await using BrokerServer redis = await BrokerServer.StartRedisAsync(arguments.GetValue(s_redis));
+        using SessionFarm ours = new(redis: null, token, LimitServer.Name);
+        using SessionFarm theirs = new(redis.Address, token, LimitServer.Name);
+        using SessionFarm? other = from is null ? null : new(redis: null, token, LimitServer.Name) { Program = Path.GetFullPath(from) };
+        SessionFarm[] farms = other is null ? [ours, theirs] : [ours, theirs, other];
+        foreach (SessionFarm farm in farms)
+        {
             for (int i = 0; i < Servers; i++)
             {
                 await farm.AddAsync();
             }
-
-            await MeasureLimitsAsync(farm, seconds);
-            if (address is null)
-            {
-                await MeasureMemoryAsync(farm, keys);
-                Print($"old pages on another server after {Evictions} evictions", await CountOldPagesAsync(farm));
-                farm.Freeze(^1);
-                Print("one frozen: requests a second, 64 at a time", await MeasureRateAsync(farm, seconds, Servers - 1));
-            }
         }
 
+        Console.WriteLine($"{"",-60}{"NodeGroups",12}{"Redis",12}{(other is null ? "" : "--from"),12}".TrimEnd());
+        Print("cold: admitted of 60 at once, with a limit of 10", await TakeTurnsAsync(farms, static farm => CountAdmittedAsync(farm, "cold")));
+        Print("cold: requests a second, 64 at a time", await TakeTurnsAsync(farms, farm => MeasureRateAsync(farm, seconds, Servers)));
+        Print("seconds of the warm-up", await WarmUpAsync(farms, arguments.GetValue(s_warmUp)));
+        List<double[]> rounds = [];
+        while (rounds.Count < Rounds)
+        {
+            rounds.Add(await TakeTurnsAsync(farms, farm => MeasureRateAsync(farm, seconds, Servers)));
+        }
+
+        Print("warm: requests a second, 64 at a time", farms.Select((_, side) => Median(round => round[side])));
+        Print("warm: ours in percent of this side's in the same round", farms.Select((_, side) => Median(round => 100 * round[0] / round[side])));
+        Print("warm: admitted of 60 at once, with a limit of 10", await TakeTurnsAsync(farms, static farm => CountAdmittedAsync(farm, "warm")));
+
+        await MeasureMemoryAsync(ours, arguments.GetValue(s_keys));
+        Print($"old pages on another server after {Evictions} evictions", await CountOldPagesAsync(ours));
+        ours.Freeze(^1);
+        Print("one frozen: requests a second, 64 at a time", await MeasureRateAsync(ours, 4 * seconds, Servers - 1));
         return 0;
+
+        double Median(Func<double[], double> figure) => rounds.Select(figure).Order().ElementAt(Rounds / 2);
     }
 
-    private static async Task MeasureLimitsAsync(SessionFarm farm, double seconds)
+    private static async Task<double[]> TakeTurnsAsync(SessionFarm[] farms, Func<SessionFarm, Task<double>> measure)
     {
-        Print("cold: admitted of 60 at once, with a limit of 10", await CountAdmittedAsync(farm, "cold"));
-        Print("cold: requests a second, 64 at a time", await MeasureRateAsync(farm, seconds, Servers));
-        for (int i = 0; i < WarmUps; i++)
+        double[] figures = new double[farms.Length];
+        for (int side = 0; side < farms.Length; side++)
         {
-            await MeasureRateAsync(farm, seconds, Servers);
+            figures[side] = await measure(farms[side]);
         }
 
-        Print("warm: requests a second, 64 at a time", await MeasureRateAsync(farm, seconds, Servers));
-        Print("warm: admitted of 60 at once, with a limit of 10", await CountAdmittedAsync(farm, "warm"));
+        return figures;
+    }
+
+    /// <summary>Gives each side the same load until the first hardly compiles any more. Ours has the most code to optimize.</summary>
+    /// <returns>The seconds of each side's load.</returns>
+    private static async Task<double> WarmUpAsync(SessionFarm[] farms, int mostSeconds)
+    {
+        TimeSpan round = TimeSpan.FromSeconds(5);
+        double seconds = 0;
+        bool hasSettled = false;
+        while (!hasSettled && seconds < mostSeconds)
+        {
+            double before = await farms[0].QueryAsync(0, $"/compiled");
+            await TakeTurnsAsync(farms, farm => MeasureRateAsync(farm, round.TotalSeconds, Servers));
+            hasSettled = Compilation.HasSettled((long)(await farms[0].QueryAsync(0, $"/compiled") - before), processes: 1, round);
+            seconds += round.TotalSeconds;
+        }
+
+        return seconds;
     }
 
     private static async Task MeasureMemoryAsync(SessionFarm farm, int keys)
@@ -74,7 +115,7 @@ internal static class LimitsCommand
     private static Task<double> MeasureRateAsync(SessionFarm farm, double seconds, int servers) =>
         SessionServer.RepeatAsync(64, seconds, number => farm.VisitAsync((int)(number % servers), $"/limited?key={number % 1000}&limit=1000000"));
 
-    private static async Task<int> CountAdmittedAsync(SessionFarm farm, string key) =>
+    private static async Task<double> CountAdmittedAsync(SessionFarm farm, string key) =>
         (await Task.WhenAll(Enumerable.Range(0, 60).Select(number => farm.VisitAsync(number % Servers, $"/limited?key={key}&limit=10"))))
             .Count(static answer => answer == LimitServer.Admitted);
 
@@ -97,5 +138,6 @@ internal static class LimitsCommand
         return old;
     }
 
-    private static void Print(string name, double value) => Console.WriteLine($"  {name,-60}{value,12:N0}");
+    private static void Print(string name, params IEnumerable<double> figures) =>
+        Console.WriteLine($"{name,-60}{string.Concat(figures.Select(static figure => $"{figure,12:N0}"))}");
 }

@@ -16,12 +16,15 @@ internal sealed class SessionFarm(string? redis, CancellationToken token, string
     private readonly List<RunningProgram> _processes = [];
     private readonly List<string> _urls = [];
 
+    /// <summary>Gets the assembly that has the servers' command, if it is not this one.</summary>
+    public string? Program { get; init; }
+
     public double ProcessorSeconds => _processes.Average(static one => one.Process.TotalProcessorTime.TotalSeconds);
 
     /// <returns>The seconds until the server listens.</returns>
     public async Task<double> AddAsync()
     {
-        ProcessStartInfo start = SelfStart.Create(command);
+        ProcessStartInfo start = Program is null ? SelfStart.Create(command) : new ProcessStartInfo("dotnet", [Program, command]);
         start.WorkingDirectory = _folder.FullName;
         start.Environment[SessionServer.RedisVariable] = redis;
         start.Environment["NODEGROUPS_KEY"] = _key;
