@@ -195,6 +195,23 @@ internal sealed class LeaseTests
         Assert.That(_a.Roster.MayServe(ticket, _a.Now), Is.True);
     }
 
+    [TestCase(1.9, true, PullStep.AtOnce)]
+    [TestCase(1.9, false, PullStep.OnDemand)]
+    [TestCase(2.0, true, PullStep.OnDemand)]
+    public void Slow_instance_should_confirm_at_once_what_still_waits_for_it(double seconds, bool hasChange, PullStep next)
+    {
+        _b.FindsSlow = _a;
+        _clock.Advance(Seconds(seconds));
+        if (hasChange)
+        {
+            _b.Set(Key, "entry");
+        }
+
+        _a.Pull(_b);
+
+        Assert.That(_a.PeerOf(_b).NextPull, Is.EqualTo(next));
+    }
+
     [Test]
     public void Peer_that_leaves_within_its_lease_should_hold_up_no_caller()
     {

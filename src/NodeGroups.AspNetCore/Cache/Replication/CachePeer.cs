@@ -74,7 +74,9 @@ internal sealed class CachePeer(Peer node, CacheCopy copy, int pageBytes, ICache
         }
         else
         {
-            NextPull = Held.Standing == PeerStanding.Withholding ? PullStep.OnDemand : PullStep.AtOnce;
+            // Until a withheld lease has run out, the peer's writes wait for the pull that confirms them.
+            bool isAwaited = page.Parts.Count > 0 && Held.MayBindPeer(now);
+            NextPull = Held.Standing == PeerStanding.Withholding && !isAwaited ? PullStep.OnDemand : PullStep.AtOnce;
         }
 
         return true;

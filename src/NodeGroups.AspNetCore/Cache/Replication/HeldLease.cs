@@ -11,6 +11,9 @@ internal sealed class HeldLease(ICacheHost host, TimeSpan metAt)
     private readonly TimeSpan _metAt = metAt;
     private TimeSpan _end;
 
+    /// <summary>When the lease has surely ended at the peer, which counts it from its answer.</summary>
+    private TimeSpan _endAtPeer;
+
     /// <summary>The number of the last pull that had a complete answer; 0 if none counts.</summary>
     private long _completePull;
 
@@ -26,6 +29,9 @@ internal sealed class HeldLease(ICacheHost host, TimeSpan metAt)
     public bool IsExpected => Standing is PeerStanding.Awaited or PeerStanding.Withholding;
 
     public bool IsValid(TimeSpan now) => _end > now;
+
+    /// <summary>Returns whether the peer's writes may still wait for this instance because of its last lease.</summary>
+    public bool MayBindPeer(TimeSpan now) => _endAtPeer > now;
 
     /// <summary>Returns whether a write of the peer has waited for this instance: by a lease, or because they had just met.</summary>
     public bool Covers(TimeSpan writtenAt, TimeSpan now) => IsValid(now) || (writtenAt >= _metAt && now - _metAt < CacheLimits.Lease);
@@ -74,6 +80,7 @@ internal sealed class HeldLease(ICacheHost host, TimeSpan metAt)
         {
             Standing = PeerStanding.Trusted;
             _end = pull.SentAt + CacheLimits.Lease;
+            _endAtPeer = now + CacheLimits.Lease;
         }
         else
         {
