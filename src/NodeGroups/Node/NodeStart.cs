@@ -1,4 +1,3 @@
-using Microsoft.Extensions.Logging;
 using NodeGroups.Protocol;
 using NodeGroups.Runtime;
 using NodeGroups.Storage;
@@ -36,7 +35,7 @@ internal static class NodeStart
             time.Platform.Clock,
             loop => time.Loops.Start("writing its log", loop, CancellationToken.None));
         (options.TimeProvider, options.LoggerFactory) = (time, loggers);
-        WarnOfOptions(options, security);
+        StartCheck.WarnOfOptions(options, security);
         if (!time.FollowsPlatformClock)
         {
             NodeLog.NoFlowControl(loggers.CreateLogger(LogCategories.Node));
@@ -121,7 +120,7 @@ internal static class NodeStart
             };
             seeds = CreateFinder(node, options, transport is TcpTransport ? plan.Resolver : null);
             node.SeedContact = settings.ListeningTime > TimeSpan.Zero ? new SeedContact(node.Context, seeds) : null;
-            await JoinAsync(node, options, plan, seeds, cancellationToken).ConfigureAwait(false);
+            await NodeJoin.JoinAsync(node, options, plan, seeds, cancellationToken).ConfigureAwait(false);
             await loggers.FlushAsync().ConfigureAwait(false);
             if (!plan.IsHosted)
             {
@@ -147,51 +146,6 @@ internal static class NodeStart
 
             await node.DisposeAsync().ConfigureAwait(false);
             throw;
-        }
-    }
-
-    /// <summary>Warns of settings that are missing, or do not secure the node as they seem to.</summary>
-    /// <param name="options">The options, as the program gave them.</param>
-    /// <param name="chosen">The security that the node uses.</param>
-    private static void WarnOfOptions(NodeOptions options, ClusterSecurity? chosen)
-    {
-        if (options.MissingSection is { } section)
-        {
-            NodeLog.SectionMissing(
-                options.LoggerFactory.CreateLogger(LogCategories.Node), section.Missing, section.Similar);
-        }
-
-        if (options.HasUnreadSetup)
-        {
-            NodeLog.SetupIgnored(options.LoggerFactory.CreateLogger(LogCategories.Node));
-        }
-
-        foreach (string warning in options.VariableWarnings ?? MisspeltVariables.DescribeForEveryNode())
-        {
-            NodeLog.VariableIgnored(options.LoggerFactory.CreateLogger(LogCategories.Node), warning);
-        }
-
-        ILogger logger = options.LoggerFactory.CreateLogger(LogCategories.Transport);
-        Func<string, string?> environment = Environment.GetEnvironmentVariable;
-        if (!TransportOpener.TakesSecurity(options))
-        {
-            if (TransportOpener.IgnoresKey(options))
-            {
-                TransportLog.KeyNotForTransport(logger);
-            }
-
-            return;
-        }
-
-        if (SecurityChoice.FindUnused(chosen, options.Security, options.ConfiguredSecurity, environment) is { } place)
-        {
-            TransportLog.KeyNotUsed(logger, place);
-        }
-
-        if (chosen is null or { Source: PlainTextSource } && (options.AllowsInsecurePeers
-            || SecurityChoice.AllowsInsecurePeers(options.ConfiguredSecurity, environment)))
-        {
-            TransportLog.NothingToAllow(logger);
         }
     }
 
@@ -230,58 +184,6 @@ internal static class NodeStart
         address => node.All.View.Members.Any(member => member.Address == address),
         command => node.Runtime.Post(command));
 
-    private static async Task JoinAsync(
-        Node node, NodeOptions options, StartPlan plan, SeedFinder seeds, CancellationToken cancellationToken)
-    {
-        NodeAddress listensAt = node.Context.Transport.LocalAddress;
-        NodeLog.Started(node.Context.Logger, listensAt, options.ClusterId);
-        if (node.Address != listensAt)
-        {
-            NodeLog.Advertised(node.Context.Logger, node.Address);
-        }
-
-        // No error: a node that stays alone works like this, and so does a transport that ignores ports.
-        if (node.Address.Port == 0)
-        {
-            NodeLog.AddressIncomplete(node.Context.Logger, listensAt.IsNone ? "host and no port" : "port");
-        }
-
-        await CheckSeedAsync(node, options).ConfigureAwait(false);
-        node.Run(plan.Created);
-        if (seeds.IsNeeded)
-        {
-            // Not from the search itself, which may get no thread before this node would start alone.
-            node.Runtime.Post(new ReportSeedLookUp(IsComplete: false, Listed: []));
-            node.Context.Loops.StartOnce(
-                SeedFinder.Work, () => seeds.RunAsync(() => node.Runtime.Joined.Task.IsCompleted, node.Runtime.Stopped));
-        }
-
-        MemberWait members = new(node.Context, options.MinimumMembers);
-        using CancellationTokenSource over = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        try
-        {
-            Task<Task> joining = NodeJoin.RunAsync(node, members, over.Token);
-            await NodeJoin.WaitAsync(joining, node.Context, cancellationToken).ConfigureAwait(false);
-            Task caughtUp = await joining.ConfigureAwait(false);
-            await caughtUp.WaitAsync(cancellationToken).ConfigureAwait(false);
-            node.HasStarted = true;
-        }
-        catch (TimeoutException)
-        {
-            throw Explain(node, options, seeds, members, options.JoinTimeout + node.Runtime.Machine.TimeInQueue);
-        }
-        catch (OperationCanceledException) when (cancellationToken.IsCancellationRequested)
-        {
-            JoinFailedException reason = Explain(node, options, seeds, members, node.Runtime.Uptime);
-            throw new OperationCanceledException(
-                $"Starting was cancelled. {reason.Message}", reason, cancellationToken);
-        }
-        finally
-        {
-            await over.CancelAsync().ConfigureAwait(false);
-        }
-    }
-
     /// <summary>Returns whether other nodes may know a node that did not start, so that it has to leave. The answer of
     /// a seed node may be on its way.</summary>
     private static async Task<bool> HasMetOthersAsync(
@@ -295,40 +197,6 @@ internal static class NodeStart
         }
 
         return joined.IsCompletedSuccessfully;
-    }
-
-    /// <summary>Stops the start if another node has this one's address and is its seed node: it would pass for this
-    /// node itself, which would then start a cluster of its own.</summary>
-    /// <exception cref="JoinFailedException">Another node answers at the address.</exception>
-    private static async Task CheckSeedAsync(Node node, NodeOptions options)
-    {
-        if (node.Address != node.Context.Transport.LocalAddress && options.Seeds.Contains(node.Address)
-            && node.Context.Transport is IInspectableTransport transport
-            && await transport.QueryAsync(node.Address).ConfigureAwait(false) is { IsNone: false } other
-            && other != node.Id)
-        {
-            const string problem = "another node answers there, but this node advertises the address, too.";
-            throw new JoinFailedException([new SeedFailure(node.Address, problem)], node.Runtime.Uptime);
-        }
-    }
-
-    private static JoinFailedException Explain(
-        Node node, NodeOptions options, SeedFinder seeds, MemberWait members, TimeSpan elapsed)
-    {
-        IEnumerable<(NodeAddress Address, string? Problem)> problems =
-            seeds.Seeds.Select(seed => (seed, node.Context.DialProblems.Find(seed)));
-        return node.Runtime.Joined.Task.IsCompletedSuccessfully && options.MinimumMembers > 1
-            ? JoinFailedException.TooFewMembers(
-                members.Found,
-                options.MinimumMembers,
-                [.. problems.Where(static seed => seed.Problem is not (null or IInspectableTransport.IsThisNode))
-                    .Select(static seed => new SeedFailure(seed.Address, seed.Problem!))],
-                elapsed)
-            : JoinFailedException.NotJoined(
-                [.. seeds.Problems],
-                [.. problems.Select(static seed =>
-                    new SeedFailure(seed.Address, seed.Problem ?? "it has not answered yet."))],
-                elapsed);
     }
 
     /// <summary>Returns the member at an address, unless it has the given id or the node is still being

@@ -1,11 +1,13 @@
+using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
 using NodeGroups.Protocol;
+using NodeGroups.Runtime;
 using NodeGroups.Transport;
 
 namespace NodeGroups;
 
 /// <summary>Checks the options of a node that starts, together with the files, variables and addresses of the machine
-/// that they need: all problems come at once.</summary>
+/// that they need: all problems come at once. It also warns of those that are valid, but probably not meant.</summary>
 internal sealed class StartCheck(NodeOptions options)
 {
     private readonly List<string> _problems = [.. NodeOptionsValidator.Find(options)];
@@ -40,6 +42,51 @@ internal sealed class StartCheck(NodeOptions options)
         }
 
         return (security, advertise);
+    }
+
+    /// <summary>Warns of settings that are missing, or do not secure the node as they seem to.</summary>
+    /// <param name="options">The options, as the program gave them.</param>
+    /// <param name="chosen">The security that the node uses.</param>
+    public static void WarnOfOptions(NodeOptions options, ClusterSecurity? chosen)
+    {
+        if (options.MissingSection is { } section)
+        {
+            NodeLog.SectionMissing(
+                options.LoggerFactory.CreateLogger(LogCategories.Node), section.Missing, section.Similar);
+        }
+
+        if (options.HasUnreadSetup)
+        {
+            NodeLog.SetupIgnored(options.LoggerFactory.CreateLogger(LogCategories.Node));
+        }
+
+        foreach (string warning in options.VariableWarnings ?? MisspeltVariables.DescribeForEveryNode())
+        {
+            NodeLog.VariableIgnored(options.LoggerFactory.CreateLogger(LogCategories.Node), warning);
+        }
+
+        ILogger logger = options.LoggerFactory.CreateLogger(LogCategories.Transport);
+        Func<string, string?> environment = Environment.GetEnvironmentVariable;
+        if (!TransportOpener.TakesSecurity(options))
+        {
+            if (TransportOpener.IgnoresKey(options))
+            {
+                TransportLog.KeyNotForTransport(logger);
+            }
+
+            return;
+        }
+
+        if (SecurityChoice.FindUnused(chosen, options.Security, options.ConfiguredSecurity, environment) is { } place)
+        {
+            TransportLog.KeyNotUsed(logger, place);
+        }
+
+        if (chosen is null or { Source: PlainTextSource } && (options.AllowsInsecurePeers
+            || SecurityChoice.AllowsInsecurePeers(options.ConfiguredSecurity, environment)))
+        {
+            TransportLog.NothingToAllow(logger);
+        }
     }
 
     /// <summary>Takes the key of the environment or configuration if the program gives none.</summary>
