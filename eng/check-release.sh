@@ -56,7 +56,7 @@ platforms net11        the test command of the README on the runtime of .NET 11
 platforms windows      the quick tests of the core, the tool, the conventions and the deployment under Wine, but for TLS
 platforms loopback     the quick tests where loopback has only 127.0.0.1, as on macOS
 platforms frameworks   the integrations with other versions of their frameworks than the gate has
-programs  planted-bugs all planted bugs apply, and each campaign finds its first one
+programs  planted-bugs each campaign finds its first planted bug
 programs  experiments  a short run of each experiment, and of the trial split
 programs  benchmarks   a short run of each benchmark
 programs  peers        one cold round beside Akka.NET and Orleans, whose program is not in the solution'
@@ -315,10 +315,6 @@ check_campaigns() {
 }
 
 check_planted_bugs() {
-  local bug
-  for bug in eng/planted-bugs/*.patch; do
-    git apply --check "$bug"
-  done
   eng/find-planted-bugs.sh --one-each
 }
 

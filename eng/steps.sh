@@ -102,6 +102,15 @@ build_release() {
   ) 9>"$cache/lock"
 }
 
+# A planted bug whose lines have changed would be found missing only by the release check.
+check_planted_bugs_apply() {
+  local bug code=0
+  for bug in eng/planted-bugs/*.patch; do
+    git apply --check "$bug" || { echo "$bug no longer applies."; code=1; }
+  done
+  return "$code"
+}
+
 compare_api_text() {
   require_release "$1"
   eng/check-api-text.sh "$1"
