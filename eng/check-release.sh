@@ -57,7 +57,7 @@ platforms windows      the quick tests of the core, the tool, the conventions an
 platforms loopback     the quick tests where loopback has only 127.0.0.1, as on macOS
 platforms frameworks   the integrations with other versions of their frameworks than the gate has
 programs  planted-bugs each campaign finds its first planted bug
-programs  experiments  a short run of each experiment, and of the trial split
+programs  experiments  a short run of each experiment
 programs  benchmarks   a short run of each benchmark
 programs  peers        one cold round beside Akka.NET and Orleans, whose program is not in the solution'
 
@@ -323,9 +323,7 @@ check_experiments() {
   experiment compare --largest 300 --page no --out "$work"
   experiment grid --largest 100
   experiment large --nodes 4 --payload 200000 --rumors 1
-  trial split --minutes 1 --runs 1
   experiment growth --largest 0 --plot "$work/growth.svg"
-  experiment idle --nodes 20 --settle 1 --seconds 1
   experiment pace --count 10
   experiment secured --nodes 20 --rounds 1 --seconds 1
   experiment streams --case burst --rounds 1

@@ -19,7 +19,6 @@ internal static class ExperimentList
         GridCommand.Command,
         LargeCommand.Command,
         SecuredCommand.Command,
-        IdleCommand.Command,
         GrowthCommand.Command,
         PaceCommand.Command,
         StreamsCommand.Command,

@@ -17,7 +17,6 @@ internal static class TrialList
         CutCommand.Command,
         FloodCommand.Command,
         PodsCommand.Command,
-        SplitCommand.Command,
         OrphanCommand.Command,
         TogetherCommand.Command,
         OverloadCommand.Command,

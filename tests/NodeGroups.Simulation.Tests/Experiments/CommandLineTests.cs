@@ -6,15 +6,15 @@ namespace SimulationTests.Experiments;
 /// <summary>The experiments and trials print their help, and refuse wrong usage before they run.</summary>
 public sealed class CommandLineTests
 {
-    [TestCase("help idle")]
-    [TestCase("idle --help")]
-    [TestCase("idle --nodes 0 -h")]
+    [TestCase("help secured")]
+    [TestCase("secured --help")]
+    [TestCase("secured --nodes 0 -h")]
     public void Help_should_show_bounds_defaults_and_details(string arguments)
     {
         (int code, string output, string error) = Run(arguments);
 
         Assert.That((code, error), Is.EqualTo((0, "")));
-        Assert.That(output, Does.Contain("from 1 to 1000. [default: 100]").And.Contain("only monitor each other"));
+        Assert.That(output, Does.Contain("from 3 to 500. [default: 100]").And.Contain("plain and secured clusters"));
     }
 
     [TestCase("help")]
@@ -25,7 +25,7 @@ public sealed class CommandLineTests
         (int code, string output, _) = Run(arguments);
 
         Assert.That(code, Is.Zero);
-        Assert.That(output, Does.Contain("streams").And.Not.Contain("only monitor each other"));
+        Assert.That(output, Does.Contain("streams").And.Not.Contain("plain and secured clusters"));
     }
 
     [Test]
