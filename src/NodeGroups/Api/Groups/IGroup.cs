@@ -135,9 +135,11 @@ public partial interface IGroup : IAsyncDisposable
     /// <param name="cancellationToken">Cancels waiting. The message may still be sent.</param>
     /// <returns>The message's id, as soon as the message is on its way. It may not have arrived anywhere yet.</returns>
     /// <remarks>
-    /// The call waits while slow members hold publishers back (<see cref="SlowReceiverPolicy.HoldPublishers"/>), and
-    /// while the message would replace one younger than <see cref="GossipSettings.MinimumRetention"/>. A large message
-    /// also waits while earlier ones use up <see cref="LargePayloadSettings.BytesLimit"/>.
+    /// The call <see href="../docs/gossip.md#why-gossipasync-waits">waits</see> while members have not confirmed enough
+    /// of this node's earlier messages. It also waits while a member asks for a pause, as for a slow reader
+    /// (<see cref="SlowReceiverPolicy.HoldPublishers"/>), and while the message would replace an unconfirmed one
+    /// younger than <see cref="GossipSettings.MinimumRetention"/>. A large message also waits while earlier ones use up
+    /// its share of <see cref="LargePayloadSettings.BytesLimit"/>.
     /// </remarks>
     /// <exception cref="ArgumentException">The message is larger than
     /// <see cref="GossipSettings.PayloadBytesLimit"/>.</exception>
@@ -210,8 +212,9 @@ public partial interface IGroup : IAsyncDisposable
     /// completes when it has stopped.</param>
     /// <param name="cancellationToken">Cancels waiting. Members that were called still stop.</param>
     /// <returns>True for each member that stops, or an error. The call ends when these members have left the cluster,
-    /// after ten seconds at the latest.</returns>
-    /// <remarks>Child nodes of this node always stop. Other members must allow it with
+    /// at most ten seconds after the last one has replied or timed out.</returns>
+    /// <remarks>Child nodes of this node always stop, and the call first waits for each of them for up to its
+    /// <see cref="NodeProcessOptions.StopGrace"/>. Other members must allow it with
     /// <see cref="ProcessSettings.AllowRemoteStop"/>.</remarks>
     /// <exception cref="UnknownGroupException">This node no longer knows the group.</exception>
     /// <exception cref="OperationCanceledException"><paramref name="cancellationToken"/> was cancelled.</exception>

@@ -48,9 +48,10 @@ public sealed partial class NodeOptions
     /// cluster of its own.</summary>
     /// <value>Empty by default: the node starts its own cluster.</value>
     /// <remarks>A node can be its own seed. It then starts a cluster if no other seed node answers within 5 seconds, or
-    /// half of <see cref="JoinTimeout"/> if that is less. It continues to query them, so clusters that started apart
-    /// become one within about 10 seconds of the first contact. A name stands for all its IP addresses, and is resolved
-    /// again and again.</remarks>
+    /// half of <see cref="JoinTimeout"/> if that is less. It waits for four fifths of <see cref="JoinTimeout"/> while
+    /// a name or a source suggests that a cluster may be running. It continues to query the seed nodes, so clusters that
+    /// started apart become one within about 10 seconds of the first contact. A name stands for all its IP addresses,
+    /// and is resolved again and again.</remarks>
     public IList<NodeAddress> Seeds
     {
         get => _seeds;
@@ -288,8 +289,9 @@ public sealed partial class NodeOptions
     /// <summary>Gets or sets the node's clock. With a clock that has timestamps of its own, publishers
     /// <see href="../docs/gossip.md#why-gossipasync-waits">do not wait for confirmations</see>.</summary>
     /// <value>The system's clock by default.</value>
-    /// <remarks>The node uses no other clock. A test that advances the clock by hand must also do so while it stops
-    /// a node with running handlers.</remarks>
+    /// <remarks>A few waits of the start and the stop follow the system's clock nevertheless, and so does the node's
+    /// check of the thread pool. A test that advances the clock by hand must also do so while it stops a node with
+    /// running handlers.</remarks>
     public TimeProvider TimeProvider { get; set; } = TimeProvider.System;
 
     /// <summary>Gets or sets where the node logs. The default discards everything; <c>AddNodeGroups</c> uses the application's

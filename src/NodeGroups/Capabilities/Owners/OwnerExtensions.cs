@@ -34,9 +34,9 @@ public static class OwnerExtensions
     /// <returns>A task that runs until it is cancelled or the node stops. It ends after the work, for which it waits at
     /// most <see cref="OwnerOptions.HandOverTimeout"/>.</returns>
     /// <remarks>Work starts when this node has owned the key for two seconds, and the other members have reported that
-    /// they do not work on it. It waits at most that time for a member that still works, and 5 seconds for one that
-    /// does not answer. If the work on all its keys keeps failing, the node leaves the group for a while, unless too
-    /// few members would remain.</remarks>
+    /// they do not work on it. It waits at most <see cref="OwnerOptions.HandOverTimeout"/> for a member that still
+    /// works, and 5 seconds for one that does not answer. If the work on all its keys keeps failing, the node leaves
+    /// the group for a while, unless too few members would remain.</remarks>
     /// <exception cref="ArgumentException">The group's name is reserved or missing, a key is null, or an option is out
     /// of range.</exception>
     /// <exception cref="InvalidOperationException">This node already runs work in the group, or the group is defined by
