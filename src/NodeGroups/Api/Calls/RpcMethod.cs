@@ -65,8 +65,9 @@ public static class RpcMethod
     /// <summary>Creates a method with raw bytes as argument and result, for formats of your own.</summary>
     /// <param name="name">The name on the wire. See <see cref="NameRules"/>.</param>
     /// <returns>The method.</returns>
-    /// <remarks>Arguments and results can have up to <see cref="TransportLimits.FrameBytes"/>, 1 MiB by default. Calls
-    /// and handlers copy the bytes they pass, and must not change those they receive.</remarks>
+    /// <remarks>Arguments and results can have up to <see cref="TransportLimits.FrameBytes"/> minus 1 KiB, which makes
+    /// 1,023 KiB by default. Calls and handlers copy the bytes they pass, and must not change those they
+    /// receive.</remarks>
     /// <exception cref="ArgumentException"><paramref name="name"/> is not valid.</exception>
     public static RpcMethod<ReadOnlyMemory<byte>, ReadOnlyMemory<byte>> CreateBytes(string name) =>
         new(name, BytesFormat.Instance, BytesFormat.Instance);

@@ -49,7 +49,7 @@ public partial interface IGroup : IAsyncDisposable
     /// <param name="cancellationToken">Cancels the call and the handler.</param>
     /// <returns>The handler's result.</returns>
     /// <exception cref="ArgumentException">The argument is larger than
-    /// <see cref="TransportLimits.FrameBytes"/>, or an option is out of range.</exception>
+    /// <see cref="TransportLimits.FrameBytes"/> minus 1 KiB, or an option is out of range.</exception>
     /// <exception cref="CallFailedException">The call failed; <see cref="CallFailedException.Status"/> tells
     /// how.</exception>
     /// <exception cref="UnknownGroupException">This node no longer knows the group.</exception>
@@ -63,7 +63,8 @@ public partial interface IGroup : IAsyncDisposable
         CancellationToken cancellationToken = default);
 
     /// <summary>Calls one member, chosen at random, but a suspected one last, and also a slow one while two thirds
-    /// are prompt. Tries another if it is unreachable, is too busy or has no handler.</summary>
+    /// are prompt. Tries another if it is unreachable, is too busy or stopping, refuses the call, or lacks the group or
+    /// the handler.</summary>
     /// <typeparam name="TRequest">The argument's type.</typeparam>
     /// <typeparam name="TReply">The result's type.</typeparam>
     /// <param name="method">The method.</param>
@@ -75,7 +76,7 @@ public partial interface IGroup : IAsyncDisposable
     /// <remarks>If a connection is lost during the call, the handler may have run on that member and runs again on
     /// another.</remarks>
     /// <exception cref="ArgumentException">The argument is larger than
-    /// <see cref="TransportLimits.FrameBytes"/>, or an option is out of range.</exception>
+    /// <see cref="TransportLimits.FrameBytes"/> minus 1 KiB, or an option is out of range.</exception>
     /// <exception cref="CallFailedException">A handler failed, which is not tried elsewhere, or no member
     /// replied.</exception>
     /// <exception cref="UnknownGroupException">This node no longer knows the group.</exception>
@@ -97,7 +98,7 @@ public partial interface IGroup : IAsyncDisposable
     /// <returns>A result or an error for each member, once all have replied, the quorum is reached or the time-out has
     /// passed. Failures of members do not throw.</returns>
     /// <exception cref="ArgumentException">The argument is larger than
-    /// <see cref="TransportLimits.FrameBytes"/>, or an option is out of range.</exception>
+    /// <see cref="TransportLimits.FrameBytes"/> minus 1 KiB, or an option is out of range.</exception>
     /// <exception cref="UnknownGroupException">This node no longer knows the group.</exception>
     /// <exception cref="OperationCanceledException"><paramref name="cancellationToken"/> was cancelled.</exception>
     /// <exception cref="ObjectDisposedException">The node has stopped.</exception>
@@ -118,7 +119,7 @@ public partial interface IGroup : IAsyncDisposable
     /// the remaining calls. If the quorum is reached, the stream ends early.</returns>
     /// <remarks>The exceptions are thrown by the enumeration.</remarks>
     /// <exception cref="ArgumentException">The argument is larger than
-    /// <see cref="TransportLimits.FrameBytes"/>, or an option is out of range.</exception>
+    /// <see cref="TransportLimits.FrameBytes"/> minus 1 KiB, or an option is out of range.</exception>
     /// <exception cref="UnknownGroupException">This node no longer knows the group.</exception>
     /// <exception cref="OperationCanceledException"><paramref name="cancellationToken"/> was cancelled.</exception>
     /// <exception cref="ObjectDisposedException">The node has stopped.</exception>

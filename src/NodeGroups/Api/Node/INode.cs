@@ -95,7 +95,7 @@ public interface INode : IAsyncDisposable
     /// <param name="cancellationToken">Cancels the call and the handler.</param>
     /// <returns>The handler's result.</returns>
     /// <exception cref="ArgumentException">The argument is larger than
-    /// <see cref="TransportLimits.FrameBytes"/>, or an option is out of range.</exception>
+    /// <see cref="TransportLimits.FrameBytes"/> minus 1 KiB, or an option is out of range.</exception>
     /// <exception cref="CallFailedException">The call failed; <see cref="CallFailedException.Status"/> tells
     /// how.</exception>
     /// <exception cref="OperationCanceledException"><paramref name="cancellationToken"/> was cancelled.</exception>
@@ -118,7 +118,7 @@ public interface INode : IAsyncDisposable
     /// <param name="cancellationToken">Cancels the call and the handler.</param>
     /// <returns>The handler's result.</returns>
     /// <exception cref="ArgumentException">The argument is larger than
-    /// <see cref="TransportLimits.FrameBytes"/>, or an option is out of range.</exception>
+    /// <see cref="TransportLimits.FrameBytes"/> minus 1 KiB, or an option is out of range.</exception>
     /// <exception cref="CallFailedException">The call failed; <see cref="CallFailedException.Status"/> tells
     /// how.</exception>
     /// <exception cref="OperationCanceledException"><paramref name="cancellationToken"/> was cancelled.</exception>

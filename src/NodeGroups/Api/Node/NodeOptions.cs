@@ -184,8 +184,8 @@ public sealed partial class NodeOptions
     /// wait.</summary>
     /// <value>256 by default; 1 to 65,536.</value>
     /// <remarks>
-    /// <para>A handler that awaits a call does not count, so handlers that call each other cannot block each
-    /// other.</para>
+    /// <para>A handler that awaits a call still counts. But calls that handlers make can use its place meanwhile, so
+    /// handlers that call each other cannot block each other.</para>
     /// <para>If the limit is reached, calls from other handlers can use another eighth of it, and methods with few
     /// running handlers a further eighth. The library's own methods have a separate limit of 256.</para>
     /// </remarks>

@@ -3,8 +3,8 @@ namespace NodeGroups;
 /// <summary>Sends frames between nodes: best effort, in order on each connection, with bounded queues.
 /// Thread-safe.</summary>
 /// <remarks>A transport connects on demand. Both sides exchange cluster id, node id, listening address and version;
-/// from then on the transport guarantees the sender of each frame. It reads only the lane in a frame's
-/// header.</remarks>
+/// from then on the transport guarantees the sender of each frame. It needs to read only the lane in a frame's header.
+/// The library's transports also let calls and receipts overtake gossip that waits in their queue.</remarks>
 public interface ITransport : IAsyncDisposable
 {
     /// <summary>Gets the address at which this node listens, with the port in use.</summary>
@@ -12,8 +12,8 @@ public interface ITransport : IAsyncDisposable
 
     /// <summary>Queues a frame for a peer, and connects if there is no connection.</summary>
     /// <param name="to">The address at which the peer listens.</param>
-    /// <param name="frame">One whole frame; copied before this method returns. A node leaves the memory unchanged until
-    /// the task has completed. Frames of the membership lane overtake others.</param>
+    /// <param name="frame">One whole frame, which the transport copies or sends before the task completes. A node
+    /// leaves the memory unchanged until then. Frames of the membership lane overtake others.</param>
     /// <param name="cancellationToken">Cancels waiting for room in the queue; the frame is not sent then.</param>
     /// <returns>A task that completes when the frame is queued or dropped: at once, unless the queue is full.</returns>
     ValueTask SendAsync(NodeAddress to, ReadOnlyMemory<byte> frame, CancellationToken cancellationToken = default);
