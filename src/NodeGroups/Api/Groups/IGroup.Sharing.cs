@@ -60,7 +60,7 @@ public partial interface IGroup
     /// <param name="interval">The time between two starts, from 1 millisecond to 30 days.</param>
     /// <param name="method">The method. Each member runs its own handler and discards the result.</param>
     /// <param name="request">The argument for every run, at most 64 KiB of JSON.</param>
-    /// <param name="options">The delay of the first run, and the time-out of each.</param>
+    /// <param name="options">The delay of the first run, the time-out of each, and the key.</param>
     /// <param name="cancellationToken">Cancels waiting. The schedule may still be created.</param>
     /// <returns>The schedule. Any member can cancel it by its id or key.</returns>
     /// <remarks>
@@ -70,7 +70,8 @@ public partial interface IGroup
     /// that fails is logged and counted, and the next one takes place; see <see cref="NodeStatus.Schedules"/>.</para>
     /// <para>A member that stops gracefully lets a run in progress finish, like any handler.</para>
     /// </remarks>
-    /// <exception cref="ArgumentException">The interval, an option or the argument's size is out of range.</exception>
+    /// <exception cref="ArgumentException">The interval, an option or the argument's size is out of range, or the
+    /// method takes raw bytes or has a reserved name.</exception>
     /// <exception cref="CallFailedException">No member accepted the schedule, or this node is a member and refused
     /// it.</exception>
     /// <exception cref="UnknownGroupException">This node no longer knows the group.</exception>
@@ -88,12 +89,14 @@ public partial interface IGroup
     /// <param name="interval">The time between two messages, from 1 millisecond to 30 days.</param>
     /// <param name="topic">The topic.</param>
     /// <param name="value">The message, at most 64 KiB of JSON.</param>
-    /// <param name="options">The delay of the first message.</param>
+    /// <param name="options">The delay of the first message, and the key.</param>
     /// <param name="cancellationToken">Cancels waiting. The schedule may still be created.</param>
     /// <returns>The schedule. Any member can cancel it by its id or key.</returns>
-    /// <remarks>This node publishes the message. If it leaves, the member with the smallest id continues. While the
-    /// members' views differ, a message can be published twice or not at all.</remarks>
-    /// <exception cref="ArgumentException">The interval, an option or the message's size is out of range.</exception>
+    /// <remarks>This node publishes the message while it is a member. Otherwise, and always for a schedule with a
+    /// <see cref="ScheduleOptions.Key"/>, the member with the smallest id does. While the members' views differ, a
+    /// message can be published twice or not at all.</remarks>
+    /// <exception cref="ArgumentException">The interval, an option or the message's size is out of range, or the topic
+    /// has raw bytes.</exception>
     /// <exception cref="CallFailedException">No member accepted the schedule, or this node is a member and refused
     /// it.</exception>
     /// <exception cref="UnknownGroupException">This node no longer knows the group.</exception>

@@ -22,6 +22,7 @@ public sealed record ScheduleOptions
     /// <summary>Gets how long a run may take. After that, its token is cancelled and it counts as failed. The next run waits
     /// until the handler has ended.</summary>
     /// <value>1 minute by default; at most one day.</value>
+    /// <remarks>It does not limit the publication of a scheduled message.</remarks>
     public TimeSpan RunTimeout { get; init; } = TimeSpan.FromMinutes(1);
 
     /// <summary>Gets a name under which the group has at most one <see href="../docs/services.md#schedules">schedule</see>, so
