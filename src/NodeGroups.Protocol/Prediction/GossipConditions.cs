@@ -39,7 +39,8 @@ public sealed record GossipConditions
 
     /// <summary>Gets a value indicating whether rumors follow each other quickly, so that members soon notice a missing
     /// one.</summary>
-    /// <value>False. A node sets it from the third rumor within 10 seconds on.</value>
+    /// <value>False. A node sets it from the third rumor within 10 seconds on. Among more than 100 members, it needs 32
+    /// rumors of its own within a second.</value>
     public bool IsStream { get; init; }
 
     /// <summary>Checks the values.</summary>

@@ -82,7 +82,7 @@ public sealed record GossipSettings
     /// <remarks>
     /// The node waits longer if its measurements suggest it: an eighth of <see cref="GossipConditions.LatencyBound"/>,
     /// or twice the longest recent delay after which a rumor arrived by itself, at most twice the time that an answer
-    /// takes.
+    /// takes. That bound grows up to 64-fold while its requests prove needless.
     /// </remarks>
     public TimeSpan MinimumPullDelay { get; init; } = TimeSpan.FromMilliseconds(0.5);
 

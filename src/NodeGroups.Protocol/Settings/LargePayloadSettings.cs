@@ -29,8 +29,8 @@ public sealed record LargePayloadSettings
     /// ones that no member is fetching. If that is not enough, new large messages wait. The default is lowered to an eighth
     /// of a <see href="../docs/deployment.md#size">small heap</see>.</summary>
     /// <value>256 MiB; at least twice <see cref="GossipSettings.PayloadBytesLimit"/>.</value>
-    /// <remarks>New publications get at most half of the memory. A payload that waits longer than <c>Retention</c> is lost, and
-    /// counted.</remarks>
+    /// <remarks>New publications get at most half of the memory. Another member's payload that waits longer than
+    /// <c>Retention</c> is lost, and counted. It may wait ten times as long while the node still hears its publisher.</remarks>
     public long BytesLimit { get; init; } = 256L * 1024 * 1024;
 
     /// <summary>Gets how long the node waits for the next chunk of a message. After that, the message counts as lost. It waits

@@ -10,9 +10,10 @@ public static class GossipStrategies
     /// <remarks>
     /// The origin decides by the size of the group and of the payload, the loss and latency it has measured, and the
     /// rate of rumors. It sends to all members in small groups, and in larger ones if small rumors follow each other.
-    /// Large payloads and other streams take a tree, and single small rumors take rings. The choice travels with the
-    /// rumor, so all members forward it alike. To see the choice for a size, with its expected time and cost, use
-    /// <see cref="GossipPlan"/>.
+    /// Large payloads and other streams take a tree, and single small rumors take rings. Zones, and twin trees for a
+    /// stream that fills the origin's link, come before these rules. The choice travels with the rumor, so all members
+    /// forward it alike. To see the choice for a size, with its expected time and cost, use <see cref="GossipPlan"/>,
+    /// which predicts neither zones nor twin trees.
     /// </remarks>
     public static GossipStrategy Auto { get; } = new("auto", "", static () => new Gossip.AutoStrategy(null));
 

@@ -19,8 +19,8 @@ public sealed record GroupGossipOptions(GossipStrategy Strategy, Fanout Fanout)
     /// <value><see cref="MessageOrder.Publisher"/> by default.</value>
     public MessageOrder Order { get; init; }
 
-    /// <summary>Gets a value indicating whether this node's publications wait five seconds for a member that confirms
-    /// nothing, instead of a fifth of a second.</summary>
+    /// <summary>Gets a value indicating whether this node's publications wait at least five seconds for a member that
+    /// falls silent. Otherwise, they pass over a single fast one after about three quarters of a second.</summary>
     /// <value>False by default.</value>
     public bool AwaitsSilentMembers { get; init; }
 

@@ -154,9 +154,10 @@ public partial interface IGroup : IAsyncDisposable
     /// <summary>Predicts how <see cref="GossipStrategies.Auto"/> would spread a message in this group now. Sends
     /// nothing.</summary>
     /// <param name="payloadBytes">The message's size in bytes.</param>
-    /// <param name="isStream">Whether it is one of several: at least three within 10 seconds.</param>
+    /// <param name="isStream">Whether it is one of several: at least three within 10 seconds, or among more than 100
+    /// members 32 within a second.</param>
     /// <returns>The plan, with its expected reach and cost. It considers the members in view, the measured loss and
-    /// latency, and the group's fan-out.</returns>
+    /// latency, and the reliability that the group requires. It predicts neither twin trees nor zones.</returns>
     /// <remarks>If the group has another strategy, use the plan for comparison: that strategy sends in its own way,
     /// except for large messages, which spread alike under every strategy.</remarks>
     /// <exception cref="ArgumentOutOfRangeException"><paramref name="payloadBytes"/> is negative.</exception>

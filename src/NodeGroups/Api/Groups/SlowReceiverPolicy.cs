@@ -9,8 +9,9 @@ public enum SlowReceiverPolicy
 
     /// <summary>When the buffer is three-quarters full, <see cref="IGroup.GossipAsync"/> waits on all members until it
     /// is below that mark again. A reader that advances loses nothing.</summary>
-    /// <remarks>Messages already on their way have room beyond the buffer's limits, up to 65,536 of them. A reader that
-    /// takes no message for <see cref="Protocol.GossipSettings.HoldLimit"/> is ignored until it reads again. A reader
-    /// that publishes must do so in another group, or it waits for itself.</remarks>
+    /// <remarks>Messages already on their way have room beyond the buffer's limits, up to 65,536 of them. After such a
+    /// burst, the mark is higher for a while, and publishers continue at half the reader's pace. A reader that takes no
+    /// message for <see cref="Protocol.GossipSettings.HoldLimit"/> is ignored until it reads again. A reader that
+    /// publishes must do so in another group, or it waits for itself.</remarks>
     HoldPublishers = 1,
 }
