@@ -7,7 +7,7 @@ namespace NodeGroups;
 /// <summary>The name of a group. Two names are reserved: <c>all</c> for all nodes, and <c>local</c> for this node
 /// alone.</summary>
 /// <remarks>Names follow <see cref="NameRules"/>. The default value is not a name, and methods do not accept
-/// it.</remarks>
+/// it. The library also keeps <c>nodegroups.draining</c> for itself.</remarks>
 [JsonConverter(typeof(GroupNameJsonConverter))]
 [TypeConverter(typeof(GroupNameConverter))]
 public readonly record struct GroupName : IComparable<GroupName>

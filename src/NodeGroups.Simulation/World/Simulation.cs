@@ -28,8 +28,8 @@ public sealed class Simulation : IDisposable
     /// <summary>Creates a simulation without nodes, at time zero.</summary>
     /// <param name="seed">The random seed; any value.</param>
     /// <param name="options">The settings; null for the defaults.</param>
-    /// <exception cref="ArgumentOutOfRangeException">A limit in <paramref name="options"/> is below 1, or its time per
-    /// frame is negative.</exception>
+    /// <exception cref="ArgumentOutOfRangeException">The limit of transcript lines in <paramref name="options"/> is
+    /// below 1, or its time per frame is negative.</exception>
     public Simulation(ulong seed, SimulationOptions? options = null)
     {
         Seed = seed;
