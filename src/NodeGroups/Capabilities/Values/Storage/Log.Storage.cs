@@ -18,7 +18,8 @@ internal static partial class StorageLog
         + "rest, and the subfolder aside gets a copy. Check the disk, and the values if no other member has them.")]
     public static partial void Damaged(ILogger logger, string file, long count, long line);
 
-    /// <remarks>Make room, replace the disk, or keep that program away. Do not stop all nodes before event 1724.</remarks>
+    /// <remarks>Make room, or replace the disk. If another program has changed the files, keep it away from the folder.
+    /// Do not stop all nodes before event 1724.</remarks>
     [LoggerMessage(1723, LogLevel.Error,
         "Cannot write to the data folder {Folder}. This node works from memory, confirms nothing as stored, and tries "
         + "again every 10 seconds: {Reason}")]
