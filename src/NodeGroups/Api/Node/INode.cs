@@ -12,7 +12,7 @@ namespace NodeGroups;
 /// afterwards. After that, methods throw
 /// <see cref="ObjectDisposedException"/>, streams end, and properties keep their last value.
 /// </para>
-/// <para>Work on keys that the node owns is cancelled first, and has its <see cref="OwnerOptions.HandOverTimeout"/> on top,
+/// <para>Work on keys that the node owns is cancelled first, and has its <c>OwnerOptions.HandOverTimeout</c> on top,
 /// 30 seconds by default. In a container, subscribers and the hand-over of caches add their times, too.</para>
 /// <para>Running handlers have two seconds to finish, and can call and gossip until then. A host that stops the node has
 /// <see href="../docs/hosting.md#the-time-for-a-stop">other limits</see>.</para>
