@@ -24,7 +24,11 @@ public static class Shop
 
         services.AddNodeGroupsDistributedCache().AddSession();
         services.AddOptions<CookieAuthenticationOptions>(CookieAuthenticationDefaults.AuthenticationScheme)
-            .Configure<IDistributedCache>((cookie, cache) => cookie.SessionStore = new CacheTicketStore(cache));
+            .Configure<IDistributedCache>((cookie, cache) =>
+            {
+                cookie.SessionStore = new CacheTicketStore(cache);
+                cookie.SlidingExpiration = false; // a renewal during the sign-out would store the ticket again
+            });
 
         services.AddSignalR().AddNodeGroups();
         services.AddHybridCache().AddNodeGroups();
