@@ -7,7 +7,7 @@ namespace NodeGroups;
 /// <summary>A node as other nodes see it. Immutable.</summary>
 /// <remarks>
 /// The member itself states everything but <see cref="Status"/>. It raises <see cref="Incarnation"/> when it joins or
-/// leaves a group, and to object to a suspicion. Two records are equal only if they are the same object: compare
+/// leaves a group, and to refute a suspicion. Two records are equal only if they are the same object: compare
 /// <see cref="Id"/> to find out whether they describe the same node.
 /// </remarks>
 /// <param name="id">The node's id; none only for a member of a defined group that has not been reached yet.</param>

@@ -15,13 +15,13 @@ public sealed record MembershipSettings
     /// <value>3; 0 to 16.</value>
     public int IndirectProbes { get; init; } = 3;
 
-    /// <summary>Gets how many probe intervals a suspected member has to object, in a cluster of up to ten. The time is doubled
+    /// <summary>Gets how many probe intervals a suspected member has to refute that, in a cluster of up to ten. The time is doubled
     /// at 100 members and tripled at 1,000. It is up to twice as long if only one node suspects the member, and
     /// <see href="../docs/groups.md#how-soon-a-failure-is-noticed">longer after signs of a full link</see>.</summary>
     /// <value>4; 1 to 64.</value>
     public int SuspicionMultiplier { get; init; } = 4;
 
-    /// <summary>Gets the shorter time to object that a suspected member has if its connections are refused or reset and other
+    /// <summary>Gets the shorter time to refute a suspicion that a member has if its connections are refused or reset and other
     /// members confirm that, as after a crash.</summary>
     /// <value>150 milliseconds.</value>
     public TimeSpan ConfirmedSuspicionTimeout { get; init; } = TimeSpan.FromMilliseconds(150);
