@@ -212,6 +212,21 @@ internal sealed class LeaseTests
         Assert.That(_a.PeerOf(_b).NextPull, Is.EqualTo(next));
     }
 
+    [TestCase(true, 9.9, false)]
+    [TestCase(true, 10, true)]
+    [TestCase(false, 0, true)]
+    public void Late_answer_of_a_peer_that_pulls_should_be_reported_unless_it_has_just_started(bool isNew, double seconds, bool isReported)
+    {
+        ManualInstance peer = isNew ? new ManualInstance(4, _clock) : _b;
+        _a.PeerOf(peer).OnFailure(isPortClosed: false);
+        _clock.Advance(Seconds(seconds));
+        OpenPull pull = _a.StartPull(peer);
+        _clock.Advance(Seconds(1));
+        peer.Pull(_a);
+
+        Assert.That(pull.FindsRunningBehindCut(new PullOutcome(Page: null, CallResult.TimedOut)), Is.EqualTo(isReported));
+    }
+
     [Test]
     public void Peer_that_leaves_within_its_lease_should_hold_up_no_caller()
     {

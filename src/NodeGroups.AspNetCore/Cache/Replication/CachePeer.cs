@@ -35,6 +35,9 @@ internal sealed class CachePeer(Peer node, CacheCopy copy, int pageBytes, ICache
     /// <summary>Gets the later of the peer's last answer and its last pull.</summary>
     public TimeSpan HeardAt => TimeSpan.Max(Held.SilentSince, Follower.PulledAt ?? TimeSpan.MinValue);
 
+    /// <summary>Returns whether the peer was met a moment ago, and has not said that it had its first copy by then.</summary>
+    public bool MayBeStarting(TimeSpan now) => HadStarted != true && now - _metAt < CacheLimits.SilenceAtStart;
+
     /// <summary>Returns whether the peer runs, and has pulled within a lease.</summary>
     public bool IsPulling(TimeSpan now) => !HasEnded && now - Follower.PulledAt < CacheLimits.Lease;
 

@@ -10,10 +10,11 @@ namespace NodeGroups.Caching;
 internal sealed record OpenPull(CachePeer Peer, Pull Request, long Number, TimeSpan SentAt)
 {
     /// <summary>Returns whether an outcome shows that this instance does without a peer from which it still hears.</summary>
-    /// <remarks>A single page can seem to trickle, as after this instance has waited for its turn to copy.</remarks>
+    /// <remarks>A single page can seem to trickle, as after this instance has waited for its turn to copy. A peer that has just
+    /// started is late while it compiles its code, and serves nothing yet.</remarks>
     public bool FindsRunningBehindCut(PullOutcome outcome) => !Request.IsInStep && (outcome.Page is { } page
         ? page.IsTrickle && Peer.Held.Standing == PeerStanding.Abandoned
-        : outcome.Result == CallResult.TimedOut && Peer.Follower.PulledAt > SentAt);
+        : outcome.Result == CallResult.TimedOut && Peer.Follower.PulledAt > SentAt && !Peer.MayBeStarting(SentAt));
 }
 
 /// <summary>How a pull has ended.</summary>
