@@ -15,6 +15,9 @@ public sealed class LinePlot
     private const double Bottom = 62;
     private const double LabelHeight = 18;
 
+    /// <summary>Dashes would hide the peaks of a line with more.</summary>
+    private const int MostDashedPoints = 200;
+
     /// <summary>Dashes, so that of two lines in one place both are seen.</summary>
     private static readonly string[] Dashes = ["none", "9 5", "3 4", "12 4 3 4", "6 3", "2 3", "14 6"];
 
@@ -102,7 +105,7 @@ public sealed class LinePlot
         {
             double place = PlaceX(x, start);
             Append(svg, $"""<path stroke="#8c8c8c" stroke-dasharray="2 3" d="M{place:0.#} {Top}V{Height - Bottom}"/>""");
-            Append(svg, $"""<text class="note" x="{place + 3:0.#}" y="{Height - Bottom - 6}">{WebUtility.HtmlEncode(name)}</text>""");
+            Append(svg, $"""<text class="note" transform="translate({place + 4:0.#} {Top + 4}) rotate(90)">{WebUtility.HtmlEncode(name)}</text>""");
         }
 
         if (Zero is not null)
@@ -110,7 +113,7 @@ public sealed class LinePlot
             Text(svg, Width - Right - 8, Height - Bottom - 10, "end", $"marks on this line: {Zero}");
         }
 
-        (double X, double Y, bool IsZero)[][] places = [.. _lines.Select(line => Places(line.Points, x, y))];
+        Place[][] places = [.. _lines.Select(line => Places(line.Points, x, y).ToArray())];
         double[] labels = LabelPlaces(places);
         for (int i = 0; i < _lines.Count; i++)
         {
@@ -157,16 +160,27 @@ public sealed class LinePlot
         Append(svg, $"""<text class="note" x="{Left}" y="44">{WebUtility.HtmlEncode(Note)}</text>""");
     }
 
-    private (double X, double Y, bool IsZero)[] Places(
-        IReadOnlyList<(double X, double Y)> points, PlotAxis x, PlotAxis y) => [.. points
-            .Where(point => (!x.IsLog || point.X > 0) && double.IsFinite(point.Y))
-            .Select(point => (point.X, point.Y, IsZero: y.IsLog && point.Y <= 0))
-            .Where(point => point.IsZero ? Zero is not null
-                : point.Y >= y.Minimum!.Value * (y.IsLog ? 0.999 : 1) && point.Y <= y.Maximum!.Value * 1.0001)
-            .Select(point => (PlaceX(x, point.X), point.IsZero ? Height - Bottom : PlaceY(y, point.Y), point.IsZero))];
+    private List<Place> Places(IReadOnlyList<(double X, double Y)> points, PlotAxis x, PlotAxis y)
+    {
+        List<Place> places = [];
+        bool isPreviousOnLine = false;
+        foreach ((double right, double up) in points.Where(point => !x.IsLog || point.X > 0))
+        {
+            bool isZero = y.IsLog && up <= 0;
+            bool isOnLine = !isZero && up >= y.Minimum!.Value * (y.IsLog ? 0.999 : 1) && up <= y.Maximum!.Value * 1.0001;
+            if (isOnLine || (isZero && Zero is not null))
+            {
+                places.Add(new Place(PlaceX(x, right), isZero ? Height - Bottom : PlaceY(y, up), isZero, isPreviousOnLine));
+            }
+
+            isPreviousOnLine = isOnLine;
+        }
+
+        return places;
+    }
 
     /// <summary>Puts each name beside the end of its line, and no two closer than a line of text.</summary>
-    private static double[] LabelPlaces((double X, double Y, bool IsZero)[][] lines)
+    private static double[] LabelPlaces(Place[][] lines)
     {
         double[] places = new double[lines.Length];
         double free = Top - 4;
@@ -185,26 +199,21 @@ public sealed class LinePlot
 
         return places;
 
-        static double EndOf((double X, double Y, bool IsZero)[] line) => line.Length == 0 ? Top : line[^1].Y;
+        static double EndOf(Place[] line) => line.Length == 0 ? Top : line[^1].Y;
     }
 
     /// <summary>Draws a line with dashes and markers of its own, so that one that lies under another is still
     /// seen.</summary>
-    private void Series(StringBuilder svg, int index, (double X, double Y, bool IsZero)[] places, double label)
+    private void Series(StringBuilder svg, int index, Place[] places, double label)
     {
         string colour = Colours[index % Colours.Length];
-        string dashes = Dashes[index % Dashes.Length];
-        Append(svg, $"""<path fill="none" stroke="{colour}" stroke-width="2.2" """);
+        bool isDense = places.Length > MostDashedPoints;
+        string dashes = Dashes[isDense ? 0 : index % Dashes.Length];
+        Append(svg, $"""<path fill="none" stroke="{colour}" stroke-width="{(isDense ? 1.2 : 2.2)}" """);
         Append(svg, $"""stroke-dasharray="{dashes}" d=" """);
-        bool isOn = false;
-        foreach ((double px, double py, bool isZero) in places)
+        foreach (Place place in places.Where(static one => !one.IsZero))
         {
-            if (!isZero)
-            {
-                Append(svg, $"{(isOn ? 'L' : 'M')}{px:0.#} {py:0.#}");
-            }
-
-            isOn = !isZero;
+            Append(svg, $"{(place.ContinuesLine ? 'L' : 'M')}{place.X:0.#} {place.Y:0.#}");
         }
 
         svg.Append("\"/>");
@@ -215,7 +224,7 @@ public sealed class LinePlot
         double left = Width - Right + 18;
         if (places.Length > 0)
         {
-            (double endX, double endY, _) = places[^1];
+            (double endX, double endY, _, _) = places[^1];
             Append(svg, $"""<path class="grid" fill="none" d="M{endX:0.#} {endY:0.#}L{left:0.#} {label:0.#}"/>""");
         }
 
@@ -224,4 +233,6 @@ public sealed class LinePlot
         Append(svg, $"""d="M{left:0.#} {label:0.#}h22"/>""");
         Text(svg, left + 30, label + 4.5, "start", _lines[index].Name);
     }
+
+    private readonly record struct Place(double X, double Y, bool IsZero, bool ContinuesLine);
 }
