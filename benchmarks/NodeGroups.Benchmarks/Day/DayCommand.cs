@@ -9,8 +9,9 @@ namespace NodeGroups.Benchmarks.Day;
 internal static class DayCommand
 {
     private static readonly Option<string> s_event = Declare.Choice("--event", "One event in place of all.", [.. DayEvents.All.Select(static one => one.Name)]);
-    private static readonly Option<int> s_rate = Declare.Number("--rate", "The requests in a second.", 200, 1, 2000);
-    private static readonly Option<int> s_rest = Declare.Number("--rest", "The seconds of the warm-up, and after each event.", 25, 5, 600);
+    private static readonly Option<int> s_rate = Declare.Number("--rate", "The requests in a second.", 100, 1, 2000);
+    private static readonly Option<int> s_rest = Declare.Number("--rest", "The most seconds of rest after an event.", 30, 20, 600);
+    private static readonly Option<int> s_warmUp = Declare.Number("--warm-up", "The most seconds of load until the instances hardly compile.", 120, 0, 600);
     private static readonly Option<int> s_runs = Declare.Number("--runs", "The number of days for each side.", 1, 1, 20);
     private static readonly Option<string> s_plot = Declare.Text("--plot", "The file for the plot of the last run.", "artifacts/day.svg");
     private static readonly Option<string> s_redis = Declare.Text("--redis", "The path of redis-server, if it is not on the PATH.");
@@ -20,7 +21,7 @@ internal static class DayCommand
     {
         Command command = new("day", "Takes a web application through deployments and faults, beside Redis. It fails for a broken promise.")
         {
-            s_event, s_rate, s_rest, s_runs, s_plot, s_redis, s_withoutRedis,
+            s_event, s_rate, s_rest, s_warmUp, s_runs, s_plot, s_redis, s_withoutRedis,
         };
         command.SetInterruptibleAction(static (arguments, token) => RunAsync(arguments, token).GetAwaiter().GetResult());
         return command;
@@ -38,7 +39,8 @@ internal static class DayCommand
         DayPlan plan = new(
             Array.FindAll(DayEvents.All, one => one.Name == (arguments.GetValue(s_event) ?? one.Name)),
             arguments.GetValue(s_rate),
-            TimeSpan.FromSeconds(arguments.GetValue(s_rest)));
+            TimeSpan.FromSeconds(arguments.GetValue(s_rest)),
+            TimeSpan.FromSeconds(arguments.GetValue(s_warmUp)));
         string?[] sides = ChooseSides(arguments, plan);
         List<EventResult> results = [];
         for (int day = 0; day < arguments.GetValue(s_runs); day++)

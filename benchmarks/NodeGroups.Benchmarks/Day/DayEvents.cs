@@ -45,7 +45,9 @@ internal sealed class DayEvents(ShopFarm farm, ShopLoad load, Journal journal, C
     {
         int[] spare = [.. Enumerable.Range(ShopFarm.Size, ShopFarm.SpareSlots)];
         await Task.WhenAll(spare.Select(farm.StartAsync));
+        await farm.ListAsync(ShopFarm.Size + ShopFarm.SpareSlots);
         await WaitAsync(5);
+        await farm.ListAsync(ShopFarm.Size);
         await Task.WhenAll(spare.Select(farm.StopAsync));
     }
 
@@ -70,11 +72,11 @@ internal sealed class DayEvents(ShopFarm farm, ShopLoad load, Journal journal, C
 
     private Task StarveAsync() => journal.ImpairAsync([farm.PortOf(3)], async () =>
     {
-        await VisitAsync(slot: 3, $"/starve?seconds={FaultSeconds}");
+        await farm.VisitAsync(slot: 3, $"/starve?seconds={FaultSeconds}");
         await WaitAsync(FaultSeconds);
     });
 
-    private Task ImportAsync() => load.Products.ImportAsync(version => VisitAsync(slot: 4, $"/import?version={version}"), token);
+    private Task ImportAsync() => load.Products.ImportAsync(version => farm.VisitAsync(slot: 4, $"/import?version={version}"), token);
 
     private Task RestartAllAsync() => journal.ImpairAsync(ports: null, async () =>
     {
@@ -83,11 +85,4 @@ internal sealed class DayEvents(ShopFarm farm, ShopLoad load, Journal journal, C
     });
 
     private Task RestartRedisAsync() => farm.RestartRedisAsync();
-
-    /// <summary>Sends a request of the operator to one instance. Its time does not count.</summary>
-    private async Task VisitAsync(int slot, string path)
-    {
-        using HttpClient http = new(new SocketsHttpHandler { UseProxy = false }) { Timeout = Timeout.InfiniteTimeSpan };
-        await http.GetStringAsync(new Uri($"http://127.0.0.1:{farm.PortOf(slot)}{path}"), token);
-    }
 }

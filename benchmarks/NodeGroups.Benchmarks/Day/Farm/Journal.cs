@@ -58,5 +58,8 @@ internal sealed class Journal
 /// <param name="Failure">Why it has failed; null if it has not.</param>
 internal readonly record struct Sample(TimeSpan Due, TimeSpan End, bool IsHealthy, string? Failure = null)
 {
+    /// <summary>Gets the path of a request.</summary>
+    public string Path { get; init; } = "";
+
     public double Milliseconds => (End - Due).TotalMilliseconds;
 }

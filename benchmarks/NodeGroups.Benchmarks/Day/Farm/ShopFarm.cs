@@ -29,6 +29,7 @@ internal sealed class ShopFarm(Journal journal, string? redisProgram, Cancellati
 
     /// <summary>All processes so far, with the last CPU time that each has shown.</summary>
     private readonly ConcurrentDictionary<RunningProgram, TimeSpan> _processes = [];
+    private readonly HttpClient _operator = new(new SocketsHttpHandler { UseProxy = false }) { Timeout = Timeout.InfiniteTimeSpan };
     private RunningProgram? _redis;
 
     public Uri Proxy { get; private set; } = null!;
@@ -52,7 +53,7 @@ internal sealed class ShopFarm(Journal journal, string? redisProgram, Cancellati
         await StartAsync(slot: 0);
         await Task.WhenAll(Enumerable.Range(1, Size - 1).Select(StartAsync));
         ProcessStartInfo proxy = Prepare(ShopProxy.Name, port: 0);
-        proxy.Environment[ShopProxy.PortsVariable] = HasRedis ? string.Join(',', _ports[..^1]) : null;
+        proxy.Environment[ShopProxy.PortsVariable] = HasRedis ? string.Join(',', _ports[..Size]) : null;
         Proxy = await FollowAsync(Launch(proxy), new Listener(port: 0));
     }
 
@@ -81,6 +82,17 @@ internal sealed class ShopFarm(Journal journal, string? redisProgram, Cancellati
         ProgramOf(slot).Kill();
         return ProgramOf(slot).WaitForExitAsync(token);
     }
+
+    /// <summary>Sends a request of the operator to one instance. Its time does not count.</summary>
+    public Task<string> VisitAsync(int slot, string path) => _operator.GetStringAsync(new Uri($"http://127.0.0.1:{PortOf(slot)}{path}"), token);
+
+    public async Task<long> CountCompiledMethodsAsync() =>
+        (await Task.WhenAll(Enumerable.Range(0, Size).Select(slot => VisitAsync(slot, "/compiled"))))
+            .Sum(static count => long.Parse(count, CultureInfo.InvariantCulture));
+
+    /// <summary>Changes the static list of the proxy to the first slots, if it has one.</summary>
+    public Task ListAsync(int slots) =>
+        HasRedis ? _operator.GetStringAsync(new Uri(Proxy, $"{ShopProxy.ListPath}?ports={string.Join(',', _ports[..slots])}"), token) : Task.CompletedTask;
 
     /// <summary>Restarts Redis in order, so that it saves and loads its entries.</summary>
     public async Task RestartRedisAsync()
@@ -116,6 +128,7 @@ internal sealed class ShopFarm(Journal journal, string? redisProgram, Cancellati
             program.Dispose();
         }
 
+        _operator.Dispose();
         _folder.Delete(recursive: true);
     }
 

@@ -18,6 +18,9 @@ internal static class ShopProxy
     /// <summary>The variable with the ports of the static list.</summary>
     public const string PortsVariable = "SHOP_PORTS";
 
+    /// <summary>The path at which the operator replaces that list.</summary>
+    public const string ListPath = "/list";
+
     /// <summary>The header of each answer with the port of the instance to which its request was sent.</summary>
     public const string PortHeader = "X-Instance";
 
@@ -28,9 +31,11 @@ internal static class ShopProxy
         WebApplicationBuilder builder = ShopServer.CreateBuilder();
         IReverseProxyBuilder yarp = builder.Services.AddReverseProxy().ConfigureHttpClient(static (_, http) => http.ConnectCallback = ConnectAsync);
         ClusterConfig cluster = builder.Configuration[PortsVariable] is { } ports ? ListPorts(ports.Split(',')) : Discover(builder, yarp);
-        yarp.LoadFromMemory([new RouteConfig { RouteId = "all", ClusterId = Service, Match = new RouteMatch { Path = "{**path}" } }], [cluster]);
+        RouteConfig[] routes = [new() { RouteId = "all", ClusterId = Service, Match = new RouteMatch { Path = "{**path}" } }];
+        yarp.LoadFromMemory(routes, [cluster]);
 
         WebApplication proxy = builder.Build();
+        proxy.MapGet(ListPath, (InMemoryConfigProvider config, string ports) => config.Update(routes, [ListPorts(ports.Split(','))]));
         proxy.MapReverseProxy(static pipeline => pipeline.UseLoadBalancing().Use(NameInstance));
 
         // YARP resolves its destinations before the host starts.

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.Diagnostics;
+using System.Runtime;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.DataProtection;
 using Microsoft.AspNetCore.Http;
@@ -61,6 +62,7 @@ internal static class ShopServer
         MapPages(shop);
         MapCaches(shop);
         shop.MapGet("/starve", Starve);
+        shop.MapGet("/compiled", static () => JitInfo.GetCompiledMethodCount());
         if (redis is not null)
         {
             MapHealth(shop);
@@ -131,6 +133,11 @@ internal static class ShopServer
     {
         CancellationToken stopping = shop.Lifetime.ApplicationStopping;
         shop.MapGet(HealthPath, () => Results.StatusCode(stopping.IsCancellationRequested ? 503 : 200));
+
+        // A hub's client that connects after SignalR has closed the others would hold the stop up for 30 seconds.
+        shop.MapWhen(
+            http => stopping.IsCancellationRequested && http.Request.Path == ShopHub.Path,
+            static hub => hub.Run(static http => Results.StatusCode(503).ExecuteAsync(http)));
 
         // The callback that is registered last runs first, and so before SignalR closes its connections.
         shop.Lifetime.ApplicationStarted.Register(() => stopping.Register(static () => Waiting.For(s_drain, CancellationToken.None)));

@@ -27,7 +27,7 @@ internal sealed class Browser(Uri proxy, Journal journal) : IDisposable
             int? port = response.Headers.TryGetValues(ShopProxy.PortHeader, out var ports) ? int.Parse(ports.Single(), CultureInfo.InvariantCulture) : null;
             bool isRefused = response.StatusCode == HttpStatusCode.TooManyRequests;
             bool isAnswered = response.IsSuccessStatusCode || isRefused;
-            Sample sample = Record(due, port, isAnswered ? null : $"{path} at the port {port} has the status {(int)response.StatusCode}.");
+            Sample sample = Record(path, due, port, isAnswered ? null : $"{path} at the port {port} has the status {(int)response.StatusCode}.");
             return !isAnswered ? null : new Answer(sample, port, isRefused)
             {
                 Number = long.TryParse(await response.Content.ReadAsStringAsync(), CultureInfo.InvariantCulture, out long number) ? number : 0,
@@ -36,17 +36,17 @@ internal sealed class Browser(Uri proxy, Journal journal) : IDisposable
         }
         catch (Exception exception) when (exception is HttpRequestException or TaskCanceledException)
         {
-            Record(due, port: null, $"{path}: {exception.Message}");
+            Record(path, due, port: null, $"{path}: {exception.Message}");
             return null;
         }
     }
 
     public void Dispose() => _http.Dispose();
 
-    private Sample Record(TimeSpan due, int? port, string? failure)
+    private Sample Record(string path, TimeSpan due, int? port, string? failure)
     {
         TimeSpan now = journal.Now;
-        Sample sample = new(due, now, !journal.WasImpaired(port, due, now), failure);
+        Sample sample = new(due, now, !journal.WasImpaired(port, due, now), failure) { Path = path };
         journal.Requests.Enqueue(sample);
         return sample;
     }
