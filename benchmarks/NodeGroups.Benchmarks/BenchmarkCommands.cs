@@ -16,7 +16,14 @@ namespace NodeGroups.Benchmarks;
 /// <summary>The commands of this program. BenchmarkDotNet reads every other command line.</summary>
 internal static class BenchmarkCommands
 {
-    public static Command Root { get; } = new("NodeGroups.Benchmarks")
+    public const string LibraryHelp = "--help-benchmarkdotnet";
+
+    private const string Description = $"""
+        Measures NodeGroups beside other systems. 'COMMAND --help' describes one of the commands.
+        Any other arguments go to BenchmarkDotNet: '--list flat' names its cases, '--filter' selects them, and '{LibraryHelp}' lists its options.
+        """;
+
+    public static Command Root { get; } = new("NodeGroups.Benchmarks", Description)
     {
         new HelpOption(),
         DayCommand.Create(),

@@ -13,6 +13,17 @@ if (args is [string name, ..] && BenchmarkCommands.Root.Subcommands.Any(command 
     return CommandRunner.Run(CommandRunner.Parse(BenchmarkCommands.Root, args), Console.Out, Console.Error);
 }
 
+if (args is ["--help" or "-h" or "-?"])
+{
+    CommandRunner.Run(CommandRunner.Parse(BenchmarkCommands.Root, args), Console.Out, Console.Error);
+    return 0;
+}
+
+if (args is [BenchmarkCommands.LibraryHelp])
+{
+    args = ["--help"];
+}
+
 // Benchmarks run in child processes, which leave the cost of spreading in this folder for the columns.
 string folder = Directory.CreateTempSubdirectory("nodegroups-benchmarks-").FullName;
 Environment.SetEnvironmentVariable(SpreadCost.FolderVariable, folder);
