@@ -20,6 +20,20 @@ internal sealed class BacklogLimitTests
         return limit.IsExceeded(backlogMiB << 20, otherServers: 2);
     }
 
+    [Test]
+    public void Client_should_have_to_read_enough_in_each_period()
+    {
+        FakeTimeProvider time = new();
+        BacklogLimit limit = new(time);
+        limit.OnWritten(2 << 20);
+
+        time.Advance(TimeSpan.FromSeconds(9));
+        limit.OnWritten(1);
+        time.Advance(TimeSpan.FromSeconds(1));
+
+        Assert.That(limit.IsExceeded(16 << 20, otherServers: 2), Is.True);
+    }
+
     [TestCase(48, ExpectedResult = false)]
     [TestCase(49, ExpectedResult = true)]
     public bool Backlog_should_get_at_most_a_quarter_of_the_heap(int backlogMiB) =>
