@@ -24,7 +24,7 @@ internal sealed class Round(Func<bool, MemberProcesses> start, TimeSpan longestW
             await AwaitSubscriptionsAsync(cluster);
             await WarmUpAsync(cluster);
             figures.Add(new("one message to the last member, ms", await MeasureLatencyAsync(cluster), "N2"));
-            figures.Add(new("messages to all in a second", await MeasureBurstsAsync(cluster, seconds: 2), "N0"));
+            figures.Add(new("messages to all in a second", await MeasureBurstsAsync(cluster, seconds: 5), "N0"));
             figures.Add(new("one call, ms", (await cluster.OrderFirstAsync("call", 1))[1], "N3"));
             figures.Add(new($"calls in a second, {Callers} callers", (await cluster.OrderFirstAsync("call", Callers))[0], "N0"));
             figures.Add(new("resident memory of a member, MiB", cluster.MeanMebibytes, "N0"));

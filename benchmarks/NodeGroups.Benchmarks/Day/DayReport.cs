@@ -32,7 +32,8 @@ internal static partial class DayReport
         }
 
         Console.WriteLine("Times are milliseconds from when a request was due. Cores and MiB are those of all instances, the proxy and Redis.");
-        Console.WriteLine("A rest lasts at least 10 seconds, or 20 after a fault, and ends when the CPU time is nearly that of the calm.");
+        Console.WriteLine("Delivery is the 99th percentile until a message has reached an instance or a hub's client.");
+        Console.WriteLine("A rest lasts for 10 seconds, or 20 after a fault, and then until the CPU time is nearly that of the calm, or --rest is over.");
     }
 
     /// <summary>Prints the first broken promises and failed requests of each event, its slow kinds of requests, and one warning of each kind.</summary>

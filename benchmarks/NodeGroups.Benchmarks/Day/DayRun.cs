@@ -31,11 +31,12 @@ internal static class DayRun
         Journal journal = new();
         await using HubClients clients = new(journal);
         using ShopFarm farm = new(journal, redisProgram, token);
-        Console.Error.WriteLine($"{side}: starting, and warming up");
+        Console.Error.WriteLine($"{side}: starting");
         await farm.StartAsync();
         await clients.ConnectAsync(farm.Proxy, token);
         using Browser browser = new(farm.Proxy, journal);
         ShopLoad load = new(journal, browser, clients.Connections, farm.Instances);
+        Console.Error.WriteLine($"{side}: warming up for at most {plan.WarmUp.TotalSeconds} s");
         if (!await WarmUpAsync(plan, farm, load, token))
         {
             Console.Error.WriteLine($"{side}: the instances still compile their code");
@@ -56,7 +57,7 @@ internal static class DayRun
                 await next.RunAsync(steps);
                 TimeSpan ended = journal.Now;
                 await RestAsync(journal, next.FailsNoRequest ? s_restAfterChange : s_restAfterFault, plan.Rest, calmCores, token);
-                List<Sample> deliveries = [.. clients.Connections.Check(), .. farm.Instances.Check()];
+                List<Sample> deliveries = [.. clients.Check(), .. farm.Instances.Check()];
                 EventTimes times = new(start, ended, journal.Now);
                 results.Add(() => EventResult.Of(next, side, times, journal, deliveries));
             }

@@ -29,7 +29,10 @@ internal sealed record EventResult(DayEvent Event, string Side, EventTimes Times
     public required double Delivery { get; init; }
 
     /// <summary>Gets whether the result contradicts the manual. No time does.</summary>
-    public bool BreaksPromise => Side == Ours && (BrokenPromises.Length > 0 || (Event.FailsNoRequest && CountFailed(ofHealthy: true) > 0));
+    public bool BreaksPromise =>
+        Side == Ours && (BrokenPromises.Length > 0 || (Event.FailsNoRequest && CountFailed(ofHealthy: true) > 0) || !HasRecovered);
+
+    private bool HasRecovered => !Requests.Any(request => request.Failure is not null && request.Due >= Times.RestEnd - Margin);
 
     public static EventResult Of(DayEvent dayEvent, string side, EventTimes times, Journal journal, List<Sample> deliveries)
     {

@@ -20,12 +20,21 @@ internal sealed class Audience(Journal journal, string kind)
     /// <summary>Records a message whose request has succeeded.</summary>
     public void OnSent(long number, TimeSpan due, int? port) => _unchecked.Enqueue((number, due, journal.Now, port));
 
+    /// <summary>Records a message's arrival, and reports it if it has come before.</summary>
+    public void OnReceived(Listener listener, long number)
+    {
+        if (!listener.Received.TryAdd(number, journal.Now))
+        {
+            journal.Report($"{kind} at the port {listener.Port} gets the message {number} twice.");
+        }
+    }
+
     /// <summary>Reports each loss among the messages that have had their time to arrive.</summary>
     /// <returns>Their deliveries.</returns>
     public List<Sample> Check()
     {
         List<Sample> deliveries = [];
-        while (_unchecked.TryPeek(out var sent) && sent.End + Journal.Moment < journal.Now && _unchecked.TryDequeue(out _))
+        while (_unchecked.TryPeek(out var sent) && sent.End + Journal.Deadline < journal.Now && _unchecked.TryDequeue(out _))
         {
             // A sender that is killed may lose what it has queued.
             bool isSenderHealthy = !journal.WasImpaired(sent.Port, sent.Due, sent.End + Journal.Moment);

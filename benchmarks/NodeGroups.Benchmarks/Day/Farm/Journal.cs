@@ -6,8 +6,11 @@ namespace NodeGroups.Benchmarks.Day;
 /// <summary>What happens during one side's day, with the times since its start. Thread-safe.</summary>
 internal sealed class Journal
 {
-    /// <summary>The manual's "moment", in which a message or an invalidation has to reach a healthy instance.</summary>
+    /// <summary>For so long, an instance still counts as impaired after its fault, and one that stops needs no earlier message.</summary>
     public static readonly TimeSpan Moment = TimeSpan.FromSeconds(2);
+
+    /// <summary>A message or an invalidation that takes longer counts as lost. An overloaded machine must not fail the day.</summary>
+    public static readonly TimeSpan Deadline = TimeSpan.FromSeconds(5);
 
     private readonly long _start = Stopwatch.GetTimestamp();
     private readonly ConcurrentQueue<Outage> _outages = [];

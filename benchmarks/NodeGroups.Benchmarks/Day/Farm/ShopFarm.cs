@@ -146,6 +146,9 @@ internal sealed class ShopFarm(Journal journal, string? redisProgram, Cancellati
         start.WorkingDirectory = _folder.CreateSubdirectory("content").FullName;
         start.Environment["ASPNETCORE_URLS"] = $"http://127.0.0.1:{port}";
         start.Environment["DOTNET_GCHeapHardLimit"] = HeapLimit;
+
+        // A killed process would leave the pipes of its debugger in the folder for temporary files.
+        start.Environment["DOTNET_EnableDiagnostics"] = "0";
         start.Environment[ShopServer.FolderVariable] = _folder.FullName;
         start.Environment[SessionServer.RedisVariable] = HasRedis ? $"127.0.0.1:{RedisPort}" : null;
         start.Environment["NODEGROUPS_KEY"] = _key;
@@ -174,7 +177,7 @@ internal sealed class ShopFarm(Journal journal, string? redisProgram, Cancellati
             {
                 if (line.StartsWith(ShopServices.Heard, StringComparison.Ordinal))
                 {
-                    listener.Received.TryAdd(long.Parse(line[ShopServices.Heard.Length..], CultureInfo.InvariantCulture), journal.Now);
+                    Instances.OnReceived(listener, long.Parse(line[ShopServices.Heard.Length..], CultureInfo.InvariantCulture));
                 }
                 else if (line.StartsWith("http://", StringComparison.Ordinal))
                 {

@@ -1,3 +1,4 @@
+using System.Text.Json;
 using System.Threading.RateLimiting;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
@@ -52,20 +53,23 @@ internal static class ShopServices
     {
         IServiceCollection services = builder.Services;
         ConnectionMultiplexer redis = ConnectionMultiplexer.Connect(address);
-        services.AddStackExchangeRedisCache(cache => cache.Configuration = address);
-        services.AddStackExchangeRedisOutputCache(cache => cache.Configuration = address);
+        services.AddStackExchangeRedisCache(cache => cache.ConnectionMultiplexerFactory = ShareAsync);
+        services.AddStackExchangeRedisOutputCache(cache => cache.ConnectionMultiplexerFactory = ShareAsync);
         services.AddRateLimiter(limits => limits.AddPolicy(Policy, http => RedisRateLimitPartition.GetFixedWindowRateLimiter(
             ClientOf(http),
             _ => new RedisFixedWindowRateLimiterOptions { ConnectionMultiplexerFactory = () => redis, PermitLimit = PermitLimit, Window = Window })));
-        services.AddSignalR().AddStackExchangeRedis(address);
+        services.AddSignalR().AddStackExchangeRedis(backplane => backplane.ConnectionFactory = _ => ShareAsync());
 
         // Microsoft's HybridCache has no backplane, so the other instances would serve old values until these expire.
-        services.AddFusionCache().WithSystemTextJsonSerializer().WithRegisteredDistributedCache()
-            .WithBackplane(new RedisBackplane(new RedisBackplaneOptions { Configuration = address })).AsHybridCache();
+        services.AddFusionCache().WithSystemTextJsonSerializer(new JsonSerializerOptions { IncludeFields = true }).WithRegisteredDistributedCache()
+            .WithBackplane(new RedisBackplane(new RedisBackplaneOptions { ConnectionMultiplexerFactory = ShareAsync })).AsHybridCache();
 
         RedisChannel news = RedisChannel.Literal("news");
         redis.GetSubscriber().Subscribe(news, static (_, number) => Hear((long)number));
         services.AddSingleton<Announce>(number => redis.GetSubscriber().PublishAsync(news, number));
+
+        // The client's manual advises one connection for the whole process.
+        Task<IConnectionMultiplexer> ShareAsync() => Task.FromResult<IConnectionMultiplexer>(redis);
     }
 
     private static string ClientOf(HttpContext http) => http.Request.Query["client"].ToString();

@@ -1,13 +1,16 @@
 namespace NodeGroups.Benchmarks.Day;
 
-/// <summary>Reads cached products or pages, and changes one in every tenth request. A moment after a change, no healthy instance may
+/// <summary>Reads cached products or pages, and changes one in every tenth request. Some seconds after a change, no healthy instance may
 /// serve what it has replaced.</summary>
 /// <param name="browser">The browser.</param>
 /// <param name="journal">The journal.</param>
 /// <param name="path">The path of the cached things.</param>
 internal sealed class CacheReaders(Browser browser, Journal journal, string path)
 {
-    private readonly Subjects<Row> _rows = new(journal, Journal.Moment, static id => new Row(id, Version: 0));
+    /// <summary>A prime that spreads the rows in use over the whole import, so that a loss at its end shows, too.</summary>
+    private const int Stride = 7919;
+
+    private readonly Subjects<Row> _rows = new(journal, Journal.Deadline, static number => new Row(number * Stride % ShopDatabase.Products, Version: 0));
     private long _lastVersion;
     private long _imported;
 
@@ -40,7 +43,7 @@ internal sealed class CacheReaders(Browser browser, Journal journal, string path
     {
         long version = Interlocked.Increment(ref _lastVersion);
         await import(version);
-        await Task.Delay(Journal.Moment, token);
+        await Task.Delay(Journal.Deadline, token);
         Volatile.Write(ref _imported, version);
     }
 

@@ -23,6 +23,18 @@ internal sealed class HubClients(Journal journal) : IRetryPolicy, IAsyncDisposab
         }
     }
 
+    /// <summary>Reports clients that have not reconnected, and so would miss no message, and then the losses of the others.</summary>
+    /// <returns>The deliveries.</returns>
+    public List<Sample> Check()
+    {
+        if (_clients.Count(static client => client.State != HubConnectionState.Connected) is > 0 and var absent)
+        {
+            journal.Report($"{absent} of the hub's clients have not reconnected.");
+        }
+
+        return Connections.Check();
+    }
+
     public TimeSpan? NextRetryDelay(RetryContext retryContext) => TimeSpan.FromSeconds(Math.Min(1, retryContext.PreviousRetryCount));
 
     public async ValueTask DisposeAsync()
@@ -45,7 +57,13 @@ internal sealed class HubClients(Journal journal) : IRetryPolicy, IAsyncDisposab
             connection = new Listener(port);
             Connections.Add(connection);
         });
-        client.On<long, string>(ShopHub.Said, (number, _) => connection?.Received.TryAdd(number, journal.Now));
+        client.On<long, string>(ShopHub.Said, (number, _) =>
+        {
+            if (connection is { End: null })
+            {
+                Connections.OnReceived(connection, number);
+            }
+        });
         client.Reconnecting += _ =>
         {
             End();
