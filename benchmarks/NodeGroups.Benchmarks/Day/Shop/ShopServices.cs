@@ -58,17 +58,19 @@ internal static class ShopServices
         services.AddRateLimiter(limits => limits.AddPolicy(Policy, http => RedisRateLimitPartition.GetFixedWindowRateLimiter(
             ClientOf(http),
             _ => new RedisFixedWindowRateLimiterOptions { ConnectionMultiplexerFactory = () => redis, PermitLimit = PermitLimit, Window = Window })));
-        services.AddSignalR().AddStackExchangeRedis(backplane => backplane.ConnectionFactory = _ => ShareAsync());
+
+        // Both backplanes unsubscribe at the stop, when a cache may have disposed the shared connection. So each has its own.
+        services.AddSignalR().AddStackExchangeRedis(address);
 
         // Microsoft's HybridCache has no backplane, so the other instances would serve old values until these expire.
         services.AddFusionCache().WithSystemTextJsonSerializer(new JsonSerializerOptions { IncludeFields = true }).WithRegisteredDistributedCache()
-            .WithBackplane(new RedisBackplane(new RedisBackplaneOptions { ConnectionMultiplexerFactory = ShareAsync })).AsHybridCache();
+            .WithBackplane(new RedisBackplane(new RedisBackplaneOptions { Configuration = address })).AsHybridCache();
 
         RedisChannel news = RedisChannel.Literal("news");
         redis.GetSubscriber().Subscribe(news, static (_, number) => Hear((long)number));
         services.AddSingleton<Announce>(number => redis.GetSubscriber().PublishAsync(news, number));
 
-        // The client's manual advises one connection for the whole process.
+        // The client's manual advises sharing a connection.
         Task<IConnectionMultiplexer> ShareAsync() => Task.FromResult<IConnectionMultiplexer>(redis);
     }
 
