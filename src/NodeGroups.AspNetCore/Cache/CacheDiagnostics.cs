@@ -150,7 +150,7 @@ internal sealed partial class CacheDiagnostics(ILogger logger)
         + "together, and may then run out of memory. Keep its BytesLimit below half of the heap.")]
     private static partial void LogLimitTooHigh(ILogger logger, long limit, long heap);
 
-    /// <remarks>They count as late after 2 seconds.</remarks>
+    /// <remarks>They count as late after 2 seconds, or after up to 30 while this instance is overloaded itself.</remarks>
     [LoggerMessage(1967, LogLevel.Warning,
         "The instance at {Peer} is running, but its answers to the distributed cache do not arrive in time. If the network "
         + "is the cause, each of both serves its own copy, as in a partition. Check their load and the link between them.")]

@@ -74,7 +74,7 @@ public sealed class GossipPlan
 
     /// <summary>Gets the approximate number of bytes that a live member sends on average, with headers, announcements
     /// and the digests until repair reaches its idle interval.</summary>
-    /// <value>For a single rumor, within 15 %. Rumors that follow each other share digests and cost less; large
+    /// <value>For a single rumor, it is within 17 %. Rumors that follow each other share digests and cost less; large
     /// payloads cost up to a quarter more where a fifth of the messages is lost.</value>
     public double BytesPerNode => Predicted.Bytes;
 

@@ -145,8 +145,9 @@ public sealed record SpreadEstimate(
     /// <param name="isOncePerPeer">Whether a node that is the successor on several rings gets one copy, as with
     /// <see cref="NodeGroups.GossipStrategies.RingPush"/>; otherwise it gets one for each ring.</param>
     /// <returns>
-    /// The estimate. It is exact with one ring, or with as many as there are other nodes. With two or three rings, the
-    /// reliability may be 0.1 too low below 30 nodes. Otherwise it is within 0.02.
+    /// The estimate. It is exact with one ring. With as many rings as there are other nodes, it is that of
+    /// <see cref="Push"/>, whose coverage is approximate. With two or three rings, the reliability may be 0.1 too low
+    /// below 30 nodes. Otherwise it is within 0.02.
     /// </returns>
     /// <exception cref="ArgumentOutOfRangeException">An argument is out of its range.</exception>
     public static SpreadEstimate Ring(int nodes, int live, int fanout, double loss, bool isOncePerPeer = false)
