@@ -8,8 +8,8 @@ public sealed class NodeGroupsCacheOptions
     private const int FewestBytes = 1 << 20;
     private const int UsualBytes = 128 << 20;
 
-    /// <summary>Gets or sets only instances with the same name share a <see href="../docs/distributed-cache.md">distributed
-    /// cache</see>. It has up to 64 characters.</summary>
+    /// <summary>Gets or sets the name of the <see href="../docs/distributed-cache.md">distributed cache</see>, with up to
+    /// 64 characters. Only instances with the same name share their entries.</summary>
     /// <value><c>default</c> by default; at most 64 characters.</value>
     public string Name { get; set; } = "default";
 
