@@ -8,7 +8,10 @@ namespace NodeGroups.Benchmarks.Day;
 internal sealed class Audience(Journal journal, string kind)
 {
     private readonly ConcurrentQueue<Listener> _listeners = [];
-    private readonly ConcurrentQueue<(long Number, TimeSpan Due, TimeSpan End, int? Port)> _unchecked = [];
+    private readonly ConcurrentQueue<SentMessage> _unchecked = [];
+
+    /// <summary>The message of each sender that was checked last, by its port.</summary>
+    private readonly ConcurrentDictionary<int, SentMessage> _lastChecked = [];
 
     /// <summary>Adds an instance or a connection that has to get all later messages.</summary>
     public void Add(Listener listener)
@@ -18,7 +21,7 @@ internal sealed class Audience(Journal journal, string kind)
     }
 
     /// <summary>Records a message whose request has succeeded.</summary>
-    public void OnSent(long number, TimeSpan due, int? port) => _unchecked.Enqueue((number, due, journal.Now, port));
+    public void OnSent(long number, TimeSpan due, int? port) => _unchecked.Enqueue(new SentMessage(number, due, journal.Now, port));
 
     /// <summary>Records a message's arrival, and reports it if it has come before.</summary>
     public void OnReceived(Listener listener, long number)
@@ -29,18 +32,18 @@ internal sealed class Audience(Journal journal, string kind)
         }
     }
 
-    /// <summary>Reports each loss among the messages that have had their time to arrive.</summary>
+    /// <summary>Reports each loss and each wrong order among the messages that have had their time to arrive.</summary>
     /// <returns>Their deliveries.</returns>
     public List<Sample> Check()
     {
         List<Sample> deliveries = [];
-        while (_unchecked.TryPeek(out var sent) && sent.End + Journal.Deadline < journal.Now && _unchecked.TryDequeue(out _))
+        while (_unchecked.TryPeek(out SentMessage? sent) && sent.End + Journal.Deadline < journal.Now && _unchecked.TryDequeue(out _))
         {
             // A sender that is killed may lose what it has queued.
             bool isSenderHealthy = !journal.WasImpaired(sent.Port, sent.Due, sent.End + Journal.Moment);
             foreach (Listener listener in _listeners.Where(one => one.Start < sent.Due && !(one.End < sent.End + Journal.Moment)))
             {
-                if (listener.Received.TryGetValue(sent.Number, out TimeSpan arrival))
+                if (listener.FindArrival(sent.Number) is { } arrival)
                 {
                     deliveries.Add(new Sample(sent.Due, arrival, isSenderHealthy && !journal.WasImpaired(listener.Port, sent.Due, arrival)));
                 }
@@ -49,10 +52,32 @@ internal sealed class Audience(Journal journal, string kind)
                     journal.Report($"{kind} at the port {listener.Port} lacks the message {sent.Number} of {sent.Due.TotalSeconds:N1} s.");
                 }
             }
+
+            if (isSenderHealthy && sent.Port is { } port)
+            {
+                CheckOrder(_lastChecked.GetValueOrDefault(port), sent);
+                _lastChecked[port] = sent;
+            }
         }
 
         return deliveries;
     }
+
+    /// <summary>Two messages of one sender have an order only if their requests did not overlap.</summary>
+    private void CheckOrder(SentMessage? earlier, SentMessage later)
+    {
+        if (earlier is null || earlier.End >= later.Due)
+        {
+            return;
+        }
+
+        foreach (Listener listener in _listeners.Where(one => one.Start < earlier.Due && one.FindArrival(later.Number) < one.FindArrival(earlier.Number)))
+        {
+            journal.Report($"{kind} at the port {listener.Port} gets the message {later.Number} before {earlier.Number}.");
+        }
+    }
+
+    private sealed record SentMessage(long Number, TimeSpan Due, TimeSpan End, int? Port);
 }
 
 /// <summary>An instance, or one connection of a hub's client.</summary>
@@ -68,4 +93,6 @@ internal sealed class Listener(int port)
 
     /// <summary>Gets the arrival of each message by its number.</summary>
     public ConcurrentDictionary<long, TimeSpan> Received { get; } = [];
+
+    public TimeSpan? FindArrival(long number) => Received.TryGetValue(number, out TimeSpan arrival) ? arrival : null;
 }

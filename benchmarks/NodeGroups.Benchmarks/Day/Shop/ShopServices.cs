@@ -66,8 +66,9 @@ internal static class ShopServices
         services.AddFusionCache().WithSystemTextJsonSerializer(new JsonSerializerOptions { IncludeFields = true }).WithRegisteredDistributedCache()
             .WithBackplane(new RedisBackplane(new RedisBackplaneOptions { Configuration = address })).AsHybridCache();
 
+        // Only this kind of subscription keeps the order.
         RedisChannel news = RedisChannel.Literal("news");
-        redis.GetSubscriber().Subscribe(news, static (_, number) => Hear((long)number));
+        redis.GetSubscriber().Subscribe(news).OnMessage(static number => Hear((long)number.Message));
         services.AddSingleton<Announce>(number => redis.GetSubscriber().PublishAsync(news, number));
 
         // The client's manual advises sharing a connection.
