@@ -76,12 +76,6 @@ internal sealed class CampaignTests
     public Task Full_links_should_lose_nothing(params int[] seeds) =>
         TestCluster.RunManyAsync(seeds, FaultPlan.Dense(minutes: 1), FullLinkScenario.RunAsync);
 
-    /// <summary>In each of these seeds of <c>owners</c>, a failure follows soon after false suspicions.</summary>
-    [Test]
-    [Category("Slow")]
-    public Task Work_should_move_in_time_after_false_suspicions() =>
-        TestCluster.RunManyAsync([3, 28, 75], FaultPlan.Dense(minutes: 10), OwnerScenario.RunAsync);
-
     /// <summary>The command <c>year</c> found both cases with the seed 1. Its course changes with the library, so this
     /// scenario takes the same steps on purpose.</summary>
     [TestCase(false, TestName = "Reader_should_count_losses_of_a_publisher_that_returns_with_new_members")]

@@ -67,6 +67,12 @@ internal sealed class Crew(TestCluster cluster)
         cluster.Kill(host);
     }
 
+    public void Crash(TestHost host)
+    {
+        _dead.Add(host.Node);
+        cluster.Crash(host);
+    }
+
     private sealed class Worker(Crew crew, IServiceProvider services) : BackgroundService
     {
         protected override Task ExecuteAsync(CancellationToken stoppingToken) => crew.RunAsync(services, stoppingToken);

@@ -27,6 +27,30 @@ public sealed class HandOverTests
         Assert.That((stopping.IsCompletedSuccessfully, crew.IsSettled), Is.EqualTo((true, true)));
     });
 
+    /// <summary>A refuted suspicion lengthens the next one, but less than a full link does.</summary>
+    [Test]
+    public Task Work_should_move_in_time_after_false_suspicions() => TestCluster.RunAsync(seed: 1, static async cluster =>
+    {
+        Crew crew = new(cluster);
+        TestHost[] hosts = await crew.StartManyAsync(4);
+        TestHost owner = hosts[0];
+        TestHost[] others = hosts[1..];
+        await cluster.DelayAsync(Seconds(30));
+
+        cluster.Cut([owner], others);
+        await cluster.UntilAsync(() => AllFindOwner(MemberStatus.Suspect));
+        cluster.Heal();
+        await cluster.UntilAsync(() => AllFindOwner(MemberStatus.Alive) && crew.IsSettled);
+        Assert.That(crew.KeysOf(owner), Is.Not.Empty);
+
+        crew.Crash(owner);
+        await cluster.UntilAsync(() => crew.IsSettled, within: Seconds(20));
+
+        // It throws if the suspicion has ended in a removal.
+        bool AllFindOwner(MemberStatus status) =>
+            others.All(host => host.Node.All.View.Members.Single(member => member.Id == owner.Node.Id).Status == status);
+    });
+
     [Test]
     public Task Slow_work_should_never_overlap() => TestCluster.RunAsync(seed: 2, static async cluster =>
     {
