@@ -12,12 +12,17 @@ internal sealed class CampaignTests
     private static IEnumerable<TestCaseData> Campaigns =>
     [
         CreateCase("everything", EverythingScenario.RunAsync),
-        CreateCase("faults", EverythingScenario.RunAsync, Selections.Faults),
         CreateCase("values", ValueScenario.RunAsync),
         CreateCase("owners", OwnerScenario.RunAsync),
         CreateCase("hubs", HubScenario.RunAsync),
-        CreateCase("caches", EverythingScenario.RunAsync, Selections.Caches),
         CreateCase("sessions", SessionScenario.RunAsync),
+    ];
+
+    /// <summary>These repeat the scenario of <c>everything</c> with a part of its workloads and faults.</summary>
+    private static IEnumerable<TestCaseData> PartsOfEverything =>
+    [
+        CreateCase("faults", EverythingScenario.RunAsync, Selections.Faults),
+        CreateCase("caches", EverythingScenario.RunAsync, Selections.Caches),
         CreateCase("deployments", EverythingScenario.RunAsync, Selections.Deployments),
         CreateCase("sick", EverythingScenario.RunAsync, Selections.Sick),
     ];
@@ -53,6 +58,7 @@ internal sealed class CampaignTests
     }
 
     [TestCaseSource(nameof(Campaigns))]
+    [TestCaseSource(nameof(PartsOfEverything))]
     [Soak]
     public async Task Campaign_should_pass_with_the_same_hashes_in_two_processes(
         Func<TestCluster, FaultPlan, Task> scenario, FaultPlan plan)

@@ -26,9 +26,15 @@ public sealed class LateJoinTests
     }
 
     [Test]
+    [Soak]
+    public void Kill_after_any_join_should_be_known_as_soon([Values(2, 27, 60)] int joining, [Values(0.5, 2, 5, 11)] double seconds) =>
+        Kill_right_after_a_join_should_be_known_to_all_within_half_a_second(joining, seconds);
+
+    [TestCase(2, 0.5)]
+    [TestCase(27, 5)]
+    [TestCase(60, 2)]
     [Sweep(HasDistinctCases = true)]
-    public void Kill_right_after_a_join_should_be_known_to_all_within_half_a_second(
-        [Values(2, 27, 60)] int joining, [Values(0.5, 2, 5, 11)] double seconds)
+    public void Kill_right_after_a_join_should_be_known_to_all_within_half_a_second(int joining, double seconds)
     {
         using Simulation simulation = TestSimulation.Create(1, new SimulationOptions { CheckInvariants = false });
         SimulatedNode[] old = [.. Enumerable.Range(0, 80).Select(i => simulation.AddNode($"old-{i}"))];

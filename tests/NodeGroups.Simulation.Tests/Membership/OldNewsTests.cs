@@ -52,9 +52,10 @@ public sealed class OldNewsTests
         }
     }
 
-    /// <summary>Each change of its groups raises its incarnation, and others believe no absurd step.</summary>
+    /// <summary>Each change of its groups raises its incarnation, and others believe no absurd step.
+    /// <c>HearsayTests</c> has the same return without the changes.</summary>
     [Test]
-    [Category("Slow")]
+    [Soak]
     public void Member_whose_groups_changed_a_million_times_while_it_was_cut_off_should_return()
     {
         using Simulation simulation = TestSimulation.Create(1, new SimulationOptions { CheckInvariants = false });

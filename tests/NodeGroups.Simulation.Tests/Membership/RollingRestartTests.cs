@@ -8,7 +8,7 @@ namespace SimulationTests.Hours;
 public sealed class RollingRestartTests
 {
     [TestCase(1, 5, Description = "The nodes have few connections yet.")]
-    [TestCase(2, 45, Description = "The nodes have reached their neighbours.")]
+    [TestCase(2, 45, Description = "The nodes have reached their neighbours.", Category = SoakAttribute.Categories)]
     [Category("Slow")]
     public void Members_that_left_should_never_be_reported_as_failed(int seed, int age)
     {

@@ -27,8 +27,8 @@ public sealed class DividedGroupTests
     }
 
     [TestCase(1, 1, 40)]
-    [TestCase(1, 39, 80)]
-    [TestCase(20, 20, 80)]
+    [TestCase(1, 39, 80, Category = SoakAttribute.Categories)]
+    [TestCase(20, 20, 80, Category = SoakAttribute.Categories)]
     [Category("Slow")]
     public void A_large_cluster_should_report_as_soon(int near, int far, int others)
     {

@@ -13,7 +13,7 @@ public sealed class LargeStreamTests
     [TestCase(3, 1, 200)]
     [TestCase(3, 3, 200)]
     [TestCase(5, 5, 100)]
-    [TestCase(20, 4, 40)]
+    [TestCase(20, 4, 40, Category = SoakAttribute.Categories)]
     [Sweep(HasDistinctCases = true)]
     public void Burst_should_wait_for_no_timer(int count, int publishers, int messages)
     {

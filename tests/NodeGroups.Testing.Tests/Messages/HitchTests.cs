@@ -7,7 +7,7 @@ internal sealed class HitchTests
     [TestCase(3, 2_000, 30_000, 2_500_000, 0)]
     [TestCase(2, 2_000, 30_000, 125_000_000, 200)]
     [TestCase(3, 40_000, 1_000, 12_500_000, 200)]
-    [TestCase(6, 2_000, 30_000, 12_500_000, 200)]
+    [TestCase(6, 2_000, 30_000, 12_500_000, 200, Category = SoakAttribute.Categories)]
     [Sweep(HasDistinctCases = true)]
     public Task Export_should_lose_nothing_when_the_publishers_network_is_down_for_three_seconds(
         int members, int count, int bytes, int upload, int before) =>
