@@ -138,19 +138,24 @@ internal sealed class EndpointAnnouncer(IServiceProvider services, IEnumerable<O
     {
         ILogger logger = services.GetRequiredService<ILoggerFactory>().CreateLogger("NodeGroups.ServiceDiscovery");
         ServerAddresses addresses = new(services.GetService<IServer>(), node, offers, logger);
+        Dictionary<string, string> urlsByTag = [];
         foreach (IGrouping<string, OfferedEndpoint> service in offers.GroupBy(static offer => EndpointTag.Of(offer.Name)))
         {
             string[] urls = [.. service.SelectMany(addresses.Assign).Distinct()];
             if (urls.Length > 0)
             {
-                node.SetLibraryTag(service.Key, string.Join(EndpointTag.Separator, urls));
-                _tags.Add(service.Key);
+                urlsByTag.Add(service.Key, string.Join(EndpointTag.Separator, urls));
             }
         }
 
-        if (_tags.Count > 0)
+        HealthAnnouncer? health = urlsByTag.Count > 0 ? HealthAnnouncer.TryCreate(services, node, logger) : null;
+        health?.ExpectFirstAnswers();
+        foreach ((string tag, string urls) in urlsByTag)
         {
-            HealthAnnouncer.Start(services, node, logger, Lifetime.ApplicationStopping);
+            node.SetLibraryTag(tag, urls);
+            _tags.Add(tag);
         }
+
+        health?.Start(Lifetime.ApplicationStopping);
     }
 }

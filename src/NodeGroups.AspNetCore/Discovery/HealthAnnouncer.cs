@@ -6,30 +6,55 @@ using NodeGroups.Runtime;
 
 namespace NodeGroups.Discovery;
 
-/// <summary>Runs the application's health checks, and tags the node while the last answer of any is unhealthy. Thread-safe.</summary>
+/// <summary>Runs the application's health checks, and tags the node while the last answer of any is unhealthy, or its first is
+/// due. Thread-safe.</summary>
 /// <remarks>An <see cref="IHealthCheckPublisher"/> could get a shorter period only by changing that of the application's publishers.</remarks>
-internal sealed partial class HealthAnnouncer(Node node, HealthCheckService checks, HealthCheckPublisherOptions options, ILogger logger)
+internal sealed partial class HealthAnnouncer(
+    Node node, HealthCheckService checks, HealthCheckRegistration[] registrations, HealthCheckPublisherOptions options, ILogger logger)
 {
     private static readonly TimeSpan s_period = TimeSpan.FromSeconds(5);
     private static readonly HealthCheckPublisherOptions s_unset = new();
 
     private readonly Lock _lock = new();
     private readonly HashSet<string> _failing = [];
+    private readonly HashSet<string> _unanswered = [];
+    private bool _isTagged;
 
     private TimeProvider Clock => node.Runtime.Platform.Clock;
 
-    /// <summary>Gives each check a loop of its own, so that one which hangs does not hide the answers of the others.</summary>
-    public static void Start(IServiceProvider services, Node node, ILogger logger, CancellationToken stopping)
+    /// <returns>Null if the application has no health checks.</returns>
+    public static HealthAnnouncer? TryCreate(IServiceProvider services, Node node, ILogger logger)
     {
         if (services.GetService<HealthCheckService>() is not { } checks)
         {
-            return;
+            return null;
         }
 
-        HealthAnnouncer announcer = new(node, checks, services.GetRequiredService<IOptions<HealthCheckPublisherOptions>>().Value, logger);
-        foreach (HealthCheckRegistration check in services.GetRequiredService<IOptions<HealthCheckServiceOptions>>().Value.Registrations)
+        HealthCheckRegistration[] registrations = [.. services.GetRequiredService<IOptions<HealthCheckServiceOptions>>().Value.Registrations];
+        return new HealthAnnouncer(node, checks, registrations, services.GetRequiredService<IOptions<HealthCheckPublisherOptions>>().Value, logger);
+    }
+
+    /// <summary>Tags the node before it offers an address, because an application that warms up is unhealthy from its start.</summary>
+    public void ExpectFirstAnswers()
+    {
+        lock (_lock)
         {
-            node.Context.Loops.Start("following a health check", () => announcer.FollowAsync(check, stopping), stopping);
+            _unanswered.UnionWith(registrations.Where(check => FindDelay(check) == TimeSpan.Zero).Select(static check => check.Name));
+            _isTagged = _unanswered.Count > 0;
+            if (_isTagged)
+            {
+                node.PresetLibraryFlag(EndpointTag.Unhealthy);
+            }
+        }
+    }
+
+    /// <summary>Gives each check a loop of its own, so that one which hangs does not hide the answers of the others.</summary>
+    public void Start(CancellationToken stopping)
+    {
+        node.Context.Loops.Start("awaiting the first health checks", AbandonFirstAnswersAsync, node.Runtime.Stopped);
+        foreach (HealthCheckRegistration check in registrations)
+        {
+            node.Context.Loops.Start("following a health check", () => FollowAsync(check, stopping), stopping);
         }
     }
 
@@ -42,13 +67,25 @@ internal sealed partial class HealthAnnouncer(Node node, HealthCheckService chec
     [LoggerMessage(1990, LogLevel.Information, "No health check is unhealthy any more, so callers use this instance again.")]
     private static partial void LogRecovered(ILogger logger);
 
+    private TimeSpan FindDelay(HealthCheckRegistration check) => check.Delay ?? (options.Delay == s_unset.Delay ? TimeSpan.Zero : options.Delay);
+
+    /// <summary>A check that hangs must not keep a new instance out for good.</summary>
+    private async Task AbandonFirstAnswersAsync()
+    {
+        await Task.Delay(s_period, Clock, node.Runtime.Stopped).ConfigureAwait(false);
+        lock (_lock)
+        {
+            _unanswered.Clear();
+            UpdateTag();
+        }
+    }
+
     private async Task FollowAsync(HealthCheckRegistration check, CancellationToken stopping)
     {
         // A host can be disposed without a stop.
         using CancellationTokenSource end = CancellationTokenSource.CreateLinkedTokenSource(stopping, node.Runtime.Stopped);
-        TimeSpan delay = check.Delay ?? (options.Delay == s_unset.Delay ? TimeSpan.Zero : options.Delay);
         TimeSpan period = check.Period ?? (options.Period == s_unset.Period ? s_period : options.Period);
-        await Task.Delay(delay, Clock, end.Token).ConfigureAwait(false);
+        await Task.Delay(FindDelay(check), Clock, end.Token).ConfigureAwait(false);
         while (true)
         {
             // As in the framework, the period counts from the start of a run, and a check with a period of zero runs once.
@@ -99,15 +136,26 @@ internal sealed partial class HealthAnnouncer(Node node, HealthCheckService chec
             {
                 if (_failing.Add(check))
                 {
-                    node.SetLibraryFlag(EndpointTag.Unhealthy, isSet: true);
                     LogUnhealthy(logger, check, result.Exception);
                 }
             }
             else if (_failing.Remove(check) && _failing.Count == 0)
             {
-                node.SetLibraryFlag(EndpointTag.Unhealthy, isSet: false);
                 LogRecovered(logger);
             }
+
+            _unanswered.Remove(check);
+            UpdateTag();
+        }
+    }
+
+    private void UpdateTag()
+    {
+        bool needsTag = _failing.Count > 0 || _unanswered.Count > 0;
+        if (needsTag != _isTagged)
+        {
+            _isTagged = needsTag;
+            node.SetLibraryFlag(EndpointTag.Unhealthy, needsTag);
         }
     }
 }

@@ -199,6 +199,9 @@ public sealed class Node : INode, INodeParts
     /// <inheritdoc cref="NodeTags.SetFlag"/>
     internal void SetLibraryFlag(string name, bool isSet) => Values.Tags.SetFlag(name, isSet);
 
+    /// <inheritdoc cref="NodeTags.PresetFlag"/>
+    internal void PresetLibraryFlag(string name) => Values.Tags.PresetFlag(name);
+
     /// <inheritdoc/>
     public NodeStatus GetStatus()
     {

@@ -29,6 +29,49 @@ internal sealed class DiscoveryHealthTests
         Assert.That(cluster.Transcript, Has.One.Contains("The health check database is unhealthy").And.One.Contains("No health check is unhealthy"));
     });
 
+    [TestCase(0.001)]
+    [TestCase(3)]
+    public Task Instance_that_is_unhealthy_from_its_start_should_get_no_request(double secondsOfCheck) =>
+        TestCluster.RunAsync(1, secondsOfCheck, static async (cluster, secondsOfCheck) =>
+        {
+            TestHost caller = await StartBesideRunningAsync(cluster, checks => checks.AddAsyncCheck("warm-up", async () =>
+            {
+                await Task.Delay(Seconds(secondsOfCheck), cluster.Clock);
+                return HealthCheckResult.Unhealthy();
+            }));
+
+            for (int step = 0; step < 100; step++)
+            {
+                await cluster.DelayAsync(Seconds(0.1));
+                Assert.That(await ResolveAsync(caller, Catalog), Is.EqualTo(OnlyB));
+            }
+        });
+
+    [TestCase(true, 1.1)]
+    [TestCase(false, 5.1)]
+    public Task New_instance_should_soon_get_requests_unless_a_check_fails(bool answers, double seconds) =>
+        TestCluster.RunAsync(1, (answers, seconds), static async (cluster, given) =>
+        {
+            Check check = new() { Status = given.answers ? HealthStatus.Healthy : null };
+            TestHost caller = await StartBesideRunningAsync(cluster, checks => checks.AddCheck("database", check));
+
+            await cluster.DelayAsync(Seconds(given.seconds));
+
+            Assert.That(await ResolveAsync(caller, Catalog), Is.EqualTo(Both));
+            Assert.That(cluster.Transcript, Has.None.Contains("health check"));
+        });
+
+    [Test]
+    public Task Only_instance_should_get_requests_before_its_checks_answer() => TestCluster.RunAsync(1, static async cluster =>
+    {
+        TestHost caller = await StartCallerAsync(cluster);
+        await StartCheckedAsync(cluster, static checks => checks.AddCheck("silent", new Check { Status = null }));
+
+        await cluster.DelayAsync(Seconds(0.1));
+
+        Assert.That(await ResolveAsync(caller, Catalog), Is.EqualTo("http://a/"));
+    });
+
     [Test]
     public Task Unhealthy_instances_should_stay_if_they_are_the_majority() => TestCluster.RunAsync(1, static async cluster =>
     {
@@ -106,10 +149,22 @@ internal sealed class DiscoveryHealthTests
     /// <summary>Starts the instance a with health checks and b without, and returns their caller.</summary>
     private static async Task<TestHost> StartPairAsync(TestCluster cluster, Action<IHealthChecksBuilder> addChecks)
     {
-        await cluster.StartAsync("a", host => addChecks(host.Services.AddNodeGroupsServiceEndpoint("catalog", "http://a").AddHealthChecks()));
+        await StartCheckedAsync(cluster, addChecks);
         await OfferAsync(cluster, "b");
         return await StartCallerAsync(cluster);
     }
+
+    /// <summary>Starts the same three, but the instance a last, as in a deployment.</summary>
+    private static async Task<TestHost> StartBesideRunningAsync(TestCluster cluster, Action<IHealthChecksBuilder> addChecks)
+    {
+        await OfferAsync(cluster, "b");
+        TestHost caller = await StartCallerAsync(cluster);
+        await StartCheckedAsync(cluster, addChecks);
+        return caller;
+    }
+
+    private static Task<TestHost> StartCheckedAsync(TestCluster cluster, Action<IHealthChecksBuilder> addChecks) =>
+        cluster.StartAsync("a", host => addChecks(host.Services.AddNodeGroupsServiceEndpoint("catalog", "http://a").AddHealthChecks()));
 
     private static async Task ExpectAsync(TestCluster cluster, TestHost caller, string endpoints)
     {

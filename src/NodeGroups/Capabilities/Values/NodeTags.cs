@@ -151,6 +151,15 @@ internal sealed class NodeTags(NodeContext context, GroupValues all, bool hasSto
         AnnounceSoon();
     }
 
+    /// <summary>Sets a flag that travels with the next change. Announced alone, it would delay that change by a second.</summary>
+    public void PresetFlag(string name)
+    {
+        lock (_lock)
+        {
+            _flags[name] = "true";
+        }
+    }
+
     private static IEnumerable<KeyValuePair<string, string>> WithReserved(
         IEnumerable<KeyValuePair<string, string>> tags, bool hasStore, string? zone)
     {
