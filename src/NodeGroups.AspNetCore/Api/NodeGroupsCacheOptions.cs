@@ -22,6 +22,7 @@ public sealed class NodeGroupsCacheOptions
     /// <see href="../docs/distributed-cache.md#keep-the-entries-through-a-restart">outlast an orderly stop of all instances</see>. The last
     /// instance saves them in the <see cref="NodeOptions.SeedsFolder"/>, encrypted by Data Protection. Zero writes no entry to a disk.</summary>
     /// <value>Zero by default; not negative.</value>
+    /// <remarks>After a crash of one instance, no entries are saved until an instance has started again.</remarks>
     public TimeSpan KeepOnDiskFor { get; set; }
 
     /// <exception cref="NodeOptionsException">An option is not valid.</exception>
