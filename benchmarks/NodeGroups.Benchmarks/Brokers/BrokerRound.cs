@@ -6,7 +6,7 @@ namespace NodeGroups.Benchmarks.Brokers;
 
 /// <summary>Measures one system in processes that have just started: cold, warm, and with a receiver stopped.</summary>
 /// <param name="party">The processes.</param>
-/// <param name="server">The broker, whose processor time counts, too; null for none.</param>
+/// <param name="server">The broker, whose CPU time counts, too; null for none.</param>
 /// <param name="time">The time of each load.</param>
 internal sealed class BrokerRound(Party party, BrokerServer? server, TimeSpan time)
 {
@@ -60,7 +60,7 @@ internal sealed class BrokerRound(Party party, BrokerServer? server, TimeSpan ti
         return
         [
             new Figure($"{state}, {rate} a second: median latency, ms", passage.LatencyMilliseconds, "N2"),
-            new Figure($"{state}, {rate} a second: processor time of a message, ms", each.TotalMilliseconds, "N2"),
+            new Figure($"{state}, {rate} a second: CPU time of a message, ms", each.TotalMilliseconds, "N2"),
         ];
     }
 
@@ -80,7 +80,7 @@ internal sealed class BrokerRound(Party party, BrokerServer? server, TimeSpan ti
         return
         [
             new Figure($"{state}, peak: messages a second", count / elapsed.TotalSeconds, "N0"),
-            new Figure($"{state}, peak: processor time of a message, µs", used.TotalMicroseconds / count, "N1"),
+            new Figure($"{state}, peak: CPU time of a message, µs", used.TotalMicroseconds / count, "N1"),
         ];
     }
 

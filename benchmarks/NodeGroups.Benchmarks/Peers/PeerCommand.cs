@@ -11,7 +11,7 @@ internal static class PeerCommand
 
         Each system takes turns with the sockets. Its ratio is the median of the rounds, with the range of their middle
         half. p50 and p99 are the time of one message or call in a quiet system, and how many times that of the sockets
-        it is. Bytes and processor time are for one delivery or call, on all nodes together.
+        it is. Bytes and CPU time are for one delivery or call, on all nodes together.
         """;
 
     private static readonly Option<NumberList> s_nodes =

@@ -153,7 +153,7 @@ internal sealed partial class CacheDiagnostics(ILogger logger)
     /// <remarks>They count as late after 2 seconds, or after up to 30 while this instance is overloaded itself.</remarks>
     [LoggerMessage(1967, LogLevel.Warning,
         "The instance at {Peer} is running, but its answers to the distributed cache do not arrive in time. If the network "
-        + "is the cause, each of both serves its own copy, as in a partition. Check their load and the link between them.")]
+        + "is the cause, each of the two serves its own copy, as in a partition. Check their load and the link between them.")]
     private static partial void LogLateAnswer(ILogger logger, NodeAddress peer);
 
     [LoggerMessage(1968, LogLevel.Information, "The distributed cache removes {Entries}, at a request that came through the node at {Asker}.")]

@@ -122,7 +122,7 @@ public sealed class NodeCounters
     /// <summary>Gets the number of suspicions raised by this node's own probes.</summary>
     public long SuspicionsRaised { get; internal set; }
 
-    /// <summary>Gets how often this node has objected to a suspicion.</summary>
+    /// <summary>Gets how often this node has refuted a suspicion.</summary>
     public long Refutations { get; internal set; }
 
     /// <summary>

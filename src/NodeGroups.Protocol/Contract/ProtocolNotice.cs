@@ -53,7 +53,7 @@ public enum ProtocolNoticeKind
     /// <summary>A member left the cluster.</summary>
     MemberLeft = 7,
 
-    /// <summary>This node objected to being suspected or declared dead.</summary>
+    /// <summary>This node has refuted a suspicion, or a report of its death.</summary>
     SelfRefuted = 8,
 
     /// <summary>Rumors are lost at this node: no member retained them long enough.</summary>

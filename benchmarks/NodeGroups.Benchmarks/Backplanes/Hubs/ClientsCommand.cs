@@ -9,7 +9,7 @@ internal static class ClientsCommand
     private const string Description = """
         Measures three servers with many clients in one group, beside the Redis backplane.
 
-        A delivery is one message at one client. Processor time (CPU) and heap are those of the three servers, without
+        A delivery is one message at one client. CPU time and heap are those of the three servers, without
         Redis and the clients. The exit code is 1 if a client misses a message, or gets one twice.
         """;
 

@@ -203,7 +203,7 @@ internal static partial class NodeLog
 
     /// <remarks>The node needs some quiet seconds to recover.</remarks>
     [LoggerMessage(1020, LogLevel.Warning,
-        "Other members suspected this node or declared it dead, and it has objected. This is normal after a pause or a "
+        "Other members suspected this node or declared it dead, and it has refuted that. This is normal after a pause or a "
         + "network failure. If it repeats without one, the machine is overloaded, or a link is full or loses many packets.")]
     public static partial void SelfRefuted(ILogger logger);
 
