@@ -8,7 +8,7 @@ internal static class EndpointTag
     public const string Prefix = "nodegroups.endpoint.";
     public const char Separator = ' ';
 
-    /// <summary>The tag of a member with a failing health check.</summary>
+    /// <summary>The tag of a member with a failing health check, or one whose first answer is due.</summary>
     public const string Unhealthy = "nodegroups.unhealthy";
 
     private const int LongestName = 63;
