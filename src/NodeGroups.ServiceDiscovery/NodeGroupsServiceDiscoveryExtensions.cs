@@ -34,9 +34,10 @@ public static class NodeGroupsServiceDiscoveryExtensions
         return services;
     }
 
-    /// <inheritdoc cref="AddNodeGroupsServiceEndpointProvider(IServiceCollection)"/>
+    /// <summary>Resolves addresses to members as <see cref="AddNodeGroupsServiceEndpointProvider(IServiceCollection)"/> does, with options.</summary>
     /// <param name="services">The services, which need a node, too.</param>
     /// <param name="configure">Sets the options.</param>
+    /// <returns>The same services.</returns>
     public static IServiceCollection AddNodeGroupsServiceEndpointProvider(
         this IServiceCollection services, Action<NodeGroupsServiceEndpointProviderOptions> configure)
     {
