@@ -39,6 +39,12 @@ internal sealed class TcpListenerLoop(TcpTransport transport, Socket listener)
             {
                 return;
             }
+            catch (SocketException e) when (
+                e.SocketErrorCode is SocketError.ConnectionReset or SocketError.ConnectionAborted or SocketError.NotConnected)
+            {
+                // Outside Linux, a connection that is reset in the backlog fails the accept. The listener itself is intact.
+                Refused(remote: null, TransportFailureReason.Silent, string.Empty);
+            }
             catch (Exception e)
             {
                 if (_acceptLog.TryAcquire())

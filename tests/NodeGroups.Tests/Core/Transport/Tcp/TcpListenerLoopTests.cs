@@ -54,6 +54,27 @@ internal sealed class TcpListenerLoopTests
         Assert.That(node.Counters.FailedFor(TransportFailureReason.Silent), Is.EqualTo(1));
     }
 
+    /// <summary>Linux accepts such a connection, whereas other systems fail the call that accepts it.</summary>
+    [Test]
+    public async Task Health_check_that_is_reset_before_it_is_accepted_should_cause_no_warning()
+    {
+        using FakeLoggers logs = new();
+        await using TestNode node = await TestNode.OpenAsync(TcpTransportFactory.Instance, 1, logs: logs);
+        using Socket listener = RawPeer.Listen(out NodeAddress address);
+        using (Socket check = new(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp))
+        {
+            await check.ConnectAsync(address.Host, address.Port, node.Cancel);
+            check.LingerState = new LingerOption(enable: true, 0);
+        }
+
+        using RawPeer next = await RawPeer.ConnectAsync(address, node.Cancel);
+        await next.SendAsync(RawPeer.Introduce(HandshakeKind.Hello, 2, address, default));
+        _ = new TcpListenerLoop((TcpTransport)node.Transport, listener).RunAsync();
+        await next.ReadHandshakeAsync();
+
+        Assert.That(logs.Warnings, Is.Empty);
+    }
+
     [Test]
     public async Task Reason_of_a_refusal_should_not_be_lost_to_a_reset()
     {
