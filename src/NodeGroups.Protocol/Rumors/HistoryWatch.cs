@@ -20,14 +20,13 @@ internal sealed class HistoryWatch(GroupScope group)
         if (store.Histories != _seenHistories)
         {
             _seenHistories = store.Histories;
-            TimeSpan half = group.Settings.Retention / 2;
-            if (now - MonotonicTime.Zero + (group.Node.Settings.ApplicationAge ?? TimeSpan.Zero) >= half)
+            if (!group.IsApplicationYoung(now))
             {
                 group.Effects.WarnOfHistory();
             }
             else
             {
-                _fetchingUntil = now + half;
+                _fetchingUntil = now + (group.Settings.Retention / 2);
             }
         }
 

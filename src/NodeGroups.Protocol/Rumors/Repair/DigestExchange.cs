@@ -244,6 +244,11 @@ internal sealed class DigestExchange(GroupScope scope, MissingRumors missing, Gr
             log.KeptAfter = Math.Max(log.KeptAfter, gone);
         }
 
+        if (scope.IsApplicationYoung(now))
+        {
+            _store.ExtendHistory(log, gone);
+        }
+
         // For history one peer's word is enough: nobody is owed it, and later rumors wait for it.
         delivery.GiveUp(log, Math.Min(gone, log.History));
         if (scope.FindDispensable(log, now) is var dispensable && dispensable < gone)

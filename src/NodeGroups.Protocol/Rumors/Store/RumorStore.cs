@@ -148,8 +148,7 @@ internal sealed class RumorStore(GossipSettings settings, GroupPeers peers, Pred
 
     /// <summary>Returns whether all that an origin without a start has published was meant for this node. One that was
     /// never a member here may come from another cluster, with a history of its own.</summary>
-    public bool CountsLossesOf(NodeId origin) => (AreStartsKnown ? peers.View : BeforeMerge) is { } view
-        && (view.Contains(origin) || peers.HasFailed(origin) || _left.ContainsKey(origin));
+    public bool CountsLossesOf(NodeId origin) => (AreStartsKnown ? peers.View : BeforeMerge) is { } view && WasMember(origin, view);
 
     /// <summary>Decides at the first contact with an origin from which number on its losses count.</summary>
     /// <param name="log">The origin.</param>
@@ -170,6 +169,19 @@ internal sealed class RumorStore(GossipSettings settings, GroupPeers peers, Pred
 
         Histories += !isKnown && next - 1 > log.Window.Floor ? 1 : 0;
         log.Window.CountLossesFrom(isKnown ? log.Window.Floor + 1 : next);
+    }
+
+    /// <summary>Takes expired rumors for history if their origin has left before this node's time. Its start may have come from
+    /// a member that was joining, too, and whose digest showed only the oldest rumors.</summary>
+    public void ExtendHistory(OriginLog log, ulong lastExpired)
+    {
+        // A gap beyond the window stems from a burst, which may be recent.
+        bool isTracked = lastExpired > Math.Max(log.History, log.Window.Floor) && lastExpired - log.Window.Floor <= (ulong)settings.TrackedRumors;
+        if (isTracked && log.FirstAsNews > lastExpired && !WasMember(log.Origin, peers.View))
+        {
+            Histories++;
+            log.Window.CountLossesFrom(lastExpired + 1);
+        }
     }
 
     /// <summary>Takes all rumors of an origin for history that has left, and of which nothing is retained.</summary>
@@ -298,6 +310,8 @@ internal sealed class RumorStore(GossipSettings settings, GroupPeers peers, Pred
 
     /// <summary>Forgets origins that have been gone for long.</summary>
     public void ForgetOrigins(MonotonicTime now) => NextForgetting = _origins.Forget(peers.View, now);
+
+    private bool WasMember(NodeId origin, GroupView view) => view.Contains(origin) || peers.HasFailed(origin) || _left.ContainsKey(origin);
 
     private RunPart Add(StoredRun run, bool isOld)
     {
