@@ -61,7 +61,7 @@ record_test_times() {
 
 # print_test_times BUDGET: exceeding it fails nothing, because a slower machine needs more for the same tests.
 print_test_times() {
-  echo 'Processor time of the tests, with their child processes:'
+  echo 'CPU time of the tests, with their child processes:'
   grep -rH '' "$NODEGROUPS_TEST_TIMES" | awk -F : '
     { sub(/.*\//, "", $1); sub(/\.seconds$/, "", $1); seconds[$1] += $2 }
     END { for (project in seconds) printf "%12d s  %s\n", seconds[project], project }' | sort -rn | awk -v budget="$1" '
