@@ -48,6 +48,7 @@ internal sealed class ShopInstance(Shop shop, INode node, TimeProvider clock, IE
         if (shop.Ready.Remove(this))
         {
             _stopTimeout = cancellationToken;
+            shop.Ward.Stopping.Add(node.Id);
             shop.Ward.OnEnding();
             Check();
             await base.StopAsync(cancellationToken);

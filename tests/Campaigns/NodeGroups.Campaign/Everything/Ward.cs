@@ -32,6 +32,9 @@ internal sealed class Ward(Shop shop)
     /// then, and new instances may have started without them.</summary>
     public bool WasDeserted { get; private set; }
 
+    /// <summary>Gets the instances whose shutdown has started in this round. They can still send.</summary>
+    public List<NodeId> Stopping { get; } = [];
+
     /// <summary>Gets whether all is well again, so that all which was late must have arrived or be reported.</summary>
     public bool HasRecovered { get; private set; }
 
@@ -135,6 +138,7 @@ internal sealed class Ward(Shop shop)
         _victims.Clear();
         _newcomers.Clear();
         _killed.Clear();
+        Stopping.Clear();
         _excuses = Excuses.None;
         WasDeserted = HasRecovered = false;
     }

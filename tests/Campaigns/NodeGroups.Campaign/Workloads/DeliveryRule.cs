@@ -17,7 +17,7 @@ internal sealed class DeliveryRule(Shop shop, INode receiver, string kind)
     private readonly Dictionary<long, Owed> _owed = [];
     private readonly Dictionary<NodeId, long> _latest = [];
 
-    /// <summary>The senders of which a gap was reported in a sickness, and nothing has come since.</summary>
+    /// <summary>The senders of which a gap was reported, and from which nothing has arrived since.</summary>
     private readonly HashSet<NodeId> _unheard = [];
     private long _countedLosses;
 
@@ -55,7 +55,8 @@ internal sealed class DeliveryRule(Shop shop, INode receiver, string kind)
     /// <summary>Records a report that an unknown number of messages may be missing.</summary>
     public void OnGap(Func<NodeId, bool> concernsSender)
     {
-        _unheard.UnionWith(shop.Ready.Select(static one => one.Node.Id).Where(IsSickWith).Where(concernsSender));
+        IEnumerable<NodeId> senders = shop.Ready.Select(static one => one.Node.Id).Concat(shop.Ward.Stopping);
+        _unheard.UnionWith(senders.Where(IsOutOfTouch).Where(concernsSender));
         foreach (Owed owed in _owed.Values.Where(owed => concernsSender(owed.Sender)))
         {
             owed.IsReported = true;
@@ -89,6 +90,8 @@ internal sealed class DeliveryRule(Shop shop, INode receiver, string kind)
 
         _countedLosses = 0;
     }
+
+    private bool IsOutOfTouch(NodeId sender) => IsSickWith(sender) || !receiver.All.View.Contains(sender);
 
     private bool IsSickWith(NodeId sender) => shop.Ward.IsSick(receiver.Id) || shop.Ward.IsSick(sender);
 
