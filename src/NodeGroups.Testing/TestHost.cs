@@ -12,7 +12,7 @@ public sealed class TestHost
 
     private readonly HostApplication _application;
     private readonly HostDisk _disk = new();
-    private readonly bool _keepsSeeds;
+    private readonly TestHostSetup _setup;
     private ulong _starts;
     private long _clockOffset;
 
@@ -21,7 +21,7 @@ public sealed class TestHost
         World = world;
         Name = name;
         _application = application;
-        _keepsSeeds = setup.KeepsSeeds;
+        _setup = setup;
         Endpoint = world.Network.AddEndpoint(setup.Address, setup.Zone);
     }
 
@@ -164,9 +164,10 @@ public sealed class TestHost
     internal HostProcess CreateProcess(IReadOnlyList<NodeAddress> seeds)
     {
         DeterministicRandom random = World.Random.Split("hosts").Split(Name).Split(_starts++);
+        IReadOnlyList<NodeAddress>? givenSeeds = _setup.KeepsSeeds ? null : seeds;
         Process = new HostProcess(
             World,
-            new HostPlan(Name, Endpoint, _application, _keepsSeeds ? null : seeds, random, () => ClockOffset, _disk));
+            new HostPlan(Name, Endpoint, _application, givenSeeds, random, () => ClockOffset, _disk, _setup.HeapLimit));
         World.Network.Activate(Endpoint);
         return Process;
     }

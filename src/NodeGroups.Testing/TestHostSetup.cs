@@ -20,4 +20,7 @@ public sealed class TestHostSetup
     /// <value>False by default: the cluster replaces them by the addresses of its hosts.</value>
     /// <remarks>A <see cref="NodeOptions.SeedsFolder"/> then exists in memory, and all hosts share it.</remarks>
     public bool KeepsSeeds { get; init; }
+
+    /// <summary>Gets the size of the heap to which the node fits its default limits. Nothing enforces it.</summary>
+    internal long HeapLimit { get; init; } = long.MaxValue;
 }

@@ -10,6 +10,7 @@ namespace NodeGroups.Testing;
 /// <param name="Random">The generator of this process.</param>
 /// <param name="ClockOffset">Returns how far the host's date and time are ahead.</param>
 /// <param name="Disk">The host's files.</param>
+/// <param name="HeapLimit">The size of its heap.</param>
 internal sealed record HostPlan(
     string Name,
     Endpoint Endpoint,
@@ -17,4 +18,5 @@ internal sealed record HostPlan(
     IReadOnlyList<NodeAddress>? Seeds,
     DeterministicRandom Random,
     Func<TimeSpan> ClockOffset,
-    HostDisk Disk);
+    HostDisk Disk,
+    long HeapLimit);

@@ -9,8 +9,9 @@ namespace NodeGroups.Testing;
 /// <param name="disk">The host's files.</param>
 /// <param name="world">What all hosts share.</param>
 /// <param name="endpoint">The host's place in the network, which knows how slow the host is.</param>
+/// <param name="heapLimit">The size of the process's heap.</param>
 internal sealed class HostPlatform(
-    TimeProvider clock, DeterministicRandom random, DiskAccess disk, World world, Endpoint endpoint)
+    TimeProvider clock, DeterministicRandom random, DiskAccess disk, World world, Endpoint endpoint, long heapLimit)
     : Platform(clock)
 {
     private readonly Lock _lock = new();
@@ -19,6 +20,8 @@ internal sealed class HostPlatform(
     public override PoolWatch? PoolWatch => world.Threads?.PoolWatch;
 
     public override bool WatchesWorkers => true;
+
+    public override long HeapLimit => heapLimit;
 
     public override IDisk Disk => disk;
 

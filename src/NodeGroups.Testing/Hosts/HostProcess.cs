@@ -138,7 +138,7 @@ internal sealed class HostProcess
     /// <summary>Sets clock, network, disk and log, after the application's registrations so that they win.</summary>
     private void AddSurroundings(IServiceCollection services, HostPlan plan)
     {
-        HostPlatform platform = new(_clock, plan.Random, _disk, _world, plan.Endpoint);
+        HostPlatform platform = new(_clock, plan.Random, _disk, _world, plan.Endpoint, plan.HeapLimit);
 
         // The console's logger has a thread of its own.
         if (services.FirstOrDefault(static one => one.ImplementationType == typeof(ConsoleLoggerProvider)) is { } console)
