@@ -43,6 +43,8 @@ internal sealed class FlowCampaignTests
     [TestCase("lan-burst-3")]
     [TestCase("lan-light-10")]
     [TestCase("lan-stall")]
+    [TestCase("lan-peaks-groups")]
+    [TestCase("lan-peaks-gbit")]
     [Sweep(HasDistinctCases = true)]
     public async Task Requests_on_a_LAN_should_be_responsive_and_cheap(string name) =>
         Assert.That((await MeasureAsync(name)).FindMisses(FlowScore.ReadLimits()[name]), Is.Empty);

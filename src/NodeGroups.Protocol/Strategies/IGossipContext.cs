@@ -49,6 +49,10 @@ public interface IGossipContext
     /// usual routes. See <see cref="Gossip.Saturation"/>.</summary>
     internal Gossip.StreamSlice? FindSlice(in RumorId rumor) => null;
 
+    /// <summary>Counts the copies of this node's new rumor, and returns whether its link has room for all of them. See
+    /// <see cref="Gossip.BroadcastBudget"/>.</summary>
+    internal bool TryBroadcast(long bytes) => true;
+
     /// <summary>Returns whether a member confirms this node's rumors in time.</summary>
     internal bool KeepsUp(NodeId member) => false;
 

@@ -145,12 +145,23 @@ internal sealed class AutoStrategy(Fanout? fanout) : IRunAware
         StreamSlice? slice = context.FindSlice(rumor.Id);
         if (slice is null || !RouteChoice.AllowsTwinTrees(context.MemberCount, context.Conditions))
         {
-            return Choose(rumor.PayloadBytes, isStream, canSendToAll: slice is null, context);
+            return ChooseWithinBudget(rumor.PayloadBytes, isStream, canSendToAll: slice is null, context);
         }
 
         return (_twins ??= new TwinChoice()).Choose(rumor.Id, slice.Value, context) is { } tree
             ? RumorRoute.OfTwin(tree.Number)
-            : Choose(rumor.PayloadBytes, isStream, canSendToAll: true, context);
+            : ChooseWithinBudget(rumor.PayloadBytes, isStream, canSendToAll: true, context);
+    }
+
+    /// <summary>In a small group or for a light payload, a tree would save the origin too little to be an alternative.</summary>
+    private RumorRoute ChooseWithinBudget(int payloadBytes, bool isStream, bool canSendToAll, IGossipContext context)
+    {
+        RumorRoute route = Choose(payloadBytes, isStream, canSendToAll, context);
+        bool isOptionalBroadcast = route.Strategy == PlannedStrategy.Broadcast
+            && context.MemberCount > RouteChoice.BroadcastMembers && payloadBytes > RouteChoice.LightBytes;
+        return isOptionalBroadcast && !context.TryBroadcast((long)payloadBytes * (context.MemberCount - 1))
+            ? Choose(payloadBytes, isStream, canSendToAll: false, context)
+            : route;
     }
 
     private RumorRoute Choose(int payloadBytes, bool isStream, bool canSendToAll, IGossipContext context)

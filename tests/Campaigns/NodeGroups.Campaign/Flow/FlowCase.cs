@@ -83,6 +83,11 @@ internal sealed record FlowCase(string Name, int Near, int Far, int Bytes, doubl
         Requests("lan-creep", 5, 1_000, rate: 300, FlowIncident.HostsStarveGradually, affected: 2),
         Requests("lan-large-creep", 5, 100_000, rate: 10, FlowIncident.HostsStarveGradually, affected: 2),
         Requests("lan-stutter", 5, 100_000, rate: 10, FlowIncident.HostsStutter, affected: 2),
+        Peaks("lan-peaks-10", 10, 8_000, peakRate: 250, mbit: 100),
+        Peaks("lan-peaks-25", 25, 4_000, peakRate: 200, mbit: 100),
+        Peaks("lan-peaks-groups", 10, 8_000, peakRate: 250, mbit: 100) with { Groups = 10 },
+        Peaks("lan-peaks-gbit", 10, 8_000, peakRate: 250, mbit: 1_000),
+        Peaks("lan-peaks-10gbit", 25, 4_000, peakRate: 1_000, mbit: 10_000),
     ];
 
     /// <summary>Gets the bytes a second that each host can send; null for no limit.</summary>
@@ -111,6 +116,9 @@ internal sealed record FlowCase(string Name, int Near, int Far, int Bytes, doubl
     /// fast as it may be.</summary>
     public double? Rate { get; init; }
 
+    /// <summary>Gets the requests per second during the last three seconds of every 15; null for no peaks.</summary>
+    public double? PeakRate { get; init; }
+
     public int MessagesPerRequest { get; init; } = 1;
 
     public FlowIncident Incident { get; init; }
@@ -131,6 +139,19 @@ internal sealed record FlowCase(string Name, int Near, int Far, int Bytes, doubl
         _ => Affected,
     };
 
+    /// <summary>Returns the seconds at which requests arrive.</summary>
+    public IEnumerable<double> ListArrivals(double rate)
+    {
+        for (int second = 0; second < Seconds; second++)
+        {
+            double count = second % 15 >= 12 ? PeakRate ?? rate : rate;
+            for (int request = 0; request < count; request++)
+            {
+                yield return second + (request / count);
+            }
+        }
+    }
+
     /// <summary>The requests continue for a minute after the incident.</summary>
     private static FlowCase Requests(string name, int hosts, int bytes, int rate, FlowIncident incident = default, int affected = 0) =>
         new(name, hosts, 0, bytes, 70) { Upload = 1_000 * Mbit, Rate = rate, Incident = incident, At = 5, Affected = affected };
@@ -138,6 +159,10 @@ internal sealed record FlowCase(string Name, int Near, int Far, int Bytes, doubl
     /// <summary>One request publishes the host's first messages, just after others have frozen.</summary>
     private static FlowCase Burst(string name, int hosts, int bytes, int affected) =>
         Requests(name, hosts, bytes, rate: 1, FlowIncident.HostsFreeze, affected) with { Seconds = 1, At = -0.01, MessagesPerRequest = 1_000 };
+
+    /// <summary>A light stream has three peaks. The pauses are so long that flow control forgets each peak.</summary>
+    private static FlowCase Peaks(string name, int hosts, int bytes, int peakRate, int mbit) =>
+        Requests(name, hosts, bytes, rate: 4) with { Upload = mbit * Mbit, Seconds = 57, PeakRate = peakRate };
 
     private static FlowCase Broken(string name, FlowIncident incident) =>
         new(name, 6, 0, 4_000, 20) { Upload = 8 * Mbit, Incident = incident, At = -20 };

@@ -2,7 +2,7 @@ using NodeGroups.Testing;
 
 namespace NodeGroups.Campaign;
 
-/// <summary>Requests that arrive at a fixed rate and publish, as in a web application. It measures their time and their frames.</summary>
+/// <summary>Requests that arrive at fixed times and publish, as in a web application. It measures their time and their frames.</summary>
 internal sealed class FlowRequests(TestCluster cluster, FlowCase given, FlowMessages messages)
 {
     private const int LastSeconds = 10;
@@ -20,33 +20,33 @@ internal sealed class FlowRequests(TestCluster cluster, FlowCase given, FlowMess
 
     private int HealthyHosts => given.Hosts - given.DegradedHosts;
 
-    public async Task RunAsync(IGroup group, double rate)
+    /// <summary>Serves the requests, which publish in each of the groups in turn.</summary>
+    public async Task RunAsync(IGroup[] groups, double rate)
     {
-        FlowMessages.Source source = messages.AddSource(group, isLight: false);
+        FlowMessages.Source[] sources = Array.ConvertAll(groups, group => messages.AddSource(group, isLight: false));
         TimeSpan start = cluster.Elapsed;
-        int count = (int)(rate * given.Seconds);
         Totals atStart = ReadTotals();
-        Totals beforeEnd = atStart;
+        Totals? beforeEnd = null;
         List<Task> requests = [];
-        while (requests.Count < count)
+        foreach (double arrival in given.ListArrivals(rate))
         {
-            if (count - requests.Count == (int)(rate * LastSeconds))
+            await WaitUntilAsync(start + TimeSpan.FromSeconds(arrival));
+            if (arrival >= given.Seconds - LastSeconds)
             {
-                beforeEnd = ReadTotals();
+                beforeEnd ??= ReadTotals();
             }
 
-            requests.Add(ServeAsync(source));
-            TimeSpan pause = start + TimeSpan.FromSeconds(requests.Count / rate) - cluster.Elapsed;
-            if (pause > TimeSpan.Zero)
-            {
-                await cluster.DelayAsync(pause);
-            }
+            requests.Add(ServeAsync(sources[requests.Count % sources.Length]));
         }
 
+        await WaitUntilAsync(start + TimeSpan.FromSeconds(given.Seconds));
         await Task.WhenAll(requests);
         Frames = CountFramesSince(atStart);
-        FramesAfter = CountFramesSince(beforeEnd);
+        FramesAfter = CountFramesSince(beforeEnd ?? atStart);
     }
+
+    private Task WaitUntilAsync(TimeSpan time) =>
+        time > cluster.Elapsed ? cluster.DelayAsync(time - cluster.Elapsed) : Task.CompletedTask;
 
     private async Task ServeAsync(FlowMessages.Source source)
     {

@@ -71,7 +71,9 @@ internal sealed class FlowScenario(TestCluster cluster, FlowCase given)
         double start = Now;
         long sentBefore = BytesSent;
         FlowRequests requests = new(cluster, given, _messages);
-        Task load = given.Rate is { } rate ? requests.RunAsync(_groups[0][1], rate) : LoadAsync(end: start + given.Seconds);
+        Task load = given.Rate is { } rate
+            ? requests.RunAsync(_groups[0][1..], rate)
+            : LoadAsync(end: start + given.Seconds);
         await Task.WhenAll(load, incident);
         for (double end = Now + DrainingSeconds; Now < end && _messages.Missing > _messages.ReportedLost;)
         {

@@ -1,0 +1,42 @@
+using NodeGroups.Protocol;
+
+namespace NodeGroups.Gossip;
+
+/// <summary>Limits the upload of this node's optional broadcasts, in all groups together.</summary>
+/// <remarks>A broadcast costs the fewest frames, but its origin uploads every copy. <see cref="Saturation"/> notices a
+/// full link only after a queue has formed, so a fast stream has to change its route earlier. The copies of one message
+/// are a packet train: the time until their receipts gives a lower bound for the bandwidth of the link.</remarks>
+internal sealed class BroadcastBudget
+{
+    /// <summary>The bytes per second that need no evidence: a third of 100 Mbit/s.</summary>
+    private const double AssumedRate = 4_000_000;
+
+    /// <summary>The part of the estimate that remains after a slower sample, which a busy processor may have caused.</summary>
+    private const double RateMemory = 0.75;
+
+    private const double BurstSeconds = 0.1;
+
+    private RecentBytes _copies = new(TimeSpan.FromSeconds(BurstSeconds));
+    private double _measuredRate;
+
+    /// <summary>Counts the copies of a message, and returns whether the origin may send all of them.</summary>
+    /// <remarks>Refused copies count, too. A stream that broadcast a part of its messages would fill the link sooner
+    /// than one that takes a tree for all of them.</remarks>
+    public bool TrySpend(long bytes, MonotonicTime now)
+    {
+        _copies.Add(bytes, now - MonotonicTime.Zero);
+        return _copies.Sum <= Math.Max(AssumedRate, _measuredRate) * BurstSeconds;
+    }
+
+    /// <summary>Records that half of the members have confirmed a broadcast.</summary>
+    /// <param name="bytes">The size of all its copies.</param>
+    /// <param name="time">The time since it was sent.</param>
+    public void OnConfirmedByHalf(long bytes, TimeSpan time)
+    {
+        double sample = time > TimeSpan.Zero ? bytes / 2.0 / time.TotalSeconds : 0;
+
+        // A traffic shaper lets short trains pass faster than a stream, so a queue overrules all earlier samples.
+        bool showsQueue = time >= StallAllowance.ResponsiveDelay;
+        _measuredRate = showsQueue ? sample : Math.Max(sample, RateMemory * _measuredRate);
+    }
+}
