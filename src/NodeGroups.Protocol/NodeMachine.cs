@@ -253,6 +253,9 @@ public sealed class NodeMachine
     /// <returns>The totals, or null if this node does not know the group.</returns>
     public GroupCounters? FindCounters(GroupName group) => _gossip.FindTotals(group);
 
+    /// <summary>Returns whether this node has defined a group by its addresses.</summary>
+    internal bool IsDefined(GroupName group) => _groups.IsDefined(group);
+
     /// <summary>Returns whether a member has left, but still finishes its calls.</summary>
     internal bool IsFinishing(NodeId member) => _membership.Table.Find(member) is { } gone && _membership.IsFinishing(gone);
 

@@ -23,6 +23,8 @@ internal sealed class GroupTable(NodeId self, GroupGossipOptions allOptions)
     /// <summary>Gets a view, or null.</summary>
     public GroupView? Find(GroupName group) => _entries.TryGetValue(group.Value, out Entry? entry) ? entry.View : null;
 
+    public bool IsDefined(GroupName group) => _entries.GetValueOrDefault(group.Value)?.Defined is not null;
+
     /// <summary>The live groups that this node has joined, in the order of their names.</summary>
     public GroupName[] Joined =>
         Array.ConvertAll([.. _entries.Values.Where(static entry => entry.IsJoined)], static entry => entry.Name);

@@ -34,6 +34,8 @@ internal sealed class GroupViews(
     /// <summary>Gets a view, or null if this node does not know the group.</summary>
     public GroupView? Find(GroupName group) => _groups.Find(group);
 
+    public bool IsDefined(GroupName group) => _groups.IsDefined(group);
+
     /// <summary>Carries out a command about groups.</summary>
     public void Execute(NodeCommand command, MonotonicTime now)
     {

@@ -6,6 +6,7 @@ using Microsoft.AspNetCore.Hosting.Server;
 using Microsoft.AspNetCore.SignalR.Client;
 using Microsoft.AspNetCore.TestHost;
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
 using NodeGroups.Channels;
 using NodeGroups.Protocol;
 using NodeGroups.Runtime;
@@ -71,6 +72,10 @@ internal sealed class Instance(IServiceProvider services) : IChannelReceiver
 
     public T Get<T>()
         where T : notnull => services.GetRequiredService<T>();
+
+    public async Task WhenStoppingAsync() =>
+        await new TaskCompletionSource().Task.WaitAsync(Get<IHostApplicationLifetime>().ApplicationStopping)
+            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
 
     public async Task<HubConnection> ConnectAsync()
     {

@@ -1,4 +1,3 @@
-using Microsoft.Extensions.Hosting;
 using NodeGroups.Testing;
 
 namespace NodeGroups.AspNetCore.Tests.Lifetime;
@@ -93,8 +92,7 @@ internal sealed class SendingTests
         TimeSpan? endedAt = null;
         Sender sender = new(cell.Who, async instance =>
         {
-            await new TaskCompletionSource().Task.WaitAsync(instance.Get<IHostApplicationLifetime>().ApplicationStopping)
-                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await instance.WhenStoppingAsync();
             await Task.Delay(Seconds(3), cluster.Clock);
             await payload.SendAsync(instance);
             endedAt = cluster.Elapsed;

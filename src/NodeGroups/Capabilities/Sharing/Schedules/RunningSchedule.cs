@@ -84,8 +84,8 @@ internal sealed class RunningSchedule : IDisposable
     }
 
     /// <summary>Returns whether this node is to run the schedule. Every member runs a scheduled call. A scheduled
-    /// message is published by the schedule's creator or, while that is not in view, by the member with the smallest
-    /// id.</summary>
+    /// message is published by the schedule's creator or, while that does not run, by the running member with the
+    /// smallest id.</summary>
     private bool RunsHere()
     {
         if (_data.Kind == ScheduleKind.Call)
@@ -94,11 +94,14 @@ internal sealed class RunningSchedule : IDisposable
         }
 
         GroupView view = _group.View;
-        NodeId publisher = view.Contains(_data.Id.Creator) || view.Members.Count == 0
-            ? _data.Id.Creator
-            : view.Members[0].Id;
-        return publisher == _context.Id;
+        Member? publisher = view.Find(_data.Id.Creator) is { } creator && IsRunning(creator)
+            ? creator
+            : view.Members.FirstOrDefault(IsRunning);
+        return (publisher?.Id ?? _data.Id.Creator) == _context.Id;
     }
+
+    /// <summary>A defined group also lists members that drain, and addresses without a node.</summary>
+    private bool IsRunning(Member member) => member.Id == _context.Id || !(member.IsDraining || member.Id.IsNone);
 
     private async Task<RunOutcome> RunOnceAsync(CancellationToken cancellationToken)
     {
