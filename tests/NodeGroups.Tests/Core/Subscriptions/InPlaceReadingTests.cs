@@ -100,7 +100,9 @@ internal sealed class InPlaceReadingTests
     private static ISubscription<ReadOnlyMemory<byte>> Fill(Node node, SubscriptionOptions? options = null)
     {
         ISubscription<ReadOnlyMemory<byte>> subscription = node.All.Subscribe(s_topic, options);
-        ((Subscription)subscription).Offer(new RumorRun(s_first, 3, new byte[] { 1, 0, 1, 1, 0, 2, 1, 0, 3 }));
+        RunQueue.Link? link = null;
+        BufferedRun run = new(new RumorRun(s_first, 3, new byte[] { 1, 0, 1, 1, 0, 2, 1, 0, 3 }));
+        ((Subscription)subscription).Offer(run, ref link);
         ((Subscription)subscription).Offer(s_first with { Sequence = 4, Payload = new byte[] { 4 } });
         return subscription;
     }

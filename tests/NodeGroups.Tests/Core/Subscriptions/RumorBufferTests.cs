@@ -14,7 +14,8 @@ internal sealed class RumorBufferTests
     {
         RumorBuffer buffer = new(limit, bytesLimit);
 
-        int dropped = buffer.Add(new RumorRun(s_first, 3, new byte[] { 1, 0, 50, 1, 0, 60, 1, 0, 70 }));
+        RumorRun run = new(s_first, 3, new byte[] { 1, 0, 50, 1, 0, 60, 1, 0, 70 });
+        int dropped = Add(buffer, new BufferedRun(run));
         buffer.TryTake(room: null, out BufferedRumor oldest);
 
         Assert.That((dropped, oldest.Id.Sequence, oldest.Payload.Span[0], buffer.Bytes), Is.EqualTo((1, 6, 60, 1)));
@@ -25,11 +26,11 @@ internal sealed class RumorBufferTests
     {
         RumorBuffer buffer = new(10, 100);
         byte[] frame = [1, 0, 50];
-        buffer.Add(new RumorRun(s_first, 1, frame));
+        Add(buffer, new BufferedRun(new RumorRun(s_first, 1, frame)));
         frame[2] = 60;
 
         buffer.TryTake(room: null, out BufferedRumor kept);
-        buffer.Add(new RumorRun(s_first, 1, frame));
+        Add(buffer, new BufferedRun(new RumorRun(s_first, 1, frame)));
 
         Assert.That(kept.Payload.Span[0], Is.EqualTo(50));
     }
@@ -40,7 +41,7 @@ internal sealed class RumorBufferTests
         RumorBuffer buffer = new(10_000, 1 << 20);
         for (ulong sequence = 1; sequence <= 10_000; sequence++)
         {
-            buffer.Add(s_first with { Sequence = sequence });
+            Add(buffer, new BufferedRun(s_first with { Sequence = sequence }));
         }
 
         buffer.TryTakeRun(out BufferedRun first);
@@ -72,11 +73,67 @@ internal sealed class RumorBufferTests
 
         void Pass()
         {
-            buffer.Add(run);
+            Add(buffer, new BufferedRun(run));
             while (buffer.Count > 0)
             {
                 buffer.TryTake(room, out _);
             }
         }
+    }
+
+    [Test]
+    public void Shared_runs_should_take_no_memory_for_a_further_buffer()
+    {
+        RumorBuffer[] buffers = [.. Enumerable.Range(0, 100).Select(static _ => new RumorBuffer(1000, 1 << 20))];
+        BufferedRun run = new(new RumorRun(s_first, 2, new byte[] { 1, 0, 50, 1, 0, 60 }), isShared: true);
+
+        long before = GC.GetAllocatedBytesForCurrentThread();
+        for (int i = 0; i < 500; i++)
+        {
+            RunQueue.Link? link = null;
+            foreach (RumorBuffer buffer in buffers)
+            {
+                buffer.Add(run, ref link);
+            }
+        }
+
+        Assert.That(GC.GetAllocatedBytesForCurrentThread() - before, Is.LessThan(500 * BufferedRun.EntryBytes));
+    }
+
+    [Test]
+    public void Buffers_that_share_runs_should_each_return_their_own_rumors_in_order()
+    {
+        Random random = new(1);
+        List<(RumorBuffer Buffer, Queue<ulong> Expected)> readers = [];
+        for (ulong sequence = 1; sequence < 5000; sequence += 2)
+        {
+            if (sequence % 500 == 1)
+            {
+                readers.Add((new RumorBuffer(5000, 1 << 20), []));
+            }
+
+            byte[] payloads = [1, 0, (byte)sequence, 1, 0, (byte)(sequence + 1)];
+            BufferedRun run = new(new RumorRun(s_first with { Sequence = sequence }, 2, payloads), readers.Count > 1);
+            RunQueue.Link? link = null;
+            foreach ((RumorBuffer buffer, Queue<ulong> expected) in readers)
+            {
+                buffer.Add(run, ref link);
+                expected.Enqueue(sequence);
+                expected.Enqueue(sequence + 1);
+                for (int reads = random.Next(5); reads > 0 && expected.TryDequeue(out ulong next); reads--)
+                {
+                    buffer.TryTake(room: null, out BufferedRumor rumor);
+                    Assert.That((rumor.Id.Sequence, rumor.Payload.Span[0]), Is.EqualTo((next, (byte)next)));
+                }
+
+                Assert.That(buffer.Count, Is.EqualTo(expected.Count));
+            }
+        }
+    }
+
+    private static int Add(RumorBuffer buffer, BufferedRun run)
+    {
+        RunQueue.Link? link = null;
+        return buffer.Add(run, ref link);
     }
 }

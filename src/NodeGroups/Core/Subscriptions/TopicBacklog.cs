@@ -1,0 +1,58 @@
+namespace NodeGroups.Runtime;
+
+/// <summary>The unread messages of one topic, during one review of the <see cref="BufferBudget"/>.</summary>
+internal sealed class TopicBacklog
+{
+    private readonly List<(Subscription Subscription, BufferFootprint Footprint)> _readers = [];
+
+    /// <summary>Gets the footprint of the longest buffer, or sets the footprint to which all have to shrink.</summary>
+    public long Bytes { get; set; }
+
+    /// <inheritdoc cref="BufferFootprint.Largest"/>
+    public long Largest { get; private set; }
+
+    public void Add(Subscription subscription)
+    {
+        BufferFootprint footprint = subscription.Footprint;
+        _readers.Add((subscription, footprint));
+        Bytes = Math.Max(Bytes, footprint.Total);
+        Largest = Math.Max(Largest, footprint.Largest);
+    }
+
+    /// <summary>Returns the cuts that free memory. A message stays until the last reader that needs it has lost it, so
+    /// a cut always concerns all readers with at least some lag.</summary>
+    public IEnumerable<Cut> ListCuts()
+    {
+        long rest = 0;
+        foreach (BufferFootprint footprint in _readers.Select(static reader => reader.Footprint).OrderBy(static one => one.Lag))
+        {
+            if (footprint.Total > rest)
+            {
+                yield return new Cut(this, footprint.Lag, rest);
+                rest = footprint.Total;
+            }
+        }
+    }
+
+    /// <summary>Drops the oldest messages of each buffer that exceeds <see cref="Bytes"/>.</summary>
+    /// <returns>False if none does.</returns>
+    public bool TryPrune()
+    {
+        bool hasPruned = false;
+        foreach ((Subscription subscription, BufferFootprint footprint) in _readers)
+        {
+            if (footprint.Total > Bytes)
+            {
+                subscription.Prune(Bytes);
+                hasPruned = true;
+            }
+        }
+
+        return hasPruned;
+    }
+
+    /// <param name="Topic">The topic.</param>
+    /// <param name="Lag">The smallest lag of the readers that lose messages.</param>
+    /// <param name="Rest">The footprint that the other readers need.</param>
+    internal readonly record struct Cut(TopicBacklog Topic, long Lag, long Rest);
+}
