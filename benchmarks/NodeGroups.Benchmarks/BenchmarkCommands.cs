@@ -6,6 +6,7 @@ using NodeGroups.Benchmarks.Caches;
 using NodeGroups.Benchmarks.Calls;
 using NodeGroups.Benchmarks.Carriers;
 using NodeGroups.Benchmarks.Day;
+using NodeGroups.Benchmarks.FanOut;
 using NodeGroups.Benchmarks.Links;
 using NodeGroups.Benchmarks.Peers;
 using NodeGroups.Benchmarks.Sessions;
@@ -39,6 +40,7 @@ internal static class BenchmarkCommands
         EvictionCommand.Create(),
         PeerCommand.Create(),
         HandlersCommand.Create(),
+        SubscriptionsCommand.Create(),
         ValuesCommand.Create(),
         CachesCommand.Create(),
         HubsCommand.Create(),
