@@ -141,7 +141,25 @@ internal sealed class SmallHeapTests
         }
 
         Assert.That(outboxes.Sum(static outbox => outbox.Discard()) * RowBytes, Is.EqualTo(6 << 20).Within(5).Percent);
-        Assert.That(shares.Each, Is.EqualTo(6 << 20));
+        Assert.That(shares.FindLimit(counted: 0), Is.EqualTo(6 << 20));
+    }
+
+    [Test]
+    public async Task Member_of_a_channel_should_use_what_the_others_leave_of_their_share()
+    {
+        EqualShares shares = new(8 << 20);
+        List<ChannelOutbox> outboxes = [];
+        foreach (int rows in (int[])[60, 60, 250])
+        {
+            outboxes.Add(new ChannelOutbox(ChannelLimits.BatchBytes, lagLimit: null, TimeProvider.System, shares));
+            outboxes[^1].SetStalled(true);
+            for (int i = 0; i < rows; i++)
+            {
+                await outboxes[^1].SendAsync(new byte[RowBytes], isExpendable: false, CancellationToken.None);
+            }
+        }
+
+        Assert.That(outboxes.Select(static outbox => outbox.Discard()), Is.EqualTo([60, 60, 250]));
     }
 
     private static ValueTask<Node> StartAsync(MemoryCluster cluster, AwaitedLog log)
