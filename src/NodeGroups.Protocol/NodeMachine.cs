@@ -164,6 +164,15 @@ public sealed class NodeMachine
         SettleBriefly(now);
     }
 
+    /// <summary>Ends a call whose request the shell could not send. Unlike a received reply, this is no sign of the peer.</summary>
+    internal void FailCall(in Peer target, CallReply error, MonotonicTime now, IEffects effects)
+    {
+        using MachineEffects.Input input = Open(effects);
+        Enter(now);
+        _calls.Receive(target, error);
+        SettleBriefly(now);
+    }
+
     /// <summary>Passes the result of a handler to its caller like <see cref="CompleteInvocation"/>.</summary>
     /// <param name="caller">The caller.</param>
     /// <param name="callId">The request's number.</param>
@@ -255,6 +264,11 @@ public sealed class NodeMachine
 
     /// <summary>Returns whether this node has defined a group by its addresses.</summary>
     internal bool IsDefined(GroupName group) => _groups.IsDefined(group);
+
+    /// <summary>Returns whether a peer is a suspected member. Its address identifies a peer without an id.</summary>
+    internal bool IsSuspected(Peer peer) =>
+        (peer.Id.IsNone ? _membership.Table.FindPresent(peer.Address) : _membership.Table.Find(peer.Id))
+            is { Status: MemberStatus.Suspect };
 
     /// <summary>Returns whether a member has left, but still finishes its calls.</summary>
     internal bool IsFinishing(NodeId member) => _membership.Table.Find(member) is { } gone && _membership.IsFinishing(gone);

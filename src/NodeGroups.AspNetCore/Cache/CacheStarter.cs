@@ -94,6 +94,7 @@ internal sealed class CacheStarter : NodeLifecycleService
             Diagnostics.OnPlainText();
         }
 
+        node.Runtime.Heap.CacheBytes = _options.BytesLimit;
         if (_options.BytesLimit > node.Runtime.Platform.HeapLimit / 2)
         {
             Diagnostics.OnLimitTooHigh(_options.BytesLimit, node.Runtime.Platform.HeapLimit);

@@ -30,14 +30,15 @@ internal sealed class Instance(IServiceProvider services) : IChannelReceiver
 
     public TestServer Server => (TestServer)Get<IServer>();
 
-    public static Task<TestHost> StartAsync(TestCluster cluster, Sender sender) => cluster.StartAsync(
+    public static Task<TestHost> StartAsync(TestCluster cluster, Sender sender, long heap = long.MaxValue) => cluster.StartAsync(
         $"web{cluster.Hosts.Count}",
         () =>
         {
             WebApplicationBuilder builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
             builder.WebHost.UseTestServer();
             IServiceCollection services = builder.Services.AddRouting().AddSingleton<Instance>().AddSingleton<PipeConnections>();
-            services.AddNodeGroupsDistributedCache().AddNodeGroupsOutputCache();
+            services.AddNodeGroupsDistributedCache(options => options.BytesLimit = Math.Min(options.BytesLimit, heap / 4));
+            services.AddNodeGroupsOutputCache();
             services.AddSignalR().AddNodeGroups();
             services.AddHybridCache().AddNodeGroups();
             services.AddFusionCache().WithOptions(static options => options.EnableBestPracticesAdvisor = options.EnableAutoRecovery = false)
@@ -47,12 +48,13 @@ internal sealed class Instance(IServiceProvider services) : IChannelReceiver
             sender.Register(services);
             return builder;
         },
-        builder => sender.Map(builder.Build()));
+        builder => sender.Map(builder.Build()),
+        new TestHostSetup { HeapLimit = heap });
 
     /// <summary>Starts an instance that has the channel, a client of its hub, and the copies that a payload invalidates.</summary>
-    public static async Task<Instance> StartReceiverAsync(TestCluster cluster, Payload payload)
+    public static async Task<Instance> StartReceiverAsync(TestCluster cluster, Payload payload, long heap = long.MaxValue)
     {
-        Instance receiver = (await StartAsync(cluster, new Sender(who: null, static _ => Task.CompletedTask))).Get<Instance>();
+        Instance receiver = (await StartAsync(cluster, new Sender(who: null, static _ => Task.CompletedTask), heap)).Get<Instance>();
         await receiver.OpenChannelAsync();
         (await receiver.ConnectAsync()).On<string>("Post", receiver.Inbox.Add);
         await cluster.DelayAsync(TimeSpan.FromSeconds(0.1));

@@ -83,6 +83,8 @@ internal sealed record Payload(
         }
     }
 
+    public Task SendAtOnceAsync(Instance sender) => Task.WhenAll(Keys.Select(key => Send(sender, key)));
+
     public async Task<int> CountArrivedAsync(Instance receiver) =>
         (await Task.WhenAll(Keys.Select(key => HasArrived(receiver, key)))).Count(static hasArrived => hasArrived);
 

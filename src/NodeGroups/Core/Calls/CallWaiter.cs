@@ -42,6 +42,9 @@ internal abstract class CallWaiter : ILoopInput
     {
         ReadOnlyMemory<byte> payload = IsForItself(machine.Settings) ? Detach(_call.Payload) : _call.Payload;
         RequestContent request = new(_call.Group, _call.Method, _call.Timeout, _origin, payload);
+
+        // The frame is a copy. A call to a frozen peer would otherwise hold its argument twice until its timeout.
+        _call = _call with { Payload = default };
         machine.Call(Token, _call.Target, request, now, effects);
         _hasEntered = true;
     }

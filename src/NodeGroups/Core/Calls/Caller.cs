@@ -4,7 +4,7 @@ using NodeGroups.Protocol;
 namespace NodeGroups.Runtime;
 
 /// <summary>Calls other nodes and reads their replies.</summary>
-internal sealed class Caller(INodeLoop loop, PendingCalls calls)
+internal sealed class Caller(INodeLoop loop, PendingCalls calls, PostedArguments? arguments = null)
 {
     public INodeLoop Loop => loop;
 
@@ -150,9 +150,13 @@ internal sealed class Caller(INodeLoop loop, PendingCalls calls)
         return WaitForRoomAsync(posting, waiter, value);
     }
 
-    private async ValueTask<TReply> CallSlowlyAsync<TReply>(
+    private ValueTask<TReply> CallSlowlyAsync<TReply>(
         OutgoingCall call, ValueFormat<TReply> format, CancellationToken cancellationToken) =>
-        ReadValue(await CallSlowlyAsync(call, cancellationToken).ConfigureAwait(false), call.Target, format);
+        ReadValueAsync(CallSlowlyAsync(call, cancellationToken), call.Target, format);
+
+    private static async ValueTask<TReply> ReadValueAsync<TReply>(
+        ValueTask<RawReply> reply, Peer target, ValueFormat<TReply> format) =>
+        ReadValue(await reply.ConfigureAwait(false), target, format);
 
     private async ValueTask<RawReply> CallSlowlyAsync(OutgoingCall call, CancellationToken cancellationToken)
     {
@@ -172,6 +176,7 @@ internal sealed class Caller(INodeLoop loop, PendingCalls calls)
 
             ReplyWaiter waiter = new();
             ValueTask posting = PostAsync(waiter, call, cancellationToken);
+            call = default; // Releases the argument while the call waits for its reply.
             RawReply reply = await WaitForRoomAsync(posting, waiter).ConfigureAwait(false);
             result = reply.Result;
             return reply;
@@ -187,6 +192,7 @@ internal sealed class Caller(INodeLoop loop, PendingCalls calls)
         waiter.Prepare(loop, call, cancellationToken);
         calls.Add(waiter);
         ValueTask posting = calls.PostAsync(waiter, loop, cancellationToken);
+        arguments?.OnPosted(call);
         if (loop.Stopped.IsCancellationRequested)
         {
             calls.End(waiter.Token, new RawReply(CallResult.Cancelled, string.Empty, default));

@@ -46,4 +46,12 @@ internal static partial class CallLog
         "A call of {Method} by {Caller} ended before it found a place: {Running} handlers run, {Waiting} more calls "
         + "wait. If handlers mostly wait, raise HandlerConcurrencyLimit.")]
     public static partial void HadNoPlace(ILogger logger, string method, NodeId caller, int running, int waiting);
+
+    /// <remarks>The call fails at once. See the <see href="../docs/deployment.md#size">shares of a small heap</see>.</remarks>
+    [LoggerMessage(
+        1307,
+        LogLevel.Warning,
+        "Dropped a {Frame} for {Peer}, because this node has no memory left for calls that wait to be sent. Check that "
+        + "peer, make fewer calls at once, or give this process more memory.")]
+    public static partial void NoMemoryToSend(ILogger logger, string frame, NodeAddress peer);
 }

@@ -20,6 +20,9 @@ internal sealed class HandlerDispatcher(
     private static readonly RawReply s_stopping = new(CallResult.Stopping, "The node is stopping.", default);
     private static readonly RawReply s_busy = new(CallResult.Busy, "The node runs too many calls.", default);
 
+    private static readonly RawReply s_noMemory =
+        new(CallResult.Busy, "The node has no memory left for calls that wait for a handler.", default);
+
     /// <summary>Every release takes this reason to mean that the handler has not run.</summary>
     private static readonly RawReply s_starting = new(CallResult.Busy, "The application is starting.", default);
 
@@ -315,7 +318,7 @@ internal sealed class HandlerDispatcher(
         {
             return result switch
             {
-                CallResult.Busy => s_busy,
+                CallResult.Busy => _invocations.IsOverBudget(invocation) ? s_noMemory : s_busy,
                 CallResult.Stopping => s_stopping,
                 _ => null,
             };

@@ -81,6 +81,15 @@ internal sealed class InvocationTable(NodeId self, NodeOptions options, long? bu
         }
     }
 
+    /// <summary>Returns whether an invocation cannot wait for lack of memory.</summary>
+    public bool IsOverBudget(Invocation invocation)
+    {
+        lock (_lock)
+        {
+            return PlacesFor(invocation).IsOverBudget(invocation.Line);
+        }
+    }
+
     /// <summary>Finds a cancelled invocation, and removes it if it still waits for a place.</summary>
     /// <param name="key">The key of the invocation.</param>
     /// <param name="runs">Whether its handler runs. Otherwise it never will.</param>

@@ -25,16 +25,36 @@ internal sealed class HeapBudget(long heap, NodeOptions options, ILogger logger)
 
     public long? LargeMessages => options.Gossip.Large.BytesLimit == s_gossip.Large.BytesLimit ? Divide(heap, 8) : null;
 
-    /// <summary>Gets the share of unread messages. It is the largest, because nobody can fetch what it drops.</summary>
+    /// <summary>Gets the share of unread messages. It is large, because nobody can fetch what it drops.</summary>
     public long? Subscriptions => Divide(heap, 4);
 
     public long? WaitingCalls => options.HandlerQueueLimit == NodeOptions.UsualHandlerQueueLimit ? Divide(heap, 8) : null;
 
-    /// <summary>Gets the share of the frames that wait for room in send queues.</summary>
-    public long? WaitingFrames => options.Transport.SendQueueBytes == s_transport.SendQueueBytes ? Divide(heap, 16) : null;
+    /// <summary>Gets the share of the payloads of gossip that wait for room in send queues. Repair replaces further ones.</summary>
+    public long? WaitingFrames => HasDefaultSendQueues ? Divide(heap, 16) : null;
+
+    /// <summary>Gets the share of the requests and replies that wait there. Nothing replaces them, and a burst for a peer
+    /// that reads is soon gone, so they get what the distributed cache leaves of half of the heap.</summary>
+    /// <remarks>The garbage collector needs a third of the heap free to replace large arrays quickly, and the queues of
+    /// frozen peers are full, too. That limits the share to three eighths.</remarks>
+    public long? WaitingCallFrames => HasDefaultSendQueues && Divide(heap, 8) is { } eighth
+        ? Math.Clamp((4 * eighth) - CacheBytes, eighth, 3 * eighth)
+        : null;
+
+    /// <summary>Gets or sets the limit of the node's distributed cache; 0 if it has none.</summary>
+    public long CacheBytes
+    {
+        get => Volatile.Read(ref field);
+        set => Volatile.Write(ref field, value);
+    }
+
+    /// <summary>Gets the share of the arguments of calls that the loop has not turned into frames yet.</summary>
+    public long? PostedArguments => Divide(heap, 64);
 
     /// <summary>Gets the share of the channels' queues for members that senders do not wait for.</summary>
     public EqualShares? Channels { get; } = Divide(heap, 8) is { } bytes ? new EqualShares(bytes) : null;
+
+    private bool HasDefaultSendQueues => options.Transport.SendQueueBytes == s_transport.SendQueueBytes;
 
     /// <summary>Shortens the queues of a transport.</summary>
     public static TransportLimits Fit(TransportLimits limits, long heap)

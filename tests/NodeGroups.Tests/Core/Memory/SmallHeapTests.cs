@@ -26,9 +26,17 @@ internal sealed class SmallHeapTests
         long heap = isLarge ? 2L << 30 : Heap;
         HeapBudget budget = new(heap, options, NullLogger.Instance);
 
-        Assert.That(new[] { budget.Retention, budget.LargeMessages, budget.WaitingCalls, budget.WaitingFrames }, Is.All.Null);
+        long?[] shares =
+            [budget.Retention, budget.LargeMessages, budget.WaitingCalls, budget.WaitingFrames, budget.WaitingCallFrames];
+        Assert.That(shares, Is.All.Null);
         Assert.That(HeapBudget.Fit(options.Transport, heap), Is.SameAs(options.Transport));
     }
+
+    [TestCase(0, Heap / 8 * 3)]
+    [TestCase(Heap / 4, Heap / 4)]
+    [TestCase(Heap, Heap / 8)]
+    public void Waiting_calls_should_share_half_of_the_heap_with_the_cache(int cacheBytes, int expected) =>
+        Assert.That(new HeapBudget(Heap, new(), NullLogger.Instance) { CacheBytes = cacheBytes }.WaitingCallFrames, Is.EqualTo(expected));
 
     [Test]
     public async Task Stopped_readers_should_share_the_heap_and_leave_room_for_others()
@@ -125,6 +133,22 @@ internal sealed class SmallHeapTests
         int waiting = node.Context.Dispatcher.Waiting;
         released.SetResult(0);
         Assert.That(waiting, Is.EqualTo((Heap / 8 / RowBytes) + 1));
+    }
+
+    [TestCase("store", 20_000, 10)]
+    [TestCase("store", 1000, 0)]
+    [TestCase("nodegroups.channel", 20_000, 0)]
+    public void Caller_should_let_the_loop_catch_up_with_large_arguments(string method, int bytes, int expected)
+    {
+        int catchUps = 0;
+        PostedArguments arguments = new(limit: 10 * bytes, () => catchUps++);
+
+        for (int i = 0; i < 100; i++)
+        {
+            arguments.OnPosted(new OutgoingCall(default, default, method, new byte[bytes], TimeSpan.FromSeconds(1)));
+        }
+
+        Assert.That(catchUps, Is.EqualTo(expected));
     }
 
     [Test]

@@ -1,0 +1,45 @@
+using Microsoft.Extensions.Logging;
+using NodeGroups.Protocol;
+using NodeGroups.Transport;
+
+namespace NodeGroups.Runtime;
+
+/// <summary>Ends the calls whose request or reply this node cannot keep, so that their callers need not wait for a
+/// timeout. Thread-safe.</summary>
+internal sealed class DroppedCalls(INodeLoop loop, ILogger logger, TimeProvider time)
+{
+    private readonly RateLimitedLog _log =
+        new(time, left => NodeLog.NoticesLeftOut(logger, left, "dropped calls"), limit: 1, TimeSpan.FromSeconds(10));
+
+    public void Fail(CallFrame frame, FrameSender sender)
+    {
+        if (_log.TryAcquire())
+        {
+            CallLog.NoMemoryToSend(logger, frame.IsReply ? "reply" : "request", frame.To.Address);
+        }
+
+        loop.Post(new Failure(frame, sender), ReadTime.Now);
+    }
+
+    private sealed class Failure(CallFrame frame, FrameSender sender) : ILoopInput
+    {
+        private const string DroppedRequest =
+            "This node has no memory left for calls that wait to be sent to the member. Make fewer calls at once.";
+
+        private const string DroppedReply =
+            "The handler has run, but its node has no memory left for replies that wait to be sent. Make fewer calls at once.";
+
+        public void Enter(NodeMachine machine, MonotonicTime now, IEffects effects)
+        {
+            if (frame.IsReply)
+            {
+                // Busy would tell the caller that the handler has not run.
+                sender.SendError(frame.To, new CallReply(frame.CallId, CallResult.HandlerFailed, DroppedReply, default));
+            }
+            else
+            {
+                machine.FailCall(frame.To, new CallReply(frame.CallId, CallResult.Busy, DroppedRequest, default), now, effects);
+            }
+        }
+    }
+}
