@@ -28,7 +28,7 @@ processes services     service discovery and rate limits beside the newest relea
 processes zones        nodes with zones beside those of earlier releases, and two sites in network namespaces
 processes sick         sessions beside a starved, throttled and exhausted instance, compared with Redis, and such an upgrade
 processes full         users beside a crawler that fills the distributed cache, through two deployments and an upgrade
-processes memory       imports of 300 MB into heaps of 192 MiB, also beside a full cache, stopped readers and frozen peers
+processes memory       imports and bursts of calls in heaps of 192 MiB, also with a full cache, paused readers and frozen peers
 processes tool         the installed command, against a node of today and of every release
 processes network      cuts, pods, limited links and a flood in network namespaces, which need root on Linux
 processes stress       races among real nodes
@@ -338,6 +338,7 @@ check_benchmarks() {
   (install_programs redis-server) || without_redis=(--without-redis)
   run_built NodeGroups.Benchmarks peers --nodes 4 --callers 2 --rounds 1 --warm-up 0.2
   run_built NodeGroups.Benchmarks handlers --rounds 1 --seconds 0.1
+  run_built NodeGroups.Benchmarks subscriptions --most 100 --messages 20
   run_built NodeGroups.Benchmarks links --virtual --nodes 4 --bytes 100000 --seconds 1 --beside channel
   run_built NodeGroups.Benchmarks values --nodes 3 --changes 10 --entries 16
   run_built NodeGroups.Benchmarks caches --removals 20 --keys 20 "${without_redis[@]}"

@@ -12,7 +12,8 @@ internal sealed class Import(INode node)
     public static void Map(WebApplication app)
     {
         Lazy<Import> import = new(() => new Import(app.Services.GetRequiredService<INode>()));
-        app.MapGet("/import/join", (int groups, int members, int count, string readers) => import.Value.JoinAsync(groups, members, count, readers));
+        app.MapGet("/import/join", (int groups, int members, int count, string readers, int active, int paused) =>
+            import.Value.JoinAsync(groups, members, count, readers, active, paused));
         app.MapGet("/import/publish", (int count, int bytes) => import.Value.PublishAsync(count, bytes));
         app.MapGet("/import/received", async () => (await Task.WhenAll(import.Value._readers)).Sum());
         app.MapGet("/import/heap", static () => GC.GetTotalMemory(forceFullCollection: true));
@@ -38,7 +39,7 @@ internal sealed class Import(INode node)
         return read;
     }
 
-    private async Task JoinAsync(int groups, int members, int count, string readers)
+    private async Task JoinAsync(int groups, int members, int count, string readers, int active, int paused)
     {
         bool isSlow = readers == "holding";
         GroupOptions options = new() { SlowReceivers = isSlow ? SlowReceiverPolicy.HoldPublishers : SlowReceiverPolicy.DropOldest };
@@ -46,10 +47,9 @@ internal sealed class Import(INode node)
         {
             IGroup group = await node.JoinAsync($"import-{i}", options);
             _groups.Add(group);
-            _readers.Add(ReadAsync(group.Subscribe(s_rows), count / groups, isSlow));
-            if (readers == "stopped")
+            _readers.AddRange(Enumerable.Range(0, active).Select(_ => ReadAsync(group.Subscribe(s_rows), count / groups, isSlow)));
+            for (int reader = 0; reader < paused; reader++)
             {
-                _ = group.Subscribe(s_rows);
                 _ = group.Subscribe(s_rows);
             }
         }

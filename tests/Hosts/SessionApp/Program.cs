@@ -1,7 +1,8 @@
 // The application of the trials "sick", "full" and "memory". Its users count in their sessions, two of its pages make it
-// sick, one fills its cache, and others run an import. It also compiles against 0.1.1752.
+// sick, one fills its cache, and others run an import or a burst of calls. It also compiles against 0.1.1752.
 //   --Folder FOLDER    a folder of all instances, for the keys of the cookies
 //   --Redis ADDRESS    keeps the sessions in Redis, and has no node
+//   --WithoutCache true has a node without the distributed cache
 using Microsoft.AspNetCore.DataProtection;
 using Microsoft.Extensions.Caching.Distributed;
 using NodeGroups;
@@ -13,6 +14,10 @@ builder.Services.AddDataProtection().PersistKeysToFileSystem(new DirectoryInfo(b
 if (builder.Configuration["Redis"] is { } redis)
 {
     builder.Services.AddStackExchangeRedisCache(options => options.Configuration = redis);
+}
+else if (builder.Configuration.GetValue<bool>("WithoutCache"))
+{
+    builder.Services.AddDistributedMemoryCache().AddNodeGroups(builder.Configuration.GetSection("NodeGroups"));
 }
 else
 {
@@ -46,4 +51,5 @@ app.MapGet("/cache-pages", static async (IDistributedCache cache, int count, int
 app.MapGet("/block", static (int milliseconds) => Thread.Sleep(milliseconds));
 app.MapGet("/exhaust", Heap.ExhaustAsync);
 Import.Map(app);
+Pictures.Map(app);
 await app.RunAsync();

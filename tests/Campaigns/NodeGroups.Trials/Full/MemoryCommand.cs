@@ -1,27 +1,33 @@
 using System.CommandLine;
-using System.Diagnostics;
-using System.Globalization;
 using NodeGroups.Harness;
 
 namespace NodeGroups.Trials;
 
-/// <summary>The system test <c>memory</c>: imports among processes whose heaps are smaller than the import.</summary>
+/// <summary>The system test <c>memory</c>: imports and bursts of calls among processes with small heaps.</summary>
 internal static class MemoryCommand
 {
-    private const int Healthy = 2;
-
-    private static readonly ImportCase[] s_cases =
+    private static readonly MemoryCase[] s_cases =
     [
-        new("large", Count: 1500, Bytes: 200_000, Groups: 1),
-        new("groups", Count: 15_000, Bytes: 20_000, Groups: 10),
-        new("large-mixed", Count: 1500, Bytes: 200_000, Groups: 1, Unlimited: 1),
-        new("groups-mixed", Count: 15_000, Bytes: 20_000, Groups: 10, Unlimited: 1),
-        new("holding-mixed", Count: 15_000, Bytes: 20_000, Groups: 10, Readers: "holding", Unlimited: 1),
-        new("small", Count: 400_000, Bytes: 500, Groups: 20, Readers: "stopped"),
-        new("files", Count: 6, Bytes: 30_000_000, Groups: 1),
-        new("holding", Count: 15_000, Bytes: 20_000, Groups: 10, Readers: "holding", FillsCache: true),
-        new("large-faults", Count: 1500, Bytes: 200_000, Groups: 1, Readers: "stopped", FillsCache: true, Frozen: 3),
-        new("groups-faults", Count: 15_000, Bytes: 20_000, Groups: 10, Readers: "stopped", FillsCache: true, Frozen: 3),
+        new ImportCase("large", Count: 1500, Bytes: 200_000, Groups: 1),
+        new ImportCase("groups", Count: 15_000, Bytes: 20_000, Groups: 10),
+        new ImportCase("large-mixed", Count: 1500, Bytes: 200_000, Groups: 1) { Unlimited = 1 },
+        new ImportCase("groups-mixed", Count: 15_000, Bytes: 20_000, Groups: 10) { Unlimited = 1 },
+        new ImportCase("holding-mixed", Count: 15_000, Bytes: 20_000, Groups: 10) { IsHolding = true, Unlimited = 1 },
+        new ImportCase("small", Count: 400_000, Bytes: 500, Groups: 20) { Paused = 2 },
+        new ImportCase("files", Count: 6, Bytes: 30_000_000, Groups: 1),
+        new ImportCase("holding", Count: 15_000, Bytes: 20_000, Groups: 10) { IsHolding = true, FillsCache = true },
+        new ImportCase("large-faults", Count: 1500, Bytes: 200_000, Groups: 1) { Paused = 2, FillsCache = true, Impaired = 3 },
+        new ImportCase("groups-faults", Count: 15_000, Bytes: 20_000, Groups: 10) { Paused = 2, FillsCache = true, Impaired = 3 },
+        new ImportCase("clients", Count: 2000, Bytes: 200, Groups: 1) { Active = 200 },
+        new ImportCase("paused", Count: 15_000, Bytes: 20_000, Groups: 1) { Paused = 1000, FillsCache = true },
+        new ImportCase("paused-small", Count: 200_000, Bytes: 500, Groups: 10) { Paused = 100, FillsCache = true },
+        new CallCase("replies", Count: 200, RequestBytes: 4, ReplyBytes: 200_000),
+        new CallCase("large-replies", Count: 60, RequestBytes: 4, ReplyBytes: 900_000),
+        new CallCase("arguments", Count: 100, RequestBytes: 500_000, ReplyBytes: 4),
+        new CallCase("most-replies", Count: 85, RequestBytes: 4, ReplyBytes: 900_000),
+        new CallCase("calls-frozen", Count: 100, RequestBytes: 500_000, ReplyBytes: 4) { Impaired = 3 },
+        new CallCase("calls-faults", Count: 100, RequestBytes: 500_000, ReplyBytes: 4) { FillsCache = true, Impaired = 3 },
+        new CallCase("calls-starved", Count: 100, RequestBytes: 500_000, ReplyBytes: 4) { FillsCache = true, Impaired = 3, Starves = true },
     ];
 
     private static readonly Option<string> s_program = Declare.Text("--program", "The path of SessionApp.dll.", isRequired: true);
@@ -30,11 +36,12 @@ internal static class MemoryCommand
     private static readonly Option<string> s_out = Declare.Text("--out", "A folder for the log of each process.");
 
     public static Experiment Command { get; } = new(
-        "memory", "Publishes up to 300 MB among processes with a heap of 192 MiB.", [s_program, s_case, s_seconds, s_out], RunAsync)
+        "memory", "Sends up to 300 MB among processes with a heap of 192 MiB.", [s_program, s_case, s_seconds, s_out], RunAsync)
     {
         Details = """
             The processes have default settings. It needs Linux or macOS. The exit code is 1 if a healthy reader misses a
-            message, a process runs out of memory, or it does not log exactly once that it keeps less.
+            message, a call to a healthy instance fails, a process runs out of memory, or it does not log exactly once
+            that it keeps less.
             """,
     };
 
@@ -46,7 +53,7 @@ internal static class MemoryCommand
             throw new UsageException($"--program: there is no file {program}.");
         }
 
-        ImportCase[] cases = Array.FindAll(s_cases, one => one.Name == (arguments.GetValue(s_case) ?? one.Name));
+        MemoryCase[] cases = Array.FindAll(s_cases, one => one.Name == (arguments.GetValue(s_case) ?? one.Name));
         if (cases.Length == 0)
         {
             throw new UsageException($"--case: choose among {string.Join(", ", s_cases.Select(static one => one.Name))}.");
@@ -54,20 +61,26 @@ internal static class MemoryCommand
 
         List<string> problems = [];
         using EarlyEnd interrupt = new(Timeout.InfiniteTimeSpan);
-        foreach (ImportCase import in cases.TakeWhile(_ => !interrupt.Token.IsCancellationRequested))
+        foreach (MemoryCase load in cases.TakeWhile(_ => !interrupt.Token.IsCancellationRequested))
         {
             using EarlyEnd end = new(TimeSpan.FromSeconds(arguments.GetValue(s_seconds)));
-            await using SessionFarm farm = new(import.Name, program, redis: null) { Size = Healthy + import.Frozen, Unlimited = import.Unlimited };
+            await using SessionFarm farm = new(load.Name, program, redis: null)
+            {
+                Size = MemoryCase.Healthy + load.Impaired,
+                Unlimited = load.Unlimited,
+                IsWithoutCache = load is CallCase { FillsCache: false },
+            };
             try
             {
-                output.WriteLine(await ImportAsync(farm, import, end.Token));
+                output.WriteLine(await load.RunAsync(farm, end.Token));
             }
             catch (Exception exception) when (exception is RecipeFailedException or OperationCanceledException or HttpRequestException)
             {
-                problems.Add($"{import.Name} ended early: {exception.Message}");
+                problems.Add($"{load.Name} ended early: {exception.Message}");
             }
 
-            problems.AddRange(farm.Instances.Take(import.Unlimited..Healthy).Select(one => FindProblem(one, import)).OfType<string>());
+            IEnumerable<RecipeInstance> limited = farm.Instances.Take(load.Unlimited..MemoryCase.Healthy);
+            problems.AddRange(limited.Select(one => FindProblem(one, load)).OfType<string>());
             if (arguments.GetValue(s_out) is { } folder)
             {
                 Directory.CreateDirectory(folder);
@@ -80,57 +93,21 @@ internal static class MemoryCommand
         return problems.Count == 0 ? 0 : 1;
     }
 
-    private static async Task<string> ImportAsync(SessionFarm farm, ImportCase import, CancellationToken end)
-    {
-        using HttpClient client = new() { Timeout = Timeout.InfiniteTimeSpan };
-        await farm.StartAsync(end);
-        await GetAsync(farm.Size, $"import/join?groups={import.Groups}&members={farm.Size}&count={import.Count}&readers={import.Readers}");
-        if (import.FillsCache)
-        {
-            await GetAsync(instances: 1, "cache-pages?count=700&bytes=80000");
-        }
-
-        // Peers freeze when the windows have grown, so that most is under way to them.
-        int first = import.Count / 6;
-        Stopwatch time = Stopwatch.StartNew();
-        await GetAsync(instances: 1, $"import/publish?count={first}&bytes={import.Bytes}");
-        farm.Instances[Healthy..].ForEach(static one => one.Freeze());
-        await GetAsync(instances: 1, $"import/publish?count={import.Count - first}&bytes={import.Bytes}");
-        long received = (await GetNumbersAsync("import/received")).Min();
-        if (received != import.Count)
-        {
-            throw new RecipeFailedException($"An instance got {received} of {import.Count} messages before a gap.");
-        }
-
-        double seconds = time.Elapsed.TotalSeconds;
-        long[] heaps = await GetNumbersAsync("import/heap");
-        return FormattableString.Invariant(
-            $"{import.Name}: {received} messages in {seconds:F1} s; the publisher then has {heaps[0] >> 20} MiB, the member {heaps[1] >> 20} MiB.");
-
-        Task<string[]> GetAsync(int instances, string path) =>
-            Task.WhenAll(farm.Urls.Take(instances).Select(url => client.GetStringAsync(new Uri(url, path), end)));
-
-        async Task<long[]> GetNumbersAsync(string path) =>
-            Array.ConvertAll(await GetAsync(Healthy, path), static text => long.Parse(text, CultureInfo.InvariantCulture));
-    }
-
-    private static string? FindProblem(RecipeInstance instance, ImportCase import)
+    private static string? FindProblem(RecipeInstance instance, MemoryCase load)
     {
         if (instance.HasCrashed || CountLines(nameof(OutOfMemoryException)) > 0)
         {
             return $"{instance.Name} has crashed or run out of memory.";
         }
 
-        if (import.FillsCache && CountLines("[1960]") == 0)
+        if (load.FillsCache && CountLines("[1960]") == 0)
         {
             return $"The cache of {instance.Name} was never full.";
         }
 
-        return CountLines("[1074]") == 1 ? null : $"{instance.Name} has not logged event 1074 exactly once.";
+        int expected = load.KeepsLess ? 1 : 0;
+        return CountLines("[1074]") == expected ? null : $"{instance.Name} has not logged event 1074 exactly {expected} times.";
 
         int CountLines(string text) => instance.Log.Count(line => line.Contains(text, StringComparison.Ordinal));
     }
-
-    private sealed record ImportCase(
-        string Name, int Count, int Bytes, int Groups, string Readers = "healthy", bool FillsCache = false, int Frozen = 0, int Unlimited = 0);
 }

@@ -9,7 +9,7 @@ namespace NodeGroups.Trials;
 internal sealed class SessionFarm(string name, string program, string? redis) : IAsyncDisposable
 {
     /// <summary>The limit in a container of 256 MiB.</summary>
-    private const long HeapLimit = 192 << 20;
+    public const long HeapLimit = 192 << 20;
 
     private static readonly TimeSpan s_draining = TimeSpan.FromSeconds(0.5);
 
@@ -23,6 +23,9 @@ internal sealed class SessionFarm(string name, string program, string? redis) : 
 
     /// <summary>Gets how many of the first instances have no limit of the heap.</summary>
     public int Unlimited { get; init; }
+
+    /// <summary>Gets whether the nodes lack the distributed cache.</summary>
+    public bool IsWithoutCache { get; init; }
 
     /// <summary>Gets all instances in the order of their start, also those that have been replaced.</summary>
     public List<RecipeInstance> Instances { get; } = [];
@@ -76,6 +79,7 @@ internal sealed class SessionFarm(string name, string program, string? redis) : 
             path,
             "--urls=http://127.0.0.1:0",
             $"--Folder={_folder.CreateSubdirectory("keys").FullName}",
+            $"--WithoutCache={IsWithoutCache}",
             .. store,
             .. RecipeInstance.LogArguments,
         ];
