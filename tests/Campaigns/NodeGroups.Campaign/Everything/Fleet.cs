@@ -189,7 +189,13 @@ internal sealed class Fleet(Shop shop)
 
     private static NodeAddress AddressOf(int number) => new($"10.1.{number / 256}.{number % 256}", 7400);
 
-    private TestHostSetup At(NodeAddress address) => new() { Address = address, KeepsSeeds = true, Zone = ZoneOf(address) };
+    private TestHostSetup At(NodeAddress address) => new()
+    {
+        Address = address,
+        KeepsSeeds = true,
+        Zone = ZoneOf(address),
+        HeapLimit = (long?)shop.Settings.HeapMebibytes << 20 ?? long.MaxValue,
+    };
 
     private string? ZoneOf(NodeAddress address)
     {

@@ -19,7 +19,8 @@ internal sealed class SessionWorkload(IServiceProvider services, IDistributedCac
 
     private bool MayRefuse => Ward.IsSick(Node.Id) || Ward.WasDeserted || Ward.HadCutSince(Now);
 
-    public static void AddTo(IHostApplicationBuilder host, Shop _) => host.Services.AddNodeGroupsDistributedCache();
+    public static void AddTo(IHostApplicationBuilder host, Shop shop) => host.Services.AddNodeGroupsDistributedCache(
+        options => options.BytesLimit = ((long?)shop.Settings.HeapMebibytes << 20) / 4 ?? options.BytesLimit);
 
     public override Task RunAsync(CancellationToken stopping) => RunAllAsync(
         RepeatAsync(ServeAsync, longestPause: 2, stopping), RepeatAsync(ReadAsync, longestPause: 1, stopping));
