@@ -22,7 +22,19 @@ internal sealed class BroadcastBudgetTests
     {
         BroadcastBudget budget = new();
 
-        Array.ForEach(milliseconds, time => budget.OnConfirmedByHalf(Copies, TimeSpan.FromMilliseconds(time)));
+        Array.ForEach(milliseconds, time => budget.OnConfirmedByHalf(Copies, TimeSpan.FromMilliseconds(time), default));
+
+        Assert.That(AllowsStream(budget, perSecond: 250), Is.EqualTo(isAllowed));
+    }
+
+    [TestCase(2.6, 2, true)]
+    [TestCase(7.8, 2, false)]
+    [TestCase(16, 16, false)]
+    public void Round_trip_should_not_count_as_upload(double milliseconds, double roundTrip, bool isAllowed)
+    {
+        BroadcastBudget budget = new();
+
+        budget.OnConfirmedByHalf(Copies, TimeSpan.FromMilliseconds(milliseconds), TimeSpan.FromMilliseconds(roundTrip));
 
         Assert.That(AllowsStream(budget, perSecond: 250), Is.EqualTo(isAllowed));
     }

@@ -5,7 +5,7 @@ namespace NodeGroups.Gossip;
 /// <summary>Limits the upload of this node's optional broadcasts, in all groups together.</summary>
 /// <remarks>A broadcast costs the fewest frames, but its origin uploads every copy. <see cref="Saturation"/> notices a
 /// full link only after a queue has formed, so a fast stream has to change its route earlier. The copies of one message
-/// are a packet train: the time until their receipts gives a lower bound for the bandwidth of the link.</remarks>
+/// are a packet train: what their receipts take beyond a round trip shows the bandwidth of the link.</remarks>
 internal sealed class BroadcastBudget
 {
     /// <summary>The bytes per second that need no evidence: a third of 100 Mbit/s.</summary>
@@ -13,6 +13,13 @@ internal sealed class BroadcastBudget
 
     /// <summary>The part of the estimate that remains after a slower sample, which a busy processor may have caused.</summary>
     private const double RateMemory = 0.75;
+
+    /// <summary>Half of the members can confirm when half of the copies have left. So a third of all copies in that time
+    /// leaves at least a third of the link to other traffic.</summary>
+    private const double UsablePart = 1.0 / 3;
+
+    /// <summary>The least part of a receipt's time that counts as upload. A smaller one is lost in the noise.</summary>
+    private const double LeastUploadPart = 0.125;
 
     private const double BurstSeconds = 0.1;
 
@@ -31,9 +38,11 @@ internal sealed class BroadcastBudget
     /// <summary>Records that half of the members have confirmed a broadcast.</summary>
     /// <param name="bytes">The size of all its copies.</param>
     /// <param name="time">The time since it was sent.</param>
-    public void OnConfirmedByHalf(long bytes, TimeSpan time)
+    /// <param name="roundTrip">The shortest round trip to any member.</param>
+    public void OnConfirmedByHalf(long bytes, TimeSpan time, TimeSpan roundTrip)
     {
-        double sample = time > TimeSpan.Zero ? bytes / 2.0 / time.TotalSeconds : 0;
+        TimeSpan upload = TimeSpan.Max(time - roundTrip, LeastUploadPart * time);
+        double sample = upload > TimeSpan.Zero ? UsablePart * bytes / upload.TotalSeconds : 0;
 
         // A traffic shaper lets short trains pass faster than a stream, so a queue overrules all earlier samples.
         bool showsQueue = time >= StallAllowance.ResponsiveDelay;
