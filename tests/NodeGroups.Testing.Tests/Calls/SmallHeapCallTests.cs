@@ -15,6 +15,7 @@ internal sealed class SmallHeapCallTests
     [TestCase(60, 4, 900_000)]
     [TestCase(100, 500_000, 4)]
     [TestCase(85, 4, 900_000)]
+    [TestCase(3000, 4, 20_000)]
     public Task Burst_for_a_healthy_peer_should_succeed(int count, int requestBytes, int replyBytes) =>
         TestCluster.RunAsync(1, new Burst(count, requestBytes, replyBytes), static async (cluster, burst) =>
         {
@@ -38,7 +39,7 @@ internal sealed class SmallHeapCallTests
 
     [TestCase(120, 900_000, 4, CallResult.Busy)]
     [TestCase(120, 4, 900_000, CallResult.HandlerFailed)]
-    [TestCase(3000, 4, 20_000, CallResult.HandlerFailed)]
+    [TestCase(6000, 4, 20_000, CallResult.HandlerFailed)]
     public Task Call_without_memory_should_fail_with_that_reason(int count, int requestBytes, int replyBytes, CallResult reason) =>
         TestCluster.RunAsync(1, (new Burst(count, requestBytes, replyBytes), reason), static async (cluster, test) =>
         {
@@ -79,6 +80,19 @@ internal sealed class SmallHeapCallTests
         Assert.That(waiting * burst.RequestBytes, Is.InRange(Heap / 3, Heap / 8 * 3));
         Assert.That(await CallAsync(hosts[0], hosts[1], burst), Is.All.Null);
         await frozen;
+    });
+
+    [Test]
+    public Task Few_calls_to_a_paused_peer_should_outlast_a_burst_to_another() => TestCluster.RunAsync(1, static async cluster =>
+    {
+        TestHost[] hosts = await StartAsync(cluster, count: 3);
+        Array.ForEach(hosts[1..], host => cluster.Pause(host, Seconds(0.5)));
+
+        Task<CallError?[]> few = CallAsync(hosts[0], hosts[1], new Burst(35, 500_000, 4));
+        CallError?[] many = await CallAsync(hosts[0], hosts[2], new Burst(200, 500_000, 4));
+
+        Assert.That(many, Has.Some.Not.Null);
+        Assert.That(await few, Is.All.Null);
     });
 
     [Test]

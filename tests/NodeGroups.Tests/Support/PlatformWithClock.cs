@@ -14,6 +14,10 @@ internal sealed class PlatformWithClock(TimeProvider clock, bool watchesWorkers 
 
     public override long HeapLimit => Heap;
 
+    public long LiveBytes { get; init; }
+
+    public override long LiveHeapBytes => LiveBytes;
+
     public override PoolWatch? PoolWatch => null;
 
     public override bool WatchesWorkers => watchesWorkers;

@@ -38,8 +38,14 @@ internal sealed class HeapBudget(long heap, NodeOptions options, ILogger logger)
     /// <remarks>The garbage collector needs a third of the heap free to replace large arrays quickly, and the queues of
     /// frozen peers are full, too. That limits the share to three eighths.</remarks>
     public long? WaitingCallFrames => HasDefaultSendQueues && Divide(heap, 8) is { } eighth
-        ? Math.Clamp((4 * eighth) - CacheBytes, eighth, 3 * eighth)
+        ? Math.Clamp((4 * eighth) - CacheBytes, LeastWaitingCallFrames, 3 * eighth)
         : null;
+
+    /// <summary>Gets the part of that share which calls have even in a heap that is nearly full.</summary>
+    public long LeastWaitingCallFrames => heap / 8;
+
+    /// <summary>Gets the most bytes of calls that may wait for one peer, once they are many.</summary>
+    public long BacklogOfPeer => Math.Min(256 << 20, heap / 8 * 3);
 
     /// <summary>Gets or sets the limit of the node's distributed cache; 0 if it has none.</summary>
     public long CacheBytes
@@ -71,6 +77,9 @@ internal sealed class HeapBudget(long heap, NodeOptions options, ILogger logger)
 
         return limits;
     }
+
+    /// <summary>Returns whether so much is in use, also by the application, that allocations may soon fail.</summary>
+    public bool IsNearlyFull(long liveBytes) => liveBytes > heap / 10 * 7;
 
     /// <summary>Records that a part keeps less than its own limits allow, and logs that the first time.</summary>
     public void OnExceeded()

@@ -27,7 +27,7 @@ internal sealed class DroppedCalls(INodeLoop loop, ILogger logger, TimeProvider 
             "This node has no memory left for calls that wait to be sent to the member. Make fewer calls at once.";
 
         private const string DroppedReply =
-            "The handler has run, but its node has no memory left for replies that wait to be sent. Make fewer calls at once.";
+            "The reply was dropped, because its node has no memory left for replies that wait to be sent. Make fewer calls at once.";
 
         public void Enter(NodeMachine machine, MonotonicTime now, IEffects effects)
         {

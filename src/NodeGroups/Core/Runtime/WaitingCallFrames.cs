@@ -2,49 +2,69 @@ namespace NodeGroups.Runtime;
 
 /// <summary>Keeps the large requests and replies that wait for any peer within their share of a small heap. Thread-safe.</summary>
 /// <remarks>At the start of a burst, nothing tells a peer that reads from one that has frozen. So any peer may use the
-/// whole share, and beyond it the oldest frames are pushed out. Those belong to the peers that do not read.</remarks>
-internal sealed class WaitingCallFrames(HeapBudget heap)
+/// whole share, and beyond it the oldest frames are pushed out. Those belong to the peers that do not read. Each peer keeps
+/// an equal part of the least share, so that another one's burst does not fail its few calls.</remarks>
+internal sealed class WaitingCallFrames(HeapBudget heap, Platform platform)
 {
     private readonly Lock _lock = new();
-    private readonly LinkedList<Entry> _entries = [];
+    private readonly Dictionary<NodeAddress, Backlog> _backlogs = [];
     private long _bytes;
+    private long _arrivals;
 
     /// <summary>Counts a frame while its send waits, and cancels the oldest sends beyond the limit.</summary>
+    /// <param name="to">The frame's receiver.</param>
+    /// <param name="bytes">Its size.</param>
     /// <param name="send">Starts the send.</param>
-    /// <param name="bytes">The size of its frame.</param>
     /// <param name="pushedOut">Cancels the send. This method disposes it.</param>
-    public async ValueTask SendAsync(Func<ValueTask> send, int bytes, CancellationTokenSource pushedOut)
+    public async ValueTask SendAsync(NodeAddress to, int bytes, Func<ValueTask> send, CancellationTokenSource pushedOut)
     {
-        LinkedListNode<Entry> entry = new(new Entry(bytes, pushedOut));
+        LinkedListNode<Frame> frame = new(new Frame(to, bytes, Interlocked.Increment(ref _arrivals), pushedOut));
         try
         {
             ValueTask sending = send();
             if (!sending.IsCompleted)
             {
-                Add(entry);
+                Add(frame);
+                PushOutSurplus();
             }
 
             await sending.ConfigureAwait(false);
         }
         finally
         {
-            if (TryRelease(entry))
+            if (TryRelease(frame))
             {
                 pushedOut.Dispose();
             }
         }
     }
 
-    private void Add(LinkedListNode<Entry> entry)
+    private void Add(LinkedListNode<Frame> frame)
     {
         lock (_lock)
         {
-            _entries.AddLast(entry);
-            _bytes += entry.Value.Bytes;
+            if (!_backlogs.TryGetValue(frame.Value.To, out Backlog? backlog))
+            {
+                _backlogs.Add(frame.Value.To, backlog = new Backlog());
+            }
+
+            backlog.Frames.AddLast(frame);
+            backlog.Bytes += frame.Value.Bytes;
+            _bytes += frame.Value.Bytes;
+        }
+    }
+
+    private void PushOutSurplus()
+    {
+        long least = heap.LeastWaitingCallFrames;
+        if (Volatile.Read(ref _bytes) <= least)
+        {
+            return;
         }
 
         // Not under the lock, because an application's transport may take its own lock when a send is cancelled.
-        while (TakeSurplus() is { } oldest)
+        long limit = heap.IsNearlyFull(platform.LiveHeapBytes) ? least : heap.WaitingCallFrames!.Value;
+        while (TakeSurplus(limit, least) is { } oldest)
         {
             using (oldest)
             {
@@ -53,40 +73,59 @@ internal sealed class WaitingCallFrames(HeapBudget heap)
         }
     }
 
-    private CancellationTokenSource? TakeSurplus()
+    private CancellationTokenSource? TakeSurplus(long limit, long least)
     {
         lock (_lock)
         {
-            if (_bytes <= heap.WaitingCallFrames || _entries.Count < 2)
+            LinkedListNode<Frame>? oldest = _bytes <= limit ? null : _backlogs.Values
+                .Where(backlog => backlog.Frames.Count > 1 && backlog.Bytes * _backlogs.Count > least)
+                .MinBy(static backlog => backlog.Frames.First!.Value.Arrival)?.Frames.First;
+            if (oldest is null)
             {
                 return null;
             }
 
-            Entry oldest = _entries.First!.Value;
-            oldest.IsPushedOut = true;
-            _entries.RemoveFirst();
-            _bytes -= oldest.Bytes;
-            return oldest.Source;
+            oldest.Value.IsPushedOut = true;
+            Remove(oldest);
+            return oldest.Value.Source;
         }
     }
 
     /// <returns>False if the frame was pushed out, which disposes its source.</returns>
-    private bool TryRelease(LinkedListNode<Entry> entry)
+    private bool TryRelease(LinkedListNode<Frame> frame)
     {
         lock (_lock)
         {
-            if (entry.List is not null)
+            if (frame.List is not null)
             {
-                _entries.Remove(entry);
-                _bytes -= entry.Value.Bytes;
+                Remove(frame);
             }
 
-            return !entry.Value.IsPushedOut;
+            return !frame.Value.IsPushedOut;
         }
     }
 
-    private sealed record Entry(int Bytes, CancellationTokenSource Source)
+    private void Remove(LinkedListNode<Frame> frame)
+    {
+        Backlog backlog = _backlogs[frame.Value.To];
+        backlog.Frames.Remove(frame);
+        backlog.Bytes -= frame.Value.Bytes;
+        _bytes -= frame.Value.Bytes;
+        if (backlog.Frames.Count == 0)
+        {
+            _backlogs.Remove(frame.Value.To);
+        }
+    }
+
+    private sealed record Frame(NodeAddress To, int Bytes, long Arrival, CancellationTokenSource Source)
     {
         public bool IsPushedOut { get; set; }
+    }
+
+    private sealed class Backlog
+    {
+        public LinkedList<Frame> Frames { get; } = [];
+
+        public long Bytes { get; set; }
     }
 }

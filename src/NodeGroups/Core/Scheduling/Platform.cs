@@ -34,6 +34,9 @@ internal abstract class Platform
     /// <summary>Gets the most memory that the heap can take, which follows a container's limit.</summary>
     public virtual long HeapLimit => long.MaxValue;
 
+    /// <summary>Gets the bytes that have survived the latest full garbage collection.</summary>
+    public virtual long LiveHeapBytes => 0;
+
     /// <summary>Gets the disk of the data folder.</summary>
     public abstract IDisk Disk { get; }
 

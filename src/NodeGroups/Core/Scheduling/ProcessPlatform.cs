@@ -43,6 +43,16 @@ internal sealed class ProcessPlatform : Platform
 
     public override long HeapLimit => GC.GetGCMemoryInfo().TotalAvailableMemoryBytes;
 
+    public override long LiveHeapBytes
+    {
+        get
+        {
+            GCMemoryInfo blocking = GC.GetGCMemoryInfo(GCKind.FullBlocking);
+            GCMemoryInfo background = GC.GetGCMemoryInfo(GCKind.Background);
+            return (blocking.Index > background.Index ? blocking : background).PromotedBytes;
+        }
+    }
+
     public override ProcessFigures ReadFigures()
     {
         long used = GC.GetTotalMemory(forceFullCollection: false);

@@ -38,6 +38,24 @@ internal sealed class SmallHeapTests
     public void Waiting_calls_should_share_half_of_the_heap_with_the_cache(int cacheBytes, int expected) =>
         Assert.That(new HeapBudget(Heap, new(), NullLogger.Instance) { CacheBytes = cacheBytes }.WaitingCallFrames, Is.EqualTo(expected));
 
+    [TestCase(Heap / 2, 3)]
+    [TestCase(Heap / 4 * 3, 1)]
+    public void Waiting_calls_should_shrink_when_the_heap_is_nearly_full(int liveBytes, int eighths)
+    {
+        PlatformWithClock platform = new(TimeProvider.System) { LiveBytes = liveBytes };
+        WaitingCallFrames frames = new(new HeapBudget(Heap, new(), NullLogger.Instance), platform);
+        List<CancellationToken> sends = [];
+
+        for (int i = 0; i < 100; i++)
+        {
+            CancellationTokenSource pushedOut = new();
+            sends.Add(pushedOut.Token);
+            _ = frames.SendAsync(default, Heap / 64, static () => new ValueTask(new TaskCompletionSource().Task), pushedOut).AsTask();
+        }
+
+        Assert.That(sends.Count(static send => !send.IsCancellationRequested), Is.EqualTo(8 * eighths));
+    }
+
     [Test]
     public async Task Stopped_readers_should_share_the_heap_and_leave_room_for_others()
     {
