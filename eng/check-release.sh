@@ -13,6 +13,7 @@ source eng/runtimes.sh
 # Each line has a group, a stage and what that checks. The stage NAME is the function check_NAME.
 stages='soak      seeds        the tests of the category Soak
 soak      campaigns    a short run of each campaign that no test runs, and more seeds of some others
+soak      compare      generated applications, which must not be worse than with the newest release, or in a small heap
 soak      twins        2,000 seeds of the tests that compare each integration with its framework alone
 soak      redis        those tests with Redis as the second level, and beside its backplanes
 soak      fuzzer       damaged input for every decoder
@@ -202,13 +203,6 @@ check_sick() {
   trial sick --program artifacts/bin/SessionApp/release/SessionApp.dll --redis "$TWIN_REDIS" --out artifacts/release-check/sick
 }
 
-# build_released_host HOST: builds today's program of tests/Hosts against the release in released_tree.
-build_released_host() {
-  rm -rf "$released_tree/tests/Hosts/$1"
-  cp -r "tests/Hosts/$1" "$released_tree/tests/Hosts/"
-  dotnet build "$released_tree/tests/Hosts/$1" -c Release -v q -nologo -p:RunAnalyzers=false
-}
-
 check_rates() {
   local nodes=artifacts/bin/StreamNodes/release/StreamNodes.dll
   build_release "$newest_release"
@@ -312,6 +306,10 @@ check_campaigns() {
     run_tests dotnet test tests/NodeGroups.Simulation.Tests -c Release --no-build \
     --filter 'Name=StrategyCampaign|Name=Campaign|Name=LossCampaign|Name=OrderCampaign|Name~HealedCutCampaign'
   run_tests dotnet test tests/NodeGroups.Simulation.Tests -c Release --no-build --filter 'Name~thousand_rumors&Name~auto'
+}
+
+check_compare() {
+  compare_with_newest_release 1..160
 }
 
 check_planted_bugs() {

@@ -5,7 +5,8 @@ releases=$(awk '!/^#/ && NF { print $2 }' eng/releases.txt)
 newest_release=$(tail -n 1 <<<"${releases:?eng/releases.txt names no release}")
 oldest_release=$(head -n 1 <<<"$releases")
 upgrade_node=artifacts/bin/UpgradeNode/release/nodegroups-upgradenode.dll
-export releases oldest_release newest_release upgrade_node
+compared_app=artifacts/bin/ComparedApp/release/ComparedApp.dll
+export releases oldest_release newest_release upgrade_node compared_app
 
 # readme_command NAME: prints the commands in the README under the marker <!-- command: NAME -->, and fails without any.
 readme_command() {
@@ -100,6 +101,20 @@ build_release() {
       touch "$released_tree/is-built"
     fi
   ) 9>"$cache/lock"
+}
+
+# build_released_host HOST: builds today's program of tests/Hosts against the release in released_tree.
+build_released_host() {
+  rm -rf "$released_tree/tests/Hosts/$1"
+  cp -rp "tests/Hosts/$1" "$released_tree/tests/Hosts/"
+  dotnet build "$released_tree/tests/Hosts/$1" -c Release -v q -nologo -p:RunAnalyzers=false
+}
+
+# compare_with_newest_release SEEDS: what eng/compare-releases.sh does by default, for a solution that is built.
+compare_with_newest_release() {
+  build_release "$newest_release"
+  build_released_host ComparedApp
+  trial compare --program "$compared_app" --from "$released_tree/$compared_app" --intended eng/intended-differences.txt --seeds "$1"
 }
 
 # A planted bug whose lines have changed would be found missing only by the release check.

@@ -38,6 +38,14 @@ public sealed class TreeTests
     }
 
     [Test]
+    public void Intended_differences_should_be_those_since_the_newest_release()
+    {
+        string newest = Repository.ReadLines("eng/releases.txt").Last().Split(' ')[0];
+
+        Assert.That(Repository.Read("eng/intended-differences.txt"), Does.StartWith($"# What is worse than in {newest} "));
+    }
+
+    [Test]
     public void Package_sources_should_be_left_to_the_machine()
     {
         string config = Repository.Read("nuget.config");

@@ -21,6 +21,7 @@ internal static class TrialList
         TogetherCommand.Command,
         OverloadCommand.Command,
         RatesCommand.Command,
+        CompareCommand.Command,
         UpgradeCommand.Command,
         RotateCommand.Command,
         RecipesCommand.Command,

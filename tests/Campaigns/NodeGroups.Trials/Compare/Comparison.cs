@@ -1,0 +1,117 @@
+namespace NodeGroups.Trials;
+
+/// <summary>What a scenario is compared for.</summary>
+internal enum Question
+{
+    IsCandidateWorse,
+    IsCandidateBetter,
+    IsSmallHeapWorse,
+}
+
+/// <summary>Runs scenarios with two versions, and confirms their differences with further runs. Thread-safe.</summary>
+/// <param name="runBaseline">Returns the results of some runs of the baseline.</param>
+/// <param name="runCandidate">Returns those of the candidate.</param>
+/// <param name="intended">The differences that need no confirmation.</param>
+internal sealed class Comparison(
+    Func<string[], Task<RunResult[]>> runBaseline, Func<string[], Task<RunResult[]>> runCandidate, IntendedDifferences intended)
+{
+    /// <summary>The runs of each side after each step. Chance alone lets an outcome with even odds pass three runs once in
+    /// 64 times, so a regression needs eight.</summary>
+    private static readonly int[] s_runsAfterStep = [1, 3, 8];
+
+    private readonly Lock _lock = new();
+    private readonly Dictionary<(Question, string Measure), int> _confirmed = [];
+
+    public bool ComparesHeaps { get; init; }
+
+    /// <summary>Gets whether the versions get different random choices. With the same, two similar versions have less
+    /// noise to confirm, but one version would always equal itself.</summary>
+    public bool VariesChoices { get; init; }
+
+    /// <summary>Compares some scenarios.</summary>
+    /// <returns>The confirmed and the intended differences, and the runs that have ended early with both versions.</returns>
+    public async Task<(List<Finding> Findings, RunResult[] Broken)> RunAsync(int[] scenarios)
+    {
+        Question[] questions = [.. Enum.GetValues<Question>().Where(question => ComparesHeaps || question != Question.IsSmallHeapWorse)];
+        List<(int Scenario, Question Question)> open = [.. scenarios.SelectMany(_ => questions, static (one, question) => (one, question))];
+        List<RunResult> baseline = [];
+        List<RunResult> candidate = [];
+        List<Finding> findings = [];
+        for (int step = 0; open.Count > 0; step++)
+        {
+            IEnumerable<int> variants = Enumerable.Range(0, s_runsAfterStep[step]).Skip(step == 0 ? 0 : s_runsAfterStep[step - 1]);
+            (string[] baselineRuns, string[] candidateRuns) = ListRuns(open, variants);
+            baseline.AddRange(await runBaseline(baselineRuns));
+            candidate.AddRange(await runCandidate(candidateRuns));
+
+            List<Finding> found = [.. open.SelectMany(one => Compare(one.Scenario, one.Question, baseline, candidate))];
+            List<Finding> settled = found.FindAll(finding => finding.IsIntended || TryConfirm(finding, step));
+            findings.AddRange(settled.Where(finding => !finding.IsIntended || step == 0));
+            open = [.. found.Except(settled).Where(NeedsExample).Select(static one => (one.Scenario, one.Question)).Distinct()];
+        }
+
+        RunResult[] broken = [.. candidate.Where(run => run.Failure is not null && baseline.Exists(other => IsBrokenLike(other, run)))];
+        return (findings, [.. broken.DistinctBy(static run => run.Scenario)]);
+    }
+
+    private static bool IsBrokenLike(RunResult one, RunResult other) => one.Scenario == other.Scenario && one.Failure is not null;
+
+    private static int CountSteps(Question question) => question == Question.IsCandidateBetter ? 2 : s_runsAfterStep.Length;
+
+    private (string[] Baseline, string[] Candidate) ListRuns(List<(int Scenario, Question Question)> open, IEnumerable<int> variants)
+    {
+        int offset = VariesChoices ? s_runsAfterStep[^1] : 0;
+        IEnumerable<(int Scenario, Question Question, int Variant)> runs =
+            open.SelectMany(_ => variants, static (one, variant) => (one.Scenario, one.Question, variant));
+        ILookup<bool, (int Scenario, Question Question, int Variant)> byHeap = runs.ToLookup(static run => run.Question == Question.IsSmallHeapWorse);
+        return (
+            [.. byHeap[false].Select(run => $"{run.Scenario}:{run.Variant + offset}").Distinct()],
+            [
+                .. runs.Select(static run => $"{run.Scenario}:{run.Variant}").Distinct(),
+                .. byHeap[true].Select(static run => $"{run.Scenario}:{run.Variant}:{ComparedVersion.SmallHeap}"),
+            ]);
+    }
+
+    private IEnumerable<Finding> Compare(int scenario, Question question, List<RunResult> baseline, List<RunResult> candidate)
+    {
+        RunResult[] old = [.. baseline.Where(run => run.Scenario == scenario)];
+        ILookup<bool, RunResult> byHeap = candidate.Where(run => run.Scenario == scenario).ToLookup(static run => run.HasSmallHeap);
+        RunResult[] unlimited = [.. byHeap[false]];
+        IEnumerable<Difference> differences = question switch
+        {
+            Question.IsCandidateWorse => Difference.FindAll(better: old, worse: unlimited),
+            Question.IsCandidateBetter => Difference.FindAll(better: unlimited, worse: old),
+            _ => Difference.FindAll(better: unlimited, worse: [.. byHeap[true]])
+                .Where(static one => Tolerance.Of(one.Measure).Kind == MeasureKind.Loss),
+        };
+        return differences.Select(
+            one => new Finding(scenario, question, one, question == Question.IsCandidateWorse && intended.Contains(one)));
+    }
+
+    private bool TryConfirm(Finding finding, int step)
+    {
+        if (step + 1 < CountSteps(finding.Question))
+        {
+            return false;
+        }
+
+        lock (_lock)
+        {
+            (Question, string) key = (finding.Question, finding.Difference.Measure);
+            _confirmed[key] = _confirmed.GetValueOrDefault(key) + 1;
+            return true;
+        }
+    }
+
+    /// <summary>A confirmation costs up to seven further runs, so a measure gets only a few examples.</summary>
+    private bool NeedsExample(Finding finding)
+    {
+        lock (_lock)
+        {
+            int examples = finding.Question == Question.IsCandidateBetter ? 1 : 2;
+            return _confirmed.GetValueOrDefault((finding.Question, finding.Difference.Measure)) < examples;
+        }
+    }
+}
+
+internal sealed record Finding(int Scenario, Question Question, Difference Difference, bool IsIntended);

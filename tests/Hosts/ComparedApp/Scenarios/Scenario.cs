@@ -1,0 +1,167 @@
+namespace NodeGroups.ComparedApp;
+
+internal enum Incident
+{
+    None,
+    Deployment,
+    ScaleOut,
+    ScaleIn,
+    Kill,
+    Freeze,
+    Starve,
+}
+
+/// <summary>An application and what happens to it. The seed alone decides this, so both versions get the same load.</summary>
+internal sealed class Scenario
+{
+    /// <summary>The seconds in which operations start.</summary>
+    public const double Window = 20;
+
+    /// <summary>The seconds that a deployment has for each member.</summary>
+    public const double DeploymentSlot = 7;
+
+    public const int SmallHeap = 192 << 20;
+
+    /// <param name="seed">The seed.</param>
+    /// <param name="available">The operations to keep. Loads of other operations are drawn, too, and then left out.</param>
+    public Scenario(int seed, Operation[] available)
+    {
+        Dice dice = new(seed);
+        Members = (int)dice.Demanding(2, 25.9);
+        InGroups = Members - dice.Below(Members / 2);
+        Link = dice.Demanding(1250e6, 12.5e6);
+        (Zones, ZoneDelay) = (dice.Choose(1, 1, 2, 3), dice.Logarithmic(0.0003, 0.002));
+        WarmUp = dice.Logarithmic(8, 40);
+
+        int count = 1 + dice.Below(3);
+        LoadGenerator generator = new(dice, this, count);
+        Load[] loads = [.. Enumerable.Range(0, count).Select(_ => generator.Draw()).DistinctBy(static load => load.Operation)];
+        Loads = Array.FindAll(loads, load => available.Contains(load.Operation));
+
+        // Daily deployments make a shutdown the most common incident.
+        Incident = dice.Choose([Incident.Deployment, .. Enum.GetValues<Incident>()]);
+        Duration = Incident == Incident.Starve ? dice.Demanding(0.05, 2) : dice.Demanding(1, 12);
+        Load busy = dice.Choose(loads);
+        IncidentAt = DrawTime(dice, busy);
+        Victims = DrawVictims(dice, busy);
+    }
+
+    public int Members { get; }
+
+    /// <summary>Gets the number of first members, which are in the live and the defined group.</summary>
+    public int InGroups { get; }
+
+    /// <summary>Gets the bytes per second that each member can send.</summary>
+    public double Link { get; }
+
+    public int Zones { get; }
+
+    public double ZoneDelay { get; }
+
+    public double WarmUp { get; }
+
+    public Load[] Loads { get; }
+
+    public Incident Incident { get; }
+
+    public double IncidentAt { get; }
+
+    /// <summary>Gets the seconds of a freeze, or the delay of a starved pool.</summary>
+    public double Duration { get; }
+
+    public int[] Victims { get; }
+
+    /// <summary>Gets whether the loads stay within their documented shares of a small heap, even if all wait at once.</summary>
+    public bool FitsSmallHeap => Loads.Sum(load => (double)CountHeldBytes(load) * CountPartsOfHeap(load)) <= SmallHeap;
+
+    /// <summary>Gets the words by which an intended difference names a kind of scenario.</summary>
+    public string[] Traits =>
+    [
+        Load.Describe(Incident),
+        Link < 125e6 ? "below-1-gbit" : "from-1-gbit",
+        Members < 10 ? "below-10-members" : "from-10-members",
+        .. Loads.SelectMany(static load => new[] { load.Name, Load.Describe(load.Operation), Load.Describe(load.Shape) }),
+        .. Loads.Select(static load => Load.Describe(load.Origin)),
+    ];
+
+    public int SizeOf(string group) => group == "all" ? Members : InGroups;
+
+    /// <summary>Returns whether a member belongs to a group. Further members join the live group, too.</summary>
+    public bool IsIn(string group, int member) => group == "all" || member < InGroups || (group == "live" && member >= Members);
+
+    public bool IsImpaired(int member) => Incident is Incident.Freeze or Incident.Starve && Victims.Contains(member);
+
+    public int CountCopies(Load load) =>
+        (load.IsCall && load.Operation != Operation.CallAll) || load.Operation == Operation.RateLimit ? 1 : SizeOf(load.Group);
+
+    /// <summary>Returns whether a member gets requests. Its real state would give two versions different loads.</summary>
+    public bool Serves(int member, double at)
+    {
+        int position = Array.IndexOf(Victims, member);
+        (double from, double seconds) = Incident switch
+        {
+            Incident.Deployment => (IncidentAt + (position * DeploymentSlot), DeploymentSlot),
+            Incident.Freeze => (IncidentAt, Duration),
+            _ => (IncidentAt, double.PositiveInfinity),
+        };
+        return position < 0 || at < from || at > from + seconds;
+    }
+
+    public override string ToString()
+    {
+        string victims = $"member{(Victims.Length > 1 ? "s" : string.Empty)} {string.Join(", ", Victims)}";
+        string incident = Incident switch
+        {
+            Incident.None => "nothing happens",
+            Incident.Deployment => $"a deployment replaces {victims}",
+            Incident.ScaleOut => "two members are added",
+            Incident.ScaleIn => $"scaling shuts down {victims}",
+            Incident.Kill => $"{victims} is killed",
+            Incident.Freeze => $"a freeze of {Duration:0.#} s hits {victims}",
+            _ => $"the thread pool of {victims} starves, with a delay of {Duration:0.##} s",
+        };
+        string cluster = $"{Members} members ({InGroups} in the groups) with {Link * 8e-6:0} Mbit/s in {Zones} zone(s). "
+            + $"At {IncidentAt:0.#} s, {incident}.";
+        return string.Join("\n  ", Loads.Select(static load => load.ToString()).Prepend(cluster));
+    }
+
+    /// <summary>A publisher may leave two thirds of the share for recent messages unconfirmed.</summary>
+    private static int CountPartsOfHeap(Load load) => load switch
+    {
+        { Operation: Operation.DistributedCache } or { HasLargeReply: true } => 4,
+        { Operation: Operation.Message or Operation.GossipedCall } => 12,
+        _ => 8,
+    };
+
+    private static double DrawTime(Dice dice, Load busy)
+    {
+        if (busy.Peaks.Length == 0 || dice.OneIn(2))
+        {
+            return dice.Between(2, 12);
+        }
+
+        (double start, double end) = dice.Choose(busy.Peaks);
+        return dice.Between(start, end + busy.Work + 0.005);
+    }
+
+    private long CountHeldBytes(Load load)
+    {
+        int queues = load.Operation is Operation.CallAll or Operation.Channel or Operation.Hub ? CountCopies(load) : 1;
+        return (long)load.Schedule.Length * load.Repeats * load.Bytes * queues;
+    }
+
+    /// <summary>A shutdown or a kill rather hits the member that has a load, and an impairment the others.</summary>
+    private int[] DrawVictims(Dice dice, Load busy)
+    {
+        int count = Incident switch
+        {
+            Incident.None or Incident.ScaleOut => 0,
+            Incident.Deployment => 3,
+            Incident.Freeze or Incident.ScaleIn => dice.Choose(1, 2),
+            _ => 1,
+        };
+        int? preferred = Incident is not (Incident.Freeze or Incident.Starve) && dice.OneIn(2) ? busy.Sender : null;
+        IEnumerable<int> shuffled = Enumerable.Range(0, Members).OrderBy(member => member == preferred ? -1 : dice.Between(0, 1));
+        return [.. shuffled.Take(Math.Min(count, Members - 1))];
+    }
+}
