@@ -17,6 +17,10 @@ internal sealed record CallCase(string Name, int Count, int RequestBytes, int Re
 
     public override bool KeepsLess => false;
 
+    /// <summary>Gets the calls of a burst to the healthy instance. A full cache and the impaired instances nearly fill the
+    /// heap, which leaves each of four peers only its send queue and an equal part of the least share.</summary>
+    private int HealthyCount => FillsCache && Impaired > 0 ? Count / 4 : Count;
+
     protected override async Task<string> RunLoadAsync(SessionFarm farm, CancellationToken end)
     {
         await GetAsync(farm, farm.Size, $"pictures/serve?members={farm.Size}", end);
@@ -33,7 +37,7 @@ internal sealed record CallCase(string Name, int Count, int RequestBytes, int Re
             load = CallAsync(farm, impaired, end);
         }
 
-        return FormattableString.Invariant($"{Bursts} bursts of {Count} calls, the longest in {(await load).TotalSeconds:F1} s");
+        return FormattableString.Invariant($"{Bursts} bursts of {HealthyCount} calls, the longest in {(await load).TotalSeconds:F1} s");
     }
 
     /// <returns>The time of the longest burst to the healthy instance.</returns>
@@ -43,23 +47,23 @@ internal sealed record CallCase(string Name, int Count, int RequestBytes, int Re
         TimeSpan longest = TimeSpan.Zero;
         for (int burst = 0; burst < Bursts; burst++)
         {
-            unanswered.AddRange(impaired.Select(CallAllAtOnceAsync));
+            unanswered.AddRange(impaired.Select(one => CallAllAtOnceAsync(one, Count)));
             await Task.Delay(TimeSpan.FromSeconds(1), end);
             Stopwatch time = Stopwatch.StartNew();
-            long succeeded = await CallAllAtOnceAsync(farm.Instances[1]);
+            long succeeded = await CallAllAtOnceAsync(farm.Instances[1], HealthyCount);
             longest = time.Elapsed > longest ? time.Elapsed : longest;
-            if (succeeded != Count)
+            if (succeeded != HealthyCount)
             {
-                throw new RecipeFailedException($"Only {succeeded} of {Count} calls to a healthy instance have succeeded.");
+                throw new RecipeFailedException($"Only {succeeded} of {HealthyCount} calls to a healthy instance have succeeded.");
             }
         }
 
         await Task.WhenAll(unanswered);
         return longest;
 
-        async Task<long> CallAllAtOnceAsync(RecipeInstance target)
+        async Task<long> CallAllAtOnceAsync(RecipeInstance target, int count)
         {
-            string query = $"from={target.Address}&count={Count}&requestBytes={RequestBytes}&replyBytes={ReplyBytes}";
+            string query = $"from={target.Address}&count={count}&requestBytes={RequestBytes}&replyBytes={ReplyBytes}";
             return (await GetNumbersAsync(farm, instances: 1, $"pictures/load?{query}", end))[0];
         }
     }
