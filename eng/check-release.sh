@@ -309,7 +309,7 @@ check_campaigns() {
 }
 
 check_compare() {
-  compare_with_newest_release 1..160
+  compare_with_newest_release 1..250
 }
 
 check_planted_bugs() {

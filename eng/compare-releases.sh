@@ -24,7 +24,7 @@ build_against() {
 }
 
 oldest_compared_release=ba2a7f27
-candidate='' baseline=$newest_release repeat=eng/compare-releases.sh seeds=1..160 limit=()
+candidate='' baseline=$newest_release repeat=eng/compare-releases.sh seeds=1..250 limit=()
 while [ $# -gt 0 ]; do
   case $1:${2-} in
     --candidate:?*) candidate=$2 repeat+=" $1 $2" ;;
