@@ -7,11 +7,11 @@ namespace NodeGroups.Trials;
 internal sealed record Difference(string Measure, RunResult[] Better, RunResult[] Worse)
 {
     /// <summary>Returns the measures that are worse on the second side.</summary>
-    /// <remarks>A failed operation sends nothing. So if more fail on the first side, its load was lighter, and its costs are
-    /// no standard.</remarks>
+    /// <remarks>A failed operation or a lost message costs little. So if the first side has more of those, its load was lighter,
+    /// and its costs are no standard.</remarks>
     public static IEnumerable<Difference> FindAll(RunResult[] better, RunResult[] worse)
     {
-        bool hadLighterLoad = List(worse, better).Any(static one => one.Measure.EndsWith(".failed", StringComparison.Ordinal));
+        bool hadLighterLoad = List(worse, better).Any(static one => Tolerance.Of(one.Measure).Kind == MeasureKind.Loss);
         return List(better, worse).Where(one => !hadLighterLoad || Tolerance.Of(one.Measure).Kind != MeasureKind.Cost);
     }
 
