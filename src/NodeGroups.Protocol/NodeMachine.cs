@@ -164,7 +164,8 @@ public sealed class NodeMachine
         SettleBriefly(now);
     }
 
-    /// <summary>Ends a call whose request the shell could not send. Unlike a received reply, this is no sign of the peer.</summary>
+    /// <summary>Ends a call whose request the shell could not send. Unlike a received reply, this is no sign of the
+    /// peer.</summary>
     internal void FailCall(in Peer target, CallReply error, MonotonicTime now, IEffects effects)
     {
         using MachineEffects.Input input = Open(effects);

@@ -11,11 +11,13 @@ internal sealed class SmallHeapBurstTests
 {
     private const int Heap = 96 << 20;
 
+    private static readonly What[] s_withShare =
+        [.. Enum.GetValues<What>().Except([What.Value, What.HybridCache, What.FusionCache, What.OutputCache])];
+
     [Test]
     [Category("Slow")]
     public Task Burst_within_its_share_should_arrive(
-        [Values(What.SmallMessages, What.LargeMessages, What.Call, What.GossipedCall, What.Channel, What.Hub, What.DistributedCache)]
-        What what) =>
+        [ValueSource(nameof(s_withShare))] What what) =>
         TestCluster.RunAsync(1, what, static async (cluster, what) =>
         {
             Payload payload = CreateBurst(what);
@@ -32,16 +34,29 @@ internal sealed class SmallHeapBurstTests
 
     private static Payload CreateBurst(What what) => what switch
     {
-        What.SmallMessages => Create(parts: 4, 20_000, static async (one, text) => await one.Node.All.GossipAsync(Instance.News, text)),
-        What.LargeMessages => Create(parts: 4, 200_000, static async (one, text) => await one.Node.All.GossipAsync(Instance.News, text)),
-        What.Call => Create(parts: 4, 200_000, static async (one, text) => await one.Node.All.CallAllAsync(Instance.Post, text)),
-        What.GossipedCall => Create(parts: 8, 20_000, static async (one, text) => await one.Node.All.GossipCallAsync(Instance.Post, text)),
+        What.SmallMessages =>
+            Create(parts: 4, 20_000, static async (one, text) => await one.Node.All.GossipAsync(Instance.News, text)),
+        What.LargeMessages =>
+            Create(parts: 4, 200_000, static async (one, text) => await one.Node.All.GossipAsync(Instance.News, text)),
+        What.Call =>
+            Create(parts: 4, 200_000, static async (one, text) => await one.Node.All.CallAllAsync(Instance.Post, text)),
+        What.GossipedCall =>
+            Create(
+                parts: 8, 20_000, static async (one, text) => await one.Node.All.GossipCallAsync(Instance.Post, text)),
         What.Channel => Create(parts: 8, 20_000, static (one, text) => one.SendOnChannelAsync(text)),
-        What.Hub => Create(parts: 8, 20_000, static (one, text) => one.Get<IHubContext<WorkHub>>().Clients.All.SendAsync("Post", text)),
-        _ => Create(parts: 4, 100_000, static (one, text) => one.Get<IDistributedCache>().SetStringAsync(text.TrimEnd(), text)) with
-        {
-            HasArrived = static async (one, key) => await one.Get<IDistributedCache>().GetAsync(key) is not null,
-        },
+        What.Hub =>
+            Create(
+                parts: 8,
+                20_000,
+                static (one, text) => one.Get<IHubContext<WorkHub>>().Clients.All.SendAsync("Post", text)),
+        _ =>
+            Create(
+                parts: 4,
+                100_000,
+                static (one, text) => one.Get<IDistributedCache>().SetStringAsync(text.TrimEnd(), text)) with
+            {
+                HasArrived = static async (one, key) => await one.Get<IDistributedCache>().GetAsync(key) is not null,
+            },
     };
 
     /// <summary>Creates a burst of nine tenths of a share, of which the heap has so many parts.</summary>

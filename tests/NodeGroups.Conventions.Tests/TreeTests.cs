@@ -42,7 +42,8 @@ public sealed class TreeTests
     {
         string newest = Repository.ReadLines("eng/releases.txt").Last().Split(' ')[0];
 
-        Assert.That(Repository.Read("eng/intended-differences.txt"), Does.StartWith($"# What is worse than in {newest} "));
+        Assert.That(
+            Repository.Read("eng/intended-differences.txt"), Does.StartWith($"# What is worse than in {newest} "));
     }
 
     [Test]

@@ -7,19 +7,23 @@ namespace NodeGroups.Benchmarks.FanOut;
 /// <summary>Measures what a message costs a node whose many subscriptions are paused.</summary>
 internal static class SubscriptionsCommand
 {
-    private static readonly Option<int> s_messages = Declare.Number("--messages", "The messages of a round.", 2000, 1, 60_000);
-    private static readonly Option<int> s_most = Declare.Number("--most", "The largest number of subscriptions.", 10_000, 10, 100_000);
+    private static readonly Option<int> s_messages =
+        Declare.Number("--messages", "The messages of a round.", 2000, 1, 60_000);
+    private static readonly Option<int> s_most =
+        Declare.Number("--most", "The largest number of subscriptions.", 10_000, 10, 100_000);
     private static readonly Topic<ReadOnlyMemory<byte>> s_rows = Topic.CreateBytes("rows");
 
     public static Command Create()
     {
         Command command = new(
             "subscriptions",
-            "Measures the time and memory of messages for paused subscriptions. DOTNET_GCHeapHardLimit=C000000 gives it a small heap.")
+            "Measures the time and memory of messages for paused subscriptions. "
+            + "DOTNET_GCHeapHardLimit=C000000 gives it a small heap.")
         {
             s_messages, s_most,
         };
-        command.SetAction(static (arguments, _) => RunAsync(arguments.GetValue(s_most), arguments.GetValue(s_messages)));
+        command.SetAction(
+            static (arguments, _) => RunAsync(arguments.GetValue(s_most), arguments.GetValue(s_messages)));
         return command;
     }
 
@@ -39,7 +43,8 @@ internal static class SubscriptionsCommand
     private static async Task<string> MeasureAsync(int count, int messages, int bytes)
     {
         await using INode node = await Node.StartAsync(new NodeOptions());
-        ISubscription<ReadOnlyMemory<byte>>[] subscriptions = [.. Enumerable.Range(0, count).Select(_ => node.All.Subscribe(s_rows))];
+        ISubscription<ReadOnlyMemory<byte>>[] subscriptions =
+            [.. Enumerable.Range(0, count).Select(_ => node.All.Subscribe(s_rows))];
         byte[] row = new byte[bytes];
         long before = GC.GetTotalMemory(forceFullCollection: true);
         long started = Stopwatch.GetTimestamp();

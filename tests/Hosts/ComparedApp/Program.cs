@@ -1,6 +1,6 @@
 // The application of eng/compare-releases.sh, which builds it against two versions. It compiles against 0.1.2109.
 //   ComparedApp                         prints the operations of this version, and "small-heap" if it can limit a heap
-//   ComparedApp FILE OPERATIONS RUN...  appends a line of JSON to FILE for each RUN, which is SCENARIO:VARIANT[:small-heap]
+//   ComparedApp FILE OPERATIONS RUN...  appends a line of JSON to FILE for each SCENARIO:VARIANT[:small-heap]
 using System.Globalization;
 using System.Text.Json;
 using NodeGroups.ComparedApp;
@@ -13,7 +13,8 @@ if (args is not [string file, string operations, .. string[] runs])
     return;
 }
 
-Job job = new(file, [.. operations.Split(',').Where(static name => name != RunId.SmallHeap).Select(Enum.Parse<Operation>)]);
+Job job =
+    new(file, [.. operations.Split(',').Where(static name => name != RunId.SmallHeap).Select(Enum.Parse<Operation>)]);
 int[] seeds = [.. runs.Select(static run => RunId.Parse(run).ToSeed())];
 while (seeds.Length > 0)
 {
@@ -30,7 +31,8 @@ while (seeds.Length > 0)
     }
 }
 
-/// <summary>Identifies a run. The variant fixes the random choices of the cluster, and the scenario everything else.</summary>
+/// <summary>Identifies a run. The variant fixes the random choices of the cluster, and the scenario everything
+/// else.</summary>
 internal readonly record struct RunId(int Scenario, int Variant, bool HasSmallHeap)
 {
     public const string SmallHeap = "small-heap";
@@ -66,7 +68,15 @@ internal sealed record Job(string Output, Operation[] Operations)
     public void Write(RunId id, Dictionary<string, double> measures, string? failure)
     {
         Scenario scenario = new(id.Scenario, Operations);
-        var result = new { id.Scenario, id.HasSmallHeap, Text = scenario.ToString(), scenario.Traits, Measures = measures, Failure = failure };
+        var result = new
+        {
+            id.Scenario,
+            id.HasSmallHeap,
+            Text = scenario.ToString(),
+            scenario.Traits,
+            Measures = measures,
+            Failure = failure,
+        };
         File.AppendAllLines(Output, [JsonSerializer.Serialize(result)]);
     }
 }

@@ -47,7 +47,8 @@ internal sealed class Import(INode node)
         {
             IGroup group = await node.JoinAsync($"import-{i}", options);
             _groups.Add(group);
-            _readers.AddRange(Enumerable.Range(0, active).Select(_ => ReadAsync(group.Subscribe(s_rows), count / groups, isSlow)));
+            _readers.AddRange(
+                Enumerable.Range(0, active).Select(_ => ReadAsync(group.Subscribe(s_rows), count / groups, isSlow)));
             for (int reader = 0; reader < paused; reader++)
             {
                 _ = group.Subscribe(s_rows);

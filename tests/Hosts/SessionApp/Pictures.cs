@@ -3,7 +3,8 @@ namespace NodeGroups.SessionApp;
 /// <summary>Makes many calls with large arguments or replies at once, as a page does that loads its pictures.</summary>
 internal static class Pictures
 {
-    private static readonly RpcMethod<ReadOnlyMemory<byte>, ReadOnlyMemory<byte>> s_load = RpcMethod.CreateBytes("load");
+    private static readonly RpcMethod<ReadOnlyMemory<byte>, ReadOnlyMemory<byte>> s_load =
+        RpcMethod.CreateBytes("load");
 
     public static void Map(WebApplication app)
     {
@@ -15,7 +16,8 @@ internal static class Pictures
             await node.All.WaitForMembersAsync(members);
         });
         app.MapGet("/pictures/load", (string from, int count, int requestBytes, int replyBytes) =>
-            LoadAsync(app.Services.GetRequiredService<INode>(), NodeAddress.Parse(from), count, requestBytes, replyBytes));
+            LoadAsync(
+                app.Services.GetRequiredService<INode>(), NodeAddress.Parse(from), count, requestBytes, replyBytes));
     }
 
     /// <returns>The number of calls that have succeeded.</returns>
@@ -23,7 +25,8 @@ internal static class Pictures
     {
         byte[] request = new byte[requestBytes];
         BitConverter.TryWriteBytes(request, replyBytes);
-        return (await Task.WhenAll(Enumerable.Range(0, count).Select(_ => TryCallAsync()))).Count(static isDone => isDone);
+        return (await Task.WhenAll(Enumerable.Range(0, count).Select(_ => TryCallAsync())))
+            .Count(static isDone => isDone);
 
         async Task<bool> TryCallAsync()
         {

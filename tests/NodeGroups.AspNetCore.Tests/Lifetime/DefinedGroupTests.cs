@@ -49,15 +49,16 @@ internal sealed class DefinedGroupTests
         });
 
     [Test]
-    public Task Change_of_a_service_should_have_an_outcome_for_each_member() => TestCluster.RunAsync(1, static async cluster =>
-    {
-        IGroup shards = (await StartAsync(cluster, Who.Handler))[0];
-        await StartShutdownAsync(cluster);
+    public Task Change_of_a_service_should_have_an_outcome_for_each_member() =>
+        TestCluster.RunAsync(1, static async cluster =>
+        {
+            IGroup shards = (await StartAsync(cluster, Who.Handler))[0];
+            await StartShutdownAsync(cluster);
 
-        GroupReply<bool> replies = await shards.ActivateServiceAsync("work");
+            GroupReply<bool> replies = await shards.ActivateServiceAsync("work");
 
-        Assert.That(replies.Results, Is.EqualTo([true, true, true]));
-    });
+            Assert.That(replies.Results, Is.EqualTo([true, true, true]));
+        });
 
     [Test]
     public Task Scheduled_message_should_continue_during_and_after_the_shutdown_of_its_creator() =>
@@ -100,7 +101,8 @@ internal sealed class DefinedGroupTests
         }
     }
 
-    /// <summary>Returns the shutdown of the last host when that has left the group <c>all</c>, but still runs.</summary>
+    /// <summary>Returns the shutdown of the last host when that has left the group <c>all</c>, but still
+    /// runs.</summary>
     private static async Task<Task> StartShutdownAsync(TestCluster cluster)
     {
         Task stopping = cluster.StopAsync(cluster.Hosts[^1]);
@@ -129,5 +131,6 @@ internal sealed class DefinedGroupTests
         }
     }
 
-    private static NodeAddress[] FindOwners(GroupView view) => Array.ConvertAll(s_keys, key => view.FindOwner(key)!.Address);
+    private static NodeAddress[] FindOwners(GroupView view) =>
+        Array.ConvertAll(s_keys, key => view.FindOwner(key)!.Address);
 }

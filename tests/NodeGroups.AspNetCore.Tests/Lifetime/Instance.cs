@@ -30,31 +30,39 @@ internal sealed class Instance(IServiceProvider services) : IChannelReceiver
 
     public TestServer Server => (TestServer)Get<IServer>();
 
-    public static Task<TestHost> StartAsync(TestCluster cluster, Sender sender, long heap = long.MaxValue) => cluster.StartAsync(
-        $"web{cluster.Hosts.Count}",
-        () =>
-        {
-            WebApplicationBuilder builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
-            builder.WebHost.UseTestServer();
-            IServiceCollection services = builder.Services.AddRouting().AddSingleton<Instance>().AddSingleton<PipeConnections>();
-            services.AddNodeGroupsDistributedCache(options => options.BytesLimit = Math.Min(options.BytesLimit, heap / 4));
-            services.AddNodeGroupsOutputCache();
-            services.AddSignalR().AddNodeGroups();
-            services.AddHybridCache().AddNodeGroups();
-            services.AddFusionCache().WithOptions(static options => options.EnableBestPracticesAdvisor = options.EnableAutoRecovery = false)
-                .WithNodeGroupsBackplane(static options => options.InvalidateOnSet = false);
-            services.AddNodeGroupsHandler(Post, static (Instance one, string text, CancellationToken _) => one.KeepAsync(text));
-            services.AddNodeGroupsSubscriber(News, static (Instance one, Rumor<string> news, CancellationToken _) => one.KeepAsync(news.Value));
-            sender.Register(services);
-            return builder;
-        },
-        builder => sender.Map(builder.Build()),
-        new TestHostSetup { HeapLimit = heap });
+    public static Task<TestHost> StartAsync(TestCluster cluster, Sender sender, long heap = long.MaxValue) =>
+        cluster.StartAsync(
+            $"web{cluster.Hosts.Count}",
+            () =>
+            {
+                WebApplicationBuilder builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
+                builder.WebHost.UseTestServer();
+                IServiceCollection services =
+                    builder.Services.AddRouting().AddSingleton<Instance>().AddSingleton<PipeConnections>();
+                services.AddNodeGroupsDistributedCache(
+                    options => options.BytesLimit = Math.Min(options.BytesLimit, heap / 4));
+                services.AddNodeGroupsOutputCache();
+                services.AddSignalR().AddNodeGroups();
+                services.AddHybridCache().AddNodeGroups();
+                services.AddFusionCache().WithOptions(
+                    static options => options.EnableBestPracticesAdvisor = options.EnableAutoRecovery = false)
+                    .WithNodeGroupsBackplane(static options => options.InvalidateOnSet = false);
+                services.AddNodeGroupsHandler(
+                    Post, static (Instance one, string text, CancellationToken _) => one.KeepAsync(text));
+                services.AddNodeGroupsSubscriber(
+                    News, static (Instance one, Rumor<string> news, CancellationToken _) => one.KeepAsync(news.Value));
+                sender.Register(services);
+                return builder;
+            },
+            builder => sender.Map(builder.Build()),
+            new TestHostSetup { HeapLimit = heap });
 
     /// <summary>Starts an instance that has the channel, a client of its hub, and the copies that a payload invalidates.</summary>
-    public static async Task<Instance> StartReceiverAsync(TestCluster cluster, Payload payload, long heap = long.MaxValue)
+    public static async Task<Instance> StartReceiverAsync(
+        TestCluster cluster, Payload payload, long heap = long.MaxValue)
     {
-        Instance receiver = (await StartAsync(cluster, new Sender(who: null, static _ => Task.CompletedTask), heap)).Get<Instance>();
+        Instance receiver =
+            (await StartAsync(cluster, new Sender(who: null, static _ => Task.CompletedTask), heap)).Get<Instance>();
         await receiver.OpenChannelAsync();
         (await receiver.ConnectAsync()).On<string>("Post", receiver.Inbox.Add);
         await cluster.DelayAsync(TimeSpan.FromSeconds(0.1));

@@ -40,5 +40,6 @@ internal sealed class BroadcastBudgetTests
     }
 
     private static bool AllowsStream(BroadcastBudget budget, int perSecond) => Enumerable.Range(0, perSecond)
-        .All(message => budget.TrySpend(Copies, MonotonicTime.Zero + TimeSpan.FromSeconds((double)message / perSecond)));
+        .All(
+            message => budget.TrySpend(Copies, MonotonicTime.Zero + TimeSpan.FromSeconds((double)message / perSecond)));
 }

@@ -18,9 +18,11 @@ internal sealed class ComparisonTests
     [TestCase(Longest, 100, 450, null)]
     [TestCase(Longest, 451, 100, "IsCandidateBetter")]
     [TestCase(Missing, 0, 1, "IsCandidateWorse")]
-    public async Task Difference_should_count_beyond_its_tolerance(string measure, double before, double after, string? expected)
+    public async Task Difference_should_count_beyond_its_tolerance(
+        string measure, double before, double after, string? expected)
     {
-        List<Finding> findings = await CompareAsync((_, _) => new() { [measure] = before }, (_, _) => new() { [measure] = after });
+        List<Finding> findings =
+            await CompareAsync((_, _) => new() { [measure] = before }, (_, _) => new() { [measure] = after });
 
         Assert.That(findings.SingleOrDefault()?.Question.ToString(), Is.EqualTo(expected));
     }
@@ -40,19 +42,24 @@ internal sealed class ComparisonTests
     {
         List<Finding> findings = await CompareAsync(
             static (_, _) => new() { [Longest] = 0 },
-            static (_, hasSmallHeap) => new() { [Longest] = hasSmallHeap ? 5000 : 0, [Missing] = hasSmallHeap ? 9 : 0 });
+            static (_, hasSmallHeap) =>
+                new() { [Longest] = hasSmallHeap ? 5000 : 0, [Missing] = hasSmallHeap ? 9 : 0 });
 
-        Assert.That(findings.Select(static one => (one.Question, one.Difference.Measure)), Is.EqualTo([(Question.IsSmallHeapWorse, Missing)]));
+        Assert.That(
+            findings.Select(static one => (one.Question, one.Difference.Measure)),
+            Is.EqualTo([(Question.IsSmallHeapWorse, Missing)]));
     }
 
     [Test]
     public async Task Baseline_that_fails_operations_should_be_no_standard_for_times()
     {
         List<Finding> findings = await CompareAsync(
-            static (_, _) => new() { [Failed] = 100, [Longest] = 0 }, static (_, _) => new() { [Longest] = 5000, [Missing] = 1 });
+            static (_, _) =>
+                new() { [Failed] = 100, [Longest] = 0 }, static (_, _) => new() { [Longest] = 5000, [Missing] = 1 });
 
         Assert.That(
-            findings.Where(static one => one.Question == Question.IsCandidateWorse).Select(static one => one.Difference.Measure),
+            findings.Where(static one => one.Question == Question.IsCandidateWorse)
+                .Select(static one => one.Difference.Measure),
             Is.EqualTo([Missing]));
     }
 
@@ -64,10 +71,16 @@ internal sealed class ComparisonTests
         using StringWriter output = new();
         ComparisonReport report = new(output, "compare");
 
-        report.Add(1, await CompareAsync(static (_, _) => new() { [Longest] = 0 }, static (_, _) => new() { [Longest] = 900 }, intended), []);
+        report.Add(
+            1,
+            await CompareAsync(
+                static (_, _) => new() { [Longest] = 0 }, static (_, _) => new() { [Longest] = 900 }, intended),
+            []);
 
         Assert.That(report.WriteSummary(), Is.EqualTo(worse == 0));
-        Assert.That(output.ToString(), Does.Contain(worse == 0 ? "Worse as intended" : "0 with the baseline, 900 with the candidate"));
+        Assert.That(
+            output.ToString(),
+            Does.Contain(worse == 0 ? "Worse as intended" : "0 with the baseline, 900 with the candidate"));
     }
 
     [TestCase("cluster.frames freeze")]
@@ -77,17 +90,20 @@ internal sealed class ComparisonTests
 
     private static async Task<List<Finding>> CompareAsync(Version baseline, Version candidate, params string[] intended)
     {
-        Comparison comparison = new(runs => RunAsync(baseline, runs), runs => RunAsync(candidate, runs), new IntendedDifferences(intended))
-        {
-            ComparesHeaps = true,
-        };
+        Comparison comparison =
+            new(runs => RunAsync(baseline, runs), runs => RunAsync(candidate, runs), new IntendedDifferences(intended))
+            {
+                ComparesHeaps = true,
+            };
         return (await comparison.RunAsync([1])).Findings;
     }
 
-    private static Task<RunResult[]> RunAsync(Version version, string[] runs) => Task.FromResult(Array.ConvertAll(runs, run =>
-    {
-        string[] parts = run.Split(':');
-        Dictionary<string, double> measures = version(int.Parse(parts[1], CultureInfo.InvariantCulture), hasSmallHeap: parts.Length > 2);
-        return new RunResult(1, parts.Length > 2, "A scenario.", ["freeze", "peaks"], measures, Failure: null);
-    }));
+    private static Task<RunResult[]> RunAsync(Version version, string[] runs) =>
+        Task.FromResult(Array.ConvertAll(runs, run =>
+        {
+            string[] parts = run.Split(':');
+            Dictionary<string, double> measures =
+                version(int.Parse(parts[1], CultureInfo.InvariantCulture), hasSmallHeap: parts.Length > 2);
+            return new RunResult(1, parts.Length > 2, "A scenario.", ["freeze", "peaks"], measures, Failure: null);
+        }));
 }

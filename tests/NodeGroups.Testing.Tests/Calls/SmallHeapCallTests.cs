@@ -9,7 +9,8 @@ internal sealed class SmallHeapCallTests
     private const int Heap = 192 << 20;
 
     /// <summary>Returns as many bytes as the start of its argument requests.</summary>
-    private static readonly RpcMethod<ReadOnlyMemory<byte>, ReadOnlyMemory<byte>> s_load = RpcMethod.CreateBytes("load");
+    private static readonly RpcMethod<ReadOnlyMemory<byte>, ReadOnlyMemory<byte>> s_load =
+        RpcMethod.CreateBytes("load");
 
     [TestCase(200, 4, 200_000)]
     [TestCase(60, 4, 900_000)]
@@ -29,7 +30,8 @@ internal sealed class SmallHeapCallTests
     {
         TestHost[] hosts = await StartAsync(cluster, count: 2);
         RemoteCallback<int, string> callback =
-            hosts[1].Node.CreateCallback<int, string>(static (length, _, _) => ValueTask.FromResult(new string('x', length)));
+            hosts[1].Node.CreateCallback<int, string>(
+                static (length, _, _) => ValueTask.FromResult(new string('x', length)));
 
         string[] replies = await Task.WhenAll(
             Enumerable.Range(0, 200).Select(_ => hosts[0].Node.InvokeAsync(callback, 200_000).AsTask()));
@@ -40,7 +42,8 @@ internal sealed class SmallHeapCallTests
     [TestCase(120, 900_000, 4, CallResult.Busy)]
     [TestCase(120, 4, 900_000, CallResult.HandlerFailed)]
     [TestCase(6000, 4, 20_000, CallResult.HandlerFailed)]
-    public Task Call_without_memory_should_fail_with_that_reason(int count, int requestBytes, int replyBytes, CallResult reason) =>
+    public Task Call_without_memory_should_fail_with_that_reason(
+        int count, int requestBytes, int replyBytes, CallResult reason) =>
         TestCluster.RunAsync(1, (new Burst(count, requestBytes, replyBytes), reason), static async (cluster, test) =>
         {
             TestHost[] hosts = await StartAsync(cluster, count: 2);
@@ -55,62 +58,67 @@ internal sealed class SmallHeapCallTests
         });
 
     [Test]
-    public Task Call_that_cannot_wait_for_a_handler_should_name_the_memory() => TestCluster.RunAsync(1, static async cluster =>
-    {
-        TestHost[] hosts = await StartAsync(cluster, count: 2, work: Seconds(1));
+    public Task Call_that_cannot_wait_for_a_handler_should_name_the_memory() =>
+        TestCluster.RunAsync(1, static async cluster =>
+        {
+            TestHost[] hosts = await StartAsync(cluster, count: 2, work: Seconds(1));
 
-        CallError?[] errors = await CallAsync(hosts[0], hosts[1], new Burst(600, 100_000, 4));
+            CallError?[] errors = await CallAsync(hosts[0], hosts[1], new Burst(600, 100_000, 4));
 
-        Assert.That(
-            errors.OfType<CallError>().Select(static error => (error.Reason, error.Message)),
-            Is.Not.Empty.And.All.EqualTo((CallResult.Busy, "The node has no memory left for calls that wait for a handler.")));
-    });
-
-    [Test]
-    public Task Frozen_peers_should_share_one_limit_and_leave_it_to_a_healthy_peer() => TestCluster.RunAsync(1, static async cluster =>
-    {
-        Burst burst = new(100, 500_000, 4);
-        TestHost[] hosts = await StartAsync(cluster, count: 5);
-        Array.ForEach(hosts[2..], host => cluster.Pause(host, Seconds(60)));
-
-        Task<CallError?[][]> frozen = Task.WhenAll(hosts[2..].Select(host => CallAsync(hosts[0], host, burst)));
-        await cluster.DelayAsync(Seconds(0.1));
-        int waiting = CountWaitingFrames(hosts[0]);
-
-        Assert.That(waiting * burst.RequestBytes, Is.InRange(Heap / 3, Heap / 8 * 3));
-        Assert.That(await CallAsync(hosts[0], hosts[1], burst), Is.All.Null);
-        await frozen;
-    });
+            Assert.That(
+                errors.OfType<CallError>().Select(static error => (error.Reason, error.Message)),
+                Is.Not.Empty.And.All.EqualTo(
+                    (CallResult.Busy, "The node has no memory left for calls that wait for a handler.")));
+        });
 
     [Test]
-    public Task Few_calls_to_a_paused_peer_should_outlast_a_burst_to_another() => TestCluster.RunAsync(1, static async cluster =>
-    {
-        TestHost[] hosts = await StartAsync(cluster, count: 3);
-        Array.ForEach(hosts[1..], host => cluster.Pause(host, Seconds(0.5)));
+    public Task Frozen_peers_should_share_one_limit_and_leave_it_to_a_healthy_peer() =>
+        TestCluster.RunAsync(1, static async cluster =>
+        {
+            Burst burst = new(100, 500_000, 4);
+            TestHost[] hosts = await StartAsync(cluster, count: 5);
+            Array.ForEach(hosts[2..], host => cluster.Pause(host, Seconds(60)));
 
-        Task<CallError?[]> few = CallAsync(hosts[0], hosts[1], new Burst(35, 500_000, 4));
-        CallError?[] many = await CallAsync(hosts[0], hosts[2], new Burst(200, 500_000, 4));
+            Task<CallError?[][]> frozen = Task.WhenAll(hosts[2..].Select(host => CallAsync(hosts[0], host, burst)));
+            await cluster.DelayAsync(Seconds(0.1));
+            int waiting = CountWaitingFrames(hosts[0]);
 
-        Assert.That(many, Has.Some.Not.Null);
-        Assert.That(await few, Is.All.Null);
-    });
+            Assert.That(waiting * burst.RequestBytes, Is.InRange(Heap / 3, Heap / 8 * 3));
+            Assert.That(await CallAsync(hosts[0], hosts[1], burst), Is.All.Null);
+            await frozen;
+        });
 
     [Test]
-    public Task Suspected_peer_should_get_only_an_eighth_of_the_heap() => TestCluster.RunAsync(1, static async cluster =>
-    {
-        Burst burst = new(100, 500_000, 4);
-        TestHost[] hosts = await StartAsync(cluster, count: 3);
-        NodeId frozen = hosts[1].Node.Id;
-        cluster.Pause(hosts[1], Seconds(60));
-        await cluster.UntilAsync(() => hosts[0].Node.All.View.Find(frozen)!.Status == MemberStatus.Suspect);
+    public Task Few_calls_to_a_paused_peer_should_outlast_a_burst_to_another() =>
+        TestCluster.RunAsync(1, static async cluster =>
+        {
+            TestHost[] hosts = await StartAsync(cluster, count: 3);
+            Array.ForEach(hosts[1..], host => cluster.Pause(host, Seconds(0.5)));
 
-        Task calls = CallAsync(hosts[0], hosts[1], burst);
-        await cluster.DelayAsync(Seconds(0.1));
-        int waiting = CountWaitingFrames(hosts[0]);
+            Task<CallError?[]> few = CallAsync(hosts[0], hosts[1], new Burst(35, 500_000, 4));
+            CallError?[] many = await CallAsync(hosts[0], hosts[2], new Burst(200, 500_000, 4));
 
-        Assert.That(waiting * burst.RequestBytes, Is.EqualTo(Heap / 8).Within(5).Percent);
-        await calls;
-    });
+            Assert.That(many, Has.Some.Not.Null);
+            Assert.That(await few, Is.All.Null);
+        });
+
+    [Test]
+    public Task Suspected_peer_should_get_only_an_eighth_of_the_heap() =>
+        TestCluster.RunAsync(1, static async cluster =>
+        {
+            Burst burst = new(100, 500_000, 4);
+            TestHost[] hosts = await StartAsync(cluster, count: 3);
+            NodeId frozen = hosts[1].Node.Id;
+            cluster.Pause(hosts[1], Seconds(60));
+            await cluster.UntilAsync(() => hosts[0].Node.All.View.Find(frozen)!.Status == MemberStatus.Suspect);
+
+            Task calls = CallAsync(hosts[0], hosts[1], burst);
+            await cluster.DelayAsync(Seconds(0.1));
+            int waiting = CountWaitingFrames(hosts[0]);
+
+            Assert.That(waiting * burst.RequestBytes, Is.EqualTo(Heap / 8).Within(5).Percent);
+            await calls;
+        });
 
     private static async Task<TestHost[]> StartAsync(TestCluster cluster, int count, TimeSpan work = default)
     {

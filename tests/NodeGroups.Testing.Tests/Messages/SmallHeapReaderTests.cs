@@ -46,38 +46,43 @@ internal sealed class SmallHeapReaderTests
         Assert.That(received, Is.EqualTo(4500));
     });
 
-    /// <summary>The healthy reader of the first topic is behind by most of the share when the second topic needs room.</summary>
+    /// <summary>The healthy reader of the first topic is behind by most of the share when the second topic needs
+    /// room.</summary>
     [Test]
-    public Task Healthy_reader_among_a_thousand_paused_ones_should_lose_nothing() => TestCluster.RunAsync(1, static async cluster =>
-    {
-        (IGroup publisher, IGroup reader) = await StartAsync(cluster);
-        ISubscription<ReadOnlyMemory<byte>>[] paused = [.. Subscribe(reader, s_rows, 500), .. Subscribe(reader, s_other, 500)];
-        await PublishAsync(cluster, publisher, s_other, count: 900, bytes: 60_000);
-        await PublishAsync(cluster, publisher, s_rows, count: 900, bytes: 60_000);
-        ISubscription<ReadOnlyMemory<byte>> healthy = reader.Subscribe(s_rows);
+    public Task Healthy_reader_among_a_thousand_paused_ones_should_lose_nothing() =>
+        TestCluster.RunAsync(1, static async cluster =>
+        {
+            (IGroup publisher, IGroup reader) = await StartAsync(cluster);
+            ISubscription<ReadOnlyMemory<byte>>[] paused =
+                [.. Subscribe(reader, s_rows, 500), .. Subscribe(reader, s_other, 500)];
+            await PublishAsync(cluster, publisher, s_other, count: 900, bytes: 60_000);
+            await PublishAsync(cluster, publisher, s_rows, count: 900, bytes: 60_000);
+            ISubscription<ReadOnlyMemory<byte>> healthy = reader.Subscribe(s_rows);
 
-        await PublishAsync(cluster, publisher, s_rows, count: 600, bytes: 60_000);
-        await PublishAsync(cluster, publisher, s_other, count: 100, bytes: 60_000);
+            await PublishAsync(cluster, publisher, s_rows, count: 600, bytes: 60_000);
+            await PublishAsync(cluster, publisher, s_other, count: 100, bytes: 60_000);
 
-        long kept = 1500 - paused[0].Dropped + 1000 - paused[^1].Dropped;
-        Assert.That(healthy.Dropped, Is.Zero);
-        Assert.That(kept * 60_000, Is.EqualTo(Heap / 4).Within(3).Percent);
-    });
+            long kept = 1500 - paused[0].Dropped + 1000 - paused[^1].Dropped;
+            Assert.That(healthy.Dropped, Is.Zero);
+            Assert.That(kept * 60_000, Is.EqualTo(Heap / 4).Within(3).Percent);
+        });
 
     [Test]
-    public Task Many_holding_readers_should_hold_publishers_no_sooner_than_one() => TestCluster.RunAsync(1, static async cluster =>
-    {
-        await StartAsync(cluster);
-        GroupOptions options = new() { SlowReceivers = SlowReceiverPolicy.HoldPublishers };
-        IGroup reader = await cluster.Hosts[1].Node.JoinAsync("held", options);
-        IGroup publisher = await cluster.Hosts[0].Node.JoinAsync("held", options);
-        Subscribe(reader, s_rows, 200);
-        await publisher.WaitForMembersAsync(2);
+    public Task Many_holding_readers_should_hold_publishers_no_sooner_than_one() =>
+        TestCluster.RunAsync(1, static async cluster =>
+        {
+            await StartAsync(cluster);
+            GroupOptions options = new() { SlowReceivers = SlowReceiverPolicy.HoldPublishers };
+            IGroup reader = await cluster.Hosts[1].Node.JoinAsync("held", options);
+            IGroup publisher = await cluster.Hosts[0].Node.JoinAsync("held", options);
+            Subscribe(reader, s_rows, 200);
+            await publisher.WaitForMembersAsync(2);
 
-        TimeSpan time = await cluster.MeasureAsync(() => PublishAsync(cluster, publisher, s_rows, count: 400, bytes: 10_000));
+            TimeSpan time =
+                await cluster.MeasureAsync(() => PublishAsync(cluster, publisher, s_rows, count: 400, bytes: 10_000));
 
-        Assert.That(time, Is.LessThan(Seconds(2)));
-    });
+            Assert.That(time, Is.LessThan(Seconds(2)));
+        });
 
     private static async Task<(IGroup Publisher, IGroup Reader)> StartAsync(
         TestCluster cluster, Action<IHostApplicationBuilder>? addReader = null)
@@ -89,11 +94,13 @@ internal sealed class SmallHeapReaderTests
         return (publisher.Node.All, reader.Node.All);
     }
 
-    private static ISubscription<ReadOnlyMemory<byte>>[] Subscribe(IGroup group, Topic<ReadOnlyMemory<byte>> topic, int count) =>
+    private static ISubscription<ReadOnlyMemory<byte>>[] Subscribe(
+        IGroup group, Topic<ReadOnlyMemory<byte>> topic, int count) =>
         [.. Enumerable.Range(0, count).Select(_ => group.Subscribe(topic))];
 
     private static async Task PublishAsync(
-        TestCluster cluster, IGroup group, Topic<ReadOnlyMemory<byte>> topic, int count, int bytes, int milliseconds = 0)
+        TestCluster cluster, IGroup group, Topic<ReadOnlyMemory<byte>> topic, int count, int bytes, int milliseconds =
+            0)
     {
         for (int i = 0; i < count; i++)
         {

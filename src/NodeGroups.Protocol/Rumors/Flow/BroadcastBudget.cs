@@ -11,11 +11,12 @@ internal sealed class BroadcastBudget
     /// <summary>The bytes per second that need no evidence: a third of 100 Mbit/s.</summary>
     private const double AssumedRate = 4_000_000;
 
-    /// <summary>The part of the estimate that remains after a slower sample, which a busy processor may have caused.</summary>
+    /// <summary>The part of the estimate that remains after a slower sample, which a busy processor may have
+    /// caused.</summary>
     private const double RateMemory = 0.75;
 
-    /// <summary>Half of the members can confirm when half of the copies have left. So a third of all copies in that time
-    /// leaves at least a third of the link to other traffic.</summary>
+    /// <summary>Half of the members can confirm when half of the copies have left. So a third of all copies in that
+    /// time leaves at least a third of the link to other traffic.</summary>
     private const double UsablePart = 1.0 / 3;
 
     /// <summary>The least part of a receipt's time that counts as upload. A smaller one is lost in the noise.</summary>

@@ -153,7 +153,8 @@ internal sealed class AutoStrategy(Fanout? fanout) : IRunAware
             : ChooseWithinBudget(rumor.PayloadBytes, isStream, canSendToAll: true, context);
     }
 
-    /// <summary>In a small group or for a light payload, a tree would save the origin too little to be an alternative.</summary>
+    /// <summary>In a small group or for a light payload, a tree would save the origin too little to be an
+    /// alternative.</summary>
     private RumorRoute ChooseWithinBudget(int payloadBytes, bool isStream, bool canSendToAll, IGossipContext context)
     {
         RumorRoute route = Choose(payloadBytes, isStream, canSendToAll, context);

@@ -2,10 +2,11 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups.Runtime;
 
-/// <summary>Keeps the arguments of an application's calls from piling up before the loop in a small heap. Thread-safe.</summary>
+/// <summary>Keeps the arguments of an application's calls from piling up before the loop in a small heap.
+/// Thread-safe.</summary>
 /// <remarks>Each is a copy, and threads can make those faster than the loop turns them into frames, which alone have a
-/// share of the heap. So after some bytes, the caller lets the loop catch up. That waits for no peer and no other thread
-/// of the pool.</remarks>
+/// share of the heap. So after some bytes, the caller lets the loop catch up. That waits for no peer and no other
+/// thread of the pool.</remarks>
 /// <param name="limit">The bytes after which a caller does so.</param>
 /// <param name="catchUp">Returns when the loop has processed all that was posted.</param>
 internal sealed class PostedArguments(long limit, Action catchUp)

@@ -153,7 +153,8 @@ internal sealed class HandlerPlaces(int limit, int queueLimit, long? budget = nu
     }
 
     /// <summary>Returns whether the waiting arguments fill the budget, and a line has its part of that.</summary>
-    public bool IsOverBudget(HandlerLine line) => _waitingBytes >= budget && line.WaitingBytes * _waitingLines.Count >= budget;
+    public bool IsOverBudget(HandlerLine line) =>
+        _waitingBytes >= budget && line.WaitingBytes * _waitingLines.Count >= budget;
 
     private void Charge(HandlerLine line, int bytes)
     {

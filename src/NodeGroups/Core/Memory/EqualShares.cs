@@ -1,7 +1,7 @@
 namespace NodeGroups.Runtime;
 
-/// <summary>Divides bytes among a changing number of queues. Each may use what the others leave free, and at least an equal
-/// part. Thread-safe.</summary>
+/// <summary>Divides bytes among a changing number of queues. Each may use what the others leave free, and at least an
+/// equal part. Thread-safe.</summary>
 internal sealed class EqualShares(long bytes)
 {
     private int _queues;

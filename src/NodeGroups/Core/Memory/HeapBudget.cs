@@ -30,11 +30,12 @@ internal sealed class HeapBudget(long heap, NodeOptions options, ILogger logger)
 
     public long? WaitingCalls => options.HandlerQueueLimit == NodeOptions.UsualHandlerQueueLimit ? Divide(heap, 8) : null;
 
-    /// <summary>Gets the share of the payloads of gossip that wait for room in send queues. Repair replaces further ones.</summary>
+    /// <summary>Gets the share of the payloads of gossip that wait for room in send queues. Repair replaces further
+    /// ones.</summary>
     public long? WaitingFrames => HasDefaultSendQueues ? Divide(heap, 16) : null;
 
-    /// <summary>Gets the share of the requests and replies that wait there. Nothing replaces them, and a burst for a peer
-    /// that reads is soon gone, so they get what the distributed cache leaves of half of the heap.</summary>
+    /// <summary>Gets the share of the requests and replies that wait there. Nothing replaces them, and a burst for a
+    /// peer that reads is soon gone, so they get what the distributed cache leaves of half of the heap.</summary>
     /// <remarks>The garbage collector needs a third of the heap free to replace large arrays quickly, and the queues of
     /// frozen peers are full, too. That limits the share to three eighths.</remarks>
     public long? WaitingCallFrames => HasDefaultSendQueues && Divide(heap, 8) is { } eighth

@@ -27,18 +27,21 @@ internal sealed class DroppedCalls(INodeLoop loop, ILogger logger, TimeProvider 
             "This node has no memory left for calls that wait to be sent to the member. Make fewer calls at once.";
 
         private const string DroppedReply =
-            "The reply was dropped, because its node has no memory left for replies that wait to be sent. Make fewer calls at once.";
+            "The reply was dropped, because its node has no memory left for replies that wait to be sent. "
+            + "Make fewer calls at once.";
 
         public void Enter(NodeMachine machine, MonotonicTime now, IEffects effects)
         {
             if (frame.IsReply)
             {
                 // Busy would tell the caller that the handler has not run.
-                sender.SendError(frame.To, new CallReply(frame.CallId, CallResult.HandlerFailed, DroppedReply, default));
+                sender.SendError(
+                    frame.To, new CallReply(frame.CallId, CallResult.HandlerFailed, DroppedReply, default));
             }
             else
             {
-                machine.FailCall(frame.To, new CallReply(frame.CallId, CallResult.Busy, DroppedRequest, default), now, effects);
+                machine.FailCall(
+                    frame.To, new CallReply(frame.CallId, CallResult.Busy, DroppedRequest, default), now, effects);
             }
         }
     }

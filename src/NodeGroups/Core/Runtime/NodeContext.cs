@@ -45,8 +45,10 @@ internal sealed class NodeContext(NodeRuntime runtime, NodeOptions options, Pend
 
     public PendingCalls Calls => calls;
 
-    public Caller Caller { get; } =
-        new(runtime, calls, runtime.Heap.PostedArguments is { } bytes ? new PostedArguments(bytes, runtime.CatchUp) : null);
+    public Caller Caller { get; } = new(
+        runtime,
+        calls,
+        runtime.Heap.PostedArguments is { } bytes ? new PostedArguments(bytes, runtime.CatchUp) : null);
 
     public OwnedWorkTable OwnedWork { get; } = new();
 

@@ -1,9 +1,10 @@
 namespace NodeGroups.Runtime;
 
-/// <summary>Keeps the large requests and replies that wait for any peer within their share of a small heap. Thread-safe.</summary>
+/// <summary>Keeps the large requests and replies that wait for any peer within their share of a small heap.
+/// Thread-safe.</summary>
 /// <remarks>At the start of a burst, nothing tells a peer that reads from one that has frozen. So any peer may use the
-/// whole share, and beyond it the oldest frames are pushed out. Those belong to the peers that do not read. Each peer keeps
-/// an equal part of the least share, so that another one's burst does not fail its few calls.</remarks>
+/// whole share, and beyond it the oldest frames are pushed out. Those belong to the peers that do not read. Each peer
+/// keeps an equal part of the least share, so that another one's burst does not fail its few calls.</remarks>
 internal sealed class WaitingCallFrames(HeapBudget heap, Platform platform)
 {
     private readonly Lock _lock = new();

@@ -1,6 +1,7 @@
 namespace NodeGroups.Runtime;
 
-/// <summary>The memory that a <see cref="RumorBuffer"/> keeps in use, in bytes. The buffers of one topic share it.</summary>
+/// <summary>The memory that a <see cref="RumorBuffer"/> keeps in use, in bytes. The buffers of one topic share
+/// it.</summary>
 /// <param name="Total">Its entries with their payloads.</param>
 /// <param name="Largest">The largest of those; 0 if none is worth counting.</param>
 /// <param name="Pruned">What the budget has dropped since the reader last caught up.</param>

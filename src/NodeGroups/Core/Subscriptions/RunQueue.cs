@@ -1,6 +1,7 @@
 namespace NodeGroups.Runtime;
 
-/// <summary>The runs that wait in one <see cref="RumorBuffer"/>, as a part of a linked list. The owner's lock guards it.</summary>
+/// <summary>The runs that wait in one <see cref="RumorBuffer"/>, as a part of a linked list. The owner's lock guards
+/// it.</summary>
 /// <remarks>All subscriptions of a topic receive the same runs in the same order, so their queues share the links. A
 /// waiting message thus takes its memory once, however many subscriptions have yet to read it.</remarks>
 internal sealed class RunQueue
@@ -20,7 +21,8 @@ internal sealed class RunQueue
     }
 
     /// <param name="run">The run.</param>
-    /// <param name="link">Its link in the other queues of the topic; null if this queue is the first that needs one.</param>
+    /// <param name="link">Its link in the other queues of the topic; null if this queue is the first that needs
+    /// one.</param>
     public void Enqueue(in BufferedRun run, ref Link? link)
     {
         link ??= new Link(run);

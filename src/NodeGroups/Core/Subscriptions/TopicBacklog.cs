@@ -24,7 +24,7 @@ internal sealed class TopicBacklog
     public IEnumerable<Cut> ListCuts()
     {
         long rest = 0;
-        foreach (BufferFootprint footprint in _readers.Select(static reader => reader.Footprint).OrderBy(static one => one.Lag))
+        foreach ((_, BufferFootprint footprint) in _readers.OrderBy(static reader => reader.Footprint.Lag))
         {
             if (footprint.Total > rest)
             {

@@ -64,7 +64,9 @@ internal sealed record ShopSettings(
             minimumMembers,
             plan.Strategy ?? (referee.Random.Next(2) == 0 ? "auto" : referee.Choose(GossipStrategies.Names)),
             HasZones: referee.Random.Next(3) == 0,
-            Math.Max((2 * minimumMembers) - 1, plan.Hosts ?? referee.Choose([1, 2, 2, 2, 3, 3, 3, 3, 3, 3, 4, 4, 4, 5, 5, 8])))
+            Math.Max(
+                (2 * minimumMembers) - 1,
+                plan.Hosts ?? referee.Choose([1, 2, 2, 2, 3, 3, 3, 3, 3, 3, 4, 4, 4, 5, 5, 8])))
         {
             // The loads are light, so only a heap far below that of a container makes them meet its shares.
             HeapMebibytes = new Random(referee.Cluster.Seed).GetItems<int?>([null, 192, 48, 24], 1)[0],

@@ -2,7 +2,8 @@ using NodeGroups.Testing;
 
 namespace NodeGroups.Campaign;
 
-/// <summary>Requests that arrive at fixed times and publish, as in a web application. It measures their time and their frames.</summary>
+/// <summary>Requests that arrive at fixed times and publish, as in a web application. It measures their time and their
+/// frames.</summary>
 internal sealed class FlowRequests(TestCluster cluster, FlowCase given, FlowMessages messages)
 {
     private const int LastSeconds = 10;

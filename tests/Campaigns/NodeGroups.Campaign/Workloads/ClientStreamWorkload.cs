@@ -1,7 +1,7 @@
 namespace NodeGroups.Campaign;
 
-/// <summary>Has one subscription for each of hundreds of clients, as an endpoint for server-sent events does. The clients
-/// of an instance get the same messages in the same order, and none drops any.</summary>
+/// <summary>Has one subscription for each of hundreds of clients, as an endpoint for server-sent events does. The
+/// clients of an instance get the same messages in the same order, and none drops any.</summary>
 internal sealed class ClientStreamWorkload(IServiceProvider services) : Workload(services)
 {
     private const int Clients = 300;

@@ -9,7 +9,8 @@ internal sealed class ComparedVersion(string path)
 {
     public const string SmallHeap = "small-heap";
 
-    /// <summary>Returns the names of its operations, and <see cref="SmallHeap"/> if its test cluster can limit a heap.</summary>
+    /// <summary>Returns the names of its operations, and <see cref="SmallHeap"/> if its test cluster can limit a
+    /// heap.</summary>
     public async Task<string[]> ListCapabilitiesAsync(CancellationToken cancellationToken) =>
         (await RunProgramAsync([], cancellationToken)).Split(',');
 
@@ -26,7 +27,8 @@ internal sealed class ComparedVersion(string path)
         {
             await RunProgramAsync([file, string.Join(',', capabilities), .. runs], cancellationToken);
             return Array.ConvertAll(
-                await File.ReadAllLinesAsync(file, cancellationToken), static line => JsonSerializer.Deserialize<RunResult>(line)!);
+                await File.ReadAllLinesAsync(file, cancellationToken), static line =>
+                    JsonSerializer.Deserialize<RunResult>(line)!);
         }
         finally
         {

@@ -14,19 +14,23 @@ internal sealed class ComparisonReport(TextWriter output, string command)
     {
         lock (_lock)
         {
-            foreach (IGrouping<int, Finding> scenario in findings.Where(IsRegression).GroupBy(static one => one.Scenario))
+            foreach (IGrouping<int, Finding> scenario
+                in findings.Where(IsRegression).GroupBy(static one => one.Scenario))
             {
                 output.WriteLine($"Scenario {scenario.Key}: {scenario.First().Difference.Worse[0].Text}");
                 scenario.ToList().ForEach(Write);
                 foreach (Difference gain in scenario.First().Difference.FindOpposite())
                 {
-                    output.WriteLine($"  + {gain.Measure}: {gain.Describe(gain.Better)} instead of {gain.Describe(gain.Worse)}");
+                    output.WriteLine(
+                        $"  + {gain.Measure}: {gain.Describe(gain.Better)} instead of {gain.Describe(gain.Worse)}");
                 }
 
                 output.WriteLine($"  Repeat: {command} --seeds {scenario.Key}..{scenario.Key}");
             }
 
-            Array.ForEach(broken, run => output.WriteLine($"Scenario {run.Scenario} ends early with both versions: {run.Failure}"));
+            Array.ForEach(
+                broken,
+                run => output.WriteLine($"Scenario {run.Scenario} ends early with both versions: {run.Failure}"));
             _findings.AddRange(findings);
             return _scenarios += scenarios;
         }
@@ -43,7 +47,8 @@ internal sealed class ComparisonReport(TextWriter output, string command)
         return worse == 0;
     }
 
-    private static bool IsRegression(Finding finding) => finding is { IsIntended: false, Question: not Question.IsCandidateBetter };
+    private static bool IsRegression(Finding finding) =>
+        finding is { IsIntended: false, Question: not Question.IsCandidateBetter };
 
     private void Write(Finding finding)
     {
@@ -61,8 +66,9 @@ internal sealed class ComparisonReport(TextWriter output, string command)
 
     private void WriteMeasures(string title, Func<Finding, bool> isListed)
     {
-        string[] measures = [.. _findings.Where(isListed).Select(static one => one.Difference.Measure).Distinct().Order(StringComparer.Ordinal)];
-        if (measures.Length > 0)
+        SortedSet<string> measures = new(
+            _findings.Where(isListed).Select(static one => one.Difference.Measure), StringComparer.Ordinal);
+        if (measures.Count > 0)
         {
             output.WriteLine($"{title}: {string.Join(", ", measures)}.");
         }

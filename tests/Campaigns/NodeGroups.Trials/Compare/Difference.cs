@@ -7,15 +7,16 @@ namespace NodeGroups.Trials;
 internal sealed record Difference(string Measure, RunResult[] Better, RunResult[] Worse)
 {
     /// <summary>Returns the measures that are worse on the second side.</summary>
-    /// <remarks>A failed operation or a lost message costs little. So if the first side has more of those, its load was lighter,
-    /// and its costs are no standard.</remarks>
+    /// <remarks>A failed operation or a lost message costs little. So if the first side has more of those, its load was
+    /// lighter, and its costs are no standard.</remarks>
     public static IEnumerable<Difference> FindAll(RunResult[] better, RunResult[] worse)
     {
         bool hadLighterLoad = List(worse, better).Any(static one => Tolerance.Of(one.Measure).Kind == MeasureKind.Loss);
         return List(better, worse).Where(one => !hadLighterLoad || Tolerance.Of(one.Measure).Kind != MeasureKind.Cost);
     }
 
-    /// <summary>Returns the measures of the same runs that differ in the other direction, which may explain this one.</summary>
+    /// <summary>Returns the measures of the same runs that differ in the other direction, which may explain this
+    /// one.</summary>
     public IEnumerable<Difference> FindOpposite() => List(better: Worse, worse: Better);
 
     /// <summary>Describes the range of the measure on one side.</summary>

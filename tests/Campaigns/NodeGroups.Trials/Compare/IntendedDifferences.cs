@@ -14,8 +14,13 @@ internal sealed class IntendedDifferences(IEnumerable<string> lines)
         words => FileSystemName.MatchesSimpleExpression(words[0], difference.Measure)
             && words[1..].All(difference.Worse[0].Traits.Contains));
 
-    private static string[] Parse(string line) =>
-        line.Split(':', 2, StringSplitOptions.TrimEntries) is [[_, ..] kind, [_, ..]] && kind.Split(' ', StringSplitOptions.RemoveEmptyEntries) is [_, _, ..] words
+    private static string[] Parse(string line)
+    {
+        string[] parts = line.Split(':', 2, StringSplitOptions.TrimEntries);
+        string[] words = parts[0].Split(' ', StringSplitOptions.RemoveEmptyEntries);
+        bool hasReason = parts is [_, not ""];
+        return hasReason && words.Length >= 2
             ? words
             : throw new UsageException($"An intended difference needs a measure, traits, a colon and a reason: {line}");
+    }
 }

@@ -26,13 +26,13 @@ internal sealed record Tolerance(double Factor, double Amount, MeasureKind Kind)
         ["failed-outcomes"] = new(1.25, 2, MeasureKind.Loss), // The same for the members of a call to all.
         ["absent-outcomes"] = new(1, 0, MeasureKind.Loss), // A defined group has an outcome for each address.
         ["missing"] = new(1.25, 0, MeasureKind.Loss), // Nothing may be lost where nothing was.
-        ["stale"] = new(1.25, 2, MeasureKind.Behaviour), // A result is read at a fixed time, which a longer wait can pass.
+        ["stale"] = new(1.25, 2, MeasureKind.Behaviour), // A longer wait can pass the time of a read.
         ["changes"] = new(1.25, 2, MeasureKind.Behaviour), // A key can move once more while views differ.
         ["median-ms"] = new(1.5, 20, MeasureKind.Cost), // Another route adds hops.
         ["longest-ms"] = new(2, 250, MeasureKind.Cost), // One repair, or one pause of the sender.
         ["frames"] = new(1.5, 1000, MeasureKind.Cost), // A tree and a broadcast differ in their digests and receipts.
         ["bytes"] = new(1.3, 200_000, MeasureKind.Cost), // Probes and repairs vary.
-        ["warnings"] = new(2, 5, MeasureKind.Behaviour), // All events count together, because their numbers change between releases.
+        ["warnings"] = new(2, 5, MeasureKind.Behaviour), // Releases number their events differently, so all count.
     };
 
     public static Tolerance Of(string measure) => s_all[measure[(measure.LastIndexOf('.') + 1)..]];

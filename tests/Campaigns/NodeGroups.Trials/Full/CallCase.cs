@@ -17,8 +17,8 @@ internal sealed record CallCase(string Name, int Count, int RequestBytes, int Re
 
     public override bool KeepsLess => false;
 
-    /// <summary>Gets the calls of a burst to the healthy instance. A full cache and the impaired instances nearly fill the
-    /// heap, which leaves each of four peers only its send queue and an equal part of the least share.</summary>
+    /// <summary>Gets the calls of a burst to the healthy instance. A full cache and the impaired instances nearly fill
+    /// the heap, which leaves each of four peers only its send queue and an equal part of the least share.</summary>
     private int HealthyCount => FillsCache && Impaired > 0 ? Count / 4 : Count;
 
     protected override async Task<string> RunLoadAsync(SessionFarm farm, CancellationToken end)
@@ -37,7 +37,8 @@ internal sealed record CallCase(string Name, int Count, int RequestBytes, int Re
             load = CallAsync(farm, impaired, end);
         }
 
-        return FormattableString.Invariant($"{Bursts} bursts of {HealthyCount} calls, the longest in {(await load).TotalSeconds:F1} s");
+        return FormattableString.Invariant(
+            $"{Bursts} bursts of {HealthyCount} calls, the longest in {(await load).TotalSeconds:F1} s");
     }
 
     /// <returns>The time of the longest burst to the healthy instance.</returns>
@@ -54,7 +55,8 @@ internal sealed record CallCase(string Name, int Count, int RequestBytes, int Re
             longest = time.Elapsed > longest ? time.Elapsed : longest;
             if (succeeded != HealthyCount)
             {
-                throw new RecipeFailedException($"Only {succeeded} of {HealthyCount} calls to a healthy instance have succeeded.");
+                throw new RecipeFailedException(
+                    $"Only {succeeded} of {HealthyCount} calls to a healthy instance have succeeded.");
             }
         }
 

@@ -2,7 +2,8 @@ using System.Diagnostics;
 
 namespace NodeGroups.Trials;
 
-/// <summary>The first instance publishes numbered messages, which the healthy ones have to receive without a gap.</summary>
+/// <summary>The first instance publishes numbered messages, which the healthy ones have to receive without a
+/// gap.</summary>
 /// <param name="Name">The name for <c>--case</c>.</param>
 /// <param name="Count">The number of messages.</param>
 /// <param name="Bytes">Their size.</param>
@@ -23,7 +24,8 @@ internal sealed record ImportCase(string Name, int Count, int Bytes, int Groups)
     protected override async Task<string> RunLoadAsync(SessionFarm farm, CancellationToken end)
     {
         string readers = $"readers={(IsHolding ? "holding" : "healthy")}&active={Active}&paused={Paused}";
-        await GetAsync(farm, farm.Size, $"import/join?groups={Groups}&members={farm.Size}&count={Count}&{readers}", end);
+        await GetAsync(
+            farm, farm.Size, $"import/join?groups={Groups}&members={farm.Size}&count={Count}&{readers}", end);
 
         // Peers freeze when the windows have grown, so that most is under way to them.
         int first = Count / 6;

@@ -39,8 +39,10 @@ internal abstract record MemoryCase(string Name)
     protected static Task<string[]> GetAsync(SessionFarm farm, int instances, string path, CancellationToken end) =>
         Task.WhenAll(farm.Urls.Take(instances).Select(url => s_client.GetStringAsync(new Uri(url, path), end)));
 
-    protected static async Task<long[]> GetNumbersAsync(SessionFarm farm, int instances, string path, CancellationToken end) =>
-        Array.ConvertAll(await GetAsync(farm, instances, path, end), static text => long.Parse(text, CultureInfo.InvariantCulture));
+    protected static async Task<long[]> GetNumbersAsync(
+        SessionFarm farm, int instances, string path, CancellationToken end) =>
+        Array.ConvertAll(
+            await GetAsync(farm, instances, path, end), static text => long.Parse(text, CultureInfo.InvariantCulture));
 
     protected abstract Task<string> RunLoadAsync(SessionFarm farm, CancellationToken end);
 }

@@ -16,8 +16,14 @@ internal static class MemoryCommand
         new ImportCase("small", Count: 400_000, Bytes: 500, Groups: 20) { Paused = 2 },
         new ImportCase("files", Count: 6, Bytes: 30_000_000, Groups: 1),
         new ImportCase("holding", Count: 15_000, Bytes: 20_000, Groups: 10) { IsHolding = true, FillsCache = true },
-        new ImportCase("large-faults", Count: 1500, Bytes: 200_000, Groups: 1) { Paused = 2, FillsCache = true, Impaired = 3 },
-        new ImportCase("groups-faults", Count: 15_000, Bytes: 20_000, Groups: 10) { Paused = 2, FillsCache = true, Impaired = 3 },
+        new ImportCase("large-faults", Count: 1500, Bytes: 200_000, Groups: 1)
+        {
+            Paused = 2, FillsCache = true, Impaired = 3,
+        },
+        new ImportCase("groups-faults", Count: 15_000, Bytes: 20_000, Groups: 10)
+        {
+            Paused = 2, FillsCache = true, Impaired = 3,
+        },
         new ImportCase("clients", Count: 2000, Bytes: 200, Groups: 1) { Active = 200 },
         new ImportCase("paused", Count: 15_000, Bytes: 20_000, Groups: 1) { Paused = 1000, FillsCache = true },
         new ImportCase("paused-small", Count: 200_000, Bytes: 500, Groups: 10) { Paused = 100, FillsCache = true },
@@ -26,8 +32,14 @@ internal static class MemoryCommand
         new CallCase("arguments", Count: 100, RequestBytes: 500_000, ReplyBytes: 4),
         new CallCase("most-replies", Count: 85, RequestBytes: 4, ReplyBytes: 900_000),
         new CallCase("calls-frozen", Count: 100, RequestBytes: 500_000, ReplyBytes: 4) { Impaired = 3 },
-        new CallCase("calls-faults", Count: 100, RequestBytes: 500_000, ReplyBytes: 4) { FillsCache = true, Impaired = 3 },
-        new CallCase("calls-starved", Count: 100, RequestBytes: 500_000, ReplyBytes: 4) { FillsCache = true, Impaired = 3, Starves = true },
+        new CallCase("calls-faults", Count: 100, RequestBytes: 500_000, ReplyBytes: 4)
+        {
+            FillsCache = true, Impaired = 3,
+        },
+        new CallCase("calls-starved", Count: 100, RequestBytes: 500_000, ReplyBytes: 4)
+        {
+            FillsCache = true, Impaired = 3, Starves = true,
+        },
     ];
 
     private static readonly Option<string> s_program = Declare.Text("--program", "The path of SessionApp.dll.", isRequired: true);
@@ -36,7 +48,10 @@ internal static class MemoryCommand
     private static readonly Option<string> s_out = Declare.Text("--out", "A folder for the log of each process.");
 
     public static Experiment Command { get; } = new(
-        "memory", "Sends up to 300 MB among processes with a heap of 192 MiB.", [s_program, s_case, s_seconds, s_out], RunAsync)
+        "memory",
+        "Sends up to 300 MB among processes with a heap of 192 MiB.",
+        [s_program, s_case, s_seconds, s_out],
+        RunAsync)
     {
         Details = """
             The processes have default settings. It needs Linux or macOS. The exit code is 1 if a healthy reader misses a
@@ -106,7 +121,9 @@ internal static class MemoryCommand
         }
 
         int expected = load.KeepsLess ? 1 : 0;
-        return CountLines("[1074]") == expected ? null : $"{instance.Name} has not logged event 1074 exactly {expected} times.";
+        return CountLines("[1074]") == expected
+            ? null
+            : $"{instance.Name} has not logged event 1074 exactly {expected} times.";
 
         int CountLines(string text) => instance.Log.Count(line => line.Contains(text, StringComparison.Ordinal));
     }

@@ -29,7 +29,8 @@ internal sealed class LoadDriver(ScenarioRun run, Load load)
         }
     }
 
-    public Task OpenAsync(Instance instance) => run.Scenario.IsIn(load.Group, instance.Member) ? _workload.OpenAsync(instance) : Task.CompletedTask;
+    public Task OpenAsync(Instance instance) =>
+        run.Scenario.IsIn(load.Group, instance.Member) ? _workload.OpenAsync(instance) : Task.CompletedTask;
 
     public async Task DriveAsync()
     {
@@ -62,7 +63,8 @@ internal sealed class LoadDriver(ScenarioRun run, Load load)
 
         await (load.Origin switch
         {
-            Origin.Handler => run.Observer.Node.CallAsync(Instance.AddressOf(instance.Member), _method, entry, s_long).AsTask(),
+            Origin.Handler =>
+                run.Observer.Node.CallAsync(Instance.AddressOf(instance.Member), _method, entry, s_long).AsTask(),
             Origin.Subscriber => run.Observer.Node.All.GossipAsync(TopicOf(instance), entry).AsTask(),
             _ => PerformAsync(instance, entry),
         });

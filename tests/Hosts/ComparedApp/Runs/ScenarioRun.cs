@@ -43,7 +43,8 @@ internal sealed class ScenarioRun(TestCluster cluster, Scenario scenario, bool h
 
     public Instance FindInstance(int member) => Instances.FindLast(one => one.Member == member)!;
 
-    public Task DelayAsync(double seconds) => seconds > 0 ? cluster.DelayAsync(TimeSpan.FromSeconds(seconds)) : Task.CompletedTask;
+    public Task DelayAsync(double seconds) =>
+        seconds > 0 ? cluster.DelayAsync(TimeSpan.FromSeconds(seconds)) : Task.CompletedTask;
 
     /// <summary>Waits until a second of the load.</summary>
     public Task WaitUntilAsync(double second) => DelayAsync(_start + second - Now);
@@ -100,7 +101,8 @@ internal sealed class ScenarioRun(TestCluster cluster, Scenario scenario, bool h
         }
 
         await (earlier is null ? Task.CompletedTask : cluster.RestartAsync(earlier));
-        instance.Host = earlier ?? await cluster.StartAsync($"member{member}", host => Register(host, member, setup.Zone), setup);
+        instance.Host =
+            earlier ?? await cluster.StartAsync($"member{member}", host => Register(host, member, setup.Zone), setup);
         instance.Host.UploadLimit = (long)scenario.Link;
         (instance.Services, instance.Node) = (instance.Host.Services, instance.Host.Node);
         instance.Clock = instance.Get<TimeProvider>();
@@ -188,11 +190,14 @@ internal sealed class ScenarioRun(TestCluster cluster, Scenario scenario, bool h
         {
             foreach (string group in s_groups)
             {
-                if (Observer.Node.Groups.TryGet(group, out GroupView? view) && !ReferenceEquals(view, seen.GetValueOrDefault(group).View))
+                if (Observer.Node.Groups.TryGet(group, out GroupView? view)
+                    && !ReferenceEquals(view, seen.GetValueOrDefault(group).View))
                 {
                     NodeAddress?[] owners = Array.ConvertAll(s_keys, key => view.FindOwner(key)?.Address);
                     NodeAddress?[] before = seen.GetValueOrDefault(group).Owners ?? owners;
-                    Measures.Count($"find-owner-{group}.changes", owners.Zip(before).Count(static pair => pair.First != pair.Second));
+                    Measures.Count(
+                        $"find-owner-{group}.changes",
+                        owners.Zip(before).Count(static pair => pair.First != pair.Second));
                     seen[group] = (view, owners);
                 }
             }

@@ -52,7 +52,8 @@ internal sealed record Load(Operation Operation, string Group, int Bytes)
 
     public Origin Origin { get; init; }
 
-    /// <summary>Gets the seconds for which a handler or subscriber works, before it performs operations or replies.</summary>
+    /// <summary>Gets the seconds for which a handler or subscriber works, before it performs operations or
+    /// replies.</summary>
     public double Work { get; init; }
 
     /// <summary>Gets how many operations each run of a handler or subscriber performs in a row.</summary>

@@ -11,7 +11,8 @@ internal sealed class LoadGenerator(Dice dice, Scenario scenario, int loads)
     private const double MostBytes = 60e6;
 
     /// <summary>Messages are the most common operation, and the others build on them and on calls.</summary>
-    private static readonly Operation[] s_operations = [.. Enumerable.Repeat(Operation.Message, 6), .. Enum.GetValues<Operation>()];
+    private static readonly Operation[] s_operations =
+        [.. Enumerable.Repeat(Operation.Message, 6), .. Enum.GetValues<Operation>()];
 
     public Load Draw()
     {
@@ -23,7 +24,8 @@ internal sealed class LoadGenerator(Dice dice, Scenario scenario, int loads)
             _ => "all",
         };
         Load load = new(operation, group, (int)dice.Logarithmic(100, FindLargestPayload(operation)));
-        Origin origin = dice.Choose(Origin.Request, Origin.Request, Origin.Request, Origin.Handler, Origin.Handler, Origin.Subscriber);
+        Origin origin = dice.Choose(
+            Origin.Request, Origin.Request, Origin.Request, Origin.Handler, Origin.Handler, Origin.Subscriber);
         int subscriptions = operation == Operation.Message && dice.OneIn(3) ? (int)dice.Demanding(1, 1000) : 1;
         bool hasWork = origin != Origin.Request || (load.IsCall && dice.OneIn(2));
         load = load with
@@ -79,12 +81,16 @@ internal sealed class LoadGenerator(Dice dice, Scenario scenario, int loads)
         }
         else if (load.Shape == Shape.Burst)
         {
-            peaks.Add((dice.Between(2, 14), double.PositiveInfinity, (int)Math.Ceiling(Math.Min(dice.Demanding(10, 5000), most * 0.8))));
-            pace += $" and a burst of {peaks[0].Count} at {peaks[0].Start:0.#} s";
+            double start = dice.Between(2, 14);
+            int count = (int)Math.Ceiling(Math.Min(dice.Demanding(10, 5000), most * 0.8));
+            peaks.Add((start, double.PositiveInfinity, count));
+            pace += $" and a burst of {count} at {start:0.#} s";
         }
 
-        IEnumerable<double> times = peaks.Append((Start: 0, Rate: usual, Count: (int)Math.Round(usual * Scenario.Window)))
-            .SelectMany(part => Enumerable.Range(0, part.Count).Select(n => part.Start + ((n + dice.Between(0, 1)) / part.Rate)));
+        IEnumerable<double> times =
+            from part in peaks.Append((Start: 0, Rate: usual, Count: (int)Math.Round(usual * Scenario.Window)))
+            from n in Enumerable.Range(0, part.Count)
+            select part.Start + ((n + dice.Between(0, 1)) / part.Rate);
         return load with
         {
             Pace = pace,

@@ -11,7 +11,8 @@ internal enum Incident
     Starve,
 }
 
-/// <summary>An application and what happens to it. The seed alone decides this, so both versions get the same load.</summary>
+/// <summary>An application and what happens to it. The seed alone decides this, so both versions get the same
+/// load.</summary>
 internal sealed class Scenario
 {
     /// <summary>The seconds in which operations start.</summary>
@@ -23,7 +24,8 @@ internal sealed class Scenario
     public const int SmallHeap = 192 << 20;
 
     /// <param name="seed">The seed.</param>
-    /// <param name="available">The operations to keep. Loads of other operations are drawn, too, and then left out.</param>
+    /// <param name="available">The operations to keep. Loads of other operations are drawn, too, and then left
+    /// out.</param>
     public Scenario(int seed, Operation[] available)
     {
         Dice dice = new(seed);
@@ -35,7 +37,8 @@ internal sealed class Scenario
 
         int count = 1 + dice.Below(3);
         LoadGenerator generator = new(dice, this, count);
-        Load[] loads = [.. Enumerable.Range(0, count).Select(_ => generator.Draw()).DistinctBy(static load => load.Operation)];
+        Load[] loads =
+            [.. Enumerable.Range(0, count).Select(_ => generator.Draw()).DistinctBy(static load => load.Operation)];
         Loads = Array.FindAll(loads, load => available.Contains(load.Operation));
 
         // Daily deployments make a shutdown the most common incident.
@@ -71,7 +74,8 @@ internal sealed class Scenario
 
     public int[] Victims { get; }
 
-    /// <summary>Gets whether the loads stay within their documented shares of a small heap, even if all wait at once.</summary>
+    /// <summary>Gets whether the loads stay within their documented shares of a small heap, even if all wait at
+    /// once.</summary>
     public bool FitsSmallHeap => Loads.Sum(load => (double)CountHeldBytes(load) * CountPartsOfHeap(load)) <= SmallHeap;
 
     /// <summary>Gets the words by which an intended difference names a kind of scenario.</summary>
@@ -80,21 +84,26 @@ internal sealed class Scenario
         Load.Describe(Incident),
         Link < 125e6 ? "below-1-gbit" : "from-1-gbit",
         Members < 10 ? "below-10-members" : "from-10-members",
-        .. Loads.SelectMany(static load => new[] { load.Name, Load.Describe(load.Operation), Load.Describe(load.Shape) }),
+        .. Loads.SelectMany(
+            static load => new[] { load.Name, Load.Describe(load.Operation), Load.Describe(load.Shape) }),
         .. Loads.Select(static load => Load.Describe(load.Origin)),
     ];
 
     public int SizeOf(string group) => group == "all" ? Members : InGroups;
 
     /// <summary>Returns whether a member belongs to a group. Further members join the live group, too.</summary>
-    public bool IsIn(string group, int member) => group == "all" || member < InGroups || (group == "live" && member >= Members);
+    public bool IsIn(string group, int member) =>
+        group == "all" || member < InGroups || (group == "live" && member >= Members);
 
     public bool IsImpaired(int member) => Incident is Incident.Freeze or Incident.Starve && Victims.Contains(member);
 
     public int CountCopies(Load load) =>
-        (load.IsCall && load.Operation != Operation.CallAll) || load.Operation == Operation.RateLimit ? 1 : SizeOf(load.Group);
+        (load.IsCall && load.Operation != Operation.CallAll) || load.Operation == Operation.RateLimit
+            ? 1
+            : SizeOf(load.Group);
 
-    /// <summary>Returns whether a member gets requests. Its real state would give two versions different loads.</summary>
+    /// <summary>Returns whether a member gets requests. Its real state would give two versions different
+    /// loads.</summary>
     public bool Serves(int member, double at)
     {
         int position = Array.IndexOf(Victims, member);
@@ -120,7 +129,8 @@ internal sealed class Scenario
             Incident.Freeze => $"a freeze of {Duration:0.#} s hits {victims}",
             _ => $"the thread pool of {victims} starves, with a delay of {Duration:0.##} s",
         };
-        string cluster = $"{Members} members ({InGroups} in the groups) with {Link * 8e-6:0} Mbit/s in {Zones} zone(s). "
+        string cluster =
+            $"{Members} members ({InGroups} in the groups) with {Link * 8e-6:0} Mbit/s in {Zones} zone(s). "
             + $"At {IncidentAt:0.#} s, {incident}.";
         return string.Join("\n  ", Loads.Select(static load => load.ToString()).Prepend(cluster));
     }
@@ -161,7 +171,8 @@ internal sealed class Scenario
             _ => 1,
         };
         int? preferred = Incident is not (Incident.Freeze or Incident.Starve) && dice.OneIn(2) ? busy.Sender : null;
-        IEnumerable<int> shuffled = Enumerable.Range(0, Members).OrderBy(member => member == preferred ? -1 : dice.Between(0, 1));
+        IEnumerable<int> shuffled =
+            Enumerable.Range(0, Members).OrderBy(member => member == preferred ? -1 : dice.Between(0, 1));
         return [.. shuffled.Take(Math.Min(count, Members - 1))];
     }
 }

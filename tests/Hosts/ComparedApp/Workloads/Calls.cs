@@ -17,11 +17,12 @@ internal class Calls(ScenarioRun run, Load load) : Workload(run, load)
     protected int ReplyBytes => Load.HasLargeReply ? Load.Bytes : SmallBytes;
 
     public override void Register(IServiceCollection services, Instance instance) =>
-        services.AddNodeGroupsHandler(_method, async (TimeProvider clock, ReadOnlyMemory<byte> _, CancellationToken cancellationToken) =>
-        {
-            await Task.Delay(TimeSpan.FromSeconds(OwnSeconds), clock, cancellationToken);
-            return (ReadOnlyMemory<byte>)new byte[ReplyBytes];
-        });
+        services.AddNodeGroupsHandler(
+            _method, async (TimeProvider clock, ReadOnlyMemory<byte> _, CancellationToken cancellationToken) =>
+            {
+                await Task.Delay(TimeSpan.FromSeconds(OwnSeconds), clock, cancellationToken);
+                return (ReadOnlyMemory<byte>)new byte[ReplyBytes];
+            });
 
     public override bool HasImpairedTarget(int number) =>
         Load.Operation is Operation.Call or Operation.Callback && Run.Scenario.IsImpaired(FindTarget(number));

@@ -5,7 +5,8 @@ using NodeGroups.Values;
 
 namespace NodeGroups.ComparedApp;
 
-/// <summary>A workload that changes one key with each operation. Two seconds later, one other instance reads that key.</summary>
+/// <summary>A workload that changes one key with each operation. Two seconds later, one other instance reads that
+/// key.</summary>
 internal abstract class Changes(ScenarioRun run, Load load) : Workload(run, load)
 {
     private const double ReadAfter = 2;
@@ -66,8 +67,9 @@ internal sealed class ValueChanges(ScenarioRun run, Load load) : Changes(run, lo
 
 internal sealed class CacheWrites(ScenarioRun run, Load load) : Changes(run, load)
 {
-    public override void Register(IServiceCollection services, Instance instance) => services.AddNodeGroupsDistributedCache(
-        options => options.BytesLimit = Run.HasSmallHeap ? Scenario.SmallHeap / 4 : options.BytesLimit);
+    public override void Register(IServiceCollection services, Instance instance) =>
+        services.AddNodeGroupsDistributedCache(
+            options => options.BytesLimit = Run.HasSmallHeap ? Scenario.SmallHeap / 4 : options.BytesLimit);
 
     protected override Task ChangeAsync(Instance instance, string key) =>
         instance.Get<IDistributedCache>().SetAsync(key, new byte[Load.Bytes]);
@@ -78,15 +80,19 @@ internal sealed class CacheWrites(ScenarioRun run, Load load) : Changes(run, loa
 
 internal sealed class HybridRemovals(ScenarioRun run, Load load) : Changes(run, load)
 {
-    private static readonly HybridCacheEntryOptions s_local = new() { Flags = HybridCacheEntryFlags.DisableDistributedCache };
+    private static readonly HybridCacheEntryOptions s_local =
+        new() { Flags = HybridCacheEntryFlags.DisableDistributedCache };
 
-    public override void Register(IServiceCollection services, Instance instance) => services.AddHybridCache().AddNodeGroups();
+    public override void Register(IServiceCollection services, Instance instance) =>
+        services.AddHybridCache().AddNodeGroups();
 
     protected override Task CopyAsync(Instance instance, string key) => ReadAsync(instance, key, isNew: false);
 
-    protected override async Task ChangeAsync(Instance instance, string key) => await instance.Get<HybridCache>().RemoveAsync(key);
+    protected override async Task ChangeAsync(Instance instance, string key) =>
+        await instance.Get<HybridCache>().RemoveAsync(key);
 
-    protected override Task<bool> SeesChangeAsync(Instance instance, string key) => ReadAsync(instance, key, isNew: true);
+    protected override Task<bool> SeesChangeAsync(Instance instance, string key) =>
+        ReadAsync(instance, key, isNew: true);
 
     private static async Task<bool> ReadAsync(Instance instance, string key, bool isNew) =>
         await instance.Get<HybridCache>().GetOrCreateAsync(key, _ => ValueTask.FromResult(isNew), s_local);

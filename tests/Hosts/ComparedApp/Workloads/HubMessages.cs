@@ -12,7 +12,8 @@ internal sealed class HubMessages(ScenarioRun run, Load load) : Deliveries(run, 
 {
     private static readonly JsonHubProtocol s_protocol = new();
 
-    public override void Register(IServiceCollection services, Instance instance) => services.AddSignalR().AddNodeGroups();
+    public override void Register(IServiceCollection services, Instance instance) =>
+        services.AddSignalR().AddNodeGroups();
 
     public override Task OpenAsync(Instance instance) =>
         instance.Get<HubLifetimeManager<Hub>>().OnConnectedAsync(new Client(this, instance));
@@ -21,14 +22,17 @@ internal sealed class HubMessages(ScenarioRun run, Load load) : Deliveries(run, 
         .SendAllAsync("news", [BitConverter.ToInt32(payload), new string('x', payload.Length)]);
 
     private sealed class Client(HubMessages workload, Instance instance) : HubConnectionContext(
-        new DefaultConnectionContext($"{instance.Node.Id}"), new HubConnectionContextOptions(), NullLoggerFactory.Instance)
+        new DefaultConnectionContext(
+            $"{instance.Node.Id}"), new HubConnectionContextOptions(), NullLoggerFactory.Instance)
     {
         public override IHubProtocol Protocol { get; set; } = s_protocol;
 
-        public override ValueTask WriteAsync(SerializedHubMessage message, CancellationToken cancellationToken = default)
+        public override ValueTask WriteAsync(
+            SerializedHubMessage message, CancellationToken cancellationToken = default)
         {
             using JsonDocument json = JsonDocument.Parse(message.GetSerializedMessage(Protocol)[..^1]);
-            workload.OnReceived(instance, BitConverter.GetBytes(json.RootElement.GetProperty("arguments")[0].GetInt32()));
+            workload.OnReceived(
+                instance, BitConverter.GetBytes(json.RootElement.GetProperty("arguments")[0].GetInt32()));
             return ValueTask.CompletedTask;
         }
     }

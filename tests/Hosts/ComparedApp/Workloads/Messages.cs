@@ -10,7 +10,8 @@ internal sealed class Messages(ScenarioRun run, Load load) : Deliveries(run, loa
     {
         if (Load.HasSubscriber && Run.Scenario.IsIn(Load.Group, instance.Member))
         {
-            services.AddNodeGroupsSubscriber<INode, ReadOnlyMemory<byte>>(s_topic, ReceiveAsync, options => options.Group = Load.Group);
+            services.AddNodeGroupsSubscriber<INode, ReadOnlyMemory<byte>>(
+                s_topic, ReceiveAsync, options => options.Group = Load.Group);
         }
 
         Task ReceiveAsync(INode node, Rumor<ReadOnlyMemory<byte>> message, CancellationToken cancellationToken)
@@ -41,12 +42,14 @@ internal sealed class Messages(ScenarioRun run, Load load) : Deliveries(run, loa
     protected override async Task SendAsync(Instance instance, byte[] payload) =>
         await instance.FindGroup(Load.Group).GossipAsync(s_topic, payload);
 
-    protected override int CountReaders(Instance receiver, Instance sender) => receiver.Member == 0 ? Load.Subscriptions : 1;
+    protected override int CountReaders(Instance receiver, Instance sender) =>
+        receiver.Member == 0 ? Load.Subscriptions : 1;
 }
 
 internal sealed class GossipedCalls(ScenarioRun run, Load load) : Deliveries(run, load)
 {
-    private static readonly RpcMethod<ReadOnlyMemory<byte>, ReadOnlyMemory<byte>> s_method = RpcMethod.CreateBytes("gossiped");
+    private static readonly RpcMethod<ReadOnlyMemory<byte>, ReadOnlyMemory<byte>> s_method =
+        RpcMethod.CreateBytes("gossiped");
 
     public override void Register(IServiceCollection services, Instance instance) =>
         services.AddNodeGroupsHandler(s_method, (INode _, ReadOnlyMemory<byte> argument, CancellationToken _) =>

@@ -15,7 +15,8 @@ internal sealed class OwnedKeys(ScenarioRun run, Load load) : Workload(run, load
         {
             Count("changes", Run.HasLoad ? 1 : 0);
             _working.Add((instance, key));
-            await Task.Delay(Timeout.InfiniteTimeSpan, instance.Clock, stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await Task.Delay(Timeout.InfiniteTimeSpan, instance.Clock, stop)
+                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             _working.Remove((instance, key));
         });
         return Task.CompletedTask;

@@ -27,7 +27,9 @@ internal sealed class SmallHeapTests
         HeapBudget budget = new(heap, options, NullLogger.Instance);
 
         long?[] shares =
-            [budget.Retention, budget.LargeMessages, budget.WaitingCalls, budget.WaitingFrames, budget.WaitingCallFrames];
+        [
+            budget.Retention, budget.LargeMessages, budget.WaitingCalls, budget.WaitingFrames, budget.WaitingCallFrames,
+        ];
         Assert.That(shares, Is.All.Null);
         Assert.That(HeapBudget.Fit(options.Transport, heap), Is.SameAs(options.Transport));
     }
@@ -36,7 +38,9 @@ internal sealed class SmallHeapTests
     [TestCase(Heap / 4, Heap / 4)]
     [TestCase(Heap, Heap / 8)]
     public void Waiting_calls_should_share_half_of_the_heap_with_the_cache(int cacheBytes, int expected) =>
-        Assert.That(new HeapBudget(Heap, new(), NullLogger.Instance) { CacheBytes = cacheBytes }.WaitingCallFrames, Is.EqualTo(expected));
+        Assert.That(
+            new HeapBudget(Heap, new(), NullLogger.Instance) { CacheBytes = cacheBytes }.WaitingCallFrames,
+            Is.EqualTo(expected));
 
     [TestCase(Heap / 2, 3)]
     [TestCase(Heap / 4 * 3, 1)]
@@ -50,7 +54,8 @@ internal sealed class SmallHeapTests
         {
             CancellationTokenSource pushedOut = new();
             sends.Add(pushedOut.Token);
-            _ = frames.SendAsync(default, Heap / 64, static () => new ValueTask(new TaskCompletionSource().Task), pushedOut).AsTask();
+            _ = frames.SendAsync(
+                default, Heap / 64, static () => new ValueTask(new TaskCompletionSource().Task), pushedOut).AsTask();
         }
 
         Assert.That(sends.Count(static send => !send.IsCancellationRequested), Is.EqualTo(8 * eighths));

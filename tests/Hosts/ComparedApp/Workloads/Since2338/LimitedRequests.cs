@@ -10,13 +10,15 @@ internal sealed class LimitedRequests(ScenarioRun run, Load load) : Workload(run
 
     private readonly Dictionary<string, (int Requests, int Admitted)> _users = [];
 
-    public override void Register(IServiceCollection services, Instance instance) => services.AddNodeGroupsRateLimiting();
+    public override void Register(IServiceCollection services, Instance instance) =>
+        services.AddNodeGroupsRateLimiting();
 
     public override async Task PerformAsync(Instance instance, int number)
     {
         string user = $"user{number / (2 * Limit)}";
         await using RateLimiter limiter =
-            NodeGroupsRateLimitPartition.GetFixedWindowLimiter(instance.Services, user, Limit, TimeSpan.FromHours(1)).Factory(user);
+            NodeGroupsRateLimitPartition.GetFixedWindowLimiter(instance.Services, user, Limit, TimeSpan.FromHours(1))
+                .Factory(user);
         using RateLimitLease lease = await limiter.AcquireAsync();
         (int requests, int admitted) = _users.GetValueOrDefault(user);
         _users[user] = (requests + 1, admitted + (lease.IsAcquired ? 1 : 0));

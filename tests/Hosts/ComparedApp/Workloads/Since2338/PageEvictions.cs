@@ -5,7 +5,8 @@ namespace NodeGroups.ComparedApp;
 
 internal sealed class PageEvictions(ScenarioRun run, Load load) : Changes(run, load)
 {
-    public override void Register(IServiceCollection services, Instance instance) => services.AddNodeGroupsOutputCache();
+    public override void Register(IServiceCollection services, Instance instance) =>
+        services.AddNodeGroupsOutputCache();
 
     protected override async Task CopyAsync(Instance instance, string key) =>
         await instance.Get<IOutputCacheStore>().SetAsync(key, [1], [key], TimeSpan.FromHours(1), default);
