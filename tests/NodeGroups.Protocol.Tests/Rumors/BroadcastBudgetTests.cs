@@ -13,9 +13,9 @@ internal sealed class BroadcastBudgetTests
         Assert.That(AllowsStream(new BroadcastBudget(), perSecond), Is.EqualTo(isAllowed));
 
     [TestCase(true, 1.0)]
-    [TestCase(true, 1.0, 10.0)]
-    [TestCase(false, 1.0, 10.0, 10.0, 10.0)]
-    [TestCase(false, 1.0, 20.0)]
+    [TestCase(true, 0.8, 10.0)]
+    [TestCase(false, 0.8, 10.0, 10.0, 10.0)]
+    [TestCase(false, 0.8, 20.0)]
     [TestCase(false, 6.0)]
     [TestCase(false, 0.0)]
     public void Fast_stream_should_need_fast_receipts(bool isAllowed, params double[] milliseconds)
