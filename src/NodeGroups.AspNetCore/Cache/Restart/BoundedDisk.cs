@@ -1,3 +1,4 @@
+using System.Security.Cryptography;
 using NodeGroups.Protocol;
 using NodeGroups.Runtime;
 
@@ -11,6 +12,12 @@ internal sealed class BoundedDisk(Platform platform, RestartDiagnostics diagnost
 
     /// <summary>The longest time of one step.</summary>
     public static readonly TimeSpan Limit = TimeSpan.FromSeconds(10);
+
+    private const string KeyRing = "the key ring of Data Protection";
+
+    /// <summary>The longest wait for the store of the key ring at startup. It is shorter than
+    /// <see cref="CacheLimits.Turn"/>, or the next instance would start without the entries.</summary>
+    private static readonly TimeSpan s_keyRingOutage = TimeSpan.FromSeconds(20);
 
     private readonly ISharedDisk _disk = platform.SharedDisk;
 
@@ -48,7 +55,49 @@ internal sealed class BoundedDisk(Platform platform, RestartDiagnostics diagnost
     });
 
     /// <exception cref="TimeoutException">The key ring does not answer.</exception>
-    public Task<byte[]> UseKeyRingAsync(Func<byte[]> use) => WaitAsync(_disk.RunAsync(use), "the key ring of Data Protection");
+    public Task<byte[]> UseKeyRingAsync(Func<byte[]> use) => WaitAsync(_disk.RunAsync(use), KeyRing);
+
+    /// <summary>Uses the key ring, and retries while its store fails, as a database does after a reboot.</summary>
+    /// <param name="use">Uses the key ring.</param>
+    /// <param name="beforeWait">Can end the wait by an exception.</param>
+    /// <exception cref="TimeoutException">The store keeps failing, or does not answer.</exception>
+    public async Task<byte[]> AwaitKeyRingAsync(Func<byte[]> use, Action beforeWait)
+    {
+        long since = platform.Clock.GetTimestamp();
+        Task<byte[]>? attempt = null;
+        string cause = "Its store does not answer.";
+        for (int waits = 0; platform.Clock.GetElapsedTime(since) < s_keyRingOutage; waits++)
+        {
+            beforeWait();
+            if (waits == 1)
+            {
+                diagnostics.OnWait(KeyRing, (int)s_keyRingOutage.TotalSeconds);
+            }
+
+            if (attempt is null)
+            {
+                attempt = _disk.RunAsync(use);
+                _ = ObserveAsync(attempt);
+            }
+
+            try
+            {
+                await WaitBrieflyAsync(attempt).ConfigureAwait(false);
+                if (attempt.IsCompleted)
+                {
+                    return await attempt.ConfigureAwait(false);
+                }
+            }
+            catch (Exception exception) when (FindStoreError(exception) is { } error)
+            {
+                cause = error.Message;
+                attempt = null;
+                await Task.Delay(Notice, platform.Clock).ConfigureAwait(false);
+            }
+        }
+
+        throw new TimeoutException($"It has waited {s_keyRingOutage.TotalSeconds} s for {KeyRing}. {cause}");
+    }
 
     /// <summary>Ends a lock without waiting for the disk.</summary>
     public void Release(IDisposable held) => _ = ObserveAsync(_disk.RunAsync(() =>
@@ -56,6 +105,11 @@ internal sealed class BoundedDisk(Platform platform, RestartDiagnostics diagnost
         held.Dispose();
         return true;
     }));
+
+    /// <summary>Data Protection wraps the errors of its store. A wrong key or a damaged block has no cause of another
+    /// type.</summary>
+    private static Exception? FindStoreError(Exception? exception) =>
+        exception is CryptographicException ? FindStoreError(exception.InnerException) : exception;
 
     /// <summary>A lock that comes after its caller has left would hold up all other instances.</summary>
     private static async Task ObserveAsync<T>(Task<T> abandoned)
@@ -67,9 +121,12 @@ internal sealed class BoundedDisk(Platform platform, RestartDiagnostics diagnost
         }
     }
 
+    private async Task WaitBrieflyAsync(Task running) =>
+        await running.WaitAsync(Notice, platform.Clock).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+
     private async Task<T> WaitAsync<T>(Task<T> running, string what)
     {
-        await ((Task)running).WaitAsync(Notice, platform.Clock).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await WaitBrieflyAsync(running).ConfigureAwait(false);
         if (!running.IsCompleted)
         {
             diagnostics.OnWait(what, (int)Limit.TotalSeconds);

@@ -114,17 +114,18 @@ internal sealed class SavedEntries(NodeContext node, SavedFiles files, NodeGroup
     private async Task<Stack<CacheEntry>> ReadBlocksAsync()
     {
         Stack<CacheEntry> entries = [];
-        long date = Date;
         long offset = Header.Length;
         long room = options.BytesLimit;
         long count = 0;
         long? savedAt = null;
+        long? loadedAt = null;
         Page? page;
         do
         {
             int length = BinaryPrimitives.ReadInt32LittleEndian(await ReadBytesAsync(offset, sizeof(int)).ConfigureAwait(false));
             byte[] block = await ReadBytesAsync(offset + sizeof(int), Math.Clamp(length, 0, LongestBlock)).ConfigureAwait(false);
-            byte[] plain = await files.Disk.UseKeyRingAsync(() => Protector.Unprotect(block)).ConfigureAwait(false);
+            byte[] plain = await files.Disk.AwaitKeyRingAsync(() => Protector.Unprotect(block), node.ThrowIfStopping)
+                .ConfigureAwait(false);
             offset += sizeof(int) + block.Length;
 
             // The time and the count tie each block to its file and its position.
@@ -135,7 +136,9 @@ internal sealed class SavedEntries(NodeContext node, SavedFiles files, NodeGroup
                 throw new IOException($"{files.Entries} is damaged.");
             }
 
-            TimeSpan downtime = CheckDowntime(new TimeSpan(date - time));
+            // The wait for the key ring is downtime, too, or entries would outlive their expiry by that much.
+            loadedAt ??= Date;
+            TimeSpan downtime = CheckDowntime(new TimeSpan(loadedAt.Value - time));
             count += page.Parts.Count;
             foreach (EntryPart part in page.Parts)
             {

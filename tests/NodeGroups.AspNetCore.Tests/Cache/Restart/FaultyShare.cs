@@ -15,7 +15,24 @@ internal sealed class FaultyShare(ISharedDisk disk) : ISharedDisk
 
     public bool IsBlocked => StepsLeft < 0;
 
-    public Task<T> RunAsync<T>(Func<T> work) => --StepsLeft < 0 ? new TaskCompletionSource<T>().Task : disk.RunAsync(work);
+    /// <summary>Gets or sets what returns the delay of the next step, or null for none.</summary>
+    public Func<Task?> Delay { get; set; } = static () => null;
+
+    public Task<T> RunAsync<T>(Func<T> work)
+    {
+        if (--StepsLeft < 0)
+        {
+            return new TaskCompletionSource<T>().Task;
+        }
+
+        return Delay() is { } delay ? RunLateAsync() : disk.RunAsync(work);
+
+        async Task<T> RunLateAsync()
+        {
+            await delay;
+            return await disk.RunAsync(work);
+        }
+    }
 
     public DateTimeOffset Touch(string path) => Use(nameof(Touch), path).Touch(path);
 

@@ -69,8 +69,8 @@ internal sealed class RestartFaultTests
 
             await RunWithFaultAsync(cluster, fault, starting, hasHappened);
 
-            // The key ring and the disk have ten seconds each.
-            Assert.That(cluster.Elapsed - start, Is.LessThan(Seconds(21)));
+            // The key ring has 20 seconds, and the disk ten.
+            Assert.That(cluster.Elapsed - start, Is.LessThan(Seconds(31)));
             bool isLast = !hasHappened();
             if (starting.IsCompletedSuccessfully)
             {
