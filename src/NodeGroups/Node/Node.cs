@@ -304,7 +304,12 @@ public sealed class Node : INode, INodeParts
         GroupStates groups = new(options.GroupDefaults);
         GroupState all = groups.GetOrAdd(GroupName.All);
         SubscriptionTable subscriptions = new(
-            options.Gossip, time, new UnreadableLog(logger, time, all), new SlowReaderDiagnostics(logger, time), loop.Platform.PoolWatch, loop.Heap);
+            options.Gossip,
+            time,
+            new UnreadableLog(logger, time, all),
+            new SlowReaderDiagnostics(logger, time),
+            loop.Platform,
+            loop.Heap);
         HandlerDispatcher dispatcher = new(
             loop,
             settings.Id,
