@@ -5,7 +5,8 @@ using NodeGroups.Testing;
 namespace NodeGroups.Campaign;
 
 /// <summary>Stops all instances under load and starts them again, twice. The first time is orderly, and loses nothing. The second time,
-/// instances are killed while they hand over, save or load. That may lose the entries, but no older write may return.</summary>
+/// instances are killed while they hand over, save or load. That may lose the entries, but no older write may return.
+/// In half of the restarts, the store of the key ring starts late.</summary>
 internal sealed class FullRestart(SessionRun run)
 {
     private readonly Referee _referee = run.Referee;
@@ -35,13 +36,23 @@ internal sealed class FullRestart(SessionRun run)
         // Compose starts when all have stopped, and systemd each one when its predecessor has.
         bool waitsForAll = _referee.Random.Next(2) == 0;
         Task[] stops = [.. _cluster.Hosts.Select(host => StopAsync(host, hasKills && _referee.Random.Next(3) == 0))];
+        Task outage = _referee.Random.Next(2) == 0 ? DelayKeyRingAsync(hasKills ? 30 : 18) : Task.CompletedTask;
         await Task.WhenAll(_cluster.Hosts.Select(async (host, index) =>
         {
             await (waitsForAll ? Task.WhenAll(stops) : stops[index]);
             await StartAsync(host, hasKills && _referee.Random.Next(3) == 0);
         }));
+        await outage;
         await _cluster.DelayAsync(TimeSpan.FromSeconds(3));
         await Task.WhenAll(_cluster.Hosts.Select(host => run.Rule.ReadAllAsync(host.Name, host.Get<IDistributedCache>())));
+    }
+
+    /// <summary>An outage of more than 20 seconds loses the entries.</summary>
+    private async Task DelayKeyRingAsync(double longestSeconds)
+    {
+        run.KeyRing!.IsDown = true;
+        await _cluster.DelayAsync(_referee.Draw(0, _referee.Choose([4, longestSeconds])));
+        run.KeyRing.IsDown = false;
     }
 
     private async Task StopAsync(TestHost host, bool isKilled)

@@ -1,4 +1,3 @@
-using Microsoft.AspNetCore.DataProtection;
 using NodeGroups.Testing;
 
 namespace NodeGroups.Campaign;
@@ -24,7 +23,7 @@ internal sealed class SessionRun(Referee referee)
     public FullCacheRules? Full { get; } = referee.Cluster.Seed % 2 == 0 ? new FullCacheRules(referee) : null;
 
     /// <summary>Gets the key ring if the instances keep their entries on the disk, as in four of five seeds; otherwise null.</summary>
-    public IDataProtectionProvider? KeyRing { get; } = referee.Cluster.Seed % 5 == 0 ? null : new EphemeralDataProtectionProvider();
+    public LateKeyRing? KeyRing { get; } = referee.Cluster.Seed % 5 == 0 ? null : new LateKeyRing();
 
     /// <summary>Gets or sets whether all instances stop and start, so that none is the survivor.</summary>
     public bool IsRestartingAll { get; set; }

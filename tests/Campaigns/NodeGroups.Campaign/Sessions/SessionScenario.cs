@@ -1,3 +1,4 @@
+using Microsoft.AspNetCore.DataProtection;
 using Microsoft.Extensions.Caching.Distributed;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
@@ -97,7 +98,8 @@ internal sealed class SessionScenario(TestCluster cluster, Referee referee, Sess
             .AddSingleton(run).AddHostedService<SessionClients>();
         if (run.KeyRing is { } keys)
         {
-            host.Services.AddSingleton(keys).AddNodeGroupsDistributedCache(static cache => cache.KeepOnDiskFor = TimeSpan.FromMinutes(15));
+            host.Services.AddSingleton<IDataProtectionProvider>(keys)
+                .AddNodeGroupsDistributedCache(static cache => cache.KeepOnDiskFor = TimeSpan.FromMinutes(15));
         }
     }
 
