@@ -25,6 +25,7 @@ internal sealed class FullCacheRules(Referee referee)
         new() { AbsoluteExpirationRelativeToNow = TimeSpan.FromMinutes(30) };
 
     private readonly RemovedTagRule _tags = new(referee);
+    private HashSet<NodeId> _nodesBeforeRound = [];
     private int _pages;
     private int _pagesBeforeRound;
     private int _pagesAtRead;
@@ -65,6 +66,7 @@ internal sealed class FullCacheRules(Referee referee)
         await cache.SetAsync(Used, [1], referee.Choose([s_halfHour, new DistributedCacheEntryOptions()]));
         await cache.SetAsync(Unused, [1], s_halfHour);
         _pagesBeforeRound = _pages;
+        _nodesBeforeRound = [.. Running.Select(static host => host.Node.Id)];
     }
 
     /// <summary>Lets the survivor write pages during some faults. It removes a ticket meanwhile, which all read.</summary>
@@ -136,7 +138,7 @@ internal sealed class FullCacheRules(Referee referee)
         await referee.Cluster.UntilAsync(() => (_pages - _pagesBeforeRound) * PageBytes > LargeLimit, TimeSpan.FromMinutes(1));
         IsCrawling = false;
         await referee.Cluster.DelayAsync(TimeSpan.FromSeconds(1));
-        foreach (TestHost host in Running)
+        foreach (TestHost host in Running.Where(host => !MayLackYoungerPages(host)))
         {
             if (await host.Get<IDistributedCache>().GetAsync(Unused) is not null)
             {
@@ -176,4 +178,12 @@ internal sealed class FullCacheRules(Referee referee)
     }
 
     private static long BytesOf(TestHost host) => host.Get<CacheStarter>().Figures.Bytes;
+
+    /// <summary>An instance that copies while a smaller one does drops what the smaller one has evicted so far. The rest
+    /// of its copy then fills that room with older entries, which are valid.</summary>
+    private bool MayLackYoungerPages(TestHost host)
+    {
+        TestHost[] started = [.. Running.Where(one => !_nodesBeforeRound.Contains(one.Node.Id))];
+        return started.Contains(host) && BytesOf(host) > SmallLimit && started.Any(one => BytesOf(one) <= SmallLimit);
+    }
 }
