@@ -2,18 +2,33 @@ using Microsoft.Extensions.Diagnostics.HealthChecks;
 
 namespace NodeGroups.Caching;
 
-/// <summary>Is degraded at worst: all instances fill up together, and must not all go out of service.</summary>
+/// <summary>Is degraded only while the callers of this instance have to wait for others.</summary>
+/// <remarks>Applications get this check unasked, and many take an instance out of service unless it is healthy. So a
+/// condition that all instances share, such as a full cache, appears only in the description.</remarks>
 internal sealed class CacheHealthCheck(CacheStarter starter) : IHealthCheck
 {
     public Task<HealthCheckResult> CheckHealthAsync(HealthCheckContext context, CancellationToken cancellationToken = default) =>
-        Task.FromResult(FindProblem() is { } problem ? HealthCheckResult.Degraded(problem) : HealthCheckResult.Healthy());
+        Task.FromResult(Check(starter.Figures));
 
-    private string? FindProblem() => starter.Figures switch
+    private HealthCheckResult Check(CacheFigures figures)
     {
-        _ when starter.Diagnostics.IsFull => "The distributed cache is full, and evicts entries.",
-        { IsCopyIncomplete: true } => "The copy of the distributed cache is incomplete.",
-        { IsServing: true } => null,
-        _ when starter.Diagnostics.IsLeftBehind => "This instance is slow, so its cache asks the others.",
-        _ => "The distributed cache has not caught up with the other instances.",
-    };
+        if (figures.IsServing)
+        {
+            return HealthCheckResult.Healthy(FindWarning(figures));
+        }
+
+        return HealthCheckResult.Degraded(starter.Diagnostics.IsLeftBehind
+            ? "This instance is slow, so its cache asks the others."
+            : "The distributed cache has not caught up with the other instances.");
+    }
+
+    private string? FindWarning(CacheFigures figures)
+    {
+        if (starter.Diagnostics.IsFull)
+        {
+            return "The distributed cache is full, and evicts entries.";
+        }
+
+        return figures.IsCopyIncomplete ? "The copy of the distributed cache is incomplete." : null;
+    }
 }

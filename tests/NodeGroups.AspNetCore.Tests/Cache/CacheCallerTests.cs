@@ -38,16 +38,23 @@ internal sealed class CacheCallerTests
     });
 
     [Test]
-    public Task Health_should_be_degraded_once_the_cache_is_full() => TestCluster.RunAsync(1, static async cluster =>
+    public Task Full_cache_should_be_healthy_with_a_warning() => TestCluster.RunAsync(1, static async cluster =>
     {
         TestHost host = await StartAsync(cluster);
 
         await host.Get<IDistributedCache>().SetAsync("large", new byte[600_000]);
-        Assert.That((await host.Get<HealthCheckService>().CheckHealthAsync()).Status, Is.EqualTo(HealthStatus.Healthy));
+        Assert.That(await CheckAsync(), Is.EqualTo((HealthStatus.Healthy, (string?)null)));
 
         await host.Get<IDistributedCache>().SetAsync("larger", new byte[700_000]);
         await cluster.DelayAsync(TimeSpan.FromSeconds(1));
-        Assert.That((await host.Get<HealthCheckService>().CheckHealthAsync()).Status, Is.EqualTo(HealthStatus.Degraded));
+        const string Warning = "The distributed cache is full, and evicts entries.";
+        Assert.That(await CheckAsync(), Is.EqualTo((HealthStatus.Healthy, Warning)));
+
+        async Task<(HealthStatus, string?)> CheckAsync()
+        {
+            HealthReport report = await host.Get<HealthCheckService>().CheckHealthAsync();
+            return (report.Status, report.Entries["nodegroups-cache"].Description);
+        }
     });
 
     [Test]

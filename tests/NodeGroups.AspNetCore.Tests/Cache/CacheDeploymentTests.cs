@@ -49,12 +49,14 @@ internal sealed class CacheDeploymentTests
             HealthCheckService health = (await starting).Get<HealthCheckService>();
 
             Assert.That(await Cache(await starting).GetStringAsync(Key), Is.EqualTo("newest"));
-            Assert.That((await health.CheckHealthAsync()).Entries["nodegroups-cache"].Description, Does.Contain("incomplete"));
+            HealthReport report = await health.CheckHealthAsync();
+            Assert.That(report.Status, Is.EqualTo(HealthStatus.Healthy));
+            Assert.That(report.Entries["nodegroups-cache"].Description, Does.Contain("incomplete"));
             CacheInquiry inquiry = new((await (await starting).Get<CacheStarter>().Replica).Node, "default");
             Assert.That((await inquiry.SurveyAsync(CancellationToken.None)).Instances.Count(static one => one.Size?.IsCopyIncomplete == true), Is.EqualTo(1));
             await cluster.DelayAsync(CacheLimits.Warning);
             Assert.That(cluster.Transcript, Has.One.Contains("web1 warning: The copy of the distributed cache is incomplete"));
-            Assert.That((await health.CheckHealthAsync()).Status, Is.EqualTo(HealthStatus.Healthy));
+            Assert.That((await health.CheckHealthAsync()).Entries["nodegroups-cache"].Description, Is.Null);
         });
 
     [Test]

@@ -167,7 +167,7 @@ internal sealed class CacheHistoryTests
         await ExpectAsync(cluster, "invalid", "__MSFT_HCT__prices");
         Assert.That(await Cache(c).GetAsync("large2"), Has.Length.EqualTo(3 << 20));
         Assert.That(cluster.Transcript, Has.One.Contains("web0 warning: The distributed cache is full"));
-        Assert.That((await a.Get<HealthCheckService>().CheckHealthAsync()).Status, Is.EqualTo(HealthStatus.Degraded));
+        Assert.That((await a.Get<HealthCheckService>().CheckHealthAsync()).Status, Is.EqualTo(HealthStatus.Healthy));
     });
 
     [Test]
