@@ -70,6 +70,9 @@ internal sealed partial class CacheReplica : ICacheHost
     /// <inheritdoc cref="CacheMachine.HasMetOthers"/>
     public bool HasMetOthers => _machine.HasMetOthers;
 
+    /// <inheritdoc cref="CacheMachine.HasMetOlder"/>
+    public bool HasMetOlder => _machine.HasMetOlder;
+
     /// <inheritdoc cref="CacheMachine.HasRestored"/>
     public bool HasRestored => _machine.HasRestored;
 

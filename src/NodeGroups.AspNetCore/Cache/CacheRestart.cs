@@ -15,10 +15,9 @@ internal sealed class CacheRestart(NodeContext node, SavedFiles files, SavedEntr
 
     /// <summary>Why the start has not had its turn; null if it has. Such an instance neither loads nor saves.</summary>
     private volatile string? _obstacle;
-
-    /// <summary>Why earlier entries were not read; null if they were, or if there is no sign of any.</summary>
-    private string? _loss;
     private int _readEntries;
+
+    private LossFinder Loss => field ??= new LossFinder(files, _instances);
 
     /// <summary>Creates the cache, and waits for its first copy. No saved entries are left afterwards.</summary>
     /// <param name="create">Creates the cache, given the saved entries or null.</param>
@@ -38,7 +37,7 @@ internal sealed class CacheRestart(NodeContext node, SavedFiles files, SavedEntr
         await replica.CatchUpAsync(TimeSpan.MaxValue, CancellationToken.None).ConfigureAwait(false);
         if (_obstacle is not null)
         {
-            await files.DiscardAsync().ConfigureAwait(false);
+            Loss.HasDiscarded |= await files.DiscardAsync().ConfigureAwait(false);
             diagnostics.OnNotSaved(_obstacle);
         }
 
@@ -46,7 +45,7 @@ internal sealed class CacheRestart(NodeContext node, SavedFiles files, SavedEntr
         {
             diagnostics.OnLoaded(_readEntries, files.Entries);
         }
-        else if (!replica.HasMetOthers && (_obstacle ?? _loss) is { } reason)
+        else if (await Loss.FindReasonAsync(replica, _obstacle).ConfigureAwait(false) is { } reason)
         {
             diagnostics.OnNotLoaded(reason);
         }
@@ -119,22 +118,20 @@ internal sealed class CacheRestart(NodeContext node, SavedFiles files, SavedEntr
     private async Task<Stack<CacheEntry>?> EnterAsync()
     {
         string[] found = await _instances.ListAsync().ConfigureAwait(false);
+        Loss.Found = found;
         Stack<CacheEntry>? saved = null;
-        if (Array.Exists(found, InstanceFiles.IsOfInstance))
+        if (!Array.Exists(found, InstanceFiles.IsOfInstance) && found.Contains(files.Receipt))
         {
-            _loss = "An instance has ended without handing its entries over, or does not answer.";
-        }
-        else if (found.Contains(files.Receipt))
-        {
-            _loss = "An instance without KeepOnDiskFor or without the lock has run since they were saved.";
-            saved = await files.AreSealedAsync().ConfigureAwait(false) ? await TryReadAsync().ConfigureAwait(false) : null;
+            Loss.WereSaved = await files.AreSealedAsync().ConfigureAwait(false);
+            saved = Loss.WereSaved ? await TryReadAsync().ConfigureAwait(false) : null;
         }
 
         // Up to here, a start that ends leaves the entries for the next.
         node.ThrowIfStopping();
         await _instances.CreateOwnAsync().ConfigureAwait(false);
         bool wereSealed = await files.DiscardAsync().ConfigureAwait(false);
-        await _instances.DeleteUnlockedAsync(found).ConfigureAwait(false);
+        Loss.HasDiscarded = wereSealed;
+        Loss.Unlocked = await _instances.DeleteUnlockedAsync(found).ConfigureAwait(false);
         return wereSealed ? saved : null;
     }
 
@@ -149,7 +146,7 @@ internal sealed class CacheRestart(NodeContext node, SavedFiles files, SavedEntr
         catch (Exception exception)
         {
             // The application's key ring can throw anything.
-            _loss = exception.Message;
+            Loss.ReadError = exception.Message;
             return null;
         }
     }

@@ -110,9 +110,9 @@ internal sealed class CacheStarter : NodeLifecycleService
         node.BeforeLeaving = limit => replica.HandOverAsync(limit ?? TimeToHandOver);
         node.CloseCache = limit => replica.CloseAsync(limit).WaitAsync(limit, node.Options.TimeProvider);
         await replica.CatchUpAsync(TimeSpan.MaxValue, CancellationToken.None).ConfigureAwait(false);
-        if (files is not null)
+        if (files is not null && await files.DiscardAsync().ConfigureAwait(false))
         {
-            await files.DiscardAsync().ConfigureAwait(false);
+            _restartDiagnostics.OnNotLoaded("This instance runs without KeepOnDiskFor, and has deleted them.");
         }
 
         return replica;

@@ -48,6 +48,9 @@ internal sealed partial class CacheMachine
     /// <inheritdoc cref="PeerRoster.HasMetOthers"/>
     public bool HasMetOthers => _roster.HasMetOthers;
 
+    /// <inheritdoc cref="PeerRoster.HasMetOlder"/>
+    public bool HasMetOlder => _roster.HasMetOlder;
+
     /// <summary>Gets whether this instance has started with the saved entries.</summary>
     public bool HasRestored { get; private set; }
 

@@ -32,6 +32,9 @@ internal sealed class PeerRoster(CacheCopy copy, int pageBytes, ICacheHost host)
     /// <summary>Gets whether another instance has ever answered.</summary>
     public bool HasMetOthers { get; private set; }
 
+    /// <summary>Gets whether an instance has answered that already had its first copy when it was met.</summary>
+    public bool HasMetOlder { get; private set; }
+
     /// <inheritdoc cref="Recovery.HasStarted"/>
     public bool HasStarted => _recovery.HasStarted;
 
@@ -238,6 +241,7 @@ internal sealed class PeerRoster(CacheCopy copy, int pageBytes, ICacheHost host)
         _recovery.OnPage(page, now);
         if (pull.Peer.HadStarted == true)
         {
+            HasMetOlder = true;
             _recovery.OnPageOfOlderInstance(page, now);
         }
 

@@ -56,7 +56,7 @@ internal sealed class InstanceFiles(NodeContext node, BoundedDisk disk, string f
         using IDisposable? second = files.TryLock(_turn);
         if (second is not null)
         {
-            throw new IOException($"Locks have no effect in {folder}.");
+            throw new IOException($"Locks have no effect in {folder}, as on an SMB share under Linux.");
         }
     });
 
@@ -80,16 +80,21 @@ internal sealed class InstanceFiles(NodeContext node, BoundedDisk disk, string f
     });
 
     /// <summary>Deletes those of some files that no instance holds. The caller has the turn.</summary>
-    public Task DeleteUnlockedAsync(IEnumerable<string> paths) => disk.ChangeAsync(folder, files =>
+    /// <returns>The deleted files.</returns>
+    public Task<List<string>> DeleteUnlockedAsync(IEnumerable<string> paths) => disk.UseAsync(folder, files =>
     {
+        List<string> deleted = [];
         foreach (string path in paths)
         {
             if (files.TryLock(path) is { } unheld)
             {
                 unheld.Dispose();
                 files.Delete(path);
+                deleted.Add(path);
             }
         }
+
+        return deleted;
     });
 
     private sealed class Turn(BoundedDisk disk, IDisposable held) : IDisposable

@@ -114,7 +114,11 @@ internal sealed class SavedFiles
             await Task.Delay(BoundedDisk.Notice, _node.Runtime.Platform.Clock, _node.Runtime.Stopped).ConfigureAwait(false);
             try
             {
-                await ListAndDeleteAsync().ConfigureAwait(false);
+                if (await ListAndDeleteAsync().ConfigureAwait(false))
+                {
+                    _diagnostics.OnNotLoaded($"{_seedsFolder} could not be read at startup.");
+                }
+
                 return;
             }
             catch (Exception exception) when (BoundedDisk.IsProblem(exception))

@@ -5,6 +5,8 @@ namespace NodeGroups.AspNetCore.Tests;
 /// <summary>The shared disk of one process in a test cluster, with faults.</summary>
 internal sealed class FaultyShare(ISharedDisk disk) : ISharedDisk
 {
+    private readonly HashSet<string> _localLocks = [];
+
     /// <summary>Gets or sets how many more steps end before all block for ever.</summary>
     public int StepsLeft { get; set; } = int.MaxValue;
 
@@ -12,6 +14,9 @@ internal sealed class FaultyShare(ISharedDisk disk) : ISharedDisk
     public Action<string, string> Before { get; set; } = static (_, _) => { };
 
     public bool IgnoresLocks { get; set; }
+
+    /// <summary>Gets or sets whether locks exclude only this process, as those of a share with <c>nobrl</c> do.</summary>
+    public bool HasLocalLocks { get; set; }
 
     public bool IsBlocked => StepsLeft < 0;
 
@@ -41,7 +46,22 @@ internal sealed class FaultyShare(ISharedDisk disk) : ISharedDisk
 
     public void Delete(string path) => Use(nameof(Delete), path).Delete(path);
 
-    public IDisposable? TryLock(string path) => IgnoresLocks ? Stream.Null : Use(nameof(TryLock), path).TryLock(path);
+    public IDisposable? TryLock(string path)
+    {
+        if (IgnoresLocks)
+        {
+            return Stream.Null;
+        }
+
+        if (!HasLocalLocks)
+        {
+            return Use(nameof(TryLock), path).TryLock(path);
+        }
+
+        // That creates the file.
+        disk.TryLock(path)?.Dispose();
+        return _localLocks.Add(path) ? new LocalLock(_localLocks, path) : null;
+    }
 
     public byte[] Read(string path, long offset, int count) => Use(nameof(Read), path).Read(path, offset, count);
 
@@ -55,6 +75,11 @@ internal sealed class FaultyShare(ISharedDisk disk) : ISharedDisk
     {
         Before(operation, path);
         return disk;
+    }
+
+    private sealed class LocalLock(HashSet<string> locks, string path) : IDisposable
+    {
+        public void Dispose() => locks.Remove(path);
     }
 }
 

@@ -190,7 +190,8 @@ internal sealed class RestartFaultTests
         await cluster.DelayAsync(Seconds(2));
         await cluster.StopAsync(host);
 
-        Assert.That(await farm.TakeLogAsync(), Has.One.Match("cannot look for saved entries.*Host is down"));
+        Assert.That(await farm.TakeLogAsync(), Has.One.Match("cannot look for saved entries.*Host is down")
+            .And.One.Match($"{NotLoaded}.*could not be read"));
         (farm.KeepOnDiskFor, farm.Faults) = (Seconds(60), null);
         await farm.ExpectAtStartAsync(basket: null);
     });

@@ -1,0 +1,85 @@
+namespace NodeGroups.Caching;
+
+/// <summary>Tells from what a startup has found in the folder whether the former entries are lost, and why. It has no
+/// part in saving or loading.</summary>
+/// <remarks>The instance that deletes saved entries reports them. For any other loss, an instance that joins running
+/// ones reports nothing, and instances that start together do not count as running.</remarks>
+internal sealed class LossFinder(SavedFiles files, InstanceFiles instances)
+{
+    private const string Crashed = "An instance has ended without handing its entries over, or does not answer.";
+
+    /// <summary>Gets or sets the files that the folder had at the start of the turn.</summary>
+    public IReadOnlyList<string> Found { get; set; } = [];
+
+    /// <summary>Gets or sets those of them that no instance held.</summary>
+    public IReadOnlyList<string> Unlocked { get; set; } = [];
+
+    /// <summary>Gets or sets why the saved entries could not be read.</summary>
+    public string? ReadError { get; set; }
+
+    /// <summary>Gets or sets whether the folder had saved entries while this instance had the turn.</summary>
+    public bool WereSaved { get; set; }
+
+    /// <summary>Gets or sets whether this instance has deleted saved entries.</summary>
+    public bool HasDiscarded { get; set; }
+
+    private string Overlapped => "Another instance has started at the same moment. It runs without KeepOnDiskFor, or "
+        + $"the locks in {files.Folder} do not reach other machines, as on an SMB share.";
+
+    /// <param name="replica">The cache, which has its first copy, but not from the disk.</param>
+    /// <param name="obstacle">Why the startup has not had its turn; null if it has.</param>
+    /// <returns>The reason; null if nothing is lost, or if another instance reports it.</returns>
+    public async Task<string?> FindReasonAsync(CacheReplica replica, string? obstacle)
+    {
+        if (replica.HasMetOlder && !HasDiscarded)
+        {
+            return null;
+        }
+
+        // Another instance that deletes the file also makes the reading fail.
+        if ((obstacle ?? (HasDiscarded ? ReadError : null)) is { } reason)
+        {
+            return reason;
+        }
+
+        if (await IsInstanceMissingAsync(replica).ConfigureAwait(false))
+        {
+            return Crashed;
+        }
+
+        if (replica.HasMetOthers && (HasDiscarded || WereSaved))
+        {
+            return Overlapped;
+        }
+
+        if (Found.Contains(files.Receipt) && !Found.Any(InstanceFiles.IsOfInstance))
+        {
+            return "An instance without KeepOnDiskFor or without the lock has run since they were saved.";
+        }
+
+        return HasDiscarded ? $"{files.Folder} was emptied since they were saved." : null;
+    }
+
+    /// <summary>Returns whether an instance has left its file behind, and is not among those that start now.</summary>
+    private async Task<bool> IsInstanceMissingAsync(CacheReplica replica)
+    {
+        IEnumerable<string> others = Found.Where(InstanceFiles.IsOfInstance);
+        if (!replica.HasMetOthers)
+        {
+            return others.Any();
+        }
+
+        IEnumerable<string> members = replica.Node.Groups.Running.View.Members.Select(one => instances.PathOf(one.Id));
+        string[] absent = [.. others.Except(members)];
+        try
+        {
+            // An instance that has just handed its entries over has deleted its own file.
+            return absent.Intersect(Unlocked).Any()
+                || (absent.Length > 0 && absent.Intersect(await instances.ListAsync().ConfigureAwait(false)).Any());
+        }
+        catch (Exception exception) when (BoundedDisk.IsProblem(exception))
+        {
+            return true;
+        }
+    }
+}
