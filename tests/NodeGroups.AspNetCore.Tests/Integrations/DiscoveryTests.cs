@@ -30,6 +30,43 @@ internal sealed class DiscoveryTests
     });
 
     [Test]
+    public Task Instances_that_all_shut_down_should_get_requests_until_shortly_before_their_ports_close() =>
+        TestCluster.RunAsync(1, static async cluster =>
+        {
+            TestHost[] instances = [await OfferAsync(cluster, "a"), await OfferAsync(cluster, "b")];
+            TestHost caller = await StartCallerAsync(cluster);
+            await cluster.DelayAsync(Seconds(5));
+
+            // The instances stay members, so only the time can end their addresses.
+            Array.ForEach(instances, static host =>
+                host.Services.GetServices<IHostedService>().OfType<EndpointAnnouncer>().Single().StoppingAsync(default));
+            await cluster.DelayAsync(Seconds(1.2));
+            Assert.That(caller.Node.All.View.Members.SelectMany(static member => member.Tags), Is.Empty);
+            Assert.That(await ResolveAsync(caller, Catalog), Is.EqualTo("http://a/ http://b/"));
+
+            await cluster.DelayAsync(Seconds(0.25));
+            Assert.That(await ResolveAsync(caller, Catalog), Does.Not.Contain("//a").And.Not.Contain("//b"));
+        });
+
+    [Test]
+    public Task New_instance_should_replace_the_withdrawn_ones_at_once() =>
+        TestCluster.RunAsync(1, static async cluster =>
+        {
+            TestHost old = await OfferAsync(cluster, "a");
+            TestHost caller = await StartCallerAsync(cluster);
+            await cluster.DelayAsync(Seconds(5));
+            Task stopping = cluster.StopAsync(old);
+            await cluster.DelayAsync(Seconds(0.05));
+            Assert.That(await ResolveAsync(caller, Catalog), Is.EqualTo("http://a/"));
+
+            await OfferAsync(cluster, "b");
+            await cluster.DelayAsync(Seconds(1.1));
+
+            Assert.That(await ResolveAsync(caller, Catalog), Is.EqualTo("http://b/"));
+            await stopping;
+        });
+
+    [Test]
     public Task Withdrawal_should_leave_most_of_a_short_timeout_to_the_rest_of_the_stop() => TestCluster.RunAsync(1, static async cluster =>
     {
         await StartCallerAsync(cluster);
