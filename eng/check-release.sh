@@ -40,7 +40,7 @@ processes together     ten processes with the same settings, which start at one 
 packages  install      the commands and programs of the README, in new projects
 packages  api          the assemblies beside those of the newest release
 packages  native       the host, the cluster sample and an application with every integration as native programs
-packages  start        the methods that a web application compiles until it listens, with the lines of the manual for a faster start
+packages  start        the methods that a web application compiles until it listens, with the line of the manual for a faster start
 packages  image        the tests of the category ReleaseCheck: the Dockerfile of samples/Deployment, and the nginx of the manual
 packages  manifests    the files of that sample for Compose, systemd, nginx and Kubernetes, with the validators of their vendors
 packages  site         the manual and the API as a site

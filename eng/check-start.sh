@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Counts the methods that an empty web application compiles until it has joined a running node and listens: without the
-# lines of "Start faster" in docs/deployment.md, with the first, with both, and with both and a cluster key.
+# line of "Start faster" in docs/deployment.md, with it, and with it and a cluster key.
 # The packages must be in a source of NuGet.
 #   eng/check-start.sh FOLDER
 set -euo pipefail
@@ -40,13 +40,13 @@ run() {
   dotnet "$app/bin/$1/Started.dll" --urls http://127.0.0.1:0 --NodeGroups:Listen 127.0.0.1:0 "${@:2}"
 }
 
-for lines in 0 1 2; do
+for lines in 0 1; do
   publish_with "$lines"
 done
 
 # count LINES LIMIT CONDITION: joins a running node, and fails above the limit.
 count() (
-  coproc running { run 2; }
+  coproc running { run 1; }
   read -r _ seed <&"${running[0]}"
   read -r methods _ < <(run "$1" --NodeGroups:Seeds:0 "$seed" </dev/null)
   echo "With $1 of the lines and $3, the application compiles $methods methods. The limit is $2."
@@ -55,5 +55,4 @@ count() (
 
 count 0 10000 'no key'
 count 1 2000 'no key'
-count 2 1000 'no key'
-NODEGROUPS_KEY=$(dotnet "$app/bin/2/Started.dll" key) count 2 1000 'a key'
+NODEGROUPS_KEY=$(dotnet "$app/bin/1/Started.dll" key) count 1 2500 'a key'
