@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
 # Runs the lines of "Sessions in a database" in docs/deployment.md as two processes, beside a PostgreSQL of its own.
+# Then it reboots an application that has KeepOnDiskFor and its key ring in that database, which starts late.
 # Usage: eng/check-postgres.sh FOLDER, which is empty. NuGet must find the packages, and initdb must be on the path.
 set -euo pipefail
 eng=$(realpath "$(dirname "$0")")
@@ -15,6 +16,7 @@ fi
 
 pids=()
 urls=()
+logs=()
 trap 'kill_instances || true; control stop -m immediate || true; rm -rf "$server"' EXIT
 
 kill_instances() {
@@ -41,7 +43,7 @@ build_application() {
   done
   dotnet add package Microsoft.Extensions.Caching.Postgres --version 1.2.2 --no-restore
   package=ZiggyCreatures.FusionCache.Serialization.SystemTextJson
-  dotnet add package $package --no-restore --version "$(grep -F "\"$package\"" "$eng/../Directory.Packages.props" | cut -d '"' -f 4)"
+  dotnet add package $package --no-restore --version "$(version_of $package)"
 
   cat >Program.cs <<END
 using Microsoft.AspNetCore.DataProtection;
@@ -88,6 +90,48 @@ END
   dotnet build -warnaserror -warnnotaserror:NU1603 -o out
 }
 
+build_application_with_key_ring() {
+  local package=Microsoft.AspNetCore.DataProtection.EntityFrameworkCore
+  dotnet new web --no-restore --name Shop --output .
+  dotnet add package NodeGroups.AspNetCore --no-restore
+  dotnet add package Npgsql.EntityFrameworkCore.PostgreSQL --version 10.0.3 --no-restore
+  dotnet add package $package --no-restore --version "$(version_of $package)"
+
+  cat >Program.cs <<END
+using Microsoft.AspNetCore.DataProtection;
+using Microsoft.AspNetCore.DataProtection.EntityFrameworkCore;
+using Microsoft.EntityFrameworkCore;
+using NodeGroups;
+
+WebApplicationBuilder builder = WebApplication.CreateBuilder(args);
+builder.Services.AddDbContext<ShopContext>(options => options.UseNpgsql(builder.Configuration.GetConnectionString("Cache")));
+$(grep -F PersistKeysToDbContext "$eng/../docs/web-farm.md")
+builder.Services.AddNodeGroups(builder.Configuration.GetSection("NodeGroups"));
+builder.Services.AddNodeGroupsDistributedCache(cache => cache.KeepOnDiskFor = TimeSpan.FromMinutes(15));
+builder.Services.AddSession();
+
+WebApplication app = builder.Build();
+app.UseSession();
+app.MapGet("/basket", async (HttpContext http, string item) =>
+{
+    await http.Session.LoadAsync();
+    http.Session.SetString("basket", http.Session.GetString("basket") + item);
+    return http.Session.GetString("basket");
+});
+app.Run();
+
+sealed class ShopContext(DbContextOptions<ShopContext> options) : DbContext(options), IDataProtectionKeyContext
+{
+    public DbSet<DataProtectionKey> DataProtectionKeys => Set<DataProtectionKey>();
+}
+END
+  dotnet build -warnaserror -warnnotaserror:NU1603 -o out
+}
+
+version_of() {
+  grep -F "\"$1\"" "$eng/../Directory.Packages.props" | cut -d '"' -f 4
+}
+
 request() {
   curl --fail --silent --show-error --max-time 30 --cookie cookies --cookie-jar cookies "$@"
 }
@@ -108,17 +152,40 @@ await() {
   done
 }
 
+# launch NUMBER
+launch() {
+  logs[$1]=$(mktemp -p . instance-XXXX.log)
+  dotnet out/Shop.dll --urls http://127.0.0.1:0 --NodeGroups:SeedsFolder seeds \
+    --ConnectionStrings:Cache "Host=$server;Username=shop;Database=postgres" >"${logs[$1]}" &
+  pids[$1]=$!
+}
+
+# await_instance NUMBER
+await_instance() {
+  await 'Application started' cat "${logs[$1]}" || { cat "${logs[$1]}"; return 1; }
+  urls[$1]=$(sed -n 's/.*Now listening on: //p' "${logs[$1]}")
+}
+
 # They start one by one, so that the second finds the first one's key ring.
 start_instances() {
-  local number log
+  local number
   for number in 0 1; do
-    log=$(mktemp -p . instance-XXXX.log)
-    dotnet out/Shop.dll --urls http://127.0.0.1:0 --NodeGroups:SeedsFolder seeds \
-      --ConnectionStrings:Cache "Host=$server;Username=shop;Database=postgres" >"$log" &
-    pids[number]=$!
-    await 'Application started' cat "$log" || { cat "$log"; return 1; }
-    urls[number]=$(sed -n 's/.*Now listening on: //p' "$log")
+    launch $number
+    await_instance $number
   done
+}
+
+# The exit codes do not count, because a signal during the startup ends Run with an exception.
+stop_instances() {
+  kill -TERM "${pids[@]}"
+  wait "${pids[@]}" || true
+  pids=()
+}
+
+launch_without_database() {
+  launch 0
+  launch 1
+  await 'waits for the key ring' cat "${logs[@]}"
 }
 
 # check_invalidations VALUE: the second instance holds each entry in its memory when the first changes it.
@@ -144,6 +211,8 @@ check_hub() {
   await '"news"' request "$connection"
 }
 
+mkdir sessions reboot
+cd sessions
 build_application
 (cd "$server" && "${as_owner[@]}" initdb --auth trust --username shop --no-sync data >/dev/null)
 start_server
@@ -164,5 +233,36 @@ check_hub
 echo 'The session has survived a kill of both and a crash of the database. Invalidations and the hub still work.'
 
 if grep -A 3 -E '^(fail|crit):' instance-*.log; then
+  exit 1
+fi
+
+kill_instances
+cd ../reboot
+build_application_with_key_ring
+psql --quiet --host "$server" --username shop postgres \
+  --command 'CREATE TABLE "DataProtectionKeys" ("Id" serial PRIMARY KEY, "FriendlyName" text, "Xml" text)'
+start_instances
+expect tea request "${urls[0]}/basket?item=tea"
+stop_instances
+control stop
+
+launch_without_database
+start_server
+await_instance 0
+await_instance 1
+expect tea,milk request "${urls[0]}/basket?item=,milk"
+expect tea,milk,rice request "${urls[1]}/basket?item=,rice"
+echo 'The session has survived a reboot after which the database with the key ring started late.'
+
+stop_instances
+control stop
+launch_without_database
+stop_instances
+start_server
+start_instances
+expect tea,milk,rice,salt request "${urls[1]}/basket?item=,salt"
+echo 'It has also survived a shutdown during the wait for that database.'
+
+if grep -F 'starts without its former entries' instance-*.log; then
   exit 1
 fi

@@ -23,7 +23,7 @@ processes recipes      the recipes for flags and workers as processes, after an 
 processes deployments  20 deployments of a web application under load, from the packages and with one seed node
 processes restarts     ten rolling restarts of a web application with every integration, whose handlers send while it stops
 processes baskets      20 stops of all processes of the published samples/Deployment under load, with three and with one
-processes postgres     the lines of the manual for sessions in PostgreSQL, through a kill of all instances
+processes postgres     the lines of the manual for sessions and a key ring in PostgreSQL, through a kill and a reboot
 processes day          the benchmark day, which fails for a broken promise of the manual, and never for a time
 processes services     service discovery and rate limits beside the newest release, and a busy instance beside a static list
 processes zones        nodes with zones beside those of earlier releases, and two sites in network namespaces
