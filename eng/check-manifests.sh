@@ -20,7 +20,7 @@ silently() {
 }
 
 check_compose() {
-  silently docker-compose --file "$sample/compose.yaml" config --quiet
+  CLUSTER_KEY=unused silently docker-compose --file "$sample/compose.yaml" config --quiet
 }
 
 # The validator demands that the program exists, and this machine may have .NET elsewhere.

@@ -41,7 +41,7 @@ packages  install      the commands and programs of the README, in new projects
 packages  api          the assemblies beside those of the newest release
 packages  native       the host, the cluster sample and an application with every integration as native programs
 packages  start        the methods that a web application compiles until it listens, with the line of the manual for a faster start
-packages  image        the tests of the category ReleaseCheck: the Dockerfile of samples/Deployment, and the nginx of the manual
+packages  image        a copy of samples/Deployment as its README says, its Dockerfile without Docker, and the nginx of the manual
 packages  manifests    the files of that sample for Compose, systemd, nginx and Kubernetes, with the validators of their vendors
 packages  site         the manual and the API as a site
 packages  tutorial     the tutorial, and the examples of deployment, as typed
@@ -398,8 +398,22 @@ check_start() {
   as_new_user eng/check-start.sh "$work/Started"
 }
 
+# Follows the README of samples/Deployment up to a single instance, which must serve the shop.
+run_copy_of_sample() (
+  local url
+  copy_deployment_sample
+  publish_deployment_sample
+  cd "$work/home/orders"
+  tools/nodegroups key new | grep -q ^ngkey1_
+  coproc shop { exec env "HOME=$work/home" dotnet bin/app/Deployment.dll --urls http://127.0.0.1:0; }
+  trap 'kill $!' EXIT
+  url=$(grep -m 1 'Now listening on' <&"${shop[0]}" | grep -o 'http:.*')
+  curl --fail --silent --show-error --max-time 30 "$url/shop" | grep 'Sign in'
+)
+
 check_image() {
-  install_programs chromium nginx
+  install_programs chromium curl nginx
+  run_copy_of_sample
   export NODEGROUPS_BROWSER_REQUIRED=1 NODEGROUPS_NGINX_REQUIRED=1
   run_tests dotnet test NodeGroups.sln -c Release --no-build --filter TestCategory=ReleaseCheck
 }

@@ -1,20 +1,14 @@
 # shellcheck shell=bash disable=SC2034,SC2154 # shares variables with eng/stages.sh and with the checks
 # Builds, packs and upgrades for .ci/run and eng/check-release.sh. Source eng/stages.sh first.
 
+source eng/readme.sh
+
 releases=$(awk '!/^#/ && NF { print $2 }' eng/releases.txt)
 newest_release=$(tail -n 1 <<<"${releases:?eng/releases.txt names no release}")
 oldest_release=$(head -n 1 <<<"$releases")
 upgrade_node=artifacts/bin/UpgradeNode/release/nodegroups-upgradenode.dll
 compared_app=artifacts/bin/ComparedApp/release/ComparedApp.dll
 export releases oldest_release newest_release upgrade_node compared_app
-
-# readme_command NAME: prints the commands in the README under the marker <!-- command: NAME -->, and fails without any.
-readme_command() {
-  awk -v marker="<!-- command: $1 -->" '
-    index($0, marker) { found = 1; next }
-    found && /^```/ { if (fence++) exit; next }
-    found && fence' README.md | grep . || { echo "README.md has no command '$1'." >&2; return 1; }
-}
 
 # run_built PROJECT ARGUMENT...: starts a program directly, because "dotnet run" takes seconds to find it.
 run_built() {
@@ -54,6 +48,22 @@ pack_as_readme_says() {
   [ ! -f ~/.nuget/NuGet/NuGet.Config ] || cp ~/.nuget/NuGet/NuGet.Config "$work/home/.nuget/NuGet/"
   as_new_user "NUGET_PACKAGES=${NUGET_PACKAGES:-$HOME/.nuget/packages}" bash -ec "$(sed '$d' <<<"$install")"
   touch "$work/is-packed"
+}
+
+# Copies samples/Deployment to $work/home/orders as its README says. The tree keeps its own package cache.
+copy_deployment_sample() {
+  local copy
+  copy=$(readme_command copy samples/Deployment/README.md)
+  mkdir -p "$work/home/.nuget/NuGet"
+  [ -f "$work/home/.nuget/NuGet/NuGet.Config" ] || cp ~/.nuget/NuGet/NuGet.Config "$work/home/.nuget/NuGet/"
+  as_new_user bash -ec "${copy/dotnet pack/NUGET_PACKAGES=${NUGET_PACKAGES:-$HOME/.nuget/packages} dotnet pack}"
+}
+
+# Publishes that copy to its folder bin/app, with the first command of a deployment with systemd.
+publish_deployment_sample() {
+  local deploy
+  deploy=$(readme_command systemd-deploy samples/Deployment/README.md)
+  (cd "$work/home/orders" && as_new_user bash -ec "$(head -n 1 <<<"$deploy") -warnaserror")
 }
 
 # Runs the README's cluster, installs the packages, and runs its program and its backplane lines in new projects.

@@ -1,11 +1,9 @@
-# Build it from the root of the repository, as the library is not published:
-#   docker build -f samples/Deployment/Dockerfile -t orders:1 .
+# The build needs the folder "packages", which README.md shows how to fill. Without Compose:
+#   docker build -t orders:1 .
 FROM mcr.microsoft.com/dotnet/sdk:10.0 AS build
 WORKDIR /source
-COPY Directory.Build.props Directory.Packages.props global.json nuget.config ./
-COPY src src
-COPY samples/Deployment samples/Deployment
-RUN dotnet publish samples/Deployment -c Release -o /app -p:PublishReadyToRun=true -p:RunAnalyzers=false
+COPY . .
+RUN dotnet publish -c Release -o /app -p:PublishReadyToRun=true
 
 FROM mcr.microsoft.com/dotnet/aspnet:10.0
 WORKDIR /app

@@ -1,6 +1,6 @@
 // A web application with sign-in and sessions, whose instances form a cluster. compose.yaml, orders@.service and
 // kubernetes.yaml each deploy three of them. Without those, one runs alone until Ctrl+C, with its shop at /shop:
-//   dotnet run -c Release --project samples/Deployment
+//   dotnet run --urls http://127.0.0.1:8080
 using Deployment;
 using Microsoft.AspNetCore.Authentication;
 using Microsoft.AspNetCore.Authorization;

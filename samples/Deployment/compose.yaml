@@ -1,10 +1,4 @@
-# Three instances behind a proxy. In this folder, make the two secrets once. 1654 is the image's user.
-#   dotnet run -c Release --project ../StandaloneNode -- --create-key > nodegroups.key
-#   chmod 400 nodegroups.key && sudo chown 1654 nodegroups.key
-#   (umask 077 && echo "OPERATOR_PASSWORD=$(openssl rand -hex 16)" > .env)
-# This starts them, and deploys each later version:
-#   docker compose up --build --detach
-# The shop is http://127.0.0.1:8080/shop, and the live page /cluster, for the user "operator" with the password in .env.
+# Three instances behind a proxy. README.md has the commands.
 name: orders
 services:
   proxy:
@@ -15,9 +9,7 @@ services:
       - ./nginx.compose.conf:/etc/nginx/conf.d/default.conf:ro
     restart: unless-stopped
   web:
-    build:
-      context: ../..
-      dockerfile: samples/Deployment/Dockerfile
+    build: .
     init: true # as process 1, .NET could not abort
     deploy:
       replicas: 3
@@ -32,7 +24,10 @@ services:
       ASPNETCORE_FORWARDEDHEADERS_ENABLED: "true" # trusts any sender, so publish no port of this service
       OperatorPassword: ${OPERATOR_PASSWORD:-} # without one, the live page is closed
     secrets:
-      - nodegroups
+      - source: nodegroups
+        uid: "1654" # the image's user
+        gid: "1654"
+        mode: 0400
     volumes:
       - /var/lib/orders # without a name, so that each replica has its own; after "down", they start empty
       - shared:/var/lib/orders-shared
@@ -40,6 +35,8 @@ services:
     stop_grace_period: 40s # longer than the host's ShutdownTimeout
 secrets:
   nodegroups:
-    file: nodegroups.key
+    # Compose copies this value from .env into a file of each container. A mounted file would keep its owner on this
+    # machine, whom Docker Desktop and rootless Docker do not map to the image's user.
+    environment: CLUSTER_KEY
 volumes:
   shared:

@@ -1,11 +1,6 @@
-# Three instances with one configuration, for Kubernetes 1.30 and later. Put in your image, and a storage class
-# with ReadWriteMany for the key ring, unless the default one has that. Then:
-#   dotnet run -c Release --project samples/StandaloneNode -- --create-key > nodegroups.key
-#   kubectl create secret generic orders-key --from-file=key=nodegroups.key
-#   kubectl create secret generic orders-page --from-literal=OperatorPassword=YOURS
-#   kubectl apply -f samples/Deployment/kubernetes.yaml
-#   kubectl port-forward orders-0 8080
-# The shop is http://127.0.0.1:8080/shop, and the live page /cluster, for the user "operator" with that password.
+# Three instances with one configuration, for Kubernetes 1.30 and later. README.md has the commands.
+# Put in your image, and a storage class with ReadWriteMany for the key ring, unless the default one has that.
+# User 1654 must be able to write that volume. Most drivers apply fsGroup only to volumes with ReadWriteOnce.
 apiVersion: v1
 kind: Service # headless: its name has the addresses of all pods, through which nodes find each other
 metadata:
@@ -87,8 +82,6 @@ spec:
               value: /run/secrets/nodegroups/key
             - name: NodeGroups__DataFolder # shared values survive a restart of all pods
               value: /var/lib/orders
-            - name: NodeGroups__Gossip__Large__BytesLimit # 128 MiB: a third of the heap that the memory limit allows
-              value: "134217728"
             - name: KeyRingFolder
               value: /var/lib/orders-shared/keys
             - name: ASPNETCORE_FORWARDEDHEADERS_ENABLED # trusts any sender, so let only your ingress reach the port

@@ -61,16 +61,19 @@ public sealed class ComposeTests
         }
     }
 
+    /// <summary>Compose applies an owner and a mode only to a secret that it copies from the environment.</summary>
     [Test]
-    public void Key_should_be_a_secret_file_so_that_no_command_needs_a_variable()
+    public void Key_should_be_a_secret_file_of_the_images_user()
     {
-        string secret = (string)s_service["secrets"]!.AsArray().Single()!;
+        JsonNode secret = s_service["secrets"]!.AsArray().Single()!;
+        string name = (string)secret["source"]!;
 
         using (Assert.EnterMultipleScope())
         {
-            Assert.That(Setting("NodeGroups__Security__KeyFile"), Is.EqualTo($"/run/secrets/{secret}"));
-            Assert.That((string?)s_file["secrets"]![secret]!["file"], Does.EndWith(".key"), "Git and the build ignore such files.");
-            Assert.That(s_file.ToJsonString(), Does.Not.Contain(":?"));
+            Assert.That(Setting("NodeGroups__Security__KeyFile"), Is.EqualTo($"/run/secrets/{name}"));
+            Assert.That((string?)secret["uid"], Is.EqualTo("1654"));
+            Assert.That(Sample.Readme, Does.Contain($"echo \"{s_file["secrets"]![name]!["environment"]}="));
+            Assert.That(s_file.ToJsonString(), Does.Not.Contain(":?"), "No command needs a variable.");
         }
     }
 
@@ -92,16 +95,14 @@ public sealed class ComposeTests
         }
     }
 
+    /// <summary>Without the plug-in buildx, Compose reads only the file of this name in the build context.</summary>
     [Test]
-    public void Image_should_be_built_from_the_root_of_the_repository()
+    public void Image_should_be_built_from_the_samples_folder_without_its_secrets()
     {
-        string context = Path.GetFullPath(
-            (string)s_service["build"]!["context"]!, Repository.Full(Sample.Folder));
-
         using (Assert.EnterMultipleScope())
         {
-            Assert.That(Path.TrimEndingDirectorySeparator(context), Is.EqualTo(Repository.Root));
-            Assert.That((string)s_service["build"]!["dockerfile"]!, Is.EqualTo($"{Sample.Folder}/Dockerfile"));
+            Assert.That((string?)s_service["build"], Is.EqualTo("."));
+            Assert.That(Repository.ReadLines($"{Sample.Folder}/.dockerignore"), Is.SupersetOf(["**/*.key", "**/.env"]));
         }
     }
 

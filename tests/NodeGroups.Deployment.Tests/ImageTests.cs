@@ -7,8 +7,8 @@ using NodeGroups.Harness;
 
 namespace NodeGroups.Deployment.Tests;
 
-/// <summary>Does what the Dockerfile says, without Docker: copies the files into an empty folder, publishes there, and
-/// starts the program.</summary>
+/// <summary>Does what the Dockerfile says, without Docker: copies the sample and the packages into an empty
+/// folder, publishes there, and starts the program.</summary>
 [Category("Slow")]
 [Category("ReleaseCheck")] // It compiles the library again, which takes too long for the gate.
 public sealed class ImageTests
@@ -25,34 +25,25 @@ public sealed class ImageTests
     [OneTimeSetUp]
     public async Task PublishAsync()
     {
-        string source = Path.Combine(_folder, "source");
-        foreach (string[] copy in Dockerfile.Build("COPY"))
+        string source = Directory.CreateDirectory(Path.Combine(_folder, "source")).FullName;
+        foreach (string file in Directory.GetFiles(Repository.Full(Sample.Folder)))
         {
-            foreach (string path in copy[..^1])
-            {
-                Copy(path, Path.Combine(source, copy[^1], File.Exists(Repository.Full(path)) ? path : ""));
-            }
+            File.Copy(file, Path.Combine(source, Path.GetFileName(file)));
         }
+
+        string[] pack = ["pack", "src/Packages.slnf", "-c", "Release", "-o", Path.Combine(source, "packages")];
+        await BuildAsync(new ProcessStartInfo("dotnet", pack) { WorkingDirectory = Repository.Root });
 
         string[] command = Dockerfile.Build("RUN").Single();
         string output = Dockerfile.Image("COPY").Single()[1];
-        ProcessStartInfo start =
-            new(command[0], command[1..].Select(word => word == output ? Application : word))
-            {
-                WorkingDirectory = source,
-                RedirectStandardOutput = true,
-            };
+        IEnumerable<string> arguments = command[1..].Select(word => word == output ? Application : word);
+        await BuildAsync(new ProcessStartInfo(command[0], arguments)
+        {
+            WorkingDirectory = source,
 
-        // No process may be left when the command has ended.
-        start.Environment["MSBUILDDISABLENODEREUSE"] = "1";
-        start.Environment["UseSharedCompilation"] = "false";
-        using CancellationTokenSource limit = new(s_publishLimit);
-        using Process publish = OwnedProcess.Launch(start);
-        await using CancellationTokenRegistration end =
-            limit.Token.Register(() => publish.Kill(entireProcessTree: true));
-        string log = await publish.StandardOutput.ReadToEndAsync(CancellationToken.None);
-        await publish.WaitForExitAsync(CancellationToken.None);
-        Assert.That(publish.ExitCode, Is.Zero, log);
+            // The user's cache could have older packages with the same version.
+            Environment = { ["NUGET_PACKAGES"] = Path.Combine(_folder, "cache") },
+        });
     }
 
     [OneTimeTearDown]
@@ -136,6 +127,21 @@ public sealed class ImageTests
         });
     }
 
+    private static async Task BuildAsync(ProcessStartInfo start)
+    {
+        start.RedirectStandardOutput = true;
+
+        // No process may be left when the command has ended.
+        start.Environment["MSBUILDDISABLENODEREUSE"] = "1";
+        start.Environment["UseSharedCompilation"] = "false";
+        using CancellationTokenSource limit = new(s_publishLimit);
+        using Process build = OwnedProcess.Launch(start);
+        await using CancellationTokenRegistration end = limit.Token.Register(() => build.Kill(entireProcessTree: true));
+        string log = await build.StandardOutput.ReadToEndAsync(CancellationToken.None);
+        await build.WaitForExitAsync(CancellationToken.None);
+        Assert.That(build.ExitCode, Is.Zero, log);
+    }
+
     private static TcpListener ListenSilently()
     {
         TcpListener listener = new(IPAddress.Loopback, 0);
@@ -177,26 +183,5 @@ public sealed class ImageTests
         };
         using Process program = OwnedProcess.Launch(start);
         await use(program);
-    }
-
-    /// <summary>Copies a file or a folder, without what git ignores.</summary>
-    private static void Copy(string from, string to)
-    {
-        string full = Repository.Full(from);
-        if (File.Exists(full))
-        {
-            Directory.CreateDirectory(Path.GetDirectoryName(to)!);
-            File.Copy(full, to);
-            return;
-        }
-
-        foreach (string entry in Directory.GetFileSystemEntries(full))
-        {
-            string name = Path.GetFileName(entry);
-            if (name is not ("bin" or "obj"))
-            {
-                Copy(Path.Combine(from, name), Path.Combine(to, name));
-            }
-        }
     }
 }

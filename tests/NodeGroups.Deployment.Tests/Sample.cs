@@ -10,6 +10,8 @@ internal static class Sample
 {
     public const string Folder = "samples/Deployment";
 
+    public static string Readme { get; } = Repository.Read($"{Folder}/README.md");
+
     /// <summary>Gets the objects of the Kubernetes manifest. Reading them fails if one has an unknown field.</summary>
     public static IReadOnlyList<object> Manifest { get; } =
         KubernetesYaml.LoadAllFromString(Repository.Read($"{Folder}/kubernetes.yaml"), strict: true);

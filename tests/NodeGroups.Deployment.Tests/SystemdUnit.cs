@@ -5,9 +5,14 @@ internal static class SystemdUnit
 {
     private static readonly string[] s_lines = Repository.ReadLines($"{Sample.Folder}/orders@.service");
 
-    /// <summary>Gets the instances that the commands in its header enable.</summary>
+    /// <summary>Gets the instances that the commands of the README enable.</summary>
     public static string[] Instances { get; } =
-        [.. s_lines.Single(line => line.Contains("enable --now", StringComparison.Ordinal)).Split(" --now ")[1].Split(' ').Select(unit => unit.Split('@')[1])];
+    [
+        .. from line in Repository.ReadLines($"{Sample.Folder}/README.md")
+           where line.Contains("systemctl enable", StringComparison.Ordinal)
+           from unit in line.Split(" orders@").Skip(1)
+           select unit,
+    ];
 
     /// <summary>Returns all values of a setting.</summary>
     public static IEnumerable<string> Find(string setting) =>
