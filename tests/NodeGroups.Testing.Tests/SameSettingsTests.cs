@@ -14,7 +14,7 @@ internal sealed class SameSettingsTests
             TimeSpan time = await cluster.MeasureAsync(() => StartAsync(cluster, 1, UseFolder));
 
             Assert.That(time, Is.LessThan(Seconds(0.05)));
-            Assert.That(cluster.Transcript.Where(static line => line.Contains(" warning: ")), Is.Empty);
+            Assert.That(cluster.Transcript.FindWarningsAndErrors(), Is.Empty);
         });
 
     [Test]

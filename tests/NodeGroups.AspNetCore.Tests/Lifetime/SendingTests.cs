@@ -132,7 +132,7 @@ internal sealed class SendingTests
     {
         await cluster.DelayAsync(Seconds(1));
         Assert.That(await Task.WhenAll(receivers.Select(payload.CountArrivedAsync)), Is.All.EqualTo(payload.Count));
-        Assert.That(cluster.Transcript.Where(static line => line.Contains(" warning ", StringComparison.Ordinal)), Is.Empty);
+        Assert.That(cluster.Transcript.FindWarningsAndErrors(), Is.Empty);
     }
 
     private static TimeSpan Seconds(double seconds) => TimeSpan.FromSeconds(seconds);

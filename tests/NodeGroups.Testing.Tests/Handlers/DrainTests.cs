@@ -137,7 +137,7 @@ internal sealed class DrainTests
 
             await call;
             Assert.That(all[1..].Select(static one => one.Received), Is.All.EqualTo(published));
-            Assert.That(cluster.Transcript, Has.None.Contains(" warning"));
+            Assert.That(cluster.Transcript.FindWarningsAndErrors(), Is.Empty);
         });
 
     /// <summary>Stops the first host while the second has called it, and runs code in that handler a second later.</summary>

@@ -86,7 +86,7 @@ public sealed class HandOverTests
         await cluster.UntilAsync(() => crew.IsSettled, within: Seconds(3));
 
         Assert.That(disposal, Is.InRange(Seconds(10), Seconds(11)));
-        Assert.That(cluster.Transcript, Has.None.Contains("warning"));
+        Assert.That(cluster.Transcript.FindWarningsAndErrors(), Is.Empty);
     });
 
     [Test]

@@ -221,7 +221,7 @@ public sealed class SickInstanceTests
             await cluster.RestartAsync(hosts[0]);
             await cluster.StopAsync(hosts[1]);
             await cluster.UntilAsync(() => shop.Starts[^1] == hosts[0].Name, within: Seconds(2.5));
-            Assert.That(cluster.Transcript, Has.None.Contains("warning"));
+            Assert.That(cluster.Transcript.FindWarningsAndErrors(), Is.Empty);
         });
 
     [Test]
@@ -234,7 +234,7 @@ public sealed class SickInstanceTests
         await cluster.RestartAsync(hosts[0]);
 
         await cluster.UntilAsync(() => shop.Starts[^1] == hosts[0].Name, within: Seconds(300));
-        Assert.That(cluster.Transcript, Has.None.Contains("warning"));
+        Assert.That(cluster.Transcript.FindWarningsAndErrors(), Is.Empty);
     });
 
     [Test]

@@ -28,7 +28,9 @@ internal sealed class RestartTests
         Assert.That(cluster.Elapsed - start, Is.LessThan(Seconds(2)));
         await Task.WhenAll(Enumerable.Range(0, instances).Select(_ => farm.ExpectAtStartAsync("tea")));
 
-        Assert.That(await farm.TakeLogAsync(), Has.One.Contains($"{Saved} 1 entries").And.One.Contains($"{Loaded} 1 entries").And.None.Contains("warning"));
+        string[] log = await farm.TakeLogAsync();
+        Assert.That(log, Has.One.Contains($"{Saved} 1 entries").And.One.Contains($"{Loaded} 1 entries"));
+        Assert.That(log.FindWarningsAndErrors(), Is.Empty);
     });
 
     [Test]
