@@ -39,6 +39,7 @@ internal sealed class FlowCampaignTests
     [TestCase("lan-freeze-5")]
     [TestCase("lan-starve-2")]
     [TestCase("lan-creep")]
+    [TestCase("lan-stutter")]
     [TestCase("lan-large-creep")]
     [TestCase("lan-burst-3")]
     [TestCase("lan-light-10")]
