@@ -71,7 +71,6 @@ internal sealed class CampaignTests
         Assert.That(again.Reverse().Select(static run => run.Hash), Is.EqualTo(runs.Select(static run => run.Hash)));
     }
 
-    /// <summary>Each of these seeds of <c>sick --links</c> has lost messages, or members.</summary>
     [TestCase(5)]
     [TestCase(7, 13, 35, Category = SoakAttribute.Categories)]
     [TestCase(2, 18, 24, 47, Category = SoakAttribute.Categories)]
@@ -82,15 +81,12 @@ internal sealed class CampaignTests
     public Task Full_links_should_lose_nothing(params int[] seeds) =>
         TestCluster.RunManyAsync(seeds, FaultPlan.Dense(minutes: 1), FullLinkScenario.RunAsync);
 
-    /// <summary>The command <c>year</c> found both cases with the seed 1. Its course changes with the library, so this
-    /// scenario takes the same steps on purpose.</summary>
     [TestCase(false, TestName = "Reader_should_count_losses_of_a_publisher_that_returns_with_new_members")]
     [TestCase(true, TestName = "Reader_should_count_losses_of_a_publisher_that_returns_after_new_members")]
     [Category("Slow")]
     public Task Reader_should_count_losses_of_a_publisher_that_it_has_forgotten(bool returnsLater) =>
         TestCluster.RunManyAsync([1, 2, 3], returnsLater, ReturnAfterLongCutAsync);
 
-    /// <summary>The command <c>faults</c> found this with the seed 359.</summary>
     [Test]
     [Category("Slow")]
     public Task Service_of_a_long_cut_should_reach_all_members_with_the_first_comparison() =>
@@ -114,7 +110,6 @@ internal sealed class CampaignTests
                 () => hosts.All(static host => host.Node.GetStatus().Services.Count == 1), TimeSpan.FromSeconds(35));
         });
 
-    /// <summary>The command <c>faults</c> found this with the seed 1296.</summary>
     [Test]
     public Task Call_that_waits_for_a_full_queue_should_end_at_its_deadline() =>
         TestCluster.RunAsync(1, static async cluster =>

@@ -64,7 +64,6 @@ internal sealed class ScheduleDeploymentTests
         Assert.That(runs[1] - runs[0], Is.EqualTo(10).Within(0.1));
     });
 
-    /// <summary>The campaign <c>everything</c> found this with the seed 4096.</summary>
     [Test]
     public Task Member_that_gets_a_schedule_after_a_cut_should_have_the_rhythm_of_the_others() => TestCluster.RunAsync(1, static async cluster =>
     {
@@ -83,7 +82,6 @@ internal sealed class ScheduleDeploymentTests
         Assert.That(await ListenToTwoAsync(cluster, hosts[1], start), Is.EqualTo([100.0, 200]).Within(1));
     });
 
-    /// <summary>The campaign <c>everything</c> found this with the seed 8011.</summary>
     [Test]
     public Task Old_gossip_of_a_creator_that_is_out_of_view_should_not_shift_the_rhythm() => TestCluster.RunAsync(1, static async cluster =>
     {

@@ -120,7 +120,6 @@ internal sealed class ClusterCacheTests
         Assert.That(first.GetRequiredService<CacheStarter>().Figures.Entries, Is.EqualTo(2), "the last one, and the tag");
     }
 
-    /// <summary>The campaign <c>sessions</c> found this with the seed 1998.</summary>
     [Test]
     public void Awaited_instance_outside_the_view_should_be_given_up_for_a_closed_port_but_not_for_a_reset([Values] bool isPortClosed)
     {

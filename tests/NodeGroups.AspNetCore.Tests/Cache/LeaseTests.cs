@@ -158,7 +158,6 @@ internal sealed class LeaseTests
         Assert.That(_a.PeerOf(_c).Held.Standing == PeerStanding.Abandoned, Is.EqualTo(asks && !isStarved));
     }
 
-    /// <summary>The campaign <c>sick</c> found this with the seed 14.</summary>
     [Test]
     public void Backlog_without_a_lease_should_hold_up_callers_for_long_only_on_a_fast_link([Values] bool isLinkThin)
     {
@@ -177,7 +176,6 @@ internal sealed class LeaseTests
         Assert.That(_a.Serves, Is.EqualTo(isLinkThin));
     }
 
-    /// <summary>The campaign <c>sick</c> found this with the seed 572.</summary>
     [Test]
     public void Slow_instance_should_ask_the_others_after_one_has_left_whose_writes_did_not_wait([Values] bool doesOtherWithhold)
     {

@@ -216,7 +216,6 @@ internal sealed class MissedEvictionTests
         Assert.That(right.Copy.Log.Find("other")!.Version.Stamp, Is.EqualTo(_clock.Start.UtcTicks));
     }
 
-    /// <summary>The campaign <c>sessions</c> found this with the seed 52.</summary>
     [Test]
     public void Write_after_a_burst_should_be_taken_although_its_instance_has_not_confirmed_the_burst()
     {

@@ -144,7 +144,6 @@ internal sealed class SickCacheTests
         await ExpectAsync(cluster, "59");
     });
 
-    /// <summary>The campaign <c>sick</c> found this with the seed 1930.</summary>
     [Test]
     public Task Slow_instance_should_keep_the_lease_of_one_that_it_finds_slow() => TestCluster.RunAsync(1, static async cluster =>
     {

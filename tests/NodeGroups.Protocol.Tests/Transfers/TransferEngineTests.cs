@@ -85,7 +85,6 @@ public sealed class TransferEngineTests
         Assert.That(probe.Counters.ChunksRefused, Is.EqualTo(1));
     }
 
-    /// <summary>Seed 13279 of <c>sick --links</c> lost five payloads in this way.</summary>
     [Test]
     public void Payload_should_not_be_abandoned_while_chunks_of_others_arrive()
     {

@@ -141,7 +141,6 @@ public sealed class HandOverTests
         await cluster.UntilAsync(() => hosts.All(host => crew.KeysOf(host).Length > 0) && crew.IsSettled);
     });
 
-    /// <summary>The command <c>owners</c> found this with the seed 314.</summary>
     [Test]
     public Task Node_that_was_paused_in_a_cut_should_stop_although_it_suspects_no_one() =>
         TestCluster.RunManyAsync([1, 2, 3], static async cluster =>

@@ -109,7 +109,6 @@ internal sealed class SlowMemberTests
         Assert.That(cluster.Transcript, Has.Exactly(3).Match(@"w4\(.* is no slower"));
     });
 
-    /// <summary>The campaign <c>everything</c> found this with the seed 104.</summary>
     [Test]
     public Task Lost_probe_of_a_member_that_keeps_sending_should_neither_keep_it_slow_nor_make_it_a_suspect() =>
         TestCluster.RunAsync(seed: 1, static async cluster =>

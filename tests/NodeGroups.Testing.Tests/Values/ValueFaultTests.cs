@@ -43,7 +43,6 @@ internal sealed class ValueFaultTests
             Assert.That(copies.Select(static copy => copy.Entries.Count), Is.All.EqualTo(1));
         });
 
-    /// <summary>The campaign <c>values</c> found this with the seed 19.</summary>
     [Test]
     [Category("Slow")]
     public Task Nodes_that_first_see_only_each_other_should_wait_for_the_member_with_the_values() =>
