@@ -10,7 +10,7 @@ internal sealed partial class CacheReplica
     /// <param name="warns">Whether to log that none has.</param>
     public async Task HandOverAsync(TimeSpan limit, bool warns = true)
     {
-        HandOver handOver = StartHandOver(isHeir: null);
+        CacheHandOver handOver = StartHandOver(isHeir: null);
         int lost = 0;
         await WaitForHeirAsync(IsOver, limit).ConfigureAwait(false);
         if (lost > 0 && warns)
@@ -48,7 +48,7 @@ internal sealed partial class CacheReplica
     /// <returns>False if none has confirmed them.</returns>
     public async Task<bool> TryCloseWithHeirAsync(Func<NodeId, bool>? isHeir, TimeSpan limit)
     {
-        HandOver handOver = StartHandOver(isHeir);
+        CacheHandOver handOver = StartHandOver(isHeir);
         bool isTaken = false;
         await WaitForHeirAsync(IsOver, limit).ConfigureAwait(false);
         return isTaken;
@@ -85,7 +85,7 @@ internal sealed partial class CacheReplica
         }
     }
 
-    private HandOver StartHandOver(Func<NodeId, bool>? isHeir)
+    private CacheHandOver StartHandOver(Func<NodeId, bool>? isHeir)
     {
         lock (_lock)
         {

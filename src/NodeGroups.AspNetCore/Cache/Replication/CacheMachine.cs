@@ -20,7 +20,7 @@ internal sealed partial class CacheMachine
     /// <summary>When this instance last caught up, fell behind, or woke.</summary>
     private TimeSpan _turnedAt;
     private bool _hasCaughtUp;
-    private HandOver? _handOver;
+    private CacheHandOver? _handOver;
 
     /// <summary>The entries from a disk, until the start has shown whether another instance runs.</summary>
     private Stack<CacheEntry>? _saved;
@@ -152,9 +152,9 @@ internal sealed partial class CacheMachine
     /// <summary>Starts the stop, which should wait until the hand-over is over.</summary>
     /// <param name="now">The uptime.</param>
     /// <param name="isHeir">Selects the instances that may take the entries; null for those that stay.</param>
-    public HandOver StartHandOver(TimeSpan now, Func<NodeId, bool>? isHeir = null)
+    public CacheHandOver StartHandOver(TimeSpan now, Func<NodeId, bool>? isHeir = null)
     {
-        _handOver = new HandOver(_copy, _roster, now, isHeir);
+        _handOver = new CacheHandOver(_copy, _roster, now, isHeir);
         _host.WakeHeldPulls();
         TakeTicket();
         return _handOver;

@@ -13,7 +13,7 @@ internal sealed class ModelInstance : ICacheHost
     /// <summary>The calls that were not admitted yet. Each returns whether it is now, and then runs.</summary>
     private readonly List<Func<bool>> _callers = [];
     private (TimeSpan Start, TimeSpan? End)? _starvation;
-    private HandOver? _handOver;
+    private CacheHandOver? _handOver;
     private bool _areHeldPullsWoken;
 
     public ModelInstance(ModelCluster cluster, int number, long limit, int pageBytes)

@@ -6,7 +6,7 @@ namespace NodeGroups;
 
 /// <summary>Waits until other members have received what this node has published, before it leaves. Afterwards nobody
 /// has its large payloads, and a busy group soon displaces its small ones.</summary>
-internal static class Handover
+internal static class GroupHandOver
 {
     /// <summary>Waits, and logs what was not received in time.</summary>
     /// <param name="context">The node.</param>

@@ -4,7 +4,7 @@ using NodeGroups.Tests.Transport;
 namespace NodeGroups.Tests.Runtime;
 
 /// <summary>A node leaves right after it has published a message that has reached nobody.</summary>
-internal sealed class HandoverTests
+internal sealed class GroupHandOverTests
 {
     private TaskCompletionSource<string> _warning = null!;
     private MemoryCluster _cluster = null!;
@@ -57,7 +57,7 @@ internal sealed class HandoverTests
         WaitingTimes time = new();
         EndBudget budget = new(TimeSpan.FromSeconds(10), hasChildren: false, time);
         Task handing =
-            Handover.WaitAsync(_publisher.Context, _publisher.Values, [.. _publisher.Context.Groups.Present], budget);
+            GroupHandOver.WaitAsync(_publisher.Context, _publisher.Values, [.. _publisher.Context.Groups.Present], budget);
 
         TimeSpan wait = await time.Waits.ReadAsync(_cluster.Token);
         time.Advance(wait);
@@ -71,7 +71,7 @@ internal sealed class HandoverTests
     {
         EndBudget noTime = new(TimeSpan.Zero, hasChildren: false, TimeProvider.System);
 
-        await Handover.WaitAsync(_publisher.Context, _publisher.Values, [.. _publisher.Context.Groups.Present], noTime);
+        await GroupHandOver.WaitAsync(_publisher.Context, _publisher.Values, [.. _publisher.Context.Groups.Present], noTime);
 
         Assert.That(await _warning.Task.WaitAsync(_cluster.Token), Does.Contain("'orders'"));
     }
