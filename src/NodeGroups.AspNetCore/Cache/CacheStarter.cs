@@ -13,7 +13,7 @@ internal sealed class CacheStarter : NodeLifecycleService
     private readonly IServiceProvider _services;
     private readonly NodeGroupsCacheOptions _options;
     private readonly IMeterFactory _meters;
-    private readonly HandOverTime _handOverTime;
+    private readonly CacheShutdownTime _shutdownTime;
     private readonly CacheDiagnostics _ownDiagnostics;
     private readonly RestartDiagnostics _restartDiagnostics;
     private readonly SharedStart _shared;
@@ -27,7 +27,7 @@ internal sealed class CacheStarter : NodeLifecycleService
         _options = options;
         _shared = Starter.Shared.GetOrAdd(typeof(CacheStarter), static () => new SharedStart());
         _meters = services.GetRequiredService<IMeterFactory>();
-        _handOverTime = new HandOverTime(services);
+        _shutdownTime = new CacheShutdownTime(services);
         ILoggerFactory loggers = Starter.Shared.FollowHost(services.GetRequiredService<ILoggerFactory>());
         ILogger logger = loggers.CreateLogger("NodeGroups.Caching");
         _ownDiagnostics = new CacheDiagnostics(logger);
@@ -48,20 +48,20 @@ internal sealed class CacheStarter : NodeLifecycleService
     /// <summary>Gets the starter of the container that has started the cache.</summary>
     private CacheStarter First => _shared.Starter ?? this;
 
-    private TimeSpan TimeToHandOver => (_shared.HostTime ?? _handOverTime).Left;
+    private TimeSpan TimeToHandOver => (_shared.HostTime ?? _shutdownTime).Left;
 
     /// <summary>Gets whether entries may reach a disk. A build that starts the application has no seeds folder.</summary>
     private bool KeepsOnDisk => _options.KeepOnDiskFor > TimeSpan.Zero && !BuildTimeStart.IsThisProcess;
 
     public override Task StoppingAsync(CancellationToken cancellationToken)
     {
-        _handOverTime.OnStopping();
+        _shutdownTime.OnStopping();
         return Task.CompletedTask;
     }
 
     protected override Task OnNodeStartedAsync(CancellationToken cancellationToken)
     {
-        _shared.HostTime = _handOverTime;
+        _shared.HostTime = _shutdownTime;
         return Replica.WaitAsync(cancellationToken);
     }
 
@@ -148,7 +148,7 @@ internal sealed class CacheStarter : NodeLifecycleService
     {
         public volatile Task<CacheReplica>? Replica;
         public volatile CacheStarter? Starter;
-        public volatile HandOverTime? HostTime;
+        public volatile CacheShutdownTime? HostTime;
 
         /// <summary>Whether the node has the cache's handlers, which it cannot get twice.</summary>
         public volatile bool HasCreatedReplica;

@@ -264,10 +264,10 @@ public sealed class Node : INode, INodeParts
 
     /// <summary>Leaves the cluster and stops.</summary>
     /// <param name="grace">A limit for the whole; null for the usual limit of each part.</param>
-    /// <param name="hurry">Cancels waiting for running handlers. Without it, they have their share of the
+    /// <param name="hostTimeout">Cancels waiting for running handlers. Without it, they have their share of the
     /// grace.</param>
-    internal Task StopAsync(TimeSpan? grace, CancellationToken hurry = default) =>
-        EndAsync(graceful: true, grace, hurry);
+    internal Task StopAsync(TimeSpan? grace, CancellationToken hostTimeout = default) =>
+        EndAsync(graceful: true, grace, hostTimeout);
 
     /// <summary>Stops the loop, and the timers of the parts that have no stop of their own.</summary>
     internal void CloseLoop()
@@ -336,7 +336,7 @@ public sealed class Node : INode, INodeParts
         };
     }
 
-    private Task EndAsync(bool graceful, TimeSpan? grace, CancellationToken hurry)
+    private Task EndAsync(bool graceful, TimeSpan? grace, CancellationToken hostTimeout)
     {
         lock (_ending)
         {
@@ -344,7 +344,7 @@ public sealed class Node : INode, INodeParts
             {
                 Context.Stop();
                 _readyFile?.Close();
-                EndBudget budget = new(grace, hasChildren: ChildTable.HasAny, Context.Options.TimeProvider, hurry);
+                ShutdownBudget budget = new(grace, hasChildren: ChildTable.HasAny, Context.Options.TimeProvider, hostTimeout);
                 _disposing = Background.Run(() => new NodeShutdown(this, budget).RunAsync(graceful));
             }
 

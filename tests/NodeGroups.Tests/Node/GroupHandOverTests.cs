@@ -55,7 +55,7 @@ internal sealed class GroupHandOverTests
     public async Task Handover_should_be_given_up_when_its_share_of_a_grace_is_over()
     {
         WaitingTimes time = new();
-        EndBudget budget = new(TimeSpan.FromSeconds(10), hasChildren: false, time);
+        ShutdownBudget budget = new(TimeSpan.FromSeconds(10), hasChildren: false, time);
         Task handing =
             GroupHandOver.WaitAsync(_publisher.Context, _publisher.Values, [.. _publisher.Context.Groups.Present], budget);
 
@@ -69,7 +69,7 @@ internal sealed class GroupHandOverTests
     [Test]
     public async Task Handover_without_time_for_the_receipts_should_warn()
     {
-        EndBudget noTime = new(TimeSpan.Zero, hasChildren: false, TimeProvider.System);
+        ShutdownBudget noTime = new(TimeSpan.Zero, hasChildren: false, TimeProvider.System);
 
         await GroupHandOver.WaitAsync(_publisher.Context, _publisher.Values, [.. _publisher.Context.Groups.Present], noTime);
 

@@ -13,11 +13,11 @@ internal sealed class NodeShutdownTests
         TaskCompletionSource mayEnd = new(TaskCreationOptions.RunContinuationsAsynchronously);
         await HangAsync(node, mayEnd.Task, cluster.Token);
         WaitingTimes time = new();
-        EndBudget budget = new(TimeSpan.FromSeconds(10), hasChildren: false, time);
+        ShutdownBudget budget = new(TimeSpan.FromSeconds(10), hasChildren: false, time);
         Task leaving = new NodeShutdown(node, budget).LeaveAsync();
 
         List<double> waits = [];
-        foreach (EndPart _ in new[] { EndPart.Handlers, EndPart.Services })
+        foreach (ShutdownStep _ in new[] { ShutdownStep.Handlers, ShutdownStep.Services })
         {
             TimeSpan wait = await time.Waits.ReadAsync(cluster.Token);
             waits.Add(Math.Round(wait.TotalSeconds, 3));

@@ -91,7 +91,7 @@ internal sealed class GroupValues : IDisposable
     }
 
     /// <summary>Makes sure that a member that stays has all entries, or warns.</summary>
-    public async Task HandOverAsync(EndBudget budget)
+    public async Task HandOverAsync(ShutdownBudget budget)
     {
         Server.OnLeaving(true);
         if (Copy.Read(static table => table.Newest) == 0)
@@ -101,8 +101,8 @@ internal sealed class GroupValues : IDisposable
 
         // The store takes no entries before the first copy.
         ValueHandOver handOver = new(Peers, Copy, Intake);
-        TimeSpan limit = budget.Left(EndPart.Values) ?? TimeSpan.Zero;
-        if (!await handOver.RunAsync(limit, budget.Overtime, budget.Hurry).ConfigureAwait(false)
+        TimeSpan limit = budget.Left(ShutdownStep.Values) ?? TimeSpan.Zero;
+        if (!await handOver.RunAsync(limit, budget.Overtime, budget.HostTimeout).ConfigureAwait(false)
             && !(_hasStore && Copy.HasFirstCopy))
         {
             handOver.ReportLoss();

@@ -61,7 +61,7 @@ internal sealed class NodeContext(NodeRuntime runtime, NodeOptions options, Pend
     public Func<TimeSpan, Task>? CloseCache { get; set; }
 
     /// <summary>Gets or sets the function that lets integrations publish what they have queued. It never throws, and gets
-    /// <see cref="EndBudget.Hurry"/>.</summary>
+    /// <see cref="ShutdownBudget.HostTimeout"/>.</summary>
     public Func<CancellationToken, Task>? PublishQueued { get; set; }
 
     /// <summary>Gets whether other nodes may change this one.</summary>

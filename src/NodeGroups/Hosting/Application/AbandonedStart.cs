@@ -57,7 +57,7 @@ internal sealed class AbandonedStart
         /// <summary>Stops only the node after an abandoned start: the host would stop services that never
         /// started.</summary>
         public Task StopAsync(CancellationToken cancellationToken = default) => start.HasHappened
-            ? Services.GetRequiredService<NodeStarter>().Shared.StopAsync(hurry: cancellationToken)
+            ? Services.GetRequiredService<NodeStarter>().Shared.StopAsync(hostTimeout: cancellationToken)
             : host.StopAsync(cancellationToken);
 
         public void Dispose() => host.Dispose();

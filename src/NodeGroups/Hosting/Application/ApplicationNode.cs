@@ -132,7 +132,7 @@ internal sealed class ApplicationNode
             }
         }
 
-        return StopAsync(hurry: CancellationToken.None);
+        return StopAsync(hostTimeout: CancellationToken.None);
     }
 
     /// <summary>Returns what all containers share under a key, and creates it for the first.</summary>
@@ -272,8 +272,8 @@ internal sealed class ApplicationNode
     }
 
     /// <summary>Stops the node, or cancels its start.</summary>
-    /// <param name="hurry">Cancels waiting for the application's code. Without it, each step has its usual time.</param>
-    public Task StopAsync(CancellationToken hurry)
+    /// <param name="hostTimeout">Cancels waiting for the application's code. Without it, each step has its usual time.</param>
+    public Task StopAsync(CancellationToken hostTimeout)
     {
         lock (_lock)
         {
@@ -285,7 +285,7 @@ internal sealed class ApplicationNode
             _hasEnded = true;
         }
 
-        return StopOnceAsync(hurry);
+        return StopOnceAsync(hostTimeout);
     }
 
     private static StartState StateOf(Task<Node>? start) => start switch
@@ -352,14 +352,14 @@ internal sealed class ApplicationNode
         lock (_lock)
         {
             node.Context.Dispatcher.Gate = gate;
-            node.Context.PublishQueued = hurry => _handOvers.RunAsync(node, hurry);
+            node.Context.PublishQueued = hostTimeout => _handOvers.RunAsync(node, hostTimeout);
             _handlers = new ApplicationHandlers(node, _scopes);
             _handlers.Add(_setup.Services, _setup.Options);
             Volatile.Write(ref _created, node);
         }
     }
 
-    private async Task StopOnceAsync(CancellationToken hurry)
+    private async Task StopOnceAsync(CancellationToken hostTimeout)
     {
         try
         {
@@ -371,19 +371,19 @@ internal sealed class ApplicationNode
 
             if (Current is { } node)
             {
-                if (hurry.IsCancellationRequested)
+                if (hostTimeout.IsCancellationRequested)
                 {
                     NodeLog.NoTimeToStop(node.Context.Logger);
                 }
 
                 // Subscribers may change a cache, whose notices need the node.
-                await _handlers!.StopAsync(hurry).ConfigureAwait(false);
-                await _handOvers.RunAsync(node, hurry).ConfigureAwait(false);
-                await node.StopAsync(grace: null, hurry).ConfigureAwait(false);
+                await _handlers!.StopAsync(hostTimeout).ConfigureAwait(false);
+                await _handOvers.RunAsync(node, hostTimeout).ConfigureAwait(false);
+                await node.StopAsync(grace: null, hostTimeout).ConfigureAwait(false);
             }
             else
             {
-                await _handOvers.RunWithoutNodeAsync(_setup, hurry).ConfigureAwait(false);
+                await _handOvers.RunWithoutNodeAsync(_setup, hostTimeout).ConfigureAwait(false);
             }
         }
         finally
@@ -410,7 +410,7 @@ internal sealed class ApplicationNode
 
     private async Task ExitAsync()
     {
-        await StopAsync(hurry: CancellationToken.None).ConfigureAwait(false);
+        await StopAsync(hostTimeout: CancellationToken.None).ConfigureAwait(false);
         await _handOvers.WaitForLogAsync(_setup.Plan.Platform.Clock).ConfigureAwait(false);
     }
 }

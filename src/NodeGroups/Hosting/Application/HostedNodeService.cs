@@ -6,6 +6,6 @@ internal sealed class HostedNodeService(IServiceProvider services) : NodeLifecyc
     /// <summary>Stops the node within the host's time. After that, the disposal of the container waits for
     /// it.</summary>
     public override async Task StoppedAsync(CancellationToken cancellationToken) =>
-        await Starter.Shared.StopAsync(hurry: cancellationToken).WaitAsync(cancellationToken)
+        await Starter.Shared.StopAsync(hostTimeout: cancellationToken).WaitAsync(cancellationToken)
             .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
 }

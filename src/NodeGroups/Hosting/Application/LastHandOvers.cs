@@ -15,7 +15,7 @@ internal sealed class LastHandOvers
     public void Add(Func<INode?, CancellationToken, Task> handOver) => _handOvers.Enqueue(handOver);
 
     /// <summary>Hands over to a running node. Never throws.</summary>
-    public async Task RunAsync(Node node, CancellationToken hurry)
+    public async Task RunAsync(Node node, CancellationToken hostTimeout)
     {
         if (_handOvers.IsEmpty)
         {
@@ -23,13 +23,13 @@ internal sealed class LastHandOvers
         }
 
         using CancellationTokenSource usual = new(JobOptions.Patience, node.Runtime.Platform.Clock);
-        CancellationToken over = hurry.CanBeCanceled ? hurry : usual.Token;
+        CancellationToken over = hostTimeout.CanBeCanceled ? hostTimeout : usual.Token;
         await node.Context.Loops.ObserveAsync("publishing what was queued", CallAsync(node, over)).WaitAsync(over)
             .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
 
     /// <summary>Hands over to a short-lived node, because the application's own has never run. Never throws.</summary>
-    public async Task RunWithoutNodeAsync(NodeSetup setup, CancellationToken hurry)
+    public async Task RunWithoutNodeAsync(NodeSetup setup, CancellationToken hostTimeout)
     {
         if (_handOvers.IsEmpty || !setup.Options.NamesOtherNodes)
         {
@@ -39,7 +39,7 @@ internal sealed class LastHandOvers
         Node node;
         try
         {
-            node = await NodeStart.RunAsync(JobOptions.From(setup.Options), setup.Plan, hurry).ConfigureAwait(false);
+            node = await NodeStart.RunAsync(JobOptions.From(setup.Options), setup.Plan, hostTimeout).ConfigureAwait(false);
         }
         catch (Exception exception)
         {
@@ -50,8 +50,8 @@ internal sealed class LastHandOvers
             return;
         }
 
-        await RunAsync(node, hurry).ConfigureAwait(false);
-        await node.StopAsync(grace: JobOptions.Patience, hurry).ConfigureAwait(false);
+        await RunAsync(node, hostTimeout).ConfigureAwait(false);
+        await node.StopAsync(grace: JobOptions.Patience, hostTimeout).ConfigureAwait(false);
     }
 
     /// <summary>Lets a warning reach the log of a process that exits.</summary>

@@ -14,7 +14,7 @@ internal static class GroupHandOver
     /// <param name="groups">The groups that it leaves.</param>
     /// <param name="budget">The time limits.</param>
     /// <param name="isFinal">False if a later hand-over takes what is published during this one.</param>
-    public static async Task WaitAsync(NodeContext context, ValueKeeper? values, GroupState[] groups, EndBudget budget, bool isFinal = true)
+    public static async Task WaitAsync(NodeContext context, ValueKeeper? values, GroupState[] groups, ShutdownBudget budget, bool isFinal = true)
     {
         NodeRuntime runtime = context.Runtime;
         Task valuesHanded = Task.WhenAll(
@@ -25,9 +25,9 @@ internal static class GroupHandOver
         runtime.CatchUp();
         HashSet<RumorId> awaited = [.. groups.SelectMany(static group => group.Transfers.Outgoing).Select(static one => one.Rumor)];
         Task received = Task.WhenAll(receipts);
-        await received.WaitAsync(budget.Left(EndPart.Receipts) ?? TimeSpan.Zero, budget.Time, CancellationToken.None)
+        await received.WaitAsync(budget.Left(ShutdownStep.Receipts) ?? TimeSpan.Zero, budget.Time, CancellationToken.None)
             .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        await received.WaitAsync(budget.Overtime, budget.Time, budget.Hurry)
+        await received.WaitAsync(budget.Overtime, budget.Time, budget.HostTimeout)
             .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         await valuesHanded.ConfigureAwait(false);
         foreach ((GroupState group, Task<RumorId> confirmed) in groups.Zip(receipts))

@@ -103,7 +103,7 @@ internal sealed class GroupRegistry(NodeContext context, LedgerKeeper ledgers, V
     {
         if (!context.IsStopping && state.JoinHandles == 1)
         {
-            EndBudget usual = new(grace: null, hasChildren: false, context.Options.TimeProvider);
+            ShutdownBudget usual = new(grace: null, hasChildren: false, context.Options.TimeProvider);
             await GroupHandOver.WaitAsync(context, values, [state], usual).ConfigureAwait(false);
         }
 

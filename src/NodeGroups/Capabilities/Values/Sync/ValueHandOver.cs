@@ -17,9 +17,9 @@ internal sealed class ValueHandOver(ValuePeers peers, ValueCopy copy, ValueIntak
 
     /// <param name="limit">How long to try.</param>
     /// <param name="overtime">How much longer to continue while entries are being copied.</param>
-    /// <param name="hurry">Ends the overtime.</param>
+    /// <param name="hostTimeout">Ends the overtime.</param>
     /// <returns>Whether a member that stays has all entries.</returns>
-    public async Task<bool> RunAsync(TimeSpan limit, TimeSpan overtime, CancellationToken hurry)
+    public async Task<bool> RunAsync(TimeSpan limit, TimeSpan overtime, CancellationToken hostTimeout)
     {
         TimeProvider time = _context.Options.TimeProvider;
         long started = time.GetTimestamp();
@@ -32,7 +32,7 @@ internal sealed class ValueHandOver(ValuePeers peers, ValueCopy copy, ValueIntak
                 running.Add(next);
             }
 
-            bool isExtended = peers.IsCopying && !hurry.IsCancellationRequested;
+            bool isExtended = peers.IsCopying && !hostTimeout.IsCancellationRequested;
 
             // A wait of less than a millisecond would return at once.
             TimeSpan left = (isExtended ? limit + overtime : limit) - time.GetElapsedTime(started);

@@ -87,8 +87,8 @@ internal sealed class ApplicationHandlers(Node node, ApplicationScopes scopes)
     }
 
     /// <summary>Cancels the subscribers, and waits for the messages that they have. Never throws.</summary>
-    /// <param name="hurry">Ends the wait. Without it, that takes at most two seconds.</param>
-    public async Task StopAsync(CancellationToken hurry)
+    /// <param name="hostTimeout">Ends the wait. Without it, that takes at most two seconds.</param>
+    public async Task StopAsync(CancellationToken hostTimeout)
     {
         (ISubscriber Subscriber, Task Running)[] subscribers;
         lock (_lock)
@@ -103,14 +103,14 @@ internal sealed class ApplicationHandlers(Node node, ApplicationScopes scopes)
 
         _ = Background.CancelAsync(
             _stop, exception => NodeLog.StopFailed(node.Context.Logger, "a callback of a subscriber's token", exception));
-        if (hurry.IsCancellationRequested)
+        if (hostTimeout.IsCancellationRequested)
         {
             // None has had the time to end, so none is to blame.
             return;
         }
 
         await Task.WhenAll(subscribers.Select(static one => one.Running))
-            .WaitAsync(hurry.CanBeCanceled ? Timeout.InfiniteTimeSpan : s_stopLimit, node.Runtime.Platform.Clock, hurry)
+            .WaitAsync(hostTimeout.CanBeCanceled ? Timeout.InfiniteTimeSpan : s_stopLimit, node.Runtime.Platform.Clock, hostTimeout)
             .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         foreach ((ISubscriber subscriber, _) in subscribers.Where(static one => !one.Running.IsCompleted))
         {

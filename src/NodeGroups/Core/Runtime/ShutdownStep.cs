@@ -1,7 +1,7 @@
 namespace NodeGroups.Runtime;
 
-/// <summary>The parts of a node's shutdown that have a time limit, in their order.</summary>
-internal enum EndPart
+/// <summary>The steps of a node's shutdown that have a time limit, in their order.</summary>
+internal enum ShutdownStep
 {
     /// <summary>The work on this node's keys stops.</summary>
     OwnedWork,

@@ -6,7 +6,7 @@ using NodeGroups.Protocol;
 namespace NodeGroups.Caching;
 
 /// <summary>Knows how much of the host's time to stop the cache may take. Thread-safe.</summary>
-internal sealed class HandOverTime(IServiceProvider services)
+internal sealed class CacheShutdownTime(IServiceProvider services)
 {
     /// <summary>The rest is for running handlers and the leave.</summary>
     private const double Share = 2.0 / 3;

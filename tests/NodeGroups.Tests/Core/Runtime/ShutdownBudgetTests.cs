@@ -4,19 +4,19 @@ using NodeGroups.Runtime;
 namespace NodeGroups.Tests.Runtime;
 
 /// <summary>The parts of a node's end share one grace.</summary>
-internal sealed class EndBudgetTests
+internal sealed class ShutdownBudgetTests
 {
-    [TestCase(EndPart.Values, 1.5)]
-    [TestCase(EndPart.Receipts, 4)]
-    [TestCase(EndPart.Handlers, 2)]
-    [TestCase(EndPart.Services, 1)]
-    [TestCase(EndPart.Children, null)]
-    [TestCase(EndPart.Leaving, 5)]
-    [TestCase(EndPart.Transport, 6)]
-    [TestCase(EndPart.Receiver, 1)]
+    [TestCase(ShutdownStep.Values, 1.5)]
+    [TestCase(ShutdownStep.Receipts, 4)]
+    [TestCase(ShutdownStep.Handlers, 2)]
+    [TestCase(ShutdownStep.Services, 1)]
+    [TestCase(ShutdownStep.Children, null)]
+    [TestCase(ShutdownStep.Leaving, 5)]
+    [TestCase(ShutdownStep.Transport, 6)]
+    [TestCase(ShutdownStep.Receiver, 1)]
     public void Part_should_have_its_usual_time_when_there_is_no_grace(object part, double? seconds) =>
         Assert.That(
-            new EndBudget(null, hasChildren: true, new FakeTimeProvider()).Left((EndPart)part)?.TotalSeconds,
+            new ShutdownBudget(null, hasChildren: true, new FakeTimeProvider()).Left((ShutdownStep)part)?.TotalSeconds,
             Is.EqualTo(seconds));
 
     [TestCase(false, new[] { 3, 0, 4, 0.5, 0, 0.5, 1, 0.5 })]
@@ -26,9 +26,9 @@ internal sealed class EndBudgetTests
     {
         FakeTimeProvider time = new();
         DateTimeOffset start = time.GetUtcNow();
-        EndBudget budget = new(TimeSpan.FromSeconds(10), hasChildren, time);
+        ShutdownBudget budget = new(TimeSpan.FromSeconds(10), hasChildren, time);
         List<double> given = [];
-        foreach (EndPart part in Enum.GetValues<EndPart>().Except([EndPart.OwnedWork, EndPart.Cache]))
+        foreach (ShutdownStep part in Enum.GetValues<ShutdownStep>().Except([ShutdownStep.OwnedWork, ShutdownStep.Cache]))
         {
             TimeSpan left = budget.Left(part)!.Value;
             given.Add(Math.Round(left.TotalSeconds, 3));
@@ -43,23 +43,23 @@ internal sealed class EndBudgetTests
     public void Part_should_have_no_time_when_the_grace_is_over()
     {
         FakeTimeProvider time = new();
-        EndBudget budget = new(TimeSpan.FromSeconds(10), hasChildren: false, time);
+        ShutdownBudget budget = new(TimeSpan.FromSeconds(10), hasChildren: false, time);
         time.Advance(TimeSpan.FromSeconds(11));
-        Assert.That(Enum.GetValues<EndPart>().Select(budget.Left), Is.All.EqualTo(TimeSpan.Zero));
+        Assert.That(Enum.GetValues<ShutdownStep>().Select(budget.Left), Is.All.EqualTo(TimeSpan.Zero));
     }
 
     [Test]
     public void Parts_without_a_fixed_share_should_get_half_of_what_is_left()
     {
         FakeTimeProvider time = new();
-        EndBudget budget = new(TimeSpan.FromSeconds(10), hasChildren: false, time);
-        Assert.That(budget.Left(EndPart.OwnedWork), Is.EqualTo(TimeSpan.FromSeconds(5)));
+        ShutdownBudget budget = new(TimeSpan.FromSeconds(10), hasChildren: false, time);
+        Assert.That(budget.Left(ShutdownStep.OwnedWork), Is.EqualTo(TimeSpan.FromSeconds(5)));
 
         time.Advance(TimeSpan.FromSeconds(2));
         budget.DivideRest(hasChildren: true);
 
-        Assert.That(budget.Left(EndPart.Cache), Is.EqualTo(TimeSpan.FromSeconds(4)));
-        Assert.That(budget.Left(EndPart.Receipts), Is.EqualTo(TimeSpan.FromSeconds(0.8)));
+        Assert.That(budget.Left(ShutdownStep.Cache), Is.EqualTo(TimeSpan.FromSeconds(4)));
+        Assert.That(budget.Left(ShutdownStep.Receipts), Is.EqualTo(TimeSpan.FromSeconds(0.8)));
     }
 
     [TestCase(true, 7)]
@@ -68,8 +68,8 @@ internal sealed class EndBudgetTests
     {
         FakeTimeProvider time = new();
         DateTimeOffset start = time.GetUtcNow();
-        EndBudget budget = new(null, hasChildren: false, time);
-        foreach (EndPart part in Enum.GetValues<EndPart>().Where(part => part != EndPart.Receipts || !doMembersConfirm))
+        ShutdownBudget budget = new(null, hasChildren: false, time);
+        foreach (ShutdownStep part in Enum.GetValues<ShutdownStep>().Where(part => part != ShutdownStep.Receipts || !doMembersConfirm))
         {
             time.Advance(budget.Left(part) ?? TimeSpan.Zero);
         }

@@ -1,0 +1,87 @@
+using NodeGroups.Protocol;
+
+namespace NodeGroups.Runtime;
+
+/// <summary>Divides the time in which a node has to stop among the steps of its shutdown.</summary>
+/// <param name="grace">The time for the whole shutdown; null for the usual limit of each step.</param>
+/// <param name="hasChildren">Whether child nodes have to stop, which need most of the time.</param>
+/// <param name="time">The clock.</param>
+/// <param name="hostTimeout">See <see cref="HostTimeout"/>.</param>
+internal sealed class ShutdownBudget(TimeSpan? grace, bool hasChildren, TimeProvider time, CancellationToken hostTimeout = default)
+{
+    private TimeSpan? _grace = grace;
+    private bool _hasChildren = hasChildren;
+    private long _started = time.GetTimestamp();
+
+    public TimeProvider Time => time;
+
+    /// <summary>Gets the token that ends each wait which has no usual limit, such as that of an application's host. If it
+    /// can be cancelled, running handlers and ending services have until then.</summary>
+    public CancellationToken HostTimeout => hostTimeout;
+
+    /// <summary>Gets how much longer values and receipts may take while members still advance, as on a slow
+    /// link.</summary>
+    public TimeSpan Overtime => _grace is null ? TimeSpan.FromMinutes(5) : TimeSpan.Zero;
+
+    private TimeSpan? GraceLeft => _grace is { } whole ? TimeSpan.Max(whole - time.GetElapsedTime(_started), TimeSpan.Zero) : null;
+
+    /// <summary>Returns how long a step may take from now on; null if there is no grace for the whole, and the step has
+    /// a limit of its own.</summary>
+    public TimeSpan? Left(ShutdownStep step)
+    {
+        TimeSpan? usual = Usual(step);
+        if (_grace is not { } whole)
+        {
+            return usual;
+        }
+
+        if (step is ShutdownStep.OwnedWork or ShutdownStep.Cache)
+        {
+            return GraceLeft / 2;
+        }
+
+        TimeSpan left = (whole * ShareUntilEndOf(step)) - time.GetElapsedTime(_started);
+        left = left > TimeSpan.Zero ? left : TimeSpan.Zero;
+        bool takesWholeShare = step is ShutdownStep.Values or ShutdownStep.Receipts or ShutdownStep.Handlers or ShutdownStep.Children;
+        return takesWholeShare || left < usual ? left : usual;
+    }
+
+    /// <summary>Lets the later steps divide what is left, after one that has no fixed share.</summary>
+    public void DivideRest(bool hasChildren)
+    {
+        _grace = GraceLeft;
+        _hasChildren = hasChildren;
+        _started = time.GetTimestamp();
+    }
+
+    /// <summary>Returns the budget for the last hand-over, whose times count from now.</summary>
+    public ShutdownBudget FromNow() => new(GraceLeft, _hasChildren, time, hostTimeout);
+
+    private TimeSpan? Usual(ShutdownStep step) => step switch
+    {
+        ShutdownStep.Values => TimeSpan.FromSeconds(1.5),
+        ShutdownStep.Receipts => WithUnused(0, endsAt: 4),
+        ShutdownStep.Handlers => TimeSpan.FromSeconds(2),
+        ShutdownStep.Services => TimeSpan.FromSeconds(1),
+        ShutdownStep.OwnedWork or ShutdownStep.Cache or ShutdownStep.Children => null,
+        ShutdownStep.Leaving => WithUnused(0.5, endsAt: 5),
+        ShutdownStep.Transport => WithUnused(1, endsAt: 6),
+        _ => TimeSpan.FromSeconds(1),
+    };
+
+    /// <summary>Returns the time of a step that sends the last messages: also what earlier steps have not
+    /// used.</summary>
+    private TimeSpan WithUnused(double seconds, double endsAt) =>
+        TimeSpan.FromSeconds(Math.Max(seconds, endsAt - time.GetElapsedTime(_started).TotalSeconds));
+
+    /// <summary>Returns the share of the grace by the end of which a step has to be over.</summary>
+    private double ShareUntilEndOf(ShutdownStep step) => step switch
+    {
+        ShutdownStep.Values or ShutdownStep.Receipts => _hasChildren ? 0.1 : 0.3,
+        ShutdownStep.Handlers => _hasChildren ? 0.2 : 0.7,
+        ShutdownStep.Services => _hasChildren ? 0.25 : 0.75,
+        ShutdownStep.Children => _hasChildren ? 0.5 : 0.75,
+        ShutdownStep.Leaving => 0.85,
+        _ => 0.95,
+    };
+}
