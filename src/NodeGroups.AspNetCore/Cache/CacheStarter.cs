@@ -107,8 +107,7 @@ internal sealed class CacheStarter : NodeLifecycleService
     private async Task<CacheReplica> StartInMemoryAsync(NodeContext node, SavedFiles? files)
     {
         CacheReplica replica = CreateReplica(node, saved: null);
-        node.BeforeLeaving = limit => replica.HandOverAsync(limit ?? TimeToHandOver);
-        node.CloseCache = limit => replica.CloseAsync(limit).WaitAsync(limit, node.Options.TimeProvider);
+        node.Cache = new InMemoryShutdown(this, replica, node.Options.TimeProvider);
         await replica.CatchUpAsync(TimeSpan.MaxValue, CancellationToken.None).ConfigureAwait(false);
         if (files is not null && await files.DiscardAsync().ConfigureAwait(false))
         {
@@ -129,8 +128,7 @@ internal sealed class CacheStarter : NodeLifecycleService
         IDataProtectionProvider keys = _services.GetService<IDataProtectionProvider>() ?? throw new NodeOptionsException(
             "The distributed cache's KeepOnDiskFor needs Data Protection. Call AddDataProtection() with a key ring that all instances share.");
         CacheRestart restart = new(node, files, new SavedEntries(node, files, _options, keys), _restartDiagnostics);
-        node.BeforeLeaving = limit => restart.HandOverEarlyAsync(limit ?? TimeToHandOver);
-        node.CloseCache = _ => restart.StopAsync(TimeToHandOver);
+        node.Cache = new SavingShutdown(this, restart);
         return restart.StartAsync(saved => CreateReplica(node, saved));
     }
 
@@ -141,6 +139,21 @@ internal sealed class CacheStarter : NodeLifecycleService
         CacheToolHandlers.Register(node, _options, replica, Diagnostics);
         Diagnostics.Publish(_meters.Create(NodeGroupsTelemetry.SourceName), node.Name, () => replica.Figures);
         return replica;
+    }
+
+    private sealed class InMemoryShutdown(CacheStarter starter, CacheReplica replica, TimeProvider time)
+        : ICacheShutdown
+    {
+        public Task HandOverAsync(TimeSpan? limit) => replica.HandOverAsync(limit ?? starter.TimeToHandOver);
+
+        public Task CloseAsync(TimeSpan limit) => replica.CloseAsync(limit).WaitAsync(limit, time);
+    }
+
+    private sealed class SavingShutdown(CacheStarter starter, CacheRestart restart) : ICacheShutdown
+    {
+        public Task HandOverAsync(TimeSpan? limit) => restart.HandOverEarlyAsync(limit ?? starter.TimeToHandOver);
+
+        public Task CloseAsync(TimeSpan limit) => restart.StopAsync(starter.TimeToHandOver);
     }
 
     /// <summary>A node has one cache, for all containers that share it.</summary>

@@ -107,7 +107,8 @@ internal sealed class CacheDeploymentTests
             await (await old.Node.All.GetValuesAsync(s_limits)).SetAsync("eu", 50);
             await cluster.DelayAsync(Seconds(10));
             TaskCompletionSource copied = new();
-            ((INodeParts)old.Node).Context.BeforeLeaving = _ => copied.Task;
+            NodeContext context = ((INodeParts)old.Node).Context;
+            context.Cache = new LongCopy(context.Cache!, copied.Task);
 
             // Each hand-over to the frozen worker fails, and says so.
             cluster.Pause(worker, Seconds(60));
@@ -196,5 +197,12 @@ internal sealed class CacheDeploymentTests
         public Task StartAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 
         public Task StopAsync(CancellationToken cancellationToken) => cluster.DelayAsync(Seconds(3));
+    }
+
+    private sealed class LongCopy(ICacheShutdown cache, Task copied) : ICacheShutdown
+    {
+        public Task HandOverAsync(TimeSpan? limit) => copied;
+
+        public Task CloseAsync(TimeSpan limit) => cache.CloseAsync(limit);
     }
 }

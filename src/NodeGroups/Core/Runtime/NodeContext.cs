@@ -52,13 +52,8 @@ internal sealed class NodeContext(NodeRuntime runtime, NodeOptions options, Pend
 
     public OwnedWorkTable OwnedWork { get; } = new();
 
-    /// <summary>Gets or sets the hand-over of the distributed cache, which never throws. It gets its share of the
-    /// node's grace, or null if it has to find its own time limit.</summary>
-    public Func<TimeSpan?, Task>? BeforeLeaving { get; set; }
-
-    /// <summary>Gets or sets the end of the distributed cache. It gets the time to hand over what was written since
-    /// <see cref="BeforeLeaving"/>, and keeps to that unless it has to save its entries.</summary>
-    public Func<TimeSpan, Task>? CloseCache { get; set; }
+    /// <summary>Gets or sets the distributed cache; null if the node has none.</summary>
+    public ICacheShutdown? Cache { get; set; }
 
     /// <summary>Gets or sets the function that lets integrations publish what they have queued. It never throws, and gets
     /// <see cref="ShutdownBudget.HostTimeout"/>.</summary>
