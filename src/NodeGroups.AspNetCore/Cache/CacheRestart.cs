@@ -68,9 +68,10 @@ internal sealed class CacheRestart(NodeContext node, SavedFiles files, SavedEntr
 
         try
         {
-            if (_instances.HasOwn && await TryLeaveInTurnAsync(replica, limit).ConfigureAwait(false) is { } reason)
+            if (_instances.HasOwn)
             {
-                diagnostics.OnNotSaved(reason);
+                SaveOutcome outcome = await HandOverOrSaveAsync(replica, limit).ConfigureAwait(false);
+                diagnostics.OnShutdown(outcome, files.Folder, _obstacle);
             }
         }
         catch (Exception exception)
@@ -151,8 +152,7 @@ internal sealed class CacheRestart(NodeContext node, SavedFiles files, SavedEntr
         }
     }
 
-    /// <returns>Why the entries are neither handed over nor saved; null if they are.</returns>
-    private async Task<string?> TryLeaveInTurnAsync(CacheReplica replica, TimeSpan limit)
+    private async Task<SaveOutcome> HandOverOrSaveAsync(CacheReplica replica, TimeSpan limit)
     {
         TimeProvider clock = node.Runtime.Platform.Clock;
         long since = clock.GetTimestamp();
@@ -162,28 +162,35 @@ internal sealed class CacheRestart(NodeContext node, SavedFiles files, SavedEntr
 
         // An instance with a file keeps what it confirms until its own turn, even if it is stopping.
         Func<NodeId, bool>? isHeir = others.Count > 0 ? instance => others.Contains(_instances.PathOf(instance)) : null;
-        if (!await replica.TryCloseWithHeirAsync(isHeir, limit - clock.GetElapsedTime(since)).ConfigureAwait(false))
+        if (await replica.TryCloseWithHeirAsync(isHeir, limit - clock.GetElapsedTime(since)).ConfigureAwait(false))
         {
-            if (others.Count > 0)
-            {
-                return "Another instance has crashed or does not answer, and may have changed them.";
-            }
-
-            if ((all.Length == 0 ? $"{files.Folder} was emptied while this instance ran." : _obstacle) is { } reason)
-            {
-                return reason;
-            }
-
-            await files.SealAsync().ConfigureAwait(false);
-            if (await replica.TryCloseAloneAsync().ConfigureAwait(false) is not { } parts)
-            {
-                return "An instance without KeepOnDiskFor has not ended, and may change them.";
-            }
-
-            diagnostics.OnSaved(await entries.WriteAsync(parts).ConfigureAwait(false), files.Entries);
+            await _instances.DeleteOwnAsync().ConfigureAwait(false);
+            return SaveOutcome.HandedOver;
         }
 
+        if (others.Count > 0)
+        {
+            return SaveOutcome.PeerIsSilent;
+        }
+
+        if (all.Length == 0)
+        {
+            return SaveOutcome.FolderWasEmptied;
+        }
+
+        if (_obstacle is not null)
+        {
+            return SaveOutcome.StartedWithoutLock;
+        }
+
+        await files.SealAsync().ConfigureAwait(false);
+        if (await replica.TryCloseAloneAsync().ConfigureAwait(false) is not { } parts)
+        {
+            return SaveOutcome.PeerLacksOption;
+        }
+
+        diagnostics.OnSaved(await entries.WriteAsync(parts).ConfigureAwait(false), files.Entries);
         await _instances.DeleteOwnAsync().ConfigureAwait(false);
-        return null;
+        return SaveOutcome.Saved;
     }
 }

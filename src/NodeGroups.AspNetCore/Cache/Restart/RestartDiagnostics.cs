@@ -5,6 +5,26 @@ namespace NodeGroups.Caching;
 /// <summary>The log events of the entries on a disk. None has a key or a value. Thread-safe.</summary>
 internal sealed partial class RestartDiagnostics(ILogger logger)
 {
+    /// <summary>Logs why the entries were neither handed over nor saved, if that is so.</summary>
+    /// <param name="outcome">What has become of them.</param>
+    /// <param name="folder">The seeds folder.</param>
+    /// <param name="obstacle">Why the instance has started without the lock; null if it had the lock.</param>
+    public void OnShutdown(SaveOutcome outcome, string folder, string? obstacle)
+    {
+        string? reason = outcome switch
+        {
+            SaveOutcome.PeerIsSilent => "Another instance has crashed or does not answer, and may have changed them.",
+            SaveOutcome.FolderWasEmptied => $"{folder} was emptied while this instance ran.",
+            SaveOutcome.StartedWithoutLock => obstacle,
+            SaveOutcome.PeerLacksOption => "An instance without KeepOnDiskFor has not ended, and may change them.",
+            _ => null,
+        };
+        if (reason is not null)
+        {
+            OnNotSaved(reason);
+        }
+    }
+
     [LoggerMessage(1971, LogLevel.Information, "The distributed cache has saved {Entries} entries for the next start, in {File}.")]
     public partial void OnSaved(int entries, string file);
 
