@@ -344,7 +344,7 @@ public sealed class Node : INode, INodeParts
             {
                 Context.Stop();
                 _readyFile?.Close();
-                ShutdownBudget budget = new(grace, hasChildren: ChildTable.HasAny, Context.Options.TimeProvider, hostTimeout);
+                ShutdownBudget budget = new(grace, ChildTable.HasAny, Context.Options.TimeProvider, hostTimeout);
                 _disposing = Background.Run(() => new NodeShutdown(this, budget).RunAsync(graceful));
             }
 

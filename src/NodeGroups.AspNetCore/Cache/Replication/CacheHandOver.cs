@@ -7,7 +7,8 @@ namespace NodeGroups.Caching;
 /// <param name="roster">The other instances.</param>
 /// <param name="since">When the stop has begun.</param>
 /// <param name="isHeir">Selects the instances that may take the entries; null for those that stay.</param>
-internal sealed class CacheHandOver(CacheCopy copy, PeerRoster roster, TimeSpan since, Func<NodeId, bool>? isHeir = null)
+internal sealed class CacheHandOver(
+    CacheCopy copy, PeerRoster roster, TimeSpan since, Func<NodeId, bool>? isHeir = null)
 {
     private readonly long _end = copy.Log.End;
     private readonly long _written = copy.Written;

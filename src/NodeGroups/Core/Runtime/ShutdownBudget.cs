@@ -7,7 +7,8 @@ namespace NodeGroups.Runtime;
 /// <param name="hasChildren">Whether child nodes have to stop, which need most of the time.</param>
 /// <param name="time">The clock.</param>
 /// <param name="hostTimeout">See <see cref="HostTimeout"/>.</param>
-internal sealed class ShutdownBudget(TimeSpan? grace, bool hasChildren, TimeProvider time, CancellationToken hostTimeout = default)
+internal sealed class ShutdownBudget(
+    TimeSpan? grace, bool hasChildren, TimeProvider time, CancellationToken hostTimeout = default)
 {
     private TimeSpan? _grace = grace;
     private bool _hasChildren = hasChildren;
@@ -42,7 +43,8 @@ internal sealed class ShutdownBudget(TimeSpan? grace, bool hasChildren, TimeProv
 
         TimeSpan left = (whole * ShareUntilEndOf(step)) - time.GetElapsedTime(_started);
         left = left > TimeSpan.Zero ? left : TimeSpan.Zero;
-        bool takesWholeShare = step is ShutdownStep.Values or ShutdownStep.Receipts or ShutdownStep.Handlers or ShutdownStep.Children;
+        bool takesWholeShare =
+            step is ShutdownStep.Values or ShutdownStep.Receipts or ShutdownStep.Handlers or ShutdownStep.Children;
         return takesWholeShare || left < usual ? left : usual;
     }
 

@@ -272,7 +272,8 @@ internal sealed class ApplicationNode
     }
 
     /// <summary>Stops the node, or cancels its start.</summary>
-    /// <param name="hostTimeout">Cancels waiting for the application's code. Without it, each step has its usual time.</param>
+    /// <param name="hostTimeout">Cancels waiting for the application's code. Without it, each step has its usual
+    /// time.</param>
     public Task StopAsync(CancellationToken hostTimeout)
     {
         lock (_lock)

@@ -39,7 +39,8 @@ internal sealed class LastHandOvers
         Node node;
         try
         {
-            node = await NodeStart.RunAsync(JobOptions.From(setup.Options), setup.Plan, hostTimeout).ConfigureAwait(false);
+            node = await NodeStart.RunAsync(JobOptions.From(setup.Options), setup.Plan, hostTimeout)
+                .ConfigureAwait(false);
         }
         catch (Exception exception)
         {

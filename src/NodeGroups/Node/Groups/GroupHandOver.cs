@@ -14,7 +14,8 @@ internal static class GroupHandOver
     /// <param name="groups">The groups that it leaves.</param>
     /// <param name="budget">The time limits.</param>
     /// <param name="isFinal">False if a later hand-over takes what is published during this one.</param>
-    public static async Task WaitAsync(NodeContext context, ValueKeeper? values, GroupState[] groups, ShutdownBudget budget, bool isFinal = true)
+    public static async Task WaitAsync(
+        NodeContext context, ValueKeeper? values, GroupState[] groups, ShutdownBudget budget, bool isFinal = true)
     {
         NodeRuntime runtime = context.Runtime;
         Task valuesHanded = Task.WhenAll(

@@ -109,8 +109,9 @@ internal sealed class ApplicationHandlers(Node node, ApplicationScopes scopes)
             return;
         }
 
+        TimeSpan limit = hostTimeout.CanBeCanceled ? Timeout.InfiniteTimeSpan : s_stopLimit;
         await Task.WhenAll(subscribers.Select(static one => one.Running))
-            .WaitAsync(hostTimeout.CanBeCanceled ? Timeout.InfiniteTimeSpan : s_stopLimit, node.Runtime.Platform.Clock, hostTimeout)
+            .WaitAsync(limit, node.Runtime.Platform.Clock, hostTimeout)
             .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         foreach ((ISubscriber subscriber, _) in subscribers.Where(static one => !one.Running.IsCompleted))
         {
