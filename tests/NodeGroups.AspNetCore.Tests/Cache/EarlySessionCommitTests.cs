@@ -1,8 +1,12 @@
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.DataProtection;
+using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.TestHost;
+using Microsoft.Extensions.Caching.Distributed;
+using Microsoft.Extensions.Caching.Memory;
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Options;
 using NodeGroups.Caching;
 
 namespace NodeGroups.AspNetCore.Tests;
@@ -29,5 +33,38 @@ internal sealed class EarlySessionCommitTests
 
         using HttpClient client = application.GetTestClient();
         return await client.GetStringAsync("/");
+    }
+
+    /// <summary>The early commit hides its failure, and relies on the session middleware to commit again.</summary>
+    [Test]
+    public async Task Middleware_should_repeat_a_failed_commit()
+    {
+        CacheThatFailsOnce cache = new();
+        WebApplicationBuilder builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
+        builder.WebHost.UseTestServer();
+        builder.Services.AddSingleton<IDistributedCache>(cache).AddSingleton<IStartupFilter, EarlySessionCommit>();
+        builder.Services.AddSession().AddDataProtection().UseEphemeralDataProtectionProvider();
+        await using WebApplication application = builder.Build();
+        application.UseSession().Run(static context =>
+        {
+            context.Session.SetString("cart", "tea");
+            return context.Response.WriteAsync("Added");
+        });
+        await application.StartAsync();
+
+        using HttpClient client = application.GetTestClient();
+        await client.GetStringAsync("/");
+
+        Assert.That(cache.Writes, Is.EqualTo(2));
+    }
+
+    private sealed class CacheThatFailsOnce()
+        : MemoryDistributedCache(Options.Create(new MemoryDistributedCacheOptions())), IDistributedCache
+    {
+        public int Writes { get; private set; }
+
+        Task IDistributedCache.SetAsync(
+            string key, byte[] value, DistributedCacheEntryOptions options, CancellationToken token) =>
+            ++Writes == 1 ? Task.FromException(new TimeoutException()) : SetAsync(key, value, options, token);
     }
 }
