@@ -40,6 +40,7 @@
 - href: glossary.md
 - name: Internals
 - href: internals/design.md
+- href: internals/distributed-cache.md
 - href: internals/flow-control.md
 - href: internals/wire-format.md
 - href: internals/simulator.md

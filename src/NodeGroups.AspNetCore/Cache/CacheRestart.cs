@@ -4,7 +4,7 @@ namespace NodeGroups.Caching;
 
 /// <summary>Decides which instance saves the entries, and which loads them. Instances start and stop in turn. Each has a file from
 /// before its first call until another with a file has confirmed its entries, so one whose file is the only one has all writes.</summary>
-/// <remarks>"A restart of all instances" in <c>docs/internals/design.md</c> has the rules.</remarks>
+/// <remarks>"A restart of all instances" in <c>docs/internals/distributed-cache.md</c> has the rules.</remarks>
 internal sealed class CacheRestart(NodeContext node, SavedFiles files, SavedEntries entries, RestartDiagnostics diagnostics)
 {
     private readonly InstanceFiles _instances = new(node, files.Disk, files.Folder, diagnostics);

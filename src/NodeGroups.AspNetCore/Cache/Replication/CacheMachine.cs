@@ -4,7 +4,8 @@ namespace NodeGroups.Caching;
 
 /// <summary>The replication of the cache as a state machine. Reads are local, and a write returns when every instance that may
 /// answer reads has it. It has no lock, task or clock: each input takes the uptime, and one runs at a time.</summary>
-/// <remarks><c>docs/internals/design.md</c> has its invariant and its transitions. This file has callers and ticks,
+/// <remarks><c>docs/internals/distributed-cache.md</c> has its invariant and its transitions.
+/// This file has callers and ticks,
 /// <c>CacheMachine.Pulls.cs</c> what this instance requests, and <c>CacheMachine.Answers.cs</c> what it answers.</remarks>
 internal sealed partial class CacheMachine
 {
