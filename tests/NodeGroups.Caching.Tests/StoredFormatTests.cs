@@ -1,8 +1,27 @@
+using Microsoft.Extensions.Caching.Distributed;
+using Microsoft.Extensions.Caching.Hybrid;
+using Microsoft.Extensions.Caching.Memory;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Options;
+
 namespace NodeGroups.Caching.Tests;
 
 /// <summary>A second level hands an entry over in parts, so every beginning of it is searched for its tags.</summary>
 internal sealed class StoredFormatTests
 {
+    [Test]
+    public async Task Entry_that_HybridCache_has_written_should_be_readable()
+    {
+        SecondLevel store = new();
+        ServiceCollection services = new();
+        services.AddSingleton<IDistributedCache>(store).AddHybridCache();
+        await using ServiceProvider provider = services.BuildServiceProvider();
+
+        await provider.GetRequiredService<HybridCache>().SetAsync("tea", "green", tags: ["hot", "drinks"]);
+
+        Assert.That(StoredFormat.ReadTags(await store.GetAsync("tea")), Is.EquivalentTo(["hot", "drinks"]));
+    }
+
     [TestCase(1, 3)]
     [TestCase(2, 4)]
     public void Tags_should_be_found_only_when_they_are_whole(byte version, int numbers)
@@ -27,4 +46,7 @@ internal sealed class StoredFormatTests
     [Test]
     public void Entry_that_claims_billions_of_tags_should_have_unknown_tags() =>
         Assert.That(StoredFormat.ReadTags([3, 1, .. new byte[13], 0xFF, 0xFF, 0xFF, 0xFF, 0x7F, 3, .. "tea"u8]), Is.Null);
+
+    /// <summary>HybridCache ignores a second level of exactly the base type.</summary>
+    private sealed class SecondLevel() : MemoryDistributedCache(Options.Create(new MemoryDistributedCacheOptions()));
 }
