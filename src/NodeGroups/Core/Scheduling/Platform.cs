@@ -2,7 +2,7 @@ namespace NodeGroups.Runtime;
 
 /// <summary>What a node takes from its process: the clock, chance, threads, files and figures. Thread-safe.</summary>
 /// <remarks>In production all nodes share <see cref="ProcessPlatform"/>. Each host of a test cluster has its own, so
-/// that the same code runs in both and never asks whether it is simulated.</remarks>
+/// that the same code runs in both.</remarks>
 internal abstract class Platform
 {
     /// <param name="clock">A clock that runs by itself, never fails and never goes back.</param>
