@@ -137,6 +137,8 @@ install_programs() {
       chromium) [ -n "${NODEGROUPS_BROWSER-}" ] || missing+=(chromium) ;;
       gcc) has_program clang || missing+=(gcc libc6-dev) ;;
       wine) missing+=(wine wine64) ;;
+      qemu-system-x86_64) missing+=(qemu-system-x86) ;;
+      mke2fs) missing+=(e2fsprogs) ;;
       ip) missing+=(iproute2) ;;
       systemd-analyze) missing+=(systemd) ;;
       *) missing+=("$program") ;;
