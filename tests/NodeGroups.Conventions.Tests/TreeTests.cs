@@ -126,4 +126,17 @@ public sealed class TreeTests
 
         Assert.That(broken, Is.Empty);
     }
+
+    [Test]
+    public void Comments_should_link_to_pages_and_headings_that_exist()
+    {
+        (string Page, string Heading)[] links =
+            [.. Repository.Files(["src"], ".cs").SelectMany(path => MarkdownLinks.OfComments(Repository.Read(path)))];
+
+        Assert.That(links, Is.Not.Empty);
+        Assert.That(links.Where(link => !Exists(link.Page, link.Heading)), Is.Empty);
+
+        static bool Exists(string page, string heading) => File.Exists(Repository.Full(page))
+            && (heading.Length == 0 || MarkdownLinks.Headings(Repository.Read(page)).Contains(heading));
+    }
 }
