@@ -14,8 +14,8 @@ internal static class DropReasons
 internal static class ClearReasons
 {
     /// <summary>A member with this cache has failed, was replaced after that, or has returned after more than the
-    /// <see href="../docs/gossip.md#retention">retention</see>. Or this instance was declared dead, has
-    /// <see href="../docs/gossip.md#lost-messages">lost messages</see>, or was too slow for the invalidations.</summary>
+    /// <see href="../docs/reference/delivery.md#retention">retention</see>. Or this instance was declared dead, has
+    /// <see href="../docs/reference/delivery.md#lost-messages">lost messages</see>, or was too slow for the invalidations.</summary>
     public const string Loss = "loss";
 
     /// <summary>The instance has met others that were running apart from it, for example because it started during a

@@ -17,7 +17,7 @@ public sealed class StrategyInventoryTests
     [Test]
     public void Parameters_should_be_documented()
     {
-        string manual = Repository.Read("docs/strategies.md");
+        string manual = Repository.Read("docs/reference/settings.md");
         foreach (string name in GossipStrategies.Names)
         {
             FormatException? wrong = Assert.Throws<FormatException>(() => GossipStrategies.Parse($"{name}(?)"));

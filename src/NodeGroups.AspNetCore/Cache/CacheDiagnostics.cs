@@ -113,7 +113,7 @@ internal sealed partial class CacheDiagnostics(ILogger logger)
         }
     }
 
-    /// <remarks>Or shorten expiry times. See <see href="../docs/distributed-cache.md#a-full-cache">a full cache</see>.</remarks>
+    /// <remarks>Or shorten expiry times. See <see href="../docs/distributed-cache.md#set-the-size">a full cache</see>.</remarks>
     [LoggerMessage(1960, LogLevel.Warning,
         "The distributed cache is full, and evicts the entries that were used longest ago, idle sessions included. Raise its "
         + "BytesLimit on all instances.")]

@@ -24,7 +24,7 @@ public sealed record GossipSettings
     public int RetainedRumorsLimit { get; init; } = 16_384;
 
     /// <summary>Gets how many bytes of messages are kept for each group. With the default, all groups together keep
-    /// at most an eighth of a <see href="../docs/deployment.md#size">small heap</see>.</summary>
+    /// at most an eighth of a <see href="../docs/reference/limits.md#memory">small heap</see>.</summary>
     /// <value>32 MiB.</value>
     public long RetainedBytesLimit { get; init; } = 32 * 1024 * 1024;
 
@@ -39,7 +39,7 @@ public sealed record GossipSettings
     /// about 160,000 small rumors or 330 MB a second while a member confirms nothing.</value>
     public TimeSpan MinimumRetention { get; init; } = TimeSpan.FromMilliseconds(100);
 
-    /// <summary>Gets how long a <see href="../docs/gossip.md#slow-readers">slow reader</see> that takes no message may pause
+    /// <summary>Gets how long a <see href="../docs/gossip.md#slow-subscribers">slow reader</see> that takes no message may pause
     /// the publishers. They then continue, and it may miss messages.</summary>
     /// <value>30 seconds. Publishers then continue until it reads again, and it counts what it misses.</value>
     public TimeSpan HoldLimit { get; init; } = TimeSpan.FromSeconds(30);

@@ -27,7 +27,7 @@ public sealed record LargePayloadSettings
 
     /// <summary>Gets how much memory the node uses for large messages, over all groups. At the limit, it removes the oldest
     /// ones that no member is fetching. If that is not enough, new large messages wait. The default is lowered to an eighth
-    /// of a <see href="../docs/deployment.md#size">small heap</see>.</summary>
+    /// of a <see href="../docs/reference/limits.md#memory">small heap</see>.</summary>
     /// <value>256 MiB; at least twice <see cref="GossipSettings.PayloadBytesLimit"/>.</value>
     /// <remarks>New publications get at most half of the memory. Another member's payload that waits longer than
     /// <c>Retention</c> is lost, and counted. It may wait ten times as long while the node still hears its publisher.</remarks>

@@ -17,7 +17,7 @@ public sealed record MembershipSettings
 
     /// <summary>Gets how many probe intervals a suspected member has to refute that, in a cluster of up to ten. The time is doubled
     /// at 100 members and tripled at 1,000. It is up to twice as long if only one node suspects the member, and
-    /// <see href="../docs/groups.md#how-soon-a-failure-is-noticed">longer after signs of a full link</see>.</summary>
+    /// <see href="../docs/reference/membership.md#detection-times">longer after signs of a full link</see>.</summary>
     /// <value>4; 1 to 64.</value>
     public int SuspicionMultiplier { get; init; } = 4;
 
@@ -55,7 +55,7 @@ public sealed record MembershipSettings
     public TimeSpan SyncInterval { get; init; } = TimeSpan.FromSeconds(30);
 
     /// <summary>Gets the first pause between two attempts to join. Later pauses grow to five times this length. The times of
-    /// the <see href="../docs/hosting.md#the-time-for-a-start">search for a seed node</see> are multiples of it, but a seed
+    /// the <see href="../docs/reference/lifecycle.md#startup">search for a seed node</see> are multiples of it, but a seed
     /// node waits to be found for at most a quarter of <c>JoinTimeout</c>.</summary>
     /// <value>200 milliseconds; at most <see cref="RejoinInterval"/>.</value>
     /// <remarks>Members contact a seed node that has just ended at twice this pause. A seed node waits 7.5 times as

@@ -3,7 +3,7 @@ using ZiggyCreatures.Caching.Fusion.NullObjects;
 
 namespace NodeGroups.Caching.Tests;
 
-/// <summary>All in which an application with our line differs from one instance without it, as docs/caches.md lists
+/// <summary>All in which an application with our line differs from one instance without it, as docs/reference/integrations.md lists
 /// it. Each member makes the twin without our line do the same by hand, so all else must agree exactly.</summary>
 internal static class IntendedDifferences
 {

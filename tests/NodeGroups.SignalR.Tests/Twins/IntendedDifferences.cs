@@ -7,7 +7,7 @@ namespace NodeGroups.SignalR.Tests.Twins;
 /// itself. So a difference excuses nothing: its outcome is compared as exactly as any other.</summary>
 internal delegate Call Difference(Call call, SequenceRun run);
 
-/// <summary>All that our line changes for an application. docs/signalr.md has the same list.</summary>
+/// <summary>All that our line changes for an application. docs/reference/integrations.md has the same list.</summary>
 internal static class IntendedDifferences
 {
     /// <summary>Gets the differences, in the order in which they apply.</summary>

@@ -9,7 +9,7 @@ namespace NodeGroups;
 public sealed record GroupOptions
 {
     /// <summary>Gets the <see href="../docs/strategies.md">strategy</see>, which chooses the members that a node sends a
-    /// message to. Each strategy has a <see href="../docs/strategies.md#texts-and-parameters">text with parameters</see>. With
+    /// message to. Each strategy has a <see href="../docs/reference/settings.md#strategies">text with parameters</see>. With
     /// <c>AddNodeGroups</c>, it can also be the name of one in <c>Strategies</c>.</summary>
     /// <value><see cref="GossipStrategies.Auto"/> by default, which suits nearly all groups.</value>
     public GossipStrategy Strategy { get; init; } = GroupGossipOptions.Default.Strategy;
@@ -23,7 +23,7 @@ public sealed record GroupOptions
     /// predictions.</remarks>
     public Fanout Fanout { get; init; } = GroupGossipOptions.Default.Fanout;
 
-    /// <summary>Gets what happens when a subscription has a <see href="../docs/gossip.md#slow-readers">slow reader</see>.
+    /// <summary>Gets what happens when a subscription has a <see href="../docs/gossip.md#slow-subscribers">slow reader</see>.
     /// <c>DropOldest</c> drops its oldest unread messages, and <c>HoldPublishers</c> makes the group's publishers
     /// wait.</summary>
     /// <value><see cref="SlowReceiverPolicy.DropOldest"/> by default. It applies to subscriptions created
@@ -31,7 +31,7 @@ public sealed record GroupOptions
     public SlowReceiverPolicy SlowReceivers { get; init; }
 
     /// <summary>Gets the order of delivery. <c>Publisher</c> delivers each publisher's messages in
-    /// <see href="../docs/gossip.md#order">order</see>. <c>Arrival</c> delivers each message as soon as it arrives.</summary>
+    /// <see href="../docs/gossip.md#guarantees">order</see>. <c>Arrival</c> delivers each message as soon as it arrives.</summary>
     /// <value><see cref="MessageOrder.Publisher"/> by default.</value>
     /// <remarks>Each member chooses for itself, whatever the publishers have chosen.</remarks>
     public MessageOrder Order { get; init; }

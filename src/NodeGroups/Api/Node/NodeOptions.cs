@@ -143,7 +143,7 @@ public sealed partial class NodeOptions
     public string ClusterId { get; set; } = "default";
 
     /// <summary>Gets or sets how long the start tries to join. After that, it throws <c>JoinFailedException</c>. A seed node
-    /// that <see href="../docs/hosting.md#the-time-for-a-start">cannot tell whether a cluster runs</see> starts alone after
+    /// that <see href="../docs/reference/lifecycle.md#startup">cannot tell whether a cluster runs</see> starts alone after
     /// four fifths of it. The time in the <see href="../docs/large-clusters.md#many-nodes-at-once">queue of a seed node</see>
     /// does not count.</summary>
     /// <value>30 seconds by default; at most one day.</value>
@@ -193,7 +193,7 @@ public sealed partial class NodeOptions
 
     /// <summary>Gets or sets how many calls can wait for a handler. Further calls end as <c>Busy</c>, and further calls from
     /// <c>GossipCallAsync</c> are dropped. With the default, their arguments can take an eighth of a
-    /// <see href="../docs/deployment.md#size">small heap</see>.</summary>
+    /// <see href="../docs/reference/limits.md#memory">small heap</see>.</summary>
     /// <value>16,384 by default; up to 1,048,576.</value>
     public int HandlerQueueLimit { get; set; } = UsualHandlerQueueLimit;
 
@@ -287,7 +287,7 @@ public sealed partial class NodeOptions
     public ITransportFactory? TransportFactory { get; set; }
 
     /// <summary>Gets or sets the node's clock. With a clock that has timestamps of its own, publishers
-    /// <see href="../docs/gossip.md#why-gossipasync-waits">do not wait for confirmations</see>.</summary>
+    /// <see href="../docs/reference/delivery.md#back-pressure">do not wait for confirmations</see>.</summary>
     /// <value>The system's clock by default.</value>
     /// <remarks>A few waits of the start and the stop follow the system's clock nevertheless, and so does the node's
     /// check of the thread pool. A test that advances the clock by hand must also do so while it stops a node with

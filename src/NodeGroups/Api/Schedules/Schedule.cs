@@ -12,6 +12,6 @@ public sealed record Schedule(
 {
     /// <summary>Gets the <see cref="ScheduleOptions.Key"/>, by which any member can cancel the schedule.</summary>
     /// <value>Null if it has none, or if it came through a node that
-    /// <see href="../docs/upgrading.md#with-nodes-of-012338">does not forward keys</see>.</value>
+    /// <see href="../docs/reference/older-releases.md#with-nodes-of-012338">does not forward keys</see>.</value>
     public string? Key { get; init; }
 }

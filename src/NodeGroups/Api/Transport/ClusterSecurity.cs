@@ -21,7 +21,7 @@ public sealed class ClusterSecurity
     }
 
     /// <summary>Gets the DNS names or URIs of which another node's certificate must have one. A leading <c>*.</c> matches one
-    /// label. Without them, it must <see href="../docs/security.md#names">share a name</see> with this node's
+    /// label. Without them, it must <see href="../docs/reference/certificates.md#accepted-names">share a name</see> with this node's
     /// certificate.</summary>
     /// <value>None: the peer must share a name with this node. Only for
     /// <see cref="FromCertificates(string, string, string)"/>.</value>

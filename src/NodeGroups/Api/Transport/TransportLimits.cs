@@ -27,7 +27,7 @@ public sealed record TransportLimits
 
     /// <summary>Gets how many bytes can wait to be sent to one peer. Calls have as much again, so that they can pass a stream.
     /// Beyond that, your calls to that peer wait. Messages that the node only forwards are dropped, and the peer fetches them
-    /// later. With the default, messages get less in a <see href="../docs/deployment.md#size">small heap</see>.</summary>
+    /// later. With the default, messages get less in a <see href="../docs/reference/limits.md#memory">small heap</see>.</summary>
     /// <value>8 MiB.</value>
     public int SendQueueBytes { get; init; } = 8 * 1024 * 1024;
 
@@ -76,7 +76,7 @@ public sealed record TransportLimits
 
     /// <summary>Gets how many bytes of received frames can wait to be processed. Frames that have arrived only in part may
     /// together take as much again. Beyond that, the node closes the connections whose frame takes longer than
-    /// <c>WriteTimeout</c>. A <see href="../docs/deployment.md#size">small heap</see> lowers the default.</summary>
+    /// <c>WriteTimeout</c>. A <see href="../docs/reference/limits.md#memory">small heap</see> lowers the default.</summary>
     /// <remarks>Each connection may exceed this by the frames it has just read.</remarks>
     /// <value>64 MiB.</value>
     public int ReceiveQueueBytes { get; init; } = 64 * 1024 * 1024;

@@ -12,7 +12,7 @@ internal static partial class OwnerLog
         "The work in group {Group} waits for members: this node sees {Present} and needs {Minimum}.")]
     public static partial void WaitsForMembers(ILogger logger, GroupName group, int present, int minimum);
 
-    /// <remarks>The <see href="../docs/owners.md#during-a-network-partition">work</see> starts again when enough are
+    /// <remarks>The <see href="../docs/owners.md#require-a-majority">work</see> starts again when enough are
     /// back.</remarks>
     [LoggerMessage(1752, LogLevel.Warning,
         "This node stops its work in group {Group}, because it sees {Present} of the {Minimum} members that it "
@@ -48,7 +48,7 @@ internal static partial class OwnerLog
         "Left out {Count} log lines about the work in group {Group}. Look at the lines before this one.")]
     public static partial void Suppressed(ILogger logger, long count, GroupName group);
 
-    /// <remarks>Those are event 1753. See <see href="../docs/owners.md#when-an-instance-cannot-work">when an instance cannot
+    /// <remarks>Those are event 1753. See <see href="../docs/owners.md#when-something-fails">when an instance cannot
     /// work</see>.</remarks>
     [LoggerMessage(1759, LogLevel.Warning,
         "All work of this node in group {Group} keeps failing, so it leaves the work to the other members, and tries "

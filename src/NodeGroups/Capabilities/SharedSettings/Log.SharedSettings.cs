@@ -5,7 +5,7 @@ namespace NodeGroups.Runtime;
 /// <summary>Log lines about shared configuration: 1740 to 1749.</summary>
 internal static partial class SharedSettingsLog
 {
-    /// <remarks>See <see href="../docs/shared-configuration.md#a-wrong-value">a wrong value</see>.</remarks>
+    /// <remarks>See <see href="../docs/shared-configuration.md#reject-wrong-values">a wrong value</see>.</remarks>
     [LoggerMessage(1740, LogLevel.Error,
         "The {Change} of the shared setting {Key} is left out, because the application does not accept it. This "
         + "instance uses its last accepted value, or else its own setting. Set a valid value: {Reason}")]

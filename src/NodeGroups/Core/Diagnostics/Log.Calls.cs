@@ -47,7 +47,7 @@ internal static partial class CallLog
         + "wait. If handlers mostly wait, raise HandlerConcurrencyLimit.")]
     public static partial void HadNoPlace(ILogger logger, string method, NodeId caller, int running, int waiting);
 
-    /// <remarks>The call fails at once. See the <see href="../docs/deployment.md#size">shares of a small
+    /// <remarks>The call fails at once. See the <see href="../docs/reference/limits.md#memory">shares of a small
     /// heap</see>.</remarks>
     [LoggerMessage(
         1307,

@@ -5,7 +5,7 @@ namespace NodeGroups.Runtime;
 /// <summary>Log lines about gossip: 1200 to 1299.</summary>
 internal static partial class GossipLog
 {
-    /// <remarks>See <see href="../docs/gossip.md#lost-messages">lost messages</see>.</remarks>
+    /// <remarks>See <see href="../docs/reference/delivery.md#lost-messages">lost messages</see>.</remarks>
     [LoggerMessage(1200, LogLevel.Warning,
         "This node has lost messages ({Detail}): no member kept them until it could fetch them, or it left the group while "
         + "they were under way. The usual cause is a network partition or a pause that outlasted Gossip.Retention. If the cause "
@@ -14,7 +14,7 @@ internal static partial class GossipLog
     public static partial void RumorLost(ILogger logger, string detail);
 
     /// <remarks>The members of a group must reach each other directly. See
-    /// <see href="../docs/gossip.md#what-cannot-be-counted">what cannot be counted</see>.</remarks>
+    /// <see href="../docs/reference/delivery.md#losses-that-cannot-be-counted">what cannot be counted</see>.</remarks>
     [LoggerMessage(1210, LogLevel.Warning,
         "This node may have missed messages of group {Group}: {Reason}. Check the network and the firewalls between "
         + "the group's members.")]
@@ -47,7 +47,7 @@ internal static partial class GossipLog
         Exception? exception);
 
     /// <remarks>Or give it a larger buffer, or choose
-    /// <see href="../docs/gossip.md#slow-readers"><c>HoldPublishers</c></see>.</remarks>
+    /// <see href="../docs/gossip.md#slow-subscribers"><c>HoldPublishers</c></see>.</remarks>
     [LoggerMessage(1205, LogLevel.Warning,
         "A subscription to topic {Topic} of group {Group} is full, and drops its oldest messages. Read it faster, or "
         + "dispose it if nothing reads it. Its further drops are only counted.")]
@@ -59,7 +59,7 @@ internal static partial class GossipLog
         + "for one: await instead of blocking.")]
     public static partial void ReaderBlocks(ILogger logger, string topic, string group, int threads);
 
-    /// <remarks>See <see href="../docs/gossip.md#slow-readers">slow readers</see>.</remarks>
+    /// <remarks>See <see href="../docs/gossip.md#slow-subscribers">slow readers</see>.</remarks>
     [LoggerMessage(1207, LogLevel.Warning,
         "A reader of topic {Topic} of group {Group} took no message for {Seconds} s, and held up a publication of its own node "
         + "in that group. If that reader awaits GossipAsync, it waits for itself: publish in another group. Otherwise, find "

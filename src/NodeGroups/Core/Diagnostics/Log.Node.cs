@@ -35,14 +35,14 @@ internal static partial class NodeLog
         + "is a defect of NodeGroups: report the exception.")]
     public static partial void LoopFailed(ILogger logger, string what, Exception exception);
 
-    /// <remarks>A <see href="../docs/hosting.md#before-run-and-in-jobs">job</see> has changed a cache, and has reached no instance
+    /// <remarks>A <see href="../docs/hosting.md#migrations-and-jobs">job</see> has changed a cache, and has reached no instance
     /// before its end. If no instance runs, nothing is wrong. Otherwise correct the cause in the line, and clear the
     /// cache.</remarks>
     [LoggerMessage(1063, LogLevel.Warning,
         "This process ends before its node has started, and could not reach the cluster to publish its changes. {Cause}")]
     public static partial void NotHandedOver(ILogger logger, string cause);
 
-    /// <remarks>If this is no <see href="../docs/hosting.md#before-run-and-in-jobs">job</see>, its host will fail to start: read
+    /// <remarks>If this is no <see href="../docs/hosting.md#migrations-and-jobs">job</see>, its host will fail to start: read
     /// event 1042.</remarks>
     [LoggerMessage(1064, LogLevel.Warning,
         "The port or the data folder is still in use, so this process continues as a job, with a node at a free port. It "
@@ -67,7 +67,7 @@ internal static partial class NodeLog
         + "below half of the heap, or the process may run out of memory.")]
     public static partial void LargeLimitTooHigh(ILogger logger, long limit, long heap);
 
-    /// <remarks>A node logs this once. See the <see href="../docs/deployment.md#size">memory of a node</see>.</remarks>
+    /// <remarks>A node logs this once. See the <see href="../docs/reference/limits.md#memory">memory of a node</see>.</remarks>
     [LoggerMessage(1074, LogLevel.Warning,
         "The heap of this process has only {Heap} MiB, so this node keeps fewer messages than its default limits allow. A "
         + "member or a reader that pauses misses messages sooner. If that happens, give the process more memory.")]
@@ -143,14 +143,14 @@ internal static partial class NodeLog
     public static partial void SetupIgnored(ILogger logger);
 
     /// <remarks>The node's port or data folder is in use, and the application
-    /// <see href="../docs/hosting.md#a-restart-that-overlaps">waits for it</see>. If no earlier process is stopping, give each
+    /// <see href="../docs/reference/lifecycle.md#overlapping-restarts">waits for it</see>. If no earlier process is stopping, give each
     /// node its own.</remarks>
     [LoggerMessage(1042, LogLevel.Warning,
         "{Problem} Trying again for up to {Seconds} s, as an earlier process of the application may still be stopping.")]
     public static partial void AwaitsPredecessor(ILogger logger, string problem, double seconds);
 
     /// <remarks>An environment variable looks like a setting but is not used, or two spellings of one setting have different
-    /// values. Use the spelling that the line gives; see <see href="../docs/configuration.md#variables">variables</see>.</remarks>
+    /// values. Use the spelling that the line gives; see <see href="../docs/configuration.md#environment-variables">variables</see>.</remarks>
     [LoggerMessage(1040, LogLevel.Warning, "{Problem}")]
     public static partial void VariableIgnored(ILogger logger, string problem);
 

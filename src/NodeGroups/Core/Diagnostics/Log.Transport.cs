@@ -58,7 +58,7 @@ internal static partial class TransportLog
         + "configuration.")]
     public static partial void KeyNotUsed(ILogger logger, string place);
 
-    /// <remarks>See <see href="../docs/security.md#renew-a-certificate">renew a certificate</see>.</remarks>
+    /// <remarks>See <see href="../docs/reference/certificates.md#renew-a-certificate">renew a certificate</see>.</remarks>
     [LoggerMessage(1426, LogLevel.Warning,
         "Replace {File}: the certificate is valid until {End:yyyy-MM-dd HH:mm} UTC. After that, other nodes refuse "
         + "this one. A new file needs no restart.")]
@@ -80,7 +80,7 @@ internal static partial class TransportLog
         + "or certificate to the TCP transport. Let all nodes connect through that, and pass senders on unchanged.")]
     public static partial void NotAdmitted(ILogger logger, NodeGroups.Protocol.Peer peer);
 
-    /// <remarks>See <see href="../docs/security.md#accepted-names">accepted names</see>.</remarks>
+    /// <remarks>See <see href="../docs/reference/certificates.md#accepted-names">accepted names</see>.</remarks>
     [LoggerMessage(1440, LogLevel.Warning,
         "Admitted a peer with the names {Names}. It shares only localhost with this node, or a URI in another case, as "
         + "certificates of other services may. Set PeerNames to the names of your nodes.")]
@@ -91,7 +91,7 @@ internal static partial class TransportLog
         + "names to PeerNames on all nodes.")]
     public static partial void OwnNameNotAccepted(ILogger logger, string file, string names);
 
-    /// <remarks>The node may also be short of <see href="../docs/deployment.md#size">file descriptors</see>.</remarks>
+    /// <remarks>The node may also be short of <see href="../docs/reference/limits.md#memory">file descriptors</see>.</remarks>
     [LoggerMessage(1412, LogLevel.Warning,
         "Refused a connection from {Remote}: {Reason} Nodes retry by themselves. If it continues, raise the limit.")]
     public static partial void NoRoom(ILogger logger, string remote, string reason);
@@ -114,7 +114,7 @@ internal static partial class TransportLog
     public static partial void BadFrameLength(
         ILogger logger, NodeGroups.Protocol.Peer peer, uint length, int minimum, int maximum, string advice);
 
-    /// <remarks>If the process has no file descriptors left, <see href="../docs/deployment.md#size">raise its limit</see> or look
+    /// <remarks>If the process has no file descriptors left, <see href="../docs/reference/limits.md#memory">raise its limit</see> or look
     /// for a leak.</remarks>
     [LoggerMessage(1406, LogLevel.Error, "Could not accept a connection: {Reason} Trying again shortly.")]
     public static partial void AcceptFailed(ILogger logger, string reason);

@@ -18,7 +18,7 @@ public static class NodeGroupsTelemetry
     /// <remarks>A gauge, by <see cref="KeyTag"/>.</remarks>
     public const string MembersKeys = "nodegroups.members.keys";
 
-    /// <summary>The members that this node finds <see href="../docs/groups.md#a-slow-member">slow</see>, by their names. While
+    /// <summary>The members that this node finds <see href="../docs/reference/membership.md#slow-members">slow</see>, by their names. While
     /// none is slow, it is 0 with an empty tag.</summary>
     /// <remarks>A gauge, by <see cref="MemberTag"/>.</remarks>
     public const string MembersSlow = "nodegroups.members.slow";
@@ -44,7 +44,7 @@ public static class NodeGroupsTelemetry
     /// <remarks>A counter.</remarks>
     public const string RumorsRepaired = "nodegroups.rumors.repaired";
 
-    /// <summary>The messages that the node has missed and <see href="../docs/gossip.md#lost-messages">can no longer
+    /// <summary>The messages that the node has missed and <see href="../docs/reference/delivery.md#lost-messages">can no longer
     /// fetch</see>.</summary>
     /// <remarks>A counter.</remarks>
     public const string RumorsLost = "nodegroups.rumors.lost";
@@ -55,12 +55,12 @@ public static class NodeGroupsTelemetry
     /// <remarks>A counter.</remarks>
     public const string RumorsRefused = "nodegroups.rumors.refused";
 
-    /// <summary>The messages that a subscription dropped because its <see href="../docs/gossip.md#slow-readers">reader was too
+    /// <summary>The messages that a subscription dropped because its <see href="../docs/gossip.md#slow-subscribers">reader was too
     /// slow</see>.</summary>
     /// <remarks>A counter.</remarks>
     public const string RumorsDropped = "nodegroups.rumors.dropped";
 
-    /// <summary>The publications of this node that <see href="../docs/gossip.md#why-gossipasync-waits">had to
+    /// <summary>The publications of this node that <see href="../docs/reference/delivery.md#back-pressure">had to
     /// wait</see>.</summary>
     /// <remarks>A counter.</remarks>
     public const string RumorsHeld = "nodegroups.rumors.held";
@@ -158,13 +158,13 @@ public static class NodeGroupsTelemetry
     /// <remarks>A counter, by <see cref="MethodTag"/>.</remarks>
     public const string HandlersFailed = "nodegroups.handlers.failed";
 
-    /// <summary>How often a <see href="../docs/gossip.md#add-a-subscriber">subscriber</see> or its <c>OnLoss</c>
+    /// <summary>How often a <see href="../docs/gossip.md#publish-and-subscribe">subscriber</see> or its <c>OnLoss</c>
     /// threw.</summary>
     /// <remarks>A counter, by <see cref="TopicTag"/>.</remarks>
     public const string SubscribersFailed = "nodegroups.subscribers.failed";
 
     /// <summary>How long each start of a child process took. The tag is <c>Up</c>, or
-    /// <see href="../docs/processes.md#why-a-start-failed">why the start failed</see>.</summary>
+    /// <see href="../docs/reference/programs.md#why-a-child-failed-to-start">why the start failed</see>.</summary>
     /// <remarks>A histogram, in seconds, by <see cref="StatusTag"/>.</remarks>
     public const string SpawnDuration = "nodegroups.spawn.duration";
 
@@ -181,7 +181,7 @@ public static class NodeGroupsTelemetry
     /// <remarks>A gauge.</remarks>
     public const string ValuesUnstored = "nodegroups.values.unstored";
 
-    /// <summary>This node's writes and removals, by <see href="../docs/values.md#how-safe-a-write-is">what was confirmed</see>:
+    /// <summary>This node's writes and removals, by <see href="../docs/values.md#guarantees">what was confirmed</see>:
     /// <c>copied</c>, <c>stored</c>, <c>copied-and-stored</c> or <c>unconfirmed</c>.</summary>
     /// <remarks>A counter, by <see cref="StatusTag"/>.</remarks>
     public const string ValuesWrites = "nodegroups.values.writes";

@@ -12,7 +12,7 @@ internal static partial class ProcessLog
     public static partial void Spawned(
         ILogger logger, string child, string id, NodeAddress address, int processId, double milliseconds);
 
-    /// <remarks>Look up <see href="../docs/processes.md#why-a-start-failed">the failure</see> that the line names.</remarks>
+    /// <remarks>Look up <see href="../docs/reference/programs.md#why-a-child-failed-to-start">the failure</see> that the line names.</remarks>
     [LoggerMessage(1501, LogLevel.Warning, "Child {Child} did not start ({Failure}): {Problem}")]
     public static partial void SpawnFailed(ILogger logger, string child, SpawnFailure failure, string problem);
 
@@ -24,7 +24,7 @@ internal static partial class ProcessLog
         + "needs more time, raise StopGrace.")]
     public static partial void StopForced(ILogger logger, string child);
 
-    /// <remarks>Look up its <see href="../docs/hosting.md#arguments-and-exit-codes-of-the-stand-alone-host">exit
+    /// <remarks>Look up its <see href="../docs/reference/programs.md#the-stand-alone-host">exit
     /// code</see>.</remarks>
     [LoggerMessage(
         1504,

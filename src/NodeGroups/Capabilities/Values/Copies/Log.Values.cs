@@ -35,7 +35,7 @@ internal static partial class ValueLog
     public static partial void GossipFailed(ILogger logger, GroupName group, string reason);
 
     /// <remarks>If the node made writes that were not copied, or after an
-    /// <see href="../docs/upgrading.md#with-nodes-of-011443">upgrade from 0.1.1443</see>, check the values. Find missing ones in
+    /// <see href="../docs/reference/older-releases.md#with-nodes-of-011443">upgrade from 0.1.1443</see>, check the values. Find missing ones in
     /// the subfolder <c>aside</c>.</remarks>
     [LoggerMessage(1706, LogLevel.Warning,
         "The data folder has missed removals in group {Group} that no member remembers. Its older entries of that "
@@ -60,7 +60,7 @@ internal static partial class ValueLog
         + "folder.")]
     public static partial void LastCopyDropped(ILogger logger, GroupName group, int count);
 
-    /// <remarks>Remove those that <see href="../docs/values.md#when-a-removed-value-can-return">have returned</see>
+    /// <remarks>Remove those that <see href="../docs/reference/values.md#when-a-removed-value-can-return">have returned</see>
     /// again.</remarks>
     [LoggerMessage(1710, LogLevel.Warning,
         "This node has missed removals in group {Group} that no member remembers. It cannot tell whether they concern "

@@ -104,7 +104,7 @@ internal sealed partial class SubscriberDiagnostics
     private static partial void LogLossFailed(ILogger logger, string service, string topic, Exception exception);
 
     /// <remarks>Make it faster, or read event 1200. Reload its data in
-    /// <see href="../docs/gossip.md#when-messages-are-missed"><c>OnLoss</c></see>.</remarks>
+    /// <see href="../docs/gossip.md#handle-missed-messages"><c>OnLoss</c></see>.</remarks>
     [LoggerMessage(1222, LogLevel.Warning,
         "The subscriber {Service} of topic {Topic} has missed messages. So far: {Dropped} because it is too slow, and up to "
         + "{Lost} that never reached this node.")]

@@ -5,7 +5,7 @@ namespace NodeGroups.Tests;
 /// <summary>An application with shared settings sees what it would see alone, with files that were edited to the same
 /// effect.</summary>
 /// <remarks>
-/// These differences are intended, and docs/shared-configuration.md lists them:
+/// These differences are intended, and docs/reference/values.md lists them:
 /// <list type="number">
 /// <item>A value that breaks options or flags is left out, so that a slip stops no instance. The control holds it
 /// back.</item>
