@@ -12,14 +12,15 @@ namespace NodeGroups;
 /// <summary>Adds a distributed cache that lives in the instances of the application.</summary>
 public static class NodeGroupsDistributedCacheExtensions
 {
-    /// <summary>Adds an <see cref="IDistributedCache"/> of which every instance has every entry in memory, and commits
-    /// sessions before their response starts.</summary>
+    /// <summary>Adds an <see cref="IDistributedCache"/> that keeps every entry in the memory of every instance.
+    /// Sessions are committed before their response starts.</summary>
     /// <param name="services">The services, which need a node, too.</param>
     /// <param name="configure">Sets options.</param>
     /// <returns>The same services.</returns>
-    /// <remarks>Reads are local. A write returns when every instance that may answer reads has it. The entries end with
-    /// the last instance, unless that stops in order and has <see cref="NodeGroupsCacheOptions.KeepOnDiskFor"/>. While the network
-    /// is cut, each side serves its own copy. The cache replaces that of <c>AddDistributedMemoryCache</c>, in either order.</remarks>
+    /// <remarks>Reads are local. A write returns when every instance that may serve reads has it. The entries are lost
+    /// when the last instance stops, unless it shuts down gracefully with
+    /// <see cref="NodeGroupsCacheOptions.KeepOnDiskFor"/>. During a network partition, each side serves its own copy.
+    /// This cache replaces <c>AddDistributedMemoryCache</c>, in either order of registration.</remarks>
     public static IServiceCollection AddNodeGroupsDistributedCache(
         this IServiceCollection services, Action<NodeGroupsCacheOptions>? configure = null)
     {

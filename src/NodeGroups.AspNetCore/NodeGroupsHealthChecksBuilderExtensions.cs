@@ -3,7 +3,7 @@ using Microsoft.Extensions.Diagnostics.HealthChecks;
 
 namespace NodeGroups;
 
-/// <summary>Adds the health of the container's node to health checks.</summary>
+/// <summary>Adds health checks for the application's node.</summary>
 public static class NodeGroupsHealthChecksBuilderExtensions
 {
     /// <summary>Adds two checks: <c>nodegroups-ready</c> with the tag <c>ready</c>, and <c>nodegroups-live</c> with the
@@ -12,13 +12,12 @@ public static class NodeGroupsHealthChecksBuilderExtensions
     /// <returns>The same health checks.</returns>
     /// <remarks>
     /// <para>
-    /// The node is ready once it has joined, until it stops. It is degraded if all other members have failed, which
-    /// answers 200 by default; the failure of some changes nothing, or one failure would take all nodes out of service.
-    /// It is also degraded if a transport of your own leaves a cluster key in the environment unused.
+    /// The readiness check passes from the node's join until its shutdown. The failure of other members never fails it,
+    /// so one crash cannot take all instances out of service. It is degraded, which is status 200 by default, if all
+    /// other members have failed, or if a custom transport ignores a cluster key in the environment.
     /// </para>
     /// <para>
-    /// It is live unless it needs a restart to work. So a platform should restart a process that is not live, and send
-    /// no requests to one that is not ready.
+    /// The liveness check fails only if the node needs a restart.
     /// </para>
     /// </remarks>
     public static IHealthChecksBuilder AddNodeGroups(this IHealthChecksBuilder builder)

@@ -10,9 +10,9 @@ namespace NodeGroups;
 /// <summary>Lets all instances of an application share their rate limits.</summary>
 public static class NodeGroupsRateLimitingExtensions
 {
-    /// <summary>Lets this instance count permits together with the others, for the limiters of
-    /// <see cref="NodeGroupsRateLimitPartition"/> and <see cref="AddNodeGroupsFixedWindowLimiter"/>. A request that they refuse gets the
-    /// header <c>Retry-After</c>, unless the application sets it. The framework's own limiters still count on each instance.</summary>
+    /// <summary>Enables rate limits that count across all instances, for <see cref="NodeGroupsRateLimitPartition"/> and
+    /// <see cref="AddNodeGroupsFixedWindowLimiter"/>. A rejected request gets a <c>Retry-After</c> header, unless the
+    /// application sets one. The framework's own limiters still count per instance.</summary>
     /// <param name="services">The services, which need a node, too.</param>
     /// <returns>The same services.</returns>
     public static IServiceCollection AddNodeGroupsRateLimiting(this IServiceCollection services)
@@ -43,7 +43,8 @@ public static class NodeGroupsRateLimitingExtensions
     /// <param name="policyName">The name by which endpoints require the policy.</param>
     /// <param name="configureOptions">Sets the limit and the window.</param>
     /// <returns>The same options.</returns>
-    /// <exception cref="ArgumentException">The options have a queue, no limit, no window, or one of more than 365 days.</exception>
+    /// <exception cref="ArgumentException">The options have a queue, lack a limit or a window, or have a window of more
+    /// than 365 days.</exception>
     public static RateLimiterOptions AddNodeGroupsFixedWindowLimiter(
         this RateLimiterOptions options, string policyName, Action<FixedWindowRateLimiterOptions> configureOptions)
     {

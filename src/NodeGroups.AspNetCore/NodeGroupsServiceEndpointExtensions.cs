@@ -19,9 +19,10 @@ public static class NodeGroupsServiceEndpointExtensions
     /// <returns>The same services.</returns>
     /// <exception cref="ArgumentException">The name is <c>localhost</c>, an IP address or otherwise not valid, or the URL is not
     /// one of HTTP or HTTPS without a path.</exception>
-    /// <remarks>The host's stop takes 1.5 seconds longer, in which callers learn of it while the web server still runs. That wait takes
-    /// at most a third of <c>ShutdownTimeout</c>, and <c>StopApplication</c> returns after it. The application's health checks run
-    /// every five seconds, or as <c>HealthCheckPublisherOptions</c> says, and callers avoid an unhealthy instance.</remarks>
+    /// <remarks>On shutdown, the web server keeps running for 1.5 seconds while callers learn of the withdrawal. That
+    /// wait takes at most a third of <c>ShutdownTimeout</c>, and <c>StopApplication</c> returns after it. The
+    /// application's health checks run every five seconds, or as <c>HealthCheckPublisherOptions</c> specifies, and
+    /// callers avoid an unhealthy instance.</remarks>
     public static IServiceCollection AddNodeGroupsServiceEndpoint(this IServiceCollection services, string name, string? url = null)
     {
         ArgumentNullException.ThrowIfNull(services);

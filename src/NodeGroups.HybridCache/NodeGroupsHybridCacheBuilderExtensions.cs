@@ -5,7 +5,7 @@ using NodeGroups.Caching;
 
 namespace NodeGroups;
 
-/// <summary>Connects <see cref="HybridCache"/> to the container's node.</summary>
+/// <summary>Connects <see cref="HybridCache"/> to the application's node.</summary>
 public static class NodeGroupsHybridCacheBuilderExtensions
 {
     private const string Line = "AddHybridCache().AddNodeGroups()";
@@ -14,8 +14,9 @@ public static class NodeGroupsHybridCacheBuilderExtensions
     /// instances. An instance that may have missed an invalidation clears its memory.</summary>
     /// <param name="builder">The result of <c>AddHybridCache</c> or <c>AddKeyedHybridCache</c>.</param>
     /// <returns>The same builder.</returns>
-    /// <remarks>It connects every <see cref="HybridCache"/> that is registered so far. A keyed one is connected to
-    /// those whose key has the same text. The host does not start unless a node is registered, too.</remarks>
+    /// <remarks>This method connects every <see cref="HybridCache"/> that is already registered. A keyed cache is
+    /// connected to the caches with the same key, compared as strings. The host does not start unless you also call
+    /// <c>AddNodeGroups</c>.</remarks>
     /// <exception cref="InvalidOperationException">All caches are connected already.</exception>
     public static IHybridCacheBuilder AddNodeGroups(this IHybridCacheBuilder builder)
     {

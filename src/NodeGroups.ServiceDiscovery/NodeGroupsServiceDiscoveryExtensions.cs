@@ -12,7 +12,8 @@ public static class NodeGroupsServiceDiscoveryExtensions
     /// <c>AddNodeGroupsServiceEndpoint("catalog")</c>. Suspected, unhealthy and slow members are left out while enough others remain.</summary>
     /// <param name="services">The services, which need a node, too.</param>
     /// <returns>The same services.</returns>
-    /// <remarks>Endpoints in the configuration win over members, and members over DNS, in any order of the registrations.</remarks>
+    /// <remarks>Endpoints in the configuration take precedence over members, and members over DNS, in any order of
+    /// registration.</remarks>
     public static IServiceCollection AddNodeGroupsServiceEndpointProvider(this IServiceCollection services)
     {
         ArgumentNullException.ThrowIfNull(services);

@@ -1,8 +1,8 @@
 namespace NodeGroups;
 
 /// <summary>
-/// Decides how rumors spread in a group: which members to contact, when, and whether to send the payload or only an
-/// announcement.
+/// Decides how messages spread in a group: which members to contact, when, and whether to send the payload or only an
+/// announcement. This API calls a message a <em>rumor</em>.
 /// </summary>
 /// <remarks>
 /// <para>The library removes duplicates, stores and delivers rumors, enforces limits, and repairs what a strategy
@@ -15,7 +15,7 @@ public interface IGossipStrategy
 {
     /// <summary>Handles a new rumor: this node published it, or received its payload for the first time.</summary>
     /// <param name="rumor">The rumor. <see cref="RumorHeader.From"/> is this node if it published the rumor.</param>
-    /// <param name="context">The group, and the means to act in it.</param>
+    /// <param name="context">Provides the members, timers and sending.</param>
     void OnRumor(in RumorHeader rumor, IGossipContext context);
 
     /// <summary>
@@ -24,7 +24,7 @@ public interface IGossipStrategy
     /// </summary>
     /// <param name="from">The sender; this node for <see cref="GossipMessageKind.Timer"/>.</param>
     /// <param name="message">The message.</param>
-    /// <param name="context">The group, and the means to act in it.</param>
+    /// <param name="context">Provides the members, timers and sending.</param>
     void OnMessage(NodeId from, in GossipMessage message, IGossipContext context)
     {
     }
@@ -32,15 +32,15 @@ public interface IGossipStrategy
     /// <summary>
     /// Runs a round that <see cref="IGossipContext.ScheduleRound"/> requested. Does nothing by default.
     /// </summary>
-    /// <param name="context">The group, and the means to act in it.</param>
+    /// <param name="context">Provides the members, timers and sending.</param>
     void OnRound(IGossipContext context)
     {
     }
 
     /// <summary>Handles a change of the group's members or of their tags. Does nothing by default.</summary>
-    /// <remarks>This is the first call that an instance gets, with all present members as joined.</remarks>
+    /// <remarks>This is the first call that an instance gets, with all current members as joined.</remarks>
     /// <param name="change">The change.</param>
-    /// <param name="context">The group after the change, and the means to act in it.</param>
+    /// <param name="context">Provides the members after the change, timers and sending.</param>
     void OnViewChanged(GroupViewChange change, IGossipContext context)
     {
     }

@@ -2,12 +2,12 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups;
 
-/// <summary>A group of nodes, as this node sees it. Calls its members, spreads messages among them and watches them.
-/// Thread-safe.</summary>
+/// <summary>Represents a group of nodes, as this node sees it. Use it to call the members, publish messages to them,
+/// and watch them. This type is thread-safe.</summary>
 /// <remarks>
 /// <para>Operations address the members in <see cref="View"/> at the time of the call.</para>
 /// <para>Get a group from <see cref="INode.JoinAsync"/>, <see cref="IGroupRegistry.Put"/> or
-/// <see cref="IGroupRegistry.Find"/>. Dispose one that you joined to leave it. Disposing any other has no
+/// <see cref="IGroupRegistry.Find"/>. To leave a group that you joined, dispose it. Disposing any other group has no
 /// effect.</para>
 /// <para>If a live group loses its last member, or a defined group is deleted here, methods that address members throw
 /// <see cref="UnknownGroupException"/>. They work again if the group returns.</para>
@@ -26,12 +26,12 @@ public partial interface IGroup : IAsyncDisposable
 
     /// <summary>Streams changes of <see cref="View"/>.</summary>
     /// <param name="cancellationToken">Ends the stream.</param>
-    /// <returns>First the present members as joined, if there are any, then each change. A slow reader gets several
-    /// changes as one. The stream ends when the node stops.</returns>
+    /// <returns>A stream that first reports the current members as joined, and then each change. A slow reader gets
+    /// several changes combined. The stream ends when the node shuts down.</returns>
     IAsyncEnumerable<GroupViewChange> WatchAsync(CancellationToken cancellationToken = default);
 
     /// <summary>Waits until the group has enough members.</summary>
-    /// <param name="count">The least number of members. This node counts if it is a member.</param>
+    /// <param name="count">The minimum number of members. This node counts if it is a member.</param>
     /// <param name="cancellationToken">Cancels waiting.</param>
     /// <returns>The first view with enough members.</returns>
     /// <exception cref="ArgumentOutOfRangeException"><paramref name="count"/> is negative.</exception>
@@ -39,13 +39,14 @@ public partial interface IGroup : IAsyncDisposable
     /// <exception cref="ObjectDisposedException">The node stopped while waiting.</exception>
     ValueTask<GroupView> WaitForMembersAsync(int count, CancellationToken cancellationToken = default);
 
-    /// <summary>Calls one member. The handler of a service of this group runs, or else the node's own.</summary>
+    /// <summary>Calls one member. If a service of this group handles the method, its handler runs instead of the
+    /// node's.</summary>
     /// <typeparam name="TRequest">The argument's type.</typeparam>
     /// <typeparam name="TReply">The result's type.</typeparam>
     /// <param name="member">The member, from a <see cref="GroupView"/>.</param>
     /// <param name="method">The method.</param>
     /// <param name="request">The argument.</param>
-    /// <param name="options">The time-out. If null, <see cref="CallOptions.Default"/> applies.</param>
+    /// <param name="options">The timeout. If null, <see cref="CallOptions.Default"/> applies.</param>
     /// <param name="cancellationToken">Cancels the call and the handler.</param>
     /// <returns>The handler's result.</returns>
     /// <exception cref="ArgumentException">The argument is larger than
@@ -62,22 +63,21 @@ public partial interface IGroup : IAsyncDisposable
         CallOptions? options = null,
         CancellationToken cancellationToken = default);
 
-    /// <summary>Calls one member, chosen at random, but a suspected one last, and also a slow one while two thirds
-    /// are prompt. Tries another if it is unreachable, is too busy or stopping, refuses the call, or lacks the group or
-    /// the handler.</summary>
+    /// <summary>Calls one randomly chosen member. Tries another member if the first is unreachable, busy or shutting
+    /// down, rejects the call, or lacks the group or the handler.</summary>
     /// <typeparam name="TRequest">The argument's type.</typeparam>
     /// <typeparam name="TReply">The result's type.</typeparam>
     /// <param name="method">The method.</param>
     /// <param name="request">The argument.</param>
-    /// <param name="options">The time-out for all attempts together. If null, <see cref="CallOptions.Default"/>
+    /// <param name="options">The timeout for all attempts together. If null, <see cref="CallOptions.Default"/>
     /// applies.</param>
     /// <param name="cancellationToken">Cancels the call and the handler.</param>
     /// <returns>The result of the first member that replied. This node can be among those called.</returns>
-    /// <remarks>If a connection is lost during the call, the handler may have run on that member and runs again on
-    /// another.</remarks>
+    /// <remarks>Suspect members are chosen last. So are slow members, while at least two thirds are responsive. If a
+    /// connection breaks during the call, the handler may run on two members.</remarks>
     /// <exception cref="ArgumentException">The argument is larger than
     /// <see cref="TransportLimits.FrameBytes"/> minus 1 KiB, or an option is out of range.</exception>
-    /// <exception cref="CallFailedException">A handler failed, which is not tried elsewhere, or no member
+    /// <exception cref="CallFailedException">The handler failed, in which case no other member is tried, or no member
     /// replied.</exception>
     /// <exception cref="UnknownGroupException">This node no longer knows the group.</exception>
     /// <exception cref="OperationCanceledException"><paramref name="cancellationToken"/> was cancelled.</exception>
@@ -93,9 +93,9 @@ public partial interface IGroup : IAsyncDisposable
     /// <typeparam name="TReply">The result's type.</typeparam>
     /// <param name="method">The method.</param>
     /// <param name="request">The argument for every member.</param>
-    /// <param name="options">The time-out and quorum. If null, <see cref="CallOptions.Default"/> applies.</param>
+    /// <param name="options">The timeout and quorum. If null, <see cref="CallOptions.Default"/> applies.</param>
     /// <param name="cancellationToken">Cancels the calls and the handlers.</param>
-    /// <returns>A result or an error for each member, once all have replied, the quorum is reached or the time-out has
+    /// <returns>A result or an error for each member, once all have replied, the quorum is reached or the timeout has
     /// passed. Failures of members do not throw.</returns>
     /// <exception cref="ArgumentException">The argument is larger than
     /// <see cref="TransportLimits.FrameBytes"/> minus 1 KiB, or an option is out of range.</exception>
@@ -113,7 +113,7 @@ public partial interface IGroup : IAsyncDisposable
     /// <typeparam name="TReply">The result's type.</typeparam>
     /// <param name="method">The method.</param>
     /// <param name="request">The argument for every member.</param>
-    /// <param name="options">The time-out and quorum. If null, <see cref="CallOptions.Default"/> applies.</param>
+    /// <param name="options">The timeout and quorum. If null, <see cref="CallOptions.Default"/> applies.</param>
     /// <param name="cancellationToken">Cancels the remaining calls.</param>
     /// <returns>A result or an error for each member. The calls start with the enumeration. Leaving the loop cancels
     /// the remaining calls. If the quorum is reached, the stream ends early.</returns>
@@ -129,18 +129,18 @@ public partial interface IGroup : IAsyncDisposable
         CallOptions? options = null,
         CancellationToken cancellationToken = default);
 
-    /// <summary>Spreads a message to all members that subscribe to its topic.</summary>
+    /// <summary>Publishes a message to all members that subscribe to its topic.</summary>
     /// <typeparam name="T">The message's type.</typeparam>
     /// <param name="topic">The topic.</param>
     /// <param name="value">The message.</param>
     /// <param name="cancellationToken">Cancels waiting. The message may still be sent.</param>
     /// <returns>The message's id, as soon as the message is on its way. It may not have arrived anywhere yet.</returns>
     /// <remarks>
-    /// The call <see href="../docs/gossip.md#why-gossipasync-waits">waits</see> while members have not confirmed enough
-    /// of this node's earlier messages. It also waits while a member asks for a pause, as for a slow reader
-    /// (<see cref="SlowReceiverPolicy.HoldPublishers"/>), and while the message would replace an unconfirmed one
-    /// younger than <see cref="GossipSettings.MinimumRetention"/>. A large message also waits while earlier ones use up
-    /// its share of <see cref="LargePayloadSettings.BytesLimit"/>.
+    /// This method <see href="../docs/reference/delivery.md#back-pressure">applies back-pressure</see>. It waits while
+    /// members have not acknowledged enough earlier messages, and while a slow reader holds publishers
+    /// (<see cref="SlowReceiverPolicy.HoldPublishers"/>). It also waits rather than discard an unacknowledged message
+    /// younger than <see cref="GossipSettings.MinimumRetention"/>. A large message waits while earlier ones fill this
+    /// node's share of <see cref="LargePayloadSettings.BytesLimit"/>.
     /// </remarks>
     /// <exception cref="ArgumentException">The message is larger than
     /// <see cref="GossipSettings.PayloadBytesLimit"/>.</exception>
@@ -154,22 +154,23 @@ public partial interface IGroup : IAsyncDisposable
     /// <summary>Predicts how <see cref="GossipStrategies.Auto"/> would spread a message in this group now. Sends
     /// nothing.</summary>
     /// <param name="payloadBytes">The message's size in bytes.</param>
-    /// <param name="isStream">Whether it is one of several: at least three within 10 seconds, or among more than 100
-    /// members 32 within a second.</param>
-    /// <returns>The plan, with its expected reach and cost. It considers the members in view, the measured loss and
-    /// latency, and the reliability that the group requires. It predicts neither twin trees nor zones.</returns>
+    /// <param name="isStream">Whether the message is part of a stream: at least three messages within 10 seconds, or 32
+    /// per second among more than 100 members.</param>
+    /// <returns>The plan, with its expected reach and cost. It considers the current members, the measured loss and
+    /// latency, and the required reliability. It considers neither a full link nor zones.</returns>
     /// <remarks>If the group has another strategy, use the plan for comparison: that strategy sends in its own way,
     /// except for large messages, which spread alike under every strategy.</remarks>
     /// <exception cref="ArgumentOutOfRangeException"><paramref name="payloadBytes"/> is negative.</exception>
     GossipPlan PlanGossip(long payloadBytes, bool isStream = false);
 
-    /// <summary>Spreads an invocation. Each member runs its handler once; the results are discarded.</summary>
+    /// <summary>Calls all members by gossip. Each member runs its handler once, and the results are
+    /// discarded.</summary>
     /// <typeparam name="TRequest">The argument's type.</typeparam>
     /// <typeparam name="TReply">The result's type.</typeparam>
     /// <param name="method">The method.</param>
     /// <param name="request">The argument.</param>
     /// <param name="cancellationToken">Cancels waiting. The invocation may still be sent.</param>
-    /// <returns>The invocation's id, as soon as the invocation is on its way.</returns>
+    /// <returns>The call's ID, as soon as the call is on its way.</returns>
     /// <exception cref="ArgumentException">The argument is larger than
     /// <see cref="GossipSettings.PayloadBytesLimit"/>.</exception>
     /// <exception cref="InvalidOperationException">16,384 messages are already waiting in this group.</exception>

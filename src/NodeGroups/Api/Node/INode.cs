@@ -2,24 +2,23 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups;
 
-/// <summary>A running member of the cluster. Joins groups, handles calls and calls other nodes. Thread-safe.</summary>
+/// <summary>Represents this process in the cluster. Use it to join groups, handle calls and call other nodes. This type
+/// is thread-safe.</summary>
 /// <remarks>
-/// <para>Start one with <see cref="Node.StartAsync"/>.</para>
-/// <para>
-/// Disposing a node leaves the cluster: running handlers finish, services and child nodes stop, connections close. Handlers
-/// and services can use the node until they return. Disposing takes at most about 14 seconds, plus the grace of the child nodes.
-/// Members that are still receiving this node's last messages can add five minutes before its handlers finish, and again
-/// afterwards. After that, methods throw
-/// <see cref="ObjectDisposedException"/>, streams end, and properties keep their last value.
-/// </para>
-/// <para>Work on keys that the node owns is cancelled first, and has its <c>OwnerOptions.HandOverTimeout</c> on top,
-/// 30 seconds by default. In a container, subscribers and the hand-over of caches add their times, too.</para>
-/// <para>Running handlers have two seconds to finish, and can call and gossip until then. A host that stops the node has
-/// <see href="../docs/hosting.md#the-time-for-a-stop">other limits</see>.</para>
+/// <para>Get the node by dependency injection after <c>AddNodeGroups</c>, or start one with
+/// <see cref="Node.StartAsync"/>.</para>
+/// <para>Disposing the node shuts it down gracefully. It cancels its work on keys, lets running handlers finish, stops
+/// its services and child nodes, and closes its connections. Running handlers can use the node until they return.
+/// Afterwards, methods throw <see cref="ObjectDisposedException"/>, streams end, and properties keep their last
+/// value.</para>
+/// <para>Without a host, handlers have two seconds to finish, and disposal takes up to about 14 seconds. Work on keys,
+/// child nodes, subscribers, caches and members on a slow link can
+/// <see href="../docs/reference/lifecycle.md#shutdown">extend that time</see>. In a host, the limit is its
+/// <c>ShutdownTimeout</c>.</para>
 /// </remarks>
 public interface INode : IAsyncDisposable
 {
-    /// <summary>Gets the id of this node. It is random, so a restarted node has another one.</summary>
+    /// <summary>Gets the random ID of this node. A restarted node has a new ID.</summary>
     NodeId Id { get; }
 
     /// <summary>Gets the name from <see cref="NodeOptions.Name"/>. Nodes can share a name.</summary>
@@ -34,13 +33,13 @@ public interface INode : IAsyncDisposable
     /// <summary>Gets the built-in group <c>local</c>, whose only member is this node.</summary>
     IGroup Local { get; }
 
-    /// <summary>Gets the groups that this node knows. Also defines groups by a list of addresses.</summary>
+    /// <summary>Gets the registry of known groups, which also defines groups by a list of addresses.</summary>
     IGroupRegistry Groups { get; }
 
-    /// <summary>Gets the names of all methods that have a handler here, sorted. Built-in ones are included.</summary>
+    /// <summary>Gets the sorted names of all methods that this node handles, including built-in methods.</summary>
     IReadOnlyList<string> Methods { get; }
 
-    /// <summary>Gets the remote callbacks of this node. Also invokes those of other nodes.</summary>
+    /// <summary>Gets the registry that manages this node's remote callbacks and invokes those of other nodes.</summary>
     ICallbackRegistry Callbacks { get; }
 
     /// <summary>Gets the services that this node offers to its groups.</summary>
@@ -54,8 +53,8 @@ public interface INode : IAsyncDisposable
 
     /// <summary>Joins a live group.</summary>
     /// <param name="group">The group's name. <c>all</c> and <c>local</c> are reserved.</param>
-    /// <param name="options">How messages spread in the group. If null, the group's present options apply, or
-    /// <see cref="NodeOptions.GroupDefaults"/> if it is new.</param>
+    /// <param name="options">How messages spread in the group. If null, the node adopts the group's current options, or
+    /// uses <see cref="NodeOptions.GroupDefaults"/> for a new group.</param>
     /// <param name="cancellationToken">Cancels the call and leaves the group if this call joined it.</param>
     /// <returns>The group, with this node as a member. Dispose it to leave; if you joined twice, dispose
     /// both.</returns>
@@ -69,7 +68,7 @@ public interface INode : IAsyncDisposable
     ValueTask<IGroup> JoinAsync(
         GroupName group, GroupOptions? options = null, CancellationToken cancellationToken = default);
 
-    /// <summary>Registers the handler of a method. It runs for each call and each gossiped invocation.</summary>
+    /// <summary>Registers the handler of a method, for direct calls and for calls by gossip.</summary>
     /// <typeparam name="TRequest">The argument's type.</typeparam>
     /// <typeparam name="TReply">The result's type.</typeparam>
     /// <param name="method">The method.</param>
@@ -91,7 +90,7 @@ public interface INode : IAsyncDisposable
     /// <param name="address">The address.</param>
     /// <param name="method">The method.</param>
     /// <param name="request">The argument.</param>
-    /// <param name="options">The time-out. If null, <see cref="CallOptions.Default"/> applies.</param>
+    /// <param name="options">The timeout. If null, <see cref="CallOptions.Default"/> applies.</param>
     /// <param name="cancellationToken">Cancels the call and the handler.</param>
     /// <returns>The handler's result.</returns>
     /// <exception cref="ArgumentException">The argument is larger than
@@ -114,7 +113,7 @@ public interface INode : IAsyncDisposable
     /// <param name="member">The member, from a <see cref="GroupView"/>.</param>
     /// <param name="method">The method.</param>
     /// <param name="request">The argument.</param>
-    /// <param name="options">The time-out. If null, <see cref="CallOptions.Default"/> applies.</param>
+    /// <param name="options">The timeout. If null, <see cref="CallOptions.Default"/> applies.</param>
     /// <param name="cancellationToken">Cancels the call and the handler.</param>
     /// <returns>The handler's result.</returns>
     /// <exception cref="ArgumentException">The argument is larger than
@@ -145,24 +144,22 @@ public interface INode : IAsyncDisposable
     /// <summary>Sets or removes a tag of this node, which all nodes see in <see cref="Member.Tags"/>.</summary>
     /// <param name="name">The tag's name. See <see cref="NameRules"/>.</param>
     /// <param name="value">The value; null to remove the tag.</param>
-    /// <remarks>Views change shortly afterwards, this node's too. A node announces its tags at most once a second, so
-    /// members may see only the last of several changes.</remarks>
+    /// <remarks>All views, including this node's, change shortly afterwards. A node announces its tags at most once per
+    /// second, so members may see only the last of several changes.</remarks>
     /// <exception cref="ArgumentException">The name is not valid or is reserved (<c>nodegroups.</c>...), or the node
     /// would have more than 32 tags, or more than 1 KiB of names and values.</exception>
     /// <exception cref="ObjectDisposedException">The node has stopped.</exception>
     void SetTag(string name, string? value) =>
         throw new NotSupportedException($"{GetType().Name} does not implement {nameof(SetTag)}.");
 
-    /// <summary>Returns the present status of this node. Sends no message.</summary>
+    /// <summary>Returns the current status of this node, without contacting other nodes.</summary>
     /// <returns>The status.</returns>
     /// <exception cref="ObjectDisposedException">The node has stopped.</exception>
     NodeStatus GetStatus();
 
-    /// <summary>Returns whether this node is ready for work, and whether a restart is needed. Sends no
-    /// message.</summary>
-    /// <returns>The health. It can be read at any time, also before the start and after the end.</returns>
-    /// <remarks>A blocked loop is reported from the second call on, if that comes at least ten seconds after the
-    /// first.</remarks>
+    /// <summary>Returns the readiness and liveness of this node, without contacting other nodes.</summary>
+    /// <returns>The health. You can read it at any time, even before startup and after shutdown.</returns>
+    /// <remarks>Detecting a hung node takes two calls that are at least ten seconds apart.</remarks>
     NodeHealth GetHealth() => Stopped.IsCompleted
         ? new NodeHealth(IsReady: false, IsLive: false, IsAlone: false, "The node has stopped.")
         : new NodeHealth(IsReady: true, IsLive: true, IsAlone: false, "The node is up.");

@@ -1,10 +1,10 @@
 namespace NodeGroups;
 
-/// <summary>Sends frames between nodes: best effort, in order on each connection, with bounded queues.
-/// Thread-safe.</summary>
-/// <remarks>A transport connects on demand. Both sides exchange cluster id, node id, listening address and version;
-/// from then on the transport guarantees the sender of each frame. It needs to read only the lane in a frame's header.
-/// The library's transports also let calls and receipts overtake gossip that waits in their queue.</remarks>
+/// <summary>Carries frames between nodes. Delivery is best effort, and ordered within each connection. Implementations
+/// must bound their queues and be thread-safe.</summary>
+/// <remarks>A transport connects on demand. In a handshake, both sides exchange their cluster ID, node ID, listening
+/// address and version. The transport then vouches for the sender of each frame. From a frame's header, it needs to
+/// read only the lane. The built-in transports also let calls and acknowledgements overtake queued gossip.</remarks>
 public interface ITransport : IAsyncDisposable
 {
     /// <summary>Gets the address at which this node listens, with the port in use.</summary>
@@ -18,8 +18,8 @@ public interface ITransport : IAsyncDisposable
     /// <returns>A task that completes when the frame is queued or dropped: at once, unless the queue is full.</returns>
     ValueTask SendAsync(NodeAddress to, ReadOnlyMemory<byte> frame, CancellationToken cancellationToken = default);
 
-    /// <summary>Receives the frames of all peers, and signals about their connections in order with them. Only one
-    /// reader is allowed.</summary>
+    /// <summary>Receives the frames of all peers, in order with signals about their connections. Only one reader is
+    /// allowed.</summary>
     /// <param name="cancellationToken">Cancels the reader.</param>
     /// <returns>A stream that ends when the transport is disposed. The node keeps the memory of each frame, so the
     /// transport must never change or reuse it.</returns>

@@ -6,22 +6,22 @@ using NodeGroups.Runtime;
 
 namespace NodeGroups;
 
-/// <summary>Adds handlers and subscribers that get a service of the container, from a scope for each call or message. The
-/// application also needs <c>AddNodeGroups</c>, before or after them.</summary>
+/// <summary>Adds handlers and subscribers whose first parameter is resolved by dependency injection, in a new scope for
+/// each call or message. The application also needs <c>AddNodeGroups</c>, in any order.</summary>
 public static class NodeGroupsHandlerExtensions
 {
-    /// <summary>Serves a method: <c>(Prices prices, PriceQuery query, CancellationToken stop) => prices.GetAsync(query, stop)</c>.</summary>
-    /// <typeparam name="TService">The service, which the container must have.</typeparam>
+    /// <summary>Adds a handler: <c>(Prices prices, PriceQuery query, CancellationToken stop) => prices.GetAsync(query, stop)</c>.</summary>
+    /// <typeparam name="TService">The service to resolve by dependency injection.</typeparam>
     /// <typeparam name="TRequest">The argument's type.</typeparam>
     /// <typeparam name="TReply">The result's type.</typeparam>
     /// <param name="services">The services.</param>
     /// <param name="method">The method.</param>
     /// <param name="handler">The handler.</param>
     /// <returns>The same services.</returns>
-    /// <remarks>It serves other nodes from the end of the application's start until they know of the node's departure.
-    /// An earlier call ends as <see cref="Protocol.CallResult.Busy"/>, so that <c>CallAnyAsync</c> tries another member. A gossiped
-    /// call waits for the start instead, and is skipped if it is older than the application. The host does not start if
-    /// the service is not registered, or if the method has another handler.</remarks>
+    /// <remarks>The handler serves other nodes from the end of startup until they know that this node is leaving. An
+    /// earlier call fails as <see cref="Protocol.CallResult.Busy"/>, so <c>CallAnyAsync</c> tries another member. A
+    /// call by gossip waits for startup instead, and is skipped if it is older than the application. The host does not
+    /// start if the service is not registered, or if the method already has a handler.</remarks>
     /// <exception cref="ArgumentException">The method's name is reserved (<c>nodegroups.</c>...).</exception>
     public static IServiceCollection AddNodeGroupsHandler<TService, TRequest, TReply>(
         this IServiceCollection services,
@@ -34,8 +34,8 @@ public static class NodeGroupsHandlerExtensions
             new ValueTask<TReply>(handler(service, request, stop)));
     }
 
-    /// <summary>Serves a method with a handler that also gets the call.</summary>
-    /// <typeparam name="TService">The service, which the container must have.</typeparam>
+    /// <summary>Adds a handler that also gets the context of the call.</summary>
+    /// <typeparam name="TService">The service to resolve by dependency injection.</typeparam>
     /// <typeparam name="TRequest">The argument's type.</typeparam>
     /// <typeparam name="TReply">The result's type.</typeparam>
     /// <param name="services">The services.</param>
@@ -54,8 +54,8 @@ public static class NodeGroupsHandlerExtensions
             new ValueTask<TReply>(handler(service, request, call, stop)));
     }
 
-    /// <summary>Serves a method with a handler that does not wait.</summary>
-    /// <typeparam name="TService">The service, which the container must have.</typeparam>
+    /// <summary>Adds a synchronous handler.</summary>
+    /// <typeparam name="TService">The service to resolve by dependency injection.</typeparam>
     /// <typeparam name="TRequest">The argument's type.</typeparam>
     /// <typeparam name="TReply">The result's type.</typeparam>
     /// <param name="services">The services.</param>
@@ -74,8 +74,8 @@ public static class NodeGroupsHandlerExtensions
             new ValueTask<TReply>(handler(service, request)));
     }
 
-    /// <summary>Serves a method without a result.</summary>
-    /// <typeparam name="TService">The service, which the container must have.</typeparam>
+    /// <summary>Adds a handler without a result.</summary>
+    /// <typeparam name="TService">The service to resolve by dependency injection.</typeparam>
     /// <typeparam name="TRequest">The argument's type.</typeparam>
     /// <param name="services">The services.</param>
     /// <param name="method">The method.</param>
@@ -93,8 +93,8 @@ public static class NodeGroupsHandlerExtensions
             WithoutResultAsync(handler(service, request, stop)));
     }
 
-    /// <summary>Serves a method without a result, with a handler that also gets the call.</summary>
-    /// <typeparam name="TService">The service, which the container must have.</typeparam>
+    /// <summary>Adds a handler without a result that also gets the context of the call.</summary>
+    /// <typeparam name="TService">The service to resolve by dependency injection.</typeparam>
     /// <typeparam name="TRequest">The argument's type.</typeparam>
     /// <param name="services">The services.</param>
     /// <param name="method">The method.</param>
@@ -112,18 +112,18 @@ public static class NodeGroupsHandlerExtensions
             WithoutResultAsync(handler(service, request, call, stop)));
     }
 
-    /// <summary>Receives the messages of a topic:
+    /// <summary>Adds a subscriber for a topic:
     /// <c>(Catalog catalog, Rumor&lt;Change&gt; change, CancellationToken stop) => catalog.ApplyAsync(change.Value, stop)</c>.</summary>
-    /// <typeparam name="TService">The service, which the container must have.</typeparam>
+    /// <typeparam name="TService">The service to resolve by dependency injection.</typeparam>
     /// <typeparam name="T">The message's type.</typeparam>
     /// <param name="services">The services.</param>
     /// <param name="topic">The topic. Each of its subscribers gets every message.</param>
-    /// <param name="subscriber">The subscriber. Its token is cancelled when the node stops.</param>
+    /// <param name="subscriber">The subscriber. Its token is cancelled on shutdown.</param>
     /// <param name="configure">Sets options.</param>
     /// <returns>The same services.</returns>
-    /// <remarks>It gets the messages one at a time and in their order, from the end of the application's start until the
-    /// node stops. An exception is logged and counted, and the next message follows. The host does not start if the
-    /// service is not registered.</remarks>
+    /// <remarks>The subscriber handles one message at a time, in each publisher's order, from the end of startup until
+    /// shutdown. If it throws, the node logs the exception and continues with the next message. The host does not start
+    /// if the service is not registered.</remarks>
     /// <exception cref="ArgumentException">The options have no group.</exception>
     public static IServiceCollection AddNodeGroupsSubscriber<TService, T>(
         this IServiceCollection services,

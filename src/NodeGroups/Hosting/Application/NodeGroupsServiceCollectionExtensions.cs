@@ -7,21 +7,22 @@ using Microsoft.Extensions.Options;
 
 namespace NodeGroups;
 
-/// <summary>Adds a node to a container.</summary>
+/// <summary>Registers a node for dependency injection.</summary>
 public static class NodeGroupsServiceCollectionExtensions
 {
     /// <summary>Adds a node as the singletons <see cref="INode"/> and <see cref="NodeStarter"/>.</summary>
     /// <param name="services">The services.</param>
-    /// <param name="configure">Sets options. If you call this method several times, all functions run in that
+    /// <param name="configure">Sets options. If you call this method several times, the callbacks run in that
     /// order.</param>
     /// <returns>The same services.</returns>
     /// <remarks>
-    /// A host starts the node before all hosted services and stops it after them, in any order of registration. Without
-    /// a host, await <see cref="StartNodeAsync"/>, and dispose the container. You can resolve
-    /// <see cref="INode"/> at any time, but its members throw <see cref="InvalidOperationException"/> until the node
-    /// has started. The container's <see cref="TimeProvider"/> and <see cref="ILoggerFactory"/> are the defaults.
-    /// Variables such as <c>NODEGROUPS_SEEDS</c> or <c>NodeGroups__Seeds</c> set what the application does not.
-    /// <c>Configure&lt;NodeOptions&gt;</c> has no effect on the node, which warns of it.
+    /// <para>A host starts the node before all hosted services, and shuts it down after them, in any order of
+    /// registration. Without a host, await <see cref="StartNodeAsync"/>, and dispose the service provider to shut down.
+    /// You can resolve <see cref="INode"/> at any time, but its members throw <see cref="InvalidOperationException"/>
+    /// until the node has started.</para>
+    /// <para>The node uses the registered <see cref="TimeProvider"/> and <see cref="ILoggerFactory"/> by default.
+    /// Environment variables such as <c>NodeGroups__Seeds</c> supply the options that the application does not set.
+    /// <c>Configure&lt;NodeOptions&gt;</c> has no effect, and causes a warning.</para>
     /// </remarks>
     public static IServiceCollection AddNodeGroups(this IServiceCollection services, Action<NodeOptions> configure)
     {
@@ -29,8 +30,8 @@ public static class NodeGroupsServiceCollectionExtensions
         return services.AddNodeGroups((_, options) => configure(options));
     }
 
-    /// <summary>Adds a node whose options need services of the container. For a handler that needs one, use
-    /// <c>AddNodeGroupsHandler</c>, which gives each call a scope.</summary>
+    /// <summary>Adds a node whose options depend on other services. For a handler that needs a service, use
+    /// <c>AddNodeGroupsHandler</c>, which creates a scope for each call.</summary>
     /// <param name="services">The services.</param>
     /// <param name="configure">Sets options when the node is first resolved. Handlers should resolve services,
     /// <see cref="INode"/> included, when they run.</param>
@@ -64,9 +65,8 @@ public static class NodeGroupsServiceCollectionExtensions
     /// <c>builder.Configuration.GetSection("NodeGroups")</c>.</param>
     /// <param name="configure">Sets further options, which override the configuration.</param>
     /// <returns>The same services.</returns>
-    /// <remarks>An unknown setting, or one that cannot be read, stops the start with a
-    /// <see cref="NodeOptionsException"/> that names the place of each. Trimmed and natively compiled programs can use
-    /// this, too.</remarks>
+    /// <remarks>An unknown or invalid setting stops the startup with a <see cref="NodeOptionsException"/> that names
+    /// its source. This overload supports trimming and Native AOT.</remarks>
     public static IServiceCollection AddNodeGroups(
         this IServiceCollection services, IConfiguration configuration, Action<NodeOptions>? configure = null)
     {
@@ -81,7 +81,7 @@ public static class NodeGroupsServiceCollectionExtensions
         });
     }
 
-    /// <summary>Starts the container's node and joins it to the cluster.</summary>
+    /// <summary>Starts the registered node, and joins the cluster.</summary>
     /// <param name="services">The container.</param>
     /// <param name="cancellationToken">Cancels the start.</param>
     /// <returns>The running node.</returns>
