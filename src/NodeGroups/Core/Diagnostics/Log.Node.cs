@@ -35,14 +35,14 @@ internal static partial class NodeLog
         + "is a defect of NodeGroups: report the exception.")]
     public static partial void LoopFailed(ILogger logger, string what, Exception exception);
 
-    /// <remarks>A <see href="../docs/hosting.md#migrations-and-jobs">job</see> has changed a cache, and has reached no instance
+    /// <remarks>A <see href="../docs/hosting.md#migrations-and-short-lived-programs">job</see> has changed a cache, and has reached no instance
     /// before its end. If no instance runs, nothing is wrong. Otherwise correct the cause in the line, and clear the
     /// cache.</remarks>
     [LoggerMessage(1063, LogLevel.Warning,
         "This process ends before its node has started, and could not reach the cluster to publish its changes. {Cause}")]
     public static partial void NotHandedOver(ILogger logger, string cause);
 
-    /// <remarks>If this is no <see href="../docs/hosting.md#migrations-and-jobs">job</see>, its host will fail to start: read
+    /// <remarks>If this is no <see href="../docs/hosting.md#migrations-and-short-lived-programs">job</see>, its host will fail to start: read
     /// event 1042.</remarks>
     [LoggerMessage(1064, LogLevel.Warning,
         "The port or the data folder is still in use, so this process continues as a job, with a node at a free port. It "
