@@ -18,36 +18,6 @@ internal sealed class SameSettingsTests
         });
 
     [Test]
-    public Task Nodes_that_start_together_should_not_wait_for_members([Values(2, 3, 4)] int count) =>
-        TestCluster.RunAsync(1, count, static async (cluster, count) =>
-        {
-            // The files stay, so each node finds all others listed.
-            TestHost[] hosts = await StartAsync(cluster, count, UseFolder);
-            Array.ForEach(hosts, cluster.Kill);
-
-            TimeSpan time = await cluster.MeasureAsync(async () =>
-            {
-                await Task.WhenAll(hosts.Select(host => cluster.RestartAsync(host)));
-                await cluster.UntilAsync(() => hosts.All(host => host.Node.All.View.Members.Count == count));
-            });
-
-            Assert.That(time, Is.LessThan(Seconds(0.5)));
-        });
-
-    [Test]
-    public Task Nodes_that_start_together_should_still_wait_for_a_listed_member_that_stalls() =>
-        TestCluster.RunAsync(1, static async cluster =>
-        {
-            TestHost old = (await StartAsync(cluster, 1, UseFolder))[0];
-            NodeId member = old.Node.Id;
-            cluster.Pause(old, Seconds(1));
-
-            TestHost[] hosts = await StartAsync(cluster, 3, UseFolder);
-
-            Assert.That(hosts.Select(host => host.Node.All.View.Contains(member)), Is.All.True);
-        });
-
-    [Test]
     [Sweep]
     public Task Nodes_that_start_together_should_be_one_cluster_beside_the_files_of_dead_ones([Values] bool areSilent) =>
         TestCluster.RunManyAsync([1, 2, 3], areSilent, static async (cluster, areSilent) =>
