@@ -304,12 +304,7 @@ public sealed class Node : INode, INodeParts
         GroupStates groups = new(options.GroupDefaults);
         GroupState all = groups.GetOrAdd(GroupName.All);
         SubscriptionTable subscriptions = new(
-            options.Gossip,
-            time,
-            new UnreadableLog(logger, time, all),
-            new SlowReaderDiagnostics(logger, time),
-            loop.Platform,
-            loop.Heap);
+            options.Gossip, time, new UnreadableLog(logger, time, all), new SlowReaderDiagnostics(logger, time), loop.Platform.PoolWatch, loop.Heap);
         HandlerDispatcher dispatcher = new(
             loop,
             settings.Id,

@@ -28,7 +28,7 @@ internal sealed class TopicBacklog
         {
             if (footprint.Total > rest)
             {
-                yield return new Cut(this, footprint.Lag, rest, HasLost: footprint.Pruned > 0);
+                yield return new Cut(this, footprint.Lag, rest);
                 rest = footprint.Total;
             }
         }
@@ -54,6 +54,5 @@ internal sealed class TopicBacklog
     /// <param name="Topic">The topic.</param>
     /// <param name="Lag">The smallest lag of the readers that lose messages.</param>
     /// <param name="Rest">The footprint that the other readers need.</param>
-    /// <param name="HasLost">Whether the budget has dropped messages since these readers last caught up.</param>
-    internal readonly record struct Cut(TopicBacklog Topic, long Lag, long Rest, bool HasLost);
+    internal readonly record struct Cut(TopicBacklog Topic, long Lag, long Rest);
 }

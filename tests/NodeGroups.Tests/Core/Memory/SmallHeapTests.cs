@@ -86,23 +86,6 @@ internal sealed class SmallHeapTests
         Assert.That(log.Has(SmallHeap), Is.True);
     }
 
-    [TestCase(Heap / 2, 200, 4)]
-    [TestCase(Heap / 4 * 3, 200, 8)]
-    [TestCase(Heap / 4 * 3, 100, 4)]
-    public async Task Nearly_full_heap_should_halve_the_share_only_of_a_reader_that_has_lost_messages(
-        int liveBytes, int count, int partsOfHeap)
-    {
-        using AwaitedLog log = new();
-        await using MemoryCluster cluster = new();
-        await using Node node = await StartAsync(cluster, log, liveBytes);
-        await using ISubscription<ReadOnlyMemory<byte>> stopped = node.All.Subscribe(s_rows);
-
-        await PublishAsync(node.All, s_rows, count);
-        await node.FlushLogAsync();
-
-        Assert.That((count - stopped.Dropped) * RowBytes, Is.EqualTo(Heap / partsOfHeap).Within(10).Percent);
-    }
-
     [Test]
     public async Task Message_above_all_shares_should_arrive_between_others_without_a_warning()
     {
@@ -226,12 +209,11 @@ internal sealed class SmallHeapTests
         Assert.That(outboxes.Select(static outbox => outbox.Discard()), Is.EqualTo([60, 60, 250]));
     }
 
-    private static ValueTask<Node> StartAsync(MemoryCluster cluster, AwaitedLog log, int liveBytes = 0)
+    private static ValueTask<Node> StartAsync(MemoryCluster cluster, AwaitedLog log)
     {
         NodeOptions options = cluster.Options("node");
         options.LoggerFactory = log;
-        PlatformWithClock platform = new(TimeProvider.System) { Heap = Heap, LiveBytes = liveBytes };
-        return NodeStart.RunAsync(options, new StartPlan { Platform = platform }, cluster.Token);
+        return NodeStart.RunAsync(options, new StartPlan { Platform = new PlatformWithClock(TimeProvider.System) { Heap = Heap } }, cluster.Token);
     }
 
     private static async Task PublishAsync(IGroup group, Topic<ReadOnlyMemory<byte>> topic, int count)
