@@ -407,7 +407,8 @@ run_copy_of_sample() (
   tools/nodegroups key new | grep -q ^ngkey1_
   coproc shop { exec env "HOME=$work/home" dotnet bin/app/Deployment.dll --urls http://127.0.0.1:0; }
   trap 'kill $!' EXIT
-  url=$(grep -m 1 'Now listening on' <&"${shop[0]}" | grep -o 'http:.*')
+  grep -m 1 'Now listening on' <&"${shop[0]}" >listening
+  url=$(grep -o 'http:.*' listening)
   curl --fail --silent --show-error --max-time 30 "$url/shop" | grep 'Sign in'
 )
 
