@@ -1,7 +1,10 @@
 using System.Diagnostics.Metrics;
 using Microsoft.AspNetCore.DataProtection;
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Options;
+using NodeGroups.Protocol;
 using NodeGroups.Runtime;
 using NodeGroups.Transport;
 
@@ -10,6 +13,10 @@ namespace NodeGroups.Caching;
 /// <summary>Starts the node and copies the cache, before the host's other services or at the first use. Thread-safe.</summary>
 internal sealed class CacheStarter : NodeLifecycleService
 {
+    /// <summary>The longest wait for the store of the key ring at startup. It is shorter than
+    /// <see cref="CacheLimits.Turn"/>, or the next instance would start without the entries.</summary>
+    private static readonly TimeSpan s_keyRingOutage = TimeSpan.FromSeconds(20);
+
     private readonly IServiceProvider _services;
     private readonly NodeGroupsCacheOptions _options;
     private readonly IMeterFactory _meters;
@@ -127,9 +134,19 @@ internal sealed class CacheStarter : NodeLifecycleService
 
         IDataProtectionProvider keys = _services.GetService<IDataProtectionProvider>() ?? throw new NodeOptionsException(
             "The distributed cache's KeepOnDiskFor needs Data Protection. Call AddDataProtection() with a key ring that all instances share.");
-        CacheRestart restart = new(node, files, new SavedEntries(node, files, _options, keys), _restartDiagnostics);
+        SavedEntries entries = new(node, files, _options, keys) { KeyRingTimeout = FindKeyRingTimeout() };
+        CacheRestart restart = new(node, files, entries, _restartDiagnostics);
         node.Cache = new SavingShutdown(this, restart);
         return restart.StartAsync(saved => CreateReplica(node, saved));
+    }
+
+    /// <summary>The wait must leave time for the rest of the startup, or a store that stays away would fail each
+    /// attempt.</summary>
+    private TimeSpan FindKeyRingTimeout()
+    {
+        TimeSpan startup = _services.GetService<StartPlan>()?.FindStartupTimeout?.Invoke()
+            ?? _services.GetRequiredService<IOptions<HostOptions>>().Value.StartupTimeout;
+        return startup < TimeSpan.Zero ? s_keyRingOutage : TimeSpan.Min(startup / 2, s_keyRingOutage);
     }
 
     private CacheReplica CreateReplica(NodeContext node, Stack<CacheEntry>? saved)

@@ -156,6 +156,7 @@ internal sealed class HostProcess
             Platform = platform,
             KnowsRunningMembers = plan.Seeds is not null,
             FindShutdownTimeout = () => _stopLimit,
+            FindStartupTimeout = () => _startLimit,
         });
         services.PostConfigure<HostOptions>(options =>
         {

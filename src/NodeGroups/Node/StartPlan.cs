@@ -33,6 +33,9 @@ internal sealed record StartPlan
     /// <summary>Gets a function for the host's time to stop if its options do not have that, as in a test cluster.</summary>
     public Func<TimeSpan>? FindShutdownTimeout { get; init; }
 
+    /// <summary>Gets the same for the host's <c>StartupTimeout</c>.</summary>
+    public Func<TimeSpan>? FindStartupTimeout { get; init; }
+
     /// <summary>Gets how long a child node awaits its introduction by its parent; see
     /// <see cref="MachineSettings.QuietLimit"/>.</summary>
     public TimeSpan QuietLimit { get; init; }

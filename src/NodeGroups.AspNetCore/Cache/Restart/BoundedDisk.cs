@@ -15,10 +15,6 @@ internal sealed class BoundedDisk(Platform platform, RestartDiagnostics diagnost
 
     private const string KeyRing = "the key ring of Data Protection";
 
-    /// <summary>The longest wait for the store of the key ring at startup. It is shorter than
-    /// <see cref="CacheLimits.Turn"/>, or the next instance would start without the entries.</summary>
-    private static readonly TimeSpan s_keyRingOutage = TimeSpan.FromSeconds(20);
-
     private readonly ISharedDisk _disk = platform.SharedDisk;
 
     /// <summary>The last use of the disk that has timed out. While it blocks, others would only take more threads and time.</summary>
@@ -59,19 +55,20 @@ internal sealed class BoundedDisk(Platform platform, RestartDiagnostics diagnost
 
     /// <summary>Uses the key ring, and retries while its store fails, as a database does after a reboot.</summary>
     /// <param name="use">Uses the key ring.</param>
+    /// <param name="timeout">The longest wait.</param>
     /// <param name="beforeWait">Can end the wait by an exception.</param>
     /// <exception cref="TimeoutException">The store keeps failing, or does not answer.</exception>
-    public async Task<byte[]> AwaitKeyRingAsync(Func<byte[]> use, Action beforeWait)
+    public async Task<byte[]> AwaitKeyRingAsync(Func<byte[]> use, TimeSpan timeout, Action beforeWait)
     {
         long since = platform.Clock.GetTimestamp();
         Task<byte[]>? attempt = null;
         string cause = "Its store does not answer.";
-        for (int waits = 0; platform.Clock.GetElapsedTime(since) < s_keyRingOutage; waits++)
+        for (int waits = 0; platform.Clock.GetElapsedTime(since) < timeout; waits++)
         {
             beforeWait();
             if (waits == 1)
             {
-                diagnostics.OnWait(KeyRing, (int)s_keyRingOutage.TotalSeconds);
+                diagnostics.OnWait(KeyRing, (int)timeout.TotalSeconds);
             }
 
             if (attempt is null)
@@ -96,7 +93,7 @@ internal sealed class BoundedDisk(Platform platform, RestartDiagnostics diagnost
             }
         }
 
-        throw new TimeoutException($"It has waited {s_keyRingOutage.TotalSeconds} s for {KeyRing}. {cause}");
+        throw new TimeoutException($"It has waited {timeout.TotalSeconds} s for {KeyRing}. {cause}");
     }
 
     /// <summary>Ends a lock without waiting for the disk.</summary>

@@ -23,6 +23,9 @@ internal sealed class SavedEntries(NodeContext node, SavedFiles files, NodeGroup
 
     private IDataProtector Protector => field ??= keys.CreateProtector("NodeGroups.Caching.1", node.Options.ClusterId, options.Name);
 
+    /// <summary>Gets the longest wait for the store of the key ring at startup.</summary>
+    public required TimeSpan KeyRingTimeout { get; init; }
+
     /// <returns>The number of entries.</returns>
     public async Task<int> WriteAsync(IEnumerable<EntryPart> entries)
     {
@@ -124,7 +127,8 @@ internal sealed class SavedEntries(NodeContext node, SavedFiles files, NodeGroup
         {
             int length = BinaryPrimitives.ReadInt32LittleEndian(await ReadBytesAsync(offset, sizeof(int)).ConfigureAwait(false));
             byte[] block = await ReadBytesAsync(offset + sizeof(int), Math.Clamp(length, 0, LongestBlock)).ConfigureAwait(false);
-            byte[] plain = await files.Disk.AwaitKeyRingAsync(() => Protector.Unprotect(block), node.ThrowIfStopping)
+            byte[] plain = await files.Disk
+                .AwaitKeyRingAsync(() => Protector.Unprotect(block), KeyRingTimeout, node.ThrowIfStopping)
                 .ConfigureAwait(false);
             offset += sizeof(int) + block.Length;
 

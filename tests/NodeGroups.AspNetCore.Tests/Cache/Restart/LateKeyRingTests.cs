@@ -4,6 +4,7 @@ using Microsoft.AspNetCore.DataProtection.KeyManagement;
 using Microsoft.AspNetCore.DataProtection.Repositories;
 using Microsoft.Extensions.Caching.Distributed;
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
 using NodeGroups.Testing;
 using static NodeGroups.AspNetCore.Tests.CacheSteps;
 using static NodeGroups.AspNetCore.Tests.RestartFarm;
@@ -56,6 +57,19 @@ internal sealed class LateKeyRingTests
 
         Assert.That(cluster.Elapsed - start, Is.InRange(Seconds(20), Seconds(21)));
         Assert.That(await farm.TakeLogAsync(), Has.One.Match($"{NotLoaded}. It has waited 20 s.*Connection refused"));
+    });
+
+    [Test]
+    public Task Wait_should_take_half_of_a_short_startup_timeout() => TestCluster.RunAsync(1, static async cluster =>
+    {
+        (RestartFarm farm, _) = await SaveAndStopStoreAsync(cluster);
+        farm.Configure += static services =>
+            services.Configure<HostOptions>(host => host.StartupTimeout = Seconds(16));
+        TimeSpan start = cluster.Elapsed;
+
+        await farm.ExpectAtStartAsync(basket: null);
+
+        Assert.That(cluster.Elapsed - start, Is.InRange(Seconds(8), Seconds(9)));
     });
 
     [Test]
