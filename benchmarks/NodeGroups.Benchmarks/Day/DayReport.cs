@@ -72,7 +72,7 @@ internal static partial class DayReport
 
         LinePlot plot = new()
         {
-            Title = "An ordinary day: the longest request of each second",
+            Title = "The slowest request of each second",
             Note = "Only requests at healthy instances count. Lower is better.",
             X = new PlotAxis("seconds") { Maximum = end },
             Y = new PlotAxis("milliseconds") { IsLog = true },

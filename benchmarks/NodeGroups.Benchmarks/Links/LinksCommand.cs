@@ -144,11 +144,11 @@ internal static class LinksCommand
     {
         LinePlot plot = new()
         {
-            Title = "A stream by gossip, beside a broadcast",
+            Title = "Gossip compared with a broadcast",
             Note = (arguments.GetValue(s_virtual) ? "nodes in virtual time" : "real processes with a cluster key")
                 + $", each with an upload of {arguments.GetValue(s_megabits)} Mbit/s",
             X = new PlotAxis("members"),
-            Y = new PlotAxis("times as many messages a second") { Minimum = 0 },
+            Y = new PlotAxis("throughput ratio") { Minimum = 0 },
         };
         foreach (IGrouping<int, LinkCase> line in
             shares.Keys.Where(static one => one.Carrier == CarrierKind.Auto).GroupBy(static one => one.Bytes))
