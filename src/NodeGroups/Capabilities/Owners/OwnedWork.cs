@@ -16,7 +16,7 @@ internal sealed class OwnedWork : IOwnedWork, IDisposable
     private readonly OwnerPeers? _peers;
     private readonly Standby? _standby;
     private readonly Probation _probation;
-    private readonly TimeSpan _shutdownTimeout;
+    private readonly TimeSpan _handOverTimeout;
     private readonly OwnedKey[] _keys;
     private readonly ILookup<ulong, OwnedKey> _keysByHash;
     private readonly CancellationTokenSource _stop = new();
@@ -50,8 +50,8 @@ internal sealed class OwnedWork : IOwnedWork, IDisposable
         _report = new OwnerReport(context?.Options.LoggerFactory, _time, group.Name);
         _peers = context is null ? null : new OwnerPeers(context, group, _report, _stop.Token);
         _probation = new Probation(_time);
-        _shutdownTimeout = options.HandOverTimeout;
-        TakeOver takeOver = new(self, group, _peers, _time, _report, _shutdownTimeout);
+        _handOverTimeout = options.HandOverTimeout;
+        TakeOver takeOver = new(self, group, _peers, _time, _report, _handOverTimeout);
         _keys = [.. keys.Select(key => new OwnedKey(key, work, takeOver, _time, _report) { OnFailed = OnFailed })];
         _keysByHash = _keys.ToLookup(static key => key.Hash);
         _standby = context is null ? null
@@ -340,7 +340,7 @@ internal sealed class OwnedWork : IOwnedWork, IDisposable
             }
         }
 
-        await Task.WhenAll(_keys.Select(static key => key.Ended)).WaitAsync(_shutdownTimeout, _time)
+        await Task.WhenAll(_keys.Select(static key => key.Ended)).WaitAsync(_handOverTimeout, _time)
             .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
 }
