@@ -17,6 +17,8 @@ internal sealed class ComparisonTests
     [TestCase(Longest, 100, 451, "IsCandidateWorse")]
     [TestCase(Longest, 100, 450, null)]
     [TestCase(Longest, 451, 100, "IsCandidateBetter")]
+    [TestCase("message-all.late-percent", 0, 1.1, "IsCandidateWorse")]
+    [TestCase("message-all.late-percent", 40, 45, null)]
     [TestCase(Missing, 0, 1, "IsCandidateWorse")]
     public async Task Difference_should_count_beyond_its_tolerance(
         string measure, double before, double after, string? expected)

@@ -30,6 +30,7 @@ internal sealed record Tolerance(double Factor, double Amount, MeasureKind Kind)
         ["changes"] = new(1.25, 2, MeasureKind.Behaviour), // A key can move once more while views differ.
         ["median-ms"] = new(1.5, 20, MeasureKind.Cost), // Another route adds hops.
         ["longest-ms"] = new(2, 250, MeasureKind.Cost), // One repair, or one pause of the sender.
+        ["late-percent"] = new(1.5, 1, MeasureKind.Cost), // One repair of 250 ms delays 1 % of a stream.
         ["frames"] = new(1.5, 1000, MeasureKind.Cost), // A tree and a broadcast differ in their digests and receipts.
         ["bytes"] = new(1.3, 200_000, MeasureKind.Cost), // Probes and repairs vary.
         ["warnings"] = new(2, 5, MeasureKind.Behaviour), // Releases number their events differently, so all count.

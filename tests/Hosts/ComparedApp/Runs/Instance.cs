@@ -8,7 +8,7 @@ internal sealed class Instance(int member, bool isImpaired)
 {
     public int Member => member;
 
-    /// <summary>Gets whether it freezes or starves at some time. Its own delays are no measure.</summary>
+    /// <summary>Gets whether it freezes, starves or lags at some time. Its own delays are no measure.</summary>
     public bool IsImpaired => isImpaired;
 
     public TestHost Host { get; set; } = null!;

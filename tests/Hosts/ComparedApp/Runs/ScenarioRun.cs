@@ -124,8 +124,21 @@ internal sealed class ScenarioRun(TestCluster cluster, Scenario scenario, bool h
         Array.ForEach(_drivers, driver => driver.Register(host.Services, FindInstance(member)));
     }
 
+    private async Task DisturbAsync(Disturbance disturbance)
+    {
+        await WaitUntilAsync(disturbance.At);
+        Instances.ForEach(one => one.Host.Lag = TimeSpan.FromSeconds(disturbance.Lag));
+        await DelayAsync(disturbance.Seconds);
+        Instances.ForEach(static one => one.Host.Lag = TimeSpan.Zero);
+    }
+
     private async Task CauseIncidentAsync()
     {
+        if (scenario.Disturbance is { } disturbance)
+        {
+            await DisturbAsync(disturbance);
+        }
+
         await WaitUntilAsync(scenario.IncidentAt);
         await (scenario.Incident == Incident.ScaleOut
             ? Task.WhenAll(StartAsync(scenario.Members, earlier: null), StartAsync(scenario.Members + 1, earlier: null))
@@ -141,6 +154,9 @@ internal sealed class ScenarioRun(TestCluster cluster, Scenario scenario, bool h
                 break;
             case Incident.Starve:
                 victim.Host.Starve(TimeSpan.FromSeconds(scenario.Duration));
+                break;
+            case Incident.Lag:
+                victim.Host.Lag = TimeSpan.FromSeconds(scenario.Duration);
                 break;
             case Incident.Kill:
                 End(victim);

@@ -10,6 +10,10 @@ internal sealed class LoadGenerator(Dice dice, Scenario scenario, int loads)
     private const double MostDeliveries = 10_000;
     private const double MostBytes = 60e6;
 
+    /// <summary>The bytes per second of all copies of a fast stream, and its deliveries per second.</summary>
+    private const double MostStreamBytes = 20e6;
+    private const double MostStreamDeliveries = 4_000;
+
     /// <summary>Messages are the most common operation, and the others build on them and on calls.</summary>
     private static readonly Operation[] s_operations =
         [.. Enumerable.Repeat(Operation.Message, 6), .. Enum.GetValues<Operation>()];
@@ -45,6 +49,26 @@ internal sealed class LoadGenerator(Dice dice, Scenario scenario, int loads)
         return origin == Origin.Subscriber
             ? load with { Work = Math.Min(load.Work, Scenario.Window / 2 / load.Schedule.Length) }
             : load;
+    }
+
+    /// <summary>Draws a steady stream of messages from one member. It may cost more than other loads, because nodes
+    /// change the route of a stream only at megabytes per second.</summary>
+    public Load DrawStream()
+    {
+        int members = scenario.Members;
+        double bytesPerSecond = Math.Min(dice.Demanding(1e6, MostStreamBytes), scenario.Link / 2);
+        int bytes = (int)dice.Logarithmic(500, 10_000);
+        double rate = Math.Min(bytesPerSecond / bytes, MostStreamDeliveries) / members;
+        int sender = dice.Below(members);
+        IEnumerable<double> times =
+            Enumerable.Range(0, (int)(rate * Scenario.Window)).Select(n => (n + dice.Between(0, 1)) / rate);
+        return new Load(Operation.Message, "all", bytes)
+        {
+            Sender = sender,
+            Shape = Shape.Steady,
+            Pace = $"{rate:0} per second",
+            Schedule = [.. times.Select(at => (at, sender))],
+        };
     }
 
     private static int FindLargestPayload(Operation operation) => operation switch

@@ -9,7 +9,14 @@ internal enum Incident
     Kill,
     Freeze,
     Starve,
+    Lag,
 }
+
+/// <summary>A moment before the incident in which all members lag, as on a busy machine.</summary>
+/// <param name="At">The second of the load at which it starts.</param>
+/// <param name="Seconds">How long it lasts.</param>
+/// <param name="Lag">The seconds by which each frame is late.</param>
+internal sealed record Disturbance(double At, double Seconds, double Lag);
 
 /// <summary>An application and what happens to it. The seed alone decides this, so both versions get the same
 /// load.</summary>
@@ -29,24 +36,34 @@ internal sealed class Scenario
     public Scenario(int seed, Operation[] available)
     {
         Dice dice = new(seed);
-        Members = (int)dice.Demanding(2, 25.9);
+        bool hasStream = dice.OneIn(4);
+
+        // The routes of a stream change with the size of the group, so each size is as likely.
+        Members = (int)(hasStream ? dice.Between(4, 25.9) : dice.Demanding(2, 25.9));
         InGroups = Members - dice.Below(Members / 2);
         Link = dice.Demanding(1250e6, 12.5e6);
-        (Zones, ZoneDelay) = (dice.Choose(1, 1, 2, 3), dice.Logarithmic(0.0003, 0.002));
+
+        // Between zones, a stream has only one route.
+        Zones = hasStream ? dice.Choose(1, 1, 1, 2) : dice.Choose(1, 1, 2, 3);
+        ZoneDelay = dice.Logarithmic(0.0003, 0.002);
         WarmUp = dice.Logarithmic(8, 40);
 
         int count = 1 + dice.Below(3);
         LoadGenerator generator = new(dice, this, count);
-        Load[] loads =
-            [.. Enumerable.Range(0, count).Select(_ => generator.Draw()).DistinctBy(static load => load.Operation)];
+        Load[] loads = hasStream
+            ? [generator.DrawStream()]
+            : [.. Enumerable.Range(0, count).Select(_ => generator.Draw()).DistinctBy(static load => load.Operation)];
         Loads = Array.FindAll(loads, load => available.Contains(load.Operation));
 
-        // Daily deployments make a shutdown the most common incident.
-        Incident = dice.Choose([Incident.Deployment, .. Enum.GetValues<Incident>()]);
-        Duration = Incident == Incident.Starve ? dice.Demanding(0.05, 2) : dice.Demanding(1, 12);
+        Incident = DrawIncident(dice, hasStream);
+        Duration = Incident is Incident.Starve or Incident.Lag ? dice.Demanding(0.05, 2) : dice.Demanding(1, 12);
         Load busy = dice.Choose(loads);
         IncidentAt = DrawTime(dice, busy);
         Victims = DrawVictims(dice, busy);
+        if (hasStream ? !dice.OneIn(4) : dice.OneIn(4))
+        {
+            Disturbance = new(dice.Between(0.5, IncidentAt - 1), dice.Between(0.2, 0.8), dice.Logarithmic(0.02, 0.3));
+        }
     }
 
     public int Members { get; }
@@ -69,10 +86,12 @@ internal sealed class Scenario
 
     public double IncidentAt { get; }
 
-    /// <summary>Gets the seconds of a freeze, or the delay of a starved pool.</summary>
+    /// <summary>Gets the seconds of a freeze, or the delay of a starved or lagging member.</summary>
     public double Duration { get; }
 
     public int[] Victims { get; }
+
+    public Disturbance? Disturbance { get; }
 
     /// <summary>Gets whether the loads stay within their documented shares of a small heap, even if all wait at
     /// once.</summary>
@@ -89,13 +108,15 @@ internal sealed class Scenario
         .. Loads.Select(static load => Load.Describe(load.Origin)),
     ];
 
+    private bool IsImpairment => Incident is Incident.Freeze or Incident.Starve or Incident.Lag;
+
     public int SizeOf(string group) => group == "all" ? Members : InGroups;
 
     /// <summary>Returns whether a member belongs to a group. Further members join the live group, too.</summary>
     public bool IsIn(string group, int member) =>
         group == "all" || member < InGroups || (group == "live" && member >= Members);
 
-    public bool IsImpaired(int member) => Incident is Incident.Freeze or Incident.Starve && Victims.Contains(member);
+    public bool IsImpaired(int member) => IsImpairment && Victims.Contains(member);
 
     public int CountCopies(Load load) =>
         (load.IsCall && load.Operation != Operation.CallAll) || load.Operation == Operation.RateLimit
@@ -127,11 +148,15 @@ internal sealed class Scenario
             Incident.ScaleIn => $"scaling shuts down {victims}",
             Incident.Kill => $"{victims} is killed",
             Incident.Freeze => $"a freeze of {Duration:0.#} s hits {victims}",
+            Incident.Lag => $"a lag of {Duration:0.##} s hits {victims}",
             _ => $"the thread pool of {victims} starves, with a delay of {Duration:0.##} s",
         };
+        string disturbance = Disturbance is null
+            ? string.Empty
+            : $"At {Disturbance.At:0.#} s, all lag by {Disturbance.Lag:0.###} s for {Disturbance.Seconds:0.#} s. ";
         string cluster =
             $"{Members} members ({InGroups} in the groups) with {Link * 8e-6:0} Mbit/s in {Zones} zone(s). "
-            + $"At {IncidentAt:0.#} s, {incident}.";
+            + $"{disturbance}At {IncidentAt:0.#} s, {incident}.";
         return string.Join("\n  ", Loads.Select(static load => load.ToString()).Prepend(cluster));
     }
 
@@ -142,6 +167,12 @@ internal sealed class Scenario
         { Operation: Operation.Message or Operation.GossipedCall } => 12,
         _ => 8,
     };
+
+    /// <summary>Daily deployments make a shutdown the most common incident. The route of a fast stream matters most
+    /// when a member is slow.</summary>
+    private static Incident DrawIncident(Dice dice, bool hasStream) => hasStream && !dice.OneIn(4)
+        ? dice.Choose(Incident.Starve, Incident.Lag)
+        : dice.Choose([Incident.Deployment, .. Enum.GetValues<Incident>()]);
 
     private static double DrawTime(Dice dice, Load busy)
     {
@@ -167,10 +198,10 @@ internal sealed class Scenario
         {
             Incident.None or Incident.ScaleOut => 0,
             Incident.Deployment => 3,
-            Incident.Freeze or Incident.ScaleIn => dice.Choose(1, 2),
-            _ => 1,
+            Incident.Kill => 1,
+            _ => dice.Choose(1, 2),
         };
-        int? preferred = Incident is not (Incident.Freeze or Incident.Starve) && dice.OneIn(2) ? busy.Sender : null;
+        int? preferred = !IsImpairment && dice.OneIn(2) ? busy.Sender : null;
         IEnumerable<int> shuffled =
             Enumerable.Range(0, Members).OrderBy(member => member == preferred ? -1 : dice.Between(0, 1));
         return [.. shuffled.Take(Math.Min(count, Members - 1))];

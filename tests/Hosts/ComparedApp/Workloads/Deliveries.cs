@@ -3,9 +3,14 @@ namespace NodeGroups.ComparedApp;
 /// <summary>A workload whose operations have to reach all instances of the group.</summary>
 internal abstract class Deliveries(ScenarioRun run, Load load) : Workload(run, load)
 {
+    /// <summary>The seconds after which a delivery counts as late.</summary>
+    private const double LateAfter = 0.05;
+
     private readonly Dictionary<int, (Instance Sender, double At)> _sent = [];
     private readonly List<int> _accepted = [];
     private readonly Dictionary<(Instance Receiver, int Number), int> _copies = [];
+    private int _timedDeliveries;
+    private int _lateDeliveries;
 
     public sealed override async Task PerformAsync(Instance instance, int number)
     {
@@ -20,6 +25,7 @@ internal abstract class Deliveries(ScenarioRun run, Load load) : Workload(run, l
     /// sender was killed at once.</summary>
     public override void Finish()
     {
+        Count("late-percent", 100.0 * _lateDeliveries / Math.Max(1, _timedDeliveries));
         List<Instance> receivers = Run.Instances.FindAll(one => Run.Scenario.IsIn(Load.Group, one.Member));
         foreach (int number in _accepted)
         {
@@ -44,6 +50,8 @@ internal abstract class Deliveries(ScenarioRun run, Load load) : Workload(run, l
         if (copies == 1 && receiver != sender && !receiver.IsImpaired && !sender.IsImpaired && receiver.ReadyAt < at)
         {
             Run.Measures.AddTime($"{Load.Name}.delivery", Run.Now - at);
+            _timedDeliveries++;
+            _lateDeliveries += Run.Now - at > LateAfter ? 1 : 0;
         }
     }
 }
