@@ -29,14 +29,18 @@ internal sealed class ComparisonTests
         Assert.That(findings.SingleOrDefault()?.Question.ToString(), Is.EqualTo(expected));
     }
 
-    [Test]
-    public async Task Difference_that_the_eighth_run_lacks_should_be_chance([Values] bool isInBaseline)
+    [TestCase(1, 0, 1)]
+    [TestCase(0, 1, 1)]
+    [TestCase(1, 1, 0)]
+    [TestCase(2, 0, 0)]
+    [TestCase(0, 2, 0)]
+    public async Task Difference_that_two_runs_lack_should_be_chance(int inBaseline, int inCandidate, int expected)
     {
         List<Finding> findings = await CompareAsync(
-            (variant, _) => new() { [Missing] = isInBaseline && variant == 7 ? 1 : 0 },
-            (variant, _) => new() { [Missing] = !isInBaseline && variant == 7 ? 0 : 1 });
+            (variant, _) => new() { [Missing] = variant >= 8 - inBaseline ? 1 : 0 },
+            (variant, _) => new() { [Missing] = variant >= 8 - inCandidate ? 0 : 1 });
 
-        Assert.That(findings, Is.Empty);
+        Assert.That(findings, Has.Count.EqualTo(expected));
     }
 
     [Test]

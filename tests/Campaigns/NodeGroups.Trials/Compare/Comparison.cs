@@ -18,7 +18,7 @@ internal sealed class Comparison(
     IntendedDifferences intended)
 {
     /// <summary>The runs of each side after each step. Chance alone lets an outcome with even odds pass three runs once
-    /// in 64 times, so a regression needs eight.</summary>
+    /// in 13 times, so a regression needs eight.</summary>
     private static readonly int[] s_runsAfterStep = [1, 3, 8];
 
     private readonly Lock _lock = new();

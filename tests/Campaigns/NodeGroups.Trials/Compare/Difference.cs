@@ -1,6 +1,8 @@
 namespace NodeGroups.Trials;
 
 /// <summary>A measure of one scenario whose best run on one side is worse than its worst run on the other.</summary>
+/// <remarks>Among several runs, one may be an exception. Some regressions depend on a random choice of the cluster, such
+/// as whether a slow member has to forward.</remarks>
 /// <param name="Measure">The name of the measure.</param>
 /// <param name="Better">The runs of the side that is better.</param>
 /// <param name="Worse">The runs of the other side.</param>
@@ -22,7 +24,7 @@ internal sealed record Difference(string Measure, RunResult[] Better, RunResult[
     /// <summary>Describes the range of the measure on one side.</summary>
     public string Describe(RunResult[] runs)
     {
-        double[] values = [.. runs.Select(run => run.Find(Measure)).OfType<double>()];
+        double[] values = [.. ListValues(runs)];
         return values.Min() == values.Max() ? $"{values[0]:#,0.#}" : $"{values.Min():#,0.#} to {values.Max():#,0.#}";
     }
 
@@ -31,7 +33,15 @@ internal sealed record Difference(string Measure, RunResult[] Better, RunResult[
             .Select(measure => new Difference(measure, better, worse))
             .Where(static difference => difference.ExceedsTolerance());
 
-    private bool ExceedsTolerance() =>
-        Better.Max(run => run.Find(Measure)) is { } before && Worse.Min(run => run.Find(Measure)) is { } after
-        && !Tolerance.Of(Measure).Allows(before, after);
+    private bool ExceedsTolerance()
+    {
+        double[] before = [.. ListValues(Better).OrderDescending()];
+        double[] after = [.. ListValues(Worse).Order()];
+        return Exceeds(before, after) || Exceeds(before.Skip(1), after) || Exceeds(before, after.Skip(1));
+    }
+
+    private bool Exceeds(IEnumerable<double> before, IEnumerable<double> after) =>
+        before.Any() && after.Any() && !Tolerance.Of(Measure).Allows(before.First(), after.First());
+
+    private IEnumerable<double> ListValues(RunResult[] runs) => runs.Select(run => run.Find(Measure)).OfType<double>();
 }
