@@ -22,7 +22,7 @@ internal sealed class BroadcastBudgetTests
     {
         BroadcastBudget budget = new();
 
-        Array.ForEach(milliseconds, time => budget.OnConfirmedByHalf(Copies, TimeSpan.FromMilliseconds(time), default));
+        Array.ForEach(milliseconds, time => Confirm(budget, time, roundTrip: 0));
 
         Assert.That(AllowsStream(budget, perSecond: 250), Is.EqualTo(isAllowed));
     }
@@ -34,10 +34,29 @@ internal sealed class BroadcastBudgetTests
     {
         BroadcastBudget budget = new();
 
-        budget.OnConfirmedByHalf(Copies, TimeSpan.FromMilliseconds(milliseconds), TimeSpan.FromMilliseconds(roundTrip));
+        Confirm(budget, milliseconds, roundTrip);
 
         Assert.That(AllowsStream(budget, perSecond: 250), Is.EqualTo(isAllowed));
     }
+
+    [Test]
+    public void Stream_beyond_the_budget_should_probe_with_a_few_broadcasts_every_five_seconds()
+    {
+        BroadcastBudget budget = new();
+        Confirm(budget, milliseconds: 30, roundTrip: 0);
+
+        IEnumerable<(int Second, int Broadcasts)> probes = Enumerable.Range(0, 12 * 250)
+            .Select(static message => message / 250.0)
+            .Where(at => budget.TrySpend(Copies, GossipProbe.At(at)) && budget.IsProbing(GossipProbe.At(at)))
+            .CountBy(static at => (int)at)
+            .Select(static pair => (pair.Key, pair.Value));
+
+        Assert.That(probes.ToArray(), Is.EqualTo([(5, 6), (10, 6)]));
+    }
+
+    private static void Confirm(BroadcastBudget budget, double milliseconds, double roundTrip) =>
+        budget.OnConfirmedByHalf(
+            Copies, TimeSpan.FromMilliseconds(milliseconds), TimeSpan.FromMilliseconds(roundTrip), MonotonicTime.Zero);
 
     private static bool AllowsStream(BroadcastBudget budget, int perSecond) => Enumerable.Range(0, perSecond)
         .All(
