@@ -50,6 +50,13 @@ internal sealed class FlowCampaignTests
     public async Task Requests_on_a_LAN_should_be_responsive_and_cheap(string name) =>
         Assert.That((await MeasureAsync(name)).FindMisses(FlowScore.ReadLimits()[name]), Is.Empty);
 
+    [TestCase("slow-disturbed")]
+    [TestCase("slow-tree")]
+    [TestCase("slow-tree-full")]
+    [Sweep(HasDistinctCases = true)]
+    public async Task Starved_member_should_not_delay_messages_between_the_others(string name) =>
+        Assert.That((await MeasureAsync(name)).FindMisses(FlowScore.ReadLimits()[name]), Is.Empty);
+
     [Test]
     public void Each_case_should_have_limits_that_allow_no_loss()
     {

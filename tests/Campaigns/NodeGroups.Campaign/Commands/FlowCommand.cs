@@ -23,6 +23,7 @@ internal static class FlowCommand
         call    the slowest small call, and how many have failed
         frames  the frames of the healthy hosts for each delivery, in the cases with requests
         after   the same in the last ten seconds, long after the incident
+        delay   the percentage of deliveries that took over 100 ms, usually from ten seconds after the incident
         """;
 
     public static Command Create()

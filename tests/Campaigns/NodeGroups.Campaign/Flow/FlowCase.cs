@@ -88,6 +88,28 @@ internal sealed record FlowCase(string Name, int Near, int Far, int Bytes, doubl
         Peaks("lan-peaks-groups", 10, 8_000, peakRate: 250, mbit: 100) with { Groups = 10 },
         Peaks("lan-peaks-gbit", 10, 8_000, peakRate: 250, mbit: 1_000),
         Peaks("lan-peaks-10gbit", 25, 4_000, peakRate: 1_000, mbit: 10_000),
+        Stream("slow-disturbed", 2_000, rate: 300) with { DisturbedAt = 2, At = 22, Seconds = 32, Settling = 0 },
+        Stream("slow-disturbed-4k", 4_000, rate: 400) with { DisturbedAt = 2, At = 9, Seconds = 15, Settling = 0 },
+        Stream("slow-tree", 10_000, rate: 50),
+        Stream("slow-tree-rare", 10_000, rate: 5),
+        Stream("slow-tree-60k", 60_000, rate: 20),
+        Stream("slow-tree-fast", 2_000, rate: 1_000) with { Upload = 100 * Mbit, Seconds = 25 },
+        Stream("slow-tree-lags", 10_000, rate: 50) with { Incident = FlowIncident.HostLags, Seconds = 90, Settling = 55 },
+        Stream("slow-tree-4", 10_000, rate: 20) with { Near = 25, Affected = 4, Settling = 30, Seconds = 60 },
+        Stream("slow-rings", 200, rate: 0.15) with { Seconds = 200 },
+        Stream("slow-zones", 10_000, rate: 50) with { Near = 6, Far = 6, KnowsZones = true, Affected = 2 },
+        Stream("slow-large", 200_000, rate: 5),
+        Stream("slow-tree-full", 10_000, rate: 350) with { Upload = 100 * Mbit },
+        Stream("slow-twins", 10_000, rate: 190) with { Near = 9, Upload = 100 * Mbit },
+        Steady("steady-tree", 12, 2_000, rate: 1_000),
+        Steady("steady-twins", 5, 10_000, rate: 380),
+        Steady("steady-twins-9", 9, 20_000, rate: 400),
+        Flood("full-10k", 10_000),
+        Flood("full-60k", 60_000),
+        Flood("full-10k-starved", 10_000) with { Incident = FlowIncident.HostsStayStarved, Affected = 1, At = 5 },
+        Flood("full-60k-starved", 60_000) with { Incident = FlowIncident.HostsStayStarved, Affected = 1, At = 5 },
+        Flood("full-10k-sites", 10_000) with { Near = 8, Far = 4, Link = 100 * Mbit },
+        Flood("full-60k-sites", 60_000) with { Near = 8, Far = 4, Link = 100 * Mbit },
     ];
 
     /// <summary>Gets the bytes a second that each host can send; null for no limit.</summary>
@@ -129,6 +151,16 @@ internal sealed record FlowCase(string Name, int Near, int Far, int Bytes, doubl
     /// <summary>Gets the seconds from the start of the load to the incident; negative if that comes first.</summary>
     public double At { get; init; }
 
+    /// <summary>Gets the seconds after the incident from which delayed deliveries count.</summary>
+    public double Settling { get; init; } = 10;
+
+    /// <summary>Gets the second of the load at which all hosts lag by 30 ms for half a second; null for never.</summary>
+    public double? DisturbedAt { get; init; }
+
+    /// <summary>Gets the bytes after which a stream ends early. Virtual time stands still while a publisher never
+    /// waits, so the load needs a last message.</summary>
+    public long MostBytes { get; init; } = 100_000_000;
+
     public int Hosts => Near + Far;
 
     /// <summary>Gets how many hosts are degraded. They are the last ones, and count in no column.</summary>
@@ -142,6 +174,16 @@ internal sealed record FlowCase(string Name, int Near, int Far, int Bytes, doubl
     /// <summary>Returns the seconds at which requests arrive.</summary>
     public IEnumerable<double> ListArrivals(double rate)
     {
+        if (rate < 1)
+        {
+            for (double at = 0; at < Seconds; at += 1 / rate)
+            {
+                yield return at;
+            }
+
+            yield break;
+        }
+
         for (int second = 0; second < Seconds; second++)
         {
             double count = second % 15 >= 12 ? PeakRate ?? rate : rate;
@@ -153,7 +195,7 @@ internal sealed record FlowCase(string Name, int Near, int Far, int Bytes, doubl
     }
 
     /// <summary>The requests continue for a minute after the incident.</summary>
-    private static FlowCase Requests(string name, int hosts, int bytes, int rate, FlowIncident incident = default, int affected = 0) =>
+    private static FlowCase Requests(string name, int hosts, int bytes, double rate, FlowIncident incident = default, int affected = 0) =>
         new(name, hosts, 0, bytes, 70) { Upload = 1_000 * Mbit, Rate = rate, Incident = incident, At = 5, Affected = affected };
 
     /// <summary>One request publishes the host's first messages, just after others have frozen.</summary>
@@ -163,6 +205,18 @@ internal sealed record FlowCase(string Name, int Near, int Far, int Bytes, doubl
     /// <summary>A light stream has three peaks. The pauses are so long that flow control forgets each peak.</summary>
     private static FlowCase Peaks(string name, int hosts, int bytes, int peakRate, int mbit) =>
         Requests(name, hosts, bytes, rate: 4) with { Upload = mbit * Mbit, Seconds = 57, PeakRate = peakRate };
+
+    /// <summary>One of twelve hosts publishes steadily, and another one starves.</summary>
+    private static FlowCase Stream(string name, int bytes, double rate) =>
+        Requests(name, hosts: 12, bytes, rate, FlowIncident.HostsStayStarved, affected: 1) with { Seconds = 45 };
+
+    /// <summary>A stream on healthy links of 100 Mbit/s is too fast for a broadcast. Its probes must not delay it.</summary>
+    private static FlowCase Steady(string name, int hosts, int bytes, int rate) =>
+        Requests(name, hosts, bytes, rate) with { Upload = 100 * Mbit, Seconds = 45 };
+
+    /// <summary>A stream fills links of 100 Mbit/s for so long that probes can make members count as slow.</summary>
+    private static FlowCase Flood(string name, int bytes) =>
+        new(name, 12, 0, bytes, 45) { Upload = 100 * Mbit, MostBytes = 600_000_000 };
 
     private static FlowCase Broken(string name, FlowIncident incident) =>
         new(name, 6, 0, 4_000, 20) { Upload = 8 * Mbit, Incident = incident, At = -20 };

@@ -58,4 +58,7 @@ internal enum FlowIncident
 
     /// <summary>Every host stands still for up to 150 ms at random times, as on a busy machine.</summary>
     AllPause,
+
+    /// <summary>The thread pools of the last hosts starve for good, so that they read a second late.</summary>
+    HostsStayStarved,
 }

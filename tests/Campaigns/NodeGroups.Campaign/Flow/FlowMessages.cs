@@ -6,10 +6,21 @@ namespace NodeGroups.Campaign;
 /// late.</summary>
 internal sealed class FlowMessages(TestCluster cluster)
 {
+    /// <summary>The seconds after which a delivery counts as delayed.</summary>
+    private const double DelayedAfter = 0.1;
+
     private static readonly Topic<ReadOnlyMemory<byte>> s_topic = Topic.CreateBytes("load");
 
     private readonly List<Source> _sources = [];
     private readonly List<Reader> _readers = [];
+    private int _settledDeliveries;
+    private int _delayedDeliveries;
+
+    /// <summary>Gets or sets the second from which messages count for <see cref="DelayedPercent"/>.</summary>
+    public double SettledAt { get; set; }
+
+    /// <inheritdoc cref="FlowScore.Delayed"/>
+    public double DelayedPercent => 100.0 * _delayedDeliveries / Math.Max(1, _settledDeliveries);
 
     /// <summary>Gets the longest delay of a message of the load, in seconds.</summary>
     public double LoadDelay { get; private set; }
@@ -76,6 +87,11 @@ internal sealed class FlowMessages(TestCluster cluster)
         {
             LoadDelay = Math.Max(LoadDelay, delay);
             LoadArrivedAt = Now;
+            if (Now - delay >= SettledAt)
+            {
+                _settledDeliveries++;
+                _delayedDeliveries += delay > DelayedAfter ? 1 : 0;
+            }
         }
     }
 

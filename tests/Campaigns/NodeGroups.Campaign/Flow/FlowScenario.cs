@@ -14,8 +14,7 @@ internal sealed class FlowScenario(TestCluster cluster, FlowCase given)
 
     private const int SeedsPerRound = 100;
 
-    /// <summary>Virtual time stands still while a publisher never waits, so the load needs a last message.</summary>
-    private const long MostBytes = 100_000_000;
+    /// <inheritdoc cref="FlowCase.MostBytes"/>
     private const int MostMessages = 60_000;
 
     private const int LightBytes = 100;
@@ -69,12 +68,13 @@ internal sealed class FlowScenario(TestCluster cluster, FlowCase given)
         await DelayAsync(Math.Max(0, -given.At));
 
         double start = Now;
+        _messages.SettledAt = start + given.At + given.Settling;
         long sentBefore = BytesSent;
         FlowRequests requests = new(cluster, given, _messages);
         Task load = given.Rate is { } rate
             ? requests.RunAsync(_groups[0][1..], rate)
             : LoadAsync(end: start + given.Seconds);
-        await Task.WhenAll(load, incident);
+        await Task.WhenAll(load, incident, DisturbAsync());
         for (double end = Now + DrainingSeconds; Now < end && _messages.Missing > _messages.ReportedLost;)
         {
             await DelayAsync(LightInterval);
@@ -110,6 +110,7 @@ internal sealed class FlowScenario(TestCluster cluster, FlowCase given)
         {
             Frames = requests.Frames,
             FramesAfter = requests.FramesAfter,
+            Delayed = _messages.DelayedPercent,
         };
     }
 
@@ -171,7 +172,7 @@ internal sealed class FlowScenario(TestCluster cluster, FlowCase given)
     private async Task StreamAsync(IGroup group, double end)
     {
         FlowMessages.Source source = _messages.AddSource(group, isLight: false);
-        while (Now < end && _published < Math.Min(MostMessages, MostBytes / given.Bytes))
+        while (Now < end && _published < Math.Min(MostMessages, given.MostBytes / given.Bytes))
         {
             double start = Now;
             _published++;
@@ -197,6 +198,25 @@ internal sealed class FlowScenario(TestCluster cluster, FlowCase given)
         }
     }
 
+    private async Task DisturbAsync()
+    {
+        if (given.DisturbedAt is { } at)
+        {
+            await DelayAsync(at);
+            SetLag(cluster.Hosts, seconds: 0.03);
+            await DelayAsync(0.5);
+            SetLag(cluster.Hosts, seconds: 0);
+        }
+    }
+
+    private static void SetLag(IEnumerable<TestHost> hosts, double seconds)
+    {
+        foreach (TestHost host in hosts)
+        {
+            host.Lag = TimeSpan.FromSeconds(seconds);
+        }
+    }
+
     private async Task CauseIncidentAsync()
     {
         await DelayAsync(Math.Max(0, given.At));
@@ -215,11 +235,7 @@ internal sealed class FlowScenario(TestCluster cluster, FlowCase given)
                 cluster.Pause(last, TimeSpan.FromHours(1));
                 break;
             case FlowIncident.HostLags or FlowIncident.TwoHostsLag:
-                foreach (TestHost host in degraded)
-                {
-                    host.Lag = TimeSpan.FromSeconds(0.9);
-                }
-
+                SetLag(degraded, seconds: 0.9);
                 break;
             case FlowIncident.HostIsThrottled:
                 last.UploadLimit = given.At < 0 ? 2_000 : given.Upload / 20;
@@ -253,6 +269,9 @@ internal sealed class FlowScenario(TestCluster cluster, FlowCase given)
                 break;
             case FlowIncident.HostsStarve:
                 await StarveAsync(degraded, delay: 3, seconds: 30);
+                break;
+            case FlowIncident.HostsStayStarved:
+                Array.ForEach(degraded, static host => host.Starve(TimeSpan.FromSeconds(1)));
                 break;
             case FlowIncident.HostsStarveGradually:
                 for (int step = 1; step < 100; step++)

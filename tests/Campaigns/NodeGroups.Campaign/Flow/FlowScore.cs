@@ -15,13 +15,16 @@ namespace NodeGroups.Campaign;
 internal sealed record FlowScore(
     double Lost, double Dead, double Share, double Copies, double Wait, double Late, double Light, double Call, double Failed)
 {
-    public const string Header = "case               lost   dead  share copies   wait   late  light   call failed frames  after";
+    public const string Header = "case                 lost   dead  share copies   wait   late  light   call failed frames  after  delay";
 
     /// <summary>Gets the frames that healthy hosts have sent for each delivery of a request's message.</summary>
     public double Frames { get; init; }
 
     /// <summary>Gets the same for the last ten seconds of the requests, long after the incident.</summary>
     public double FramesAfter { get; init; }
+
+    /// <summary>Gets the percentage of the deliveries that took more than 100 ms, once the incident has settled.</summary>
+    public double Delayed { get; init; }
 
     /// <summary>Reads the limits of all cases, which have the format of the scoreboard itself.</summary>
     public static Dictionary<string, FlowScore> ReadLimits()
@@ -49,6 +52,7 @@ internal sealed record FlowScore(
         {
             Frames = Median(static one => one.Frames),
             FramesAfter = Median(static one => one.FramesAfter),
+            Delayed = Median(static one => one.Delayed),
         };
 
         double Median(Func<FlowScore, double> cell) => rounds.Select(cell).Order().ElementAt(rounds.Length / 2);
@@ -56,7 +60,8 @@ internal sealed record FlowScore(
 
     public string Format(string name) => string.Create(
         CultureInfo.InvariantCulture,
-        $"{name,-16}{Lost,7}{Dead,7}{Share,7:F2}{Copies,7:F2}{Wait,7:F2}{Late,7:F2}{Light,7:F2}{Call,7:F2}{Failed,7}{Frames,7:F1}{FramesAfter,7:F1}");
+        $"{name,-18}{Lost,7}{Dead,7}{Share,7:F2}{Copies,7:F2}{Wait,7:F2}{Late,7:F2}{Light,7:F2}{Call,7:F2}"
+        + $"{Failed,7}{Frames,7:F1}{FramesAfter,7:F1}{Delayed,7:F1}");
 
     /// <summary>Describes each cell that is worse than its limit.</summary>
     public IEnumerable<string> FindMisses(FlowScore limits)
@@ -74,6 +79,7 @@ internal sealed record FlowScore(
             ("failed", Failed > limits.Failed, limits.Failed),
             ("frames", Frames > limits.Frames, limits.Frames),
             ("after", FramesAfter > limits.FramesAfter, limits.FramesAfter),
+            ("delay", Delayed > limits.Delayed, limits.Delayed),
         ];
         return cells.Where(static cell => cell.IsMissed)
             .Select(static cell => string.Create(CultureInfo.InvariantCulture, $"{cell.Column} misses {cell.Limit}"));
@@ -87,6 +93,7 @@ internal sealed record FlowScore(
         {
             Frames = cells[9],
             FramesAfter = cells[10],
+            Delayed = cells[11],
         };
     }
 }
