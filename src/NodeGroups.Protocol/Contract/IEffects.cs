@@ -1,4 +1,5 @@
 using System.ComponentModel;
+using System.Runtime.ExceptionServices;
 
 namespace NodeGroups.Protocol;
 
@@ -78,6 +79,10 @@ public interface IEffects
     /// <param name="rumor">The rumor's name. It has no origin if the publication was refused: because too many others
     /// wait if it names the group; else because the group is unknown or the payload too large.</param>
     void Published(long token, RumorId rumor);
+
+    /// <summary>Reports that a publication has run out of memory, possibly after <see cref="Published"/>. The machine
+    /// continues with the next waiting publication. By default, the present input fails instead.</summary>
+    internal void FailPublication(long token, OutOfMemoryException cause) => ExceptionDispatchInfo.Throw(cause);
 
     /// <summary>Reports progress of a large payload: when it is announced or published, with each chunk, and at the
     /// end.</summary>

@@ -67,6 +67,8 @@ internal sealed class MachineEffects(NodeCounters counters) : IEffects
 
     public void Published(long token, RumorId rumor) => _shell!.Published(token, rumor);
 
+    void IEffects.FailPublication(long token, OutOfMemoryException cause) => _shell!.FailPublication(token, cause);
+
     public void TransferChanged(TransferProgress progress) => _shell!.TransferChanged(progress);
 
     public void Invoke(in Peer caller, CallRequest request) => _shell!.Invoke(caller, request);

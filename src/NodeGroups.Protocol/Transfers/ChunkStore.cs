@@ -40,12 +40,10 @@ internal sealed class ChunkStore
     public ReadOnlyMemory<byte> this[int chunk] =>
         IsGrown ? Payload[_description.PlaceOf(chunk)] : _parts[chunk];
 
-    /// <summary>Adds a chunk that was missing.</summary>
+    /// <summary>Adds a chunk that was missing. If an allocation fails, the chunk is still missing.</summary>
     public void Add(int chunk, ReadOnlySpan<byte> bytes)
     {
-        Held.TryAdd(chunk);
-        _received += bytes.Length;
-        if (!IsGrown && _received * Share >= _description.TotalBytes)
+        if (!IsGrown && (_received + bytes.Length) * Share >= _description.TotalBytes)
         {
             Payload = _buffer = GC.AllocateUninitializedArray<byte>(_description.TotalBytes);
             foreach ((int index, byte[] part) in _parts)
@@ -64,5 +62,8 @@ internal sealed class ChunkStore
         {
             _parts.Add(chunk, bytes.ToArray());
         }
+
+        Held.TryAdd(chunk);
+        _received += bytes.Length;
     }
 }

@@ -100,6 +100,9 @@ internal sealed class TransferBudget(long limit, long? heapShare, NodeCounters c
         Use(-transfer.Description.TotalBytes, transfer.IsOwn);
     }
 
+    /// <summary>Releases the memory that was reserved for a publication that has failed.</summary>
+    public void ReleaseOwn(long bytes) => Use(-bytes, isOwn: true);
+
     private void EndCredit(Transfer transfer)
     {
         if (transfer.IsOnCredit)

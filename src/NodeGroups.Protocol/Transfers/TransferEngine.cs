@@ -63,15 +63,15 @@ internal sealed class TransferEngine(
     public void Begin(RumorMessage rumor, LargeDescription description, in Peer announcer, bool isHistory, MonotonicTime now)
     {
         Transfer transfer = new(this, rumor, description, new ChunkStore(description), announcer, now);
+        _transfers.Add(transfer.Key, transfer);
         bool isTooLarge = description.TotalBytes > Math.Min(_settings.PayloadBytesLimit, budget.PayloadLimit);
         bool isAdmitted = !isTooLarge && TryAdmit(transfer, now);
         if (!isAdmitted && (isTooLarge || _waiting.Count >= (isHistory ? WaitingHistoryLimit : WaitingLimit)))
         {
-            Lose(transfer);
+            Abandon(rumor);
             return;
         }
 
-        _transfers.Add(transfer.Key, transfer);
         Wake(now + _settings.RepairInterval);
         if (!isAdmitted)
         {
@@ -97,10 +97,20 @@ internal sealed class TransferEngine(
 
         budget.OnProgress(transfer);
         budget.LastChunk = now;
-        _server.Forward(transfer, chunk.Index, now);
+        try
+        {
+            _server.Forward(transfer, chunk.Index, now);
+        }
+        finally
+        {
+            if (transfer.IsComplete)
+            {
+                Complete(transfer, now);
+            }
+        }
+
         if (transfer.IsComplete)
         {
-            Complete(transfer, now);
             _requester.Refill(from, now);
             AdmitWaiting(now);
             PublishWaiting(now);
@@ -212,6 +222,19 @@ internal sealed class TransferEngine(
         Lose(transfer);
     }
 
+    /// <summary>Abandons an announced payload, even if its transfer has not started.</summary>
+    public void Abandon(RumorMessage announcement)
+    {
+        if (Find(announcement.Origin, announcement.Sequence) is null)
+        {
+            group.Lose(announcement);
+        }
+        else
+        {
+            Abandon(announcement.Origin, announcement.Sequence);
+        }
+    }
+
     /// <summary>Gives up all incomplete payloads.</summary>
     public void AbandonIncomplete()
     {
@@ -304,7 +327,22 @@ internal sealed class TransferEngine(
         }
     }
 
+    /// <summary>Returns false if a publication has to wait. A failed publication is not retried, because its
+    /// description may already have been sent.</summary>
     private bool TryStart(PublishRumor command, MonotonicTime now)
+    {
+        try
+        {
+            return TryReserveAndPublish(command, now);
+        }
+        catch (OutOfMemoryException exception)
+        {
+            effects.FailPublication(command.Token, exception);
+            return true;
+        }
+    }
+
+    private bool TryReserveAndPublish(PublishRumor command, MonotonicTime now)
     {
         if (IsPaced && !window.HasRoom(command.Payload.Length, now))
         {
@@ -330,10 +368,20 @@ internal sealed class TransferEngine(
             return false;
         }
 
-        group.RecordStriped(description.TotalBytes);
-        RumorMessage rumor = group.Publish(command, bytes, now);
-        Transfer transfer = new(this, rumor, description, new ChunkStore(description, command.Payload), default, now);
-        _transfers.Add(transfer.Key, transfer);
+        Transfer transfer;
+        try
+        {
+            group.RecordStriped(description.TotalBytes);
+            ChunkStore chunks = new(description, command.Payload);
+            transfer = new Transfer(this, group.Publish(command, bytes, now), description, chunks, default, now);
+            _transfers.Add(transfer.Key, transfer);
+        }
+        catch
+        {
+            budget.ReleaseOwn(description.TotalBytes);
+            throw;
+        }
+
         Keep(transfer, now);
         if (IsPaced)
         {
@@ -405,10 +453,18 @@ internal sealed class TransferEngine(
         transfer.Requests = null;
         Active.Remove(transfer);
         counters.TransfersCompleted++;
-        Keep(transfer, now);
-        transfer.Report(TransferState.Completed, effects);
-        _receipts.Send(transfer);
-        group.Deliver(transfer.Rumor, transfer.Chunks.Payload);
+        try
+        {
+            Keep(transfer, now);
+            transfer.Report(TransferState.Completed, effects);
+            _receipts.Send(transfer);
+        }
+        finally
+        {
+            // The transfer no longer has a time limit, and later messages of its topic wait for it.
+            group.Deliver(transfer.Rumor, transfer.Chunks.Payload);
+        }
+
         if (Active.FirstOf(transfer.Rumor.Origin) is { } next)
         {
             next.LastProgress = now;

@@ -61,6 +61,12 @@ internal sealed class GossipProbe : IEffects, IMembership
     /// <summary>Gets or sets whether sends and runs are written down.</summary>
     public bool IsRecording { get; set; } = true;
 
+    /// <summary>Gets or sets a callback that runs before each send, notice and progress report, and may
+    /// throw.</summary>
+    public Action? BeforeEffect { get; set; }
+
+    public List<long> FailedPublications { get; } = [];
+
     public List<(Peer To, ProtocolMessage Message)> Sent { get; } = [];
 
     public List<RumorMessage> Delivered { get; } = [];
@@ -129,6 +135,7 @@ internal sealed class GossipProbe : IEffects, IMembership
 
     public void Send(in Peer to, ProtocolMessage message)
     {
+        BeforeEffect?.Invoke();
         if (!IsRecording)
         {
             return;
@@ -153,9 +160,19 @@ internal sealed class GossipProbe : IEffects, IMembership
 
     public void Published(long token, RumorId rumor) => Names.Add((token, rumor));
 
-    public void Notify(ProtocolNotice notice) => Notices.Add(notice);
+    void IEffects.FailPublication(long token, OutOfMemoryException cause) => FailedPublications.Add(token);
 
-    public void TransferChanged(TransferProgress progress) => Transfers.Add(progress);
+    public void Notify(ProtocolNotice notice)
+    {
+        BeforeEffect?.Invoke();
+        Notices.Add(notice);
+    }
+
+    public void TransferChanged(TransferProgress progress)
+    {
+        BeforeEffect?.Invoke();
+        Transfers.Add(progress);
+    }
 
     public void ProbeAnswered(NodeId member, TimeSpan roundTrip) => Assert.Fail("not an effect of gossip");
 

@@ -15,6 +15,8 @@ internal sealed class GroupDelivery(GroupScope group)
 {
     private const int FewGaps = 64;
 
+    /// <summary>The ranges that are being reported. It is cleared before each use, because an exception can leave
+    /// ranges of another origin in it.</summary>
     private readonly List<SequenceRange> _lost = [];
 
     /// <summary>The gaps in the order in which they were noticed. Closed ones are removed now and then.</summary>
@@ -36,6 +38,7 @@ internal sealed class GroupDelivery(GroupScope group)
     public WindowMark Mark(OriginLog log, in RumorSlice rumors, MonotonicTime now)
     {
         ulong top = log.Window.Top;
+        _lost.Clear();
         WindowMark mark = log.Window.Mark(rumors.Sequence, rumors.Count, _lost);
         ReportLost(log);
         if (mark == WindowMark.New && rumors.Sequence > top + 1)
@@ -93,6 +96,7 @@ internal sealed class GroupDelivery(GroupScope group)
     /// <summary>Gives up the missing rumors up to a number, and delivers what has waited for them.</summary>
     public void GiveUp(OriginLog log, ulong floor)
     {
+        _lost.Clear();
         log.Window.RaiseFloor(floor, _lost);
         ReportLost(log);
         log.Order?.Release(log.Window.Floor);
@@ -109,8 +113,8 @@ internal sealed class GroupDelivery(GroupScope group)
 
         if (last > Math.Max(log.Window.Floor, log.GapsUpTo))
         {
-            log.GapsUpTo = last;
             _gaps.Enqueue(new Gap(log, last, now));
+            log.GapsUpTo = last;
             log.MissedInTouch = group.IsInTouch(log.Origin, now) ? last : log.MissedInTouch;
         }
     }
@@ -177,8 +181,6 @@ internal sealed class GroupDelivery(GroupScope group)
             log.Order?.Release(range.First - 1);
             group.Effects.Lose(log.Origin, range);
         }
-
-        _lost.Clear();
     }
 
     /// <summary>Missing rumors up to a number, and since when their time limit runs, for which time.</summary>

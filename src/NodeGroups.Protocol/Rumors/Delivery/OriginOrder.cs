@@ -41,12 +41,13 @@ internal sealed class OriginOrder(GroupScope group, OriginLog log, WaitingRumors
         else
         {
             Entry entry = new(rumors.Copy()) { IsIncomplete = isLarge };
-            total.Add(entry.Count, entry.Bytes);
-            _behindGap.Enqueue(entry, rumors.Sequence);
             if (isLarge)
             {
                 _transfers.Add(rumors.Sequence, entry);
             }
+
+            _behindGap.Enqueue(entry, rumors.Sequence);
+            total.Add(entry.Count, entry.Bytes);
         }
 
         Release(floor);
@@ -60,10 +61,10 @@ internal sealed class OriginOrder(GroupScope group, OriginLog log, WaitingRumors
     {
         while (FirstBehindGap <= floor)
         {
-            Entry entry = _behindGap.Dequeue();
+            Entry entry = _behindGap.Peek();
             if (!entry.IsIncomplete && !IsBlocked(entry.Topic))
             {
-                Deliver(entry);
+                Deliver(_behindGap.Dequeue());
                 continue;
             }
 
@@ -72,7 +73,9 @@ internal sealed class OriginOrder(GroupScope group, OriginLog log, WaitingRumors
                 _behindLarge.Add(entry.Topic, blocked = new Queue<Entry>());
             }
 
+            // The entry keeps its place if the other queue cannot grow.
             blocked.Enqueue(entry);
+            _behindGap.Dequeue();
             CountBlocked(entry, 1);
         }
     }

@@ -29,6 +29,9 @@ internal sealed class AgeOrder
         }
     }
 
+    /// <summary>Allocates the room for an old run, so that <see cref="Add"/> cannot fail.</summary>
+    public void ReserveOld() => _old.EnsureCapacity(_old.Count + 1);
+
     /// <summary>Adds a run that has just arrived.</summary>
     public void Add(StoredRun run, bool isOld)
     {

@@ -251,7 +251,7 @@ internal sealed class RumorStore(GossipSettings settings, GroupPeers peers, Pred
         {
             if (oldest.Origin.Origin == peers.Self && IsOwed(oldest.Sequence, now))
             {
-                SetAside(_order.TakeOldest());
+                SetOldestAside();
             }
             else
             {
@@ -274,7 +274,7 @@ internal sealed class RumorStore(GossipSettings settings, GroupPeers peers, Pred
         }
         else if (IsNeeded(_order.Oldest!))
         {
-            SetAside(_order.TakeOldest());
+            SetOldestAside();
         }
         else
         {
@@ -317,6 +317,12 @@ internal sealed class RumorStore(GossipSettings settings, GroupPeers peers, Pred
     {
         RunPart added = new(run, run.Sequence, run.Count);
         int bytes = added.Bytes;
+        if (isOld)
+        {
+            // A run that is in its origin's log but not in the order would never be removed.
+            _order.ReserveOld();
+        }
+
         run.Origin.Add(run);
         _order.Add(run, isOld);
         Count += run.Count;
@@ -350,7 +356,7 @@ internal sealed class RumorStore(GossipSettings settings, GroupPeers peers, Pred
         }
         else if (IsNeeded(oldest))
         {
-            SetAside(_order.TakeOldest());
+            SetOldestAside();
         }
         else
         {
@@ -360,9 +366,11 @@ internal sealed class RumorStore(GossipSettings settings, GroupPeers peers, Pred
 
     private bool IsNeeded(StoredRun run) => run.Sequence > NeededAfter && run.Origin.Origin == peers.Self;
 
-    private void SetAside(StoredRun run)
+    private void SetOldestAside()
     {
-        _needed.Enqueue(run);
+        // The run keeps its place if the queue cannot grow.
+        _needed.Enqueue(_order.Oldest!);
+        StoredRun run = _order.TakeOldest();
         _neededShare += ShareOf(run.BytesOf(run.Sequence, 1));
     }
 
