@@ -15,9 +15,10 @@ public sealed record LossReport
 
     /// <summary>Gets a value indicating whether messages may be missing that nobody can count.</summary>
     /// <value>True if a member of the group was declared dead, if such a member has returned, if others had declared
-    /// this node dead, if no other member has answered for the retention time, or if one has left while it was out of
-    /// reach. For a subscriber, it is also true if its node has joined long after the application's start, and when
-    /// <c>OnLoss</c> runs again after the messages that were waiting.</value>
+    /// this node dead, if no other member has answered for the retention time, if one has left while it was out of
+    /// reach, or after an exception on this node's loop, such as an <see cref="OutOfMemoryException"/>. For a
+    /// subscriber, it is also true if its node has joined long after the application's start, and when <c>OnLoss</c>
+    /// runs again after the messages that were waiting.</value>
     public bool MayHaveLostMore { get; init; }
 
     /// <summary>Gets a value indicating whether others had declared this node dead, as after a long pause.</summary>

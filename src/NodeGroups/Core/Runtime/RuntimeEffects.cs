@@ -21,6 +21,7 @@ internal sealed class RuntimeEffects(
 
     private readonly DeadMembers _dead = new();
     private bool _hasHadTransfer;
+    private bool _isLossWarningDue;
 
     /// <summary>Publishes the first views of the machine, which has started.</summary>
     public void OnStarted()
@@ -32,11 +33,21 @@ internal sealed class RuntimeEffects(
     /// <summary>Publishes the view that a command may have changed.</summary>
     public void OnExecuted(NodeCommand command) => groups.Sync(command, runtime.Machine);
 
-    /// <summary>Starts the user code that the effects of a batch have left waiting.</summary>
+    /// <summary>Records that an exception has interrupted the machine or a delivery, which may have lost messages.
+    /// It allocates nothing: <see cref="EndBatch"/> warns the subscriptions.</summary>
+    public void OnInterrupted() => _isLossWarningDue = true;
+
+    /// <summary>Starts the user code that the effects of a batch have left waiting, and warns of an interruption. If
+    /// the warning fails, the next batch repeats it.</summary>
     public void EndBatch()
     {
         calls.EndHeld();
         dispatcher.StartHeld();
+        if (_isLossWarningDue)
+        {
+            subscriptions.WarnOfFailure();
+            _isLossWarningDue = false;
+        }
     }
 
     /// <summary>Ends a call that was posted while the node closed.</summary>
@@ -88,25 +99,39 @@ internal sealed class RuntimeEffects(
 
     public void DeliverRumor(RumorMessage rumor)
     {
-        if (rumor.Kind == RumorKind.Message)
+        try
         {
-            subscriptions.Deliver(rumor);
-            return;
-        }
+            if (rumor.Kind == RumorKind.Message)
+            {
+                subscriptions.Deliver(rumor);
+                return;
+            }
 
-        NodeAddress origin = groups.Running.View.Find(rumor.Origin)?.Address ?? default;
-        dispatcher.Invoke(rumor, origin);
+            NodeAddress origin = groups.Running.View.Find(rumor.Origin)?.Address ?? default;
+            dispatcher.Invoke(rumor, origin);
+        }
+        catch (Exception exception)
+        {
+            OnDeliveryFailed(rumor.Kind, count: 1, exception);
+        }
     }
 
     public void DeliverRun(RumorRun run)
     {
-        if (run.First.Kind == RumorKind.Message)
+        try
         {
-            subscriptions.Deliver(run);
+            if (run.First.Kind == RumorKind.Message)
+            {
+                subscriptions.Deliver(run);
+            }
+            else
+            {
+                Array.ForEach(run.ToMessages(), DeliverRumor);
+            }
         }
-        else
+        catch (Exception exception)
         {
-            Array.ForEach(run.ToMessages(), DeliverRumor);
+            OnDeliveryFailed(run.First.Kind, run.Count, exception);
         }
     }
 
@@ -119,6 +144,12 @@ internal sealed class RuntimeEffects(
     void IEffects.WarnOfSmallHeap() => runtime.Heap.OnExceeded();
 
     public void Published(long token, RumorId rumor) => runtime.OnPublished(token, rumor);
+
+    void IEffects.FailPublication(long token, OutOfMemoryException cause)
+    {
+        runtime.OnInterrupted(cause);
+        runtime.FailPublication(token, cause);
+    }
 
     public void TransferChanged(TransferProgress progress)
     {
@@ -160,5 +191,16 @@ internal sealed class RuntimeEffects(
         }
 
         notices.Write(notice);
+    }
+
+    /// <summary>Reports a failed delivery without throwing, so that the machine delivers the rumors behind
+    /// it.</summary>
+    private void OnDeliveryFailed(RumorKind kind, int count, Exception exception)
+    {
+        runtime.OnInterrupted(exception);
+        if (kind != RumorKind.Message)
+        {
+            dispatcher.CountDropped(count);
+        }
     }
 }

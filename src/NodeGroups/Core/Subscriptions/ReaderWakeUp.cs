@@ -34,8 +34,15 @@ internal sealed class ReaderWakeUp(RumorBuffer buffer, WokenReaders? readers) : 
     public void Start()
     {
         _others?.SetResult();
-        readers?.Add(this);
-        ThreadLease.Run(this);
+        try
+        {
+            readers?.Add(this);
+        }
+        finally
+        {
+            // The buffer has released this object, so no later rumor would wake the reader.
+            ThreadLease.Run(this);
+        }
     }
 
     /// <summary>Returns whether the first reader has had a thread since the last call, and has taken no rumor. For one

@@ -13,6 +13,7 @@ internal sealed class RecentLosses(GossipSettings settings, TimeProvider timePro
 
     /// <summary>The time of each group's last warning. One without a group concerns all groups.</summary>
     private readonly Dictionary<GroupName, long> _warnings = [];
+    private long? _failedAt;
 
     public bool IsEmpty => _losses.Count == 0 && _warnings.Count == 0;
 
@@ -28,6 +29,9 @@ internal sealed class RecentLosses(GossipSettings settings, TimeProvider timePro
     /// <summary>Records a warning for a group, or for all if none is named.</summary>
     public void Warn(GroupName group) => _warnings[group] = timeProvider.GetTimestamp();
 
+    /// <summary>Records a warning for all groups, whose cause is an exception on the node's loop.</summary>
+    public void WarnOfFailure() => _failedAt = timeProvider.GetTimestamp();
+
     /// <summary>Tells a subscription what is kept for its group.</summary>
     public void Tell(Subscription subscription)
     {
@@ -41,7 +45,8 @@ internal sealed class RecentLosses(GossipSettings settings, TimeProvider timePro
             }
         }
 
-        if (_warnings.ContainsKey(group) || _warnings.ContainsKey(default))
+        bool hasFailed = _failedAt is { } failedAt && !IsOld(failedAt);
+        if (hasFailed || _warnings.ContainsKey(group) || _warnings.ContainsKey(default))
         {
             subscription.WarnOfLoss(wasDeclaredDead: _warnings.ContainsKey(default));
         }
