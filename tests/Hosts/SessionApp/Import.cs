@@ -1,3 +1,5 @@
+using NodeGroups.Delivery;
+
 namespace NodeGroups.SessionApp;
 
 /// <summary>Publishes and reads numbered messages in several groups, and keeps none of them.</summary>
@@ -6,40 +8,63 @@ internal sealed class Import(INode node)
     private static readonly Topic<ReadOnlyMemory<byte>> s_rows = Topic.CreateBytes("rows");
 
     private readonly List<IGroup> _groups = [];
-    private readonly List<Task<int>> _readers = [];
+    private readonly List<Task<Reading>> _readers = [];
+
+    /// <summary>The number of rows that were published in each group.</summary>
+    private readonly List<int> _rows = [];
     private int _published;
 
     public static void Map(WebApplication app)
     {
         Lazy<Import> import = new(() => new Import(app.Services.GetRequiredService<INode>()));
-        app.MapGet("/import/join", (int groups, int members, int count, string readers, int active, int paused) =>
-            import.Value.JoinAsync(groups, members, count, readers, active, paused));
+        app.MapGet("/import/join", (int groups, int members, string readers, int active, int paused) =>
+            import.Value.JoinAsync(groups, members, readers, active, paused));
         app.MapGet("/import/publish", (int count, int bytes) => import.Value.PublishAsync(count, bytes));
-        app.MapGet("/import/received", async () => (await Task.WhenAll(import.Value._readers)).Sum());
+        app.MapGet("/import/end", () => import.Value.EndAsync());
+        app.MapGet("/import/received", () => import.Value.SummarizeAsync());
         app.MapGet("/import/heap", static () => GC.GetTotalMemory(forceFullCollection: true));
     }
 
-    /// <returns>How many messages have arrived in their order, before the first gap.</returns>
-    private static async Task<int> ReadAsync(ISubscription<ReadOnlyMemory<byte>> subscription, int count, bool isSlow)
+    /// <summary>Reads until the last message, which holds the complement of the number of published rows.</summary>
+    private static async Task<Reading> ReadAsync(ISubscription<ReadOnlyMemory<byte>> subscription, bool isSlow)
     {
-        int read = 0;
+        (int read, int latest, int disordered) = (0, -1, 0);
         await foreach (Rumor<ReadOnlyMemory<byte>> rumor in subscription)
         {
-            if (BitConverter.ToInt32(rumor.Value.Span) != read || ++read == count)
+            int number = BitConverter.ToInt32(rumor.Value.Span);
+            if (number < 0)
             {
-                break;
+                return new Reading(subscription, Math.Max(0, ~number - read), disordered);
             }
 
+            disordered += number <= latest ? 1 : 0;
+            (read, latest) = (read + 1, number);
             if (isSlow)
             {
                 await Task.Delay(TimeSpan.FromMilliseconds(5));
             }
         }
 
-        return read;
+        throw new InvalidOperationException("The subscription has ended before the import.");
     }
 
-    private async Task JoinAsync(int groups, int members, int count, string readers, int active, int paused)
+    /// <summary>Ends the subscriptions, and compares what their readers have missed with the loss reports.</summary>
+    private async Task<Result> SummarizeAsync()
+    {
+        (long missed, long unreported, long disordered) = (0, 0, 0);
+        foreach (Reading reading in await Task.WhenAll(_readers))
+        {
+            await reading.Subscription.DisposeAsync();
+            LossReport report = await reading.Subscription.WatchLossAsync().SingleOrDefaultAsync() ?? new LossReport();
+            missed += reading.Missed;
+            unreported += report.MayHaveLostMore ? report.Dropped : Math.Max(0, reading.Missed - report.Lost);
+            disordered += reading.Disordered;
+        }
+
+        return new Result(missed, unreported, disordered);
+    }
+
+    private async Task JoinAsync(int groups, int members, string readers, int active, int paused)
     {
         bool isSlow = readers == "holding";
         GroupOptions options = new() { SlowReceivers = isSlow ? SlowReceiverPolicy.HoldPublishers : SlowReceiverPolicy.DropOldest };
@@ -47,8 +72,8 @@ internal sealed class Import(INode node)
         {
             IGroup group = await node.JoinAsync($"import-{i}", options);
             _groups.Add(group);
-            _readers.AddRange(
-                Enumerable.Range(0, active).Select(_ => ReadAsync(group.Subscribe(s_rows), count / groups, isSlow)));
+            _rows.Add(0);
+            _readers.AddRange(Enumerable.Range(0, active).Select(_ => ReadAsync(group.Subscribe(s_rows), isSlow)));
             for (int reader = 0; reader < paused; reader++)
             {
                 _ = group.Subscribe(s_rows);
@@ -65,9 +90,31 @@ internal sealed class Import(INode node)
     {
         for (int i = 0; i < count; i++, _published++)
         {
-            byte[] row = new byte[bytes];
-            BitConverter.GetBytes(_published / _groups.Count).CopyTo(row, 0);
-            await _groups[_published % _groups.Count].GossipAsync(s_rows, row);
+            int group = _published % _groups.Count;
+            try
+            {
+                byte[] row = new byte[bytes];
+                BitConverter.GetBytes(_published / _groups.Count).CopyTo(row, 0);
+                await _groups[group].GossipAsync(s_rows, row);
+                _rows[group]++;
+            }
+            catch (Exception exception) when (exception.GetBaseException() is OutOfMemoryException)
+            {
+                // The publisher knows of this loss. The system test finds the exception in the log.
+                await Console.Out.WriteLineAsync($"A row was not published: {nameof(OutOfMemoryException)}");
+            }
         }
     }
+
+    private async Task EndAsync()
+    {
+        for (int group = 0; group < _groups.Count; group++)
+        {
+            await _groups[group].GossipAsync(s_rows, BitConverter.GetBytes(~_rows[group]));
+        }
+    }
+
+    private sealed record Reading(ISubscription<ReadOnlyMemory<byte>> Subscription, int Missed, int Disordered);
+
+    private sealed record Result(long Missed, long Unreported, long Disordered);
 }

@@ -50,6 +50,8 @@ app.MapGet("/cache-pages", static async (IDistributedCache cache, int count, int
 });
 app.MapGet("/block", static (int milliseconds) => Thread.Sleep(milliseconds));
 app.MapGet("/exhaust", Heap.ExhaustAsync);
+app.MapGet("/heap/watch", HeapWatch.Start);
+app.MapGet("/heap/live-percent", static () => HeapWatch.LivePercent);
 Import.Map(app);
 Pictures.Map(app);
 await app.RunAsync();

@@ -1,9 +1,10 @@
 using System.Diagnostics;
+using System.Text.Json;
 
 namespace NodeGroups.Trials;
 
 /// <summary>The first instance publishes numbered messages, which the healthy ones have to receive without a
-/// gap.</summary>
+/// gap, unless an instance runs out of memory and the loss is reported.</summary>
 /// <param name="Name">The name for <c>--case</c>.</param>
 /// <param name="Count">The number of messages.</param>
 /// <param name="Bytes">Their size.</param>
@@ -24,8 +25,7 @@ internal sealed record ImportCase(string Name, int Count, int Bytes, int Groups)
     protected override async Task<string> RunLoadAsync(SessionFarm farm, CancellationToken end)
     {
         string readers = $"readers={(IsHolding ? "holding" : "healthy")}&active={Active}&paused={Paused}";
-        await GetAsync(
-            farm, farm.Size, $"import/join?groups={Groups}&members={farm.Size}&count={Count}&{readers}", end);
+        await GetAsync(farm, farm.Size, $"import/join?groups={Groups}&members={farm.Size}&{readers}", end);
 
         // Peers freeze when the windows have grown, so that most is under way to them.
         int first = Count / 6;
@@ -33,9 +33,21 @@ internal sealed record ImportCase(string Name, int Count, int Bytes, int Groups)
         await GetAsync(farm, instances: 1, $"import/publish?count={first}&bytes={Bytes}", end);
         farm.Instances[Healthy..].ForEach(static one => one.Freeze());
         await GetAsync(farm, instances: 1, $"import/publish?count={Count - first}&bytes={Bytes}", end);
-        long received = (await GetNumbersAsync(farm, Healthy, "import/received", end)).Min();
-        return received == Count * Active
-            ? FormattableString.Invariant($"{Count} messages in {time.Elapsed.TotalSeconds:F1} s")
-            : throw new RecipeFailedException($"An instance got {received} of {Count * Active} messages before a gap.");
+        await GetAsync(farm, instances: 1, "import/end", end);
+        ImportResult[] results = Array.ConvertAll(
+            await GetAsync(farm, Healthy, "import/received", end),
+            static json => JsonSerializer.Deserialize<ImportResult>(json, JsonSerializerOptions.Web)!);
+        double seconds = time.Elapsed.TotalSeconds;
+        bool hasRunOutOfMemory = (await GetLivePercentsAsync(farm, end)).Any(HadRoom);
+        if (Array.Find(results, result => !result.IsAcceptable(hasRunOutOfMemory)) is { } failed)
+        {
+            throw new RecipeFailedException(
+                $"An instance missed {failed.Missed} of {Count * Active} messages. {failed.Unreported} were dropped "
+                + $"or not reported, and {failed.Disordered} arrived twice or out of order.");
+        }
+
+        long missed = results.Sum(static result => result.Missed);
+        string losses = missed > 0 ? $", of which {missed} were reported as lost" : "";
+        return FormattableString.Invariant($"{Count} messages in {seconds:F1} s{losses}");
     }
 }

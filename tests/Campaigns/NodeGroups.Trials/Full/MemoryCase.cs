@@ -8,6 +8,8 @@ internal abstract record MemoryCase(string Name)
 {
     public const int Healthy = 2;
 
+    private const int LivePercentLimit = 70;
+
     private static readonly HttpClient s_client = new() { Timeout = Timeout.InfiniteTimeSpan };
 
     public bool FillsCache { get; init; }
@@ -21,11 +23,22 @@ internal abstract record MemoryCase(string Name)
     /// <summary>Gets whether the nodes have to keep fewer messages than their limits allow, and to log that.</summary>
     public abstract bool KeepsLess { get; }
 
+    /// <summary>Returns whether the heap had room at each <see cref="OutOfMemoryException"/> of an instance. The
+    /// runtime can fail a large allocation while most of its committed memory is free.</summary>
+    /// <param name="livePercent">The instance's value from <see cref="GetLivePercentsAsync"/>.</param>
+    public static bool HadRoom(long livePercent) => livePercent is >= 0 and < LivePercentLimit;
+
+    /// <summary>Returns for each healthy instance the highest percentage of its heap that was live at an
+    /// <see cref="OutOfMemoryException"/>; -1 if it has had none.</summary>
+    public static Task<long[]> GetLivePercentsAsync(SessionFarm farm, CancellationToken end) =>
+        GetNumbersAsync(farm, Healthy, "heap/live-percent", end);
+
     /// <returns>The line of the result.</returns>
     /// <exception cref="RecipeFailedException">A healthy instance has missed something.</exception>
     public async Task<string> RunAsync(SessionFarm farm, CancellationToken end)
     {
         await farm.StartAsync(end);
+        await GetAsync(farm, Healthy, "heap/watch", end);
         if (FillsCache)
         {
             await GetAsync(farm, instances: 1, "cache-pages?count=700&bytes=80000", end);

@@ -56,7 +56,8 @@ internal static class MemoryCommand
         Details = """
             The processes have default settings. It needs Linux or macOS. The exit code is 1 if a healthy reader misses a
             message, a call to a healthy instance fails, a process runs out of memory, or it does not log exactly once
-            that it keeps less.
+            that it keeps less. An OutOfMemoryException is accepted only if a full collection has just left less than
+            70 % of the heap live, the case runs to its end, and every missed message is reported as lost.
             """,
     };
 
@@ -85,17 +86,31 @@ internal static class MemoryCommand
                 Unlimited = load.Unlimited,
                 IsWithoutCache = load is CallCase { FillsCache: false },
             };
+            long[]? livePercents = null;
             try
             {
                 output.WriteLine(await load.RunAsync(farm, end.Token));
+                livePercents = await MemoryCase.GetLivePercentsAsync(farm, end.Token);
             }
             catch (Exception exception) when (exception is RecipeFailedException or OperationCanceledException or HttpRequestException)
             {
                 problems.Add($"{load.Name} ended early: {exception.Message}");
             }
 
-            IEnumerable<RecipeInstance> limited = farm.Instances.Take(load.Unlimited..MemoryCase.Healthy);
-            problems.AddRange(limited.Select(one => FindProblem(one, load)).OfType<string>());
+            foreach (RecipeInstance limited in farm.Instances.Take(load.Unlimited..MemoryCase.Healthy))
+            {
+                long livePercent = livePercents?[limited.Number - 1] ?? -1;
+                if (livePercent >= 0)
+                {
+                    output.WriteLine($"{limited.Name} ran out of memory with up to {livePercent} % of its heap live.");
+                }
+
+                if (FindProblem(limited, load, MemoryCase.HadRoom(livePercent)) is { } problem)
+                {
+                    problems.Add(problem);
+                }
+            }
+
             if (arguments.GetValue(s_out) is { } folder)
             {
                 Directory.CreateDirectory(folder);
@@ -108,9 +123,9 @@ internal static class MemoryCommand
         return problems.Count == 0 ? 0 : 1;
     }
 
-    private static string? FindProblem(RecipeInstance instance, MemoryCase load)
+    private static string? FindProblem(RecipeInstance instance, MemoryCase load, bool hadRoom)
     {
-        if (instance.HasCrashed || CountLines(nameof(OutOfMemoryException)) > 0)
+        if (instance.HasCrashed || (CountLines(nameof(OutOfMemoryException)) > 0 && !hadRoom))
         {
             return $"{instance.Name} has crashed or run out of memory.";
         }
