@@ -4,11 +4,9 @@ namespace NodeGroups.Tests.Gossip;
 
 internal sealed class UsualRouteProbeTests
 {
-    /// <summary>The bytes per second of the usual route, for which a probe has three rumors.</summary>
+    /// <summary>The bytes per second of the usual route, for which a probe has two rumors.</summary>
     private const double UsualRate = 100_000;
     private const double RumorBytes = 1_000;
-
-    private readonly TimeSpan _laneTime = TimeSpan.FromMilliseconds(4);
 
     [Test]
     public void Probes_should_be_short_and_become_rare()
@@ -27,7 +25,7 @@ internal sealed class UsualRouteProbeTests
         }
 
         Assert.That(seconds, Is.EqualTo([5, 15, 35, 75, 155, 235]));
-        Assert.That(rumorsInProbes, Is.EqualTo(3 * seconds.Count));
+        Assert.That(rumorsInProbes, Is.EqualTo(2 * seconds.Count));
     }
 
     [Test]
@@ -43,18 +41,17 @@ internal sealed class UsualRouteProbeTests
         }
     }
 
-    [TestCase(5, 4, ExpectedResult = true)]
-    [TestCase(5, 5, ExpectedResult = false)]
-    [TestCase(6, 1, ExpectedResult = false)] // This step has taken the lanes again.
-    public bool Route_should_have_room_if_the_probe_is_as_fast_as_the_lanes(int lastRumor, int milliseconds)
+    /// <summary>At the measured rate, the two rumors of the probe take 20 ms.</summary>
+    [TestCase(10, 2, ExpectedResult = true)]
+    [TestCase(10, 3, ExpectedResult = false)]
+    [TestCase(50, 0, ExpectedResult = false)] // The queue may have drained during the pause.
+    public bool Route_should_have_room_if_a_dense_probe_builds_no_queue(int pause, int delay)
     {
         UsualRouteProbe probe = new(GossipProbe.At(0));
-        probe.OnStepPassed(RumorBytes, _laneTime);
-        for (int rumor = 2; rumor <= 5; rumor++)
-        {
-            probe.OnPublished(RumorBytes, rumor * RumorBytes, UsualRate, GossipProbe.At(5));
-        }
+        probe.OnPublished(RumorBytes, RumorBytes, UsualRate, GossipProbe.At(5));
+        probe.OnPublished(RumorBytes, 2 * RumorBytes, UsualRate, GossipProbe.At(6));
+        probe.OnPublished(RumorBytes, 3 * RumorBytes, UsualRate, GossipProbe.At(6 + (pause / 1000.0)));
 
-        return probe.OnStepPassed(lastRumor * RumorBytes, TimeSpan.FromMilliseconds(milliseconds));
+        return probe.IsProbe(3 * RumorBytes) && probe.ShowsRoom(TimeSpan.FromMilliseconds(delay));
     }
 }

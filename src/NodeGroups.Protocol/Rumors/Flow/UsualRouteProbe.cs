@@ -6,7 +6,8 @@ namespace NodeGroups.Gossip;
 /// <remarks>
 /// The rate of the usual route is measured only while the stream takes that route. If two pauses of the members make
 /// the rate seem low, the stream would stay on its lanes for good. So it sends a short series of rumors on the usual
-/// route, as a step of its own. The route has room if that step is acknowledged as fast as the step before.
+/// route, as a step of its own (a packet train). At the measured rate, the series would build a queue. If its receipts
+/// show none, that rate is wrong.
 /// <para>A probe delays a stream that really needs its lanes, so the interval doubles after each probe (exponential
 /// backoff). Amounts are bytes.</para>
 /// </remarks>
@@ -15,27 +16,35 @@ internal sealed class UsualRouteProbe(MonotonicTime start)
     /// <summary>How long a probe occupies the usual route if the measured rate is right.</summary>
     private const double ProbeSeconds = 0.025;
 
+    /// <summary>The part of that time by which the receipts may exceed a round trip.</summary>
+    private const double AllowedDelay = 0.125;
+
+    /// <summary>A stream stays saturated down to half of the measured rate. If a probe took longer than at that pace,
+    /// the stream has paused in between, and its queue may have drained.</summary>
+    private const double SlowestPace = 0.5;
+
     private static readonly TimeSpan s_firstInterval = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan s_longestInterval = TimeSpan.FromSeconds(80);
 
     private TimeSpan _interval = s_firstInterval;
     private MonotonicTime _due = start + s_firstInterval;
-    private double _remaining;
 
-    /// <summary>How much had been published at the end of the probe; null unless its receipts are awaited.</summary>
+    /// <summary>When the first rumor of the running probe was published; null before that.</summary>
+    private MonotonicTime? _startedAt;
+    private double _sent;
+
+    /// <summary>How much had been published at the end of the last probe that can show room.</summary>
     private double? _end;
-
-    /// <summary>The time in which the last step on the lanes was acknowledged.</summary>
-    private TimeSpan _laneTime;
+    private TimeSpan _allowedDelay;
 
     /// <summary>Gets a value indicating whether the next rumor belongs to a probe.</summary>
-    public bool IsSending => _remaining > 0;
+    public bool IsSending { get; private set; }
 
     /// <summary>Postpones the next probe. A publisher that has to wait needs the faster route.</summary>
     public void Postpone(MonotonicTime now)
     {
         _due = now + _interval;
-        _remaining = 0;
+        IsSending = false;
     }
 
     /// <summary>Counts a rumor, and starts a probe if one is due.</summary>
@@ -46,41 +55,43 @@ internal sealed class UsualRouteProbe(MonotonicTime start)
     /// <returns>Whether the rumor ends a probe, and so has to end its step.</returns>
     public bool OnPublished(double amount, double total, double usualRate, MonotonicTime now)
     {
-        if (IsSending)
+        if (!IsSending)
         {
-            _remaining -= amount;
-            _end = IsSending ? null : total;
-            return !IsSending;
+            StartIfDue(now);
+            return false;
         }
 
+        _startedAt ??= now;
+        _sent += amount;
+        if (_sent + amount <= ProbeSeconds * usualRate)
+        {
+            return false;
+        }
+
+        TimeSpan expected = TimeSpan.FromSeconds(_sent / usualRate);
+        _end = now - _startedAt <= expected / SlowestPace ? total : null;
+        _allowedDelay = AllowedDelay * expected;
+        IsSending = false;
+        return true;
+    }
+
+    /// <summary>Returns whether a step is a probe that can show room.</summary>
+    /// <param name="end">How much had been published at the end of the step.</param>
+    public bool IsProbe(double end) => end == _end;
+
+    /// <summary>Returns whether the receipts of that probe show that the usual route has room.</summary>
+    /// <param name="delay">The time beyond a round trip in which half of the members have acknowledged it.</param>
+    public bool ShowsRoom(TimeSpan delay) => delay <= _allowedDelay;
+
+    private void StartIfDue(MonotonicTime now)
+    {
         if (now >= _due)
         {
             _interval = TimeSpan.Min(2 * _interval, s_longestInterval);
             _due = now + _interval;
-            _remaining = ProbeSeconds * usualRate;
+            _startedAt = null;
+            _sent = 0;
+            IsSending = true;
         }
-
-        return false;
-    }
-
-    /// <summary>Records that half of the members have acknowledged a step.</summary>
-    /// <param name="end">How much had been published at the end of the step.</param>
-    /// <param name="time">The time since then.</param>
-    /// <returns>Whether the step shows that the usual route has room.</returns>
-    public bool OnStepPassed(double end, TimeSpan time)
-    {
-        if (end >= _end)
-        {
-            bool hasRoom = end == _end && time <= _laneTime;
-            _end = null;
-            return hasRoom;
-        }
-
-        if (_end is null && !IsSending)
-        {
-            _laneTime = time;
-        }
-
-        return false;
     }
 }
