@@ -122,14 +122,24 @@ internal sealed partial class PermitCounter
     private async ValueTask<PermitAnswer> ServeAsync(PermitRequest request, CallContext call, CancellationToken cancellationToken)
     {
         await _fetched.Task.WaitAsync(cancellationToken).ConfigureAwait(false);
-        if (request.IsForwarded || FindOtherOwner(request.Known.Key) is null)
+        PermitKey key = request.Known.Key;
+        if (FindOtherOwner(key) is null || (request.IsForwarded && !MayForwardAgain(key, call.Caller)))
         {
             return _table.Take(request);
         }
 
         _table.Merge(request.Known);
-        return await AskOwnerAsync(request.Known.Key, request.Permits, request.Limit, isForwarded: true, s_options, cancellationToken)
+        return await AskOwnerAsync(key, request.Permits, request.Limit, isForwarded: true, s_options, cancellationToken)
             .ConfigureAwait(false);
+    }
+
+    /// <summary>Returns whether a forwarded request may follow a key that has moved again. It cannot circle while each
+    /// receiver has a greater weight than its sender. Only an instance that leaves forwards to a smaller one.</summary>
+    private bool MayForwardAgain(PermitKey key, NodeId sender)
+    {
+        GroupView view = _group!.View;
+        return !_isLeaving && view.Find(sender) is { } former && view.Find(_node.Id) is { } self
+            && OwnerHash.FindOwner(key.High, [former, self])?.Id == _node.Id;
     }
 
     /// <summary>Waits until the other instances and this one see each other in the group, and they have sent its counts.</summary>

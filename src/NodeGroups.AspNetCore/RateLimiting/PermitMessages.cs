@@ -28,7 +28,8 @@ internal readonly record struct PermitCount(PermitKey Key, int Used, TimeSpan Ti
 /// <param name="Known">The count that the sender knows, which a new owner may not have yet.</param>
 /// <param name="Permits">The permits; 0 only asks whether one is left.</param>
 /// <param name="Limit">The permits of a window.</param>
-/// <param name="IsForwarded">Whether it comes from a former owner. Its receiver decides, so that it cannot circle.</param>
+/// <param name="IsForwarded">Whether it comes from a former owner. Its receiver forwards it again only if it cannot
+/// circle.</param>
 internal sealed record PermitRequest(PermitCount Known, int Permits, int Limit, bool IsForwarded = false);
 
 internal sealed record PermitAnswer(bool IsGranted, PermitCount Count);

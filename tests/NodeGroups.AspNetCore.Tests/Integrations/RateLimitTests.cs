@@ -1,4 +1,7 @@
 using System.Threading.RateLimiting;
+using NodeGroups.Protocol;
+using NodeGroups.RateLimiting;
+using NodeGroups.Runtime;
 using NodeGroups.Testing;
 using static NodeGroups.AspNetCore.Tests.CacheSteps;
 
@@ -135,6 +138,32 @@ internal sealed class RateLimitTests
 
             Assert.That(await CountAdmittedAsync(hosts[..1], each: 20), Is.All.EqualTo(Limit - 6));
             Assert.That(cluster.Elapsed - start, Is.LessThan(Seconds(0.26)));
+        });
+
+    /// <summary>If the key moves twice, a former owner forwards a request to another former owner. An owner that leaves
+    /// forwards it to its successor, which must not send it back.</summary>
+    [Test]
+    public Task Forwarded_request_should_reach_the_owner_unless_that_has_sent_it([Values] bool isFromOwner) =>
+        TestCluster.RunAsync(1, isFromOwner, static async (cluster, isFromOwner) =>
+        {
+            PermitKey key = PermitKey.Of("moved", Seconds(60));
+            TestHost[] hosts = await StartThreeAsync(cluster);
+            Member[] members = [.. hosts[0].Node.All.View.Members.OrderBy(Weigh)];
+            (Member first, Member second, Member owner) = (members[0], members[1], members[2]);
+
+            await TakeAsync(isFromOwner ? owner : first, second, permits: 1, isForwarded: true);
+            PermitAnswer atOwner = await TakeAsync(first, owner, permits: 0, isForwarded: false);
+
+            Assert.That(atOwner.Count.Used, Is.EqualTo(isFromOwner ? 0 : 1));
+
+            ulong Weigh(Member member) => OwnerHash.Weigh(key.High, member.Address);
+
+            async Task<PermitAnswer> TakeAsync(Member from, Member to, int permits, bool isForwarded)
+            {
+                NodeContext caller = ((INodeParts)hosts.Single(host => host.Node.Id == from.Id).Node).Context;
+                PermitRequest request = new(new PermitCount(key, Used: 0, key.Window), permits, Limit, isForwarded);
+                return await caller.CallAsync(to.ToPeer(), PermitMethods.Take, request, new CallOptions(), default);
+            }
         });
 
     private static Task<TestHost[]> StartThreeAsync(TestCluster cluster) =>
