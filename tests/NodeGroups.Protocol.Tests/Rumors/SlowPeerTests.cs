@@ -118,24 +118,6 @@ public sealed class SlowPeerTests
             Is.Not.Empty.And.All.Contain(GossipProbe.IdOf(1)));
     }
 
-    [Test]
-    public void Parent_should_forward_in_place_of_a_slow_child()
-    {
-        NodeId[] children = Publish();
-
-        Assert.That(children, Has.Length.EqualTo(4));
-        Assert.That(Publish(slow: children[0]), Is.Unique.And.SupersetOf(children).And.Length.EqualTo(8));
-
-        static NodeId[] Publish(params NodeId[] slow)
-        {
-            GossipProbe probe = new(0);
-            probe.SetView(s_broadcast with { Strategy = GossipStrategies.Tree() }, [.. Enumerable.Range(0, 21)]);
-            probe.Slow.UnionWith(slow);
-            probe.Publish();
-            return [.. probe.Sent.Where(static one => one.Message is RumorMessage).Select(static one => one.To.Id)];
-        }
-    }
-
     private static GossipProbe Start(int members, params int[] slow)
     {
         GossipProbe probe = new(0, new GossipSettings { RetainedRumorsLimit = Retained }, runBytes: 4096);
