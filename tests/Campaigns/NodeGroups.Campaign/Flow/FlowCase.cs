@@ -110,6 +110,7 @@ internal sealed record FlowCase(string Name, int Near, int Far, int Bytes, doubl
         Flood("full-60k-starved", 60_000) with { Incident = FlowIncident.HostsStayStarved, Affected = 1, At = 5 },
         Flood("full-10k-sites", 10_000) with { Near = 8, Far = 4, Link = 100 * Mbit },
         Flood("full-60k-sites", 60_000) with { Near = 8, Far = 4, Link = 100 * Mbit },
+        Steady("steady-edge", 12, 42_700, rate: 100) with { Settling = 25 },
     ];
 
     /// <summary>Gets the bytes a second that each host can send; null for no limit.</summary>
