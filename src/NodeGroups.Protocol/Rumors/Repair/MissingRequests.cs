@@ -80,12 +80,30 @@ internal sealed class MissingRequests(GroupScope group, MissingRumors missing, G
         if (_peers.Find(origin) < 0 && now - _repairedAt >= s_patience)
         {
             // It has left with the members that had it, and so nobody reports it as gone.
-            delivery.GiveUp(log, log.History);
+            AbandonAfterDeparture(log);
         }
         else if (log.Order is not null && log.Window.Top > log.History)
         {
             // Not what is younger than the application. That may have loaded its data before, and relies on the changes.
             delivery.GiveUp(log, Math.Min(log.History, log.BeforeApplication));
+        }
+    }
+
+    /// <summary>Abandons the history of a departed origin if a rumor waits behind it. Otherwise a slow answer can still
+    /// bring it.</summary>
+    private void AbandonAfterDeparture(OriginLog log)
+    {
+        ulong history = log.History;
+        if (log.HasJoinedInMerge)
+        {
+            // The merge is only a guess, so these rumors may have been meant for this node.
+            ulong lastExempt = Math.Max(log.BeforeApplication, RemovedGroups.BaseOf(history + 1));
+            log.Window.CountLossesFrom(Math.Min(history, lastExempt) + 1);
+        }
+
+        if (log.Order?.FirstBehindGap is not null)
+        {
+            delivery.GiveUp(log, history);
         }
     }
 

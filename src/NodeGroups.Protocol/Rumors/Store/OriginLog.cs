@@ -25,6 +25,10 @@ internal sealed class OriginLog(NodeId origin, int windowSize)
     /// origin.</summary>
     public bool WasCounted { get; set; }
 
+    /// <summary>Gets or sets a value indicating whether the origin has a history only because its join was taken for a
+    /// part of a merge; see <see cref="FloorQueries"/>.</summary>
+    public bool HasJoinedInMerge { get; set; }
+
     /// <summary>Gets or sets a value indicating whether one of its rumors has arrived since this node joined.</summary>
     public bool HasSentRumor { get; set; }
 

@@ -162,6 +162,7 @@ internal sealed class RumorStore(GossipSettings settings, GroupPeers peers, Pred
 
         bool isKnown = log.WasCounted || CountsLossesOf(log.Origin) || (AreStartsKnown && log.Window.Floor > 0);
         log.IsFresh = false;
+        log.HasJoinedInMerge = !isKnown && BeforeMerge is not null && WasMember(log.Origin, peers.View);
         if (isKnown)
         {
             log.Window.RaiseFloor(RemovedGroups.BaseOf(next), lost: null);
