@@ -34,6 +34,9 @@ internal sealed class BenchmarkCluster : IAsyncDisposable
         options.Name = $"n{index}";
         options.ClusterId = _clusterId;
         options.TransportFactory = _transport;
+
+        // A cluster key in the environment would change the figures.
+        options.Security = ClusterSecurity.InsecurePlainText();
         if (_nodes.Count > 0)
         {
             options.Seeds.Add(_nodes[0].Address);

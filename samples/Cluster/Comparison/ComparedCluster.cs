@@ -28,7 +28,13 @@ internal sealed class ComparedCluster(int megabits) : IAsyncDisposable
     {
         for (int member = 0; member < count; member++)
         {
-            NodeOptions options = new() { Name = $"node-{member}", TransportFactory = _links };
+            // A cluster key in the environment would change the figures.
+            NodeOptions options = new()
+            {
+                Name = $"node-{member}",
+                TransportFactory = _links,
+                Security = ClusterSecurity.InsecurePlainText(),
+            };
             if (member > 0)
             {
                 options.Seeds.Add(Sender.Address);
