@@ -11,7 +11,7 @@ public sealed class UnusedKeyTests
     public void RemoveVariable() => Environment.SetEnvironmentVariable("NODEGROUPS_KEY", null);
 
     [Test]
-    public async Task Own_transport_with_a_key_only_in_the_environment_should_be_degraded_and_name_the_cure()
+    public async Task Transport_without_tcp_with_a_key_only_in_the_environment_should_be_degraded_and_name_the_cure()
     {
         Environment.SetEnvironmentVariable("NODEGROUPS_KEY", ClusterSecurity.CreateKey());
         ServiceCollection services = new();
@@ -23,13 +23,13 @@ public sealed class UnusedKeyTests
         HealthReport report = await provider.GetRequiredService<HealthCheckService>().CheckHealthAsync();
 
         Assert.That(report.Entries["nodegroups-ready"].Status, Is.EqualTo(HealthStatus.Degraded));
-        Assert.That(report.Entries["nodegroups-ready"].Description, Does.Contain("give the key in NodeOptions.Security"));
+        Assert.That(report.Entries["nodegroups-ready"].Description, Does.Contain("remove the environment variable"));
         Assert.That(report.Entries["nodegroups-live"].Status, Is.EqualTo(HealthStatus.Healthy));
     }
 
     private sealed class OwnFactory : ITransportFactory
     {
         public ValueTask<ITransport> OpenAsync(TransportContext context, CancellationToken cancellationToken) =>
-            TcpTransportFactory.Instance.OpenAsync(context, cancellationToken);
+            new InMemoryNetwork().OpenAsync(context, cancellationToken);
     }
 }

@@ -282,8 +282,8 @@ public sealed partial class NodeOptions
     /// <see href="../docs/testing.md#real-nodes-in-memory"><c>InMemoryNetwork</c></see> or
     /// <see href="../docs/transports.md">your own transport</see>.</summary>
     /// <value>Null by default: TCP.</value>
-    /// <remarks>A factory of your own can use a key or certificates only if it wraps the TCP transport, and if they are
-    /// in <see cref="Security"/> or in the configuration. A key that is only in the environment is not used.</remarks>
+    /// <remarks>A factory of your own can use a key or certificates only if it wraps the TCP
+    /// transport.</remarks>
     public ITransportFactory? TransportFactory { get; set; }
 
     /// <summary>Gets or sets the node's clock. With a clock that has timestamps of its own, publishers

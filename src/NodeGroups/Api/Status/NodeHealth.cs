@@ -10,7 +10,7 @@ namespace NodeGroups;
 public sealed record NodeHealth(bool IsReady, bool IsLive, bool IsAlone, string Description)
 {
     /// <summary>Gets whether the environment has a cluster key that does not protect the node, because the program has
-    /// a transport of its own. The node can be ready nevertheless.</summary>
+    /// its own transport that does not wrap TCP. The node can still be ready.</summary>
     public bool IgnoresKey { get; init; }
 
     /// <summary>Returns text for people.</summary>

@@ -12,7 +12,24 @@ internal sealed class SecuredChildTests
     private const string Variable = "SecuredChildTests__Security__Key";
 
     [TearDown]
-    public void RemoveVariable() => Environment.SetEnvironmentVariable(Variable, null);
+    public void RemoveVariables()
+    {
+        Environment.SetEnvironmentVariable(Variable, null);
+        Environment.SetEnvironmentVariable("NODEGROUPS_KEY", null);
+    }
+
+    [Test]
+    public async Task Child_of_a_wrapper_should_get_the_key_of_the_environment()
+    {
+        Environment.SetEnvironmentVariable("NODEGROUPS_KEY", ClusterSecurity.CreateKey());
+        await using SpawnFixture fixture = new();
+        Node parent = await fixture.StartAsync(configure: static options =>
+            options.TransportFactory = new Transport.WrappingTransport(TcpTransportFactory.Instance));
+
+        await parent.SpawnAsync(SpawnFixture.Child("serve", "warm"), fixture.Token);
+
+        Assert.That(parent.GetStatus().MemberKeys.Keys.Single(), Does.Match("^[0-9a-f]{8}$"));
+    }
 
     [Test]
     public async Task Child_should_get_the_key_from_its_parent_and_show_it_nowhere()

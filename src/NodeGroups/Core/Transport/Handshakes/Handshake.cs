@@ -41,14 +41,6 @@ internal sealed class Handshake(TransportContext context, NodeAddress advertised
         HandshakeMessage answer = await ReadAsync(stream, cancellationToken).ConfigureAwait(false);
         if (answer.Kind == HandshakeKind.Reject)
         {
-            if (answer.Code == TransportFailureReason.NotEncrypted)
-            {
-                // The other node advises the variable, as it does not know where this one reads its key.
-                string advice =
-                    answer.Reason.Replace(SecurityChoice.KeyVariable, context.KeyPlace, StringComparison.Ordinal);
-                answer = answer with { Reason = advice };
-            }
-
             throw HandshakeException.RefusedBy(answer, remote);
         }
 
@@ -141,9 +133,8 @@ internal sealed class Handshake(TransportContext context, NodeAddress advertised
         {
             throw new HandshakeException(
                 TransportFailureReason.NotEncrypted,
-                $"it speaks TLS, and this node has no cluster key: set {context.KeyPlace}.",
-                $"the node there has no cluster key: set {context.KeyPlace} there, or allow insecure peers here until "
-                + "then.");
+                $"it speaks TLS, and this node has no cluster key: set {SecurityChoice.KeyVariable}.",
+                $"the node there has no cluster key: set {SecurityChoice.KeyVariable} there.");
         }
 
         if (!header.AsSpan(0, 4).SequenceEqual(HandshakeMessage.Magic)

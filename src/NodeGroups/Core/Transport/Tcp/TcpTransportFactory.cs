@@ -21,6 +21,11 @@ public sealed class TcpTransportFactory : ITransportFactory
     {
         ArgumentNullException.ThrowIfNull(context);
         context.Limits.ThrowIfInvalid();
+        if (context.ChooseSecurityForTcp is { } choose)
+        {
+            context.Security = choose();
+        }
+
         ILogger logger = context.LoggerFactory.CreateLogger(LogCategories.Transport);
         CredentialStore? credentials = context.Security is null or { Source: PlainTextSource }
             ? null
@@ -52,7 +57,7 @@ public sealed class TcpTransportFactory : ITransportFactory
         }
         else if (context.Security is null && !IsLoopback(bound.Host))
         {
-            TransportLog.PlainText(logger, bound, context.KeyPlace);
+            TransportLog.PlainText(logger, bound, SecurityChoice.KeyVariable);
         }
     }
 

@@ -72,7 +72,7 @@ internal sealed class TlsStreams(CredentialStore store, bool allowsPlain) : IStr
         ? PeerProof.Refuse(
             TransportFailureReason.NotEncrypted,
             "it has no cluster key, and this cluster needs one. Set NODEGROUPS_KEY there. "
-            + SecurityChoice.AdviceForOtherWrapper,
+            + SecurityChoice.AdviceForPlainPeer,
             "this cluster needs a key: set NODEGROUPS_KEY.")
         : PeerProof.Refuse(
             TransportFailureReason.NotEncrypted,
@@ -142,7 +142,9 @@ internal sealed class TlsStreams(CredentialStore store, bool allowsPlain) : IStr
     {
         if (HandshakeMessage.ReadReject(opening) is { } reject)
         {
-            return HandshakeException.RefusedBy(reject);
+            bool isPlainPeer = reject.Code == TransportFailureReason.NotEncrypted;
+            return HandshakeException.RefusedBy(
+                isPlainPeer ? reject with { Reason = $"{reject.Reason} {SecurityChoice.AdviceForPlainPeer}" } : reject);
         }
 
         if (opening is [not (>= 0x14 and <= 0x17), ..])

@@ -75,7 +75,7 @@ internal sealed class SecuredNodeTests
         using FakeLoggers logs = new();
         NodeOptions options = TolerantOptions.Local();
         options.LoggerFactory = logs;
-        options.TransportFactory = new CuttableTcp();
+        options.TransportFactory = new WrappingTransport(new InMemoryNetwork());
         Environment.SetEnvironmentVariable("NODEGROUPS_KEY", ClusterSecurity.CreateKey());
         try
         {
@@ -87,7 +87,7 @@ internal sealed class SecuredNodeTests
             Environment.SetEnvironmentVariable("NODEGROUPS_KEY", null);
         }
 
-        Assert.That(logs.Warnings.Single(), Does.Contain("a transport of its own, which must encrypt by itself"));
+        Assert.That(logs.Warnings.Single(), Does.Contain("it protects only TCP, and the program has its own"));
     }
 
     /// <summary>A forgotten key must not make a second healthy cluster.</summary>

@@ -1,6 +1,7 @@
 using System.Buffers;
 using Microsoft.Extensions.Configuration;
 using NodeGroups.Protocol;
+using NodeGroups.Tests.Processes;
 using NodeGroups.Transport;
 
 namespace NodeGroups.Tests.Transport;
@@ -9,6 +10,8 @@ namespace NodeGroups.Tests.Transport;
 [NonParallelizable]
 internal sealed class WrappedTcpTests
 {
+    private const string AllowInsecurePeers = "NODEGROUPS_ALLOW_INSECURE_PEERS";
+
     private static readonly string s_key = ClusterSecurity.CreateKey();
     private static readonly RpcMethod<string, string> s_who = RpcMethod.Create<string, string>("who");
 
@@ -17,7 +20,12 @@ internal sealed class WrappedTcpTests
     private static TcpTransportFactory Tcp => TcpTransportFactory.Instance;
 
     [TearDown]
-    public void RemoveVariable() => Environment.SetEnvironmentVariable("NODEGROUPS_KEY", null);
+    public void RemoveVariables()
+    {
+        Environment.SetEnvironmentVariable("NODEGROUPS_KEY", null);
+        Environment.SetEnvironmentVariable("NODEGROUPS_KEY_FILE", null);
+        Environment.SetEnvironmentVariable(AllowInsecurePeers, null);
+    }
 
     [Test]
     public async Task Key_should_admit_only_nodes_that_have_it([Values] bool isSetting, [Values] bool hasVariable)
@@ -115,53 +123,86 @@ internal sealed class WrappedTcpTests
         Assert.That((wrapper.IsDisposed, wrapper.HasSent), Is.EqualTo((true, false)));
     }
 
-    /// <summary>Up to 0.1.1752, the same program with the same variable speaks plain text.</summary>
     [Test]
-    public async Task Node_with_a_key_only_in_the_environment_should_meet_plain_nodes([Values] bool hasChosenPlainText)
+    public async Task Key_only_in_the_environment_should_admit_only_nodes_that_have_it([Values] bool isFile)
+    {
+        using TemporaryFolder folder = new();
+        await File.WriteAllTextAsync(folder.Path("key"), s_key);
+        Environment.SetEnvironmentVariable(
+            isFile ? "NODEGROUPS_KEY_FILE" : "NODEGROUPS_KEY", isFile ? folder.Path("key") : s_key);
+        using FakeLoggers logs = new();
+        NodeOptions options = Options(security: null, new WrappingTransport(Tcp));
+        options.LoggerFactory = logs;
+
+        await using Node node = await Node.StartAsync(options);
+        await using Node member = await JoinAsync(node, Key);
+        await using TestNode stranger = await TestNode.OpenAsync(Tcp, 1, options.ClusterId);
+        await stranger.Transport.SendAsync(node.Address, TestNode.Frame(1));
+
+        using (Assert.EnterMultipleScope())
+        {
+            Assert.That((await stranger.NextAsync()).Signal, Is.EqualTo(PeerSignal.Rejected));
+            Assert.That(node.GetHealth().IgnoresKey, Is.False);
+            Assert.That(logs.Lines.GetSnapshot().Select(static line => line.Id.Id), Has.No.Member(1429));
+        }
+    }
+
+    [TestCase("NODEGROUPS_KEY", "not a key")]
+    [TestCase("NODEGROUPS_KEY_FILE", "missing.key")]
+    public async Task Unusable_key_in_the_environment_should_fail_only_a_startup_with_tcp(string name, string value)
+    {
+        Environment.SetEnvironmentVariable(name, value);
+        using AwaitedLog log = new();
+        NodeOptions withoutTcp = Options(security: null, new WrappingTransport(new InMemoryNetwork()));
+        withoutTcp.LoggerFactory = log;
+
+        await using Node node = await Node.StartAsync(withoutTcp);
+
+        Assert.That(node.GetHealth(), Has.Property("IsReady").True.And.Property("IgnoresKey").True);
+        Assert.That((await log.FirstAsync(1429)).Message, Does.Contain("protects only TCP"));
+        Assert.That(
+            async () => await Node.StartAsync(Options(security: null, new WrappingTransport(Tcp))),
+            Throws.TypeOf<NodeOptionsException>().With.Message.Contains(name));
+    }
+
+    /// <summary>Up to 0.1.2562, a wrapper with the key in its environment is such a plain node.</summary>
+    [Test]
+    public async Task Node_that_allows_or_chooses_plain_text_should_meet_plain_nodes([Values] bool hasChosenPlainText)
     {
         Environment.SetEnvironmentVariable("NODEGROUPS_KEY", s_key);
+        Environment.SetEnvironmentVariable(AllowInsecurePeers, hasChosenPlainText ? null : "true");
         ClusterSecurity plain = ClusterSecurity.InsecurePlainText();
 
         await using Node node =
             await Node.StartAsync(Options(hasChosenPlainText ? plain : null, new WrappingTransport(Tcp)));
         await using Node released = await JoinAsync(node, plain);
 
-        Assert.That(node.GetHealth().IsReady, Is.True);
-        Assert.That(node.GetHealth().IgnoresKey, Is.EqualTo(!hasChosenPlainText));
         await CallAsync(node, released);
         await CallAsync(released, node);
-        await node.DisposeAsync();
-        Assert.That(node.GetHealth().IgnoresKey, Is.EqualTo(!hasChosenPlainText), "also when it is not ready");
+        Assert.That(node.GetHealth(), Has.Property("IsReady").True.And.Property("IgnoresKey").False);
     }
 
     [Test]
-    public async Task Refusals_should_name_a_place_for_the_key_that_works_with_a_wrapper([Values] bool isWrapperSeed)
+    public async Task Rejection_between_a_wrapper_and_a_plain_node_should_name_the_upgrade_step(
+        [Values] bool isWrapperSeed)
     {
-        const string Cure = "NodeGroups__Security__Key";
         Environment.SetEnvironmentVariable("NODEGROUPS_KEY", s_key);
-        using AwaitedLog wrappedLog = new();
-        using AwaitedLog securedLog = new();
+        using AwaitedLog log = new();
         NodeOptions wrapped = Options(security: null, new WrappingTransport(Tcp));
-        NodeOptions secured = Options(security: null, factory: null);
-        wrapped.LoggerFactory = wrappedLog;
-        secured.LoggerFactory = securedLog;
-        await using Node seed = await Node.StartAsync(isWrapperSeed ? wrapped : secured);
-        NodeOptions joining = isWrapperSeed ? secured : wrapped;
+        NodeOptions released = Options(ClusterSecurity.InsecurePlainText(), factory: null);
+        wrapped.LoggerFactory = log;
+        await using Node seed = await Node.StartAsync(isWrapperSeed ? wrapped : released);
+        NodeOptions joining = isWrapperSeed ? released : wrapped;
         joining.Seeds.Add(seed.Address);
         using CancellationTokenSource start = new();
 
         Task starting = Node.StartAsync(joining, start.Token).AsTask();
-        string refused = (await (isWrapperSeed ? securedLog : wrappedLog).FirstAsync(1013)).Message;
-        string refusing = (await (isWrapperSeed ? wrappedLog : securedLog).FirstAsync(1402)).Message;
+        string warning = (await log.FirstAsync(isWrapperSeed ? 1402 : 1013)).Message;
         await start.CancelAsync();
+        Exception? error = Assert.CatchAsync<OperationCanceledException>(() => starting);
 
-        using (Assert.EnterMultipleScope())
-        {
-            Assert.That(refused, Does.Contain(Cure).And.Not.Contain("set NODEGROUPS_KEY"));
-            Assert.That(refusing, Does.Contain(Cure).And.Not.Contain("set NODEGROUPS_KEY"));
-            Assert.That((await wrappedLog.FirstAsync(1429)).Message, Does.Contain(Cure));
-            Assert.That(() => starting, Throws.InstanceOf<OperationCanceledException>().With.Message.Contains(Cure));
-        }
+        Assert.That(warning, Does.Contain($"{AllowInsecurePeers}=true"));
+        Assert.That(isWrapperSeed ? warning : error!.Message, Does.Contain($"{AllowInsecurePeers}=true"));
     }
 
     private static NodeOptions Options(ClusterSecurity? security, ITransportFactory? factory)
