@@ -71,6 +71,10 @@ check_upgrades() {
     upgrade_from "$release"
     integrate_beside_release
   done
+
+  # This is the last release whose wrapper of TCP ignores a key in the environment.
+  build_release 6c13f9c7
+  trial upgrade --from "$released_node" --to "$upgrade_node" --wrapper
 }
 
 # Uses each of today's integrations in a cluster whose seed node is the released_node, which has none of them.

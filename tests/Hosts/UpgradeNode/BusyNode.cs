@@ -56,6 +56,11 @@ internal sealed class BusyNode : IAsyncDisposable
 
         // 0.1.1752 and older have no such option.
         typeof(NodeOptions).GetProperty("Zone")?.SetValue(options, s_zone);
+        if (Environment.GetEnvironmentVariable("UPGRADE_WRAPS_TCP") == "true")
+        {
+            options.TransportFactory = new TcpWrapper();
+        }
+
         foreach (string seed in seeds)
         {
             options.Seeds.Add(NodeAddress.Parse(seed));

@@ -44,10 +44,13 @@ internal static class UpgradeCommand
     private static readonly Option<bool> s_zones = Declare.Flag(
         "--zones", "Put the nodes that have the option into two zones, and let all publish some large messages.");
 
+    private static readonly Option<bool> s_wrapper = Declare.Flag(
+        "--wrapper", "Wrap TCP, give the key in the environment, and follow the two upgrade steps for wrappers.");
+
     public static Experiment Command { get; } = new(
         "upgrade",
         "Replaces nodes of one version by those of another under load.",
-        [s_from, s_to, s_nodes, s_pause, s_strategy, s_milliseconds, s_oneWay, s_throttle, s_zones],
+        [s_from, s_to, s_nodes, s_pause, s_strategy, s_milliseconds, s_oneWay, s_throttle, s_zones, s_wrapper],
         RunAsync)
     {
         Details = """
@@ -76,15 +79,17 @@ internal static class UpgradeCommand
         bool isOneWay = arguments.GetValue(s_oneWay);
         bool throttles = arguments.GetValue(s_throttle);
         bool hasZones = arguments.GetValue(s_zones);
-        if ((throttles || hasZones) && count > FewNodes)
+        bool wrapsTcp = arguments.GetValue(s_wrapper);
+        if (count > FewNodes && Array.Find([s_throttle, s_zones, s_wrapper], arguments.GetValue) is { } option)
         {
-            string option = throttles ? s_throttle.Name : s_zones.Name;
-            throw new UsageException($"{option} needs a process for each node, and so at most {FewNodes} nodes.");
+            throw new UsageException($"{option.Name} needs a process for each node, and so at most {FewNodes} nodes.");
         }
 
         using CancellationTokenSource limit = new(s_limit + (s_limitPerNode * count));
-        using CapabilityRun? capabilities =
-            count > FewNodes || hasZones ? null : await CapabilityRun.CreateAsync(from, to, count, limit.Token);
+        using CapabilityRun? capabilities = count > FewNodes || hasZones || wrapsTcp
+            ? null
+            : await CapabilityRun.CreateAsync(from, to, count, limit.Token);
+        string key = ClusterSecurity.CreateKey();
         (string, string)[] variables =
         [
             ("UPGRADE_STRATEGY", arguments.GetValue(s_strategy) ?? ""),
@@ -100,7 +105,7 @@ internal static class UpgradeCommand
         Throttle throttle = new();
         try
         {
-            string[] versions = isOneWay ? [from, to] : [from, to, from];
+            string[] versions = isOneWay ? [from, to] : [from, to, wrapsTcp ? to : from];
             for (int round = 0; round < versions.Length; round++)
             {
                 if (throttles && round > 0)
@@ -114,10 +119,11 @@ internal static class UpgradeCommand
                     string name = $"{(versions[round] == from ? "from" : "to")}{round}-{i}";
                     (string, string) folder = ("UPGRADE_DATA_FOLDER", capabilities?.FolderOf(all.Count) ?? "");
                     (string, string) zone = ("UPGRADE_ZONE", hasZones ? $"zone-{i % 2}" : "");
+                    (string, string)[] wrapper = wrapsTcp ? ListWrapperVariables(key, round) : [];
                     UpgradeNode started = shared.TryGetValue(versions[round], out RunningProgram? process)
                         ? await UpgradeNode.StartAsync(process, name, running.TakeLast(Seeds))
                         : await UpgradeNode.StartAsync(
-                            versions[round], name, running.TakeLast(Seeds), [.. variables, folder, zone]);
+                            versions[round], name, running.TakeLast(Seeds), [.. variables, folder, zone, .. wrapper]);
                     all.Add(started);
                     running.Add(started);
                     Task paused = Task.Delay(TimeSpan.FromSeconds(pause), limit.Token);
@@ -180,4 +186,12 @@ internal static class UpgradeCommand
             return found.Count == 0;
         }
     }
+
+    /// <summary>The first round has the released nodes, and the next two are the upgrade steps.</summary>
+    private static (string, string)[] ListWrapperVariables(string key, int round) =>
+    [
+        ("UPGRADE_WRAPS_TCP", "true"),
+        ("NODEGROUPS_KEY", key),
+        ("NODEGROUPS_ALLOW_INSECURE_PEERS", round == 1 ? "true" : "false"),
+    ];
 }
