@@ -1,7 +1,3 @@
-using System.Xml.Linq;
-using Microsoft.AspNetCore.DataProtection;
-using Microsoft.AspNetCore.DataProtection.KeyManagement;
-using Microsoft.AspNetCore.DataProtection.Repositories;
 using Microsoft.Extensions.Caching.Distributed;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
@@ -127,26 +123,5 @@ internal sealed class LateKeyRingTests
         // A new provider has not read the keys yet.
         (store.IsDown, store.Reads, farm.Keys) = (true, 0, store.CreateProvider());
         return (farm, store);
-    }
-
-    private sealed class KeyStore : IXmlRepository
-    {
-        private readonly List<XElement> _keys = [];
-
-        public bool IsDown { get; set; }
-
-        public int Reads { get; set; }
-
-        public IDataProtectionProvider CreateProvider() => new ServiceCollection()
-            .Configure<KeyManagementOptions>(options => options.XmlRepository = this)
-            .AddDataProtection().Services.BuildServiceProvider().GetDataProtectionProvider();
-
-        public IReadOnlyCollection<XElement> GetAllElements()
-        {
-            Reads++;
-            return IsDown ? throw new InvalidOperationException("Connection refused.") : [.. _keys];
-        }
-
-        public void StoreElement(XElement element, string friendlyName) => _keys.Add(element);
     }
 }
