@@ -13,8 +13,8 @@ namespace NodeGroups;
 /// value.</para>
 /// <para>Without a host, handlers have two seconds to finish, and disposal takes up to about 14 seconds. Work on keys,
 /// child nodes, subscribers, caches and members on a slow link can
-/// <see href="../docs/reference/lifecycle.md#shutdown">extend that time</see>. In a host, the limit is its
-/// <c>ShutdownTimeout</c>.</para>
+/// <see href="../docs/reference/lifecycle.md#shutdown">extend that time</see>. In a host, your code has until its
+/// <c>ShutdownTimeout</c>, and the node's last steps can take a few seconds more.</para>
 /// </remarks>
 public interface INode : IAsyncDisposable
 {
