@@ -6,7 +6,9 @@ namespace NodeGroups.Caching;
 /// ones reports nothing, and instances that start together do not count as running.</remarks>
 internal sealed class LossFinder(SavedFiles files, InstanceFiles instances)
 {
-    private const string Crashed = "An instance has ended without handing its entries over, or does not answer.";
+    private const string Crashed = "An instance has ended without handing its entries over, or does not answer. "
+        + "If it was killed during its shutdown, let the platform wait 10 seconds longer than the host's "
+        + "ShutdownTimeout: set stop_grace_period in Docker Compose, or terminationGracePeriodSeconds in Kubernetes.";
 
     /// <summary>Gets or sets the files that the folder had at the start of the turn.</summary>
     public IReadOnlyList<string> Found { get; set; } = [];

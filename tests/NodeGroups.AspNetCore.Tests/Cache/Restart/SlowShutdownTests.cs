@@ -7,6 +7,7 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Time.Testing;
+using NodeGroups.Conventions.Tests;
 using NodeGroups.Testing;
 using static NodeGroups.AspNetCore.Tests.CacheSteps;
 using static NodeGroups.AspNetCore.Tests.RestartFarm;
@@ -91,6 +92,35 @@ internal sealed class SlowShutdownTests
         {
             removed.SetResult();
         }
+    }
+
+    /// <summary>By default, Compose kills a process after 10 seconds, and Kubernetes after 30.</summary>
+    [Test]
+    public Task Kill_during_the_shutdown_should_name_the_settings_for_the_grace_period(
+        [Values] Delay delay, [Values(1, 3)] int instances, [Values(10, 29.9)] double graceSeconds) =>
+        TestCluster.RunAsync(1, (delay, instances, graceSeconds), static async (cluster, state) =>
+        {
+            RestartFarm farm = new(cluster);
+            TestHost slow = await StartWithSlowInstanceAsync(farm, state.Item1, state.Item2);
+            Task stopping = farm.StopAllAsync();
+            await cluster.DelayAsync(Seconds(state.Item3));
+            cluster.Kill(slow);
+            await stopping;
+
+            await farm.ExpectAtStartAsync(basket: null);
+
+            Assert.That(
+                await farm.TakeLogAsync(),
+                Has.One.Match($"{NotLoaded}.*stop_grace_period.*terminationGracePeriodSeconds"));
+        });
+
+    [Test]
+    public void Guide_should_name_the_settings_for_the_grace_period()
+    {
+        string section = Repository.Read("docs/distributed-cache.md").Split("\n## ")
+            .Single(static text => text.StartsWith("Keep the entries through a restart", StringComparison.Ordinal));
+
+        Assert.That(section, Does.Contain("stop_grace_period").And.Contain("terminationGracePeriodSeconds"));
     }
 
     /// <returns>The only instance whose shutdown is slow.</returns>
