@@ -25,13 +25,41 @@ END
   cp "$(realpath "$(command -v dotnet)")" "$root/"
 }
 
-# test_on_runtime VERSION: runs the README's tests, and the programs that they start, where only that runtime is installed.
+# test_on_runtime VERSION: runs the CLI, the tests of our assumptions and the README's tests where only that runtime is
+# installed.
 test_on_runtime() {
   local root=$work/dotnet-$1
   lay_out_runtime "$1" "$root"
-  run_tests dotnet test tests/Core.slnf -c Release --no-build --filter TestCategory!=Slow \
-    -e DOTNET_ROLL_FORWARD=Major -e "DOTNET_ROOT=$root" -e "DOTNET_ROOT_X64=$root" -e "DOTNET_ROOT_ARM64=$root" \
-    -- "RunConfiguration.DotNetHostPath=$root/dotnet"
+  start_tool_on "$root"
+  test_assumptions_on "$root"
+  run_tests_on "$root" tests/Core.slnf TestCategory!=Slow
+}
+
+# start_tool_on FOLDER: starts the CLI on that installation, without the variable that lets the tests roll forward.
+start_tool_on() {
+  env -u DOTNET_ROLL_FORWARD "$1/dotnet" artifacts/bin/NodeGroups.Tool/release/NodeGroups.Tool.dll --help
+}
+
+# test_assumptions_on FOLDER: runs the test of each row in the design's table of assumptions on that installation.
+# Each test has its own run, so that a name which matches nothing fails the stage.
+test_assumptions_on() {
+  local tests test file
+  tests=$(awk -F '|' '
+    /^## / { inside = $0 == "## Assumptions about other libraries" }
+    inside && /^\|/ && ++rows > 2 { print (split($(NF - 1), words, "`") > 1 ? words[2] : "missing") }
+    ' docs/internals/design.md)
+  for test in ${tests:?docs/internals/design.md has no table of assumptions}; do
+    file=$(grep -rlw --include '*.cs' "${test#*.}" tests/*.Tests | xargs -r grep -lw "class ${test%.*}") ||
+      { echo "The table of assumptions names an unknown test: $test"; return 1; }
+    run_tests_on "$1" "$(cut -d / -f 1,2 <<<"$file")" "FullyQualifiedName~.$test"
+  done
+}
+
+# run_tests_on FOLDER PROJECT FILTER: runs tests, and the programs that they start, on that installation.
+run_tests_on() {
+  run_tests dotnet test "$2" -c Release --no-build --filter "$3" \
+    -e DOTNET_ROLL_FORWARD=Major -e "DOTNET_ROOT=$1" -e "DOTNET_ROOT_X64=$1" -e "DOTNET_ROOT_ARM64=$1" \
+    -- "RunConfiguration.DotNetHostPath=$1/dotnet"
 }
 
 # Prepares Wine with the Windows runtime, and ends its processes when the stage ends.
