@@ -53,7 +53,7 @@ packages  blazor       the Blazor template of the SDK, with our lines, on three 
 packages  feeds        a restore on a machine with two package sources
 packages  workflow     actionlint
 platforms machines     the test command of the README in a clean clone on one core, after which no process may be left
-platforms net11        the test command of the README on the runtime of .NET 11
+platforms net11        the CLI, the tests of our assumptions and the test command of the README on .NET 11
 platforms windows      the quick tests of the core, the tool, the conventions and the deployment under Wine, but for TLS
 platforms loopback     the quick tests where loopback has only 127.0.0.1, as on macOS
 platforms frameworks   the integrations with other versions of their frameworks than the gate has
@@ -245,6 +245,9 @@ check_frameworks() {
   TWIN_SEEDS=500 test_with NodeGroups.Caching.Tests TestCategory!=Slow "${newest[@]}"
   test_with NodeGroups.Caching.Tests VirtualMemberTests "${newest[@]}" -p:DynamicCodeSupport=false
   test_with NodeGroups.Tests 'FeatureFlagTests|TestCategory=Twin' -p:FeatureManagementVersion=4.7.0
+
+  # In CI, YARP brings a later version than the oldest that we accept.
+  test_with NodeGroups.AspNetCore.Tests 'Discovery|BusyService|OfferedPort' -p:DiscoveryVersion=10.0.0
 
   # SignalR comes with the runtime. The gate has the installed one.
   test_with NodeGroups.SignalR.Tests 'TestCategory!=Slow|TestCategory=Twin' \
