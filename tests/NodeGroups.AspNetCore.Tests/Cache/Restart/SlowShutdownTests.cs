@@ -94,6 +94,22 @@ internal sealed class SlowShutdownTests
         }
     }
 
+    [Test]
+    public Task Handler_that_stops_its_own_host_should_still_reply() => TestCluster.RunAsync(1, static async cluster =>
+    {
+        RpcMethod<int, int> stop = RpcMethod.Create<int, int>("stop");
+        TestHost caller = await cluster.StartAsync("caller");
+        TestHost stopped = await cluster.StartAsync("stopped");
+        IHost host = stopped.Get<IHost>();
+        stopped.Node.Handle(stop, async (number, _, _) =>
+        {
+            await host.StopAsync(new CancellationToken(canceled: true));
+            return number;
+        });
+
+        Assert.That(await caller.Node.CallAsync(stopped.Address, stop, 7), Is.EqualTo(7));
+    });
+
     /// <summary>By default, Compose kills a process after 10 seconds, and Kubernetes after 30.</summary>
     [Test]
     public Task Kill_during_the_shutdown_should_name_the_settings_for_the_grace_period(
