@@ -49,9 +49,28 @@ public sealed class KubernetesTests
             Sample.Set.Spec.Selector.MatchLabels,
             .. Sample.Manifest.OfType<V1Service>().Select(service => service.Spec.Selector),
             .. Sample.Manifest.OfType<V1PodDisruptionBudget>().Select(budget => budget.Spec.Selector.MatchLabels),
+            .. Pod.TopologySpreadConstraints.Select(spread => spread.LabelSelector.MatchLabels),
         ];
 
-        Assert.That(selectors, Has.Exactly(4).EqualTo(labels));
+        Assert.That(selectors, Has.Exactly(5).EqualTo(labels));
+    }
+
+    /// <summary>Sessions are only in memory. Without a constraint, the scheduler puts all pods on the emptiest machine.
+    /// </summary>
+    [Test]
+    public void Pods_should_spread_over_the_machines_and_still_start_on_a_single_one()
+    {
+        V1TopologySpreadConstraint? spread = Pod.TopologySpreadConstraints?
+            .SingleOrDefault(constraint => constraint.TopologyKey == "kubernetes.io/hostname");
+
+        Assert.That(spread, Is.Not.Null);
+        using (Assert.EnterMultipleScope())
+        {
+            Assert.That(spread.MaxSkew, Is.EqualTo(1));
+            Assert.That(spread.WhenUnsatisfiable, Is.EqualTo("ScheduleAnyway"), "A full machine blocks no pod.");
+            Assert.That(Pod.Affinity, Is.Null, "No other rule draws the pods together.");
+            Assert.That(Pod.NodeName, Is.Null);
+        }
     }
 
     [Test]
@@ -150,6 +169,33 @@ public sealed class KubernetesTests
             Assert.That(
                 Sample.Container.Env.Single(variable => variable.Name == "KeyRingFolder").Value,
                 Does.StartWith($"{Sample.Container.VolumeMounts.Single(mount => mount.Name == volume.Name).MountPath}/"));
+        }
+    }
+
+    /// <summary>Data Protection writes each new key to /tmp first, which can be months after the deployment.</summary>
+    [Test]
+    public async Task Every_folder_that_a_pod_writes_should_be_on_a_writable_volume()
+    {
+        string?[] folders =
+        [
+            "/tmp",
+            (await ReadOptionsAsync()).DataFolder,
+            Sample.Container.Env.Single(variable => variable.Name == "KeyRingFolder").Value,
+        ];
+        string[] writable =
+        [
+            .. from mount in Sample.Container.VolumeMounts
+               where mount.ReadOnlyProperty != true
+               select $"{mount.MountPath}/",
+        ];
+
+        using (Assert.EnterMultipleScope())
+        {
+            Assert.That(Sample.Container.SecurityContext.ReadOnlyRootFilesystem, Is.True);
+            foreach (string? folder in folders)
+            {
+                Assert.That(writable.Any(path => $"{folder}/".StartsWith(path, StringComparison.Ordinal)), folder);
+            }
         }
     }
 
