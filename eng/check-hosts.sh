@@ -1,8 +1,10 @@
 #!/usr/bin/env bash
-# Runs samples/Deployment under real systemd and a real Docker engine, with the commands of its README. Both run in an
-# emulated Debian guest without a network device, so no engine starts on this machine. Run it by hand after a change
-# of the sample. It needs root on Debian for x64, takes about half an hour, and writes its logs to artifacts/hosts.
-# Usage: eng/check-hosts.sh [systemd] [compose]
+# Runs samples/Deployment under real systemd, Docker and Kubernetes, with the commands of its README. Each runs in an
+# emulated Debian guest, so no container engine starts on this machine. Only the guest of Kubernetes has a network
+# device, which leads to its control plane in a network namespace. Run it by hand after a change of the sample. It
+# needs root on Debian for x64, and micromamba for Kubernetes. It takes about a quarter of an hour for each host, and
+# writes its logs to artifacts/hosts.
+# Usage: eng/check-hosts.sh [systemd] [compose] [kubernetes]
 # shellcheck disable=SC2317 # a stage's function is called by its name
 cd "$(dirname "$0")/.." || exit 1
 source eng/stages.sh
@@ -20,11 +22,28 @@ bootstrap() {
   touch "$cache/$1.is-built"
 }
 
+# build_systems HOST...
 build_systems() {
+  local host system=systemd-sysv,udev,dbus,linux-image-cloud-amd64
   local docker=docker.io,docker-cli,docker-compose,docker-buildx
   install_programs debootstrap qemu-system-x86_64 mke2fs
-  bootstrap guest systemd-sysv,udev,dbus,linux-image-cloud-amd64,$docker,nginx,curl,openssl,sudo,libicu76,ca-certificates
   bootstrap base-image nginx,libicu76,libssl3t64
+  for host; do
+    if [ "$host" = kubernetes ]; then
+      bootstrap kubernetes-guest "$system,containerd,runc,containernetworking-plugins,iproute2"
+      install_kubernetes
+    else
+      bootstrap guest "$system,$docker,nginx,curl,openssl,sudo,libicu76,ca-certificates"
+    fi
+  done
+}
+
+install_kubernetes() {
+  install_programs ip curl openssl
+  [ ! -e "$cache/kubernetes.is-built" ] || return 0
+  has_program micromamba || skip 'It needs micromamba to fetch Kubernetes.'
+  micromamba create -y -p "$cache/kubernetes" -c conda-forge kubernetes-{server,node,client} etcd coredns
+  touch "$cache/kubernetes.is-built"
 }
 
 # The guest has no SDK, so the steps of the README that build run here.
@@ -54,7 +73,7 @@ make_disk() {
   echo '127.0.0.1 localhost guest' >"$root/etc/hosts"
   : >"$root/etc/resolv.conf"
 
-  cp eng/hosts/* eng/readme.sh "$root/check"
+  cp eng/hosts/*.sh eng/readme.sh "$root/check"
   cp -r "$work/home/orders" "$root/check/orders"
   mv "$root/check/orders/bin/app" "$root/check/published"
   cp -a "$cache/base-image" "$root/check/base-image"
@@ -75,16 +94,35 @@ check_host() {
   grep -q '^The basket has survived all steps' "$work/console"
 }
 
+# Puts together the files of the guest and of the image. eng/hosts/kubernetes has all other steps.
+check_kubernetes() {
+  local folder=$work/kubernetes
+  mkdir "$folder"
+  cp -a "$cache/kubernetes-guest" "$folder/guest"
+  cp -a "$cache/base-image" "$folder/image"
+  install_runtime "$folder/image"
+  cp -r "$work/home/orders/bin/app" "$folder/image/app"
+  PATH=$cache/kubernetes/bin:$PATH:/usr/sbin as_new_user eng/hosts/kubernetes/check.sh "$folder"
+}
+
 hosts=("$@")
-[ $# -gt 0 ] || hosts=(systemd compose)
+[ $# -gt 0 ] || hosts=(systemd compose kubernetes)
 for host in "${hosts[@]}"; do
-  [[ $host == systemd || $host == compose ]] || { echo 'Usage: eng/check-hosts.sh [systemd] [compose]' >&2; exit 2; }
+  if [[ ! $host =~ ^(systemd|compose|kubernetes)$ ]]; then
+    echo 'Usage: eng/check-hosts.sh [systemd] [compose] [kubernetes]' >&2
+    exit 2
+  fi
 done
 
 start_check artifacts/hosts
-stage systems 30m build_systems || finish --require-all
+stage systems 30m build_systems "${hosts[@]}" || finish --require-all
+[ ${#skipped_stages[@]} -eq 0 ] || finish --require-all
 stage publish 20m publish_sample || finish
 for host in "${hosts[@]}"; do
-  stage "$host" 60m check_host "$host"
+  if [ "$host" = kubernetes ]; then
+    stage kubernetes 60m check_kubernetes
+  else
+    stage "$host" 60m check_host "$host"
+  fi
 done
 finish --require-all
