@@ -7,9 +7,6 @@ namespace NodeGroups.Protocol.Membership;
 internal sealed class MemberTransitions(
     MembershipState state, UpdateSpread updates, Prober prober, Joiner joiner, SlowMembers slow) : IProbeContext
 {
-    private const string Advice =
-        "Check its process, its machine and the network. If it still runs, it returns by itself.";
-
     private readonly SuspicionTracker _suspicions = new(state.Settings);
     private readonly Queue<(Member Member, bool IsReplaced)> _lost = [];
     private readonly Queue<NodeId> _silentLinks = [];
@@ -206,14 +203,6 @@ internal sealed class MemberTransitions(
     private TimeSpan FindPatience(NodeId member) =>
         prober.FindPatience(member, Now) * _suspicions.ConfiguredTimeout(state.Table.PresentCount);
 
-    private static string Describe(DeathCause cause) => cause switch
-    {
-        DeathCause.Silence => "it did not answer in time. " + Advice,
-        DeathCause.Hearsay => "it did not answer other members. " + Advice,
-        DeathCause.Replaced => "another process has its address now.",
-        _ => "its process has ended.",
-    };
-
     private Member? FindPredecessor(NodeAddress address) =>
         state.Table.FindRecentlyLeft(Now).FirstOrDefault(left => left.Member.Address == address)?.Member;
 
@@ -239,7 +228,7 @@ internal sealed class MemberTransitions(
             state.Notify(
                 isDead ? ProtocolNoticeKind.MemberDied : ProtocolNoticeKind.MemberLeft,
                 member,
-                isDead ? Describe(deathCause) : string.Empty);
+                isDead ? DeathText.Describe(deathCause) : string.Empty);
         }
 
         if (!isDead)

@@ -1,5 +1,7 @@
 using Microsoft.Extensions.Logging;
 using NodeGroups.Protocol;
+using NodeGroups.Protocol.Membership;
+using NodeGroups.Transport;
 
 namespace NodeGroups.Runtime;
 
@@ -78,6 +80,14 @@ internal sealed class MemberLossLog(
         }
     }
 
+    /// <summary>Returns the best known cause of a member's death. A closed port tells a crash from a freeze, so it
+    /// replaces a cause that only says that the member was silent.</summary>
+    public string RefineCause(Member member, string cause) =>
+        cause is DeathText.Silence or DeathText.Hearsay
+        && findProblem(member.Address) == IInspectableTransport.IsClosedPort
+            ? DeathText.ClosedPort
+            : cause;
+
     /// <summary>Records that a member has shown that it is alive. If it was suspected a moment ago, that needs no
     /// line.</summary>
     public void Refuted(Member member)
@@ -112,7 +122,8 @@ internal sealed class MemberLossLog(
             _end = null;
         }
 
-        WriteLost(lost, left);
+        // If another member reported a death, this node's own dial may have failed only after that.
+        WriteLost([.. lost.Select(one => (one.Member, RefineCause(one.Member, one.Cause)))], left);
         if (halfLost > 0)
         {
             NodeLog.HalfLost(logger, halfLost, halfLost + left);
@@ -201,7 +212,9 @@ internal sealed class MemberLossLog(
         cause.IndexOf(". ", StringComparison.Ordinal) is >= 0 and var end ? cause[..(end + 1)] : cause;
 
     private string Explain(Member member, string cause) =>
-        findProblem(member.Address) is { } problem ? $"{cause} When it was last dialled: {problem}" : cause;
+        cause != DeathText.ClosedPort && findProblem(member.Address) is { } problem
+            ? $"{cause} When it was last dialled: {problem}"
+            : cause;
 
     private static string Name(IEnumerable<Member> members)
     {

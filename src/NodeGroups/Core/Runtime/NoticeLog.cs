@@ -47,6 +47,11 @@ internal sealed class NoticeLog
 
     public void Write(ProtocolNotice notice)
     {
+        if (notice is { Kind: ProtocolNoticeKind.MemberDied, Member: { } dead })
+        {
+            notice = notice with { Detail = _losses.RefineCause(dead, notice.Detail) };
+        }
+
         if (!_history.Record(notice))
         {
             return;

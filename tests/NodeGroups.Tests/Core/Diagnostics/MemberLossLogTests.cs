@@ -2,6 +2,7 @@ using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Testing;
 using Microsoft.Extensions.Time.Testing;
 using NodeGroups.Protocol;
+using NodeGroups.Protocol.Membership;
 using NodeGroups.Runtime;
 using NodeGroups.Tests.Transport;
 
@@ -60,10 +61,23 @@ internal sealed class MemberLossLogTests
         log.Lost(Member(4), "its process has ended.");
         log.Flush();
         Assert.That(_logs.Lines.GetSnapshot(clear: true).Single().Message, Is.EqualTo(
-            $"4 members are declared dead: {Names(4)}. 1: it did not answer in time. When it was last dialled: nothing "
-            + "listens there. 1: it did not answer in time. 1: it did not answer other members. 1: its process has "
+            $"4 members are declared dead: {Names(4)}. 1: nothing listens at its address, so its process has probably "
+            + "ended. 1: it did not answer in time. 1: it did not answer other members. 1: its process has "
             + "ended. Check the processes, their machines and the network. Members that still run return by "
             + "themselves. Members in view: 22."));
+    }
+
+    [TestCase(DeathText.Silence, 1, DeathText.ClosedPort)]
+    [TestCase(DeathText.Hearsay, 1, DeathText.ClosedPort)]
+    [TestCase(DeathText.Silence, 2, DeathText.Silence)]
+    [TestCase("its process has ended.", 1, "its process has ended. When it was last dialled: nothing listens there.")]
+    public void Closed_port_should_replace_only_silence_as_the_cause(string cause, int port, string expected)
+    {
+        MemberLossLog log = Create(left: 3);
+        log.Lost(Member(port), cause);
+        log.Flush();
+        Assert.That(
+            _logs.Lines.GetSnapshot(clear: true).Single().GetStructuredStateValue("Cause"), Is.EqualTo(expected));
     }
 
     [Test]
