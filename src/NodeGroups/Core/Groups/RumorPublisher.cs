@@ -99,7 +99,9 @@ internal sealed class RumorPublisher(NodeContext context)
 
         return id.Sequence != 0 ? id
             : id.Group.IsNone ? throw Explain(group)
-            : throw new InvalidOperationException($"Too many publications in {group} wait for slow receivers.");
+            : throw new InvalidOperationException(
+                $"Too many messages are waiting to be published in group '{group}', because its members cannot keep "
+                + "up. This message was not published. Await each call to GossipAsync or GossipCallAsync.");
     }
 
     private UnknownGroupException Explain(GroupName group) => context.Groups.Find(group) is not null
