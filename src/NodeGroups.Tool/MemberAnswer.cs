@@ -11,7 +11,7 @@ internal sealed record MemberAnswer(
     /// <summary>Gets the error; null if there is none.</summary>
     public string? Error => Result == CallResult.Replied
         ? null
-        : new CallError(Caller.ToStatus(Result), Result, ErrorText).ToString();
+        : new CallError(CallErrors.ToStatus(Result), Result, ErrorText).ToString();
 
     /// <summary>Gets whether the member has what was called.</summary>
     public bool IsKnown =>
@@ -47,7 +47,6 @@ internal sealed record MemberAnswer(
             // The names of the result are for programs.
             string? problem = error is null || Result == CallResult.Replied ? error
                 : ErrorText.Length > 0 ? ErrorText
-                : Result == CallResult.TimedOut ? "No answer arrived in time."
                 : error;
             output.Line($"{Member.Label}: {problem ?? text ?? value}");
         }
@@ -60,7 +59,7 @@ internal sealed record MemberAnswer(
         json.WriteString("id", Member.Id);
         json.WriteString("name", Member.Name);
         json.WriteString("address", Member.Address);
-        json.WriteString("status", Caller.ToStatus(Result).ToString());
+        json.WriteString("status", CallErrors.ToStatus(Result).ToString());
         json.WriteString("roundTrip", RoundTrip.ToString());
         if (error is not null)
         {

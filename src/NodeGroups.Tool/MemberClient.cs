@@ -5,6 +5,7 @@ using System.Net;
 using System.Net.Sockets;
 using Microsoft.Extensions.Logging.Abstractions;
 using NodeGroups.Protocol;
+using NodeGroups.Runtime;
 using NodeGroups.Transport;
 
 namespace NodeGroups.Tool;
@@ -95,7 +96,7 @@ internal sealed class MemberClient : IAsyncDisposable
         }
         catch (TimeoutException)
         {
-            return new CallReply(id, CallResult.TimedOut, "No answer arrived in time.", default);
+            return new CallReply(id, CallResult.TimedOut, DescribeTimeout(method, timeout), default);
         }
         catch (OperationCanceledException)
         {
@@ -107,6 +108,9 @@ internal sealed class MemberClient : IAsyncDisposable
             _waiting.TryRemove(id, out _);
         }
     }
+
+    public static string DescribeTimeout(string method, TimeSpan timeout) =>
+        CallErrors.DescribeTimeout(method, timeout, "--timeout");
 
     /// <summary>Closes the connection in order, so that the member logs nothing.</summary>
     public async ValueTask DisposeAsync()

@@ -85,8 +85,8 @@ internal sealed class Session(MemberClient client, Arguments arguments, Output o
             long start = TimeProvider.System.GetTimestamp();
             CallReply direct = await client
                 .CallAsync(group, method, argument, timeout, cancellationToken, TraceOf(method));
-            return new MemberAnswer(
-                member, direct.Result, direct.ErrorText, direct.Payload, TimeProvider.System.GetElapsedTime(start));
+            return CreateAnswer(
+                direct.Result, direct.ErrorText, direct.Payload, TimeProvider.System.GetElapsedTime(start));
         }
 
         string through = group.Length == 0 ? "null" : $"\"{group}\"";
@@ -98,12 +98,18 @@ internal sealed class Session(MemberClient client, Arguments arguments, Output o
             await QueryAsync(
                 "nodegroups.forward.call", request, timeout + s_patience, cancellationToken, TraceOf(method));
         JsonElement answer = reply.RootElement;
-        return new MemberAnswer(
-            member,
+        return CreateAnswer(
             (CallResult)answer.GetProperty("result").GetInt32(),
             answer.GetProperty("error").GetString()!,
             answer.GetProperty("value").GetBytesFromBase64(),
             TimeSpan.Parse(answer.GetProperty("roundTrip").GetString()!, null));
+
+        MemberAnswer CreateAnswer(CallResult result, string error, ReadOnlyMemory<byte> value, TimeSpan roundTrip)
+        {
+            // The text of a forwarding node names the library's option instead of the flag.
+            string text = result == CallResult.TimedOut ? MemberClient.DescribeTimeout(method, timeout) : error;
+            return new MemberAnswer(member, result, text, value, roundTrip);
+        }
     }
 
     /// <summary>Publishes a message through the queried node.</summary>
@@ -193,7 +199,7 @@ internal sealed class Session(MemberClient client, Arguments arguments, Output o
         return reply.Result == CallResult.Replied
             ? JsonDocument.Parse(reply.Payload)
             : throw new CallFailedException(
-                new CallError(Caller.ToStatus(reply.Result), reply.Result, reply.ErrorText),
+                new CallError(CallErrors.ToStatus(reply.Result), reply.Result, reply.ErrorText),
                 client.Member.Id,
                 client.Member.Address);
     }

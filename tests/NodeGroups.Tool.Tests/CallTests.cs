@@ -59,7 +59,9 @@ public sealed class CallTests
         using (Assert.EnterMultipleScope())
         {
             Assert.That(late.ExitCode, Is.EqualTo(1));
-            Assert.That(late.Output, Is.EqualTo($"web-2: No answer arrived in time.{Environment.NewLine}"));
+            Assert.That(
+                late.Output.TrimEnd(),
+                Is.EqualTo("web-2: No reply to 'test.wait' arrived within 0.1 s. To wait longer, raise --timeout."));
             Assert.That(await interrupted, Is.EqualTo(130));
         }
     }

@@ -3,6 +3,7 @@ using NodeGroups.Protocol;
 namespace NodeGroups;
 
 /// <summary>Thrown if a call failed.</summary>
+/// <remarks>If the result could not be deserialized, <see cref="Exception.InnerException"/> is the cause.</remarks>
 public sealed class CallFailedException : Exception
 {
     /// <summary>Creates an exception.</summary>
@@ -39,14 +40,15 @@ public sealed class CallFailedException : Exception
         Address = address;
     }
 
-    /// <summary>Creates an exception for a group without members to call.</summary>
-    internal CallFailedException(GroupName group)
-        : this(
-            new CallError(
-                ReplyStatus.Unreachable, CallResult.Unreachable, $"The group '{group}' has no members here."),
-            default,
-            default)
+    /// <summary>Creates an exception that also names the method.</summary>
+    /// <param name="failure">The failure.</param>
+    /// <param name="target">The called node; the default value if none was called.</param>
+    internal CallFailedException(CallFailure failure, Peer target = default)
+        : base(Describe(failure, target), failure.Cause)
     {
+        Error = failure.Error;
+        Node = target.Id;
+        Address = target.Address;
     }
 
     /// <summary>Gets the error.</summary>
@@ -61,4 +63,11 @@ public sealed class CallFailedException : Exception
 
     /// <summary>Gets the called address.</summary>
     public NodeAddress Address { get; }
+
+    /// <summary>Returns the failure, for a call that reports it as an outcome instead of throwing.</summary>
+    internal CallFailure ToFailure(string method) => new(Error, method, InnerException);
+
+    private static string Describe(CallFailure failure, Peer target) => target.Address.IsNone
+        ? $"The call to '{failure.Method}' failed: {failure.Error}"
+        : $"The call to '{failure.Method}' on {target} failed: {failure.Error}";
 }

@@ -9,11 +9,11 @@ public sealed class MemberReply<T>
 {
     private readonly T? _value;
 
-    internal MemberReply(Member member, T? value, CallError? error, TimeSpan latency)
+    internal MemberReply(Member member, T? value, CallFailure? failure, TimeSpan latency)
     {
         Member = member;
         _value = value;
-        Error = error;
+        Failure = failure;
         Latency = latency;
     }
 
@@ -24,17 +24,19 @@ public sealed class MemberReply<T>
     public ReplyStatus Status => Error?.Status ?? ReplyStatus.Replied;
 
     /// <summary>Gets the error; null if the member replied.</summary>
-    public CallError? Error { get; }
+    public CallError? Error => Failure?.Error;
 
     /// <summary>Gets the time from the start of the call to its result or error.</summary>
     public TimeSpan Latency { get; }
 
     /// <summary>Gets a value indicating whether the member replied.</summary>
-    public bool HasValue => Error is null;
+    public bool HasValue => Failure is null;
 
     /// <summary>Gets the result.</summary>
     /// <exception cref="CallFailedException">The call to the member failed.</exception>
-    public T Value => Error is null ? _value! : throw new CallFailedException(Error, Member.Id, Member.Address);
+    public T Value => Failure is null ? _value! : throw new CallFailedException(Failure, Member.ToPeer());
+
+    internal CallFailure? Failure { get; }
 
     /// <summary>Gets the result, if there is one.</summary>
     /// <param name="value">The result.</param>
@@ -42,7 +44,7 @@ public sealed class MemberReply<T>
     public bool TryGetValue([MaybeNullWhen(false)] out T value)
     {
         value = _value!;
-        return Error is null;
+        return Failure is null;
     }
 
     /// <summary>Returns text for people.</summary>

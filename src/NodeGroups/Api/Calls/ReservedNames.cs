@@ -4,6 +4,8 @@ namespace NodeGroups;
 internal static class ReservedNames
 {
     public const string Prefix = "nodegroups.";
+    public const string InvokeCallback = "nodegroups.callbacks.invoke";
+    public const string Spawn = "nodegroups.spawn";
 
     public static bool Contains(string method) => method.StartsWith(Prefix, StringComparison.Ordinal);
 

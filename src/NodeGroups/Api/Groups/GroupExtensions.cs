@@ -46,8 +46,8 @@ public static class GroupExtensions
         }
 
         throw failed is null
-            ? new CallFailedException(group.Name)
-            : new CallFailedException(failed.Error!, failed.Member.Id, failed.Member.Address);
+            ? new CallFailedException(CallFailure.NoMembers(group.Name, method.Name))
+            : new CallFailedException(failed.Failure!, failed.Member.ToPeer());
     }
 
     /// <summary>Registers the handler of a method that returns no value.</summary>

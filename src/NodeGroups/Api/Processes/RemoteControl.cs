@@ -11,7 +11,7 @@ internal static class RemoteControl
 
     public static RpcMethod<SpawnRequest, RemoteNode> Spawn { get; } =
         RpcMethod.Create(
-            "nodegroups.spawn",
+            ReservedNames.Spawn,
             static () => ProcessJson.Default.SpawnRequest,
             static () => ProcessJson.Default.RemoteNode);
 }

@@ -7,7 +7,7 @@ namespace NodeGroups;
 /// <summary>The callbacks of one node. Deletes expired ones every 30 seconds.</summary>
 internal sealed class CallbackRegistry : ICallbackRegistry, IDisposable
 {
-    public const string MethodName = "nodegroups.callbacks.invoke";
+    public const string MethodName = ReservedNames.InvokeCallback;
 
     private static readonly TimeSpan s_cleanInterval = TimeSpan.FromSeconds(30);
 

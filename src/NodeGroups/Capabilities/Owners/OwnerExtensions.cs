@@ -104,7 +104,8 @@ public static class OwnerExtensions
         ArgumentNullException.ThrowIfNull(key);
         ArgumentNullException.ThrowIfNull(method);
         IGroup members = node.Groups.Find(group) ?? throw new UnknownGroupException(group);
-        Member owner = members.View.FindOwner(key) ?? throw new CallFailedException(group);
+        Member owner = members.View.FindOwner(key)
+            ?? throw new CallFailedException(CallFailure.NoMembers(group, method.Name));
         return await members.CallAsync(owner, method, request, options, cancellationToken).ConfigureAwait(false);
     }
 

@@ -85,12 +85,13 @@ internal sealed class LedgerWriter(NodeContext context, LedgerKeeper ledgers)
 
     private static GroupReply<bool> ToOutcomes(GroupReply<LedgerAnswer> answers, HashSet<NodeId> changed)
     {
-        CallError overtaken = new(
+        CallError conflict = new(
             ReplyStatus.Faulted, CallResult.Refused, "Others change the same at the same time; theirs came later.");
+        CallFailure overtaken = new(conflict, LedgerMethods.Change.Name);
         return new GroupReply<bool>([.. answers.Select(answer => answer.TryGetValue(out LedgerAnswer? value)
             ? new MemberReply<bool>(
                 answer.Member, changed.Contains(answer.Member.Id), value.IsStale ? overtaken : null, answer.Latency)
-            : new MemberReply<bool>(answer.Member, false, answer.Error, answer.Latency))]);
+            : new MemberReply<bool>(answer.Member, false, answer.Failure, answer.Latency))]);
     }
 
     /// <summary>Throws if no member accepted a schedule, or this one refused it. The schedule's creator publishes its
@@ -100,12 +101,12 @@ internal sealed class LedgerWriter(NodeContext context, LedgerKeeper ledgers)
     {
         if (replies.Count == 0)
         {
-            throw new CallFailedException(group.Name);
+            throw new CallFailedException(CallFailure.NoMembers(group.Name, LedgerMethods.Change.Name));
         }
 
         MemberReply<bool> decisive =
             replies.Find(context.Id) ?? replies.FirstOrDefault(reply => reply.HasValue) ?? replies[0];
-        if (decisive.Error is not { } error)
+        if (decisive.Failure is not { } failure)
         {
             return;
         }
@@ -116,7 +117,7 @@ internal sealed class LedgerWriter(NodeContext context, LedgerKeeper ledgers)
             await CancelScheduleAsync(group, id, cancellationToken).ConfigureAwait(false);
         }
 
-        throw new CallFailedException(error, decisive.Member.Id, decisive.Member.Address);
+        throw new CallFailedException(failure, decisive.Member.ToPeer());
     }
 
     /// <summary>Finds out whether an application does not allow the change. The members share one ledger, which would
@@ -144,7 +145,7 @@ internal sealed class LedgerWriter(NodeContext context, LedgerKeeper ledgers)
         return new GroupReply<bool>([.. answers.Select(answer => new MemberReply<bool>(
             answer.Member,
             false,
-            answer.Error?.Reason == CallResult.Refused ? answer.Error : unchanged,
+            answer.Error?.Reason == CallResult.Refused ? answer.Failure : veto.Failure! with { Error = unchanged },
             answer.Latency))]);
     }
 

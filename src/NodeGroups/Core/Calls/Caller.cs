@@ -3,7 +3,7 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups.Runtime;
 
-/// <summary>Calls other nodes and reads their replies.</summary>
+/// <summary>Calls other nodes.</summary>
 internal sealed class Caller(INodeLoop loop, PendingCalls calls, PostedArguments? arguments = null)
 {
     public INodeLoop Loop => loop;
@@ -22,8 +22,8 @@ internal sealed class Caller(INodeLoop loop, PendingCalls calls, PostedArguments
         if (payload.Length > loop.PayloadLimit)
         {
             throw new ArgumentException(
-                $"The argument has {payload.Length} bytes; at most {loop.PayloadLimit} fit a frame. "
-                + "Send a hint and let the receiver fetch the rest, or raise Transport.FrameBytes on all nodes.",
+                $"The argument has {payload.Length} bytes, but the limit is {loop.PayloadLimit}. "
+                + "Split it into several calls, or raise Transport.FrameBytes on all nodes.",
                 parameterName);
         }
     }
@@ -35,7 +35,7 @@ internal sealed class Caller(INodeLoop loop, PendingCalls calls, PostedArguments
     {
         if (MustWait(call.Target, cancellationToken))
         {
-            return CallSlowlyAsync(call, cancellationToken);
+            return CallSlowlyAsync(call, new ReplyWaiter(), cancellationToken);
         }
 
         ReplyWaiter waiter = new();
@@ -87,50 +87,6 @@ internal sealed class Caller(INodeLoop loop, PendingCalls calls, PostedArguments
             ? CallSlowlyAsync(call, format, cancellationToken)
             : CallAsync(call, ValueWaiter<TReply>.Take(format), cancellationToken);
 
-    /// <summary>Reads the value of a call that has ended.</summary>
-    /// <exception cref="CallFailedException">The call failed.</exception>
-    public static TReply ReadValue<TReply>(in RawReply raw, in Peer target, ValueFormat<TReply> format)
-    {
-        CallError? error = Read(raw, format, out TReply? value);
-        return error is null ? value! : throw new CallFailedException(error, target.Id, target.Address);
-    }
-
-    public static MemberReply<TReply> ToReply<TReply>(
-        Member member, in RawReply raw, ValueFormat<TReply> format, TimeSpan latency)
-    {
-        CallError? error = Read(raw, format, out TReply? value);
-        return new MemberReply<TReply>(member, value, error, latency);
-    }
-
-    private static CallError? Read<TReply>(in RawReply raw, ValueFormat<TReply> format, out TReply? value)
-    {
-        value = default;
-        if (raw.Result != CallResult.Replied)
-        {
-            bool isSilent = raw.Result == CallResult.TimedOut && raw.ErrorText.Length == 0;
-
-            // Another node wrote the text, and applications log it.
-            string message = isSilent ? "No answer arrived in time." : PrintableText.From(raw.ErrorText);
-            return new CallError(ToStatus(raw.Result), raw.Result, message);
-        }
-
-        return format.TryRead(raw.Payload, out value)
-            ? null
-            : new CallError(
-                ReplyStatus.Faulted,
-                CallResult.Replied,
-                $"The value could not be read as {ExceptionText.NameOf(typeof(TReply))}.");
-    }
-
-    public static ReplyStatus ToStatus(CallResult result) => result switch
-    {
-        CallResult.Replied => ReplyStatus.Replied,
-        CallResult.TimedOut => ReplyStatus.TimedOut,
-        CallResult.Unreachable => ReplyStatus.Unreachable,
-        CallResult.Cancelled => ReplyStatus.Abandoned,
-        _ => ReplyStatus.Faulted,
-    };
-
     private bool MustWait(in Peer target, CancellationToken cancellationToken) =>
         Traces.HasListeners || loop.IsCongested(target.Address)
         || loop.Stopped.IsCancellationRequested || cancellationToken.IsCancellationRequested;
@@ -151,14 +107,21 @@ internal sealed class Caller(INodeLoop loop, PendingCalls calls, PostedArguments
     }
 
     private ValueTask<TReply> CallSlowlyAsync<TReply>(
-        OutgoingCall call, ValueFormat<TReply> format, CancellationToken cancellationToken) =>
-        ReadValueAsync(CallSlowlyAsync(call, cancellationToken), call.Target, format);
+        OutgoingCall call, ValueFormat<TReply> format, CancellationToken cancellationToken)
+    {
+        ReplyWaiter waiter = new();
+        return ReadValueAsync(CallSlowlyAsync(call, waiter, cancellationToken), waiter, format, call.Timeout);
+    }
 
     private static async ValueTask<TReply> ReadValueAsync<TReply>(
-        ValueTask<RawReply> reply, Peer target, ValueFormat<TReply> format) =>
-        ReadValue(await reply.ConfigureAwait(false), target, format);
+        ValueTask<RawReply> reply, ReplyWaiter waiter, ValueFormat<TReply> format, TimeSpan timeout)
+    {
+        RawReply raw = await reply.ConfigureAwait(false);
+        return new ReplyReader<TReply>(format, waiter.Method, timeout).ReadValue(raw, waiter.Target);
+    }
 
-    private async ValueTask<RawReply> CallSlowlyAsync(OutgoingCall call, CancellationToken cancellationToken)
+    private async ValueTask<RawReply> CallSlowlyAsync(
+        OutgoingCall call, ReplyWaiter waiter, CancellationToken cancellationToken)
     {
         ObjectDisposedException.ThrowIf(loop.Stopped.IsCancellationRequested, typeof(INode));
         cancellationToken.ThrowIfCancellationRequested();
@@ -174,7 +137,6 @@ internal sealed class Caller(INodeLoop loop, PendingCalls calls, PostedArguments
                 call = call with { Timeout = new TimeSpan(Math.Max(1, (deadline - loop.Now).Ticks)) };
             }
 
-            ReplyWaiter waiter = new();
             ValueTask posting = PostAsync(waiter, call, cancellationToken);
             call = default; // Releases the argument while the call waits for its reply.
             RawReply reply = await WaitForRoomAsync(posting, waiter).ConfigureAwait(false);

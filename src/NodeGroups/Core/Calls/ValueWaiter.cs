@@ -75,7 +75,7 @@ internal sealed class ValueWaiter<TReply> : CallWaiter
     {
         RawReply reply = ReadReply();
         Peer target = Target;
-        ValueFormat<TReply> format = _format;
+        ReplyReader<TReply> reader = new(_format, Method, Timeout);
         if (TryReset())
         {
             _steps = 0;
@@ -84,6 +84,6 @@ internal sealed class ValueWaiter<TReply> : CallWaiter
             t_free = this;
         }
 
-        return Caller.ReadValue(reply, target, format);
+        return reader.ReadValue(reply, target);
     }
 }

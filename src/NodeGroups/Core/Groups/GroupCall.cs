@@ -79,7 +79,7 @@ internal sealed class GroupCall(Caller caller, GroupState group)
 
             OutgoingCall call = new(member.ToPeer(), group.Name, method.Name, payload, left);
             RawReply raw = await caller.CallAsync(call, cancellationToken).ConfigureAwait(false);
-            MemberReply<TReply> reply = Caller.ToReply(member, raw, method.ReplyFormat, latency: default);
+            MemberReply<TReply> reply = Read(raw, member, method, options, latency: default);
             caller.Balancer.OnCalled(member.Id, group.Name, method.Name, reply.Error);
             if (reply.TryGetValue(out TReply? value))
             {
@@ -88,7 +88,7 @@ internal sealed class GroupCall(Caller caller, GroupState group)
 
             if (failure is null || !reply.Error!.LacksHandler)
             {
-                failure = new CallFailedException(reply.Error!, member.Id, member.Address);
+                failure = new CallFailedException(reply.Failure!, member.ToPeer());
             }
 
             if (!MayTryAnother(raw.Result))
@@ -97,7 +97,7 @@ internal sealed class GroupCall(Caller caller, GroupState group)
             }
         }
 
-        throw failure ?? new CallFailedException(group.Name);
+        throw failure ?? new CallFailedException(CallFailure.NoMembers(group.Name, method.Name));
     }
 
     /// <summary>Returns whether a failed call can be repeated on another member: the handler did not run, or its node
@@ -105,6 +105,10 @@ internal sealed class GroupCall(Caller caller, GroupState group)
     public static bool MayTryAnother(CallResult result) =>
         result is CallResult.Unreachable or CallResult.UnknownMethod or CallResult.UnknownService or CallResult.Busy
             or CallResult.Stopping or CallResult.UnknownGroup or CallResult.Refused;
+
+    private static MemberReply<TReply> Read<TRequest, TReply>(
+        in RawReply raw, Member member, RpcMethod<TRequest, TReply> method, CallOptions options, TimeSpan latency) =>
+        new ReplyReader<TReply>(method.ReplyFormat, method.Name, options.Timeout).ReadReply(raw, member, latency);
 
     /// <summary>Returns the members in the order of the <see cref="CallBalancer"/>, then those that have joined since.</summary>
     private IEnumerable<Member> ChooseMembers(string method)
@@ -173,7 +177,7 @@ internal sealed class GroupCall(Caller caller, GroupState group)
                 raw = new RawReply(CallResult.Cancelled, QuorumReached, default);
             }
 
-            return Caller.ToReply(member, raw, method.ReplyFormat, caller.Loop.Now - started);
+            return Read(raw, member, method, options, caller.Loop.Now - started);
         }
     }
 }

@@ -25,22 +25,10 @@ internal sealed class HandlerTable : IHandlerTarget
     }
 
     /// <summary>Returns why there is no handler: the method is missing, or the whole service.</summary>
-    public RawReply Explain(GroupName group, string method)
-    {
-        int dot = method.LastIndexOf('.');
-        if (dot > 0)
-        {
-            string prefix = method[..(dot + 1)];
-            if (!_handlers.Any(pair => (pair.Key.Group.IsNone || pair.Key.Group == group)
-                && pair.Key.Method.StartsWith(prefix, StringComparison.Ordinal)))
-            {
-                return new RawReply(
-                    CallResult.UnknownService, $"No handler of service '{method[..dot]}' is here.", default);
-            }
-        }
-
-        return new RawReply(CallResult.UnknownMethod, $"No handler serves '{method}'.", default);
-    }
+    public RawReply Explain(GroupName group, string method) => new(
+        LacksService(group, method) ? CallResult.UnknownService : CallResult.UnknownMethod,
+        $"The node has no handler for '{method}'.",
+        default);
 
     /// <summary>Registers a handler for the node, or for one group.</summary>
     /// <exception cref="InvalidOperationException">The method has a handler.</exception>
@@ -66,6 +54,15 @@ internal sealed class HandlerTable : IHandlerTarget
 
     public void Set<TRequest, TReply>(RpcMethod<TRequest, TReply> method, Func<TRequest, CallContext, CancellationToken, ValueTask<TReply>> handler) =>
         Set(new Handler<TRequest, TReply>(method, handler));
+
+    /// <summary>Returns whether no handler shares the part of the method's name before its last dot.</summary>
+    private bool LacksService(GroupName group, string method)
+    {
+        int dot = method.LastIndexOf('.');
+        string prefix = method[..(dot + 1)];
+        return dot > 0 && !_handlers.Any(pair => (pair.Key.Group.IsNone || pair.Key.Group == group)
+            && pair.Key.Method.StartsWith(prefix, StringComparison.Ordinal));
+    }
 
     private sealed class Registration(HandlerTable table, Handler handler, GroupName group) : IDisposable
     {

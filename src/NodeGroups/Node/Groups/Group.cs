@@ -275,7 +275,7 @@ internal sealed class Group(GroupRegistry groups, GroupState state, bool leavesO
         GroupReply<GroupViewData> replies =
             await CallAllAsync(method, request, null, cancellationToken).ConfigureAwait(false);
         return new GroupReply<GroupView>([.. replies.Select(reply => new MemberReply<GroupView>(
-            reply.Member, reply.HasValue ? reply.Value.ToView() : null, reply.Error, reply.Latency))]);
+            reply.Member, reply.HasValue ? reply.Value.ToView() : null, reply.Failure, reply.Latency))]);
     }
 
     private CallOptions Check<TRequest, TReply>(RpcMethod<TRequest, TReply> method, CallOptions? options)

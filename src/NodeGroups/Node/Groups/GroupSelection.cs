@@ -75,10 +75,8 @@ public sealed class GroupSelection
             }
         }
 
-        throw failure ?? new CallFailedException(
-            new CallError(ReplyStatus.Unreachable, CallResult.Unreachable, $"No member is in {this}."),
-            NodeId.None,
-            NodeAddress.None);
+        throw failure ?? new CallFailedException(new CallFailure(
+            new CallError(ReplyStatus.Unreachable, CallResult.Unreachable, $"No member is in {this}."), method.Name));
     }
 
     /// <inheritdoc cref="IGroup.CallAllAsync"/>
@@ -98,7 +96,7 @@ public sealed class GroupSelection
         {
             long started = Time.GetTimestamp();
             TReply? value = default;
-            CallError? error = null;
+            CallFailure? failure = null;
             try
             {
                 value = await _group.CallAsync(member, method, request, options, rest.Token).ConfigureAwait(false);
@@ -109,15 +107,16 @@ public sealed class GroupSelection
             }
             catch (CallFailedException exception)
             {
-                error = exception.Error;
+                failure = exception.ToFailure(method.Name);
             }
             catch (OperationCanceledException)
             {
                 cancellationToken.ThrowIfCancellationRequested();
-                error = new CallError(ReplyStatus.Abandoned, CallResult.Cancelled, GroupCall.QuorumReached);
+                CallError abandoned = new(ReplyStatus.Abandoned, CallResult.Cancelled, GroupCall.QuorumReached);
+                failure = new CallFailure(abandoned, method.Name);
             }
 
-            return new MemberReply<TReply>(member, value, error, Time.GetElapsedTime(started));
+            return new MemberReply<TReply>(member, value, failure, Time.GetElapsedTime(started));
         }
     }
 

@@ -30,7 +30,7 @@ internal sealed class GroupStop(NodeContext context, ChildTable children)
     {
         MonotonicTime started = context.Runtime.Now;
         bool stops = true;
-        CallError? error = null;
+        CallFailure? failure = null;
         if (children.Find(member) is { } child)
         {
             await child.StopAsync(grace: null, cancellationToken).ConfigureAwait(false);
@@ -44,11 +44,12 @@ internal sealed class GroupStop(NodeContext context, ChildTable children)
             }
             catch (CallFailedException exception)
             {
-                (stops, error) = (false, exception.Error);
+                stops = false;
+                failure = exception.ToFailure(RemoteControl.Stop.Name);
             }
         }
 
-        return new MemberReply<bool>(member, stops, error, context.Runtime.Now - started);
+        return new MemberReply<bool>(member, stops, failure, context.Runtime.Now - started);
     }
 
     /// <summary>Waits until stopping members have left the view. Some may be finishing handlers for longer than the

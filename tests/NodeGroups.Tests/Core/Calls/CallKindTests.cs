@@ -1,3 +1,4 @@
+using System.Text.Json;
 using Microsoft.Extensions.Time.Testing;
 using NodeGroups.Protocol;
 
@@ -72,7 +73,11 @@ internal sealed class CallKindTests(CallKind kind)
         await AdvanceAsync(serverTime, 2 * margin);
         await _cancelled.Task.WaitAsync(_cluster.Token);
         await AdvanceAsync(callerTime, 2 * margin);
-        Assert.That((await call)?.Status, Is.EqualTo(ReplyStatus.TimedOut));
+        Assert.That(await call, Is.EqualTo(new CallError(
+            ReplyStatus.TimedOut,
+            CallResult.TimedOut,
+            $"No reply to '{NameOf(Methods.Echo)}' arrived within {seconds ?? 5} s. "
+            + "To wait longer, raise CallOptions.Timeout.")));
     }
 
     [Test]
@@ -112,6 +117,46 @@ internal sealed class CallKindTests(CallKind kind)
     }
 
     [Test]
+    public async Task Unreadable_result_should_name_the_method_and_carry_the_exception()
+    {
+        await StartAsync();
+        _answer = () => 1;
+        RpcMethod<int, Uri> method = RpcMethod.Create<int, Uri>(Methods.Echo.Name);
+        RemoteCallback<int, Uri> callback =
+            JsonSerializer.Deserialize<RemoteCallback<int, Uri>>(JsonSerializer.Serialize(_callback))!;
+
+        CallFailedException? failure = await FindFailureAsync(method, callback, s_patient, _cluster.Token);
+
+        Assert.That(failure?.Error.Reason, Is.EqualTo(CallResult.Replied));
+        Assert.That(
+            failure!.Error.Message,
+            Does.StartWith($"The result of '{NameOf(method)}' could not be read as Uri: JsonException: The JSON value"));
+        Assert.That(failure.InnerException, Is.TypeOf<JsonException>().With.Property("StackTrace").Not.Empty);
+    }
+
+    [TestCase("search.map", CallResult.UnknownService)]
+    [TestCase("map", CallResult.UnknownMethod)]
+    public async Task Missing_handler_should_name_the_method(string name, CallResult reason)
+    {
+        await StartAsync();
+        _server.Callbacks.Revoke(_callback.Token);
+
+        CallFailedException? failure =
+            await FindFailureAsync(RpcMethod.Create<int, int>(name), _callback, s_patient, _cluster.Token);
+
+        if (kind == CallKind.Callback)
+        {
+            Assert.That(failure?.Error.Reason, Is.EqualTo(CallResult.CallbackRevoked));
+        }
+        else
+        {
+            Assert.That(
+                failure?.Error,
+                Is.EqualTo(new CallError(ReplyStatus.Faulted, reason, $"The node has no handler for '{name}'.")));
+        }
+    }
+
+    [Test]
     public async Task Call_that_cannot_be_made_should_throw_and_not_run_the_handler()
     {
         await StartAsync();
@@ -130,20 +175,6 @@ internal sealed class CallKindTests(CallKind kind)
         await Assert.ThatAsync(
             () => CallAsync(s_patient, _cluster.Token), Throws.InstanceOf<ObjectDisposedException>());
         Assert.That(_started.Task.IsCompleted, Is.False);
-    }
-
-    private static async Task<CallError?> ErrorOfAsync(ValueTask<int> call)
-    {
-        try
-        {
-            await call;
-            return null;
-        }
-        catch (CallFailedException exception)
-        {
-            Assert.That(exception.Message, Does.Contain(exception.Error.Message));
-            return exception.Error;
-        }
     }
 
     private static void UseClock(NodeOptions options, FakeTimeProvider? time)
@@ -193,24 +224,47 @@ internal sealed class CallKindTests(CallKind kind)
         return value;
     }
 
-    /// <summary>Calls the server in the fixture's way, and returns the error.</summary>
-    private async Task<CallError?> CallAsync(CallOptions? options, CancellationToken token)
+    private async Task<CallError?> CallAsync(CallOptions? options, CancellationToken token) =>
+        (await FindFailureAsync(Methods.Echo, _callback, options, token))?.Error;
+
+    /// <summary>Calls the server, and returns the exception that using the result throws.</summary>
+    private async Task<CallFailedException?> FindFailureAsync<TReply>(
+        RpcMethod<int, TReply> method, RemoteCallback<int, TReply> callback, CallOptions? options, CancellationToken token)
     {
-        RpcMethod<int, int> echo = Methods.Echo;
+        try
+        {
+            await CallAsync(method, callback, options, token);
+            return null;
+        }
+        catch (CallFailedException exception)
+        {
+            Assert.That(exception.Message, Does.StartWith($"The call to '{NameOf(method)}' on "));
+            Assert.That(exception.Message, Does.Contain(exception.Error.Message));
+            return exception;
+        }
+    }
+
+    private string NameOf<TReply>(RpcMethod<int, TReply> method) =>
+        kind == CallKind.Callback ? ReservedNames.InvokeCallback : method.Name;
+
+    /// <summary>Calls the server in the fixture's way.</summary>
+    private async Task<TReply> CallAsync<TReply>(
+        RpcMethod<int, TReply> method, RemoteCallback<int, TReply> callback, CallOptions? options, CancellationToken token)
+    {
         CallOptions quorum = (options ?? CallOptions.Default) with { Quorum = 1 };
         IGroup group = _caller.Groups.Find("servers")!;
         Member member = group.View.Members.Single();
         return kind switch
         {
-            CallKind.Address => await ErrorOfAsync(_caller.CallAsync(member.Address, echo, 1, options, token)),
-            CallKind.Member => await ErrorOfAsync(_caller.CallAsync(member, echo, 1, options, token)),
-            CallKind.MemberOfGroup => await ErrorOfAsync(group.CallAsync(member, echo, 1, options, token)),
-            CallKind.Any => await ErrorOfAsync(group.CallAnyAsync(echo, 1, options, token)),
-            CallKind.First => await ErrorOfAsync(group.CallFirstAsync(echo, 1, options, token)),
-            CallKind.All => (await group.CallAllAsync(echo, 1, options, token)).Single().Error,
-            CallKind.Quorum => (await group.CallAllAsync(echo, 1, quorum, token)).Single().Error,
-            CallKind.Each => (await group.CallEachAsync(echo, 1, options, token).SingleAsync(CancellationToken.None)).Error,
-            _ => await ErrorOfAsync(_caller.InvokeAsync(_callback, 1, options, token)),
+            CallKind.Address => await _caller.CallAsync(member.Address, method, 1, options, token),
+            CallKind.Member => await _caller.CallAsync(member, method, 1, options, token),
+            CallKind.MemberOfGroup => await group.CallAsync(member, method, 1, options, token),
+            CallKind.Any => await group.CallAnyAsync(method, 1, options, token),
+            CallKind.First => await group.CallFirstAsync(method, 1, options, token),
+            CallKind.All => (await group.CallAllAsync(method, 1, options, token)).Single().Value,
+            CallKind.Quorum => (await group.CallAllAsync(method, 1, quorum, token)).Single().Value,
+            CallKind.Each => (await group.CallEachAsync(method, 1, options, token).SingleAsync(CancellationToken.None)).Value,
+            _ => await _caller.InvokeAsync(callback, 1, options, token),
         };
     }
 }

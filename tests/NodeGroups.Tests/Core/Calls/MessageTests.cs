@@ -17,7 +17,8 @@ internal sealed class MessageTests
             async () => await node.CallAsync(nobody, s_echo, ""));
 
         Assert.That(
-            failure!.Message, Is.EqualTo("The call to 127.0.0.1:1 failed: Unreachable: nothing listens there."));
+            failure!.Message,
+            Is.EqualTo("The call to 'message.echo' on 127.0.0.1:1 failed: Unreachable: nothing listens there."));
     }
 
     [Test]

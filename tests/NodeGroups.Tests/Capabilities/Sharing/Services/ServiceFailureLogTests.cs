@@ -112,7 +112,7 @@ internal sealed class ServiceFailureLogTests
 
         time.Advance(TimeSpan.FromSeconds(1));
 
-        Assert.That((await log.FirstAsync(RunFailed)).Message, Does.Contain("No handler"));
+        Assert.That((await log.FirstAsync(RunFailed)).Message, Does.Contain("no handler"));
     }
 
     private static Task<Node> StartAsync(MemoryCluster cluster, WaitingTimes time, AwaitedLog log) =>
