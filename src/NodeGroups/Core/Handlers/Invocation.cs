@@ -141,7 +141,8 @@ internal sealed class Invocation(HandlerDispatcher dispatcher) : ICallingHandler
         {
             reply = new RawReply(CallResult.HandlerFailed, ExceptionText.Describe(exception), default);
             observed?.Fail(exception);
-            if (!scope.IsCancellationRequested)
+            bool isExpected = scope.IsCancellationRequested && (IsBuiltIn || ExceptionKinds.IsCancellation(exception));
+            if (!isExpected)
             {
                 dispatcher.Log.Failed(_context, exception);
             }

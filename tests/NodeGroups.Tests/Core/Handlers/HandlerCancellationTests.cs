@@ -40,4 +40,32 @@ internal sealed class HandlerCancellationTests
 
         Assert.That((await log.FirstAsync(HandlerFailed)).Exception?.InnerException, Is.SameAs(failure));
     }
+
+    [Test]
+    public async Task Cancelled_handler_should_be_logged_only_if_it_throws_another_exception()
+    {
+        IOException failure = new();
+        using AwaitedLog log = new();
+        await using MemoryCluster cluster = new();
+        Node node = await cluster.StartAsync("node", options => options.LoggerFactory = log);
+
+        await ThrowAfterCancellationAsync(new OperationCanceledException());
+        await ThrowAfterCancellationAsync(new IOException("Aborted.", new OperationCanceledException()));
+        await ThrowAfterCancellationAsync(failure);
+
+        Assert.That((await log.FirstAsync(HandlerFailed)).Exception, Is.SameAs(failure));
+
+        async Task ThrowAfterCancellationAsync(Exception exception)
+        {
+            using CancellationTokenSource cancellation = new();
+            using IDisposable served = node.Handle(Methods.Count, async (_, _, stop) =>
+            {
+                await cancellation.CancelAsync();
+                await Task.Delay(Timeout.Infinite, stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+                throw exception;
+            });
+            CallContext call = new(node.Id, node.Address, default, Methods.Count.Name, Rumor: null);
+            await node.Context.Dispatcher.RunAsync(call, "1"u8.ToArray(), cancellation.Token).WaitAsync(cluster.Token);
+        }
+    }
 }

@@ -117,7 +117,10 @@ internal sealed class RunningService(ServiceHost host, string name)
         ServiceRegistrations registrations = new(host.Context.Dispatcher.Handlers, _group, name);
         ServiceContext context =
             new(host.Context.Node, host.Group, name, requested.Service.Configuration, registrations);
-        ServiceCode code = new(token => factory(context, token), services, CallbackFailed);
+        ServiceCode code = new(token => factory(context, token), services, CallbackFailed)
+        {
+            FailedLate = exception => ServiceLog.ActivationFailed(host.Logger, name, _group, exception),
+        };
         if (await SetUpAsync(code, requested).ConfigureAwait(false) is not { } failure)
         {
             Set(new Outcome(requested, registrations, CallResult.Replied, null, Failures: 0));

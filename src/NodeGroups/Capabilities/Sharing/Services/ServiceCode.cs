@@ -17,7 +17,7 @@ internal sealed class ServiceCode(
 {
     private static readonly AsyncLocal<ServiceCode?> s_current = new();
 
-    private readonly TaskCompletionSource _ended = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly TaskCompletionSource<Exception?> _ended = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly TaskCompletionSource<Exception?> _outcome =
         new(TaskCreationOptions.RunContinuationsAsynchronously);
 
@@ -33,6 +33,9 @@ internal sealed class ServiceCode(
     public Task Ended => _ended.Task;
 
     public bool IsAbandoned => _isAbandoned;
+
+    /// <summary>Gets what receives an exception that the code throws after it was abandoned or has timed out.</summary>
+    public Action<Exception>? FailedLate { get; init; }
 
     private IReadOnlyList<string> Services { get; } = services;
 
@@ -69,14 +72,25 @@ internal sealed class ServiceCode(
             _ = Background.CancelAsync(cancellation, callbackFailed);
         }
 
+        _ = ReportLateFailureAsync(failure);
         return failure;
+    }
+
+    private async Task ReportLateFailureAsync(Exception? reported)
+    {
+        if (await _ended.Task.ConfigureAwait(false) is { } failure
+            && failure != reported
+            && !ExceptionKinds.IsCancellation(failure))
+        {
+            FailedLate?.Invoke(failure);
+        }
     }
 
     private void Start(Platform platform, CancellationToken cancellationToken)
     {
         if (_isAbandoned)
         {
-            _ended.SetResult();
+            _ended.SetResult(null);
             return;
         }
 
@@ -109,7 +123,7 @@ internal sealed class ServiceCode(
 
     private void End(Exception? failure)
     {
-        _ended.SetResult();
+        _ended.SetResult(failure);
         _outcome.TrySetResult(failure);
     }
 }

@@ -1,3 +1,6 @@
+using System.Threading.Channels;
+using NodeGroups.Tests.Transport;
+
 namespace NodeGroups.Tests.Services;
 
 /// <summary>What the log says about a service or a schedule whose code throws or hangs.</summary>
@@ -6,7 +9,9 @@ internal sealed class ServiceFailureLogTests
     private const int ActivationFailed = 1113;
     private const int RemovalFailed = 1114;
     private const int HandlersContinue = 1120;
+    private const int CallbackFailed = 1123;
     private const int RunFailed = 1130;
+    private const int HandlerFailed = 1300;
 
     [Test]
     public async Task Set_up_should_log_its_own_cancellation()
@@ -113,6 +118,71 @@ internal sealed class ServiceFailureLogTests
         time.Advance(TimeSpan.FromSeconds(1));
 
         Assert.That((await log.FirstAsync(RunFailed)).Message, Does.Contain("no handler"));
+    }
+
+    [Test]
+    public async Task Set_up_should_log_its_exception_after_it_was_abandoned()
+    {
+        IOException failure = new();
+        Channel<string> lines = Channel.CreateUnbounded<string>();
+        using FakeLoggers logs = new(line => lines.Writer.TryWrite(line));
+        await using MemoryCluster cluster = new();
+        Node node = await cluster.StartAsync("node", options => options.LoggerFactory = logs);
+        TaskCompletionSource started = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        node.Catalogue.Offer("test", async (_, stop) =>
+        {
+            started.SetResult();
+            await Task.Delay(Timeout.Infinite, stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            throw failure;
+        });
+        Task activating = node.All.ActivateServiceAsync("test", default, cluster.Token).AsTask();
+        await started.Task.WaitAsync(cluster.Token);
+
+        await node.All.RemoveServiceAsync("test", cluster.Token);
+
+        await activating;
+        await lines.Reader.ReadAllAsync(cluster.Token)
+            .FirstAsync(_ => logs.Lines.GetSnapshot().Any(line => line.Exception == failure));
+        int eventId = logs.Lines.GetSnapshot().Single(line => line.Exception == failure).Id.Id;
+        Assert.That(eventId, Is.EqualTo(ActivationFailed));
+    }
+
+    [Test]
+    public async Task Set_up_should_log_the_exception_of_its_cancellation_callback()
+    {
+        IOException failure = new();
+        using AwaitedLog log = new();
+        await using MemoryCluster cluster = new();
+        Node node = await StartAsync(cluster, new WaitingTimes(), log);
+        TaskCompletionSource started = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        node.Catalogue.Offer("test", (_, stop) =>
+        {
+            stop.Register(() => throw failure);
+            return HangAsync(started);
+        });
+        Task activating = node.All.ActivateServiceAsync("test", default, cluster.Token).AsTask();
+        await started.Task.WaitAsync(cluster.Token);
+
+        await node.All.RemoveServiceAsync("test", cluster.Token);
+
+        await activating;
+        Assert.That((await log.FirstAsync(CallbackFailed)).Exception?.GetBaseException(), Is.SameAs(failure));
+    }
+
+    [Test]
+    public async Task Scheduled_run_should_log_the_exception_of_its_handler()
+    {
+        IOException failure = new();
+        WaitingTimes time = new();
+        using AwaitedLog log = new();
+        await using MemoryCluster cluster = new();
+        Node node = await StartAsync(cluster, time, log);
+        node.Handle(Methods.Echo, (_, _, _) => ValueTask.FromException<int>(failure));
+        await node.All.ScheduleAsync(TimeSpan.FromSeconds(1), Methods.Echo, 1, cluster.Token);
+
+        time.Advance(TimeSpan.FromSeconds(1));
+
+        Assert.That((await log.FirstAsync(HandlerFailed)).Exception, Is.SameAs(failure));
     }
 
     private static Task<Node> StartAsync(MemoryCluster cluster, WaitingTimes time, AwaitedLog log) =>
