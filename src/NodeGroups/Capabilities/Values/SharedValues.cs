@@ -56,9 +56,9 @@ internal sealed class SharedValues<T>(GroupValues group, ValueMap<T> map) : ISha
 
         // While the write travels, so that it takes no longer.
         if (writing is { IsFaulted: false, IsCanceled: false } && ReadBacks.TryAcquire()
-            && JsonRoundTrip.FindProblem(map.Format, value, json) is { } problem)
+            && JsonRoundTrip.FindProblem(map.Format, value, json, out Exception? cause) is { } problem)
         {
-            _copy.Report.OnNotReadBack(_copy.Group, new EntryKey(map.Name, key), typeof(T), problem);
+            _copy.Report.OnNotReadBack(_copy.Group, new EntryKey(map.Name, key), typeof(T), problem, cause);
         }
 
         return (await writing.ConfigureAwait(false)).Result;
@@ -131,8 +131,7 @@ internal sealed class SharedValues<T>(GroupValues group, ValueMap<T> map) : ISha
         entry.Parsed = parsed;
         if (parsed is not Parsed<T>)
         {
-            _copy.Report.OnUnreadable(
-                _copy.Group, entry.Key, typeof(T), cause is null ? "It is null." : ExceptionText.Describe(cause));
+            _copy.Report.OnUnreadable(_copy.Group, entry.Key, typeof(T), cause);
         }
 
         return parsed;

@@ -14,7 +14,9 @@ internal static partial class CallLog
         "{Suppressed} similar messages about failed or refused calls were suppressed. Earlier ones say what to do.")]
     public static partial void FailuresLeftOut(ILogger logger, long suppressed);
 
-    /// <remarks>See <see href="../docs/security.md#who-can-do-what">who can do what</see>.</remarks>
+    /// <remarks>See <see href="../docs/security.md#who-can-do-what">who can do what</see>. If the entry has an
+    /// exception, correct the code that threw it: <c>Authorize</c>, or a converter, constructor or setter of the
+    /// argument.</remarks>
     [LoggerMessage(1302, LogLevel.Warning,
         "Refused {Method} to {Caller}. Correct the caller's request, or this node's permissions: {Problem}")]
     public static partial void Refused(ILogger logger, string method, NodeId caller, string problem, Exception? exception);

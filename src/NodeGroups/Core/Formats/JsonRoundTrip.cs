@@ -7,9 +7,9 @@ namespace NodeGroups;
 internal static class JsonRoundTrip
 {
     /// <summary>Returns why readers will not get a value as it was written; null if they will. Never throws.</summary>
-    public static string? FindProblem<T>(JsonFormat<T> format, T value, byte[] json)
+    public static string? FindProblem<T>(JsonFormat<T> format, T value, byte[] json, out Exception? cause)
     {
-        Exception? cause = format.Read(json, out T? read);
+        cause = format.Read(json, out T? read);
         if (cause is not null || read is null)
         {
             return cause is null ? "It is null." : ExceptionText.Describe(cause);
@@ -27,6 +27,7 @@ internal static class JsonRoundTrip
         }
         catch (Exception exception)
         {
+            cause = exception;
             return ExceptionText.Describe(exception);
         }
     }

@@ -43,6 +43,7 @@ internal abstract class TypedHandler<TRequest, TReply>(RpcMethod<TRequest, TRepl
     : Handler(method.Name, ReservedNames.Contains(method.Name), isGossiped)
 {
     /// <returns>Null, or the reply to an argument that cannot be read.</returns>
+    /// <exception cref="CallRefusedException">The application's code threw while the argument was read.</exception>
     protected RawReply? Read(ReadOnlyMemory<byte> payload, out TRequest? request)
     {
         if (method.RequestFormat.Read(payload, out request) is not { } cause)
@@ -52,6 +53,11 @@ internal abstract class TypedHandler<TRequest, TReply>(RpcMethod<TRequest, TRepl
 
         string type = ExceptionText.NameOf(typeof(TRequest));
         string problem = $"The argument could not be read as {type}: {ExceptionText.Describe(cause)}";
+        if (!IsBuiltIn && ExceptionKinds.FindUserFailure(cause) is { } failure)
+        {
+            throw new CallRefusedException(CallResult.BadArgument, problem, failure);
+        }
+
         return new RawReply(CallResult.BadArgument, problem, default);
     }
 

@@ -132,7 +132,7 @@ internal sealed class Invocation(HandlerDispatcher dispatcher) : ICallingHandler
         catch (CallRefusedException refused)
         {
             reply = new RawReply(refused.Result, refused.Message, default);
-            if (refused is { Result: CallResult.Refused, IsCallerOutOfView: false })
+            if (refused is { Result: CallResult.Refused, IsCallerOutOfView: false } or { InnerException: not null })
             {
                 dispatcher.Log.Refused(_context, refused.Message, refused.InnerException);
             }

@@ -1,4 +1,3 @@
-using System.Text.Json;
 using Microsoft.Extensions.Logging;
 using NodeGroups.Protocol;
 using NodeGroups.Transport;
@@ -45,7 +44,7 @@ internal sealed class UnreadableLog(ILogger logger, TimeProvider time, GroupStat
             Describe(rumor.Payload.Span),
             ExceptionText.NameOf(type),
             ExceptionText.Describe(cause),
-            cause is JsonException ? null : cause);
+            ExceptionKinds.FindUserFailure(cause));
     }
 
     /// <summary>Returns what a payload looks like: the sender's type does not travel with it.</summary>

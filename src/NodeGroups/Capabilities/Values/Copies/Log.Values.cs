@@ -16,7 +16,7 @@ internal static partial class ValueLog
         "The value of {Key} in map {Map} of group {Group} counts as missing, because it cannot be read as {Type}. Set "
         + "it again: {Reason}")]
     public static partial void Unreadable(
-        ILogger logger, string key, string map, GroupName group, string type, string reason);
+        ILogger logger, string key, string map, GroupName group, string type, string reason, Exception? exception);
 
     [LoggerMessage(1702, LogLevel.Error,
         "Group {Group} has more values than a member accepts, so this node lacks {Count} or more. Remove values until "
@@ -79,7 +79,7 @@ internal static partial class ValueLog
         "The value of {Key} in map {Map} of group {Group} was written, but cannot be read back as the same {Type}. "
         + "Change the type: {Reason}")]
     public static partial void NotReadBack(
-        ILogger logger, string key, string map, GroupName group, string type, string reason);
+        ILogger logger, string key, string map, GroupName group, string type, string reason, Exception? exception);
 
     [LoggerMessage(1713, LogLevel.Information,
         "This node drops its copy of the values of group {Group}, {Count} in all, and knows no node that stays. Unless "

@@ -78,7 +78,7 @@ internal sealed class ValueReport(ILogger logger, TimeProvider time)
         }
     }
 
-    public void OnUnreadable(GroupName group, EntryKey key, Type type, string reason)
+    public void OnUnreadable(GroupName group, EntryKey key, Type type, Exception? cause)
     {
         OnRefused(ValueRefusal.Unreadable);
         if (Lines.TryAcquire())
@@ -89,7 +89,8 @@ internal sealed class ValueReport(ILogger logger, TimeProvider time)
                 key.Map,
                 group,
                 ExceptionText.NameOf(type),
-                PrintableText.From(reason));
+                cause is null ? "It is null." : PrintableText.From(ExceptionText.Describe(cause)),
+                ExceptionKinds.FindUserFailure(cause));
         }
     }
 
@@ -101,12 +102,18 @@ internal sealed class ValueReport(ILogger logger, TimeProvider time)
         }
     }
 
-    public void OnNotReadBack(GroupName group, EntryKey key, Type type, string reason)
+    public void OnNotReadBack(GroupName group, EntryKey key, Type type, string reason, Exception? cause)
     {
         if (IsNew(HashCode.Combine(group, key, type)))
         {
-            string name = ExceptionText.NameOf(type);
-            ValueLog.NotReadBack(logger, PrintableText.From(key.Key), key.Map, group, name, PrintableText.From(reason));
+            ValueLog.NotReadBack(
+                logger,
+                PrintableText.From(key.Key),
+                key.Map,
+                group,
+                ExceptionText.NameOf(type),
+                PrintableText.From(reason),
+                ExceptionKinds.FindUserFailure(cause));
         }
     }
 
