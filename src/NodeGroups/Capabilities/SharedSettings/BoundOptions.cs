@@ -10,7 +10,17 @@ namespace NodeGroups.Values;
 /// <param name="Name">Their name; null if their services cannot be created.</param>
 /// <param name="Reason">The text for the log.</param>
 /// <param name="IsLocal">Whether an instance that starts would not fail so.</param>
-internal sealed record OptionsFailure(Type Type, string? Name, string Reason, bool IsLocal = false);
+internal sealed record OptionsFailure(Type Type, string? Name, string Reason, bool IsLocal = false)
+{
+    /// <summary>Gets what the application's code has thrown. Equality ignores it, because each trial throws a new
+    /// object for the same failure.</summary>
+    public Exception? Exception { get; init; }
+
+    public bool Equals(OptionsFailure? other) =>
+        other is not null && (Type, Name, Reason, IsLocal) == (other.Type, other.Name, other.Reason, other.IsLocal);
+
+    public override int GetHashCode() => HashCode.Combine(Type, Name, Reason, IsLocal);
+}
 
 /// <summary>The application's options that follow its configuration.</summary>
 /// <remarks>A reload tests only options whose monitor exists. An instance that starts has few monitors, so it would
@@ -57,7 +67,11 @@ internal sealed class BoundOptions(IServiceCollection registrations, IServicePro
             }
             catch (Exception exception)
             {
-                failures.Add(new OptionsFailure(type, name, ExceptionText.Describe(exception)));
+                failures.Add(new OptionsFailure(type, name, ExceptionText.Describe(exception))
+                {
+                    // A validator that refuses a value has not thrown, so the stack trace would not show it.
+                    Exception = exception is OptionsValidationException ? null : exception,
+                });
             }
         }
     }

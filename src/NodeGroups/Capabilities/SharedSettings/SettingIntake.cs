@@ -134,19 +134,20 @@ internal sealed class SettingIntake(
     /// <summary>Publishes settings, and takes them back if a listener throws because of them.</summary>
     private SettingObjection? Reload(SettingSet accepted, SettingSet next)
     {
-        if (provider.Publish(next.Layer) is not { } exception)
+        if (provider.Publish(next.Layer) is not { } thrown)
         {
             _constantFailure = null;
             return null;
         }
 
-        string failure = ExceptionText.Describe(exception);
+        Exception exception = thrown.InnerExceptions is [Exception only] ? only : thrown;
+        string failure = ExceptionText.Describe(thrown.InnerException ?? thrown);
         if (failure != _constantFailure)
         {
             if (provider.Publish(accepted.Layer) is null)
             {
                 // It is not tried again, because each further attempt would show the value to the application again.
-                return new SettingObjection(failure, IsVeto: true);
+                return new SettingObjection(failure, IsVeto: true, exception);
             }
 
             _constantFailure = failure;
@@ -155,7 +156,7 @@ internal sealed class SettingIntake(
 
         if (_lines.TryAcquire())
         {
-            SharedSettingsLog.ReloadFails(copy.Report.Logger, PrintableText.From(failure));
+            SharedSettingsLog.ReloadFails(copy.Report.Logger, PrintableText.From(failure), exception);
         }
 
         return null;
@@ -188,7 +189,8 @@ internal sealed class SettingIntake(
                     copy.Report.Logger,
                     setting.Entry.IsMark ? "removal" : "value",
                     PrintableText.From(setting.Key),
-                    PrintableText.From(objection.Reason));
+                    PrintableText.From(objection.Reason),
+                    objection.Exception);
             }
         }
 

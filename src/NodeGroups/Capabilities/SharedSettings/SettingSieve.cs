@@ -3,7 +3,8 @@ namespace NodeGroups.Values;
 /// <summary>Why the application does not accept a change.</summary>
 /// <param name="Reason">The text for the log.</param>
 /// <param name="IsVeto">Whether only a running instance can find the reason, as when a listener throws.</param>
-internal sealed record SettingObjection(string Reason, bool IsVeto);
+/// <param name="Exception">What the application's code has thrown, for the log.</param>
+internal sealed record SettingObjection(string Reason, bool IsVeto, Exception? Exception = null);
 
 /// <summary>Separates the changes that the application accepts from those that it does not.</summary>
 /// <param name="start">The settings that apply.</param>

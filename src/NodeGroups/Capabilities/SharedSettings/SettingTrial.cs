@@ -29,7 +29,7 @@ internal sealed class SettingTrial(SharedSettingsProvider provider, BoundOptions
 
         if (added is [OptionsFailure first, ..])
         {
-            return new SettingObjection(first.Reason, IsVeto: first.IsLocal);
+            return new SettingObjection(first.Reason, IsVeto: first.IsLocal, first.Exception);
         }
 
         _accepted = (next, after);

@@ -62,8 +62,8 @@ internal sealed class SharedSettingsProvider : ConfigurationProvider, IConfigura
     }
 
     /// <summary>Replaces the settings, and reloads the configuration.</summary>
-    /// <returns>The first exception of those who follow the configuration; null for none.</returns>
-    public Exception? Publish(SettingLayer layer)
+    /// <returns>The exceptions of those who follow the configuration; null for none.</returns>
+    public AggregateException? Publish(SettingLayer layer)
     {
         _published = layer;
         try
@@ -73,7 +73,7 @@ internal sealed class SharedSettingsProvider : ConfigurationProvider, IConfigura
         }
         catch (AggregateException exception)
         {
-            return exception.Flatten().InnerExceptions is [Exception first, ..] ? first : exception;
+            return exception.Flatten();
         }
     }
 

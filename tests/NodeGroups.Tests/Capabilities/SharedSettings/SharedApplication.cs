@@ -97,6 +97,12 @@ internal sealed class SharedApplication : IAsyncDisposable
         return [.. lines.Where(line => line.Id.Id == id).Select(line => line.Message)];
     }
 
+    public async Task<Exception?> ReadFirstExceptionAsync(int id)
+    {
+        await Services.FlushLogAsync();
+        return Services.GetFakeLogCollector().GetSnapshot().First(line => line.Id.Id == id).Exception;
+    }
+
     public async ValueTask DisposeAsync()
     {
         if (_host is not null)

@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Options;
+using Microsoft.Extensions.Primitives;
 using NodeGroups.Values;
 using static NodeGroups.Tests.SharedApplication;
 
@@ -229,5 +230,45 @@ internal sealed class WrongSettingTests
         await application.SetAsync("Limits:Max", "200");
 
         Assert.That(seen.SkipWhile(static max => max != 200), Is.Not.Empty.And.All.EqualTo(200));
+    }
+
+    [Test]
+    public async Task Code_that_throws_for_a_value_should_be_logged_with_its_exception([Values] bool isListener)
+    {
+        IOException failure = new();
+        await using SharedApplication application = new();
+        application.AddLimits().PostConfigure(limits => ThrowIf(!isListener && limits.Max == 13));
+        await application.StartAsync();
+        application.Services.GetRequiredService<IOptionsMonitor<Limits>>()
+            .OnChange(limits => ThrowIf(limits.Max == 13));
+
+        await application.SetAsync("Limits:Max", "13");
+
+        Assert.That(await application.ReadFirstExceptionAsync(1740), Is.SameAs(failure));
+
+        void ThrowIf(bool fails)
+        {
+            if (fails)
+            {
+                throw failure;
+            }
+        }
+    }
+
+    [Test]
+    public async Task Listeners_that_always_throw_should_all_be_logged_with_their_exceptions()
+    {
+        Exception[] failures = [new IOException(), new FormatException()];
+        await using SharedApplication application = new();
+        await application.StartAsync();
+        foreach (Exception failure in failures)
+        {
+            ChangeToken.OnChange(application.Configuration.GetReloadToken, () => throw failure);
+        }
+
+        await application.SetAsync("Limits:Max", "100");
+
+        AggregateException? logged = await application.ReadFirstExceptionAsync(1742) as AggregateException;
+        Assert.That(logged?.InnerExceptions, Is.EquivalentTo(failures));
     }
 }
