@@ -1,10 +1,12 @@
+using NodeGroups.Runtime;
+
 namespace NodeGroups.Transport;
 
 /// <summary>Limits the log lines that remote input or failing code can cause, and reports the number of those
 /// suppressed. Thread-safe.</summary>
 /// <param name="timeProvider">The clock.</param>
-/// <param name="report">Receives the number of suppressed lines: before the next line, or when no more lines
-/// follow.</param>
+/// <param name="report">Receives the number of suppressed lines: before the next line, when no more lines
+/// follow, or when the node stops.</param>
 /// <param name="limit">The number of lines in a window.</param>
 /// <param name="window">The length of a window; a second if null.</param>
 internal sealed class RateLimitedLog(
@@ -26,20 +28,31 @@ internal sealed class RateLimitedLog(
             return true;
         }
 
-        lock (_gate)
-        {
-            Interlocked.Increment(ref _suppressed);
-            _end ??= timeProvider.CreateTimer(
-                static state => ((RateLimitedLog)state!).EndWindow(), this, _window * 2, Timeout.InfiniteTimeSpan);
-        }
-
+        CountSuppressed();
         return false;
     }
 
-    private void EndWindow()
+    /// <summary>Counts a line that the caller has suppressed by a rule of its own.</summary>
+    public void CountSuppressed()
     {
         lock (_gate)
         {
+            Interlocked.Increment(ref _suppressed);
+            if (_end is null)
+            {
+                _end = timeProvider.CreateTimer(
+                    static state => ((RateLimitedLog)state!).Flush(), this, _window * 2, Timeout.InfiniteTimeSpan);
+                (timeProvider as NodeTime)?.PendingCounts.Add(this);
+            }
+        }
+    }
+
+    /// <summary>Reports the lines that were suppressed so far.</summary>
+    public void Flush()
+    {
+        lock (_gate)
+        {
+            (timeProvider as NodeTime)?.PendingCounts.Remove(this);
             _end?.Dispose();
             _end = null;
         }

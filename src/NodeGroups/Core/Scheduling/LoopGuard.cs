@@ -9,7 +9,8 @@ namespace NodeGroups.Runtime;
 /// </remarks>
 /// <param name="time">The clock.</param>
 /// <param name="log">Logs what has failed, and its exception. It may throw.</param>
-internal sealed class LoopGuard(TimeProvider time, Action<string, Exception> log)
+/// <param name="suppressed">Counts a failure that is not logged. It may throw.</param>
+internal sealed class LoopGuard(TimeProvider time, Action<string, Exception> log, Action? suppressed = null)
 {
     private static readonly TimeSpan s_shortestPause = TimeSpan.FromMilliseconds(100);
     private static readonly TimeSpan s_longestPause = TimeSpan.FromSeconds(5);
@@ -140,6 +141,7 @@ internal sealed class LoopGuard(TimeProvider time, Action<string, Exception> log
         {
             if (!Extend(what, isLoop, out pause))
             {
+                suppressed?.Invoke();
                 return pause;
             }
 

@@ -1,4 +1,5 @@
 using Microsoft.Extensions.Logging;
+using NodeGroups.Transport;
 
 namespace NodeGroups.Runtime;
 
@@ -14,13 +15,15 @@ internal sealed class NodeTime : TimeProvider
     private readonly TimeProvider _application;
     private readonly SafeTimers _timers;
     private long _latest;
-    private int _hasFailed;
+    private RateLimitedLog? _clockFailures;
+    private RateLimitedLog? _loopFailures;
+    private volatile bool _hasStopped;
 
     private NodeTime(TimeProvider application, Platform platform)
     {
         _application = application;
         _timers = new SafeTimers(this);
-        Loops = new LoopGuard(this, ReportLoop);
+        Loops = new LoopGuard(this, ReportLoop, CountLoopFailure);
         Platform = platform;
         IsPlatformClock = application == platform.Clock;
         long before = platform.Clock.GetTimestamp();
@@ -34,6 +37,9 @@ internal sealed class NodeTime : TimeProvider
 
     /// <summary>The guard of the node's loops and timers. It is here because all of them have the clock.</summary>
     public LoopGuard Loops { get; }
+
+    /// <summary>The logs that wait for a timer of this clock to report suppressed lines.</summary>
+    public PendingCounts PendingCounts { get; } = new();
 
     /// <summary>Reports failures of the clock and of loops; null for no report.</summary>
     public ILogger? Logger { get; set; }
@@ -59,6 +65,14 @@ internal sealed class NodeTime : TimeProvider
     /// timestamps of its own.</summary>
     public TimeSpan? ToShared(long timestamp) =>
         FollowsPlatformClock ? GetElapsedTime(Platform.ClockOrigin, timestamp) : null;
+
+    /// <summary>Logs the pending counts of suppressed lines, and stops logging failures of the clock.</summary>
+    public void OnStopped()
+    {
+        _hasStopped = true;
+        _clockFailures?.Flush();
+        PendingCounts.Flush();
+    }
 
     public override long GetTimestamp()
     {
@@ -136,10 +150,34 @@ internal sealed class NodeTime : TimeProvider
 
     private void Report(Exception exception)
     {
-        if (Logger is { } logger && Interlocked.Exchange(ref _hasFailed, 1) == 0)
+        if (Logger is null || _hasStopped)
         {
-            NodeLog.ClockFailed(logger, exception);
+            return;
         }
+
+        // The limit uses the platform's clock, because this one stands still.
+        RateLimitedLog limit = _clockFailures
+            ?? CreateLimit(ref _clockFailures, Platform.Clock, "failures of the TimeProvider", TimeSpan.FromMinutes(1));
+        if (limit.TryAcquire())
+        {
+            NodeLog.ClockFailed(Logger, exception);
+        }
+    }
+
+    private void CountLoopFailure()
+    {
+        if (Logger is not null)
+        {
+            RateLimitedLog limit = _loopFailures
+                ?? CreateLimit(ref _loopFailures, this, "failed background work", TimeSpan.FromSeconds(5));
+            limit.CountSuppressed();
+        }
+    }
+
+    private RateLimitedLog CreateLimit(ref RateLimitedLog? limit, TimeProvider clock, string kind, TimeSpan window)
+    {
+        RateLimitedLog created = new(clock, count => NodeLog.NoticesLeftOut(Logger!, count, kind), limit: 1, window);
+        return Interlocked.CompareExchange(ref limit, created, null) ?? created;
     }
 
     private void ReportLoop(string what, Exception exception)

@@ -16,6 +16,10 @@ internal sealed class UnreadableLog(ILogger logger, TimeProvider time, GroupStat
     private readonly RateLimitedLog _limit =
         new(time, left => NodeLog.NoticesLeftOut(logger, left, "unreadable messages"));
 
+    /// <summary>Counts the messages within the pause of their subscription.</summary>
+    private readonly RateLimitedLog _paused =
+        new(time, left => NodeLog.NoticesLeftOut(logger, left, "unreadable messages"), window: s_pause);
+
     /// <summary>Writes a line, unless there were too many lately.</summary>
     /// <param name="rumor">The message.</param>
     /// <param name="type">The type as which the subscription reads it.</param>
@@ -26,6 +30,7 @@ internal sealed class UnreadableLog(ILogger logger, TimeProvider time, GroupStat
     {
         if (count > 1 && time.GetElapsedTime(Volatile.Read(ref logged)) < s_pause)
         {
+            _paused.CountSuppressed();
             return;
         }
 
