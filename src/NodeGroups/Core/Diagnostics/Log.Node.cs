@@ -127,10 +127,12 @@ internal static partial class NodeLog
     [LoggerMessage(1032, LogLevel.Information, "Waiting until {Minimum} members, this node included, see each other.")]
     public static partial void AwaitsMembers(ILogger logger, int minimum);
 
-    /// <remarks>A source is, for example, a seeds file or folder.</remarks>
+    /// <remarks>A source is, for example, a seeds file or folder. The node logs a problem when it changes. If your own
+    /// source keeps throwing the same exception, the node logs it every ten minutes, and event 1014 has the
+    /// count.</remarks>
     [LoggerMessage(1033, LogLevel.Warning,
         "No seed nodes from {Source}. Trying again; if this repeats, correct the source. {Problem}")]
-    public static partial void NoSeedsFound(ILogger logger, string source, string problem);
+    public static partial void NoSeedsFound(ILogger logger, string source, string problem, Exception? exception);
 
     [LoggerMessage(1034, LogLevel.Warning,
         "The configuration has no section {Missing}, so the node has only the options of the program. Did you mean "

@@ -1,5 +1,6 @@
 using Microsoft.Extensions.Logging;
 using NodeGroups.Runtime;
+using NodeGroups.Transport;
 
 namespace NodeGroups;
 
@@ -10,6 +11,14 @@ internal sealed class SeedQuery(ISeedSource source, TimeProvider time, ILogger l
     private const int RunningLimit = 4;
 
     private static readonly TimeSpan s_limit = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan s_repetitionPause = TimeSpan.FromMinutes(10);
+
+    /// <summary>Whether the source is the application's, so that its exceptions need their stack traces.</summary>
+    private readonly bool _isCustom = source is not (SeedFile or SeedFolderEntry);
+    private readonly Lock _lock = new();
+
+    /// <summary>The description of the last logged exception, and the limit for its repetitions.</summary>
+    private (string Problem, RateLimitedLog Limit)? _lastFailure;
     private int _running;
 
     /// <summary>Gets the addresses last found.</summary>
@@ -21,14 +30,19 @@ internal sealed class SeedQuery(ISeedSource source, TimeProvider time, ILogger l
     /// <summary>Gets why the last call found nothing; null if it did.</summary>
     public string? Problem { get; private set; }
 
+    private string Name =>
+        source is SeedFolderEntry ? nameof(NodeOptions.SeedsFolder) : ExceptionText.NameOf(source.GetType());
+
     /// <summary>Queries the source once. Throws only if <paramref name="stopped"/> is cancelled.</summary>
     public async Task RunAsync(CancellationToken stopped)
     {
+        using CancellationTokenSource late = new(s_limit, time);
         string? problem = null;
+        Exception? failure = null;
         IReadOnlyList<NodeAddress>? listed = null;
         try
         {
-            IReadOnlyList<NodeAddress> found = await FindAsync(stopped).ConfigureAwait(false);
+            IReadOnlyList<NodeAddress> found = await FindAsync(late, stopped).ConfigureAwait(false);
             if (found is null or { Count: 0 })
             {
                 problem = "It found no address.";
@@ -43,13 +57,14 @@ internal sealed class SeedQuery(ISeedSource source, TimeProvider time, ILogger l
                 problem = "It found an address without a host or port.";
             }
         }
-        catch (OperationCanceledException) when (!stopped.IsCancellationRequested)
+        catch (OperationCanceledException) when (late.IsCancellationRequested && !stopped.IsCancellationRequested)
         {
             problem = $"It did not answer within {s_limit.TotalSeconds} s.";
         }
         catch (Exception exception) when (!stopped.IsCancellationRequested)
         {
             problem = ExceptionText.Describe(exception);
+            failure = exception;
 
             // Like a name that does not exist: before the first start, nothing may have written the file.
             if (source is SeedFile && exception is FileNotFoundException)
@@ -58,10 +73,13 @@ internal sealed class SeedQuery(ISeedSource source, TimeProvider time, ILogger l
             }
         }
 
-        if (problem is not null && problem != Problem)
+        if (failure is not null && _isCustom)
         {
-            string name = source is SeedFolderEntry ? nameof(NodeOptions.SeedsFolder) : ExceptionText.NameOf(source.GetType());
-            NodeLog.NoSeedsFound(logger, name, problem);
+            LogFailure(failure);
+        }
+        else if (problem is not null && problem != Problem)
+        {
+            NodeLog.NoSeedsFound(logger, Name, problem, exception: null);
         }
 
         Problem = problem;
@@ -69,14 +87,14 @@ internal sealed class SeedQuery(ISeedSource source, TimeProvider time, ILogger l
     }
 
     /// <exception cref="OperationCanceledException">The source did not answer in time, or the node stopped.</exception>
-    private async Task<IReadOnlyList<NodeAddress>> FindAsync(CancellationToken stopped)
+    private async Task<IReadOnlyList<NodeAddress>> FindAsync(CancellationTokenSource late, CancellationToken stopped)
     {
-        using CancellationTokenSource late = new(s_limit, time);
         using CancellationTokenSource either = CancellationTokenSource.CreateLinkedTokenSource(late.Token, stopped);
         CancellationToken token = either.Token;
         if (Interlocked.Increment(ref _running) > RunningLimit)
         {
             Interlocked.Decrement(ref _running);
+            await late.CancelAsync().ConfigureAwait(false);
             throw new OperationCanceledException();
         }
 
@@ -92,6 +110,50 @@ internal sealed class SeedQuery(ISeedSource source, TimeProvider time, ILogger l
                 Interlocked.Decrement(ref _running);
             }
         });
-        return await answer.WaitAsync(token).ConfigureAwait(false);
+        await ((Task)answer).WaitAsync(token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        if (token.IsCancellationRequested && !answer.IsCompletedSuccessfully)
+        {
+            _ = ObserveAbandonedAsync(answer);
+            throw new OperationCanceledException(token);
+        }
+
+        return await answer.ConfigureAwait(false);
     }
+
+    private async Task ObserveAbandonedAsync(Task answer)
+    {
+        try
+        {
+            await answer.ConfigureAwait(false);
+        }
+        catch (Exception exception)
+        {
+            if (_isCustom && !ExceptionKinds.IsCancellation(exception))
+            {
+                LogFailure(exception);
+            }
+        }
+    }
+
+    /// <summary>Logs an exception that differs from the last one at once, and its repetitions at a limited
+    /// rate.</summary>
+    private void LogFailure(Exception exception)
+    {
+        string problem = ExceptionText.Describe(exception);
+        lock (_lock)
+        {
+            if (_lastFailure is not { } last || last.Problem != problem)
+            {
+                _lastFailure?.Limit.Flush();
+                _lastFailure = (problem, new RateLimitedLog(time, LogSuppressed, limit: 1, s_repetitionPause));
+            }
+
+            if (_lastFailure.Value.Limit.TryAcquire())
+            {
+                NodeLog.NoSeedsFound(logger, Name, problem, exception);
+            }
+        }
+    }
+
+    private void LogSuppressed(long count) => NodeLog.NoticesLeftOut(logger, count, $"the seed source {Name}");
 }

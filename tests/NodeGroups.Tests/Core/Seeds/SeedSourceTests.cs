@@ -1,3 +1,4 @@
+using System.Threading.Channels;
 using Microsoft.Extensions.Time.Testing;
 using NodeGroups.Tests.Transport;
 
@@ -6,6 +7,9 @@ namespace NodeGroups.Tests;
 /// <summary>Sources of seed nodes that work, and such that do not.</summary>
 internal sealed class SeedSourceTests
 {
+    private const int Suppressed = 1014;
+    private const int NoSeedsFound = 1033;
+
     [Test]
     public async Task Node_should_join_through_an_address_that_a_source_finds_at_its_second_attempt()
     {
@@ -73,6 +77,44 @@ internal sealed class SeedSourceTests
             await query.RunAsync(CancellationToken.None);
             Assert.That(query.Found, Is.EqualTo(new[] { seed }));
         }
+    }
+
+    [TestCase(typeof(InvalidOperationException))]
+    [TestCase(typeof(TaskCanceledException))]
+    public async Task Exception_of_a_source_should_be_logged_and_its_repetitions_counted(Type type)
+    {
+        Exception failure = (Exception)Activator.CreateInstance(type)!;
+        FakeTimeProvider time = new();
+        using AwaitedLog log = new();
+        SeedQuery query = new(new Source(_ => throw failure), time, log);
+
+        for (int i = 0; i < 4; i++)
+        {
+            await query.RunAsync(CancellationToken.None);
+        }
+
+        time.Advance(TimeSpan.FromMinutes(20));
+        Assert.That((await log.FirstAsync(NoSeedsFound)).Exception, Is.SameAs(failure));
+        Assert.That((await log.FirstAsync(Suppressed)).Message, Does.StartWith("3 similar messages"));
+    }
+
+    [Test]
+    public async Task Exception_of_a_source_should_be_logged_after_its_timeout()
+    {
+        IOException failure = new();
+        FakeTimeProvider time = new();
+        Channel<string> lines = Channel.CreateUnbounded<string>();
+        using FakeLoggers logs = new(line => lines.Writer.TryWrite(line));
+        TaskCompletionSource<IReadOnlyList<NodeAddress>> answer = new();
+        SeedQuery query = new(new Source(_ => new(answer.Task)), time, logs.CreateLogger("test"));
+        Task running = query.RunAsync(CancellationToken.None);
+        time.Advance(TimeSpan.FromSeconds(5));
+        await running;
+
+        answer.SetException(failure);
+
+        await lines.Reader.ReadAllAsync().Take(2).CountAsync().AsTask().OrTimeoutAsync();
+        Assert.That(logs.Lines.LatestRecord.Exception, Is.SameAs(failure));
     }
 
     private sealed class Source(Func<CancellationToken, ValueTask<IReadOnlyList<NodeAddress>>> find) : ISeedSource
