@@ -111,6 +111,11 @@ internal static partial class NodeLog
         "The application's TimeProvider failed. The node's clock stands still until it works again: correct it.")]
     public static partial void ClockFailed(ILogger logger, Exception exception);
 
+    /// <remarks>Each node of the process logs this at most once per minute.</remarks>
+    [LoggerMessage(1080, LogLevel.Warning,
+        "A listener to metrics or traces threw an exception, so a measurement or span is missing. Fix the listener.")]
+    public static partial void ListenerFailed(ILogger logger, Exception exception);
+
     [LoggerMessage(1010, LogLevel.Information, "Joined the cluster. Members in view: {Total}.")]
     public static partial void Joined(ILogger logger, int total);
 

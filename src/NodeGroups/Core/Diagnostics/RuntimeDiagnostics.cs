@@ -4,7 +4,7 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups.Runtime;
 
-/// <summary>Records metrics of all nodes. Listeners are code of the application: their exceptions end here, and the
+/// <summary>Records metrics of all nodes. Listeners are code of the application: their exceptions are logged, and the
 /// node's loop does not wait for them. Thread-safe.</summary>
 /// <remarks>The instruments exist only while the process has nodes: .NET keeps a list of them, and so the assembly
 /// could not be unloaded.</remarks>
@@ -38,6 +38,7 @@ internal static class RuntimeDiagnostics
 
     public static void Remove(NodeId node)
     {
+        ListenerFailures.Remove(node);
         lock (s_lock)
         {
             if (!s_nodes.TryRemove(node, out NodeSeries? series))
@@ -97,9 +98,9 @@ internal static class RuntimeDiagnostics
             {
                 histogram.Record(value.TotalSeconds, tags);
             }
-            catch (Exception)
+            catch (Exception exception)
             {
-                // A listener of the application threw: see Guard.
+                ListenerFailures.Record(exception);
             }
         }
     }
@@ -111,9 +112,9 @@ internal static class RuntimeDiagnostics
         {
             action(state);
         }
-        catch (Exception)
+        catch (Exception exception)
         {
-            // A listener of the application threw: its measurement or span is missing, nothing else.
+            ListenerFailures.Record(exception);
         }
     }
 

@@ -42,4 +42,35 @@ internal sealed class HostileListenerTests
                 replies.Find(nodes[0].Id)?.Status, Is.EqualTo(i == 0 ? ReplyStatus.Faulted : ReplyStatus.Replied));
         }
     }
+
+    [Test]
+    public async Task Node_should_log_the_exception_of_a_listener([Values] bool listensToMetrics)
+    {
+        IOException failure = new();
+        using MeterListener meters = new();
+        meters.InstrumentPublished = (instrument, listener) =>
+        {
+            if (listensToMetrics && instrument.Meter.Name == NodeGroupsTelemetry.SourceName)
+            {
+                listener.EnableMeasurementEvents(instrument);
+            }
+        };
+        meters.SetMeasurementEventCallback<double>((_, _, _, _) => throw failure);
+        meters.Start();
+        using ActivityListener activities = new()
+        {
+            ShouldListenTo = source => !listensToMetrics && source.Name == NodeGroupsTelemetry.SourceName,
+            Sample = (ref ActivityCreationOptions<ActivityContext> _) => ActivitySamplingResult.AllData,
+            ActivityStopped = _ => throw failure,
+        };
+        ActivitySource.AddActivityListener(activities);
+        using AwaitedLog log = new();
+        await using MemoryCluster cluster = new();
+        Node node = await cluster.StartAsync("node", options => options.LoggerFactory = log);
+        node.Handle(Methods.Echo, (value, _, _) => ValueTask.FromResult(value));
+
+        await node.All.CallAllAsync(Methods.Echo, 1, null, cluster.Token);
+
+        Assert.That((await log.FirstAsync(1080)).Exception, Is.SameAs(failure));
+    }
 }
