@@ -129,7 +129,7 @@ internal static partial class TransportLog
     [LoggerMessage(
         1410, LogLevel.Warning, "Dropped a frame from {Peer} and those received with it: {Problem}{Outcome}")]
     public static partial void BadFrame(
-        ILogger logger, NodeGroups.Protocol.Peer peer, string problem, string outcome);
+        ILogger logger, NodeGroups.Protocol.Peer peer, string problem, string outcome, Exception? exception = null);
 
     [LoggerMessage(1411, LogLevel.Warning,
         "Closed the connection to {Peer}: for {Seconds} s, less than {Bytes} bytes of a frame arrived. It opens "

@@ -30,7 +30,7 @@ internal sealed class BadFrames(ITransport transport, ILogger logger, TimeProvid
     }
 
     /// <summary>Closes the connection that delivered a frame.</summary>
-    public void Refuse(Peer from, DecodeError error)
+    public void Refuse(Peer from, DecodeError error, Exception? exception)
     {
         (TransportFailureReason reason, string problem, string cure) = error switch
         {
@@ -47,7 +47,7 @@ internal sealed class BadFrames(ITransport transport, ILogger logger, TimeProvid
 
             // Without the library's inbox, the frame has passed through the application's code.
             string first = closing?.Inbox is null ? CheckOwnTransport : string.Empty;
-            TransportLog.BadFrame(logger, from, $"{problem}; {first}{cure}.", outcome);
+            TransportLog.BadFrame(logger, from, $"{problem}; {first}{cure}.", outcome, exception);
         }
 
         // Last, so that the log and the count are complete when the peer sees the end of the connection.

@@ -125,13 +125,14 @@ internal sealed class ReceivePump(
             return true;
         }
 
-        DecodeError error = Decode(received.Frame, isPooled, out NodeId to, out ProtocolMessage? message);
+        DecodeError error = Decode(
+            received.Frame, isPooled, out NodeId to, out ProtocolMessage? message, out Exception? failure);
         if (error != DecodeError.None || message is null)
         {
             Interlocked.Increment(ref _unreadable);
             if (error != DecodeError.UnknownMessage)
             {
-                _badFrames.Refuse(received.From, error);
+                _badFrames.Refuse(received.From, error, failure);
                 return false;
             }
         }
@@ -149,16 +150,19 @@ internal sealed class ReceivePump(
     }
 
     /// <summary>Decodes a frame. Whatever the decoder throws, it costs one frame.</summary>
-    private DecodeError Decode(ReadOnlyMemory<byte> frame, bool isPooled, out NodeId to, out ProtocolMessage? message)
+    private DecodeError Decode(
+        ReadOnlyMemory<byte> frame, bool isPooled, out NodeId to, out ProtocolMessage? message, out Exception? failure)
     {
+        failure = null;
         try
         {
             return isPooled
                 ? _decoder.DecodeCopy(frame, out to, out message)
                 : _decoder.Decode(frame, out to, out message);
         }
-        catch (Exception)
+        catch (Exception exception)
         {
+            failure = exception;
             to = default;
             message = null;
             return DecodeError.BadBody;

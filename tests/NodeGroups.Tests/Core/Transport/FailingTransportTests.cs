@@ -7,6 +7,9 @@ namespace NodeGroups.Tests.Transport;
 /// later.</summary>
 internal sealed class FailingTransportTests
 {
+    private const int ReceiveFailed = 1002;
+    private const int BadFrame = 1410;
+
     [TestCase(true)]
     [TestCase(false)]
     public async Task Node_should_receive_again_after_a_frame_or_a_stream_that_fails(bool failsByFrame)
@@ -20,6 +23,22 @@ internal sealed class FailingTransportTests
         await network.HasFailed.WaitAsync(cluster.Token);
         CallOptions patient = CallOptions.Default with { Timeout = TimeSpan.FromMinutes(1) };
         Assert.That(await sound.CallAsync(node.Address, Methods.Echo, 7, patient, cluster.Token), Is.EqualTo(7));
+    }
+
+    [Test]
+    public async Task Node_should_log_the_exception_of_a_frame_or_a_stream([Values] bool failsByFrame)
+    {
+        using AwaitedLog log = new();
+        await using MemoryCluster cluster = new();
+        await cluster.StartAsync("sound");
+        FailingNetwork network = new(cluster.Network, failsByFrame);
+        await cluster.StartAsync(
+            "failing", options => (options.TransportFactory, options.LoggerFactory) = (network, log));
+
+        network.Fail();
+
+        AwaitedLog.Line line = await log.FirstAsync(failsByFrame ? BadFrame : ReceiveFailed);
+        Assert.That(line.Exception, Is.TypeOf<InvalidOperationException>());
     }
 
     private sealed class FailingNetwork(InMemoryNetwork network, bool failsByFrame) : ITransportFactory
