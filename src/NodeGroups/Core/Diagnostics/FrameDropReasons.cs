@@ -32,7 +32,7 @@ internal static class FrameDropReasons
     /// <remarks>Read event 1304. Register handlers earlier, or raise <c>HandlerQueueLimit</c>.</remarks>
     public const string Handler = "handler";
 
-    /// <summary>The node failed to process the frame, which is a defect.</summary>
+    /// <summary>The node failed to process the frame. Log event 1001 has the cause.</summary>
     /// <remarks>Report it with event 1001.</remarks>
     public const string FailedInput = "failed-input";
 

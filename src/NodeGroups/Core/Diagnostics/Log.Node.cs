@@ -11,11 +11,11 @@ internal static partial class NodeLog
     [LoggerMessage(1006, LogLevel.Information, "Advertising {Address} to other nodes.")]
     public static partial void Advertised(ILogger logger, NodeAddress address);
 
-    /// <remarks>See the rules for <see href="../docs/transports.md#frames-and-queues">frames</see>.</remarks>
-    [LoggerMessage(1001, LogLevel.Error,
-        "The node failed to process an input and skipped it. If the transport is your own, check that it never reuses "
-        + "the memory of a received frame. Otherwise this is a defect of NodeGroups: report the exception.")]
-    public static partial void InputFailed(ILogger logger, Exception exception);
+    /// <remarks>After an <c>OutOfMemoryException</c>, give the process more memory. Check a custom transport against
+    /// the rules for <see href="../docs/transports.md#frames-and-queues">frames</see>. Report any other
+    /// exception.</remarks>
+    [LoggerMessage(1001, LogLevel.Error, "The node failed to process an input and skipped it. {Cause}")]
+    public static partial void InputFailed(ILogger logger, string cause, Exception exception);
 
     /// <remarks>If the failure lasts, the check <c>live</c> fails.</remarks>
     [LoggerMessage(1002, LogLevel.Error,
@@ -31,8 +31,8 @@ internal static partial class NodeLog
 
     /// <remarks>If the failure lasts, the check <c>live</c> fails.</remarks>
     [LoggerMessage(1062, LogLevel.Error,
-        "The node failed at {What}, and continues. If the process has run out of memory, give it more. Otherwise this "
-        + "is a defect of NodeGroups: report the exception.")]
+        "The node failed at {What}, and continues. If the process has run out of memory, give it more. If the stack "
+        + "trace shows your own code, fix that code. Otherwise this is a defect of NodeGroups: report the exception.")]
     public static partial void LoopFailed(ILogger logger, string what, Exception exception);
 
     /// <remarks>A <see href="../docs/hosting.md#migrations-and-short-lived-programs">job</see> has changed a cache, and has reached no instance

@@ -25,7 +25,7 @@ internal sealed class InputFailures(ILogger logger, TimeProvider timeProvider)
         {
             if (_log.TryAcquire())
             {
-                NodeLog.InputFailed(logger, exception);
+                NodeLog.InputFailed(logger, Explain(exception), exception);
             }
         }
         catch (Exception)
@@ -33,4 +33,9 @@ internal sealed class InputFailures(ILogger logger, TimeProvider timeProvider)
             // There is no memory for the line. The count remains.
         }
     }
+
+    private static string Explain(Exception exception) => exception.GetBaseException() is OutOfMemoryException
+        ? "The process has run out of memory. Give it more memory, or lower the node's limits."
+        : "If the stack trace shows your own code, fix that code. If the transport is your own, check that it never "
+            + "reuses the memory of a received frame. Otherwise this is a defect of NodeGroups: report the exception.";
 }

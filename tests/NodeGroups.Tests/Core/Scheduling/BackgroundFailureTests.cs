@@ -5,6 +5,7 @@ namespace NodeGroups.Tests.Runtime;
 /// <summary>Failures that no caller sees, so that only the log can show them.</summary>
 internal sealed class BackgroundFailureTests
 {
+    private const int InputFailed = 1001;
     private const int ClockFailed = 1028;
 
     [Test]
@@ -30,6 +31,21 @@ internal sealed class BackgroundFailureTests
         await cluster.StartAsync("node", options => (options.TimeProvider, options.LoggerFactory) = (new NoTimers(), log));
 
         Assert.That((await log.FirstAsync(ClockFailed)).Exception, Is.TypeOf<NotSupportedException>());
+    }
+
+    [TestCase(true, "has run out of memory")]
+    [TestCase(false, "shows your own code")]
+    public async Task Failed_input_should_be_logged_with_its_cause(bool isOutOfMemory, string cause)
+    {
+        Exception failure = isOutOfMemory ? NoMemory.Create() : new IOException();
+        using AwaitedLog log = new();
+
+        new InputFailures(log, TimeProvider.System).Record(failure);
+
+        AwaitedLog.Line line = await log.FirstAsync(InputFailed);
+        Assert.That(line.Exception, Is.SameAs(failure));
+        Assert.That(line.Message, Does.Contain(cause));
+        Assert.That(line.Message.Contains("defect", StringComparison.Ordinal), Is.EqualTo(!isOutOfMemory));
     }
 
     private sealed class NoTimers : TimeProvider
