@@ -110,4 +110,22 @@ internal sealed class StoppingWorkTests
             throw new IOException("The last batch was not saved.");
         }
     }
+
+    [Test]
+    public async Task Job_that_throws_should_be_logged_with_its_exception()
+    {
+        IOException failure = new();
+        WaitingTimes time = new();
+        using AwaitedLog log = new();
+        await using MemoryCluster cluster = new();
+        Node node =
+            await cluster.StartAsync("node", options => (options.TimeProvider, options.LoggerFactory) = (time, log));
+
+        Task running = node.RunOnOneAsync("job", _ => Task.FromException(failure));
+        await time.TakeOverKeysAsync();
+
+        Assert.That((await log.FirstAsync(1753)).Exception, Is.SameAs(failure));
+        await node.DisposeAsync();
+        await running.OrTimeoutAsync();
+    }
 }
