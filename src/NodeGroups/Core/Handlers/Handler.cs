@@ -53,7 +53,7 @@ internal abstract class TypedHandler<TRequest, TReply>(RpcMethod<TRequest, TRepl
 
         string type = ExceptionText.NameOf(typeof(TRequest));
         string problem = $"The argument could not be read as {type}: {ExceptionText.Describe(cause)}";
-        if (!IsBuiltIn && ExceptionKinds.FindUserFailure(cause) is { } failure)
+        if (ExceptionKinds.FindUserFailure(cause) is { } failure)
         {
             throw new CallRefusedException(CallResult.BadArgument, problem, failure);
         }

@@ -132,7 +132,8 @@ internal sealed class Invocation(HandlerDispatcher dispatcher) : ICallingHandler
         catch (CallRefusedException refused)
         {
             reply = new RawReply(refused.Result, refused.Message, default);
-            if (refused is { Result: CallResult.Refused, IsCallerOutOfView: false } or { InnerException: not null })
+            bool hasUserFailure = !IsBuiltIn && refused.InnerException is not null;
+            if (hasUserFailure || refused is { Result: CallResult.Refused, IsCallerOutOfView: false })
             {
                 dispatcher.Log.Refused(_context, refused.Message, refused.InnerException);
             }

@@ -71,6 +71,26 @@ internal sealed class ConverterFailureLogTests
         Assert.That((await log.FirstAsync(HandlerFailed)).Exception?.InnerException, Is.TypeOf<KeyNotFoundException>());
     }
 
+    [Test]
+    public async Task Callback_should_log_the_exception_of_its_argument_or_its_handler([Values] bool isArgument)
+    {
+        FailingConverter converter = new(typeof(KeyNotFoundException));
+        JsonTypeInfo<Shop> argument = isArgument
+            ? converter.TypeInfo
+            : (JsonTypeInfo<Shop>)JsonSerializerOptions.Default.GetTypeInfo(typeof(Shop));
+        using AwaitedLog log = new();
+        await using MemoryCluster cluster = new();
+        Node node = await cluster.StartAsync("node", options => options.LoggerFactory = log);
+        RemoteCallback<Shop, int> callback = node.Callbacks.Create(
+            (_, _, _) => ValueTask.FromException<int>(converter.Failure), argument, TestJson.Default.Int32);
+
+        Assert.ThrowsAsync<CallFailedException>(async () => await node.Callbacks.InvokeAsync(
+            callback, new Shop(), argument, TestJson.Default.Int32, null, cluster.Token));
+
+        AwaitedLog.Line line = await log.FirstAsync(isArgument ? Refused : HandlerFailed);
+        Assert.That(line.Exception, Is.SameAs(converter.Failure));
+    }
+
     [TestCaseSource(nameof(s_exceptions))]
     public async Task Subscription_should_log_the_exception_of_reading_a_message(Type type)
     {
