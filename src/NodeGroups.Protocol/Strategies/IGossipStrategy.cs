@@ -9,7 +9,7 @@ namespace NodeGroups;
 /// misses. So a strategy affects speed and cost, not correctness.</para>
 /// <para>Each group on each node has its own instance, called by one thread at a time and for every message. An
 /// implementation must not block, must take random numbers only from the context, and should not allocate memory.
-/// Exceptions are logged, and the node continues.</para>
+/// A node logs exceptions and continues, whereas a simulation fails.</para>
 /// </remarks>
 public interface IGossipStrategy
 {

@@ -26,6 +26,7 @@ internal sealed class NodeLife(Simulation simulation, SimulatedNode node, NodeMa
     private readonly ProgressGuard _progress = new();
     private readonly WatchedViews _views = new(simulation, machine);
     private GroupName? _leaving;
+    private ProtocolNotice? _strategyFailure;
     private bool _carryingOut;
     private long _tokens;
     private long _wakeAt = long.MaxValue;
@@ -234,7 +235,17 @@ internal sealed class NodeLife(Simulation simulation, SimulatedNode node, NodeMa
         // Only a measurement: the network of a simulation is known.
     }
 
-    void IEffects.Notify(ProtocolNotice notice) => _effects.Enqueue(() => simulation.OnNotice(this, notice));
+    void IEffects.Notify(ProtocolNotice notice)
+    {
+        if (notice.Kind == ProtocolNoticeKind.StrategyFailed)
+        {
+            // A queued effect would be lost if an earlier effect ended the process.
+            _strategyFailure ??= notice;
+            return;
+        }
+
+        _effects.Enqueue(() => simulation.OnNotice(this, notice));
+    }
 
     private void Deliver(RumorMessage rumor)
     {
@@ -358,6 +369,12 @@ internal sealed class NodeLife(Simulation simulation, SimulatedNode node, NodeMa
     private void Input(Action<MonotonicTime> input)
     {
         input(simulation.Now);
+        if (_strategyFailure is { } failure)
+        {
+            _strategyFailure = null;
+            simulation.OnStrategyFailed(this, failure);
+        }
+
         if (!_carryingOut)
         {
             CarryOut();

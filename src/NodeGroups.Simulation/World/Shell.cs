@@ -113,6 +113,17 @@ internal static class Shell
         simulation.Record(TranscriptKind.Notice, life.Node.Index, -1, (ulong)notice.Kind, notice);
     }
 
+    /// <summary>Fails the run. Otherwise repair would deliver the rumors, and the results would describe code that has
+    /// not run.</summary>
+    public static void OnStrategyFailed(this Simulation simulation, NodeLife life, ProtocolNotice notice)
+    {
+        simulation.OnNotice(life, notice);
+        simulation.Fail(
+            "StrategyDoesNotThrow",
+            $"A gossip strategy threw on {life.Node.Name} ({notice.Detail}): {notice.Exception?.Message}",
+            notice.Exception);
+    }
+
     /// <summary>Opens or uses the connection on which a frame has arrived. Each end is told of it when its own first
     /// frame has arrived.</summary>
     private static void Connect(this Simulation simulation, NodeLife sender, NodeLife receiver)

@@ -127,7 +127,7 @@ public sealed class SimulatedNode
     /// <summary>Serves a method, also after restarts. Replaces an earlier handler of that name.</summary>
     /// <param name="method">The method's name.</param>
     /// <param name="handler">Returns the reply to an argument, in no virtual time. The caller receives an exception as
-    /// a failure.</param>
+    /// a failure, and the transcript gets its stack trace.</param>
     public void Handle(string method, Func<ReadOnlyMemory<byte>, ReadOnlyMemory<byte>> handler)
     {
         NameRules.ThrowIfInvalid(method);
@@ -228,6 +228,8 @@ public sealed class SimulatedNode
         catch (Exception failure) when (failure is not InvariantViolationException)
 #pragma warning restore CA1031
         {
+            _simulation.Record(
+                TranscriptKind.Notice, Index, -1, 0, $"The handler of '{request.Method}' threw {failure}");
             return new(CallResult.HandlerFailed, failure.Message, default);
         }
     }

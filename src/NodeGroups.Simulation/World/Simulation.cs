@@ -120,7 +120,7 @@ public sealed class Simulation : IDisposable
     /// <summary>Advances virtual time.</summary>
     /// <param name="duration">The time to pass; not negative.</param>
     /// <exception cref="ArgumentOutOfRangeException"><paramref name="duration"/> is negative.</exception>
-    /// <exception cref="InvariantViolationException">An invariant does not hold.</exception>
+    /// <exception cref="InvariantViolationException">An invariant does not hold, or a strategy threw.</exception>
     public void Run(TimeSpan duration)
     {
         ArgumentOutOfRangeException.ThrowIfLessThan(duration, TimeSpan.Zero);
@@ -134,7 +134,7 @@ public sealed class Simulation : IDisposable
     /// <param name="condition">The condition; it must not change the simulation.</param>
     /// <param name="limit">The maximum virtual time to pass.</param>
     /// <exception cref="SimulationTimeoutException">The limit passed first.</exception>
-    /// <exception cref="InvariantViolationException">An invariant does not hold.</exception>
+    /// <exception cref="InvariantViolationException">An invariant does not hold, or a strategy threw.</exception>
     public void RunUntil(Func<bool> condition, TimeSpan limit)
     {
         ArgumentNullException.ThrowIfNull(condition);
@@ -211,8 +211,9 @@ public sealed class Simulation : IDisposable
         }
     }
 
-    internal void Fail(string invariant, string violation) =>
-        throw new InvariantViolationException(invariant, Describe($"Invariant '{invariant}' is violated: {violation}"));
+    internal void Fail(string invariant, string violation, Exception? cause = null) =>
+        throw new InvariantViolationException(
+            invariant, Describe($"Invariant '{invariant}' is violated: {violation}"), cause);
 
     /// <summary>Returns the report of a failure: description, seed, time, last transcript lines and how to replay
     /// it.</summary>

@@ -33,7 +33,7 @@ public sealed class SimulationOptions
     public bool EvidenceSignals { get; set; } = true;
 
     /// <summary>Gets or sets whether the built-in invariants are checked.</summary>
-    /// <value>The default is true.</value>
+    /// <value>The default is true. A gossip strategy that throws fails the run with either value.</value>
     public bool CheckInvariants { get; set; } = true;
 
     /// <summary>Gets or sets the number of transcript lines kept for the report of a failure.</summary>
