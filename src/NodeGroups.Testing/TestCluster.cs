@@ -70,7 +70,8 @@ public sealed partial class TestCluster : IAsyncDisposable
     public IReadOnlyList<TestHost> Hosts => Volatile.Read(ref _hosts);
 
     /// <summary>Gets the latest 10,000 lines of the run so far: the scenario's steps and the hosts' logs.</summary>
-    public IReadOnlyList<string> Transcript => [.. _world.Transcript.Lines.Select(static line => line.Text)];
+    public IReadOnlyList<string> Transcript =>
+        [.. _world.Transcript.Lines.SelectMany(static line => line.ListTexts())];
 
     /// <summary>Gets or sets the virtual time after which the run fails, so that it cannot wait for ever.</summary>
     /// <value>One hour by default. It has no effect in real time.</value>

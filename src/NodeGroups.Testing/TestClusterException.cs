@@ -11,7 +11,7 @@ public sealed class TestClusterException : Exception
         Elapsed = result.Elapsed;
         Cause = result.Failure!;
         ReplayCommand = replayCommand;
-        Transcript = [.. result.Lines.Select(static line => line.Text)];
+        Transcript = [.. result.Lines.SelectMany(static line => line.ListTexts())];
     }
 
     /// <summary>Gets the seed of the run.</summary>

@@ -8,7 +8,7 @@ public sealed class TestRun
         Seed = result.Seed;
         Elapsed = result.Elapsed;
         Hash = result.Hash;
-        Transcript = [.. result.Lines.Select(static line => line.Text)];
+        Transcript = [.. result.Lines.SelectMany(static line => line.ListTexts())];
     }
 
     /// <summary>Gets the seed.</summary>

@@ -214,6 +214,7 @@ internal sealed class HostProcess
             _started.SetResult();
             await stopping.ConfigureAwait(false);
             failure = await TryAsync(host.StopAsync, _stopLimit).ConfigureAwait(false);
+            RecordFailure("stop", failure);
         }
         else if (startFailure.SourceException is OperationCanceledException && _stopRequested.Task.IsCompleted)
         {
@@ -225,10 +226,25 @@ internal sealed class HostProcess
         following.Unregister();
         ExceptionDispatchInfo? disposalFailure = await TryAsync(
             _ => ((IAsyncDisposable)host).DisposeAsync().AsTask(), Timeout.InfiniteTimeSpan).ConfigureAwait(false);
+        RecordFailure("dispose its services", disposalFailure);
         Exit(failure ?? disposalFailure);
         if (startFailure is not null)
         {
             _started.SetException(startFailure.SourceException);
+        }
+    }
+
+    /// <summary>Writes the exception of a step into the transcript, because the scenario receives only the first
+    /// exception of a start, a stop or the cluster's disposal.</summary>
+    private void RecordFailure(string step, ExceptionDispatchInfo? failure)
+    {
+        if (failure?.SourceException is { } exception && !HasDied)
+        {
+            _world.Transcript.Write(
+                Transcript.Scenario,
+                $"{_name} failed to {step}. {exception.GetType().Name}: {exception.Message}",
+                isHashed: false,
+                stack: LoggedStack.Of(_name, exception));
         }
     }
 

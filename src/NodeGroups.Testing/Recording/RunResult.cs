@@ -21,7 +21,10 @@ internal sealed record RunResult(int Seed, TimeSpan Elapsed, ulong Hash, Transcr
         TranscriptLine[] lines = new TranscriptLine[reader.ReadInt32()];
         for (int i = 0; i < lines.Length; i++)
         {
-            lines[i] = new(reader.ReadInt64(), reader.ReadString(), reader.ReadUInt64(), reader.ReadBoolean());
+            lines[i] = new(reader.ReadInt64(), reader.ReadString(), reader.ReadUInt64(), reader.ReadBoolean())
+            {
+                Stack = reader.ReadBoolean() ? new LoggedStack(reader.ReadString(), reader.ReadString()) : null,
+            };
         }
 
         return new RunResult(seed, elapsed, hash, lines, reader.ReadBoolean() ? reader.ReadString() : null);
@@ -41,6 +44,12 @@ internal sealed record RunResult(int Seed, TimeSpan Elapsed, ulong Hash, Transcr
             writer.Write(line.Text);
             writer.Write(line.Hash);
             writer.Write(line.IsOfLibrary);
+            writer.Write(line.Stack is not null);
+            if (line.Stack is not null)
+            {
+                writer.Write(line.Stack.Host);
+                writer.Write(line.Stack.Frames);
+            }
         }
 
         writer.Write(Failure is not null);

@@ -53,7 +53,8 @@ internal sealed class Transcript(Func<TimeSpan> elapsed, TextWriter? echo = null
             .Concat(lines.Where(static line => line.IsOfLibrary).TakeLast(LastLibraryLines))
             .OrderBy(static line => line.Number);
 
-    public void Write(string source, string text, bool isOfLibrary = false, bool isHashed = true)
+    public void Write(
+        string source, string text, bool isOfLibrary = false, bool isHashed = true, LoggedStack? stack = null)
     {
         string line = PrintableText.From($"{Format(elapsed())} {source}: {text.ReplaceLineEndings(" | ")}");
         lock (_lock)
@@ -68,8 +69,9 @@ internal sealed class Transcript(Func<TimeSpan> elapsed, TextWriter? echo = null
                 _lines.Dequeue();
             }
 
-            _lines.Enqueue(new TranscriptLine(_count++, line, _hash, isOfLibrary));
-            echo?.WriteLine(line);
+            TranscriptLine written = new(_count++, line, _hash, isOfLibrary, stack);
+            _lines.Enqueue(written);
+            echo?.WriteLine(string.Join(Environment.NewLine, written.ListTexts()));
         }
     }
 

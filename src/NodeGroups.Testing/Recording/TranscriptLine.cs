@@ -5,4 +5,18 @@ namespace NodeGroups.Testing;
 /// <param name="Text">The time, the source and what happened.</param>
 /// <param name="Hash">The hash of the run up to here: of its lines and its frames.</param>
 /// <param name="IsOfLibrary">Whether a node wrote it, and not the application or the scenario.</param>
-internal readonly record struct TranscriptLine(long Number, string Text, ulong Hash, bool IsOfLibrary);
+/// <param name="Stack">The stack trace of the exception that the line names; null for none.</param>
+internal readonly record struct TranscriptLine(
+    long Number, string Text, ulong Hash, bool IsOfLibrary, LoggedStack? Stack = null)
+{
+    /// <summary>Returns what a test sees of this line: its text, followed by a line with its stack trace.</summary>
+    public IEnumerable<string> ListTexts()
+    {
+        yield return Text;
+        if (Stack is not null)
+        {
+            string time = Text[..Text.IndexOf(' ', StringComparison.Ordinal)];
+            yield return $"{time} {Stack.Host} stack: {string.Join(" | ", Stack.ListFrames())}";
+        }
+    }
+}

@@ -31,12 +31,15 @@ internal sealed class TranscriptLoggers(Transcript transcript, string host) : IL
 
     private void Write(LogLevel level, string message, Exception? exception, string category)
     {
-        // Without the stack: its frames depend on what the compiler has inlined so far, so two runs would differ.
         string cause = exception is null ? string.Empty : $" {exception.GetType().Name}: {exception.Message}";
         if (!_isMuted)
         {
             transcript.Write(
-                $"{host} {s_levels[(int)level]}", $"{message}{cause}", IsOfLibrary(category), isHashed: !IsOfFramework(category));
+                $"{host} {s_levels[(int)level]}",
+                $"{message}{cause}",
+                IsOfLibrary(category),
+                isHashed: !IsOfFramework(category),
+                LoggedStack.Of(host, exception));
         }
     }
 
