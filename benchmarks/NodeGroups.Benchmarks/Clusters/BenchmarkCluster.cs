@@ -1,3 +1,5 @@
+using Microsoft.Extensions.Logging;
+
 namespace NodeGroups.Benchmarks.Clusters;
 
 /// <summary>Nodes in this process, all members of one group.</summary>
@@ -7,9 +9,14 @@ internal sealed class BenchmarkCluster : IAsyncDisposable
 
     private readonly string _clusterId = $"benchmark-{Environment.ProcessId}";
     private readonly ITransportFactory? _transport;
+    private readonly ILoggerFactory? _loggers;
     private readonly List<Node> _nodes = [];
 
-    private BenchmarkCluster(ITransportFactory? transport) => _transport = transport;
+    private BenchmarkCluster(ITransportFactory? transport, ILoggerFactory? loggers)
+    {
+        _transport = transport;
+        _loggers = loggers;
+    }
 
     public IReadOnlyList<Node> Nodes => _nodes;
 
@@ -18,9 +25,10 @@ internal sealed class BenchmarkCluster : IAsyncDisposable
         StartAsync(count, transport == TransportChoice.InMemory ? new InMemoryNetwork() : null);
 
     /// <inheritdoc cref="StartAsync(int, TransportChoice)"/>
-    public static async Task<BenchmarkCluster> StartAsync(int count, ITransportFactory? transport)
+    public static async Task<BenchmarkCluster> StartAsync(
+        int count, ITransportFactory? transport, ILoggerFactory? loggers = null)
     {
-        BenchmarkCluster cluster = new(transport);
+        BenchmarkCluster cluster = new(transport, loggers);
         cluster._nodes.Add(await cluster.StartNodeAsync(0));
         cluster._nodes.AddRange(await Task.WhenAll(Enumerable.Range(1, count - 1).Select(cluster.StartNodeAsync)));
         await cluster.WaitForMembersAsync(count);
@@ -34,6 +42,7 @@ internal sealed class BenchmarkCluster : IAsyncDisposable
         options.Name = $"n{index}";
         options.ClusterId = _clusterId;
         options.TransportFactory = _transport;
+        options.LoggerFactory = _loggers ?? options.LoggerFactory;
 
         // A cluster key in the environment would change the figures.
         options.Security = ClusterSecurity.InsecurePlainText();

@@ -102,7 +102,7 @@ public abstract class SpreadBenchmarks
     {
         _method = method;
         _cluster = await BenchmarkCluster.StartAsync(NodeCount, Carrier);
-        _spreader = await Spreader.CreateAsync(_cluster, strategy);
+        _spreader = await Spreader.CreateAsync(_cluster, GossipStrategies.Parse(strategy));
         _cluster.Lose(Loss);
         if (Loss > 0 && strategy == "auto" && !Sizes.IsDry)
         {

@@ -37,9 +37,9 @@ internal sealed class Spreader : IAsyncDisposable
         }
     }
 
-    public static async Task<Spreader> CreateAsync(BenchmarkCluster cluster, string strategy, int bytes = 64)
+    public static async Task<Spreader> CreateAsync(BenchmarkCluster cluster, GossipStrategy strategy, int bytes = 64)
     {
-        GroupOptions options = new() { Strategy = GossipStrategies.Parse(strategy) };
+        GroupOptions options = new() { Strategy = strategy };
         return new Spreader(cluster, await cluster.JoinAllAsync(new GroupName(options.Strategy.Name), options), bytes);
     }
 

@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Runtime;
+using System.Runtime.CompilerServices;
 using BenchmarkDotNet.Attributes;
 using Cluster.Links;
 using NodeGroups.Benchmarks.Clusters;
@@ -26,6 +27,7 @@ public class GossipVersusBroadcast
 
     private BenchmarkCluster _cluster = null!;
     private Spreader _spreader = null!;
+    private StrategyFailureLog? _failures;
     private string _method = string.Empty;
 
     [ParamsSource(typeof(Sizes), nameof(Sizes.Overview))]
@@ -64,6 +66,9 @@ public class GossipVersusBroadcast
     [Benchmark(Description = "Push(fanout=8)")]
     public Task Push8() => _spreader.SpreadAsync();
 
+    // To measure a custom strategy, add a line like this one:
+    // [Benchmark, GlobalSetup(Target = nameof(Mine))] public Task Mine() => MeasureAsync(() => new MyStrategy());
+
     [GlobalCleanup]
     public async Task CleanUp()
     {
@@ -72,10 +77,31 @@ public class GossipVersusBroadcast
         await _cluster.DisposeAsync();
     }
 
-    private async Task SetUpAsync(string strategy, string method)
+    /// <summary>Measures a custom strategy. The first call starts the nodes, and each later call spreads one message,
+    /// so the calling method must be both a benchmark and its own <see cref="GlobalSetupAttribute"/>.</summary>
+    /// <param name="create">Creates an instance of the strategy for one node.</param>
+    /// <param name="method">The name of the calling method, which the compiler passes.</param>
+    /// <returns>A task that completes when the nodes are ready, or when all of them have the message.</returns>
+    /// <exception cref="InvalidOperationException">The strategy has thrown an exception.</exception>
+    protected Task MeasureAsync(Func<IGossipStrategy> create, [CallerMemberName] string method = "")
+    {
+        if (_failures is null)
+        {
+            _failures = new StrategyFailureLog();
+            return SetUpAsync(GossipStrategies.Custom("custom", create), method);
+        }
+
+        _failures.ThrowIfFailed();
+        return _spreader.SpreadAsync();
+    }
+
+    private Task SetUpAsync(string strategy, string method) => SetUpAsync(GossipStrategies.Parse(strategy), method);
+
+    private async Task SetUpAsync(GossipStrategy strategy, string method)
     {
         _method = method;
-        _cluster = await BenchmarkCluster.StartAsync(Nodes, new LimitedTransport.Factory(Megabits * 1_000_000 / 8));
+        LimitedTransport.Factory transport = new(Megabits * 1_000_000 / 8);
+        _cluster = await BenchmarkCluster.StartAsync(Nodes, transport, _failures?.Loggers);
         await _cluster.ConnectAllAsync();
         _spreader = await Spreader.CreateAsync(_cluster, strategy, Bytes);
         if (!Sizes.IsDry)

@@ -1,3 +1,4 @@
+using BenchmarkDotNet.Attributes;
 using BenchmarkDotNet.Running;
 using Cluster.Links;
 using NodeGroups.Benchmarks.Overview;
@@ -26,6 +27,28 @@ public sealed class OverviewTests
     }
 
     [Test]
+    public void Manual_should_show_the_line_that_the_benchmark_suggests_for_a_custom_strategy()
+    {
+        string line = Repository.Read("benchmarks/NodeGroups.Benchmarks/Overview/GossipVersusBroadcast.cs")
+            .Split('\n')
+            .Single(static text => text.Contains("// [Benchmark", StringComparison.Ordinal));
+
+        Assert.That(Repository.Read("docs/strategies.md"), Does.Contain(line.Trim().TrimStart('/', ' ')));
+    }
+
+    [Test]
+    public void Method_that_is_its_own_setup_should_add_a_row_for_each_baseline()
+    {
+        using BenchmarkRunInfo run = BenchmarkConverter.TypeToBenchmarks(typeof(WithCustomStrategy));
+
+        Descriptor[] all = [.. run.BenchmarksCases.Select(static one => one.Descriptor)];
+        Descriptor[] added = [.. all.Where(static one => one.WorkloadMethod.Name == nameof(WithCustomStrategy.Mine))];
+
+        Assert.That(added, Has.Length.EqualTo(all.Count(static one => one.Baseline)));
+        Assert.That(added.Select(static one => one.GlobalSetupMethod), Is.All.EqualTo(added[0].WorkloadMethod));
+    }
+
+    [Test]
     public void Frames_should_share_the_upload_and_gain_nothing_from_an_idle_time()
     {
         UploadSchedule schedule = new(bytesPerSecond: 1000);
@@ -48,5 +71,11 @@ public sealed class OverviewTests
         Assert.That(table, Has.One.Matches(@"^\|Method\|.*\|Mean\|Error\|Time/broadcast\|Payloads/delivery\|Busiestsends\|"));
         Assert.That(table, Has.Exactly(10).Matches(@"\dms\|.*\|\d+\.\d\d\|\d+\.\d\d\|"));
         Assert.That(table, Has.Exactly(2).Matches(@"^\|Broadcast\|.*ms\|NA\|1\.00\|"));
+    }
+
+    internal sealed class WithCustomStrategy : GossipVersusBroadcast
+    {
+        [Benchmark, GlobalSetup(Target = nameof(Mine))]
+        public Task Mine() => MeasureAsync(GossipStrategies.Push().Create);
     }
 }
