@@ -47,7 +47,7 @@ internal sealed class CacheRestart(NodeContext node, SavedFiles files, SavedEntr
         }
         else if (await Loss.FindReasonAsync(replica, _obstacle).ConfigureAwait(false) is { } reason)
         {
-            diagnostics.OnNotLoaded(reason);
+            diagnostics.OnNotLoaded(reason, Loss.ReadError);
         }
 
         return replica;
@@ -77,7 +77,7 @@ internal sealed class CacheRestart(NodeContext node, SavedFiles files, SavedEntr
         catch (Exception exception)
         {
             // The application's key ring can throw anything.
-            diagnostics.OnNotSaved(exception.Message);
+            diagnostics.OnNotSaved(exception.Message, exception);
         }
 
         await replica.CloseAsync(TimeSpan.Zero).ConfigureAwait(false);
@@ -147,7 +147,7 @@ internal sealed class CacheRestart(NodeContext node, SavedFiles files, SavedEntr
         catch (Exception exception)
         {
             // The application's key ring can throw anything.
-            Loss.ReadError = exception.Message;
+            Loss.ReadError = exception;
             return null;
         }
     }

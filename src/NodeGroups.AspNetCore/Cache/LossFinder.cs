@@ -17,7 +17,7 @@ internal sealed class LossFinder(SavedFiles files, InstanceFiles instances)
     public IReadOnlyList<string> Unlocked { get; set; } = [];
 
     /// <summary>Gets or sets why the saved entries could not be read.</summary>
-    public string? ReadError { get; set; }
+    public Exception? ReadError { get; set; }
 
     /// <summary>Gets or sets whether the folder had saved entries while this instance had the turn.</summary>
     public bool WereSaved { get; set; }
@@ -39,7 +39,7 @@ internal sealed class LossFinder(SavedFiles files, InstanceFiles instances)
         }
 
         // Another instance that deletes the file also makes the reading fail.
-        if ((obstacle ?? (HasDiscarded ? ReadError : null)) is { } reason)
+        if ((obstacle ?? (HasDiscarded ? ReadError?.Message : null)) is { } reason)
         {
             return reason;
         }

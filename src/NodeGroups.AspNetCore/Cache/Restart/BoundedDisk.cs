@@ -62,13 +62,13 @@ internal sealed class BoundedDisk(Platform platform, RestartDiagnostics diagnost
     {
         long since = platform.Clock.GetTimestamp();
         Task<byte[]>? attempt = null;
-        string cause = "Its store does not answer.";
+        Exception? storeError = null;
         for (int waits = 0; platform.Clock.GetElapsedTime(since) < timeout; waits++)
         {
             beforeWait();
             if (waits == 1)
             {
-                diagnostics.OnWait(KeyRing, (int)timeout.TotalSeconds);
+                diagnostics.OnWait(KeyRing, (int)timeout.TotalSeconds, storeError);
             }
 
             if (attempt is null)
@@ -87,13 +87,14 @@ internal sealed class BoundedDisk(Platform platform, RestartDiagnostics diagnost
             }
             catch (Exception exception) when (FindStoreError(exception) is { } error)
             {
-                cause = error.Message;
+                storeError = error;
                 attempt = null;
                 await Task.Delay(Notice, platform.Clock).ConfigureAwait(false);
             }
         }
 
-        throw new TimeoutException($"It has waited {timeout.TotalSeconds} s for {KeyRing}. {cause}");
+        string cause = storeError?.Message ?? "Its store does not answer.";
+        throw new TimeoutException($"It has waited {timeout.TotalSeconds} s for {KeyRing}. {cause}", storeError);
     }
 
     /// <summary>Ends a lock without waiting for the disk.</summary>

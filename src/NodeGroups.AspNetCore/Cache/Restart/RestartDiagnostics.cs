@@ -34,14 +34,14 @@ internal sealed partial class RestartDiagnostics(ILogger logger)
     /// <remarks>The entries end unless another instance keeps running, or saves them. See
     /// <see href="../docs/distributed-cache.md#keep-the-entries-through-a-restart">keep the entries through a restart</see>.</remarks>
     [LoggerMessage(1973, LogLevel.Warning, "This instance does not save the entries of the distributed cache. {Reason}")]
-    public partial void OnNotSaved(string reason);
+    public partial void OnNotSaved(string reason, Exception? exception = null);
 
     /// <remarks>That is expected after a crash of all instances. Otherwise mend what the reason names, and look for event 1973.</remarks>
     [LoggerMessage(1974, LogLevel.Warning, "The distributed cache starts without its former entries. {Reason}")]
-    public partial void OnNotLoaded(string reason);
+    public partial void OnNotLoaded(string reason, Exception? exception = null);
 
     [LoggerMessage(1975, LogLevel.Information, "The distributed cache waits for {What}, for up to {Seconds} s.")]
-    public partial void OnWait(string what, int seconds);
+    public partial void OnWait(string what, int seconds, Exception? exception = null);
 
     /// <remarks>If the instances end before the folder is back, empty it before they start again.</remarks>
     [LoggerMessage(1976, LogLevel.Warning,

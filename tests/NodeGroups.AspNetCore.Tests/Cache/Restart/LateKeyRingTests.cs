@@ -1,6 +1,7 @@
 using Microsoft.Extensions.Caching.Distributed;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
+using Microsoft.Extensions.Logging.Testing;
 using NodeGroups.Testing;
 using static NodeGroups.AspNetCore.Tests.CacheSteps;
 using static NodeGroups.AspNetCore.Tests.RestartFarm;
@@ -54,6 +55,21 @@ internal sealed class LateKeyRingTests
         Assert.That(cluster.Elapsed - start, Is.InRange(Seconds(20), Seconds(21)));
         Assert.That(await farm.TakeLogAsync(), Has.One.Match($"{NotLoaded}. It has waited 20 s.*Connection refused"));
     });
+
+    [Test]
+    public Task Exception_of_the_store_should_be_logged_with_its_stack_trace([Values(1973, 1974, 1975)] int eventId) =>
+        TestCluster.RunAsync(1, eventId, static async (cluster, eventId) =>
+        {
+            (RestartFarm farm, _) = await SaveAndStopStoreAsync(cluster);
+            farm.Configure += static services => services.AddFakeLogging();
+            TestHost host = await farm.StartWithEntriesAsync();
+            FakeLogCollector log = host.Get<FakeLogCollector>();
+
+            await cluster.StopAsync(host);
+
+            Exception? logged = log.GetSnapshot().Single(line => line.Id.Id == eventId).Exception;
+            Assert.That(logged?.ToString(), Does.Contain("KeyStore.GetAllElements"));
+        });
 
     [Test]
     public Task Wait_should_take_half_of_a_short_startup_timeout() => TestCluster.RunAsync(1, static async cluster =>
