@@ -6,7 +6,9 @@ using Microsoft.AspNetCore.TestHost;
 using Microsoft.Extensions.Caching.Distributed;
 using Microsoft.Extensions.Caching.Memory;
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Logging.Testing;
 using Microsoft.Extensions.Options;
+using Microsoft.Extensions.Time.Testing;
 using NodeGroups.Caching;
 
 namespace NodeGroups.AspNetCore.Tests;
@@ -35,7 +37,7 @@ internal sealed class EarlySessionCommitTests
         return await client.GetStringAsync("/");
     }
 
-    /// <summary>The early commit hides its failure, and relies on the session middleware to commit again.</summary>
+    /// <summary>The early commit only logs its failure, and relies on the session middleware to commit again.</summary>
     [Test]
     public async Task Middleware_should_repeat_a_failed_commit()
     {
@@ -58,10 +60,42 @@ internal sealed class EarlySessionCommitTests
         Assert.That(cache.Writes, Is.EqualTo(2));
     }
 
+    [Test]
+    public async Task Failed_commits_should_be_logged_once_and_then_counted()
+    {
+        FakeTimeProvider clock = new();
+        CacheThatFailsOnce cache = new();
+        WebApplicationBuilder builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
+        builder.WebHost.UseTestServer();
+        builder.Services.AddSingleton<IDistributedCache>(cache).AddSingleton<IStartupFilter, EarlySessionCommit>();
+        builder.Services.AddSingleton<TimeProvider>(clock).AddFakeLogging();
+        builder.Services.AddSession().AddDataProtection().UseEphemeralDataProtectionProvider();
+        await using WebApplication application = builder.Build();
+        application.UseSession().Run(context =>
+        {
+            cache.Writes = 0;
+            context.Session.SetString("cart", "tea");
+            return context.Response.WriteAsync("Added");
+        });
+        await application.StartAsync();
+
+        using HttpClient client = application.GetTestClient();
+        for (int i = 0; i < 3; i++)
+        {
+            await client.GetStringAsync("/");
+        }
+
+        clock.Advance(TimeSpan.FromMinutes(2));
+
+        IReadOnlyList<FakeLogRecord> lines = application.Services.GetFakeLogCollector().GetSnapshot();
+        Assert.That(lines.Single(static line => line.Id.Id == 1977).Exception, Is.TypeOf<TimeoutException>());
+        Assert.That(lines.Single(static line => line.Id.Id == 1978).Message, Does.StartWith("2 further"));
+    }
+
     private sealed class CacheThatFailsOnce()
         : MemoryDistributedCache(Options.Create(new MemoryDistributedCacheOptions())), IDistributedCache
     {
-        public int Writes { get; private set; }
+        public int Writes { get; set; }
 
         Task IDistributedCache.SetAsync(
             string key, byte[] value, DistributedCacheEntryOptions options, CancellationToken token) =>
