@@ -1,3 +1,4 @@
+using Microsoft.AspNetCore.Authorization;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
@@ -48,10 +49,37 @@ public sealed class ViewerLogTests
         Assert.That(WarningsOf(web, 1600), Has.Length.EqualTo(1).And.All.Contains("the header X-Real-IP"));
     }
 
+    [Test]
+    public async Task Start_should_log_the_exception_of_a_policy_provider()
+    {
+        IOException failure = new("The store of policies is down.");
+        await using WebNode web = await WebNode.StartAsync(
+            new InMemoryNetwork(),
+            application =>
+            {
+                application.Services.GetRequiredService<IHostEnvironment>().EnvironmentName = "Production";
+                application.MapNodeGroups();
+            },
+            services => services.AddFakeLogging().AddAuthorization()
+                .AddSingleton<IAuthorizationPolicyProvider>(new FailingPolicies(failure)));
+
+        IEnumerable<FakeLogRecord> lines = web.Services.GetRequiredService<FakeLogCollector>().GetSnapshot();
+        Assert.That(lines.Single(static line => line.Id.Id == 1602).Exception, Is.SameAs(failure));
+    }
+
     private static string[] WarningsOf(WebNode web, int eventId) =>
     [
         .. from line in web.Services.GetRequiredService<FakeLogCollector>().GetSnapshot()
            where line.Id.Id == eventId && line.Level == LogLevel.Warning
            select line.Message,
     ];
+
+    private sealed class FailingPolicies(Exception failure) : IAuthorizationPolicyProvider
+    {
+        public Task<AuthorizationPolicy> GetDefaultPolicyAsync() => throw failure;
+
+        public Task<AuthorizationPolicy?> GetFallbackPolicyAsync() => throw failure;
+
+        public Task<AuthorizationPolicy?> GetPolicyAsync(string policyName) => throw failure;
+    }
 }

@@ -30,7 +30,7 @@ internal sealed partial class ViewerCheck(IServiceProvider services)
         });
 
         // The application adds its authorization after the mapping, so only its start shows whether there is any.
-        services.GetService<IHostApplicationLifetime>()?.ApplicationStarted.Register(() => _ = WarnIfOpenAsync());
+        services.GetService<IHostApplicationLifetime>()?.ApplicationStarted.Register(() => _ = CheckAtStartupAsync());
     }
 
     /// <summary>Returns whether the application has decided: its authorization then runs before the endpoint.</summary>
@@ -55,6 +55,19 @@ internal sealed partial class ViewerCheck(IServiceProvider services)
         LogLevel level = Interlocked.Exchange(ref _hasWarned, 1) == 0 ? LogLevel.Warning : LogLevel.Debug;
         Refused(_logger, level, http.Connection.RemoteIpAddress, obstacle);
         http.Response.StatusCode = StatusCodes.Status404NotFound;
+    }
+
+    private async Task CheckAtStartupAsync()
+    {
+        try
+        {
+            await WarnIfOpenAsync().ConfigureAwait(false);
+        }
+        catch (Exception exception)
+        {
+            // This is no warning, because a working policy provider may need a request.
+            NotChecked(_logger, exception);
+        }
     }
 
     private async Task WarnIfOpenAsync()
@@ -84,4 +97,9 @@ internal sealed partial class ViewerCheck(IServiceProvider services)
         "The live page at {Path} requires no authorization. It answers only requests from this machine, but a proxy "
         + "here that leaves no sign opens it to all its clients. Add RequireAuthorization(...) to MapNodeGroups.")]
     private static partial void NoAuthorization(ILogger logger, string? path);
+
+    [LoggerMessage(EventId = 1602, Level = LogLevel.Information, Message =
+        "Could not check at startup whether the live page requires authorization. Each request is still checked. "
+        + "Make sure that MapNodeGroups has RequireAuthorization(...) or a fallback policy.")]
+    private static partial void NotChecked(ILogger logger, Exception exception);
 }
