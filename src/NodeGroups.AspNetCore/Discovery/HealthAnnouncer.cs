@@ -3,6 +3,7 @@ using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
 using NodeGroups.Runtime;
+using NodeGroups.Transport;
 
 namespace NodeGroups.Discovery;
 
@@ -13,6 +14,7 @@ internal sealed partial class HealthAnnouncer(
     Node node, HealthCheckService checks, HealthCheckRegistration[] registrations, HealthCheckPublisherOptions options, ILogger logger)
 {
     private static readonly TimeSpan s_period = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan s_logInterval = TimeSpan.FromMinutes(1);
     private static readonly HealthCheckPublisherOptions s_unset = new();
 
     private readonly Lock _lock = new();
@@ -67,6 +69,15 @@ internal sealed partial class HealthAnnouncer(
     [LoggerMessage(1990, LogLevel.Information, "No health check is unhealthy any more, so callers use this instance again.")]
     private static partial void LogRecovered(ILogger logger);
 
+    [LoggerMessage(1991, LogLevel.Warning,
+        "The health check {Check} could not run, so it counts as {Status}. Fix the exception in its constructor or in "
+        + "HealthCheckPublisherOptions.Predicate.")]
+    private static partial void LogNotRun(ILogger logger, string check, HealthStatus status, Exception exception);
+
+    /// <remarks>See event 1991.</remarks>
+    [LoggerMessage(1992, LogLevel.Warning, "{Count} further exceptions of the health check {Check} were not logged.")]
+    private static partial void LogSuppressed(ILogger logger, long count, string check);
+
     private TimeSpan FindDelay(HealthCheckRegistration check) => check.Delay ?? (options.Delay == s_unset.Delay ? TimeSpan.Zero : options.Delay);
 
     /// <summary>A check that hangs must not keep a new instance out for good.</summary>
@@ -85,17 +96,20 @@ internal sealed partial class HealthAnnouncer(
         // A host can be disposed without a stop.
         using CancellationTokenSource end = CancellationTokenSource.CreateLinkedTokenSource(stopping, node.Runtime.Stopped);
         TimeSpan period = check.Period ?? (options.Period == s_unset.Period ? s_period : options.Period);
+        RateLimitedLog exceptions =
+            new(Clock, count => LogSuppressed(logger, count, check.Name), limit: 1, s_logInterval);
         await Task.Delay(FindDelay(check), Clock, end.Token).ConfigureAwait(false);
         while (true)
         {
             // As in the framework, the period counts from the start of a run, and a check with a period of zero runs once.
             Task due = Task.Delay(period > TimeSpan.Zero ? period : Timeout.InfiniteTimeSpan, Clock, end.Token);
-            await RunAndRecordAsync(check, end.Token).ConfigureAwait(false);
+            await RunAndRecordAsync(check, exceptions, end.Token).ConfigureAwait(false);
             await due.ConfigureAwait(false);
         }
     }
 
-    private async Task RunAndRecordAsync(HealthCheckRegistration check, CancellationToken end)
+    private async Task RunAndRecordAsync(
+        HealthCheckRegistration check, RateLimitedLog exceptions, CancellationToken end)
     {
         using CancellationTokenSource timeout = new(options.Timeout, Clock);
         using CancellationTokenSource run = CancellationTokenSource.CreateLinkedTokenSource(end, timeout.Token);
@@ -104,7 +118,7 @@ internal sealed partial class HealthAnnouncer(
         // Many checks report their cancellation as a failure, but it is no answer.
         if (!run.IsCancellationRequested)
         {
-            Record(check.Name, result);
+            Record(check.Name, result, exceptions);
         }
     }
 
@@ -128,18 +142,21 @@ internal sealed partial class HealthAnnouncer(
         }
     }
 
-    private void Record(string check, HealthCheckResult result)
+    private void Record(string check, HealthCheckResult result, RateLimitedLog exceptions)
     {
         lock (_lock)
         {
-            if (result.Status == HealthStatus.Unhealthy)
+            bool isUnhealthy = result.Status == HealthStatus.Unhealthy;
+            if (isUnhealthy && _failing.Add(check))
             {
-                if (_failing.Add(check))
-                {
-                    LogUnhealthy(logger, check, result.Exception);
-                }
+                LogUnhealthy(logger, check, result.Exception);
             }
-            else if (_failing.Remove(check) && _failing.Count == 0)
+            else if (result.Exception is { } exception && exceptions.TryAcquire())
+            {
+                LogNotRun(logger, check, result.Status, exception);
+            }
+
+            if (!isUnhealthy && _failing.Remove(check) && _failing.Count == 0)
             {
                 LogRecovered(logger);
             }

@@ -1,5 +1,7 @@
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
+using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Logging.Testing;
 using NodeGroups.Testing;
 using static NodeGroups.AspNetCore.Tests.CacheSteps;
 using static NodeGroups.AspNetCore.Tests.DiscoverySteps;
@@ -133,6 +135,45 @@ internal sealed class DiscoveryHealthTests
         Assert.That(cluster.Hosts[0].Node.GetHealth().IsLive, Is.True);
     });
 
+    /// <summary>Event 104 is the framework's.</summary>
+    [TestCase("check", HealthStatus.Degraded, 104)]
+    [TestCase("constructor", HealthStatus.Unhealthy, 1989)]
+    [TestCase("constructor", HealthStatus.Degraded, 1991)]
+    [TestCase("predicate", HealthStatus.Degraded, 1991)]
+    public Task Exception_of_a_check_should_be_logged(string source, HealthStatus status, int eventId) =>
+        TestCluster.RunAsync(1, (source, status, eventId), static async (cluster, state) =>
+        {
+            (string source, HealthStatus status, int eventId) = state;
+            IOException failure = new("No connection.");
+            TestHost host = await StartCheckedAsync(cluster, checks =>
+            {
+                checks.Services.AddFakeLogging().Configure<HealthCheckPublisherOptions>(
+                    options => options.Predicate = _ => source == "predicate" ? throw failure : true);
+                checks.Add(new HealthCheckRegistration(
+                    "database",
+                    _ => source == "constructor" ? throw failure : new ThrowingCheck(failure),
+                    status,
+                    tags: null));
+            });
+            await cluster.DelayAsync(Seconds(1));
+
+            FakeLogRecord line = host.Get<FakeLogCollector>().GetSnapshot().First(line => line.Exception == failure);
+            Assert.That(line.Id.Id, Is.EqualTo(eventId));
+            Assert.That(line.Level, Is.AtLeast(LogLevel.Warning));
+        });
+
+    [Test]
+    public Task Repeated_exceptions_of_a_check_should_be_counted() => TestCluster.RunAsync(1, static async cluster =>
+    {
+        await StartCheckedAsync(cluster, static checks => checks.Add(new HealthCheckRegistration(
+            "database", static _ => throw new IOException("No connection."), HealthStatus.Degraded, tags: null)));
+
+        await cluster.DelayAsync(Seconds(70));
+
+        string[] warnings = cluster.Transcript.FindWarningsAndErrors();
+        Assert.That(warnings, Has.Length.EqualTo(3).And.One.Contains("11 further exceptions"));
+    });
+
     [Test]
     public Task Instance_whose_offers_fill_their_limit_should_be_left_out_too() => TestCluster.RunAsync(1, static async cluster =>
     {
@@ -170,6 +211,12 @@ internal sealed class DiscoveryHealthTests
     {
         await cluster.DelayAsync(Seconds(10));
         Assert.That((await ResolveAsync(caller, Catalog)).Split(' '), Is.EquivalentTo(endpoints.Split(' ')));
+    }
+
+    private sealed class ThrowingCheck(Exception failure) : IHealthCheck
+    {
+        public Task<HealthCheckResult> CheckHealthAsync(
+            HealthCheckContext context, CancellationToken cancellationToken = default) => throw failure;
     }
 
     private sealed class Check : IHealthCheck
