@@ -9,7 +9,7 @@ internal static class HubDropReasons
     /// <summary>The sending instance lacks the protocol of a client.</summary>
     public const string Protocol = "protocol";
 
-    /// <summary>Writing to a client's connection failed.</summary>
+    /// <summary>Writing to a client's connection failed, or a client's result could not be serialized.</summary>
     public const string WriteFailed = "write-failed";
 
     /// <summary>This instance could not read a message of another one.</summary>

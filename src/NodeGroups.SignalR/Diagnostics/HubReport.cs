@@ -25,6 +25,7 @@ internal sealed partial class HubReport(string hub, INode node, ILogger logger, 
     private int _hasLoggedUnreadable;
     private int _hasLoggedProtocol;
     private int _hasLoggedStop;
+    private int _hasLoggedResult;
 
     public void OnSent(int copies, int skipped)
     {
@@ -58,6 +59,15 @@ internal sealed partial class HubReport(string hub, INode node, ILogger logger, 
         if (Interlocked.Exchange(ref _hasLoggedStop, 1) == 0)
         {
             LogSentAfterStop(logger, hub);
+        }
+    }
+
+    public void OnResultNotSerialized(string protocol, Exception exception)
+    {
+        CountDropped(HubDropReasons.WriteFailed, 1);
+        if (Interlocked.Exchange(ref _hasLoggedResult, 1) == 0)
+        {
+            LogResultNotSerialized(logger, hub, protocol, exception);
         }
     }
 
@@ -110,6 +120,12 @@ internal sealed partial class HubReport(string hub, INode node, ILogger logger, 
         "{Member} has not confirmed that this server now has clients of hub {Hub}. They may miss its messages until "
         + "it answers. Check that member and the connection to it.")]
     private static partial void LogRoleUnconfirmed(ILogger logger, Member member, string hub);
+
+    [LoggerMessage(1827, LogLevel.Warning,
+        "Hub {Hub} could not serialize a client's result for another server, so the invocation fails there. Further "
+        + "cases are only counted. Check that the protocol {Protocol} can write a RawResult.")]
+    private static partial void LogResultNotSerialized(
+        ILogger logger, string hub, string protocol, Exception exception);
 
     private void Count(Counter<long>? counter, int count)
     {

@@ -12,7 +12,8 @@ internal sealed class ClientInvoker(
     ClientResults results,
     HubChannel channel,
     ServerList serverList,
-    ServerRequests requests)
+    ServerRequests requests,
+    HubReport report)
 {
     private long _lastNumber;
 
@@ -68,11 +69,25 @@ internal sealed class ClientInvoker(
                 .InvokeAsync(connection, call, typeof(RawResult), caller, CancellationToken.None).ConfigureAwait(false);
             channel.Post(caller, completion is null
                 ? answer with { Error = "Connection disconnected." }
-                : answer with { Payloads = [HubProtocols.Serialize(completion, connection.Context.Protocol)] });
+                : answer with { Payloads = [SerializeResult(completion, connection)] });
         }
         catch (Exception exception)
         {
             channel.Post(caller, answer with { Error = exception.Message });
+        }
+    }
+
+    private SerializedMessage SerializeResult(CompletionMessage completion, LocalConnection connection)
+    {
+        try
+        {
+            return HubProtocols.Serialize(completion, connection.Context.Protocol);
+        }
+        catch (Exception exception)
+        {
+            // The caller is on another server, and gets only the exception's message.
+            report.OnResultNotSerialized(connection.Context.Protocol.Name, exception);
+            throw;
         }
     }
 
