@@ -48,6 +48,7 @@ internal sealed class FailingLoopTests
         await cleared.WaitForMeasurementsAsync(1, s_safety);
         Assert.That(cleared.LastMeasurement!.Tags.Values, Has.Member("failure"));
         Assert.That(reader.Warnings, Is.EqualTo([1905]));
+        Assert.That(reader.FindException(1905), Is.TypeOf<InsufficientMemoryException>());
     }
 
     /// <summary>Throws when the cache reads it to judge a change of the members.</summary>

@@ -79,6 +79,10 @@ internal sealed record Instance(IHost Host)
         .Where(static line => line is { Level: >= LogLevel.Warning, Category: "NodeGroups.Caching" })
         .Select(static line => line.Id.Id)];
 
+    /// <summary>Returns the exception of an event that was logged once.</summary>
+    public Exception? FindException(int eventId) =>
+        Host.Services.GetFakeLogCollector().GetSnapshot().Single(line => line.Id.Id == eventId).Exception;
+
     public T Get<T>()
         where T : notnull => Host.Services.GetRequiredService<T>();
 

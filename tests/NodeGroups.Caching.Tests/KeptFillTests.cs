@@ -1,6 +1,7 @@
 using Microsoft.Extensions.Caching.Distributed;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging.Testing;
+using ZiggyCreatures.Caching.Fusion;
 
 namespace NodeGroups.Caching.Tests;
 
@@ -47,5 +48,29 @@ internal sealed class KeptFillTests
 
             return line.Message;
         }
+    }
+
+    [Test]
+    public async Task Fill_that_FusionCache_cannot_take_back_should_be_logged()
+    {
+        IOException failure = new("It is down.");
+        SecondLevel level = new();
+        await using Instances instances = new(Framework.Fusion, level);
+        (Instance one, Instance other) = await instances.StartTwoAsync();
+        Gate write = new();
+        level.BeforeWrite = _ => write.PassOnceAsync();
+
+        // Without this option, FusionCache logs the exception itself.
+        Task reading = other.Get<IFusionCache>()
+            .GetOrSetAsync("tea", "old", static options => options.ReThrowDistributedCacheExceptions = true).AsTask();
+        await write.Reached;
+        await one.Cache.RemoveAsync("tea");
+        await other.CatchUpWithAsync(one);
+        level.BeforeRemoval = _ => throw failure;
+
+        write.Open();
+        await reading;
+
+        Assert.That(other.FindException(TakingBackFailed)?.GetBaseException(), Is.SameAs(failure));
     }
 }

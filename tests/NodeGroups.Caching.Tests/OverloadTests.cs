@@ -120,6 +120,7 @@ internal sealed class OverloadTests(Framework framework)
 
         Assert.That(await failing.Cache.ReadAsync("tea", "new"), Is.EqualTo("new"));
         Assert.That(failing.Warnings, Is.EqualTo([1902]));
+        Assert.That(failing.FindException(1902)?.Message, Is.EqualTo("It fails on purpose."));
     }
 
     [Test]
