@@ -33,7 +33,7 @@ internal sealed class OnOneService(
         if (!SeemsCreatable)
         {
             // The container has the last word, and its exception names what is missing.
-            await UseInScopeAsync(static _ => Task.CompletedTask).ConfigureAwait(false);
+            await UseInScopeAsync(static (_, _) => Task.CompletedTask).ConfigureAwait(false);
         }
 
         await base.StartAsync(cancellationToken).ConfigureAwait(false);
@@ -46,38 +46,55 @@ internal sealed class OnOneService(
     }
 
     protected override Task ExecuteAsync(CancellationToken stoppingToken) =>
-        _node.RunOnOneAsync(name, stop => UseInScopeAsync(service => RunAsync(service, stop)), options, stoppingToken);
+        _node.RunOnOneAsync(
+            name,
+            stop => UseInScopeAsync((service, steps) => RunAsync(service, steps, stop)),
+            options,
+            stoppingToken);
 
-    private async Task UseInScopeAsync(Func<IHostedService, Task> use)
+    private async Task UseInScopeAsync(Func<IHostedService, StepFailures, Task> use)
     {
+        StepFailures steps = new();
         AsyncServiceScope scope = services.CreateAsyncScope();
-        await using (scope.ConfigureAwait(false))
+        IHostedService? service = null;
+        await steps.RunAsync(() =>
         {
-            IHostedService service = create(scope.ServiceProvider);
-            try
-            {
-                await use(service).ConfigureAwait(false);
-            }
-            finally
-            {
-                if (service is IAsyncDisposable disposable)
-                {
-                    await disposable.DisposeAsync().ConfigureAwait(false);
-                }
-                else
-                {
-                    (service as IDisposable)?.Dispose();
-                }
-            }
+            service = create(scope.ServiceProvider);
+            return use(service, steps);
+        }).ConfigureAwait(false);
+        await steps.RunAsync(() => DisposeServiceAsync(service)).ConfigureAwait(false);
+        await steps.RunAsync(() => scope.DisposeAsync().AsTask()).ConfigureAwait(false);
+        steps.ThrowIfAny();
+    }
+
+    private static async Task DisposeServiceAsync(IHostedService? service)
+    {
+        if (service is IAsyncDisposable disposable)
+        {
+            await disposable.DisposeAsync().ConfigureAwait(false);
+        }
+        else
+        {
+            (service as IDisposable)?.Dispose();
         }
     }
 
-    private async Task RunAsync(IHostedService service, CancellationToken stop)
+    private async Task RunAsync(IHostedService service, StepFailures steps, CancellationToken stop)
     {
         IHostedLifecycleService? lifecycle = service as IHostedLifecycleService;
         await (lifecycle?.StartingAsync(stop) ?? Task.CompletedTask).ConfigureAwait(false);
         await service.StartAsync(stop).ConfigureAwait(false);
         Task executing = (service as BackgroundService)?.ExecuteTask ?? Task.CompletedTask;
+        await steps.RunAsync(() => KeepStartedAsync(lifecycle, executing, stop)).ConfigureAwait(false);
+        await steps.RunAsync(() => StopInTimeAsync(service, steps)).ConfigureAwait(false);
+
+        // StopAsync can return earlier, but the next owner must wait for the work itself.
+        await executing.ConfigureAwait(false);
+    }
+
+    private static async Task KeepStartedAsync(
+        IHostedLifecycleService? lifecycle, Task executing, CancellationToken stop)
+    {
         try
         {
             await (lifecycle?.StartedAsync(stop) ?? Task.CompletedTask).ConfigureAwait(false);
@@ -90,25 +107,11 @@ internal sealed class OnOneService(
         {
             // The service has to move or end.
         }
-        finally
-        {
-            try
-            {
-                await StopInTimeAsync(service).ConfigureAwait(false);
-            }
-            finally
-            {
-                // StopAsync can return earlier, but the next owner must wait for the work itself.
-                await executing.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            }
-        }
-
-        await executing.ConfigureAwait(false);
     }
 
     /// <summary>Stops a service with a token that is cancelled when neither the next owner nor the host waits any
     /// longer.</summary>
-    private async Task StopInTimeAsync(IHostedService service)
+    private async Task StopInTimeAsync(IHostedService service, StepFailures steps)
     {
         TimeProvider time = (_node as INodeParts)?.Context.Options.TimeProvider ?? ProcessPlatform.Instance.Clock;
         using CancellationTokenSource limit = new((options ?? new OwnerOptions()).HandOverTimeout, time);
@@ -116,7 +119,7 @@ internal sealed class OnOneService(
         if (await Task.WhenAny(stopping, _hostHurries.Task).ConfigureAwait(false) != stopping)
         {
             // The exception of a callback counts as one of the stop.
-            stopping = Task.WhenAll(stopping, limit.CancelAsync());
+            await steps.RunAsync(limit.CancelAsync).ConfigureAwait(false);
         }
 
         await stopping.ConfigureAwait(false);
@@ -125,15 +128,10 @@ internal sealed class OnOneService(
     private static async Task StopStepsAsync(IHostedService service, CancellationToken limit)
     {
         IHostedLifecycleService? lifecycle = service as IHostedLifecycleService;
-        try
-        {
-            await (lifecycle?.StoppingAsync(limit) ?? Task.CompletedTask).ConfigureAwait(false);
-        }
-        finally
-        {
-            await service.StopAsync(limit).ConfigureAwait(false);
-        }
-
+        StepFailures steps = new();
+        await steps.RunAsync(() => lifecycle?.StoppingAsync(limit) ?? Task.CompletedTask).ConfigureAwait(false);
+        await steps.RunAsync(() => service.StopAsync(limit)).ConfigureAwait(false);
+        steps.ThrowIfAny();
         await (lifecycle?.StoppedAsync(limit) ?? Task.CompletedTask).ConfigureAwait(false);
     }
 }
