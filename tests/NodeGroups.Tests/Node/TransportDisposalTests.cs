@@ -50,11 +50,49 @@ internal sealed class TransportDisposalTests
         }
     }
 
+    [Test]
+    public async Task Disposal_that_throws_after_its_time_limit_should_be_logged()
+    {
+        IOException failure = new();
+        TaskCompletionSource disposal = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        using AwaitedLog log = new();
+        await using MemoryCluster cluster = new();
+        Node node = await cluster.StartAsync("node", options =>
+        {
+            options.LoggerFactory = log;
+            options.TransportFactory = new BadTransport(() => new ValueTask(disposal.Task));
+        });
+        await node.StopAsync(grace: TimeSpan.Zero);
+
+        disposal.SetException(failure);
+
+        Assert.That((await log.FirstAsync(StopFailed)).Exception, Is.SameAs(failure));
+    }
+
+    [Test]
+    public async Task Disposal_that_throws_should_not_replace_the_cause_of_a_failed_startup()
+    {
+        IOException cause = new();
+        IOException failure = new();
+        using AwaitedLog log = new();
+        NodeOptions options = new()
+        {
+            LoggerFactory = log,
+            TransportFactory = new BadTransport(() => throw failure) { AddressFailure = cause },
+        };
+
+        await Assert.ThatAsync(async () => await Node.StartAsync(options), Throws.Exception.SameAs(cause));
+
+        Assert.That((await log.FirstAsync(StopFailed)).Exception, Is.SameAs(failure));
+    }
+
     private sealed class BadTransport(Func<ValueTask> dispose) : ITransportFactory, ITransport
     {
         private ITransport _inner = null!;
 
-        public NodeAddress LocalAddress => _inner.LocalAddress;
+        public Exception? AddressFailure { get; init; }
+
+        public NodeAddress LocalAddress => AddressFailure is null ? _inner.LocalAddress : throw AddressFailure;
 
         public async ValueTask<ITransport> OpenAsync(TransportContext context, CancellationToken cancellationToken)
         {

@@ -40,7 +40,7 @@ internal static partial class NodeLog
     /// cache.</remarks>
     [LoggerMessage(1063, LogLevel.Warning,
         "This process ends before its node has started, and could not reach the cluster to publish its changes. {Cause}")]
-    public static partial void NotHandedOver(ILogger logger, string cause);
+    public static partial void NotHandedOver(ILogger logger, string cause, Exception? exception);
 
     /// <remarks>If this is no <see href="../docs/hosting.md#migrations-and-short-lived-programs">job</see>, its host will fail to start: read
     /// event 1042.</remarks>

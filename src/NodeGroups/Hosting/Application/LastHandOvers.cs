@@ -45,8 +45,7 @@ internal sealed class LastHandOvers
         catch (Exception exception)
         {
             _hasFailed = true;
-            RuntimeDiagnostics.Guard(
-                exception, cause => NodeLog.NotHandedOver(setup.Options.LoggerFactory.CreateLogger(LogCategories.Node), cause.Message));
+            RuntimeDiagnostics.Guard(exception, cause => LogNotHandedOver(setup.Options, cause));
             await CallAsync(node: null, new CancellationToken(canceled: true)).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             return;
         }
@@ -57,6 +56,13 @@ internal sealed class LastHandOvers
 
     /// <summary>Lets a warning reach the log of a process that exits.</summary>
     public Task WaitForLogAsync(TimeProvider clock) => _hasFailed ? Task.Delay(s_logTime, clock) : Task.CompletedTask;
+
+    private static void LogNotHandedOver(NodeOptions options, Exception cause)
+    {
+        // That no instance answers is ordinary for a short-lived program, and needs no stack trace.
+        Exception? unexpected = cause is JoinFailedException or OperationCanceledException ? null : cause;
+        NodeLog.NotHandedOver(options.LoggerFactory.CreateLogger(LogCategories.Node), cause.Message, unexpected);
+    }
 
     /// <summary>Calls each function once. An integration that queues more afterwards adds it again.</summary>
     private Task CallAsync(Node? node, CancellationToken over)
