@@ -1,4 +1,6 @@
 using Microsoft.Extensions.Hosting;
+using Microsoft.Extensions.Time.Testing;
+using NodeGroups.Runtime;
 
 namespace NodeGroups.Tests;
 
@@ -6,6 +8,8 @@ namespace NodeGroups.Tests;
 internal sealed class SubscriberFaultTests
 {
     private const int MessageFailed = 1220;
+    private const int LossFailed = 1221;
+    private const int LeftOut = 1223;
     private const int Abandoned = 1225;
     private const int NoTimeToStop = 1073;
 
@@ -19,6 +23,28 @@ internal sealed class SubscriberFaultTests
         using IHost host = await RunAsync(log, _ => Task.FromException(failure));
 
         Assert.That((await log.FirstAsync(MessageFailed)).Exception, Is.SameAs(failure));
+    }
+
+    [Test]
+    public async Task Subscriber_should_log_the_exception_of_OnLoss_and_count_suppressed_exceptions()
+    {
+        IOException failure = new();
+        FakeTimeProvider time = new();
+        using AwaitedLog log = new();
+        await using MemoryCluster cluster = new();
+        Node node =
+            await cluster.StartAsync("node", options => (options.TimeProvider, options.LoggerFactory) = (time, log));
+        SubscriberDiagnostics diagnostics = new(node.Context, "numbers", typeof(INode));
+
+        for (int i = 0; i < 13; i++)
+        {
+            diagnostics.OnLossFailed(failure);
+        }
+
+        time.Advance(TimeSpan.FromSeconds(2));
+
+        Assert.That((await log.FirstAsync(LossFailed)).Exception, Is.SameAs(failure));
+        Assert.That((await log.FirstAsync(LeftOut)).Message, Does.Contain(" 3 "));
     }
 
     [Test]
