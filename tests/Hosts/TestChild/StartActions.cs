@@ -23,6 +23,7 @@ internal static class StartActions
         StartActions =
         {
             ["serve"] = Serve,
+            ["faulty"] = FaultyCode.Serve,
             ["relay"] = (node, argument, _) =>
             {
                 NodeAddress next = NodeAddress.Parse(argument!);

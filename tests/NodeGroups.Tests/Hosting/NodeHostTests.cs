@@ -232,7 +232,7 @@ internal sealed class NodeHostTests
             Configure = _ => throw new TypeInitializationException("Engine", new IOException("no descriptor")),
         };
         Assert.That(await NodeHost.RunAsync([], host), Is.EqualTo(NodeExitCode.Failure));
-        Assert.That(error.ToString().TrimEnd(), Is.EqualTo("error: IOException: no descriptor"));
+        Assert.That(error.ToString().TrimEnd().Split('\n')[^1], Is.EqualTo("error: IOException: no descriptor"));
     }
 
     [Test]

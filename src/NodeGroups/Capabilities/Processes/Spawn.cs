@@ -36,7 +36,7 @@ internal sealed class Spawn(
             LaunchedNode launched =
                 await launcher.LaunchAsync(new NodeLaunch(name, options, _parent), bound.Token).ConfigureAwait(false)
                 ?? throw new InvalidOperationException($"{launcher.GetType().Name} returned null.");
-            link = new ChildLink(launched, name, options.Output, logger, node.Loops);
+            link = new ChildLink(launched, name, options.Output, logger, node.Loops, _parent.TimeProvider);
             Member member = await WaitUntilReadyAsync(link, bound.Token).ConfigureAwait(false);
             TimeSpan took = Stopwatch.GetElapsedTime(started);
             RuntimeDiagnostics.SpawnEnded(node.Runtime.MetricTag, took, "Up");
@@ -51,12 +51,19 @@ internal sealed class Spawn(
                 await link.DisposeAsync().ConfigureAwait(false);
             }
 
+            SpawnFailedException failure = Describe(exception, isNoHost, link, exitCode);
+            bool isCancellation = exception is OperationCanceledException && bound.IsCancellationRequested;
+            bool isOfLauncher = link is null && !isCancellation;
+            if (isOfLauncher || !cancellationToken.IsCancellationRequested)
+            {
+                Exception? cause = isCancellation ? link?.InputFailure : failure.InnerException;
+                string problem = ExceptionText.Describe(exception);
+                ProcessLog.SpawnFailed(logger, name, failure.Failure, problem, isOfLauncher ? exception : cause);
+            }
+
             cancellationToken.ThrowIfCancellationRequested();
-            SpawnFailedException failure = Describe(
-                exception, isNoHost, link?.ProcessId, exitCode, link?.RecentOutput ?? []);
             RuntimeDiagnostics.SpawnEnded(
                 node.Runtime.MetricTag, Stopwatch.GetElapsedTime(started), failure.Failure.ToString());
-            ProcessLog.SpawnFailed(logger, name, failure.Failure, ExceptionText.Describe(exception));
             throw failure;
         }
     }
@@ -75,7 +82,8 @@ internal sealed class Spawn(
         {
             await ((Task)link.Ended).WaitAsync(s_exitAfterProblem, cancellationToken)
                 .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            throw new SpawnFailedException(FailureOf(message.ExitCode), PrintableText.From(message.Problem));
+            throw new SpawnFailedException(
+                FailureOf(message.ExitCode), PrintableText.From(message.Problem), message.Cause);
         }
 
         using CancellationTokenSource alive = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
@@ -184,8 +192,7 @@ internal sealed class Spawn(
         _ => "The process crashed before it had come to NodeHost.RunAsync.",
     };
 
-    private SpawnFailedException Describe(
-        Exception exception, bool isNoHost, int? processId, int? exitCode, string[] output)
+    private SpawnFailedException Describe(Exception exception, bool isNoHost, ChildLink? link, int? exitCode)
     {
         (SpawnFailure failure, string problem) = exception switch
         {
@@ -196,8 +203,14 @@ internal sealed class Spawn(
                 + (isNoHost ? $" {NoHost}" : string.Empty)),
             _ => (SpawnFailure.LaunchFailed, ExceptionText.Describe(exception)),
         };
-        Exception? cause = exception is SpawnFailedException ? exception.InnerException : exception;
-        return new SpawnFailedException(failure, name, problem, processId, exitCode, output, cause);
+        Exception? cause = exception switch
+        {
+            SpawnFailedException => exception.InnerException,
+            OperationCanceledException => link?.InputFailure ?? exception,
+            _ => exception,
+        };
+        string[] output = link?.RecentOutput ?? [];
+        return new SpawnFailedException(failure, name, problem, link?.ProcessId, exitCode, output, cause);
     }
 
     private static SpawnFailure FailureOf(int exitCode) => exitCode switch

@@ -28,6 +28,7 @@ internal sealed class ChildSession(Stream input, Stream output, NodeHostOptions 
     private const int ProblemLengthLimit = 600;
 
     private readonly CancellationTokenSource _stop = new();
+    private readonly Lock _sending = new();
     private TimeSpan? _grace;
     private volatile Node? _node;
     private volatile bool _aborted;
@@ -47,12 +48,12 @@ internal sealed class ChildSession(Stream input, Stream output, NodeHostOptions 
         }
         catch (HostStartException exception)
         {
-            Send(new ChildMessage { Problem = exception.Message, ExitCode = exception.ExitCode });
+            SendProblem(exception.Message, exception.ExitCode, exception.InnerException);
             return exception.ExitCode;
         }
         catch (Exception exception)
         {
-            Send(new ChildMessage { Problem = HostStart.Explain(exception), ExitCode = NodeExitCode.Failure });
+            SendProblem(HostStart.Explain(exception), NodeExitCode.Failure, exception);
             return NodeExitCode.Failure;
         }
         finally
@@ -80,9 +81,10 @@ internal sealed class ChildSession(Stream input, Stream output, NodeHostOptions 
         _ = ErrorOutput.CreateGuard(host.Error)
             .RunAsync("reading the parent's messages", () => WatchParentAsync(reader), cancellationToken);
         HostPlan plan = HostPlan.From(start);
+        plan.Options.LoggerFactory = new ExceptionLoggerFactory(entry => Send(ChildLogFormat.Write(entry)));
         inherit?.Invoke(plan.Options);
         Node node = await HostStart.StartAsync(plan, host, Prepare, cancellationToken).ConfigureAwait(false);
-        Send(new ChildMessage { Id = node.Id, Address = node.Address });
+        Send(ChildMessageFormat.Instance.ToLine(new ChildMessage { Id = node.Id, Address = node.Address }));
         await Task.WhenAny(node.Stopped, Task.Delay(Timeout.Infinite, cancellationToken)).ConfigureAwait(false);
         await node.StopAsync(_grace, CancellationToken.None).ConfigureAwait(false);
         return NodeExitCode.Success;
@@ -132,18 +134,32 @@ internal sealed class ChildSession(Stream input, Stream output, NodeHostOptions 
         Background.Cancel(_stop);
     }
 
-    private void Send(ChildMessage message)
+    private void SendProblem(string problem, int exitCode, Exception? cause)
     {
-        if (message.Problem is { Length: > ProblemLengthLimit } problem)
+        if (problem.Length > ProblemLengthLimit)
         {
-            message = message with { Problem = $"{problem[..ProblemLengthLimit]}..." };
+            problem = $"{problem[..ProblemLengthLimit]}...";
         }
 
-        Send(ChildMessageFormat.Instance.ToLine(message));
+        IEnumerable<string> parts = cause is null ? [] : ChildLogFormat.WriteException(ChildException.Format(cause));
+        ChildMessage message = new() { Problem = problem, ExitCode = exitCode };
+        Send(parts.Append(ChildMessageFormat.Instance.ToLine(message)));
     }
 
-    /// <summary>Sends a message on a new line, as the program may have left one open.</summary>
-    private void Send(string message)
+    /// <summary>Sends messages that belong together, without those of another thread between them.</summary>
+    private void Send(params IEnumerable<string> messages)
+    {
+        lock (_sending)
+        {
+            foreach (string message in messages)
+            {
+                Write(message);
+            }
+        }
+    }
+
+    /// <summary>Writes a message on a new line, as the program may have left one open.</summary>
+    private void Write(string message)
     {
         try
         {

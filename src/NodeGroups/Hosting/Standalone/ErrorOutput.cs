@@ -21,6 +21,23 @@ internal static class ErrorOutput
         }
     }
 
+    /// <summary>Writes a log entry in one piece, with its exception on the following lines.</summary>
+    public static void Write(TextWriter? writer, ChildLogEntry entry)
+    {
+        // Scripts take a line that starts with "error:" for a failed startup.
+        string line = $"warning: {PrintableText.From(entry.Text)}";
+        if (entry.Exception is { } exception)
+        {
+            line += $"{Environment.NewLine}{new ChildException(exception)}";
+        }
+
+        WriteLine(writer, line);
+    }
+
+    /// <summary>Writes an exception with its stack trace.</summary>
+    public static void Write(TextWriter? writer, Exception exception) =>
+        WriteLine(writer, new ChildException(ChildException.Format(exception)).ToString());
+
     /// <summary>Creates the guard of a loop that starts before the node and its log.</summary>
     public static LoopGuard CreateGuard(TextWriter? error) => new(
         ProcessPlatform.Instance.Clock,

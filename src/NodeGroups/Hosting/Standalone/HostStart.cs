@@ -59,7 +59,8 @@ internal static class HostStart
 
     private static void WarnWithoutLog(HostPlan plan)
     {
-        if (plan.Options is { LoggerFactory: NullLoggerFactory, VariableWarnings: { } warnings })
+        if (plan.Options.LoggerFactory is NullLoggerFactory or ExceptionLoggerFactory
+            && plan.Options.VariableWarnings is { } warnings)
         {
             foreach (string warning in warnings)
             {
@@ -93,7 +94,10 @@ internal static class HostStart
         }
         catch (TransportException exception)
         {
-            throw new HostStartException(NodeExitCode.AddressUnavailable, exception.Message, exception);
+            throw new HostStartException(NodeExitCode.AddressUnavailable, exception.Message, exception)
+            {
+                IsOfProgram = options.TransportFactory is not (null or TcpTransportFactory),
+            };
         }
         catch (DataFolderException exception)
         {
@@ -109,6 +113,7 @@ internal static class HostStart
     private static async Task RunActionsAsync(
         Node node, HostPlan plan, NodeHostOptions host, NodeStartAction? action, CancellationToken cancellationToken)
     {
+        CancellationToken stop = GuardCallbacks(node, cancellationToken);
         try
         {
             await Task.Run(RunAsync, cancellationToken).WaitAsync(cancellationToken).ConfigureAwait(false);
@@ -116,19 +121,43 @@ internal static class HostStart
         catch (Exception exception) when (!cancellationToken.IsCancellationRequested)
         {
             throw new HostStartException(
-                NodeExitCode.StartActionFailed, ExceptionText.Describe(exception), exception);
+                NodeExitCode.StartActionFailed, ExceptionText.Describe(exception), exception)
+            {
+                IsOfProgram = true,
+            };
         }
 
         async Task RunAsync()
         {
             if (host.OnStart is { } onStart)
             {
-                await onStart(node, cancellationToken).ConfigureAwait(false);
+                await onStart(node, stop).ConfigureAwait(false);
             }
 
             if (action is not null)
             {
-                await action(node, plan.StartArgument, cancellationToken).ConfigureAwait(false);
+                await action(node, plan.StartArgument, stop).ConfigureAwait(false);
+            }
+        }
+    }
+
+    /// <summary>Returns a token that follows the host's, and logs the exceptions of its callbacks. The program may use
+    /// it for as long as the host runs.</summary>
+    private static CancellationToken GuardCallbacks(Node node, CancellationToken cancellationToken)
+    {
+        CancellationTokenSource source = new();
+        cancellationToken.UnsafeRegister(Cancel, null);
+        return source.Token;
+
+        void Cancel(object? state)
+        {
+            try
+            {
+                source.Cancel();
+            }
+            catch (AggregateException exception)
+            {
+                NodeLog.StopFailed(node.Context.Logger, "a callback of the start action's token", exception);
             }
         }
     }

@@ -8,4 +8,7 @@ internal sealed class HostStartException(int exitCode, string message, Exception
 
     /// <summary>Gets whether a list of the arguments helps: one of them is wrong, not a file or a variable.</summary>
     public bool IsOfArguments { get; init; } = exitCode == NodeExitCode.Usage;
+
+    /// <summary>Gets whether the program's own code threw the inner exception.</summary>
+    public bool IsOfProgram { get; init; }
 }

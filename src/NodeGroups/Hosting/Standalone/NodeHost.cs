@@ -98,7 +98,9 @@ public static class NodeHost
         string[] args, NodeHostOptions options, CancellationTokenSource stop, StopSignals signals)
     {
         TextWriter output = options.Output ?? Console.Out;
-        TextWriter error = options.Error ?? Console.Error;
+
+        // The node's log writes from another thread.
+        TextWriter error = TextWriter.Synchronized(options.Error ?? Console.Error);
         ParentWatch? parent = null;
         try
         {
@@ -109,6 +111,7 @@ public static class NodeHost
             }
 
             HostPlan plan = HostArguments.Read(args) with { Error = error };
+            plan.Options.LoggerFactory = new ExceptionLoggerFactory(entry => ErrorOutput.Write(error, entry));
             if (plan.WatchesInput)
             {
                 parent = ParentWatch.Start(Console.OpenStandardInput(), endsGroup: false);
@@ -145,6 +148,11 @@ public static class NodeHost
                 ErrorOutput.WriteLine(error, HostArguments.ShortUsage);
             }
 
+            if (exception is { IsOfProgram: true, InnerException: { } cause })
+            {
+                ErrorOutput.Write(error, cause);
+            }
+
             if (exception.ExitCode == NodeExitCode.Usage)
             {
                 problem = PrintableText.From(problem);
@@ -157,6 +165,7 @@ public static class NodeHost
         catch (Exception exception) when (exception is not OutOfMemoryException)
         {
             // The process that started this one reads exit codes, not the runtime's abort.
+            ErrorOutput.Write(error, exception);
             ErrorOutput.WriteLine(error, $"error: {HostStart.Explain(exception)}");
             return NodeExitCode.Failure;
         }

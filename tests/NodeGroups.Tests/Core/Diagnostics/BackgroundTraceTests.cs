@@ -157,7 +157,8 @@ internal sealed class BackgroundTraceTests : IDisposable
                 "child",
                 _ => received.SetResult(Activity.Current),
                 NullLogger.Instance,
-                StrictGuard.Create());
+                StrictGuard.Create(),
+                TimeProvider.System);
         }
 
         await printing.PrintAsync("hello\n"u8.ToArray());

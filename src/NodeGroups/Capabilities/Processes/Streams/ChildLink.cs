@@ -14,6 +14,7 @@ internal sealed class ChildLink : IChildLink
     private readonly LaunchedNode _launched;
     private readonly string _name;
     private readonly ILogger _logger;
+    private readonly ChildLogReader _childLog;
     private readonly Lock _lock = new();
     private readonly OutputTail _tail = new();
     private readonly SemaphoreSlim _writing = new(1, 1);
@@ -26,11 +27,17 @@ internal sealed class ChildLink : IChildLink
     private volatile bool _isKilled;
 
     public ChildLink(
-        LaunchedNode launched, string name, Action<NodeOutputLine>? output, ILogger logger, LoopGuard loops)
+        LaunchedNode launched,
+        string name,
+        Action<NodeOutputLine>? output,
+        ILogger logger,
+        LoopGuard loops,
+        TimeProvider time)
     {
         _launched = launched;
         _name = name;
         _logger = logger;
+        _childLog = new ChildLogReader(name, logger, time);
         Action<NodeOutputLine> receive = output ?? (line => Log(logger, line));
         OutputPump fromOutput = new(name, isError: false, _tail, receive, logger);
         OutputPump fromError = new(name, isError: true, _tail, receive, logger);
@@ -53,6 +60,9 @@ internal sealed class ChildLink : IChildLink
 
     public string[] RecentOutput => _tail.ToArray();
 
+    /// <summary>The first exception of writing to the child; null if there was none.</summary>
+    public Exception? InputFailure { get; private set; }
+
     public bool IsStopping => _stopping is not null || _isKilled;
 
     private bool HasEnded => Ended.IsCompleted;
@@ -69,7 +79,8 @@ internal sealed class ChildLink : IChildLink
         catch (Exception exception)
             when (exception is IOException or ObjectDisposedException or InvalidOperationException)
         {
-            // The child exits, which is handled elsewhere.
+            // Usually the child exits, which is handled elsewhere. If it does not, its startup times out.
+            InputFailure ??= exception;
         }
         finally
         {
@@ -172,10 +183,10 @@ internal sealed class ChildLink : IChildLink
         {
             TakeForHost();
         }
-        else if (ChildMessageFormat.Instance.FromLine(line) is { } message)
+        else if (!_childLog.TryRead(line) && ChildMessageFormat.Instance.FromLine(line) is { } message)
         {
             TakeForHost();
-            _said.TrySetResult(message);
+            _said.TrySetResult(message with { Cause = _childLog.TakeException() });
         }
     }
 

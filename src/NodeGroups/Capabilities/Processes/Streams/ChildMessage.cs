@@ -17,6 +17,10 @@ internal sealed record ChildMessage
     /// <summary>Gets why the node did not start; null if it is ready.</summary>
     public string? Problem { get; init; }
 
+    /// <summary>Gets the exception behind a problem; null if there is none. It is sent ahead of the message, as
+    /// <see cref="ChildLogFormat"/> describes.</summary>
+    public Exception? Cause { get; init; }
+
     /// <summary>Gets the exit code that follows a problem.</summary>
     public int ExitCode { get; init; }
 }

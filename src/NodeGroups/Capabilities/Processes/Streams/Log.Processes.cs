@@ -14,7 +14,8 @@ internal static partial class ProcessLog
 
     /// <remarks>Look up <see href="../docs/reference/programs.md#why-a-child-failed-to-start">the failure</see> that the line names.</remarks>
     [LoggerMessage(1501, LogLevel.Warning, "Child {Child} did not start ({Failure}): {Problem}")]
-    public static partial void SpawnFailed(ILogger logger, string child, SpawnFailure failure, string problem);
+    public static partial void SpawnFailed(
+        ILogger logger, string child, SpawnFailure failure, string problem, Exception? exception);
 
     [LoggerMessage(1502, LogLevel.Information, "Child {Child} has stopped with exit code {ExitCode}.")]
     public static partial void Stopped(ILogger logger, string child, int exitCode);
@@ -54,4 +55,27 @@ internal static partial class ProcessLog
 
     [LoggerMessage(1511, LogLevel.Information, "[{Child}] (stderr) {Line}")]
     public static partial void ErrorOutput(ILogger logger, string child, string line);
+
+    /// <remarks>The child <see href="../docs/processes.md#exceptions-in-a-child">caught an exception</see>, or
+    /// suppressed some. Look up the child's event on this page.</remarks>
+    [LoggerMessage(1512, LogLevel.Warning, "Child {Child} logged warning {ChildEvent}: {Text}")]
+    public static partial void ChildWarning(
+        ILogger logger, string child, int childEvent, string text, Exception? exception);
+
+    /// <remarks>The child <see href="../docs/processes.md#exceptions-in-a-child">caught an exception</see>. Look up
+    /// the child's event on this page.</remarks>
+    [LoggerMessage(1513, LogLevel.Error, "Child {Child} logged error {ChildEvent}: {Text}")]
+    public static partial void ChildError(
+        ILogger logger, string child, int childEvent, string text, Exception? exception);
+
+    [LoggerMessage(1514, LogLevel.Warning,
+        "{Suppressed} similar messages about exceptions in child {Child} were suppressed. "
+        + "Earlier ones say what to do.")]
+    public static partial void ExceptionsLeftOut(ILogger logger, long suppressed, string child);
+
+    /// <remarks>Log event 1505 has the first exception. The count is logged when the child's output ends.</remarks>
+    [LoggerMessage(1515, LogLevel.Warning,
+        "{Suppressed} similar messages about the output callback of child {Child} were suppressed. "
+        + "Earlier ones say what to do.")]
+    public static partial void OutputFailuresLeftOut(ILogger logger, long suppressed, string child);
 }

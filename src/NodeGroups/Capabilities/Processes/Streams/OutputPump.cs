@@ -12,7 +12,7 @@ internal sealed class OutputPump(
 {
     public const int LineBytesLimit = 4096;
 
-    private bool _receiverFailed;
+    private long _receiverFailures;
 
     public Task RunAsync(Stream stream, Action<string>? onMessage, LoopGuard loops)
     {
@@ -50,6 +50,11 @@ internal sealed class OutputPump(
         {
             Take(string.Empty);
         }
+
+        if (_receiverFailures > 1)
+        {
+            ProcessLog.OutputFailuresLeftOut(logger, _receiverFailures - 1, name);
+        }
     }
 
     private void Take(string line)
@@ -67,9 +72,8 @@ internal sealed class OutputPump(
         }
         catch (Exception exception)
         {
-            if (!_receiverFailed)
+            if (++_receiverFailures == 1)
             {
-                _receiverFailed = true;
                 ProcessLog.OutputReceiverFailed(logger, name, exception);
             }
         }
