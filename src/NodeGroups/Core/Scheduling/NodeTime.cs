@@ -61,6 +61,11 @@ internal sealed class NodeTime : TimeProvider
     public static NodeTime Of(TimeProvider time, Platform? platform = null) =>
         time as NodeTime ?? new NodeTime(time, platform ?? ProcessPlatform.Instance);
 
+    /// <summary>Wraps a clock for a new node. An in-process child gets its parent's clock, but must not share the
+    /// parent's logger and guard.</summary>
+    public static NodeTime CreateForNode(TimeProvider time, Platform platform) =>
+        time is NodeTime parent ? new NodeTime(parent._application, parent.Platform) : new NodeTime(time, platform);
+
     /// <summary>Gets a timestamp as a time that is the same for all nodes of the platform; null if the clock has
     /// timestamps of its own.</summary>
     public TimeSpan? ToShared(long timestamp) =>

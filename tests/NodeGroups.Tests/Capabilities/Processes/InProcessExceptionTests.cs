@@ -1,3 +1,4 @@
+using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Logging.Testing;
 using NodeGroups.Tests.Transport;
 
@@ -51,6 +52,23 @@ internal sealed class InProcessExceptionTests
             async () => await parent.SpawnAsync(new() { Launcher = NodeLaunchers.InProcess(host) }, cluster.Token))!;
 
         Assert.That(failure.InnerException?.StackTrace, Does.Contain(nameof(InProcessExceptionTests)));
+    }
+
+    [Test]
+    public async Task Child_should_not_take_over_the_failures_of_its_parent()
+    {
+        IOException failure = new();
+        using FakeLoggers parentLog = new();
+        await using MemoryCluster cluster = new();
+        Node parent = await cluster.StartAsync("parent", options => options.LoggerFactory = parentLog);
+        NodeHostOptions host = new() { Configure = static options => options.LoggerFactory = NullLoggerFactory.Instance };
+        NodeProcess child = await parent.SpawnAsync(new() { Launcher = NodeLaunchers.InProcess(host) }, cluster.Token);
+        await child.StopAsync(cancellationToken: cluster.Token);
+
+        parent.Context.Loops.Report("a step", failure);
+        await parent.FlushLogAsync();
+
+        Assert.That(Exceptions(parentLog), Is.EqualTo([failure]));
     }
 
     private static IEnumerable<Exception> Exceptions(FakeLoggers log) =>
