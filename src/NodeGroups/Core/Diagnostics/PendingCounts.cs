@@ -39,3 +39,10 @@ internal sealed class PendingCounts
         }
     }
 }
+
+/// <summary>The clock of a node. Every <see cref="RateLimitedLog"/> has it, and so finds the node's pending
+/// counts.</summary>
+internal interface IHasPendingCounts
+{
+    PendingCounts PendingCounts { get; }
+}

@@ -42,7 +42,7 @@ internal sealed class RateLimitedLog(
             {
                 _end = timeProvider.CreateTimer(
                     static state => ((RateLimitedLog)state!).Flush(), this, _window * 2, Timeout.InfiniteTimeSpan);
-                (timeProvider as NodeTime)?.PendingCounts.Add(this);
+                (timeProvider as IHasPendingCounts)?.PendingCounts.Add(this);
             }
         }
     }
@@ -52,7 +52,7 @@ internal sealed class RateLimitedLog(
     {
         lock (_gate)
         {
-            (timeProvider as NodeTime)?.PendingCounts.Remove(this);
+            (timeProvider as IHasPendingCounts)?.PendingCounts.Remove(this);
             _end?.Dispose();
             _end = null;
         }

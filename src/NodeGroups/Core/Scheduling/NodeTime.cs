@@ -10,7 +10,7 @@ namespace NodeGroups.Runtime;
 /// node started inside an activity does not trace them as part of it. They round up to whole milliseconds, as the
 /// system cuts off the rest. Their callbacks may throw; see <see cref="GuardedTimer"/>.
 /// </remarks>
-internal sealed class NodeTime : TimeProvider
+internal sealed class NodeTime : TimeProvider, IHasPendingCounts
 {
     private readonly TimeProvider _application;
     private readonly SafeTimers _timers;
