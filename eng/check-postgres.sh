@@ -185,7 +185,8 @@ stop_instances() {
 launch_without_database() {
   launch 0
   launch 1
-  await 'waits for the key ring' cat "${logs[@]}"
+  # Log event 1975 names what the cache waits for.
+  await 'key ring' grep -A 1 -F 'NodeGroups.Caching[1975]' "${logs[@]}"
 }
 
 # check_invalidations VALUE: the second instance holds each entry in its memory when the first changes it.
@@ -263,6 +264,7 @@ start_instances
 expect tea,milk,rice,salt request "${urls[1]}/basket?item=,salt"
 echo 'It has also survived a shutdown during the wait for that database.'
 
-if grep -F 'starts without its former entries' instance-*.log; then
+# Log event 1974 reports that the cache has not loaded its saved entries.
+if grep -A 1 -F 'NodeGroups.Caching[1974]' instance-*.log; then
   exit 1
 fi

@@ -53,7 +53,8 @@ internal sealed class ChannelWorkload(IServiceProvider services, WarningLog log)
 
         foreach (ChannelWorkload other in Shop.FindReady<ChannelWorkload>().Where(one => one._channel!.Members.All(met => met.Id != Node.Id)))
         {
-            if (text.Contains($"{other.Node.Address} in channel stock,", StringComparison.Ordinal))
+            if (text.Contains($"@{other.Node.Address}", StringComparison.Ordinal)
+                && text.Contains("stock", StringComparison.Ordinal))
             {
                 other.Rule.OnGap(sender => sender == Node.Id);
             }

@@ -14,6 +14,7 @@ internal sealed class HubWorkload(IServiceProvider services, HubLifetimeManager<
     private const string Group = "customers";
     private const int DropEvent = 1800;
     private const int GapEvent = 1801;
+    private const int SuppressedEvent = 1803;
     private const int UnconfirmedEvent = 1826;
 
     /// <summary>The warnings that a member has not confirmed this server's first client, which may miss its messages.</summary>
@@ -83,7 +84,7 @@ internal sealed class HubWorkload(IServiceProvider services, HubLifetimeManager<
         }
 
         // Among many gaps at once, the log only counts the last ones.
-        bool leavesOut = text.Contains("Left out", StringComparison.Ordinal);
+        bool leavesOut = id == SuppressedEvent;
         Rule.OnGap(sender => (id == GapEvent && NamesInHub(text, sender)) || (leavesOut && text.Contains("signalr:", StringComparison.Ordinal)));
 
         if (id == DropEvent)
