@@ -134,6 +134,7 @@ internal sealed class Handshake(TransportContext context, NodeAddress advertised
             throw new HandshakeException(
                 TransportFailureReason.NotEncrypted,
                 $"it speaks TLS, and this node has no cluster key: set {SecurityChoice.KeyVariable}.",
+                // Released nodes replace NODEGROUPS_KEY in this answer with their own setting, so keep that name.
                 $"the node there has no cluster key: set {SecurityChoice.KeyVariable} there.");
         }
 

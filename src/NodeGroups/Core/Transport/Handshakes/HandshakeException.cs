@@ -46,6 +46,7 @@ internal sealed class HandshakeException(TransportFailureReason reason, string m
     public static HandshakeException WrongCluster(string expected, string dialling) => new(
         TransportFailureReason.WrongCluster,
         $"cluster '{expected}' expected, the node that dialled has '{dialling}'.",
+        // Released CLIs parse this answer, so it must start with "cluster '", the cluster ID and a closing quote.
         $"cluster '{expected}' expected, this node has '{dialling}'.");
 
     private static HandshakeException Reached(string limit)

@@ -73,6 +73,7 @@ internal sealed class TlsStreams(CredentialStore store, bool allowsPlain) : IStr
             TransportFailureReason.NotEncrypted,
             "it has no cluster key, and this cluster needs one. Set NODEGROUPS_KEY there. "
             + SecurityChoice.AdviceForPlainPeer,
+            // Released nodes replace NODEGROUPS_KEY in this answer with their own setting, so keep that name.
             "this cluster needs a key: set NODEGROUPS_KEY.")
         : PeerProof.Refuse(
             TransportFailureReason.NotEncrypted,
