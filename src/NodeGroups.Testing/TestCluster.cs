@@ -93,6 +93,9 @@ public sealed partial class TestCluster : IAsyncDisposable
 
     internal Conditions Conditions { get; }
 
+    /// <summary>Gets the lines of <see cref="Transcript"/> with their event IDs.</summary>
+    internal TranscriptLine[] Lines => _world.Transcript.Lines;
+
     /// <summary>Starts a host, whose node joins those of the other hosts.</summary>
     /// <param name="name">The name of the host and of its node.</param>
     /// <param name="configure">Adds your application to the host. It runs again for each restart. Null for a node

@@ -6,8 +6,6 @@ namespace NodeGroups.Testing.Tests;
 /// <summary>The two members of a group cannot reach each other, while a third node reaches both.</summary>
 public sealed class BrokenLinkTests
 {
-    private const string Warning = "may have missed messages of group orders";
-
     private static readonly Topic<int> s_news = Topic.Create<int>("news");
 
     [Test]
@@ -29,7 +27,7 @@ public sealed class BrokenLinkTests
             Assert.That(reports, Is.Empty);
             await cluster.DelayAsync(Seconds(15));
             Assert.That(reports, Is.EqualTo([new LossReport { MayHaveLostMore = true }]));
-            Assert.That(cluster.Transcript, Has.Some.Contains(Warning));
+            Assert.That(cluster.FindEvents(EventIds.GroupCutOff), Has.Some.Contains("orders"));
 
             await cluster.DelayAsync(Seconds(15));
             cluster.Heal();
@@ -69,7 +67,7 @@ public sealed class BrokenLinkTests
 
         await cluster.DelayAsync(Seconds(90));
         Assert.That(reports, Is.Empty);
-        Assert.That(cluster.Transcript, Has.None.Contains(Warning));
+        Assert.That(cluster.FindEvents(EventIds.GroupCutOff), Is.Empty);
     });
 
     /// <summary>Returns the first host's group, and the reports that the second host gets.</summary>

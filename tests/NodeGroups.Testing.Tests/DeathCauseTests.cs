@@ -15,7 +15,9 @@ internal sealed class DeathCauseTests
             cluster.Kill(hosts[0]);
             await cluster.DelayAsync(Seconds(3));
 
-            Assert.That(FindDeaths(cluster), Has.Exactly(size - 1).Items.And.All.Contains($"dead: {Ended} Members"));
+            Assert.That(
+                cluster.FindEvents(EventIds.Deaths),
+                Has.Exactly(size - 1).Items.And.All.Contains($"dead: {Ended} Members"));
             foreach (TestHost host in hosts[1..])
             {
                 ClusterStatus status = await host.Node.GetClusterStatusAsync();
@@ -40,7 +42,9 @@ internal sealed class DeathCauseTests
 
             await cluster.DelayAsync(Seconds(30));
 
-            Assert.That(FindDeaths(cluster), Has.Exactly(3).Items.And.All.Contains("dead: it did not answer"));
+            Assert.That(
+                cluster.FindEvents(EventIds.Deaths),
+                Has.Exactly(3).Items.And.All.Contains("dead: it did not answer"));
         });
 
     /// <summary>The tutorial sets this multiplier, so that a process can pause at a breakpoint.</summary>
@@ -58,13 +62,10 @@ internal sealed class DeathCauseTests
             TestHost[] hosts = [.. cluster.Hosts];
             cluster.Pause(hosts[0], Seconds(55));
             await cluster.DelayAsync(Seconds(60));
-            Assert.That(FindDeaths(cluster), Is.Empty);
+            Assert.That(cluster.FindEvents(EventIds.Deaths), Is.Empty);
 
             cluster.Kill(hosts[0]);
             await cluster.DelayAsync(Seconds(1));
             Assert.That(hosts[1..].Select(host => host.Node.All.View.Members.Count), Has.All.EqualTo(2));
         });
-
-    private static string[] FindDeaths(TestCluster cluster) =>
-        [.. cluster.Transcript.Where(line => line.Contains("declared dead: ", StringComparison.Ordinal))];
 }

@@ -2,7 +2,7 @@ using Microsoft.Extensions.Logging;
 
 namespace NodeGroups.Testing.Tests;
 
-/// <summary>Tests that expect no warnings could never fail if this helper missed the transcript's format.</summary>
+/// <summary>Tests that expect no warnings could never fail if these helpers missed a line.</summary>
 internal sealed class TranscriptLinesTests
 {
     [TestCase(LogLevel.Information, 0)]
@@ -19,4 +19,16 @@ internal sealed class TranscriptLinesTests
 
             Assert.That(cluster.Transcript.FindWarningsAndErrors(), Has.Length.EqualTo(arguments[1]));
         });
+
+    [Test]
+    public Task Events_should_be_found_by_their_ids() => TestCluster.RunAsync(1, static async cluster =>
+    {
+        TestHost host = await cluster.StartAsync("web");
+        ILogger logger = host.Get<ILoggerFactory>().CreateLogger("Shop");
+
+        logger.Log(LogLevel.Warning, 7001, "Out of stock.", exception: null, static (text, _) => text);
+        logger.Log(LogLevel.Warning, 7002, "Closed.", exception: null, static (text, _) => text);
+
+        Assert.That(cluster.FindEvents(7000, 7001), Has.Length.EqualTo(1).And.All.EndsWith("Out of stock."));
+    });
 }

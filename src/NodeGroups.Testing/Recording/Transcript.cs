@@ -54,7 +54,12 @@ internal sealed class Transcript(Func<TimeSpan> elapsed, TextWriter? echo = null
             .OrderBy(static line => line.Number);
 
     public void Write(
-        string source, string text, bool isOfLibrary = false, bool isHashed = true, LoggedStack? stack = null)
+        string source,
+        string text,
+        bool isOfLibrary = false,
+        bool isHashed = true,
+        LoggedStack? stack = null,
+        int eventId = 0)
     {
         string line = PrintableText.From($"{Format(elapsed())} {source}: {text.ReplaceLineEndings(" | ")}");
         lock (_lock)
@@ -69,7 +74,7 @@ internal sealed class Transcript(Func<TimeSpan> elapsed, TextWriter? echo = null
                 _lines.Dequeue();
             }
 
-            TranscriptLine written = new(_count++, line, _hash, isOfLibrary, stack);
+            TranscriptLine written = new(_count++, line, _hash, isOfLibrary, stack, eventId);
             _lines.Enqueue(written);
             echo?.WriteLine(string.Join(Environment.NewLine, written.ListTexts()));
         }

@@ -6,8 +6,9 @@ namespace NodeGroups.Testing;
 /// <param name="Hash">The hash of the run up to here: of its lines and its frames.</param>
 /// <param name="IsOfLibrary">Whether a node wrote it, and not the application or the scenario.</param>
 /// <param name="Stack">The stack trace of the exception that the line names; null for none.</param>
+/// <param name="EventId">The ID of its log event; 0 if it has none. It is known only in the process of the run.</param>
 internal readonly record struct TranscriptLine(
-    long Number, string Text, ulong Hash, bool IsOfLibrary, LoggedStack? Stack = null)
+    long Number, string Text, ulong Hash, bool IsOfLibrary, LoggedStack? Stack = null, int EventId = 0)
 {
     /// <summary>Returns what a test sees of this line: its text, followed by a line with its stack trace.</summary>
     public IEnumerable<string> ListTexts()

@@ -29,7 +29,7 @@ internal sealed class TranscriptLoggers(Transcript transcript, string host) : IL
     private static bool IsOfFramework(string category) =>
         category.StartsWith("Microsoft.", StringComparison.Ordinal) || category.StartsWith("System.", StringComparison.Ordinal);
 
-    private void Write(LogLevel level, string message, Exception? exception, string category)
+    private void Write(LogLevel level, int eventId, string message, Exception? exception, string category)
     {
         string cause = exception is null ? string.Empty : $" {exception.GetType().Name}: {exception.Message}";
         if (!_isMuted)
@@ -39,7 +39,8 @@ internal sealed class TranscriptLoggers(Transcript transcript, string host) : IL
                 $"{message}{cause}",
                 IsOfLibrary(category),
                 isHashed: !IsOfFramework(category),
-                LoggedStack.Of(host, exception));
+                LoggedStack.Of(host, exception),
+                eventId);
         }
     }
 
@@ -64,7 +65,7 @@ internal sealed class TranscriptLoggers(Transcript transcript, string host) : IL
 
             if (IsEnabled(logLevel))
             {
-                loggers.Write(logLevel, formatter(state, exception), exception, category);
+                loggers.Write(logLevel, eventId.Id, formatter(state, exception), exception, category);
             }
         }
     }

@@ -15,8 +15,6 @@ namespace NodeGroups.AspNetCore.Tests;
 [Parallelizable(ParallelScope.Children)]
 internal sealed class CacheDeploymentTests
 {
-    private const string MayBeLost = "They may be lost.";
-
     private static readonly ValueMap<int> s_limits = ValueMap.Create<int>("limits");
 
     [Test]
@@ -31,7 +29,7 @@ internal sealed class CacheDeploymentTests
         await Task.WhenAll(cluster.StopAsync(a), cluster.StopAsync(b), starting);
 
         await ExpectAsync(cluster, "newest");
-        Assert.That(cluster.Transcript, Has.None.Contains(MayBeLost));
+        Assert.That(cluster.FindEvents(EventIds.CacheNotHandedOver), Is.Empty);
     });
 
     [Test]
@@ -73,7 +71,7 @@ internal sealed class CacheDeploymentTests
         Assert.That(cluster.Elapsed - start, Is.LessThan(Seconds(2)));
         await ExpectAsync(cluster, "kept");
         await cluster.DelayAsync(Seconds(1));
-        Assert.That(cluster.Transcript, Has.None.Contains("incomplete"));
+        Assert.That(cluster.FindEvents(EventIds.CacheCopyIncomplete), Is.Empty);
     });
 
     [TestCase(30, 20)]
@@ -93,7 +91,7 @@ internal sealed class CacheDeploymentTests
             await cluster.StopAsync(old);
 
             Assert.That((cluster.Elapsed - start).TotalSeconds, Is.InRange(seconds.Item2, seconds.Item2 + 3.5));
-            Assert.That(cluster.Transcript, Has.One.Contains(MayBeLost));
+            Assert.That(cluster.FindEvents(EventIds.CacheNotHandedOver), Has.Length.EqualTo(1));
             await starting;
         });
 
@@ -132,7 +130,7 @@ internal sealed class CacheDeploymentTests
 
         await Task.WhenAll(cluster.StopAsync(a), cluster.StopAsync(b));
 
-        Assert.That(cluster.Transcript, Has.Exactly(2).Contains(MayBeLost));
+        Assert.That(cluster.FindEvents(EventIds.CacheNotHandedOver), Has.Length.EqualTo(2));
     });
 
     [Test]

@@ -107,7 +107,7 @@ internal sealed class CacheHistoryTests
 
             await cluster.StopAsync(a);
 
-            Assert.That(cluster.Transcript, Has.Exactly(seconds == 5 ? 0 : 1).Contains("They may be lost."));
+            Assert.That(cluster.FindEvents(EventIds.CacheNotHandedOver), Has.Length.EqualTo(seconds == 5 ? 0 : 1));
             await cluster.DelayAsync(Seconds(seconds));
             await ExpectAsync(cluster, seconds == 5 ? "alone" : "both");
         });

@@ -51,7 +51,9 @@ internal sealed class SecondLevelTests
         }
 
         await cluster.DelayAsync(Seconds(3));
-        Assert.That(cluster.Transcript, Has.None.Contains("(merge)"));
+
+        // The reason is also the value of a metric's tag, so it is never reworded.
+        Assert.That(cluster.FindEvents(EventIds.CacheCleared), Has.None.Contains("merge"));
     });
 
     private static Task<TestHost[]> StartManyAsync(TestCluster cluster, int count) =>

@@ -26,7 +26,9 @@ internal sealed class SickCacheTests
 
             await cluster.DelayAsync(Seconds(30));
 
-            Assert.That(cluster.Transcript, Has.Exactly(freezes ? 0 : 1).Contains($"{a.Name} warning: The instance at {b.Address}"));
+            Assert.That(
+                cluster.FindEvents(EventIds.CacheLateAnswer),
+                Has.Exactly(freezes ? 0 : 1).Match($"{a.Name} warning: .*{b.Address}"));
         });
 
     [TestCase(125_000, 150_000)]

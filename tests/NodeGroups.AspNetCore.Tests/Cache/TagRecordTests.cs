@@ -70,7 +70,7 @@ internal sealed class TagRecordTests
         {
             await Task.WhenAll(Enumerable.Range(first, count).Select(tag => Cache(hosts[0]).SetAsync($"__MSFT_HCT__{tag}", new byte[8], s_ticket)));
             await cluster.DelayAsync(Seconds(2));
-            return cluster.Transcript.Count(static line => line.Contains("forgets its oldest records", StringComparison.Ordinal));
+            return cluster.FindEvents(EventIds.CacheTagsForgotten).Length;
         }
     });
 

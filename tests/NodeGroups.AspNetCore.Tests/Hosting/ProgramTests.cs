@@ -34,7 +34,7 @@ internal sealed class ProgramTests
         await Assert.ThatAsync(() => cluster.StartAsync<INode>("library"), Throws.ArgumentException.With.Message.Contains("has no Main"));
 
         Assert.That(await GetPageAsync(web), Is.EqualTo("SeededApp +++"));
-        Assert.That(cluster.Transcript, Has.None.Contains("declared dead"));
+        Assert.That(cluster.FindEvents([.. EventIds.Deaths, .. EventIds.Suspicions]), Is.Empty);
     });
 
     /// <summary>HybridCache cancels that read after four real seconds, and then ignores all older entries.</summary>

@@ -60,7 +60,7 @@ internal sealed class DiscoveryHealthTests
             await cluster.DelayAsync(Seconds(given.seconds));
 
             Assert.That(await ResolveAsync(caller, Catalog), Is.EqualTo(Both));
-            Assert.That(cluster.Transcript, Has.None.Contains("health check"));
+            Assert.That(cluster.FindEvents(EventIds.ServiceUnhealthy, EventIds.ServiceRecovered), Is.Empty);
         });
 
     [Test]

@@ -20,7 +20,7 @@ internal sealed class OfferedPortTests
 
             Assert.That(await FindPortsAsync(caller, Catalog), Is.EqualTo([8080]));
             Assert.That(await FindPortsAsync(caller, $"http://{name}"), Is.EqualTo([8081]));
-            Assert.That(cluster.Transcript, Has.None.Contains("is offered at"));
+            Assert.That(cluster.FindEvents(EventIds.SeveralPorts, EventIds.ForeignPort), Is.Empty);
         });
 
     [Test]

@@ -128,7 +128,7 @@ internal sealed class HubMemberTests
             await a.Hub().SendAllAsync("News", []);
 
             await cluster.UntilAsync(() => ann.Received.Count == 1);
-            Assert.That(cluster.CountLines("now has clients"), Is.EqualTo(1));
+            Assert.That(cluster.FindEvents(EventIds.RoleUnconfirmed), Has.Length.EqualTo(1));
         });
 
     private static async Task AssertNoServerIsSilentAsync(TestHost host)

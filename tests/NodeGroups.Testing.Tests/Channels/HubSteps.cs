@@ -51,7 +51,4 @@ internal static class HubSteps
 
         return waited;
     }
-
-    public static int CountLines(this TestCluster cluster, string text) =>
-        cluster.Transcript.Count(line => line.Contains(text, StringComparison.Ordinal));
 }

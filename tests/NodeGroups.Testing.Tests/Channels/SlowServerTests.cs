@@ -22,7 +22,7 @@ internal sealed class SlowServerTests
             Assert.That((waited, ann.Received.Count), Is.EqualTo((TimeSpan.Zero, 2500)));
             cluster.Latency = Seconds(0.001);
             await cluster.UntilAsync(() => bob.Received.Count == 2500);
-            Assert.That(cluster.CountLines("has fallen behind"), Is.EqualTo(1));
+            Assert.That(cluster.FindEvents(EventIds.ChannelMemberLeftBehind), Has.Length.EqualTo(1));
         });
 
     [Test]
@@ -54,7 +54,7 @@ internal sealed class SlowServerTests
             await cluster.RepeatAsync(500, () => a.Hub().SendAllAsync("News", Kilobytes(100)));
 
             await cluster.UntilAsync(() => bob.Received.Count == ann.Received.Count);
-            Assert.That(cluster.CountLines("has fallen behind"), Is.Zero);
+            Assert.That(cluster.FindEvents(EventIds.ChannelMemberLeftBehind), Is.Empty);
         });
 
     [Test]

@@ -198,7 +198,8 @@ internal sealed class SubscriberTests
         await cluster.StopAsync(web);
 
         Assert.That(steps, Is.EqualTo(["ready: True"]));
-        Assert.That(cluster.Transcript, Has.None.Contains("threw").And.One.Contains("Messages that it has not read: 1."));
+        Assert.That(cluster.FindEvents(EventIds.SubscriberFailed, EventIds.OnLossFailed), Is.Empty);
+        Assert.That(cluster.Transcript, Has.One.Contains("Messages that it has not read: 1."));
     });
 
     [Test]
@@ -296,7 +297,7 @@ internal sealed class SubscriberTests
         }
 
         await cluster.DelayAsync(Seconds(169));
-        Assert.That(cluster.Transcript, Has.None.Contains("has not returned"));
+        Assert.That(cluster.FindEvents(EventIds.SubscriberHangs), Is.Empty);
         await cluster.DelayAsync(Seconds(2));
         Assert.That(cluster.Transcript, Has.One.Match("INode of topic news has not returned from a message for a minute.*wait: 1"));
         await cluster.DelayAsync(Seconds(300));

@@ -110,7 +110,7 @@ internal sealed class FullLinkTests
             await Task.WhenAll(byGroup.Select(static (members, index) => members[index].PublishAsync(count: 1, bytes: 1_000_000)));
             await cluster.DelayAsync(Seconds(25));
 
-            Assert.That(cluster.Transcript.Where(static line => line.Contains("declared dead:")), Is.Empty);
+            Assert.That(cluster.FindEvents(EventIds.Deaths), Is.Empty);
         });
 
     /// <summary>Each far parent seems silent now and then. One copy for each far member takes a minute.</summary>
@@ -319,7 +319,7 @@ internal sealed class FullLinkTests
         }
 
         Assert.That(all.Sum(one => count - one.Received), Is.Zero);
-        Assert.That(cluster.Transcript.Where(static line => line.Contains("is declared dead:")), Is.Empty);
+        Assert.That(cluster.FindEvents(EventIds.Deaths), Is.Empty);
         return cluster.Elapsed - published;
     }
 }

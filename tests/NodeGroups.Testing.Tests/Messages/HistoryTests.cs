@@ -26,7 +26,7 @@ internal sealed class HistoryTests
             await cluster.DelayAsync(Seconds(20));
             long sent = old.Sum(static one => one.Host.BytesSent) - before;
             Assert.That(sent, Is.LessThan(1.25 * given.count * given.bytes));
-            Assert.That(cluster.Transcript.Where(static line => line.Contains("is suspected")), Is.Empty);
+            Assert.That(cluster.FindEvents(EventIds.Suspicions), Is.Empty);
         });
 
     [TestCase(1, 100)]

@@ -42,7 +42,7 @@ internal sealed class LimitedLinkTests
 
             Assert.That(all.Min(static one => one.Received), Is.AtLeast(given.lightBefore + 50));
             await cluster.UntilAsync(() => all.All(one => one.Received == given.lightBefore + 60));
-            Assert.That(cluster.Transcript.Where(static line => line.Contains("is declared dead:")), Is.Empty);
+            Assert.That(cluster.FindEvents(EventIds.Deaths), Is.Empty);
         });
 
     [TestCase(9)]

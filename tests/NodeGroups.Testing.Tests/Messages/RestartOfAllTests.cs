@@ -31,6 +31,6 @@ internal sealed class RestartOfAllTests
             }));
             await cluster.DelayAsync(Seconds(70));
 
-            Assert.That(cluster.Transcript.Where(static line => line.Contains("has lost messages", StringComparison.Ordinal)), Is.Empty);
+            Assert.That(cluster.FindEvents(EventIds.RumorLost), Is.Empty);
         });
 }

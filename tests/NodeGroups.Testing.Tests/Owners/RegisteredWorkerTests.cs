@@ -27,7 +27,7 @@ internal sealed class RegisteredWorkerTests
                 };
             });
 
-            Assert.That(cluster.Transcript, Has.Exactly(given.warnings).Contains("the hosted service 'mail' never runs that object"));
+            Assert.That(cluster.FindEvents(EventIds.AlsoInContainer), Has.Exactly(given.warnings).Contains("'mail'"));
         });
 
     private sealed class Mailer : BackgroundService

@@ -118,12 +118,13 @@ internal sealed class SlowMemberTests
             await KeepCallingAsync(seconds: 30);
             cluster.Loss = 0;
             await KeepCallingAsync(seconds: 40);
-            int lines = cluster.Transcript.Count;
+            int[] events = [.. EventIds.Suspicions, EventIds.SelfRefuted];
+            int earlier = cluster.FindEvents(events).Length;
             Assert.That(hosts.SelectMany(static host => host.Node.GetStatus().SlowMembers), Is.Empty);
 
             await cluster.DelayAsync(Seconds(20));
 
-            Assert.That(cluster.Transcript.Skip(lines), Has.None.Contains("suspected"));
+            Assert.That(cluster.FindEvents(events).Skip(earlier), Is.Empty);
 
             async Task KeepCallingAsync(int seconds)
             {

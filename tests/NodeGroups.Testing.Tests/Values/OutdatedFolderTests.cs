@@ -8,7 +8,6 @@ namespace NodeGroups.Testing.Tests;
 internal sealed class OutdatedFolderTests
 {
     private const int MoreThanRemembered = 16_400;
-    private const string Warning = "It cannot tell whether";
 
     private static readonly ValueMap<int> s_map = ValueMap.Create<int>("numbers");
 
@@ -64,7 +63,7 @@ internal sealed class OutdatedFolderTests
             await cluster.RestartAsync(b);
 
             await ExpectAsync(cluster, "kept");
-            Assert.That(cluster.Transcript, Has.None.Contains(Warning));
+            Assert.That(cluster.FindEvents(EventIds.MissedRemovals), Is.Empty);
         });
 
     [Test]
@@ -85,7 +84,7 @@ internal sealed class OutdatedFolderTests
             await cluster.RestartAsync(b);
 
             await ExpectAsync(cluster, "kept");
-            Assert.That(cluster.Transcript, Has.None.Contains(Warning));
+            Assert.That(cluster.FindEvents(EventIds.MissedRemovals), Is.Empty);
         });
 
     [Test]
@@ -103,7 +102,7 @@ internal sealed class OutdatedFolderTests
             await cluster.RestartAsync(a);
 
             await ExpectAsync(cluster, "kept tea");
-            Assert.That(cluster.Transcript, Has.Some.Contains(Warning));
+            Assert.That(cluster.FindEvents(EventIds.MissedRemovals), Is.Not.Empty);
         });
 
     [Test]

@@ -69,7 +69,7 @@ internal sealed class ValueHandOverTests
             await stopping;
 
             Assert.That((await shop.GetValuesAsync(s_numbers)).Entries, Has.Count.EqualTo(10));
-            Assert.That(cluster.Transcript, Has.None.Contains("This node leaves group shop"));
+            Assert.That(cluster.FindEvents(EventIds.ValuesNotHandedOver, EventIds.LastCopyDropped), Is.Empty);
         });
 
     [Test]
@@ -112,7 +112,7 @@ internal sealed class ValueHandOverTests
 
             await Task.WhenAll(hosts.Select(cluster.StopAsync));
 
-            Assert.That(cluster.Transcript, Has.None.Contains("This node leaves group"));
+            Assert.That(cluster.FindEvents(EventIds.ValuesNotHandedOver, EventIds.LastCopyDropped), Is.Empty);
         });
 
     [TestCase(30, "all with the last copy of its values, 10 in all")]

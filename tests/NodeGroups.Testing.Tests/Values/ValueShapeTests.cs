@@ -76,7 +76,9 @@ internal sealed partial class ValueShapeTests
     private static async Task ExpectAsync<T>(TestCluster cluster, string key, string? warning)
     {
         await cluster.DelayAsync(Seconds(1));
-        string[] lines = [.. cluster.Transcript.Where(line => line.Contains($"of {key} in", StringComparison.Ordinal))];
+        string[] lines = Array.FindAll(
+            cluster.FindEvents(EventIds.ValueUnreadable, EventIds.ValueLacksParameters, EventIds.ValueNotReadBack),
+            line => line.Contains($" {key} ", StringComparison.Ordinal));
         Assert.That(lines, Has.Length.EqualTo(warning is null ? 0 : 1).And.All.Contains(warning ?? ""), $"{typeof(T)}");
     }
 

@@ -50,7 +50,7 @@ internal sealed class DependencyInjectionTests
         await provider.StartNodeAsync();
         await ((Node)provider.GetRequiredService<NodeStarter>().Running).FlushLogAsync();
 
-        Assert.That(logs.Warnings, Has.Exactly(warnings).Contains("Configure<NodeOptions>"));
+        Assert.That(logs.FindEvents(EventIds.SetupIgnored), Has.Length.EqualTo(warnings));
     }
 
     [Test]

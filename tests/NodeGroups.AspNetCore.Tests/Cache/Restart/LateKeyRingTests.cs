@@ -53,7 +53,7 @@ internal sealed class LateKeyRingTests
         await farm.ExpectAtStartAsync(basket: null);
 
         Assert.That(cluster.Elapsed - start, Is.InRange(Seconds(20), Seconds(21)));
-        Assert.That(await farm.TakeLogAsync(), Has.One.Match($"{NotLoaded}. It has waited 20 s.*Connection refused"));
+        Assert.That(await farm.TakeLogAsync(), Has.One.Match($"{NotLoaded}.*It has waited 20 s.*Connection refused"));
     });
 
     [Test]

@@ -16,10 +16,12 @@ internal sealed class RestartFarm(TestCluster cluster)
     public const string Basket = "basket";
     public const string Ticket = "ticket";
 
-    public const string Saved = "has saved";
-    public const string Loaded = "has loaded";
-    public const string NotSaved = "does not save the entries";
-    public const string NotLoaded = "starts without its former entries";
+    // The event IDs with which the lines of TakeLogAsync start.
+    public const string Saved = "#1971";
+    public const string Loaded = "#1972";
+    public const string NotSaved = "#1973";
+    public const string NotLoaded = "#1974";
+    public const string NotSearched = "#1976";
 
     private static readonly TestHostSetup s_setup = new() { KeepsSeeds = true };
 
@@ -61,11 +63,11 @@ internal sealed class RestartFarm(TestCluster cluster)
 
     public Task StopAllAsync() => Task.WhenAll(cluster.Hosts.Where(static host => host.Name != "operator").Select(cluster.StopAsync));
 
-    /// <summary>Returns the lines of the transcript since the last call.</summary>
+    /// <summary>Returns the lines of the transcript since the last call, each after its event ID.</summary>
     public async Task<string[]> TakeLogAsync()
     {
         await cluster.DelayAsync(Seconds(0.1));
-        string[] lines = [.. cluster.Transcript.Skip(_seenLines)];
+        string[] lines = [.. cluster.Lines.Skip(_seenLines).Select(static line => $"#{line.EventId} {line.Text}")];
         _seenLines += lines.Length;
         return lines;
     }

@@ -78,7 +78,7 @@ internal sealed class RestartFaultTests
                 cluster.Kill(cluster.Hosts[^1]);
 
                 // An instance that has never reached the disk can only warn.
-                bool isUnsearched = (await farm.TakeLogAsync()).Any(static line => line.Contains("cannot look for", StringComparison.Ordinal));
+                bool isUnsearched = (await farm.TakeLogAsync()).Any(static line => line.Contains(NotSearched, StringComparison.Ordinal));
                 Assert.That(!isUnsearched || fault == Fault.Block);
                 await (isUnsearched ? Task.CompletedTask : farm.ExpectAtStartAsync(basket: null));
             }
@@ -190,7 +190,7 @@ internal sealed class RestartFaultTests
         await cluster.DelayAsync(Seconds(2));
         await cluster.StopAsync(host);
 
-        Assert.That(await farm.TakeLogAsync(), Has.One.Match("cannot look for saved entries.*Host is down")
+        Assert.That(await farm.TakeLogAsync(), Has.One.Match($"{NotSearched}.*Host is down")
             .And.One.Match($"{NotLoaded}.*could not be read"));
         (farm.KeepOnDiskFor, farm.Faults) = (Seconds(60), null);
         await farm.ExpectAtStartAsync(basket: null);

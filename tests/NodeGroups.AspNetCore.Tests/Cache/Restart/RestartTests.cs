@@ -29,7 +29,7 @@ internal sealed class RestartTests
         await Task.WhenAll(Enumerable.Range(0, instances).Select(_ => farm.ExpectAtStartAsync("tea")));
 
         string[] log = await farm.TakeLogAsync();
-        Assert.That(log, Has.One.Contains($"{Saved} 1 entries").And.One.Contains($"{Loaded} 1 entries"));
+        Assert.That(log, Has.One.Match($"{Saved}.* 1 entries").And.One.Match($"{Loaded}.* 1 entries"));
         Assert.That(log.FindWarningsAndErrors(), Is.Empty);
     });
 

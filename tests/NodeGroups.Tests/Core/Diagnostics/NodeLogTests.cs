@@ -57,7 +57,7 @@ internal sealed class NodeLogTests
                 lines,
                 Has.One.EndsWith($": Listening at 127.0.0.1:{node.Address.Port} in cluster {options.ClusterId}."));
             Assert.That(
-                lines.Where(line => line.Contains("Advertising", StringComparison.Ordinal)),
+                logs.FindEvents(EventIds.Advertised),
                 advertise is null
                     ? Is.Empty
                     : Has.One.EndsWith($": Advertising localhost:{node.Address.Port} to other nodes."));

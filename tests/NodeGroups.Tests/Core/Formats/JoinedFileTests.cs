@@ -8,6 +8,8 @@ namespace NodeGroups.Tests;
 /// <summary>Key files and seeds files as people join and save them. {0} and {1} stand for two entries.</summary>
 internal sealed class JoinedFileTests
 {
+    private const string CreateKeyAdvice = nameof(ClusterSecurity.CreateKey);
+
     private static readonly string[] s_keys = [KeyOf(1), KeyOf(2)];
 
     private static readonly string[] s_joined =
@@ -73,7 +75,12 @@ internal sealed class JoinedFileTests
     public void Wrong_key_file_should_be_refused_with_line_and_cause(string text, string problem) => Assert.That(
         () => ReadKeys(Encoding.UTF8.GetBytes(Fill(text, s_keys))),
         Throws.TypeOf<FormatException>().With.Message.StartsWith($"keys: {problem}")
-            .And.Message.Not.Contains("Make one").And.Message.Not.Contains(s_keys[0]));
+            .And.Message.Not.Contains(CreateKeyAdvice).And.Message.Not.Contains(s_keys[0]));
+
+    [Test]
+    public void Key_file_without_any_key_should_be_refused_with_the_advice_to_create_one() => Assert.That(
+        () => ReadKeys("password"u8.ToArray()),
+        Throws.TypeOf<FormatException>().With.Message.Contains(CreateKeyAdvice));
 
     [Test]
     public void Key_joined_to_a_key_in_a_comment_should_be_refused_whatever_that_key_ends_with()

@@ -83,7 +83,7 @@ internal sealed class ForeignAddressTests
             () => caller.CallAsync(target.Address, BuiltInMethods.DialBack, "", null, cluster.Token).AsTask());
         await target.FlushLogAsync();
 
-        Assert.That(logs.Warnings, Has.None.Contain("Refused"));
+        Assert.That(logs.FindEvents(EventIds.CallRefused), Is.Empty);
     }
 
     private static async Task<CallResult> PutAsync(Node caller, Node target, string host, CancellationToken token)

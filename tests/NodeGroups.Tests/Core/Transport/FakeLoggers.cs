@@ -18,6 +18,10 @@ internal sealed class FakeLoggers(Action<string>? written = null) : ILoggerFacto
         .Where(line => line.Level >= LogLevel.Warning && !s_expected.Contains(line.Id.Id))
         .Select(line => line.Message);
 
+    /// <summary>Returns the messages that have one of the event IDs.</summary>
+    public string[] FindEvents(params int[] ids) =>
+        [.. Lines.GetSnapshot().Where(line => ids.Contains(line.Id.Id)).Select(line => line.Message)];
+
     public ILogger CreateLogger(string categoryName) => new FakeLogger(Lines, categoryName);
 
     public void AddProvider(ILoggerProvider provider)

@@ -127,7 +127,8 @@ public sealed class TcpHostileInputTests
         await a.SendAsync(b, TestNode.Frame(1));
         await a.NextSignalAsync(PeerSignal.TimedOut);
         const string reason = "a limit of connections is reached: Transport.PendingHandshakes.";
-        Assert.That(listener.Warnings.Single(), Does.Contain(reason).And.Not.Contain("cluster"));
+        Assert.That(listener.Warnings.Single(), Does.Contain(reason));
+        Assert.That(listener.FindEvents(EventIds.HandshakeFailed), Is.Empty, "Its advice is about other clusters.");
         Assert.That(
             dialler.Lines.LatestRecord.Message, Is.EqualTo($"Could not connect to {b.Address}: refused: {reason}"));
     }
