@@ -5,29 +5,30 @@ namespace NodeGroups.Runtime;
 /// <summary>Log lines about channels: 1800 to 1819.</summary>
 internal static partial class ChannelLog
 {
-    /// <remarks>This also follows a minute after a member's crash. See
+    /// <remarks>This is also logged a minute after a member crashes. See
     /// <see href="../docs/channels.md#when-something-fails">channels</see>.</remarks>
     [LoggerMessage(1800, LogLevel.Warning,
-        "Dropped {Count} messages for {Member} in channel {Channel}, which it has not confirmed. Check that member and "
-        + "the connection to it.")]
+        "Dropped {Count} messages for {Member} in channel {Channel}, because the member did not acknowledge them. "
+        + "Check the member and the connection to it.")]
     public static partial void Dropped(ILogger logger, int count, Member member, string channel);
 
     [LoggerMessage(1801, LogLevel.Warning,
-        "Messages from {Member} in channel {Channel} may be missing, because it could not reach this node for a time. "
-        + "Check the connection to it.")]
+        "Messages from {Member} in channel {Channel} may be missing, because that member could not reach this node "
+        + "for a while. Check the connection to the member.")]
     public static partial void Gap(ILogger logger, Member member, string channel);
 
     [LoggerMessage(1802, LogLevel.Error,
-        "The receiver of channel {Channel} threw for {Member}. Correct the cause in the exception.")]
+        "The receiver of channel {Channel} threw an exception while it handled a message or notification for "
+        + "member {Member}. The channel will continue.")]
     public static partial void ReceiverFailed(ILogger logger, string channel, Member member, Exception exception);
 
     [LoggerMessage(1803, LogLevel.Warning,
-        "Left out {Count} log lines about channel {Channel}. Look at the lines before this one.")]
+        "Suppressed {Count} similar messages about channel {Channel}. See the earlier messages for the cause.")]
     public static partial void Suppressed(ILogger logger, long count, string channel);
 
-    /// <remarks>This concerns a channel with a <c>LagLimit</c>, such as that of a hub.</remarks>
+    /// <remarks>This applies to a channel with a <c>LagLimit</c>, such as the channel of a SignalR hub.</remarks>
     [LoggerMessage(1804, LogLevel.Warning,
-        "{Member} has fallen behind in channel {Channel}, so senders no longer wait for it. Check that member's load "
-        + "and the connection to it.")]
+        "{Member} fell behind in channel {Channel}, so senders will not wait for it. Check the member's load and "
+        + "the connection to it.")]
     public static partial void LeftBehind(ILogger logger, Member member, string channel);
 }

@@ -81,7 +81,7 @@ internal sealed class OwnedKey(
     private async Task RunAsync(KeyClaim claim, Task previous)
     {
         await NodeTime.Of(time).Loops
-            .RunAsync("running the work on a key", () => WorkAsync(claim, previous), CancellationToken.None)
+            .RunAsync("running the job for a key", () => WorkAsync(claim, previous), CancellationToken.None)
             .ConfigureAwait(false);
         Interlocked.Decrement(ref _runningClaims);
     }

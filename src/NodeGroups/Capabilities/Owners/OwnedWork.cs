@@ -174,7 +174,7 @@ internal sealed class OwnedWork : IOwnedWork, IDisposable
         {
             CancellationToken stop = _stop.Token;
             ContactCheck check = new(_self, _group, _peers, _minimum);
-            Loops.Start("checking its contact with other owners", () => check.RunAsync(OnContact, _time, stop), stop);
+            Loops.Start("checking contact with other owners", () => check.RunAsync(OnContact, _time, stop), stop);
         }
 
         try

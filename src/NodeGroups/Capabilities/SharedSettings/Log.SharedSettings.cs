@@ -5,18 +5,20 @@ namespace NodeGroups.Runtime;
 /// <summary>Log lines about shared configuration: 1740 to 1749.</summary>
 internal static partial class SharedSettingsLog
 {
-    /// <remarks>See <see href="../docs/shared-configuration.md#reject-wrong-values">a wrong value</see>.</remarks>
+    /// <remarks>See <see href="../docs/shared-configuration.md#reject-wrong-values">how values are
+    /// validated</see>.</remarks>
     [LoggerMessage(1740, LogLevel.Error,
-        "The {Change} of the shared setting {Key} is left out, because the application does not accept it. This "
-        + "instance uses its last accepted value, or else its own setting. Set a valid value: {Reason}")]
+        "The application rejected the {Change} of the shared setting {Key}. This instance will use the last "
+        + "accepted value, or its own setting if there is none. Set a valid value. Reason: {Reason}")]
     public static partial void Rejected(ILogger logger, string change, string key, string reason, Exception? exception);
 
     [LoggerMessage(1741, LogLevel.Information,
-        "The shared setting {Path} does not apply here: this application shares only the sections {Sections}.")]
+        "Ignored the shared setting {Path}, because this application shares only the sections {Sections}.")]
     public static partial void Foreign(ILogger logger, string path, string sections);
 
     [LoggerMessage(1742, LogLevel.Warning,
-        "Reloading the configuration throws with and without the latest shared settings, so they apply. Check the "
-        + "application's own settings and its listeners: {Reason}")]
+        "Reloading the configuration threw an exception. The latest shared settings were applied anyway, because "
+        + "reloading also fails without them. Check the application's own settings and its change listeners. Reason: "
+        + "{Reason}")]
     public static partial void ReloadFails(ILogger logger, string reason, Exception exception);
 }

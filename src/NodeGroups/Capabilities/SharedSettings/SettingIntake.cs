@@ -14,7 +14,7 @@ internal sealed class SettingIntake(
     TimeProvider time)
 {
     private static readonly SettingObjection s_foreignVeto =
-        new("An instance that ran before this one has refused it; see its log.", IsVeto: true);
+        new("An instance that started earlier rejected the change. See that instance's log.", IsVeto: true);
 
     private readonly RateLimitedLog _lines = new(time, count => ValueLog.Suppressed(copy.Report.Logger, count));
     private Dictionary<SharedSetting, SettingObjection> _vetoes = [];

@@ -53,7 +53,7 @@ internal sealed class NodeTags(NodeContext context, GroupValues all, bool hasSto
     {
         if (Volatile.Read(ref _announced) is { } entry)
         {
-            _ = context.Loops.ObserveAsync("introducing its tags", IntroduceAsync(entry));
+            _ = context.Loops.ObserveAsync("sending its tags to other members", IntroduceAsync(entry));
         }
     }
 

@@ -117,7 +117,8 @@ internal sealed class SharedValues<T>(GroupValues group, ValueMap<T> map) : ISha
         switch (cause is null ? JsonShape.Compare(json, map.Format.Type) : null)
         {
             case { IsForeign: true } foreign:
-                cause = new JsonException($"The type knows none of its properties, and needs {foreign.Parameters}.");
+                cause = new JsonException(
+                    $"The JSON has none of the type's properties. The type needs {foreign.Parameters}.");
                 break;
             case { } mismatch:
                 _copy.Report.OnLacking(_copy.Group, entry.Key, mismatch.Parameters);

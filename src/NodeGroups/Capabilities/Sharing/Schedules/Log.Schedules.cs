@@ -10,9 +10,9 @@ internal static partial class ScheduleLog
     public static partial void RunFailed(
         ILogger logger, ScheduleId schedule, string name, GroupName group, string error);
 
-    /// <remarks>Those are event 1130.</remarks>
+    /// <remarks>The suppressed messages are log event 1130.</remarks>
     [LoggerMessage(1131, LogLevel.Warning,
-        "{Count} more failed runs of schedule {Schedule} in group {Group} were not logged. Earlier messages have the "
-        + "error to correct.")]
+        "Suppressed {Count} similar messages about failed runs of schedule {Schedule} in group {Group}. See the "
+        + "earlier messages for the cause.")]
     public static partial void FailuresLeftOut(ILogger logger, ScheduleId schedule, GroupName group, long count);
 }

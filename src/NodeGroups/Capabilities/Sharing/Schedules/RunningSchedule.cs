@@ -126,7 +126,7 @@ internal sealed class RunningSchedule : IDisposable
         }
         catch (OperationCanceledException)
         {
-            return new RunOutcome(HasRun: true, $"It took longer than {_data.RunTimeout}.", run);
+            return new RunOutcome(HasRun: true, $"The run took longer than {_data.RunTimeout}.", run);
         }
     }
 }

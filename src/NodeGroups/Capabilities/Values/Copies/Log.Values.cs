@@ -5,84 +5,88 @@ namespace NodeGroups.Runtime;
 /// <summary>Log lines about shared values and tags: 1700 to 1719.</summary>
 internal static partial class ValueLog
 {
-    /// <remarks>Check <c>IsComplete</c> where missing values harm.</remarks>
+    /// <remarks>Check <c>IsComplete</c> in code that must not run with missing values.</remarks>
     [LoggerMessage(1700, LogLevel.Warning,
-        "This node has no full copy of the values of group {Group} yet, so some may be missing or old. It continues to "
-        + "fetch them. If this lasts, look for a member that does not answer.")]
+        "This node does not have a complete copy of the values of group {Group} yet, so some may be missing or "
+        + "outdated. The node will keep fetching them. If this persists, look for a member that is not responding.")]
     public static partial void CopyIsSlow(ILogger logger, GroupName group);
 
-    /// <remarks>Or make the type accept it.</remarks>
+    /// <remarks>Alternatively, change the type so that it accepts the stored JSON.</remarks>
     [LoggerMessage(1701, LogLevel.Warning,
-        "The value of {Key} in map {Map} of group {Group} counts as missing, because it cannot be read as {Type}. Set "
-        + "it again: {Reason}")]
+        "The value of {Key} in map {Map} of group {Group} could not be read as {Type}, and will be treated as "
+        + "missing. Set the value again. Reason: {Reason}")]
     public static partial void Unreadable(
         ILogger logger, string key, string map, GroupName group, string type, string reason, Exception? exception);
 
     [LoggerMessage(1702, LogLevel.Error,
-        "Group {Group} has more values than a member accepts, so this node lacks {Count} or more. Remove values until "
-        + "there are at most 16,384 with 16 MiB.")]
+        "Group {Group} has more values than a member can hold, so this node is missing at least {Count} of them. "
+        + "Remove values until the group has at most 16,384 values and 16 MiB.")]
     public static partial void Overfull(ILogger logger, GroupName group, int count);
 
     [LoggerMessage(1703, LogLevel.Warning,
-        "Dropped {Count} of the entries of group {Group} that another member sent, for breaking the rules of shared "
-        + "values. Check that all members are nodes of this library.")]
+        "Dropped {Count} invalid entries that another member sent for the shared values of group {Group}. Check "
+        + "that all members use the NodeGroups library.")]
     public static partial void Invalid(ILogger logger, int count, GroupName group);
 
     [LoggerMessage(1704, LogLevel.Debug, "Could not exchange the values of group {Group} with {Member}: {Reason}")]
     public static partial void ExchangeFailed(ILogger logger, GroupName group, Member member, string reason);
 
-    [LoggerMessage(1705, LogLevel.Debug, "Could not gossip values of group {Group}; members fetch them: {Reason}")]
+    [LoggerMessage(1705, LogLevel.Debug,
+        "Could not gossip the values of group {Group}, so the members will fetch them instead: {Reason}")]
     public static partial void GossipFailed(ILogger logger, GroupName group, string reason);
 
-    /// <remarks>If the node made writes that were not copied, or after an
-    /// <see href="../docs/reference/older-releases.md#with-nodes-of-011443">upgrade from 0.1.1443</see>, check the values. Find missing ones in
-    /// the subfolder <c>aside</c>.</remarks>
+    /// <remarks>Check the values if this node made writes that were not copied to another member, or after an
+    /// <see href="../docs/reference/older-releases.md#with-nodes-of-011443">upgrade from 0.1.1443</see>. Look for
+    /// missing values in the subfolder <c>aside</c>.</remarks>
     [LoggerMessage(1706, LogLevel.Warning,
-        "The data folder has missed removals in group {Group} that no member remembers. Its older entries of that "
-        + "group, {Count} in all, move to its subfolder aside, and the members' values replace them.")]
+        "The data folder is outdated for group {Group}, because it missed removals that no member remembers any "
+        + "more. The node will move {Count} older entries to the subfolder 'aside', and use the members' values "
+        + "instead.")]
     public static partial void FolderOutdated(ILogger logger, GroupName group, int count);
 
     [LoggerMessage(1707, LogLevel.Warning,
-        "Left out {Count} of the log lines about shared values. Look at the lines before this one.")]
+        "Suppressed {Count} similar messages about shared values. See the earlier messages for the cause.")]
     public static partial void Suppressed(ILogger logger, long count);
 
-    /// <remarks>Check the latest values. Stop one node at a time, or give some a data folder.</remarks>
+    /// <remarks>Check the most recent values. Shut down one node at a time, or give some nodes a data folder.</remarks>
     [LoggerMessage(1708, LogLevel.Warning,
-        "This node leaves group {Group}, and no other member has confirmed that it has all its values, {Count} in "
-        + "all. Unless a data folder has them, some may be lost.")]
+        "This node is leaving group {Group}, but no other member acknowledged having all of its {Count} values. "
+        + "Some values may be lost, unless they are stored in a data folder.")]
     public static partial void NotHandedOver(ILogger logger, GroupName group, int count);
 
     /// <remarks>Set the values again. See <see href="../docs/values.md#keep-values-through-a-deployment">how to keep
-    /// them</see>.</remarks>
+    /// values through a deployment</see>.</remarks>
     [LoggerMessage(1709, LogLevel.Warning,
-        "This node leaves group {Group} with the last copy of its values, {Count} in all. No node that stays has taken "
-        + "them. To keep values, join the group and await GetValuesAsync before an instance is ready, or use a data "
-        + "folder.")]
+        "This node is leaving group {Group} with the last copy of its {Count} values, and no remaining node took "
+        + "them over. To keep values, join the group and await GetValuesAsync before an instance reports that it is "
+        + "ready, or use a data folder.")]
     public static partial void LastCopyDropped(ILogger logger, GroupName group, int count);
 
-    /// <remarks>Remove those that <see href="../docs/reference/values.md#when-a-removed-value-can-return">have returned</see>
-    /// again.</remarks>
+    /// <remarks>If a <see href="../docs/reference/values.md#when-a-removed-value-can-return">removed value has
+    /// returned</see>, remove it again.</remarks>
     [LoggerMessage(1710, LogLevel.Warning,
-        "This node has missed removals in group {Group} that no member remembers. It cannot tell whether they concern "
-        + "its older values, {Count} in all, and keeps these. Check the group for values that were removed.")]
+        "This node missed removals in group {Group} that no member remembers any more. The node kept {Count} older "
+        + "values, although some of them may have been removed. Check the group for removed values that have "
+        + "returned.")]
     public static partial void MissedRemovals(ILogger logger, GroupName group, int count);
 
     /// <remarks>See <see href="../docs/values.md#choose-and-change-a-type">how to change a type</see>.</remarks>
     [LoggerMessage(1711, LogLevel.Warning,
-        "The value of {Key} in map {Map} of group {Group} lacks {Parameters}, for which readers get zero or null. Set "
-        + "it again, or give each new constructor parameter a default.")]
+        "The value of {Key} in map {Map} of group {Group} has no data for the constructor parameters {Parameters}, "
+        + "so they will be zero or null. Set the value again, or give each new constructor parameter a default.")]
     public static partial void LacksParameters(
         ILogger logger, string key, string map, GroupName group, string parameters);
 
-    /// <remarks>Use a <see href="../docs/values.md#choose-and-change-a-type">type that JSON can create and fill</see>.</remarks>
+    /// <remarks>Use a <see href="../docs/values.md#choose-and-change-a-type">type that System.Text.Json can create and
+    /// populate</see>.</remarks>
     [LoggerMessage(1712, LogLevel.Warning,
-        "The value of {Key} in map {Map} of group {Group} was written, but cannot be read back as the same {Type}. "
-        + "Change the type: {Reason}")]
+        "The value of {Key} in map {Map} of group {Group} was written, but could not be read back as the same "
+        + "{Type}. Change the type so that it can be deserialized from its JSON. Reason: {Reason}")]
     public static partial void NotReadBack(
         ILogger logger, string key, string map, GroupName group, string type, string reason, Exception? exception);
 
     [LoggerMessage(1713, LogLevel.Information,
-        "This node drops its copy of the values of group {Group}, {Count} in all, and knows no node that stays. Unless "
-        + "a data folder has them, they end here.")]
+        "This node dropped its copy of the {Count} values of group {Group}, and knows of no node that will keep "
+        + "running. The values will be lost, unless they are stored in a data folder.")]
     public static partial void EndedWithCluster(ILogger logger, GroupName group, int count);
 }

@@ -37,7 +37,7 @@ internal sealed class TagBoard(NodeContext context, ValueCopy copy)
         {
             if (_view is null)
             {
-                context.Loops.Start("following the members' tags", FollowViewAsync, context.Runtime.Stopped);
+                context.Loops.Start("tracking the members' tags", FollowViewAsync, context.Runtime.Stopped);
             }
 
             GroupView view = CatchUp();

@@ -89,7 +89,7 @@ internal sealed class ValueReport(ILogger logger, TimeProvider time)
                 key.Map,
                 group,
                 ExceptionText.NameOf(type),
-                cause is null ? "It is null." : PrintableText.From(ExceptionText.Describe(cause)),
+                cause is null ? "The value is null." : PrintableText.From(ExceptionText.Describe(cause)),
                 ExceptionKinds.FindUserFailure(cause));
         }
     }

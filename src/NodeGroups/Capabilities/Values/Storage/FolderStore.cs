@@ -166,7 +166,7 @@ internal sealed class FolderStore : IValueStore
         {
             _waiting ??= new TaskCompletionSource<bool>(TaskCreationOptions.RunContinuationsAsynchronously);
             _writing ??= Background.Run(
-                () => _loops.RunAsync("writing its data folder", WriteAllAsync, CancellationToken.None));
+                () => _loops.RunAsync("writing to its data folder", WriteAllAsync, CancellationToken.None));
             return _waiting.Task;
         }
     }

@@ -5,42 +5,43 @@ namespace NodeGroups.Runtime;
 /// <summary>Log lines about the data folder: 1720 to 1739.</summary>
 internal static partial class StorageLog
 {
-    [LoggerMessage(1720, LogLevel.Information, "Opened the data folder {Folder}. Entries in it: {Count}.")]
+    [LoggerMessage(1720, LogLevel.Information, "Opened the data folder {Folder}, which has {Count} entries.")]
     public static partial void Opened(ILogger logger, string folder, int count);
 
     [LoggerMessage(1721, LogLevel.Information,
-        "{File} ends with an unfinished line, which is removed. Bytes in it: {Count}. After a crash, that write was "
-        + "never confirmed. If the file is a copy, check that it is whole.")]
+        "Removed an unfinished line of {Count} bytes from the end of {File}. If the node crashed, that write was "
+        + "never acknowledged. If the file is a copy, check that the copy is complete.")]
     public static partial void CutOff(ILogger logger, string file, long count);
 
     [LoggerMessage(1722, LogLevel.Error,
-        "{File} is damaged in {Count} of its lines, first in line {Line}. The other lines count, members supply the "
-        + "rest, and the subfolder aside gets a copy. Check the disk, and the values if no other member has them.")]
+        "{File} has {Count} damaged lines, starting at line {Line}. The node will use the intact lines, fetch the "
+        + "rest from other members, and copy the file to the subfolder 'aside'. Check the disk, and check any values "
+        + "that no other member has.")]
     public static partial void Damaged(ILogger logger, string file, long count, long line);
 
-    /// <remarks>Make room, or replace the disk. If another program has changed the files, keep it away from the folder.
-    /// Do not stop all nodes before event 1724.</remarks>
+    /// <remarks>Free some disk space, or replace the disk. If another program has changed the files, keep that program
+    /// away from the folder. Do not stop all nodes until log event 1724 reports the recovery.</remarks>
     [LoggerMessage(1723, LogLevel.Error,
-        "Cannot write to the data folder {Folder}. This node works from memory, confirms nothing as stored, and tries "
-        + "again every 10 seconds: {Reason}")]
+        "Could not write to the data folder {Folder}. This node will keep its values in memory, acknowledge no "
+        + "write as stored, and retry every 10 seconds. Reason: {Reason}")]
     public static partial void CannotWrite(ILogger logger, string folder, string reason);
 
-    [LoggerMessage(1724, LogLevel.Information, "The data folder {Folder} works again, and has caught up.")]
+    [LoggerMessage(1724, LogLevel.Information, "The data folder {Folder} is writable again, and is up to date.")]
     public static partial void WritesAgain(ILogger logger, string folder);
 
     [LoggerMessage(1725, LogLevel.Warning,
-        "The data folder {Folder} cannot be locked, so a second node on it would go unnoticed and destroy values. Use "
-        + "a local disk, and do not set DOTNET_SYSTEM_IO_DISABLEFILELOCKING.")]
+        "Could not lock the data folder {Folder}. A second node that uses the same folder would go unnoticed and "
+        + "destroy values. Use a local disk, and do not set DOTNET_SYSTEM_IO_DISABLEFILELOCKING.")]
     public static partial void NotLocked(ILogger logger, string folder);
 
     [LoggerMessage(1726, LogLevel.Warning,
-        "{File} is missing or empty, and may have had values. Members supply them. If this is a backup, restore both "
-        + "files.")]
+        "{File} is missing or empty, and may have contained values. The node will fetch them from other members. "
+        + "If you are restoring a backup, restore both values-a and values-b.")]
     public static partial void FileMissing(ILogger logger, string file);
 
     [LoggerMessage(1727, LogLevel.Warning,
-        "This node stops, and its data folder {Folder} lacks {Count} of its entries. Keep another member running "
-        + "until this one has started again with a disk that works.")]
+        "This node is shutting down, but {Count} entries were not written to its data folder {Folder}. Keep "
+        + "another member running until this node has restarted with a working disk.")]
     public static partial void ClosedBehind(ILogger logger, string folder, int count);
 
     [LoggerMessage(1728, LogLevel.Information, "Copied the files of the data folder to {Files}.")]

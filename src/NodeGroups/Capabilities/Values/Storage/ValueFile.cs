@@ -60,7 +60,7 @@ internal sealed class ValueFile(IDiskFile file, FileScan scan, HeaderLine header
         if (isDisturbed)
         {
             IsDisturbed = true;
-            throw new IOException("Another program has deleted, replaced or changed its files.");
+            throw new IOException("Another program deleted, replaced or changed the files in the data folder.");
         }
     }
 
