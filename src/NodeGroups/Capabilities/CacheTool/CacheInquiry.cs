@@ -20,7 +20,9 @@ internal sealed class CacheInquiry
     public CacheInquiry(NodeContext context, string cache)
     {
         _context = context;
-        _cache = CacheNames.IsValid(cache) ? cache : throw new ArgumentException("No cache can have this name.", nameof(cache));
+        _cache = CacheNames.IsValid(cache)
+            ? cache
+            : throw new ArgumentException("The cache name is not valid.", nameof(cache));
     }
 
     public async ValueTask<CacheSurvey> SurveyAsync(CancellationToken cancellationToken) =>
@@ -44,7 +46,9 @@ internal sealed class CacheInquiry
         exception.Error.Reason is CallResult.UnknownMethod or CallResult.UnknownService;
 
     private static string Describe(CallError error) =>
-        error.Reason is CallResult.TimedOut or CallResult.Unreachable ? "does not answer." : $"reports: {error.Message}";
+        error.Reason is CallResult.TimedOut or CallResult.Unreachable
+            ? "did not respond."
+            : $"reports: {error.Message}";
 
     private async Task<List<(Member Member, CacheInstance Instance)>> FindAsync(CancellationToken cancellationToken)
     {

@@ -106,7 +106,7 @@ internal sealed class CallbackRegistry : ICallbackRegistry, IDisposable
         {
             if (!CallbackPayload.TryReadSecret(payload, out string? secret))
             {
-                return Refuse(CallResult.BadArgument, "The argument does not begin with a token.");
+                return Refuse(CallResult.BadArgument, "The argument does not start with a callback token.");
             }
 
             if (registry._table.Find(secret, registry.Now, out CallResult missing) is not { } entry)
@@ -116,7 +116,7 @@ internal sealed class CallbackRegistry : ICallbackRegistry, IDisposable
 
             return CallbackPayload.TryFindValue(payload, out ReadOnlyMemory<byte> json)
                 ? entry.Handler.RunAsync(json, context, buffer, cancellationToken)
-                : Refuse(CallResult.BadArgument, "The argument has no value.");
+                : Refuse(CallResult.BadArgument, "The argument has no value after the callback token.");
         }
 
         private static ValueTask<RawReply> Refuse(CallResult result, string problem) =>
@@ -124,7 +124,7 @@ internal sealed class CallbackRegistry : ICallbackRegistry, IDisposable
 
         private static string Explain(CallResult missing) => missing switch
         {
-            CallResult.CallbackExpired => "The callback's lease has run out.",
+            CallResult.CallbackExpired => "The callback's lease has expired.",
             CallResult.CallbackRevoked => "The callback was revoked.",
             _ => "This node has no such callback.",
         };

@@ -34,7 +34,8 @@ internal sealed class CallbackTable(int limit)
             if (_entries.Count >= limit)
             {
                 throw new InvalidOperationException(
-                    $"This node has {limit} remote callbacks (CallbackLimit): revoke some, or shorten their leases.");
+                    $"This node has reached its limit of {limit} remote callbacks (CallbackLimit). Revoke some "
+                    + "callbacks, or shorten their leases.");
             }
 
             _entries.Add(secret, entry);

@@ -96,7 +96,8 @@ internal sealed class ChannelRoster(
                 if (_view?.Contains(call.Caller) != true
                     && _entries.Values.Count(static one => one.AbsentSince is not null) >= ChannelLimits.UnknownNodes)
                 {
-                    throw new CallRefusedException(CallResult.Busy, "Too many nodes out of view use the channel.");
+                    throw new CallRefusedException(
+                        CallResult.Busy, "Too many nodes that are not in this node's view are using the channel.");
                 }
 
                 string name = Encoding.ASCII.GetString(greeting.Body.Span);

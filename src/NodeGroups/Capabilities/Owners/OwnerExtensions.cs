@@ -126,7 +126,7 @@ public static class OwnerExtensions
         options.Validate();
         string[] distinct = [.. keys.Distinct(StringComparer.Ordinal)];
         return Array.Exists(distinct, static key => key is null)
-            ? throw new ArgumentException("A key is null.", nameof(keys))
+            ? throw new ArgumentException("The keys must not contain null.", nameof(keys))
             : OwnedWork.RunAsync(node, group, distinct, work, options, hasProbation, cancellationToken);
     }
 }

@@ -22,7 +22,9 @@ public sealed record OwnerOptions
         if (HandOverTimeout <= TimeSpan.Zero || HandOverTimeout > TimeSpan.FromDays(1))
         {
             throw new ArgumentOutOfRangeException(
-                nameof(HandOverTimeout), HandOverTimeout, "HandOverTimeout must be above zero and at most a day.");
+                nameof(HandOverTimeout),
+                HandOverTimeout,
+                "HandOverTimeout must be greater than zero and at most one day.");
         }
 
         if (MinimumMembers < 1)

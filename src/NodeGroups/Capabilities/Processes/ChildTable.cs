@@ -76,8 +76,9 @@ internal sealed class ChildTable(NodeContext node) : IDisposable
             {
                 throw new SpawnFailedException(
                     SpawnFailure.LimitReached,
-                    $"The node has or starts {_children.Count + _reserved} children; {requested.Count} more would be "
-                    + $"above its limit of {limit} ({nameof(ProcessSettings)}.{nameof(ProcessSettings.ChildLimit)}).");
+                    $"The node already has {_children.Count + _reserved} running or starting children, so "
+                    + $"{requested.Count} more would exceed its limit of {limit} "
+                    + $"({nameof(ProcessSettings)}.{nameof(ProcessSettings.ChildLimit)}).");
             }
 
             _reserved += requested.Count;

@@ -41,7 +41,7 @@ internal static class GroupConfirmation
             throw new SpawnFailedException(
                 SpawnFailure.GroupIncomplete,
                 ended.Name,
-                $"It exited before the group '{group.Name}' had it in view.",
+                $"The child exited before all members of the group '{group.Name}' had seen it.",
                 ended.ProcessId,
                 await ended.Exited.ConfigureAwait(false),
                 ended.RecentOutput,
@@ -55,7 +55,7 @@ internal static class GroupConfirmation
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {
             throw new SpawnFailedException(
-                SpawnFailure.TimedOut, $"Not every member of the group '{group.Name}' had it in view in time.");
+                SpawnFailure.TimedOut, $"Not every member of the group '{group.Name}' saw the new children in time.");
         }
     }
 
@@ -102,7 +102,9 @@ internal static class GroupConfirmation
             }
             catch (CallFailedException exception)
             {
-                throw Incomplete($"The member {member} of the group '{group.Name}' refused: {exception.Error.Message}");
+                throw Incomplete(
+                    $"The member {member} of the group '{group.Name}' rejected the request to wait for the new "
+                    + $"children: {exception.Error.Message}");
             }
         }
     }
@@ -152,7 +154,8 @@ internal static class GroupConfirmation
             // An unreachable address has no view to update.
             if (replies.FirstOrDefault(reply => reply.Status is ReplyStatus.Faulted or ReplyStatus.TimedOut) is { } bad)
             {
-                throw Incomplete($"The member {bad.Member} of the group '{group.Name}' did not add it: {bad.Error}");
+                throw Incomplete(
+                    $"The member {bad.Member} of the group '{group.Name}' did not add the child: {bad.Error}");
             }
         }
     }

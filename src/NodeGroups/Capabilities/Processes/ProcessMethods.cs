@@ -35,7 +35,7 @@ internal static class ProcessMethods
             permission.Demand(call);
             if (!settings.LaunchProfiles.TryGetValue(request.Profile ?? string.Empty, out NodeProcessOptions? profile))
             {
-                throw new CallRefusedException(CallResult.Refused, "There is no launch profile of that name.");
+                throw new CallRefusedException(CallResult.Refused, "This node has no launch profile with that name.");
             }
 
             ProcessLog.RemoteSpawn(logger, request.Profile!, call.Caller);
@@ -49,7 +49,8 @@ internal static class ProcessMethods
         LibraryHandlers.Add(context.Dispatcher.Handlers, Prove, (question, call, _) =>
             call.Caller == start.Parent && start.Proof.IsQuestion(question)
                 ? ValueTask.FromResult(start.Proof.Answer)
-                : throw new CallRefusedException(CallResult.Refused, "Only the parent may ask for the proof."));
+                : throw new CallRefusedException(
+                    CallResult.Refused, "Only the parent may request a child's proof of identity."));
 
     private static async ValueTask<bool> AwaitViewAsync(
         INode node, ViewRequest request, CancellationToken cancellationToken)
@@ -79,7 +80,8 @@ internal static class ProcessMethods
         if (!allowed)
         {
             throw new CallRefusedException(
-                CallResult.Refused, $"This node does not allow it (NodeOptions.Processes.{option}).");
+                CallResult.Refused,
+                $"This node does not allow the request, because NodeOptions.Processes.{option} is not enabled.");
         }
     }
 }

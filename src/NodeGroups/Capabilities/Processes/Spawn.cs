@@ -12,7 +12,8 @@ internal sealed class Spawn(
     NodeContext node, NodeProcessOptions options, string name, GroupStart? group, ILogger logger)
 {
     private const string NoHost =
-        "It had not come to NodeHost.RunAsync, with which Main begins in a host; only a host can be spawned.";
+        "The child did not reach NodeHost.RunAsync. A program that runs as a child must call that method at the "
+        + "start of Main.";
 
     private static readonly TimeSpan s_exitAfterProblem = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan s_proofRetryInterval = TimeSpan.FromMilliseconds(200);
@@ -93,7 +94,8 @@ internal sealed class Spawn(
         {
             await alive.CancelAsync().ConfigureAwait(false);
             await ((Task)seen).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            throw new SpawnFailedException(SpawnFailure.ExitedEarly, "The process ended before it was up.");
+            throw new SpawnFailedException(
+                SpawnFailure.ExitedEarly, "The process exited before it joined the cluster.");
         }
 
         return await seen.ConfigureAwait(false);
@@ -120,14 +122,15 @@ internal sealed class Spawn(
         {
             throw new SpawnFailedException(
                 SpawnFailure.NotVerified,
-                $"The node at {child.Address} did not prove to be the child: {exception.Message}",
+                $"The node at {child.Address} could not be verified as the child: {exception.Message}",
                 exception);
         }
 
         if (!_proof.IsAnswer(answer))
         {
             throw new SpawnFailedException(
-                SpawnFailure.NotVerified, $"The node at {child.Address} gave a wrong proof: it is not the child.");
+                SpawnFailure.NotVerified,
+                $"The node at {child.Address} sent a wrong proof of identity, so it is not the child.");
         }
     }
 
@@ -187,9 +190,9 @@ internal sealed class Spawn(
     /// <summary>Describes how far the child came. Its output follows, and explains the crash of a host.</summary>
     private static string DescribeEnd(ChildLink link) => (link.IsHost, LastWords.FindCrash(link.RecentOutput)) switch
     {
-        (true, _) => "The process ended before it was ready.",
-        (_, null) => $"The process ended before it was ready. {NoHost}",
-        _ => "The process crashed before it had come to NodeHost.RunAsync.",
+        (true, _) => "The process exited before it was ready.",
+        (_, null) => $"The process exited before it was ready. {NoHost}",
+        _ => "The process crashed before it reached NodeHost.RunAsync.",
     };
 
     private SpawnFailedException Describe(Exception exception, bool isNoHost, ChildLink? link, int? exitCode)
@@ -199,7 +202,7 @@ internal sealed class Spawn(
             SpawnFailedException known => (known.Failure, known.Message),
             OperationCanceledException => (
                 SpawnFailure.TimedOut,
-                $"It was not up within {options.StartTimeout.TotalSeconds} s."
+                $"The child was not ready within {options.StartTimeout.TotalSeconds} s."
                 + (isNoHost ? $" {NoHost}" : string.Empty)),
             _ => (SpawnFailure.LaunchFailed, ExceptionText.Describe(exception)),
         };

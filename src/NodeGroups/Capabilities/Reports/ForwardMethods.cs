@@ -31,7 +31,7 @@ internal static class ForwardMethods
                 && request.Method != BuiltInMethods.Ping.Name && request.Method != BuiltInMethods.Status.Name)
             {
                 throw new CallRefusedException(
-                    CallResult.Refused, "Of the library's methods, only ping, status and stop are forwarded.");
+                    CallResult.Refused, "The only built-in methods that can be forwarded are ping, status and stop.");
             }
 
             return CallAsync(context, request, cancellationToken);
@@ -63,7 +63,7 @@ internal static class ForwardMethods
     {
         IGroup? group = request.Group is { } name ? Find(context, name) : null;
         Member member = (group ?? context.Node.All).View.Find(request.Target)
-            ?? throw new CallRefusedException(CallResult.BadArgument, "The member is gone.");
+            ?? throw new CallRefusedException(CallResult.BadArgument, "The target member is not in this node's view.");
         RpcMethod<ReadOnlyMemory<byte>, ReadOnlyMemory<byte>> method =
             new(request.Method, BytesFormat.Instance, BytesFormat.Instance);
         CallOptions options = new() { Timeout = request.Timeout };

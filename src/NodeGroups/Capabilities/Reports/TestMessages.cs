@@ -27,7 +27,7 @@ internal sealed class TestMessages(NodeContext context)
     {
         if (!_sent.TryAcquire())
         {
-            throw new CallRefusedException(CallResult.Busy, "A node sends one test message a second at most.");
+            throw new CallRefusedException(CallResult.Busy, "A node can send at most one test message per second.");
         }
 
         Member[] members = [.. context.Node.All.View.Members.Where(member => member.Id != context.Id)];

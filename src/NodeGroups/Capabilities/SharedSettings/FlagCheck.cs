@@ -99,7 +99,7 @@ internal sealed class FlagCheck(IServiceCollection registrations, IServiceProvid
                 if (FlagLibrary.Read(range, "From") is double from && FlagLibrary.Read(range, "To") is double to
                     && (from < 0 || from > to || to > 100))
                 {
-                    mistakes.Add("A percentile needs 0 <= from <= to <= 100.");
+                    mistakes.Add("A percentile range must satisfy 0 <= from <= to <= 100.");
                 }
             }
         });
@@ -129,7 +129,7 @@ internal sealed class FlagCheck(IServiceCollection registrations, IServiceProvid
 
         if (filters.Length == 0 && library.NeedsAllFilters)
         {
-            mistakes.Add($"The application has no filter '{name}'.");
+            mistakes.Add($"The application has no feature filter named '{name}'.");
         }
 
         foreach (object filter in filters)
@@ -139,12 +139,12 @@ internal sealed class FlagCheck(IServiceCollection registrations, IServiceProvid
             if (library.IsOwn(settings) && Items(FlagLibrary.Read(settings, "Audience"), "Groups")
                 .Any(static group => FlagLibrary.Read(group, "Name", missing: "") is null))
             {
-                mistakes.Add("A group of its audience has no name.");
+                mistakes.Add("A group in the flag's audience has no name.");
             }
 
             if (library.IsOwn(settings) && FlagLibrary.Read(settings, "Value") is < 0 or > 100 or < 0d or > 100d)
             {
-                mistakes.Add("Its percentage is missing, or outside 0 to 100.");
+                mistakes.Add("The flag's percentage is missing, or is not between 0 and 100.");
             }
         }
     }

@@ -68,13 +68,14 @@ internal sealed class SettingComparison(
             .Where(path => typed.Hides(path) && _after.GetValueOrDefault(path) != typed.Texts.GetValueOrDefault(path))
             .ToHashSet(SettingPath.Comparer);
         yield return Warn(overridden, static paths =>
-            $"A source that was added after AddSharedConfiguration, or a key with a later time, overrides {paths}.");
+            $"The change to {paths} is overridden by a configuration source that was added after "
+            + "AddSharedConfiguration, or by a key that was written later.");
 
         string[] unread = [.. FindUnread(typed).Where(path => !overridden.Contains(path))];
         string hint = unread.Any(static path => SettingPath.IsWithin(path, WholeFlags.Named))
             ? "Check the spelling, and whether a flag of that name under feature_management hides this one."
-            : "Check the spelling, unless the application reads it from IConfiguration itself.";
-        yield return Warn(unread, paths => $"No options and no flags read {paths}. {hint}");
+            : "Check the spelling, unless the application reads the setting directly from IConfiguration.";
+        yield return Warn(unread, paths => $"No options or feature flags read {paths}. {hint}");
 
         // The binder turns to the children of a path only if it has no use for its text. Code that walks a section
         // itself, as logging does, reads both, but has no property for the path.
@@ -84,12 +85,13 @@ internal sealed class SettingComparison(
             static paths => $"The options expect an array or an object at {paths}, so a single value leaves it empty.");
 
         yield return Warn(FindMixed(written, typed), static paths =>
-            $"An array of objects merges by index with the one beneath, so it is mixed with {paths}.");
+            "An array of objects is merged by index with the array that it overrides, so the result also contains "
+            + $"{paths}.");
 
         yield return Warn(
             written.Replaced.Where(path => _flags.WholeFlags is not null && WholeFlags.WouldRemoveFlags(path)),
-            static paths => $"With CustomConfigurationMergingEnabled, {paths} removes no flag of another source. "
-                + "Switch each flag off instead.");
+            static paths => $"With CustomConfigurationMergingEnabled, {paths} does not remove the flags of other "
+                + "configuration sources. Turn each flag off instead.");
     }
 
     private IEnumerable<string> FindUnread(SettingLayer typed)

@@ -54,7 +54,7 @@ internal sealed class SettingFollower(SettingIntake intake, SharedSections secti
         {
             if (_hasEnded)
             {
-                throw new OperationCanceledException("The application stops.");
+                throw new OperationCanceledException("The application is shutting down.");
             }
 
             intake.CatchUp();

@@ -48,7 +48,7 @@ internal static class SettingMeaning
         // The binder throws for such a property, but leaves an item of a list or dictionary out without a word.
         if (text.Length > 0 && type.IsValueType && !CanConvert(type, text))
         {
-            return $"nothing, because it is no {type.Name}";
+            return $"nothing, because it is not a valid {type.Name}";
         }
 
         if (type == typeof(TimeSpan) && TimeSpan.TryParse(text, Invariant, out TimeSpan span))

@@ -8,8 +8,9 @@ internal sealed record SettingOutcome(SettingSet Applied, IReadOnlyDictionary<Sh
     /// <summary>Returns why a key's value or removal does not apply, for an operator; null if it applies.</summary>
     public string? Explain(string key, SharedSections sections) =>
         Rejected.FirstOrDefault(one => one.Key.Key == key).Value is { } objection
-            ? $"The application leaves the change out: {objection.Reason}"
+            ? $"The application rejects the change: {objection.Reason}"
             : Applied.Find(key)?.ForeignPath is { } path
-                ? $"The application ignores {SettingQuote.Path(path)}. It shares only: {sections}."
+                ? $"The application ignores {SettingQuote.Path(path)}, because it shares only these sections: "
+                    + $"{sections}."
                 : null;
 }

@@ -27,16 +27,16 @@ internal sealed class SharedSections
             if (section is null || section.Split(':').Any(static part => part.Length == 0 || part != part.Trim()))
             {
                 throw new ArgumentException(
-                    $"'{PrintableText.From(section ?? "")}' is no section. Write a path such as \"Limits\" or "
-                    + "\"Shop:Limits\".",
+                    $"'{PrintableText.From(section ?? "")}' is not a valid section name. Use a path such as "
+                    + "\"Limits\" or \"Shop:Limits\".",
                     nameof(sections));
             }
 
             if (SettingPath.IsWithin(section, NodeSection))
             {
                 throw new ArgumentException(
-                    $"The section '{NodeSection}' cannot be shared: the node needs its options before it can get "
-                    + "shared values.",
+                    $"The section '{NodeSection}' cannot be shared, because the node needs its options before it can "
+                    + "get shared values.",
                     nameof(sections));
             }
         }

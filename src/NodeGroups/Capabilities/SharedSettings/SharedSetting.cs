@@ -78,7 +78,7 @@ internal sealed class SharedSetting
     {
         if (path.AsSpan().Count(':') >= DepthLimit)
         {
-            throw new JsonException($"A path has more than {DepthLimit} parts.");
+            throw new JsonException($"The path of a setting has more than {DepthLimit} segments.");
         }
 
         if (!HasObject(value))

@@ -45,7 +45,8 @@ internal static class LedgerMethods
                 [] => new LedgerAnswer(IsStale: false, HasChanged: false, Version: 0),
                 [var entry] =>
                     await ledgers.Get(change.Group).ApplyAsync(entry, WaitingFor(change)).ConfigureAwait(false),
-                _ => throw new CallRefusedException(CallResult.BadArgument, "One change at a time is expected."),
+                _ => throw new CallRefusedException(
+                    CallResult.BadArgument, "The request must contain at most one change."),
             };
 
         async ValueTask<Nothing> MergeAsync(LedgerChange change, CallContext call, CancellationToken token)
@@ -73,7 +74,8 @@ internal static class LedgerMethods
 
         if (!call.IsGossip)
         {
-            throw CallRefusedException.CallerOutOfView($"Only members of the group '{group}' may pass its entries on.");
+            throw CallRefusedException.CallerOutOfView(
+                $"Only members of the group '{group}' may forward its services and schedules.");
         }
 
         // The maker of a change gossips it, and need not be a member. It needs the permission, as for the change.
@@ -105,7 +107,7 @@ internal static class LedgerMethods
     {
         if (list is null || list.Contains(null))
         {
-            throw new CallRefusedException(CallResult.BadArgument, "A list without gaps is expected.");
+            throw new CallRefusedException(CallResult.BadArgument, "The list is missing or contains null.");
         }
     }
 }

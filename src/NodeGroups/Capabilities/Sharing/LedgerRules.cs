@@ -27,8 +27,8 @@ internal static class LedgerRules
         if (!Fits(value))
         {
             throw new ArgumentException(
-                $"The value has more than {ValueBytesLimit} bytes of JSON. Every member keeps it, so share the place "
-                + "where members find the rest.",
+                $"The value has more than {ValueBytesLimit} bytes of JSON. Every member stores a copy, so pass the "
+                + "location of the data instead.",
                 parameterName);
         }
     }

@@ -86,7 +86,9 @@ internal sealed class LedgerWriter(NodeContext context, LedgerKeeper ledgers)
     private static GroupReply<bool> ToOutcomes(GroupReply<LedgerAnswer> answers, HashSet<NodeId> changed)
     {
         CallError conflict = new(
-            ReplyStatus.Faulted, CallResult.Refused, "Others change the same at the same time; theirs came later.");
+            ReplyStatus.Faulted,
+            CallResult.Refused,
+            "Another node changed the same service or schedule concurrently, and its change won.");
         CallFailure overtaken = new(conflict, LedgerMethods.Change.Name);
         return new GroupReply<bool>([.. answers.Select(answer => answer.TryGetValue(out LedgerAnswer? value)
             ? new MemberReply<bool>(
@@ -140,7 +142,7 @@ internal sealed class LedgerWriter(NodeContext context, LedgerKeeper ledgers)
 
         CallError unchanged = veto.Error! with
         {
-            Message = $"{veto.Member} refused, so no member made the change: {veto.Error.Message}",
+            Message = $"{veto.Member} rejected the change, so no member applied it: {veto.Error.Message}",
         };
         return new GroupReply<bool>([.. answers.Select(answer => new MemberReply<bool>(
             answer.Member,

@@ -75,7 +75,8 @@ internal sealed class SharedGroup
     {
         if (entries.Count > GroupLedger.EntryLimit + GroupLedger.RemovedLimit)
         {
-            throw new CallRefusedException(CallResult.BadArgument, "No group has so many services and schedules.");
+            throw new CallRefusedException(
+                CallResult.BadArgument, "The request has more services and schedules than a group can have.");
         }
 
         // Members of another version may have other rules, so invalid entries do not spoil the valid ones.
@@ -236,13 +237,14 @@ internal sealed class SharedGroup
         if (!GroupLedger.IsPlausible(entry.Version, _ledger.Version))
         {
             return new CallRefusedException(
-                CallResult.BadArgument, "The change's version is far above all that are known here.");
+                CallResult.BadArgument, "The change's version is far higher than any that this node knows.");
         }
 
         bool isOneMore = !entry.IsRemoved && _ledger.Find(entry.Key) is null or { IsRemoved: true };
         return isOneMore && _ledger.LiveCount >= GroupLedger.EntryLimit && _ledger.IsNewer(entry)
             ? new CallRefusedException(
-                CallResult.Refused, $"The group has {GroupLedger.EntryLimit} services and schedules: remove some.")
+                CallResult.Refused,
+                $"The group has reached its limit of {GroupLedger.EntryLimit} services and schedules. Remove some.")
             : null;
     }
 

@@ -144,7 +144,7 @@ internal sealed class GroupValues : IDisposable
         {
             throw new ArgumentException(
                 keyBytes < 0
-                    ? "The key has half of a surrogate pair, so it is no valid text."
+                    ? "The key is not valid Unicode, because it contains an unpaired surrogate."
                     : $"The key has {keyBytes} bytes in UTF-8; at most {ValueLimits.KeyBytes} are allowed.",
                 nameof(key));
         }
@@ -153,7 +153,7 @@ internal sealed class GroupValues : IDisposable
         if (value?.Length > Math.Min(ValueLimits.ValueBytes, frameRoom))
         {
             string limit = frameRoom < ValueLimits.ValueBytes
-                ? $"{frameRoom} fit a frame (Transport.FrameBytes)"
+                ? $"{frameRoom} fit in a frame (Transport.FrameBytes)"
                 : $"{ValueLimits.ValueBytes} (32 KiB) are allowed";
             throw new ArgumentException($"The value has {value.Length} bytes of JSON; at most {limit}.", nameof(value));
         }

@@ -122,8 +122,8 @@ internal sealed class ValueKeeper
         _context.ThrowIfStopped();
         cancellationToken.ThrowIfCancellationRequested();
         GroupValues values = Find(group) ?? throw new InvalidOperationException(
-            $"This node has no values of the group '{group}'. Only 'all' has values, and live groups that the node has "
-            + "joined with JoinAsync.");
+            $"This node has no shared values for the group '{group}'. Values are available only in 'all' and in live "
+            + "groups that the node has joined with JoinAsync.");
         await values.WaitForFirstCopyAsync(cancellationToken).ConfigureAwait(false);
         return new SharedValues<T>(values, map);
     }

@@ -95,9 +95,9 @@ internal static class HostFile
 
         throw new SpawnFailedException(
             SpawnFailure.FileNotFound,
-            $"There is no program to start: set {nameof(NodeProcessOptions)}.{nameof(NodeProcessOptions.FileName)}, or "
-            + $"let this program's Main begin with NodeHost.IsSpawned, or put the "
-            + $"ready-made host beside it ('{beside}').");
+            $"There is no program to start. Set {nameof(NodeProcessOptions)}.{nameof(NodeProcessOptions.FileName)}, "
+            + "call NodeHost.IsSpawned at the start of this program's Main, or put the stand-alone host into "
+            + $"this program's folder ('{beside}').");
     }
 
     private static (string File, string? Assembly) Resolve(string file)
@@ -120,7 +120,7 @@ internal static class HostFile
             throw new SpawnFailedException(
                 SpawnFailure.FileNotFound,
                 Directory.Exists(full)
-                    ? $"'{full}' is a folder; name the program in it."
+                    ? $"'{full}' is a folder. Specify the path of the program's file."
                     : $"'{full}' does not exist.");
         }
 

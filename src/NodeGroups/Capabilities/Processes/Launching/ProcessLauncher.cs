@@ -33,8 +33,8 @@ internal sealed class ProcessLauncher : INodeLauncher
         (SpawnFailure failure, string text) = (exception.NativeErrorCode, OperatingSystem.IsWindows()) switch
         {
             (2, _) or (3, true) => (SpawnFailure.FileNotFound, "does not exist"),
-            (13, false) or (5, true) => (SpawnFailure.NotExecutable, "may not be executed; check its permissions"),
-            (8, false) or (193 or 216, true) => (SpawnFailure.WrongFormat, "is not a program for this machine"),
+            (13, false) or (5, true) => (SpawnFailure.NotExecutable, "is not executable. Check its permissions"),
+            (8, false) or (193 or 216, true) => (SpawnFailure.WrongFormat, "is not a valid program for this platform"),
             _ => (SpawnFailure.LaunchFailed, $"could not be started: {exception.Message}"),
         };
         return new SpawnFailedException(failure, $"'{start.FileName}' {text}.", exception);

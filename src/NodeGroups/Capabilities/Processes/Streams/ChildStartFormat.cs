@@ -66,7 +66,7 @@ internal sealed class ChildStartFormat : LineFormat<ChildStart>
 
     private static GroupStart ReadGroup(Fields fields, string name) => new(
         new GroupName(name),
-        ReadOptions(fields, "group") ?? throw new FormatException("A group has options."),
+        ReadOptions(fields, "group") ?? throw new FormatException("The options of the group are missing."),
         fields.Has("defined") ? fields.All<NodeAddress>("member") : null);
 
     private static void AddOptions(Fields fields, string name, GroupOptionsData? options) => fields

@@ -43,7 +43,8 @@ internal sealed class ScheduleHost(NodeContext context, IGroup group, ScheduleSl
             if (!slots.TryTake())
             {
                 throw new CallRefusedException(
-                    CallResult.Refused, $"This node runs {slots.Limit} schedules (ScheduleLimit): cancel some.");
+                    CallResult.Refused,
+                    $"This node has reached its limit of {slots.Limit} schedules (ScheduleLimit). Cancel some first.");
             }
 
             try

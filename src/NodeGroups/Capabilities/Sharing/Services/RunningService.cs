@@ -108,7 +108,7 @@ internal sealed class RunningService(ServiceHost host, string name)
     {
         if (host.Catalogue.Find(name) is not { } factory)
         {
-            string unknown = $"This program offers no service '{name}'.";
+            string unknown = $"This program does not offer the service '{name}'.";
             Set(new Outcome(requested, null, CallResult.UnknownService, unknown, Failures: 0));
             ServiceLog.Unknown(host.Logger, name, _group);
             throw new CallRefusedException(CallResult.UnknownService, unknown);
@@ -152,7 +152,9 @@ internal sealed class RunningService(ServiceHost host, string name)
         _settingUp = null;
         return failure is OperationCanceledException && code.IsAbandoned
             ? new OperationCanceledException(
-                _closed ? "It ended before it was set up." : "It was changed again before it was set up.")
+                _closed
+                    ? "The service was stopped before its setup completed."
+                    : "The service was changed again before its setup completed.")
             : failure;
     }
 

@@ -33,7 +33,8 @@ internal sealed class ServiceCatalogue(
         context.ThrowIfStopped();
         if (!_offers.TryAdd(service, factory))
         {
-            throw new InvalidOperationException($"A service '{service}' is offered already: dispose that offer first.");
+            throw new InvalidOperationException(
+                $"A service named '{service}' is already offered. Dispose the existing offer first.");
         }
 
         retry(service);

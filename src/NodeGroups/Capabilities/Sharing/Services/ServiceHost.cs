@@ -110,7 +110,8 @@ internal sealed class ServiceHost(
             _ = IgnoreAsync(change);
             throw new CallRefusedException(
                 CallResult.Refused,
-                $"Service '{service}' is busy with a change that waits for this one, which is made afterwards.");
+                $"Waiting for this change to service '{service}' would deadlock, because an earlier change to the "
+                + "service is waiting for the caller. This change will be applied after the earlier change.");
         }
 
         await change.ConfigureAwait(false);

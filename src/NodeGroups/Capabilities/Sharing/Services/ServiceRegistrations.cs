@@ -109,7 +109,8 @@ internal sealed class ServiceRegistrations(HandlerTable table, GroupName group, 
         {
             if (_removed)
             {
-                throw new CallRefusedException(CallResult.UnknownMethod, $"No handler serves '{method}' any more.");
+                throw new CallRefusedException(
+                    CallResult.UnknownMethod, $"The handler for '{method}' was removed with its service.");
             }
 
             _running.Add();

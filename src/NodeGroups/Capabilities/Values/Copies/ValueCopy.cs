@@ -123,7 +123,7 @@ internal sealed class ValueCopy(GroupName group, IValueStore? store, ValueReport
             if (_isClosed)
             {
                 throw new InvalidOperationException(
-                    $"This node has left the group '{group}'. Join it, and get its values again.");
+                    $"This node has left the group '{group}'. Join the group again, and then call GetValuesAsync.");
             }
 
             ValueEntry entry = new(key, _table.NextStamp(key, now, isRemoval: value is null), writer, value);
@@ -132,7 +132,7 @@ internal sealed class ValueCopy(GroupName group, IValueStore? store, ValueReport
                 report.OnRefused(ValueRefusal.Full);
                 throw new ValuesFullException(FormattableString.Invariant(
                     $"The group '{group}' has {_table.ValueCount:N0} values with {_table.ValueBytes:N0} bytes, ")
-                    + "and can have at most 16,384 with 16 MiB. Remove some first.");
+                    + "and the limits are 16,384 values and 16 MiB. Remove some values first.");
             }
 
             Merge([entry]);

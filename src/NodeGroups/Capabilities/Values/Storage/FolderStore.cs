@@ -219,7 +219,7 @@ internal sealed class FolderStore : IValueStore
         if (work.Batch is not { Lines: { } lines })
         {
             throw new IOException(
-                $"The values of all groups need more than {_limits.StateBytes >> 20} MiB. Remove some.");
+                $"The values of all groups need more than {_limits.StateBytes >> 20} MiB. Remove some values.");
         }
 
         if (_folder.Files.IsDisturbed)

@@ -86,7 +86,7 @@ internal sealed class OpenFolder : IDisposable
         _disk.CreateFolder(_path);
         string path = Path.Combine(_path, "lock");
         _handles.Push(_disk.TryLock(path) ?? throw Refuse(
-            "is in use by another node. Stop that node, or give each node a folder of its own.", isInUse: true));
+            "is in use by another node. Stop that node, or give each node its own folder.", isInUse: true));
 
         // .NET ignores a lock that the file system does not support.
         using IDisposable? second = _disk.TryLock(path);
@@ -104,8 +104,9 @@ internal sealed class OpenFolder : IDisposable
         files.AddRange(s_names.Intersect(present).Select(Open));
         if (FindUnreadable(files, present) is { } unreadable)
         {
-            throw Refuse($"has no readable header in {unreadable}. Restore both files as a node wrote them: not "
-                + "compressed, in UTF-8, with line feeds. Or use an empty folder, which the other members fill.");
+            throw Refuse($"has no readable header in {unreadable}. Restore both files exactly as a node wrote them "
+                + "(uncompressed, in UTF-8, with LF line endings). Or use an empty folder, and the node will fetch "
+                + "the values from the other members.");
         }
 
         files.AddRange(s_names.Except(present).Select(Open));
@@ -151,14 +152,14 @@ internal sealed class OpenFolder : IDisposable
     {
         if (header.Cluster is null)
         {
-            throw Refuse("has a later format than this version of NodeGroups can read. Start the version that wrote "
-                + "it, or use an empty folder, which the other members fill.");
+            throw Refuse("has a newer format than this version of NodeGroups can read. Run the version that wrote "
+                + "the folder. Or use an empty folder, and the node will fetch the values from the other members.");
         }
 
         if (header.Cluster != cluster)
         {
-            throw Refuse($"belongs to the cluster '{header.Cluster}', and this node to '{cluster}'. Correct ClusterId, "
-                + "or use another folder.");
+            throw Refuse($"belongs to the cluster '{header.Cluster}', but this node's ClusterId is '{cluster}'. "
+                + "Change ClusterId, or use another folder.");
         }
 
         // If the headers differ, the longer one has the fields of a later version.

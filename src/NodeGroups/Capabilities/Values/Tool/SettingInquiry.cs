@@ -36,7 +36,7 @@ internal sealed class SettingInquiry(NodeContext context, GroupValues all, Value
         if (Member is null)
         {
             return new SettingEffect(
-                Problem: null, [], ["No member that shares this section has answered, so the change is not checked."]);
+                Problem: null, [], ["No member that shares this section responded, so the change was not validated."]);
         }
 
         SettingEffect outcome = await TryAsync(QueryOutcomeAsync, cancellationToken).ConfigureAwait(false)

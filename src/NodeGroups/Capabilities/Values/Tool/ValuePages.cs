@@ -26,7 +26,7 @@ internal static class ValuePages
         {
             (ListedMap[] maps, bool hasMoreMaps) = query.Key is null
                 ? Take(ListMaps(copy, query.After), static listed => FieldBytes + listed.Map.Length, room)
-                : throw new ArgumentException("A key needs a map.", nameof(query));
+                : throw new ArgumentException("A query for a key must also specify a map.", nameof(query));
             return new ValuePage(context.Name, isComplete, maps, [], hasMoreMaps ? maps[^1].Map : null);
         }
 

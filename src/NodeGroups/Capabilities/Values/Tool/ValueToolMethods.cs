@@ -75,11 +75,12 @@ internal static class ValueToolMethods
         if (!IsSetting(edit))
         {
             throw new CallRefusedException(
-                CallResult.BadArgument, $"Only a value for the map {ISettingJudge.Map} of all can be checked.");
+                CallResult.BadArgument,
+                $"Only a value for the map '{ISettingJudge.Map}' of the group 'all' can be checked.");
         }
 
         return await new SettingInquiry(context, all, edit).PreviewAsync(cancellationToken).ConfigureAwait(false)
-            ?? new SettingEffect("No member that shares this section has answered.", [], []);
+            ?? new SettingEffect("No member that shares this section responded.", [], []);
     }
 
     private static async ValueTask<ValueEditReply> WriteAsync(
@@ -88,7 +89,7 @@ internal static class ValueToolMethods
         ValueMap.ThrowIfInvalidName(edit.Map);
         if (edit.Value is { } json && !IsJson(json))
         {
-            throw new CallRefusedException(CallResult.BadArgument, "The value is no JSON.");
+            throw new CallRefusedException(CallResult.BadArgument, "The value is not valid JSON.");
         }
 
         SettingInquiry? inquiry = IsSetting(edit) ? new SettingInquiry(context, values, edit) : null;
@@ -175,14 +176,17 @@ internal static class ValueToolMethods
                 throw exception.Error.Reason is CallResult.BadArgument or CallResult.Refused
                     ? new CallRefusedException(exception.Error.Reason, exception.Error.Message)
                     : new CallRefusedException(
-                        CallResult.Busy, $"It forwarded the request to {member}, in vain: {exception.Error}");
+                        CallResult.Busy, $"The request was forwarded to {member}, but failed: {exception.Error}");
             }
         }
 
         throw isAnyOlder
-            ? new CallRefusedException(CallResult.Refused, $"The members of '{group}' are too old for shared values.")
+            ? new CallRefusedException(
+                CallResult.Refused,
+                $"The members of '{group}' run a version of NodeGroups that does not support shared values.")
             : new CallRefusedException(
                 CallResult.UnknownGroup,
-                $"The group '{group}' has no shared values. Only 'all' has, and live groups that have a member.");
+                $"The group '{group}' has no shared values. Values exist only in 'all' and in live groups that have "
+                + "a member.");
     }
 }
