@@ -34,8 +34,8 @@ internal sealed class Arguments
         if (args.Any(ClusterKey.IsIn))
         {
             throw ToolException.Usage(
-                "A cluster key is no argument, as every user of the machine can read it there. Write it to a file for "
-                + "--key-file.");
+                "Do not pass a cluster key as an argument, because every user of the machine can read it there. "
+                + "Write the key to a file, and pass the file with --key-file.");
         }
 
         _line = new TypedLine(args);
@@ -77,7 +77,7 @@ internal sealed class Arguments
     public TimeSpan Timeout => Filled("--timeout") is not { } text ? TimeSpan.FromSeconds(5)
         : double.TryParse(text, NumberStyles.AllowDecimalPoint, CultureInfo.InvariantCulture, out double seconds)
             && seconds is >= 0.001 and <= 86_400 ? TimeSpan.FromSeconds(seconds)
-        : throw ToolException.Usage($"--timeout is a number of seconds from 0.001 to 86400, not '{text}'.");
+        : throw ToolException.Usage($"--timeout must be a number of seconds from 0.001 to 86400, not '{text}'.");
 
     public string FormatHelp() => _line.FormatHelp();
 
@@ -103,7 +103,7 @@ internal sealed class Arguments
                 ? SecurityChoice.Choose(given, configured, _environment)
                 : throw new NodeOptionsException(problems);
             return chosen is null && s_certificate.Append("--key-file").Any(_options.ContainsKey)
-                ? throw ToolException.Usage("The name of a file is empty.")
+                ? throw ToolException.Usage("The path of a key or certificate file is empty.")
                 : chosen;
         }
         catch (NodeOptionsException exception)
@@ -115,10 +115,11 @@ internal sealed class Arguments
     private static NodeAddress ReadNode(string place, string text) =>
         SettingText.FindAddress(text) is { Port: > 0 } address
             ? address
-            : throw ToolException.Usage($"{place} is an address such as 10.0.0.5:7400, not '{text}'.");
+            : throw ToolException.Usage($"{place} must be an address such as 10.0.0.5:7400, not '{text}'.");
 
     private static string CheckName(string place, string name) => Protocol.NameRules.IsValid(name) ? name
-        : throw ToolException.Usage($"{place} is a name of letters, digits, '.', '_', '-' and ':', not '{name}'.");
+        : throw ToolException.Usage(
+            $"{place} must be a name made of letters, digits, '.', '_', '-' and ':', not '{name}'.");
 
     /// <summary>Returns where the node listens in whose environment the command runs; null if that is
     /// unknown.</summary>
@@ -142,7 +143,8 @@ internal sealed class Arguments
         if (hasCertificate && (keyFile is not null || !certificate.All(static file => file is not null)))
         {
             throw ToolException.Usage(
-                "A certificate needs --certificate-file, --certificate-key-file and --authority-file, no --key-file.");
+                "To use a certificate, specify --certificate-file, --certificate-key-file and --authority-file, and "
+                + "omit --key-file.");
         }
 
         return hasCertificate ? ClusterSecurity.FromCertificates(certificate[0]!, certificate[1]!, certificate[2]!)
@@ -168,7 +170,7 @@ internal sealed class Arguments
         _line.CheckCommand();
         if (Filled("--node") is not null && Filled("--seeds-folder") is not null)
         {
-            throw ToolException.Usage("Give either --node or --seeds-folder.");
+            throw ToolException.Usage("Specify either --node or --seeds-folder, not both.");
         }
 
         if (_options.TryGetValue("--group", out string? group))
@@ -178,13 +180,14 @@ internal sealed class Arguments
 
         if (Command == "cache clear" && (_options.ContainsKey("--all") == (Prefix is not null) || Prefix is "--all"))
         {
-            throw ToolException.Usage("Write either cache clear --prefix TEXT, or cache clear --all, which ends all sessions.");
+            throw ToolException.Usage(
+                "Specify either --prefix TEXT or --all. With --all, all entries are removed and all sessions end.");
         }
 
         // A script's variable that is not set must not empty the cache.
         if (Prefix is "")
         {
-            throw ToolException.Usage("--prefix is empty. To remove all entries and end all sessions, write --all.");
+            throw ToolException.Usage("--prefix is empty. To remove all entries and end all sessions, use --all.");
         }
     }
 }

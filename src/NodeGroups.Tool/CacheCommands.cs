@@ -21,7 +21,9 @@ internal static class CacheCommands
         JsonElement[] instances = [.. reply.GetProperty("instances").EnumerateArray()];
         if (instances.Length == 0)
         {
-            throw ToolException.Usage($"No member has a distributed cache named '{arguments.CacheName}'. Name yours with --name.");
+            throw ToolException.Usage(
+                $"No member has a distributed cache named '{arguments.CacheName}'. Specify the cache's name with "
+                + "--name.");
         }
 
         if (clears)
@@ -38,7 +40,7 @@ internal static class CacheCommands
             .Select(static one => $"{one.GetProperty("name")} at {one.GetProperty("address")} {one.GetProperty("problem")}"));
         return problems.Length == 0
             ? ToolExitCode.Ok
-            : throw new ToolException(ToolExitCode.Failed, clears ? $"Entries may be left. {problems}" : problems);
+            : throw new ToolException(ToolExitCode.Failed, clears ? $"Some entries may remain. {problems}" : problems);
 
         void WriteRequest(Utf8JsonWriter json)
         {
@@ -62,7 +64,7 @@ internal static class CacheCommands
         session.Output.Line(session.Arguments.Prefix switch
         {
             null => $"Removed {entries}. All sessions have ended.",
-            [.., '*'] when removed == 0 => "Removed 0 entries. A prefix has no wildcards, so leave the * out.",
+            [.., '*'] when removed == 0 => "Removed 0 entries. A prefix has no wildcards, so omit the *.",
             _ => $"Removed {entries}.",
         });
     }

@@ -104,7 +104,7 @@ internal static class CallCommands
         MemberRow member = await session.FindMemberAsync(session.Arguments[0]!, cancellationToken);
         MemberAnswer answer = await session
             .CallAsync(member, string.Empty, "nodegroups.stop", JsonOf("{}"), cancellationToken);
-        return answer.Write(session.Output, "leaves the cluster and stops") ? ToolExitCode.Ok
+        return answer.Write(session.Output, "is leaving the cluster and shutting down") ? ToolExitCode.Ok
             : answer.Result == CallResult.Refused ? ToolExitCode.Refused
             : ToolExitCode.Failed;
     }
@@ -123,13 +123,14 @@ internal static class CallCommands
 
         List<MemberRow> named = await session.FindNamedAsync(text, cancellationToken);
         return named.Count == 0 ? (text, members) : throw ToolException.Usage(
-            $"'{text}' is a group, and also {string.Join(", ", named)}. Write --group {text}, or the node's address or "
-            + "id.");
+            $"'{text}' matches both a group and {string.Join(", ", named)}. Use --group {text} for the group, "
+            + "or the address or ID for a node.");
     }
 
     internal static string NameOf(string text, string what) => NameRules.IsValid(text)
         ? text
-        : throw ToolException.Usage($"{what} is a name of letters, digits, '.', '_', '-' and ':', not '{text}'.");
+        : throw ToolException.Usage(
+            $"{what} must be a name made of letters, digits, '.', '_', '-' and ':', not '{text}'.");
 
     internal static byte[] JsonOf(string text)
     {
@@ -142,9 +143,9 @@ internal static class CallCommands
         catch (JsonException)
         {
             string hint = Array.Find(["true", "false", "null"], IsMeant) is { } word
-                ? $"JSON writes {word}"
-                : "a text needs quotes of its own: '\"text\"'";
-            throw ToolException.Usage($"This is no JSON: {text} ({hint})");
+                ? $"in JSON, write {word}"
+                : "a string needs its own double quotes, as in '\"text\"'";
+            throw ToolException.Usage($"The argument is not valid JSON: {text} ({hint})");
         }
 
         bool IsMeant(string word) => word.Equals(text.Trim(), StringComparison.OrdinalIgnoreCase);

@@ -9,19 +9,27 @@ internal static class CommandSyntax
     private const int HelpWidth = 80;
 
     private const string HelpEnd = """
-        The variables of an application count, too: NodeGroups__ClusterId,
-        NodeGroups__Listen, NodeGroups__SeedsFolder and NodeGroups__Security__*.
+        The CLI also reads these environment variables of an application:
+        NodeGroups__ClusterId, NodeGroups__Listen, NodeGroups__SeedsFolder and
+        NodeGroups__Security__*.
 
-        Exit codes: 0 done, 1 status found a failed node, a call failed, a value is
-        missing or refused, a write is not confirmed or an instance of the cache has
-        not answered, 2 wrong usage, 3 no connection to the node or its values are
-        incomplete, 4 it refuses or is too old, 5 the output cannot be written, 70 a
-        defect, 130 interrupted. members only lists: it ends with 0 also if some have
-        failed.
+        Exit codes:
+          0    The command succeeded.
+          1    A node, call, read, write or cache operation failed (see below).
+          2    The arguments are wrong, or contain an unknown name.
+          3    The node is unreachable, or its copy of the values is incomplete.
+          4    The node rejected the request, or its version is too old.
+          5    The output could not be written.
+          70   The CLI has a bug.
+          130  The command was interrupted.
+
+        Exit code 1 means that 'status' found a failed node, a call failed, a value is
+        missing or was rejected, a write was not acknowledged, or an instance of the
+        cache did not respond. 'members' exits with 0 even if some members have failed.
 
         """;
 
-    private const string NodeHelp = "A name, an address, or an id or its start.";
+    private const string NodeHelp = "The node's name, address, ID or ID prefix.";
 
     /// <summary>The options that only some commands take.</summary>
     private static readonly Dictionary<string, string[]> s_commandsByOption = new()
@@ -36,15 +44,18 @@ internal static class CommandSyntax
     /// <summary>Creates the root command. It has all options, because those may also stand before a command.</summary>
     public static Command Create() => new("nodegroups", "Queries a NodeGroups cluster through one of its nodes, without joining it.")
     {
-        new Command("status", "Shows whether all nodes are up, and who is not."),
+        new Command("status", "Shows whether all nodes are up, and lists those that are not."),
         new Command("members", "Lists all members, failed ones first."),
-        new Command("watch", "Prints changes as they happen, until Ctrl-C."),
-        new Command("ping", "Measures how long a node takes to answer.") { Value("NODE", NodeHelp) },
+        new Command("watch", "Prints membership changes as they happen, until you press Ctrl+C."),
+        new Command("ping", "Measures how long a node takes to respond.") { Value("NODE", NodeHelp) },
         new Command("call", "Calls a method, and prints a line for each reply. JSON is optional.")
         {
-            Value("NODE|GROUP", $"{NodeHelp} Or a group. If a group has the name of a node, write --group GROUP instead."),
+            Value(
+                "NODE|GROUP",
+                "A node's name, address, ID or ID prefix, or a group's name. If a group and a node have the same "
+                + "name, use --group GROUP for the group."),
             Value("METHOD", "The name of the method."),
-            OptionalValue("JSON", "Its argument. The default is {}."),
+            OptionalValue("JSON", "The method's argument. The default is {}."),
         },
         new Command("send", "Sends a message to a group by gossip.")
         {
@@ -52,7 +63,7 @@ internal static class CommandSyntax
             Value("TOPIC", "The name of the topic."),
             Value("JSON", "The message."),
         },
-        new Command("stop", "Lets a node leave and stop, if it allows that.") { Value("NODE", NodeHelp) },
+        new Command("stop", "Shuts a node down gracefully, if the node allows that.") { Value("NODE", NodeHelp) },
         new Command("values", "Reads and writes shared values.")
         {
             new Command("list", "Lists the values of a map. Without MAP, lists the maps.") { OptionalValue("MAP", "The name of a map.") },
@@ -62,30 +73,34 @@ internal static class CommandSyntax
         },
         new Command("cache", "Shows the entries, bytes and limit of the distributed cache, or clears it.")
         {
-            new Command("clear", "Removes entries. It needs either --prefix or --all."),
+            new Command("clear", "Removes cache entries. Requires either --prefix or --all."),
         },
-        new Command("key", "Creates a cluster key, or shows its id.")
+        new Command("key", "Creates a cluster key, or shows its ID.")
         {
             new Command("new", "Prints a new cluster key."),
-            new Command("show", "Prints the ids that the keys of a file have in a cluster.") { Value("FILE", "The key file.") },
+            new Command("show", "Prints the ID that each key in a file has in a cluster.")
+            {
+                Value("FILE", "The key file."),
+            },
         },
-        Text("--group", "GROUP", "The group whose members or values are meant. The default is 'all', except in a call."),
-        Flag("--check", "In the map configuration, writes only what a member that shares the section accepts."),
+        Text("--group", "GROUP", "The group to use. The default is 'all', except for the command 'call'."),
+        Flag("--check", "Writes a value to the map 'configuration' only if the application accepts it."),
         Text("--name", "NAME", "The name of the cache. The default is 'default'."),
-        Text("--prefix", "TEXT", "Removes the entries whose keys start so."),
-        Flag("--all", "Removes all entries, and so ends all sessions."),
+        Text("--prefix", "TEXT", "Removes the entries whose keys start with this prefix."),
+        Flag("--all", "Removes all entries, which ends all sessions."),
         Text(
             "--node",
             "HOST:PORT",
-            "The node to connect to, also behind a port forward. The default is NODEGROUPS_NODE, else NODEGROUPS_LISTEN, else 127.0.0.1:7400."),
+            "The address of the node to connect to, which can be a port forward. The default is NODEGROUPS_NODE, "
+            + "then NODEGROUPS_LISTEN, then 127.0.0.1:7400."),
         Text("--seeds-folder", "FOLDER", "Connects to a node that is listed in this folder."),
-        Text("--cluster", "ID", "The cluster's name. The default is NODEGROUPS_CLUSTER, else 'default'."),
-        Text("--key-file", "FILE", "The cluster key. The default is NODEGROUPS_KEY_FILE or NODEGROUPS_KEY."),
+        Text("--cluster", "ID", "The cluster ID. The default is NODEGROUPS_CLUSTER, or 'default' if that is not set."),
+        Text("--key-file", "FILE", "The cluster key file. The default is NODEGROUPS_KEY_FILE or NODEGROUPS_KEY."),
         Text("--certificate-file", "FILE", "Your own certificate, if the cluster has no key."),
-        Text("--certificate-key-file", "FILE", "The private key of that certificate."),
-        Text("--authority-file", "FILE", "The authority that has signed the certificates of the nodes."),
+        Text("--certificate-key-file", "FILE", "The private key of your certificate."),
+        Text("--authority-file", "FILE", "The certificate authority that signed the nodes' certificates."),
         Text("--timeout", "SECONDS", "How long to wait for replies. The default is 5."),
-        Flag("--json", "Prints one JSON object a line, also for errors."),
+        Flag("--json", "Prints one JSON object per line, including errors."),
         Flag("--version", "Prints the version."),
 
         // The usual further aliases, such as /h, can be keys of values.
@@ -117,7 +132,8 @@ internal static class CommandSyntax
 
     private static Argument<string> Map() => Value("MAP", "The name of the map.");
 
-    private static Argument<string> Key() => Value("KEY", "The key. Write -- before one that looks like an option.");
+    private static Argument<string> Key() =>
+        Value("KEY", "The key. Put -- before a key that looks like an option.");
 
     private static Argument<string> Value(string name, string description) => new(name) { Description = description };
 

@@ -30,8 +30,8 @@ internal static class ListedNodes
 
         return nodes.Length > 0 ? nodes : throw new ToolException(
             ToolExitCode.Unreachable,
-            $"The seeds folder {folder} lists no node of the cluster '{clusterId}'. Start one, or name another cluster "
-            + "with --cluster: the subfolders are named after them.");
+            $"The seeds folder {folder} lists no node of the cluster '{clusterId}'. Start a node, or specify another "
+            + "cluster with --cluster. Each subfolder is named after a cluster.");
     }
 
     /// <summary>Connects to the first node that accepts. If none does, a refusal says more than a closed port.</summary>

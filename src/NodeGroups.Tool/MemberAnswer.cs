@@ -34,7 +34,7 @@ internal sealed record MemberAnswer(
             }
             catch (JsonException)
             {
-                error = $"The reply is no JSON. It has {Value.Length} bytes.";
+                error = $"The reply ({Value.Length} bytes) is not valid JSON.";
             }
         }
 

@@ -155,7 +155,7 @@ internal sealed class MemberClient : IAsyncDisposable
         catch (OperationCanceledException exception) when (!cancellationToken.IsCancellationRequested)
         {
             socket?.Dispose();
-            throw new TimeoutException("No answer in time.", exception);
+            throw new TimeoutException("The node did not respond in time.", exception);
         }
         catch
         {

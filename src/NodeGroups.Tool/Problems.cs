@@ -19,24 +19,24 @@ internal static class Problems
         ToolException known => known,
         NodeOptionsException options => ToolException.Usage(string.Join(' ', options.Problems)),
         SocketException { SocketErrorCode: SocketError.ConnectionRefused } =>
-            Unreachable($"Nothing listens at {address}. Name a running node with --node HOST:PORT."),
+            Unreachable($"Nothing is listening at {address}. Specify a running node with --node HOST:PORT."),
         SocketException { SocketErrorCode: SocketError.HostNotFound or SocketError.NoData } =>
-            Unreachable($"There is no host '{address.Host}'."),
+            Unreachable($"The host '{address.Host}' was not found."),
         SocketException socket => Unreachable($"{address} cannot be reached: {socket.Message}."),
-        TimeoutException => Unreachable($"{address} does not answer."),
+        TimeoutException => Unreachable($"{address} did not respond."),
         HandshakeException refusal when refusal.Message.StartsWith(OtherCluster, StringComparison.Ordinal) =>
             new ToolException(
                 ToolExitCode.Refused,
-                $"{address} belongs to the cluster '{refusal.Message.Split('\'')[1]}'. Name that with --cluster."),
+                $"{address} belongs to the cluster '{refusal.Message.Split('\'')[1]}'. Pass that ID with --cluster."),
         HandshakeException { Reason: TransportFailureReason.RefusedByPeer, IsPassing: false } refusal =>
-            new ToolException(ToolExitCode.Refused, $"{address} refuses: {refusal.Message}"),
+            new ToolException(ToolExitCode.Refused, $"{address} rejected the connection: {refusal.Message}"),
         HandshakeException refusal when IsRefusal(refusal.Reason) =>
-            new ToolException(ToolExitCode.Refused, $"No connection to {address}: {refusal.Message}"),
-        HandshakeException problem => Unreachable($"No connection to {address}: {problem.Message}"),
-        IOException => Unreachable($"{address} ended the connection."),
+            new ToolException(ToolExitCode.Refused, $"Could not connect to {address}: {refusal.Message}"),
+        HandshakeException problem => Unreachable($"Could not connect to {address}: {problem.Message}"),
+        IOException => Unreachable($"{address} closed the connection."),
         CallFailedException failure => Explain(failure.Error, address),
         JsonException or KeyNotFoundException or InvalidOperationException or FormatException or ArgumentException =>
-            new ToolException(ToolExitCode.Failed, $"The answer of {address} cannot be read: {exception.Message}"),
+            new ToolException(ToolExitCode.Failed, $"The reply from {address} cannot be read: {exception.Message}"),
         _ => null,
     };
 
@@ -47,10 +47,12 @@ internal static class Problems
     {
         CallResult.UnknownMethod or CallResult.UnknownService => new ToolException(
             ToolExitCode.Refused,
-            $"The node at {address} is too old for this command. Use a newer one with --node; members works with all."),
-        CallResult.Refused => new ToolException(ToolExitCode.Refused, $"{address} refuses: {error.Message}"),
+            $"The node at {address} runs a version that is too old for this command. Specify a newer node with "
+            + "--node. The command 'members' works with all versions."),
+        CallResult.Refused =>
+            new ToolException(ToolExitCode.Refused, $"{address} rejected the request: {error.Message}"),
         CallResult.TimedOut or CallResult.Unreachable or CallResult.Stopping or CallResult.Busy =>
-            Unreachable($"{address} does not answer: {error.Message}"),
+            Unreachable($"{address} did not respond: {error.Message}"),
         _ => new ToolException(ToolExitCode.Failed, $"{address} reports: {error.Message}"),
     };
 

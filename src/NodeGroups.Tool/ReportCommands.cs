@@ -32,12 +32,12 @@ internal static class ReportCommands
 
         foreach (MemberRow member in members.FindAll(static member => member.IsSlow))
         {
-            session.Output.Line($"{member.Label} is slow; check its processor, its thread pool and its link.");
+            session.Output.Line($"{member.Label} is slow. Check its CPU, its thread pool and its network.");
         }
 
         foreach (MemberRow member in members.FindAll(static member => member.FailingWork.Length > 0))
         {
-            session.Output.Line($"Work keeps failing on {member.Label}: {member.FailingWork}; see its log.");
+            session.Output.Line($"Jobs keep failing on {member.Label}: {member.FailingWork}. See its log.");
         }
 
         WriteRefusals(report, session.Output);
@@ -83,7 +83,7 @@ internal static class ReportCommands
                     $"Values of {group.GetProperty("name")}: {values.GetProperty("count")}, the same on "
                     + $"{values.GetProperty("agreeingCount")} of {members} node{(members == 1 ? "" : "s")}, "
                     + $"stored on {values.GetProperty("storingCount")}"
-                    + (failing == 0 ? string.Empty : failing == 1 ? "; 1 disk fails" : $"; {failing} disks fail"));
+                    + (failing == 0 ? string.Empty : failing == 1 ? "; 1 failing disk" : $"; {failing} failing disks"));
             }
         }
     }
@@ -99,7 +99,7 @@ internal static class ReportCommands
 
             if (member.RejectedSettings is > 0 and int count)
             {
-                output.Line($"{member.Label} rejects {count} shared setting{(count == 1 ? "" : "s")}; see its log.");
+                output.Line($"{member.Label} rejects {count} shared setting{(count == 1 ? "" : "s")}. See its log.");
             }
         }
     }
@@ -116,7 +116,7 @@ internal static class ReportCommands
         foreach (JsonElement refusal in refusals.EnumerateArray())
         {
             string age = Output.Describe(TimeSpan.Parse(refusal.GetProperty("age").GetString()!, null));
-            output.Line($"No connection to {refusal.GetProperty("peer").GetString()} {age} ago "
+            output.Line($"A connection with {refusal.GetProperty("peer").GetString()} failed {age} ago "
                 + $"({refusal.GetProperty("count").GetInt32()} ×): {refusal.GetProperty("reason").GetString()}");
         }
     }

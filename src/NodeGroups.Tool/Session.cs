@@ -24,7 +24,7 @@ internal sealed class Session(MemberClient client, Arguments arguments, Output o
     public Output Output => output;
 
     public static ToolException UnknownGroup(string group) =>
-        ToolException.Usage($"The queried node knows no group '{group}'.");
+        ToolException.Usage($"The queried node does not know the group '{group}'.");
 
     /// <summary>Gets the report that the live page shows, too.</summary>
     public Task<JsonDocument> GetReportAsync(CancellationToken cancellationToken) =>
@@ -63,9 +63,9 @@ internal sealed class Session(MemberClient client, Arguments arguments, Output o
         {
             1 => found[0],
             0 => throw await FindGoneAsync(text, cancellationToken)
-                ?? ToolException.Usage($"There is no {kind} '{text}'. See nodegroups members."),
+                ?? ToolException.Usage($"There is no {kind} '{text}'. Run 'nodegroups members' to list the nodes."),
             _ => throw ToolException.Usage(
-                $"'{text}' is ambiguous: {string.Join(", ", found)}. Write the address or the id."),
+                $"'{text}' is ambiguous: {string.Join(", ", found)}. Specify the node's address or ID."),
         };
     }
 

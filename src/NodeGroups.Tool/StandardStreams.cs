@@ -52,6 +52,6 @@ internal static class StandardStreams
     {
         public override Encoding Encoding => Encoding.UTF8;
 
-        public override void Write(char value) => throw new IOException("It is closed.");
+        public override void Write(char value) => throw new IOException("The stream is closed.");
     }
 }

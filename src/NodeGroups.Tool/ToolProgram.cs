@@ -77,7 +77,7 @@ internal static class ToolProgram
         catch (Exception exception)
         {
             // The runtime ends an unhandled exception by a signal, which Linux drops for a container's process 1.
-            errors.Error($"The command has a defect: {exception}".ReplaceLineEndings(" "), ToolExitCode.Defect);
+            errors.Error($"The CLI has a bug: {exception}".ReplaceLineEndings(" "), ToolExitCode.Defect);
             return ToolExitCode.Defect;
         }
 

@@ -23,7 +23,7 @@ internal sealed class TypedLine
             {
                 Options[option.Name] = given.IdentifierTokenCount == 1
                     ? string.Concat(given.Tokens.Select(static token => token.Value))
-                    : throw ToolException.Usage($"{option.Name} is given twice.");
+                    : throw ToolException.Usage($"{option.Name} was specified more than once.");
             }
         }
 
@@ -47,32 +47,32 @@ internal sealed class TypedLine
         if (Command.Length == 0)
         {
             throw ToolException.Usage(_result.UnmatchedTokens is [var word, ..]
-                ? $"'{word}' is no command. Try nodegroups --help."
+                ? $"'{word}' is not a command. Try nodegroups --help."
                 : "A command is missing. Try nodegroups --help.");
         }
 
         if (Command is "values" or "key" || (command.Subcommands.Count > 0 && _result.UnmatchedTokens.Count > 0))
         {
             string actions = string.Join('|', command.Subcommands.Select(static action => action.Name));
-            throw ToolException.Usage($"Write: nodegroups {Command} {actions}. {AdviseHelp(command)}");
+            throw ToolException.Usage($"Usage: nodegroups {Command} {actions}. {AdviseHelp(command)}");
         }
 
         if (Options.Keys.FirstOrDefault(option => !CommandSyntax.Takes(Command, option)) is { } foreign)
         {
-            throw ToolException.Usage($"{Command} takes no {foreign}. {AdviseHelp(command)}");
+            throw ToolException.Usage($"The command '{Command}' does not accept {foreign}. {AdviseHelp(command)}");
         }
 
         // In a call, --group stands for the first value.
         Argument[] expected = [.. command.Arguments.Skip(Command == "call" && Options.ContainsKey("--group") ? 1 : 0)];
         if (_result.UnmatchedTokens.Concat(Values.Skip(expected.Length)).FirstOrDefault() is { } extra)
         {
-            throw ToolException.Usage($"'{extra}' is not expected. {AdviseHelp(command)}");
+            throw ToolException.Usage($"Unexpected argument '{extra}'. {AdviseHelp(command)}");
         }
 
         if (Values.Count < expected.Count(IsRequired))
         {
             IEnumerable<string> names = expected.Select(static value => IsRequired(value) ? value.Name : $"[{value.Name}]");
-            throw ToolException.Usage($"Write: nodegroups {string.Join(' ', names.Prepend(Command))}");
+            throw ToolException.Usage($"Usage: nodegroups {string.Join(' ', names.Prepend(Command))}");
         }
     }
 
@@ -98,10 +98,12 @@ internal sealed class TypedLine
 
             string[] parts = word.Split('=', 2);
             Option option = FindOption(root, word)
-                ?? throw ToolException.Usage($"{parts[0]} is no option. {AdviseHelp(root.Parse(words, s_literal).CommandResult.Command)}");
+                ?? throw ToolException.Usage(
+                    $"{parts[0]} is not an option. {AdviseHelp(root.Parse(words, s_literal).CommandResult.Command)}");
             if (option.Arity.MaximumNumberOfValues == 0)
             {
-                words.Add(parts.Length == 1 ? word : throw ToolException.Usage($"{option.Name} takes no value."));
+                words.Add(parts.Length == 1 ? word : throw ToolException.Usage(
+                    $"{option.Name} does not take a value."));
                 continue;
             }
 

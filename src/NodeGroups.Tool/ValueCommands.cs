@@ -53,12 +53,13 @@ internal static class ValueCommands
         }
         else if (rows.Count == 0 && gap is null)
         {
-            session.Output.Line($"The map {map} of {GroupOf(session)} has no values. See nodegroups values list.");
+            session.Output.Line(
+                $"The map {map} of {GroupOf(session)} has no values. Run 'nodegroups values list' to list the maps.");
         }
         else if (rows.Exists(static row => row.Refusal is not null))
         {
             session.Output.Table(
-                [.. ValueRow.Titles, "REFUSED BY"],
+                [.. ValueRow.Titles, "REJECTED BY"],
                 rows.ConvertAll(static row => (string[])[.. row.ToCells(), row.Refusal ?? string.Empty]));
         }
         else
@@ -80,7 +81,8 @@ internal static class ValueCommands
 
         ValueRow row = new(entries[0]);
         string value = row.ToJson()
-            ?? throw new ToolException(ToolExitCode.Failed, $"The value {Describe(session, map, key)} is no JSON.");
+            ?? throw new ToolException(
+                ToolExitCode.Failed, $"The value {Describe(session, map, key)} is not valid JSON.");
         if (session.Output.IsJson)
         {
             session.Output.Json(row.WriteTo);
@@ -111,8 +113,8 @@ internal static class ValueCommands
             // Not the code of a missing value: a script would take it for one, and write its default.
             gap ??= page.GetProperty("isComplete").GetBoolean() ? null : new ToolException(
                 ToolExitCode.Unreachable,
-                $"The copy of {page.GetProperty("member")} is incomplete, so values may be missing or old. Try again, "
-                + "or name another member with --node.");
+                $"{page.GetProperty("member")} has an incomplete copy of the values, so some may be missing or "
+                + "outdated. Try again, or specify another member with --node.");
         }
         while (after is not null);
 
@@ -155,7 +157,9 @@ internal static class ValueCommands
             output.Line($"Stored: {Tell("isStored", "canBeStored", "no member has a data folder")}");
             if (!Is("isComplete"))
             {
-                output.Line($"The copy of {reply.GetProperty("member")} is incomplete: a value that it lacks may win.");
+                output.Line(
+                    $"{reply.GetProperty("member")} has an incomplete copy of the values, so a value that it has not "
+                    + "received yet may override this change.");
             }
 
             WriteHints(reply, map, output);
@@ -168,25 +172,25 @@ internal static class ValueCommands
         if (reply.TryGetProperty("settingProblem", out JsonElement problem) && problem.GetString() is { } text)
         {
             string advice = hasEffect
-                ? "correct it."
-                : "correct it now: an instance that starts lacks the key's earlier value.";
+                ? "set a valid value."
+                : "set a valid value now, because new instances will not get the key's previous value.";
             throw new ToolException(
                 ToolExitCode.Failed,
-                $"{(hasEffect ? effect : reply).GetProperty("member")} does not apply the change: {text} It is in the "
-                + $"map all the same. If it is a mistake, {advice}");
+                $"{(hasEffect ? effect : reply).GetProperty("member")} did not apply the change: {text} The change "
+                + $"remains in the map. If it was a mistake, {advice}");
         }
 
         return (Is("isCopied") || !Is("canBeCopied")) && (Is("isStored") || !Is("canBeStored"))
             ? ToolExitCode.Ok
             : throw new ToolException(
                 ToolExitCode.Failed,
-                $"The change has taken effect on {reply.GetProperty("member")} and still spreads, but it is not "
-                + "confirmed. See nodegroups status.");
+                $"The change took effect on {reply.GetProperty("member")} and is still spreading, but it was not "
+                + "acknowledged. Run 'nodegroups status' to check the members.");
 
         bool Is(string property) => reply.GetProperty(property).GetBoolean();
 
         string Tell(string confirmed, string possible, string obstacle) =>
-            Is(confirmed) ? "yes" : Is(possible) ? "not confirmed" : $"no ({obstacle})";
+            Is(confirmed) ? "yes" : Is(possible) ? "not acknowledged" : $"no ({obstacle})";
 
         void WriteEdit(Utf8JsonWriter json)
         {
@@ -230,11 +234,11 @@ internal static class ValueCommands
 
     private static string MapOf(string text) => !ReservedNames.Contains(CallCommands.NameOf(text, "MAP"))
         ? text
-        : throw ToolException.Usage($"Maps that begin with '{ReservedNames.Prefix}' are the library's.");
+        : throw ToolException.Usage($"Map names that start with '{ReservedNames.Prefix}' are reserved.");
 
     private static string KeyOf(string text) => Utf8Text.CountBytes(text) is > 0 and <= ValueLimits.KeyBytes
         ? text
-        : throw ToolException.Usage($"KEY is a text of 1 to {ValueLimits.KeyBytes} bytes in UTF-8.");
+        : throw ToolException.Usage($"KEY must be a string of 1 to {ValueLimits.KeyBytes} bytes in UTF-8.");
 
     private static byte[] ValueOf(string text)
     {

@@ -54,7 +54,7 @@ internal sealed class ValueRow(JsonElement entry)
     /// <summary>Returns the cells under <see cref="Titles"/>. A writer that is gone has only its id.</summary>
     public string[] ToCells()
     {
-        string value = ToJson() ?? "(no JSON)";
+        string value = ToJson() ?? "(not valid JSON)";
         if (value.Length > PreviewLimit)
         {
             value = $"{value[..(PreviewLimit - (char.IsLowSurrogate(value[PreviewLimit - 1]) ? 2 : 1))]}…";
@@ -77,7 +77,7 @@ internal sealed class ValueRow(JsonElement entry)
         }
         else
         {
-            json.WriteString("error", "The value is no JSON.");
+            json.WriteString("error", "The value is not valid JSON.");
         }
 
         if (Refusal is not null)

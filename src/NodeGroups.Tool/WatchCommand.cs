@@ -58,7 +58,7 @@ internal sealed class WatchCommand(
             {
                 if (!isSilent)
                 {
-                    errors.Error($"No news since {_newsAt:HH:mm:ss}. {problem.Message} Trying again.");
+                    errors.Error($"No updates since {_newsAt:HH:mm:ss}. {problem.Message} Retrying.");
                     isSilent = true;
                 }
             }
