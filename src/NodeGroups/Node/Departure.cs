@@ -30,7 +30,8 @@ internal sealed class Departure(NodeContext context)
         }
 
         context.Runtime.Post(new AnnounceDrain());
-        context.Loops.Start("notifying joining members of the stop", () => FollowJoinsAsync(view), context.Runtime.Stopped);
+        context.Loops.Start(
+            "notifying new members of the shutdown", () => FollowJoinsAsync(view), context.Runtime.Stopped);
         await Task.WhenAll(
         [
             .. view.Members.Where(member => member.Id != context.Id).Select(ConfirmDrainAsync),

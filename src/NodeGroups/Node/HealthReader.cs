@@ -18,17 +18,17 @@ internal static class HealthReader
 
         if (node.Context.IsStopping)
         {
-            return Unready("The node is stopping.");
+            return Unready("The node is shutting down.");
         }
 
         if (!node.Runtime.Check.IsAnswering())
         {
-            return Unready("The node's loop has stood still for ten seconds.", isLive: false);
+            return Unready("The node's processing loop has not responded for ten seconds.", isLive: false);
         }
 
         if (node.Context.Loops.FindStuck() is { } stuck)
         {
-            return Unready($"The node keeps failing at {stuck}. Its log has the exception.", isLive: false);
+            return Unready($"The node keeps failing while {stuck}. See the log for the exception.", isLive: false);
         }
 
         if (!node.Runtime.Joined.Task.IsCompletedSuccessfully)
@@ -38,18 +38,20 @@ internal static class HealthReader
 
         if (!node.HasStarted)
         {
-            return Unready($"The node waits for members: {node.Context.Options.MinimumMembers} are required.");
+            return Unready(
+                $"The node is waiting until the cluster has {node.Context.Options.MinimumMembers} members "
+                + "(MinimumMembers).");
         }
 
         if (hasEndedReceiving)
         {
-            return Unready("The node's transport has ended, so it receives nothing.", isLive: false);
+            return Unready("The node's transport has closed, so the node cannot receive anything.", isLive: false);
         }
 
         // A restart would not help, and a new file needs none: the node stays live.
         if (node.Context.Transport is IInspectableTransport { CredentialProblem: { } problem })
         {
-            return Unready($"Other nodes refuse this one: {problem}.");
+            return Unready($"Other nodes reject this node: {problem}.");
         }
 
         int members = node.All.View.Members.Count;
@@ -58,13 +60,13 @@ internal static class HealthReader
             && losses.Select(loss => transport.DistrustAt(loss.Member.Address)).OfType<string>().FirstOrDefault()
                 is { } reason)
         {
-            return Unready($"Other nodes refuse this one: {reason}");
+            return Unready($"Other nodes reject this node: {reason}");
         }
 
         int lost = losses.Count;
         string description = lost == 0
             ? $"The node is up. Members in view: {members}."
-            : $"The node is up, but all others have failed: {lost}.";
+            : $"The node is up, but all other members have failed. Failed members: {lost}.";
         if (node.IgnoresKey)
         {
             description += $" {SecurityChoice.KeyNotForTransport}";

@@ -281,7 +281,7 @@ public sealed class Node : INode, INodeParts
     internal async Task ReportStoppedAsync()
     {
         NodeLog.Stopped(
-            Context.Logger, Runtime.Joined.Task.IsCompleted ? string.Empty : " It had not joined a cluster.");
+            Context.Logger, Runtime.Joined.Task.IsCompleted ? string.Empty : " The node had not joined a cluster.");
         await _loggers.FlushAsync().ConfigureAwait(false);
         _stopped.TrySetResult();
     }

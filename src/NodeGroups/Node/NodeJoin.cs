@@ -79,7 +79,7 @@ internal static class NodeJoin
         if (node.Context.Transport is TcpTransport)
         {
             node.Context.Loops.StartOnce(
-            "checking its address",
+            "checking the node's address",
             () => new AddressCheck(node.Context).RunAsync(AddressCheck.PausesFor(node.Address)));
         }
 

@@ -14,7 +14,7 @@ internal static class ListenerFailures
     {
         RateLimitedLog limit = new(
             time,
-            count => NodeLog.NoticesLeftOut(logger, count, "failed listeners"),
+            count => NodeLog.NoticesLeftOut(logger, count, "failed metrics or trace listeners"),
             limit: 1,
             TimeSpan.FromMinutes(1));
         s_nodes[node] = new Target(logger, limit);

@@ -7,21 +7,23 @@ internal static partial class GossipLog
 {
     /// <remarks>See <see href="../docs/reference/delivery.md#lost-messages">lost messages</see>.</remarks>
     [LoggerMessage(1200, LogLevel.Warning,
-        "This node has lost messages ({Detail}): no member kept them until it could fetch them, or it left the group while "
-        + "they were under way. The usual cause is a network partition or a pause that outlasted Gossip.Retention. If the cause "
-        + "is load, publish more slowly, or raise Gossip.RetainedRumorsLimit (up to 262,144) or Gossip.RetainedBytesLimit "
-        + "on all members, and for large messages Gossip.Large.BytesLimit.")]
+        "This node lost messages ({Detail}). Either no member kept them long enough for this node to fetch them, or "
+        + "this node left the group while they were in transit. The usual cause is a network partition or a process "
+        + "pause that lasted longer than Gossip.Retention. If the cause is load, publish more slowly, or raise "
+        + "Gossip.RetainedRumorsLimit (up to 262,144) or Gossip.RetainedBytesLimit on all members. For large messages, "
+        + "raise Gossip.Large.BytesLimit.")]
     public static partial void RumorLost(ILogger logger, string detail);
 
-    /// <remarks>The members of a group must reach each other directly. See
-    /// <see href="../docs/reference/delivery.md#losses-that-cannot-be-counted">what cannot be counted</see>.</remarks>
+    /// <remarks>The members of a group must be able to reach each other directly. See
+    /// <see href="../docs/reference/delivery.md#losses-that-cannot-be-counted">losses that cannot be
+    /// counted</see>.</remarks>
     [LoggerMessage(1210, LogLevel.Warning,
         "This node may have missed messages of group {Group}: {Reason}. Check the network and the firewalls between "
         + "the group's members.")]
     public static partial void GroupCutOff(ILogger logger, string group, string reason);
 
-    /// <remarks>Correct the strategy if it is your own. Otherwise report the line. If its function has made no instance, the
-    /// node uses <c>push</c> for that group.</remarks>
+    /// <remarks>If it is a custom strategy, fix it. Otherwise, report this log entry as a bug. If the strategy's
+    /// factory did not create an instance, the node uses <c>push</c> for that group.</remarks>
     [LoggerMessage(1201, LogLevel.Error, "A gossip strategy failed, and its decision was skipped: {Detail}")]
     public static partial void StrategyFailed(ILogger logger, string detail, Exception? exception);
 
@@ -29,13 +31,14 @@ internal static partial class GossipLog
     public static partial void MessageDropped(ILogger logger, string detail);
 
     [LoggerMessage(1203, LogLevel.Debug,
-        "Strategy auto chose another route for rumors published here, {Detail}; predicted: {Prediction}.")]
+        "The strategy auto chose a different route for this node's messages {Detail}. Prediction: {Prediction}.")]
     public static partial void RouteChosen(ILogger logger, string detail, string prediction);
 
-    /// <remarks>Give publisher and subscriber the same type: declare the topic once, in shared code.</remarks>
+    /// <remarks>The publisher and the subscriber must use the same type. Declare the topic once, in shared
+    /// code.</remarks>
     [LoggerMessage(1204, LogLevel.Warning,
-        "Dropped a message of topic {Topic} from {Sender} ({Count} so far): it is {Payload} and could not be read as "
-        + "{Type}. {Cause}")]
+        "Dropped a message of topic {Topic} from {Sender} ({Count} so far), because it could not be read as {Type}. "
+        + "The payload is {Payload}. {Cause}")]
     public static partial void MessageUnreadable(
         ILogger logger,
         string topic,
@@ -46,23 +49,25 @@ internal static partial class GossipLog
         string cause,
         Exception? exception);
 
-    /// <remarks>Or give it a larger buffer, or choose
-    /// <see href="../docs/gossip.md#slow-subscribers"><c>HoldPublishers</c></see>.</remarks>
+    /// <remarks>Alternatively, give the subscription a larger buffer, or choose
+    /// <see href="../docs/gossip.md#slow-subscribers"><c>HoldPublishers</c></see>. Each subscription logs this warning
+    /// once.</remarks>
     [LoggerMessage(1205, LogLevel.Warning,
-        "A subscription to topic {Topic} of group {Group} is full, and drops its oldest messages. Read it faster, or "
-        + "dispose it if nothing reads it. Its further drops are only counted.")]
+        "The buffer of a subscription to topic {Topic} in group {Group} is full, so its oldest messages are being "
+        + "dropped. Read the subscription faster, or dispose it if it is unused. This is logged once, and counted in "
+        + "the metric nodegroups.rumors.dropped.")]
     public static partial void SubscriptionFull(ILogger logger, string topic, string group);
 
     /// <remarks>See <see href="../docs/calls.md#write-handlers">write handlers</see>.</remarks>
     [LoggerMessage(1206, LogLevel.Warning,
-        "Readers of topic {Topic} of group {Group} have blocked {Threads} threads for a second, and this node had to wait "
-        + "for one: await instead of blocking.")]
+        "Subscribers of topic {Topic} in group {Group} blocked {Threads} threads for a second, so this node had to "
+        + "wait for a free thread. Use await in the subscribers instead of blocking.")]
     public static partial void ReaderBlocks(ILogger logger, string topic, string group, int threads);
 
-    /// <remarks>See <see href="../docs/gossip.md#slow-subscribers">slow readers</see>.</remarks>
+    /// <remarks>See <see href="../docs/gossip.md#slow-subscribers">slow subscribers</see>.</remarks>
     [LoggerMessage(1207, LogLevel.Warning,
-        "A reader of topic {Topic} of group {Group} took no message for {Seconds} s, and held up a publication of its own node "
-        + "in that group. If that reader awaits GossipAsync, it waits for itself: publish in another group. Otherwise, find "
-        + "what blocks it.")]
+        "A subscriber of topic {Topic} in group {Group} read no message for {Seconds} s, which delayed a message that "
+        + "this node was publishing in the same group. If the subscriber awaits GossipAsync, it is waiting for itself, "
+        + "so publish in another group. Otherwise, find out what blocks the subscriber.")]
     public static partial void ReaderHoldsOwnNode(ILogger logger, string topic, string group, double seconds);
 }

@@ -11,153 +11,162 @@ internal static partial class NodeLog
     [LoggerMessage(1006, LogLevel.Information, "Advertising {Address} to other nodes.")]
     public static partial void Advertised(ILogger logger, NodeAddress address);
 
-    /// <remarks>After an <c>OutOfMemoryException</c>, give the process more memory. Check a custom transport against
-    /// the rules for <see href="../docs/transports.md#frames-and-queues">frames</see>. Report any other
-    /// exception.</remarks>
-    [LoggerMessage(1001, LogLevel.Error, "The node failed to process an input and skipped it. {Cause}")]
+    /// <remarks>After an <c>OutOfMemoryException</c>, give the process more memory. If you use a custom transport,
+    /// check it against the rules for <see href="../docs/transports.md#frames-and-queues">frames</see>. Report any
+    /// other exception as a bug.</remarks>
+    [LoggerMessage(1001, LogLevel.Error,
+        "The node failed to process a frame or an internal command, and skipped it. {Cause}")]
     public static partial void InputFailed(ILogger logger, string cause, Exception exception);
 
-    /// <remarks>If the failure lasts, the check <c>live</c> fails.</remarks>
+    /// <remarks>If the failure persists, the health check <c>live</c> fails.</remarks>
     [LoggerMessage(1002, LogLevel.Error,
-        "Receiving from the transport failed. Trying again in {Seconds} s. If this repeats, correct the transport if "
-        + "it is your own, else restart the node.")]
+        "Receiving from the transport failed. The node will retry in {Seconds} s. If the failure repeats and you use a "
+        + "custom transport, fix the transport. Otherwise, restart the node.")]
     public static partial void ReceiveFailed(ILogger logger, double seconds, Exception exception);
 
-    /// <remarks>If the <see href="../docs/transports.md">transport</see> is not your own, report the exception.</remarks>
+    /// <remarks>If you do not use a <see href="../docs/transports.md">custom transport</see>, report the exception as a
+    /// bug.</remarks>
     [LoggerMessage(1060, LogLevel.Error,
-        "Sending a frame to {Address} failed, and the frame is lost. If the transport is your own, correct it: its "
-        + "SendAsync should queue the frame, and report a failed connection as a signal.")]
+        "Sending a frame to {Address} failed, and the frame was lost. If you use a custom transport, its SendAsync "
+        + "should not throw. It should queue the frame, and report a failed connection as a signal.")]
     public static partial void SendFailed(ILogger logger, NodeAddress address, Exception exception);
 
-    /// <remarks>If the failure lasts, the check <c>live</c> fails.</remarks>
+    /// <remarks>If the failure persists, the health check <c>live</c> fails.</remarks>
     [LoggerMessage(1062, LogLevel.Error,
-        "The node failed at {What}, and continues. If the process has run out of memory, give it more. If the stack "
-        + "trace shows your own code, fix that code. Otherwise this is a defect of NodeGroups: report the exception.")]
+        "An error occurred while {What}. The node will keep running. If the process ran out of memory, give it more. "
+        + "If the stack trace shows your own code, fix that code. Otherwise, report the exception as a bug in "
+        + "NodeGroups.")]
     public static partial void LoopFailed(ILogger logger, string what, Exception exception);
 
-    /// <remarks>A <see href="../docs/hosting.md#migrations-and-short-lived-programs">job</see> has changed a cache, and has reached no instance
-    /// before its end. If no instance runs, nothing is wrong. Otherwise correct the cause in the line, and clear the
-    /// cache.</remarks>
+    /// <remarks>A <see href="../docs/hosting.md#migrations-and-short-lived-programs">short-lived program</see> changed
+    /// a cache, but could not notify any instance before it exited. If no instance is running, you can ignore this
+    /// warning. Otherwise, fix the cause that the warning names, and clear the cache.</remarks>
     [LoggerMessage(1063, LogLevel.Warning,
-        "This process ends before its node has started, and could not reach the cluster to publish its changes. {Cause}")]
+        "This process is exiting without having started its node, and could not reach the cluster to publish its "
+        + "changes. {Cause}")]
     public static partial void NotHandedOver(ILogger logger, string cause, Exception? exception);
 
-    /// <remarks>If this is no <see href="../docs/hosting.md#migrations-and-short-lived-programs">job</see>, its host will fail to start: read
-    /// event 1042.</remarks>
+    /// <remarks>Unless this process is a <see href="../docs/hosting.md#migrations-and-short-lived-programs">short-lived
+    /// program</see>, its host will fail to start. Log event 1042 says what is in use.</remarks>
     [LoggerMessage(1064, LogLevel.Warning,
-        "The port or the data folder is still in use, so this process continues as a job, with a node at a free port. It "
-        + "cannot run its host. To spare a job this wait, give it port 0 in Listen and no DataFolder.")]
+        "The port or the data folder is still in use, so the node started on a free port, and the host cannot start. "
+        + "For a short-lived program such as a migration, set port 0 in Listen and leave DataFolder unset to avoid the "
+        + "wait.")]
     public static partial void RunsAsJob(ILogger logger);
 
     /// <remarks>See the rules for a <see href="../docs/transports.md#addresses-and-connections">handshake</see>.</remarks>
     [LoggerMessage(1070, LogLevel.Error,
-        "The transport has delivered a frame without the id of its sender. The node drops all such frames, and logs "
-        + "only this one. Correct the transport: exchange context.NodeId in its handshake, and name it in each "
-        + "ReceivedFrame.")]
+        "The transport delivered a frame without the ID of its sender. The node will drop all such frames. Change the "
+        + "transport so that it exchanges context.NodeId in its handshake, and passes the sender's ID in each "
+        + "ReceivedFrame. This is logged once, and counted in the metric nodegroups.frames.dropped.")]
     public static partial void SenderMissing(ILogger logger);
 
     [LoggerMessage(1071, LogLevel.Warning,
-        "The transport's LocalAddress has no {Part}, so other nodes may not reach this one. Correct the transport: "
-        + "return the address at which it listens, with the port in use.")]
+        "The transport's LocalAddress has no {Part}, so other nodes may be unable to reach this node. Change "
+        + "LocalAddress to return the address at which the transport listens, including the actual port.")]
     public static partial void AddressIncomplete(ILogger logger, string part);
 
-    /// <remarks>Or give the process more memory.</remarks>
+    /// <remarks>Alternatively, give the process more memory.</remarks>
     [LoggerMessage(1072, LogLevel.Warning,
-        "Large messages may take {Limit} MiB, but the heap of this process only {Heap} MiB. Keep Gossip.Large.BytesLimit "
-        + "below half of the heap, or the process may run out of memory.")]
+        "Large messages can use up to {Limit} MiB, but the heap of this process is limited to {Heap} MiB, so the "
+        + "process may run out of memory. Set Gossip.Large.BytesLimit to less than half of the heap limit.")]
     public static partial void LargeLimitTooHigh(ILogger logger, long limit, long heap);
 
     /// <remarks>A node logs this once. See the <see href="../docs/reference/limits.md#memory">memory of a node</see>.</remarks>
     [LoggerMessage(1074, LogLevel.Warning,
-        "The heap of this process has only {Heap} MiB, so this node keeps fewer messages than its default limits allow. A "
-        + "member or a reader that pauses misses messages sooner. If that happens, give the process more memory.")]
+        "The heap of this process is limited to {Heap} MiB, so this node will keep fewer messages than the default "
+        + "limits allow. A member or subscriber that pauses will miss messages sooner. If messages are missed, give "
+        + "the process more memory.")]
     public static partial void SmallHeap(ILogger logger, long heap);
 
     [LoggerMessage(1003, LogLevel.Information, "Stopped.{Detail}")]
     public static partial void Stopped(ILogger logger, string detail);
 
     [LoggerMessage(1004, LogLevel.Warning,
-        "Stopping took too long at: {What}. The rest is stopped by force. The usual causes are code that does not end "
-        + "when its token is cancelled, and a slow link or disk.")]
+        "A shutdown step timed out: {What}. The shutdown will continue without waiting for that step. The usual causes "
+        + "are code that ignores its cancellation token, and a slow network or disk.")]
     public static partial void StopForced(ILogger logger, string what);
 
-    /// <remarks>An open response can be a stream of server-sent events.</remarks>
+    /// <remarks>A stream of server-sent events is an example of an unfinished response.</remarks>
     [LoggerMessage(1073, LogLevel.Warning,
-        "The host's time to stop was over before the node's turn, so running work, subscribers and handlers are not awaited. "
-        + "Look for a hosted service or an open response that has used up ShutdownTimeout.")]
+        "The host's ShutdownTimeout expired before the node began to shut down, so the node will not wait for running "
+        + "jobs, subscribers and handlers. Look for a hosted service or an unfinished HTTP response that used up the "
+        + "time.")]
     public static partial void NoTimeToStop(ILogger logger);
 
     [LoggerMessage(1005, LogLevel.Warning,
-        "Stopping failed at: {What}. The rest continues. Correct the code that the exception names.")]
+        "A shutdown step failed: {What}. The shutdown will continue. See the exception for the code that failed.")]
     public static partial void StopFailed(ILogger logger, string what, Exception exception);
 
-    /// <remarks>In an application, that time is the host's <c>ShutdownTimeout</c>.</remarks>
+    /// <remarks>In an application, the host's <c>ShutdownTimeout</c> sets the time for shutdown.</remarks>
     [LoggerMessage(1007, LogLevel.Warning,
-        "Stopped before other members had fetched a payload published here: {Transfer}. Some of them may not get it. "
-        + "Publish large messages earlier, or give the stop more time.")]
+        "The node stopped before all members had fetched a large message that it published: {Transfer}. Some members "
+        + "may not receive the message. Publish large messages earlier, or allow more time for shutdown.")]
     public static partial void PayloadGivenUp(ILogger logger, TransferProgress transfer);
 
     [LoggerMessage(1008, LogLevel.Warning,
-        "Left the group '{Group}' before all members had confirmed the messages published here. They may lose the "
-        + "last ones. Look for a slow member, or give the stop more time.")]
+        "This node left group '{Group}' before all members had acknowledged its messages. Those members may miss the "
+        + "last messages. Look for a slow member, or allow more time for shutdown.")]
     public static partial void ReceiptsGivenUp(ILogger logger, GroupName group);
 
     [LoggerMessage(1029, LogLevel.Warning,
-        "The application's TimeProvider has timestamps of its own, so publishers do not wait for confirmations, and "
-        + "members can lose messages under load. Outside tests, let GetTimestamp return the system's timestamp.")]
+        "The application's TimeProvider does not use the system's timestamps, so publishers will not wait for "
+        + "acknowledgements, and members can lose messages under load. Except in tests, make GetTimestamp return the "
+        + "system's timestamp.")]
     public static partial void NoFlowControl(ILogger logger);
 
     [LoggerMessage(1028, LogLevel.Error,
-        "The application's TimeProvider failed. The node's clock stands still until it works again: correct it.")]
+        "The application's TimeProvider failed. The node's clock will not advance until the TimeProvider works again.")]
     public static partial void ClockFailed(ILogger logger, Exception exception);
 
     /// <remarks>Each node of the process logs this at most once per minute.</remarks>
     [LoggerMessage(1080, LogLevel.Warning,
-        "A listener to metrics or traces threw an exception, so a measurement or span is missing. Fix the listener.")]
+        "A metrics or trace listener threw an exception, so a measurement or span is missing. Fix the listener.")]
     public static partial void ListenerFailed(ILogger logger, Exception exception);
 
     [LoggerMessage(1010, LogLevel.Information, "Joined the cluster. Members in view: {Total}.")]
     public static partial void Joined(ILogger logger, int total);
 
     [LoggerMessage(1021, LogLevel.Information,
-        "Started a cluster of its own, as no other seed node is configured. To join another cluster, start this node "
-        + "with the address of a member as seed node.")]
+        "Started a new cluster, because no other seed node is configured. To join an existing cluster, configure the "
+        + "address of one of its members as a seed node.")]
     public static partial void Began(ILogger logger);
 
     [LoggerMessage(1030, LogLevel.Information,
-        "No other seed node has answered, so this node started a cluster of its own. It keeps looking; when "
-        + "one answers, both clusters become one.")]
+        "No other seed node responded, so this node started a new cluster. It will keep trying the seed nodes, and the "
+        + "clusters will merge when a seed node responds.")]
     public static partial void StartedAlone(ILogger logger);
 
-    [LoggerMessage(1032, LogLevel.Information, "Waiting until {Minimum} members, this node included, see each other.")]
+    [LoggerMessage(1032, LogLevel.Information, "Waiting until {Minimum} members, including this node, see each other.")]
     public static partial void AwaitsMembers(ILogger logger, int minimum);
 
-    /// <remarks>A source is, for example, a seeds file or folder. The node logs a problem when it changes. If your own
-    /// source keeps throwing the same exception, the node logs it every ten minutes, and event 1014 has the
-    /// count.</remarks>
-    [LoggerMessage(1033, LogLevel.Warning,
-        "No seed nodes from {Source}. Trying again; if this repeats, correct the source. {Problem}")]
+    /// <remarks>A source of seed nodes is, for example, a seeds file or a seeds folder. The node logs this again only
+    /// when the problem changes. If a custom source keeps throwing the same exception, the node logs it every ten
+    /// minutes, and log event 1014 reports how often it was suppressed.</remarks>
+    [LoggerMessage(1033, LogLevel.Warning, "Could not get seed nodes from {Source}. The node will retry. {Problem}")]
     public static partial void NoSeedsFound(ILogger logger, string source, string problem, Exception? exception);
 
     [LoggerMessage(1034, LogLevel.Warning,
-        "The configuration has no section {Missing}, so the node has only the options of the program. Did you mean "
-        + "{Similar}?")]
+        "The configuration has no section {Missing}, so the node will use only the options that are set in code. Did "
+        + "you mean {Similar}?")]
     public static partial void SectionMissing(ILogger logger, string missing, string similar);
 
     [LoggerMessage(1061, LogLevel.Warning,
-        "Configure<NodeOptions> and PostConfigure<NodeOptions> have no effect on the node. Pass the function or the "
-        + "section to AddNodeGroups instead, which you can call several times.")]
+        "Configure<NodeOptions> and PostConfigure<NodeOptions> have no effect on the node. Pass the callback or the "
+        + "configuration section to AddNodeGroups instead. You can call AddNodeGroups several times.")]
     public static partial void SetupIgnored(ILogger logger);
 
     /// <remarks>The node's port or data folder is in use, and the application
-    /// <see href="../docs/reference/lifecycle.md#overlapping-restarts">waits for it</see>. If no earlier process is stopping, give each
-    /// node its own.</remarks>
+    /// <see href="../docs/reference/lifecycle.md#overlapping-restarts">waits until it is free</see>. If no previous
+    /// process is shutting down, give each node its own port and data folder.</remarks>
     [LoggerMessage(1042, LogLevel.Warning,
-        "{Problem} Trying again for up to {Seconds} s, as an earlier process of the application may still be stopping.")]
+        "{Problem} The node will retry for up to {Seconds} s, because a previous process of the application may still "
+        + "be shutting down.")]
     public static partial void AwaitsPredecessor(ILogger logger, string problem, double seconds);
 
-    /// <remarks>An environment variable looks like a setting but is not used, or two spellings of one setting have different
-    /// values. Use the spelling that the line gives; see <see href="../docs/configuration.md#environment-variables">variables</see>.</remarks>
+    /// <remarks>An environment variable looks like a setting but is not used, or two spellings of one setting have
+    /// different values. Use the spelling that the warning gives. See
+    /// <see href="../docs/configuration.md#environment-variables">environment variables</see>.</remarks>
     [LoggerMessage(1040, LogLevel.Warning, "{Problem}")]
     public static partial void VariableIgnored(ILogger logger, string problem);
 
@@ -168,81 +177,87 @@ internal static partial class NodeLog
     public static partial void MemberLeft(ILogger logger, Member? member, int left);
 
     [LoggerMessage(1018, LogLevel.Warning,
-        "{Member} does not answer and is suspected. Within seconds it proves to be alive or is declared dead.")]
+        "{Member} is not responding, and is now suspect. It will be declared dead unless it responds soon.")]
     public static partial void MemberSuspected(ILogger logger, Member? member);
 
     [LoggerMessage(1019, LogLevel.Information, "{Member} is alive. Members in view: {Total}.")]
     public static partial void MemberRefuted(ILogger logger, Member? member, int total);
 
-    /// <remarks>Check its process and its host. If it still runs, it returns by itself.</remarks>
-    [LoggerMessage(1011, LogLevel.Warning, "{Member} is declared dead: {Cause} Members in view: {Left}.")]
+    /// <remarks>Check the member's process and machine. If the member is still running, it will rejoin
+    /// automatically.</remarks>
+    [LoggerMessage(1011, LogLevel.Warning, "{Member} was declared dead: {Cause} Members in view: {Left}.")]
     public static partial void MemberDied(ILogger logger, Member? member, string cause, int left);
 
-    /// <remarks>Check their processes and hosts. Those that still run return by themselves.</remarks>
+    /// <remarks>Check the members' processes and machines. Members that are still running will rejoin
+    /// automatically.</remarks>
     [LoggerMessage(1023, LogLevel.Warning,
-        "{Count} members are declared dead: {Members}. {Causes} Members in view: {Left}.")]
+        "{Count} members were declared dead: {Members}. {Causes} Members in view: {Left}.")]
     public static partial void MembersDied(ILogger logger, int count, string members, string causes, int left);
 
-    /// <remarks>Event 1025 reports that they are back or replaced.</remarks>
+    /// <remarks>Log event 1025 reports when the members have rejoined or been replaced.</remarks>
     [LoggerMessage(1024, LogLevel.Warning,
-        "{Count} of {Total} members were lost within seconds. If their processes still run, check the network between "
-        + "them and this node. They return by themselves when it works again.")]
+        "{Count} of {Total} members were lost within seconds. If their processes are still running, check the network "
+        + "between them and this node. They will rejoin automatically when the network recovers.")]
     public static partial void HalfLost(ILogger logger, int count, int total);
 
-    [LoggerMessage(1025, LogLevel.Information, "The lost members are back or replaced. Members in view: {Total}.")]
+    [LoggerMessage(1025, LogLevel.Information,
+        "The lost members have rejoined or been replaced. Members in view: {Total}.")]
     public static partial void WholeAgain(ILogger logger, int total);
 
     [LoggerMessage(1026, LogLevel.Warning,
-        "{Count} members do not answer and are suspected: {Members}. Within seconds each proves to be alive or is "
-        + "declared dead.")]
+        "{Count} members are not responding, and are now suspect: {Members}. Each will be declared dead unless it "
+        + "responds soon.")]
     public static partial void MembersSuspected(ILogger logger, int count, string members);
 
     [LoggerMessage(1027, LogLevel.Information, "{Count} members are alive: {Members}. Members in view: {Total}.")]
     public static partial void MembersRefuted(ILogger logger, int count, string members, int total);
 
     [LoggerMessage(1050, LogLevel.Information,
-        "{Member} is slow, so this node turns to others first. That is normal for a while after it was declared dead. "
-        + "Otherwise check its processor, its thread pool and its link.")]
+        "{Member} is slow, so this node will prefer other members. This is normal for a while after a member was "
+        + "declared dead. Otherwise, check the member's CPU, thread pool and network.")]
     public static partial void MemberSlow(ILogger logger, Member member);
 
-    [LoggerMessage(1051, LogLevel.Information, "{Member} is no slower than the other members.")]
+    [LoggerMessage(1051, LogLevel.Information, "{Member} is no longer slow.")]
     public static partial void MemberPrompt(ILogger logger, Member member);
 
-    /// <remarks>The node needs some quiet seconds to recover.</remarks>
+    /// <remarks>The node needs a few seconds without further disruption to recover.</remarks>
     [LoggerMessage(1020, LogLevel.Warning,
-        "Other members suspected this node or declared it dead, and it has refuted that. This is normal after a pause or a "
-        + "network failure. If it repeats without one, the machine is overloaded, or a link is full or loses many packets.")]
+        "Other members suspected this node or declared it dead, so it announced that it is alive. This is normal after "
+        + "a process pause or a network failure. If it repeats without such a cause, the machine is overloaded, or the "
+        + "network is saturated or loses many packets.")]
     public static partial void SelfRefuted(ILogger logger);
 
     [LoggerMessage(1012, LogLevel.Debug, "Joining through seed node {Seed}.")]
     public static partial void JoinAttempt(ILogger logger, string seed);
 
-    /// <remarks>Only the first line is a warning. The settings include <c>ClusterId</c> and the key.</remarks>
+    /// <remarks>Only the first occurrence is logged as a warning. The settings to check include <c>ClusterId</c> and
+    /// the cluster key.</remarks>
     [LoggerMessage(EventId = 1013, Message =
-        "Could not join through {Seed}: {Problem} Trying again. If this repeats, check that the seed nodes run, their "
-        + "addresses and their settings.")]
+        "Could not join the cluster through {Seed}: {Problem} The node will retry. If the failure repeats, check that "
+        + "the seed nodes are running, and that their addresses and settings are correct.")]
     public static partial void JoinRepeated(ILogger logger, LogLevel level, string seed, string problem);
 
     [LoggerMessage(1015, LogLevel.Error,
-        "Two running nodes have the same address: {Detail}. Others can reach only one of them. Give each node its own "
-        + "Listen and Advertise address.")]
+        "Two running nodes have the same address: {Detail}. Other nodes can reach only one of them. Give each node its "
+        + "own Listen and Advertise address.")]
     public static partial void AddressConflict(ILogger logger, string detail);
 
     /// <remarks>Also open the <see href="../docs/deployment.md#ports-and-addresses">port</see> in the firewall.</remarks>
     [LoggerMessage(1031, LogLevel.Warning,
-        "{Member} cannot connect to {Address}, the address of this node: calls to it can fail. Set Advertise or Listen "
-        + "to an address and port that all nodes reach.")]
+        "{Member} could not connect to this node at {Address}, so calls to this node may fail. Set Advertise or Listen "
+        + "to an address and port that all nodes can reach.")]
     public static partial void NotReachable(ILogger logger, Member member, NodeAddress address);
 
     [LoggerMessage(1014, LogLevel.Warning,
-        "{Suppressed} similar messages about {Kind} were suppressed. Earlier ones say what to do.")]
+        "Suppressed {Suppressed} similar messages about {Kind}. See the earlier messages for the cause.")]
     public static partial void NoticesLeftOut(ILogger logger, long suppressed, string kind);
 
-    [LoggerMessage(1041, LogLevel.Information, "{Suppressed} similar messages about {Kind} were suppressed.")]
+    [LoggerMessage(1041, LogLevel.Information, "Suppressed {Suppressed} similar messages about {Kind}.")]
     public static partial void RoutineNoticesLeftOut(ILogger logger, long suppressed, string kind);
 
     /// <remarks>The node never waits for a logger.</remarks>
     [LoggerMessage(1022, LogLevel.Warning,
-        "{Count} log lines of this node were not written: {Problem}. Correct the logger, or log less.")]
+        "{Count} log entries of this node were dropped, because {Problem}. Check the logging provider, or raise the "
+        + "minimum log level.")]
     public static partial void LinesLost(ILogger logger, long count, string problem);
 }

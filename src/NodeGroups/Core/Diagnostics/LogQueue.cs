@@ -28,7 +28,7 @@ internal sealed class LogQueue
         _isUsed = true;
         if (!_waiting.Writer.TryWrite(new Item(logger, write, ExecutionContext.Capture())))
         {
-            Lose("the logger is slower than the node");
+            Lose("the logger could not keep up");
         }
     }
 

@@ -30,7 +30,8 @@ internal sealed class MemberLossLog(
     private const int NamedLimit = 8;
 
     private const string AdviceForSeveral =
-        "Check the processes, their machines and the network. Members that still run return by themselves.";
+        "Check their processes, their machines and the network. Members that are still running will rejoin "
+        + "automatically.";
 
     private readonly Lock _lock = new();
 
@@ -196,7 +197,7 @@ internal sealed class MemberLossLog(
         {
             IEnumerable<string> causes = lost
                 .CountBy(one => Explain(one.Member, FirstSentence(one.Cause)))
-                .Select(one => $"{one.Value}: {one.Key}");
+                .Select(one => $"Cause for {one.Value} of them: {one.Key}");
             if (Array.Exists(lost, one => FirstSentence(one.Cause) != one.Cause))
             {
                 causes = causes.Append(AdviceForSeveral);
@@ -213,7 +214,7 @@ internal sealed class MemberLossLog(
 
     private string Explain(Member member, string cause) =>
         cause != DeathText.ClosedPort && findProblem(member.Address) is { } problem
-            ? $"{cause} When it was last dialled: {problem}"
+            ? $"{cause} The last connection attempt failed: {problem}"
             : cause;
 
     private static string Name(IEnumerable<Member> members)

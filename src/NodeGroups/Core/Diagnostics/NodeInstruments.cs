@@ -29,10 +29,12 @@ internal sealed class NodeInstruments : IDisposable
         CallDuration = Time(Names.CallDuration, "Duration of calls.", s_buckets);
         ClientCallDuration = Time(Names.ClientCallDuration, "Duration of calls to other nodes.", s_callBuckets);
         ServerCallDuration = Time(Names.ServerCallDuration, "Duration of handlers.", s_callBuckets);
-        ProbeDuration = Time(Names.ProbeDuration, "Time until a probed member answered itself.", s_buckets);
-        SpawnDuration = Time(Names.SpawnDuration, "Spawns of child nodes.", s_buckets);
-        HandlersFailed = _meter.CreateCounter<long>(Names.HandlersFailed, "{run}", "Runs of handlers that threw.");
-        SubscribersFailed = _meter.CreateCounter<long>(Names.SubscribersFailed, "{run}", "Runs of subscribers that threw.");
+        ProbeDuration = Time(Names.ProbeDuration, "Round-trip time of probes that were answered directly.", s_buckets);
+        SpawnDuration = Time(Names.SpawnDuration, "Startup duration of child processes.", s_buckets);
+        HandlersFailed = _meter.CreateCounter<long>(
+            Names.HandlersFailed, "{run}", "Handler runs that threw an exception.");
+        SubscribersFailed = _meter.CreateCounter<long>(
+            Names.SubscribersFailed, "{run}", "Subscriber runs that threw an exception.");
         _meter.CreateObservableGauge(
             Names.Members, () => MeasureBy(Names.StatusTag, CountMembers), "{member}", "Members by status.");
         _meter.CreateObservableGauge(
@@ -41,18 +43,24 @@ internal sealed class NodeInstruments : IDisposable
             "{member}",
             "Other members by the cluster key they used last.");
         _meter.CreateObservableGauge(
-            Names.MembersSlow, () => MeasureBy(Names.MemberTag, CountSlow), "{member}", "Members that answer late.");
+            Names.MembersSlow, () => MeasureBy(Names.MemberTag, CountSlow), "{member}", "Members that respond slowly.");
         _meter.CreateObservableGauge(
             Names.QueueLength,
             () => MeasureBy(Names.QueueTag, static node => node.Queues()),
             "{item}",
-            "Items that wait in the node.");
+            "Items queued in the node.");
         _meter.CreateObservableGauge(
-            Names.OwnersKeys, () => Measure<long>(static node => node.WorkingKeys), "{key}", "Keys whose work runs.");
+            Names.OwnersKeys,
+            () => Measure<long>(static node => node.WorkingKeys),
+            "{key}",
+            "Keys whose job is running.");
         Count(Names.ProbesSent, "{probe}", "Probes started.", static node => node.Counters.ProbesSent);
-        Count(Names.ProbesFailed, "{probe}", "Probes without an answer.", static node => node.Counters.ProbesFailed);
-        Gauge(Names.MessageLoss, "1", "Share of messages lost, as probes see it.", static node =>
-            node.Counters.MessageLoss);
+        Count(Names.ProbesFailed, "{probe}", "Probes that got no reply.", static node => node.Counters.ProbesFailed);
+        Gauge(
+            Names.MessageLoss,
+            "1",
+            "Fraction of messages that the network loses, estimated from probes.",
+            static node => node.Counters.MessageLoss);
         ObserveRumors();
         ObserveTransport();
         ObserveValues();
@@ -112,59 +120,68 @@ internal sealed class NodeInstruments : IDisposable
 
     private void ObserveRumors()
     {
-        Count(Names.RumorsDelivered, Rumor, "Rumors delivered.", static node => node.Counters.RumorsDelivered);
-        Count(Names.RumorsRedundant, "{payload}", "Payloads received of rumors already known.", static node =>
+        Count(Names.RumorsDelivered, Rumor, "Messages delivered.", static node => node.Counters.RumorsDelivered);
+        Count(Names.RumorsRedundant, "{payload}", "Duplicate copies of messages received.", static node =>
             node.Counters.RumorsRedundant);
         Count(
             Names.RumorsContradicted,
             "{payload}",
-            "Payloads received under the name of a rumor with another payload.",
+            "Copies received that had the ID of a known message but different content.",
             static node => node.Counters.RumorsContradicted);
-        Count(Names.RumorsRepaired, Rumor, "Rumors fetched by repair.", static node => node.Counters.RumorsRepaired);
-        Count(Names.RumorsLost, Rumor, "Rumors known to be lost.", static node => node.Counters.RumorsLost);
-        Count(Names.RumorsRefused, Rumor, "Rumors refused because too many origins are not members.", static node =>
+        Count(
+            Names.RumorsRepaired,
+            Rumor,
+            "Missed messages fetched from other members.",
+            static node => node.Counters.RumorsRepaired);
+        Count(Names.RumorsLost, Rumor, "Messages known to be lost.", static node => node.Counters.RumorsLost);
+        Count(Names.RumorsRefused, Rumor, "Messages rejected because too many unknown nodes published.", static node =>
             node.Counters.RumorsRefused);
-        Count(Names.RumorsDropped, Rumor, "Rumors dropped as the buffer of a subscription was full.", static node =>
+        Count(Names.RumorsDropped, Rumor, "Messages dropped because a subscription's buffer was full.", static node =>
             node.RumorsDropped);
-        Count(Names.RumorsHeld, Rumor, "Rumors that waited before they were published.", static node =>
+        Count(Names.RumorsHeld, Rumor, "Messages that had to wait before they were published.", static node =>
             node.Counters.PublicationsHeld);
-        CountBy(Names.RumorsPlanned, Rumor, "Rumors by the route that auto chose.", Names.StrategyTag, CountPlanned);
+        CountBy(
+            Names.RumorsPlanned, Rumor, "Messages published, by the route chosen.", Names.StrategyTag, CountPlanned);
 
         // Only here the figures of a plan are computed.
-        const string latest = "Predicted for the latest rumor planned: ";
-        Gauge(Names.PlanReliability, "1", latest + "probability to reach all members before repair.", static node =>
+        const string latest = "Prediction for the most recently planned message: ";
+        Gauge(Names.PlanReliability, "1", latest + "probability of reaching all members without repair.", static node =>
             node.Counters.LatestPlan?.EagerReliability);
-        Gauge(Names.PlanRounds, "{hop}", latest + "hops.", static node => node.Counters.LatestPlan?.Rounds);
-        Gauge(Names.PlanBytes, "By", latest + "bytes that a member sends.", static node =>
+        Gauge(Names.PlanRounds, "{hop}", latest + "number of hops.", static node => node.Counters.LatestPlan?.Rounds);
+        Gauge(Names.PlanBytes, "By", latest + "bytes that each member sends.", static node =>
             node.Counters.LatestPlan?.BytesPerNode);
     }
 
     private void ObserveTransport()
     {
-        Count(Names.TransfersCompleted, Transfer, "Large payloads of others received.", static node =>
+        Count(Names.TransfersCompleted, Transfer, "Large messages received from other nodes.", static node =>
             node.Counters.TransfersCompleted);
-        Count(Names.TransfersDropped, Transfer, "Large payloads abandoned.", static node =>
+        Count(Names.TransfersDropped, Transfer, "Large messages abandoned.", static node =>
             node.Counters.TransfersDropped);
         _meter.CreateObservableGauge(
             Names.TransfersHeld,
             () => Measure<long>(static node => node.Counters.LargeBytesHeld),
             "By",
-            "Memory held for large payloads.");
+            "Memory used by large messages.");
         CountBy(Names.FramesDropped, "{frame}", "Frames dropped, by reason.", Names.ReasonTag, static node =>
             node.Drops());
         CountBy(
             Names.ConnectionsFailed,
             "{connection}",
-            "Connections refused, by reason.",
+            "Connections rejected or closed because of an error, by reason.",
             Names.ReasonTag,
             CountFailures);
-        Count(Names.DialsFailed, "{dial}", "Failed dials.", static node => node.TransportCounters?.DialsFailed ?? 0);
+        Count(
+            Names.DialsFailed,
+            "{dial}",
+            "Failed connection attempts.",
+            static node => node.TransportCounters?.DialsFailed ?? 0);
         _meter.CreateObservableGauge(
             Names.Connections,
             () => Measure<long>(static node => node.Connections),
             "{connection}",
             "Open connections to other nodes.");
-        CountBy(Names.NetworkIO, "By", "Frames sent and received.", Names.DirectionTag, CountBytes);
+        CountBy(Names.NetworkIO, "By", "Bytes of frames sent and received.", Names.DirectionTag, CountBytes);
     }
 
     private void ObserveValues()
@@ -183,13 +200,21 @@ internal sealed class NodeInstruments : IDisposable
             Names.ValuesUnstored,
             () => Measure<long>(static node => node.UnstoredValues),
             "{change}",
-            "Changes of shared values that are not in the data folder yet.");
+            "Changes to shared values that are not yet saved in the data folder.");
         CountBy(Names.ValuesWrites, "{write}", "Writes of shared values, by result.", Names.StatusTag, static node =>
             node.ValueWrites());
-        CountBy(Names.ValuesRefused, "{value}", "Shared values not used, by reason.", Names.ReasonTag, static node =>
-            node.ValueRefusals());
-        CountBy(Names.ChannelsDropped, "{message}", "Messages of channels dropped.", Names.ReasonTag, static node =>
-            node.ChannelDrops());
+        CountBy(
+            Names.ValuesRefused,
+            "{value}",
+            "Shared values rejected or ignored, by reason.",
+            Names.ReasonTag,
+            static node => node.ValueRefusals());
+        CountBy(
+            Names.ChannelsDropped,
+            "{message}",
+            "Channel messages dropped, by reason.",
+            Names.ReasonTag,
+            static node => node.ChannelDrops());
     }
 
     private Histogram<double> Time(string name, string description, double[] buckets) => _meter.CreateHistogram(

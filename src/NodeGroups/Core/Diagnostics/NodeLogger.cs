@@ -68,7 +68,7 @@ internal sealed class NodeLogger : ILogger
         catch (OutOfMemoryException)
         {
             // Most lines report a failure, and their writer has yet to recover from it.
-            _queue.Lose("the process had no memory");
+            _queue.Lose("the process ran out of memory");
         }
     }
 

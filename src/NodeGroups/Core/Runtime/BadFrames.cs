@@ -9,11 +9,12 @@ namespace NodeGroups.Runtime;
 internal sealed class BadFrames(ITransport transport, ILogger logger, TimeProvider timeProvider)
 {
     private const string CheckOwnTransport =
-        "check your transport. It must deliver each frame whole, with its length, copy a frame that it keeps after "
-        + "SendAsync, and never reuse the memory of a received frame. If it does all that, ";
+        "check your custom transport. It must deliver each frame whole and with its exact length, copy any frame that "
+        + "it keeps after SendAsync, and never reuse the memory of a received frame. If the transport follows these "
+        + "rules, ";
 
     private readonly RateLimitedLog _log =
-        new(timeProvider, left => TransportLog.LeftOut(logger, left, "bad frames"));
+        new(timeProvider, left => TransportLog.LeftOut(logger, left, "invalid frames"));
 
     private long _withoutSender;
 
@@ -35,10 +36,10 @@ internal sealed class BadFrames(ITransport transport, ILogger logger, TimeProvid
         (TransportFailureReason reason, string problem, string cure) = error switch
         {
             DecodeError.BadChecksum => (
-                TransportFailureReason.BadChecksum, "its checksum does not fit", "look for a fault in the network"),
+                TransportFailureReason.BadChecksum, "the checksum does not match", "look for a network fault"),
             DecodeError.BadVersion => (
-                TransportFailureReason.BadFrameVersion, "it has another wire version", "update the older node"),
-            _ => (TransportFailureReason.BadFrame, "its content is not valid", "give both nodes the same version"),
+                TransportFailureReason.BadFrameVersion, "the protocol version differs", "update the older node"),
+            _ => (TransportFailureReason.BadFrame, "the content is not valid", "run the same version on both nodes"),
         };
         IInspectableTransport? closing = transport as IInspectableTransport;
         if (_log.TryAcquire())

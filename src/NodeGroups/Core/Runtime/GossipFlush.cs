@@ -58,7 +58,7 @@ internal sealed class GossipFlush(INodeLoop loop, LoopGuard guard) : ILoopInput,
         {
             // What has gathered leaves with the next batch.
             Volatile.Write(ref _isScheduled, false);
-            guard.Report("flushing gossip", exception);
+            guard.Report("sending queued messages", exception);
         }
     }
 }

@@ -7,7 +7,7 @@ namespace NodeGroups.Runtime;
 internal sealed class InputFailures(ILogger logger, TimeProvider timeProvider)
 {
     private readonly RateLimitedLog _log =
-        new(timeProvider, left => NodeLog.NoticesLeftOut(logger, left, "failed inputs"));
+        new(timeProvider, left => NodeLog.NoticesLeftOut(logger, left, "frames or commands that failed"));
 
     private long _count;
 
@@ -35,7 +35,7 @@ internal sealed class InputFailures(ILogger logger, TimeProvider timeProvider)
     }
 
     private static string Explain(Exception exception) => exception.GetBaseException() is OutOfMemoryException
-        ? "The process has run out of memory. Give it more memory, or lower the node's limits."
-        : "If the stack trace shows your own code, fix that code. If the transport is your own, check that it never "
-            + "reuses the memory of a received frame. Otherwise this is a defect of NodeGroups: report the exception.";
+        ? "The process ran out of memory. Give it more memory, or lower the node's limits."
+        : "If the stack trace shows your own code, fix that code. If you use a custom transport, check that it never "
+            + "reuses the memory of a received frame. Otherwise, report the exception as a bug in NodeGroups.";
 }

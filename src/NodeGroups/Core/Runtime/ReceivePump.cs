@@ -31,7 +31,7 @@ internal sealed class ReceivePump(
 
     /// <summary>Reads until the transport ends. After a failure, tries again after growing pauses.</summary>
     public Task RunAsync(CancellationToken cancellationToken) => runtime.Loops.RunAsync(
-        "receiving from its transport",
+        "receiving from the transport",
         () => ReadAsync(cancellationToken),
         cancellationToken,
         (exception, pause) => NodeLog.ReceiveFailed(logger, Math.Round(pause.TotalSeconds, 1), exception));

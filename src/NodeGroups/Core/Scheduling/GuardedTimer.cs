@@ -55,7 +55,7 @@ internal sealed class GuardedTimer : ITimer
         }
         catch (Exception exception)
         {
-            _guard.Report("repeating a timer", exception);
+            _guard.Report("rescheduling a timer", exception);
         }
     }
 }

@@ -174,7 +174,7 @@ internal sealed class NodeTime : TimeProvider, IHasPendingCounts
         if (Logger is not null)
         {
             RateLimitedLog limit = _loopFailures
-                ?? CreateLimit(ref _loopFailures, this, "failed background work", TimeSpan.FromSeconds(5));
+                ?? CreateLimit(ref _loopFailures, this, "failed background tasks", TimeSpan.FromSeconds(5));
             limit.CountSuppressed();
         }
     }

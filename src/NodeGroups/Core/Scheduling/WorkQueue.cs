@@ -108,7 +108,7 @@ internal sealed class WorkQueue<T> : IThreadPoolWorkItem
         catch (Exception exception)
         {
             // On the pool, it would end the process. The next worker has been requested.
-            _guard.Report("running a handler or ending a call", exception);
+            _guard.Report("running a handler or completing a call", exception);
         }
     }
 

@@ -37,7 +37,7 @@ internal sealed class ReaderPressure(GroupState group, INodeLoop loop, GossipSet
             else if (_behind.TryAdd(subscription, (now, now)) && !_isWatching)
             {
                 _isWatching = true;
-                NodeTime.Of(time).Loops.Start("watching slow readers", WatchAsync, CancellationToken.None);
+                NodeTime.Of(time).Loops.Start("monitoring slow subscribers", WatchAsync, CancellationToken.None);
             }
         }
 

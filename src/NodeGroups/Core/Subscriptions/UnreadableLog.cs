@@ -64,7 +64,7 @@ internal sealed class UnreadableLog(ILogger logger, TimeProvider time, GroupStat
             (byte)'-' or (>= (byte)'0' and <= (byte)'9') => "a JSON number",
             (byte)'t' or (byte)'f' => "a JSON boolean",
             (byte)'n' => "JSON null",
-            _ => "not JSON",
+            _ => "not valid JSON",
         };
     }
 }
