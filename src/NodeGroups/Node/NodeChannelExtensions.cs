@@ -52,6 +52,7 @@ public static class NodeChannelExtensions
         return node.All is Group { Context.Node: Node real }
             ? await real.Channels.OpenAsync(name, receiver, options, cancellationToken).ConfigureAwait(false)
             : throw new NotSupportedException(
-                $"{node.GetType().Name} has no channels. In a test, use NodeGroups.Testing, or fake INodeChannel.");
+                $"{node.GetType().Name} does not support channels. In a test, use NodeGroups.Testing, or fake "
+                + "INodeChannel.");
     }
 }

@@ -55,7 +55,7 @@ internal static class NodeJoin
         {
             JoinFailedException reason = Explain(node, options, seeds, members, node.Runtime.Uptime);
             throw new OperationCanceledException(
-                $"Starting was cancelled. {reason.Message}", reason, cancellationToken);
+                $"The node's startup was cancelled. {reason.Message}", reason, cancellationToken);
         }
         finally
         {
@@ -129,7 +129,7 @@ internal static class NodeJoin
             && await transport.QueryAsync(node.Address).ConfigureAwait(false) is { IsNone: false } other
             && other != node.Id)
         {
-            const string problem = "another node answers there, but this node advertises the address, too.";
+            const string problem = "this node advertises that address, but another node responds there.";
             throw new JoinFailedException([new SeedFailure(node.Address, problem)], node.Runtime.Uptime);
         }
     }
@@ -149,7 +149,7 @@ internal static class NodeJoin
             : JoinFailedException.NotJoined(
                 [.. seeds.Problems],
                 [.. problems.Select(static seed =>
-                    new SeedFailure(seed.Address, seed.Problem ?? "it has not answered yet."))],
+                    new SeedFailure(seed.Address, seed.Problem ?? "it has not responded yet."))],
                 elapsed);
     }
 }

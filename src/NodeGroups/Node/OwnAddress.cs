@@ -24,9 +24,12 @@ internal static class OwnAddress
             return new NodeAddress(only.ToString(), listen.Port);
         }
 
-        string has = found.Length == 0 ? "only addresses that they do not reach"
-            : $"several: {string.Join(", ", found.Select(static ip => ip.ToString()))}";
+        string has = found.Length == 0 ? "no address that other nodes can reach"
+            : $"several addresses: {string.Join(", ", found.Select(static ip => ip.ToString()))}";
         throw new NodeOptionsException(
-            [$"Listen at {listen.Host} needs Advertise, where other nodes reach this one. This machine has {has}."]);
+        [
+            $"Listen uses the wildcard address {listen.Host}, and this machine has {has}. "
+            + "Set Advertise to the address at which other nodes can reach this node.",
+        ]);
     }
 }

@@ -22,8 +22,8 @@ internal sealed class Caller(INodeLoop loop, PendingCalls calls, PostedArguments
         if (payload.Length > loop.PayloadLimit)
         {
             throw new ArgumentException(
-                $"The argument has {payload.Length} bytes, but the limit is {loop.PayloadLimit}. "
-                + "Split it into several calls, or raise Transport.FrameBytes on all nodes.",
+                $"The argument is {payload.Length} bytes, but the limit is {loop.PayloadLimit} bytes. Split it into "
+                + "several calls, or raise Transport.FrameBytes on all nodes.",
                 parameterName);
         }
     }

@@ -96,14 +96,14 @@ internal sealed class Fields
     /// <summary>Returns the line.</summary>
     public override string ToString() => Line;
 
-    private static FormatException Missing(string name) => new($"'{name}' is missing.");
+    private static FormatException Missing(string name) => new($"The field '{name}' is missing.");
 
     /// <summary>Reads a value. The exception does not quote the text, as it may be long.</summary>
     private static T Parse<T>(string name, ReadOnlySpan<char> text)
         where T : struct, ISpanParsable<T> =>
         T.TryParse(text.Contains('%') ? Unescape(text) : text, CultureInfo.InvariantCulture, out T value)
             ? value
-            : throw new FormatException($"'{name}' is not valid.");
+            : throw new FormatException($"The field '{name}' is not valid.");
 
     private static void Escape(StringBuilder field, string text)
     {
@@ -151,7 +151,7 @@ internal sealed class Fields
         rest.CopyTo(text);
     }
 
-    private static FormatException Broken() => new("A text is escaped wrongly.");
+    private static FormatException Broken() => new("A string contains an invalid escape sequence.");
 
     /// <summary>Finds the next text of a name, still escaped, and moves the position behind it.</summary>
     private bool TryFindNext(string name, ref int from, out ReadOnlySpan<char> text)

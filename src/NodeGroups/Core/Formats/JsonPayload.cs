@@ -31,7 +31,7 @@ internal static class JsonPayload
         if (!Utf8.IsValid(payload.Span))
         {
             // The serializer would quote the invalid bytes in its exception, at many times their size.
-            return new JsonException("The JSON is not UTF-8.");
+            return new JsonException("The JSON is not valid UTF-8.");
         }
 
         try

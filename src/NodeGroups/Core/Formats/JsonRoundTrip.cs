@@ -12,7 +12,7 @@ internal static class JsonRoundTrip
         cause = format.Read(json, out T? read);
         if (cause is not null || read is null)
         {
-            return cause is null ? "It is null." : ExceptionText.Describe(cause);
+            return cause is null ? "The value is deserialized as null." : ExceptionText.Describe(cause);
         }
 
         try
@@ -22,8 +22,8 @@ internal static class JsonRoundTrip
             return again.AsSpan().SequenceEqual(json) || HaveSameBytes(again, json)
                 || !format.Write(value).AsSpan().SequenceEqual(json)
                     ? null
-                    : $"{NameDifference(json, again)} comes back changed. Each property needs a public setter or a "
-                        + "constructor parameter.";
+                    : $"{NameDifference(json, again)} is different after deserialization. Each property needs a public "
+                        + "setter or a constructor parameter.";
         }
         catch (Exception exception)
         {
@@ -39,7 +39,7 @@ internal static class JsonRoundTrip
     private static string NameDifference(byte[] json, byte[] again)
     {
         int equal = json.AsSpan().CommonPrefixLength(again);
-        string name = "It";
+        string name = "The value";
         Utf8JsonReader reader = new(json, new JsonReaderOptions { MaxDepth = JsonPayload.DepthLimit });
         while (reader.Read() && reader.TokenStartIndex <= equal)
         {

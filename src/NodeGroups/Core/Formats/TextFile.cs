@@ -28,7 +28,8 @@ internal static class TextFile
             Encoding encoding = Encoding.GetEncoding(codePage);
             (int line, int column) = Locate(bytes, exception.Index, encoding);
             throw new InvalidDataException(
-                $"line {line}, column {column} is not {encoding.WebName.ToUpperInvariant()}. Save the file as UTF-8.",
+                $"line {line}, column {column} is not valid {encoding.WebName.ToUpperInvariant()}. "
+                + "Save the file as UTF-8.",
                 exception);
         }
     }
@@ -46,7 +47,7 @@ internal static class TextFile
             (string first, string second) = codePage == 65001 ? ("UTF-8", "UTF-16") : ("UTF-16", "UTF-8");
             throw new InvalidDataException(
                 $"line {Locate(bytes, offset, Encoding.GetEncoding(codePage)).Line} is {second}, but the file begins "
-                + $"in {first}: it mixes two encodings. Save all of it as UTF-8.");
+                + $"in {first}, so it mixes two encodings. Save the whole file as UTF-8.");
         }
     }
 

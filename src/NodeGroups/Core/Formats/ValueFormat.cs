@@ -19,5 +19,5 @@ internal abstract class ValueFormat<T>
     /// anything.</summary>
     /// <returns>The reason why the value could not be read, or null.</returns>
     public virtual Exception? Read(ReadOnlyMemory<byte> payload, [MaybeNull] out T value) =>
-        TryRead(payload, out value) ? null : new FormatException("It has another format.");
+        TryRead(payload, out value) ? null : new FormatException("The payload does not have the expected format.");
 }

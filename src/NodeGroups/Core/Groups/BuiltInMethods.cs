@@ -88,15 +88,16 @@ internal static class BuiltInMethods
         context.Transport is IInspectableTransport transport
         && context.Node.All.View.Find(caller) is { } member
             ? await transport.IsReachableAsync(member.ToPeer()).ConfigureAwait(false)
-            : throw CallRefusedException.CallerOutOfView("The caller is not a member here.");
+            : throw CallRefusedException.CallerOutOfView("The caller is not a member in the called node's view.");
 
     private static RpcMethod<GroupRequest, TReply> Create<TReply>(string name, Func<JsonTypeInfo<TReply>> reply) =>
         RpcMethod.Create(name, static () => LibraryJson.Default.GroupRequest, reply);
 
     private static IReadOnlyList<NodeAddress> MembersOf(GroupRequest request) =>
-        request.Members ?? throw new CallRefusedException(CallResult.BadArgument, "Members are missing.");
+        request.Members
+        ?? throw new CallRefusedException(CallResult.BadArgument, "The request has no list of members.");
 
     private static NodeAddress OneOf(IReadOnlyList<NodeAddress> members) => members is [var member]
         ? member
-        : throw new CallRefusedException(CallResult.BadArgument, "One member at a time is expected.");
+        : throw new CallRefusedException(CallResult.BadArgument, "The request must name exactly one member.");
 }

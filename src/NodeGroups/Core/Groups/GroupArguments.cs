@@ -9,7 +9,7 @@ internal static class GroupArguments
     {
         if (group.IsNone)
         {
-            throw new ArgumentException("A group name is needed.", nameof(group));
+            throw new ArgumentException("A group name is required.", nameof(group));
         }
     }
 
@@ -27,7 +27,7 @@ internal static class GroupArguments
     {
         if (address.IsNone || address.Port == 0)
         {
-            throw new ArgumentException("The address must name a place and a port above 0.", parameterName);
+            throw new ArgumentException("The address must have a host and a port greater than 0.", parameterName);
         }
     }
 
@@ -36,7 +36,8 @@ internal static class GroupArguments
     {
         if (format is BytesFormat)
         {
-            throw new ArgumentException("Schedules store JSON, not raw bytes.", parameterName);
+            throw new ArgumentException(
+                "A schedule cannot use raw bytes, because schedules are stored as JSON.", parameterName);
         }
     }
 }

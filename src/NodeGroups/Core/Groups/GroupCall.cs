@@ -6,7 +6,7 @@ namespace NodeGroups.Runtime;
 /// <summary>Calls the members of a group.</summary>
 internal sealed class GroupCall(Caller caller, GroupState group)
 {
-    public const string QuorumReached = "Enough other members had replied.";
+    public const string QuorumReached = "The call was abandoned, because enough other members had replied.";
 
     public async ValueTask<GroupReply<TReply>> AllAsync<TRequest, TReply>(
         RpcMethod<TRequest, TReply> method, TRequest request, CallOptions options, CancellationToken cancellationToken)

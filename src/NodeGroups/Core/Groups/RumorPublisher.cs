@@ -71,8 +71,8 @@ internal sealed class RumorPublisher(NodeContext context)
         if (payload.Length > settings.PayloadBytesLimit)
         {
             throw new ArgumentException(
-                $"The message has {payload.Length} bytes; at most {settings.PayloadBytesLimit} may be gossiped "
-                + "(Gossip.PayloadBytesLimit). Gossip a hint and let receivers fetch the rest.",
+                $"The message is {payload.Length} bytes, but Gossip.PayloadBytesLimit is {settings.PayloadBytesLimit} "
+                + "bytes. Raise the limit, or publish the location of the data instead.",
                 kind == RumorKind.Message ? "value" : "request");
         }
 
@@ -106,6 +106,6 @@ internal sealed class RumorPublisher(NodeContext context)
 
     private UnknownGroupException Explain(GroupName group) => context.Groups.Find(group) is not null
         ? new UnknownGroupException(
-            group, $"Only members can publish in the live group '{group}': join it with node.JoinAsync.")
+            group, $"Only members can publish in the live group '{group}'. Call node.JoinAsync first.")
         : new UnknownGroupException(group);
 }

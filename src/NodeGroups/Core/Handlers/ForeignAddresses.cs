@@ -10,7 +10,7 @@ namespace NodeGroups.Runtime;
 /// to services of its own machine or link, which may trust it.</remarks>
 internal static class ForeignAddresses
 {
-    private const string Loopback = "this machine";
+    private const string Loopback = "a local";
 
     /// <exception cref="CallRefusedException">An address is one of this machine or its link, no member has it, and this
     /// node's own is of another kind.</exception>
@@ -23,7 +23,8 @@ internal static class ForeignAddresses
                 && !node.All.View.Members.Any(member => member.Address == address))
             {
                 throw new CallRefusedException(
-                    CallResult.BadArgument, $"{address} stands for {scope}, and no member of the cluster is there.");
+                    CallResult.BadArgument,
+                    $"{address} is {scope} address that does not belong to any member of the cluster.");
             }
         }
 
@@ -43,8 +44,8 @@ internal static class ForeignAddresses
         byte[] bytes = ip.GetAddressBytes();
         bool isIPv4 = ip.AddressFamily == AddressFamily.InterNetwork;
         return Wildcard.Is(host) || IPAddress.IsLoopback(ip) ? Loopback
-            : ip.IsIPv6LinkLocal || (isIPv4 && bytes is [169, 254, ..]) ? "this network link"
-            : ip.IsIPv6Multicast || (isIPv4 && bytes[0] >= 224) ? "many receivers"
+            : ip.IsIPv6LinkLocal || (isIPv4 && bytes is [169, 254, ..]) ? "a link-local"
+            : ip.IsIPv6Multicast || (isIPv4 && bytes[0] >= 224) ? "a multicast or broadcast"
             : null;
     }
 }

@@ -73,7 +73,8 @@ internal abstract class TypedHandler<TRequest, TReply>(RpcMethod<TRequest, TRepl
         {
             string type = ExceptionText.NameOf(typeof(TReply));
             throw new InvalidOperationException(
-                $"The value could not be written as {type}: {ExceptionText.Describe(exception)}", exception);
+                $"The handler's result could not be serialized as {type}: {ExceptionText.Describe(exception)}",
+                exception);
         }
     }
 }

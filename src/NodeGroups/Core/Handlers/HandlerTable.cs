@@ -38,7 +38,8 @@ internal sealed class HandlerTable : IHandlerTarget
         {
             string where = group.IsNone ? "" : $" in group '{group}'";
             throw new InvalidOperationException(
-                $"The method '{handler.Method}' is served already{where}: dispose its registration first.");
+                $"The method '{handler.Method}' already has a handler{where}. Dispose the existing registration "
+                + "first.");
         }
 
         if (!group.IsNone)

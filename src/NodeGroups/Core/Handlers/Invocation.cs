@@ -125,7 +125,7 @@ internal sealed class Invocation(HandlerDispatcher dispatcher) : ICallingHandler
         {
             reply = scope.IsRefused || dispatcher.IsExpired(_expires)
                 ? new RawReply(
-                    CallResult.Busy, "The call waited for a free handler until its time-out.", default)
+                    CallResult.Busy, "The call timed out while it was waiting for a free handler.", default)
                 : await _handler.RunAsync(_payload, _context, IsCall ? _buffer : null, scope.Token)
                     .ConfigureAwait(false);
         }

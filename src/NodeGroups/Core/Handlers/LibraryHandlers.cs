@@ -26,7 +26,7 @@ internal static class LibraryHandlers
         {
             if (request is null)
             {
-                throw new CallRefusedException(CallResult.BadArgument, "An argument is needed.");
+                throw new CallRefusedException(CallResult.BadArgument, "The method requires an argument.");
             }
 
             try
@@ -39,7 +39,7 @@ internal static class LibraryHandlers
             }
             catch (ObjectDisposedException exception) when (exception.ObjectName == typeof(INode).FullName)
             {
-                throw new CallRefusedException(CallResult.Stopping, "The node is stopping.");
+                throw new CallRefusedException(CallResult.Stopping, "The node is shutting down.");
             }
             catch (ArgumentException exception)
             {

@@ -20,7 +20,7 @@ internal sealed record GroupViewData(GroupName Group, ulong Version, IReadOnlyLi
     {
         if (Members.Any(static member => member is null))
         {
-            throw new JsonException("A view has no empty members.");
+            throw new JsonException("A group view must not contain a null member.");
         }
     }
 }

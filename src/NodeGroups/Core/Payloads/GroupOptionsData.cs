@@ -27,7 +27,8 @@ internal sealed record GroupOptionsData(string Strategy, string Parameters, stri
         {
             throw new CallRefusedException(
                 CallResult.Refused,
-                $"'{Fanout}' is not a fan-out: there are a count (3), log, log+2, and a reliability (0.999).");
+                $"'{Fanout}' is not a valid fan-out. Use a count (such as 3), log, log+2, or a reliability (such as "
+                + "0.999).");
         }
 
         GossipStrategy? strategy = node.Strategies.FirstOrDefault(own => own.Name == Strategy)
@@ -41,16 +42,17 @@ internal sealed record GroupOptionsData(string Strategy, string Parameters, stri
     {
         string[] known = [.. GossipStrategies.Names.Concat(node.Strategies.Select(own => own.Name)).Distinct()];
         return known.Contains(Strategy)
-            ? $"This node knows no gossip strategy '{Strategy}' with parameters '{Parameters}'. {DescribeParameters()}"
-            : $"This node knows no gossip strategy '{Strategy}'; there are: {string.Join(", ", known)}. "
-                + $"One of your own has to be in its {nameof(NodeOptions)}.{nameof(NodeOptions.Strategies)}.";
+            ? $"This node has no gossip strategy '{Strategy}' with the parameters '{Parameters}'. "
+                + DescribeParameters()
+            : $"This node has no gossip strategy '{Strategy}'. Available strategies: {string.Join(", ", known)}. "
+                + $"Add a custom strategy to {nameof(NodeOptions)}.{nameof(NodeOptions.Strategies)} on this node.";
     }
 
     private string DescribeParameters()
     {
         try
         {
-            return $"It has '{GossipStrategies.Parse($"{Strategy}({Parameters})").Parameters}'.";
+            return $"This node reads them as '{GossipStrategies.Parse($"{Strategy}({Parameters})").Parameters}'.";
         }
         catch (FormatException exception)
         {

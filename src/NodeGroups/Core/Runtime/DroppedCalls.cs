@@ -24,11 +24,12 @@ internal sealed class DroppedCalls(INodeLoop loop, ILogger logger, TimeProvider 
     private sealed class Failure(CallFrame frame, FrameSender sender) : ILoopInput
     {
         private const string DroppedRequest =
-            "This node has no memory left for calls that wait to be sent to the member. Make fewer calls at once.";
+            "This node has no memory left for calls that are waiting to be sent to the member. Make fewer concurrent "
+            + "calls.";
 
         private const string DroppedReply =
-            "The reply was dropped, because its node has no memory left for replies that wait to be sent. "
-            + "Make fewer calls at once.";
+            "The called node dropped the reply, because it has no memory left for replies that are waiting to be sent. "
+            + "Make fewer concurrent calls.";
 
         public void Enter(NodeMachine machine, MonotonicTime now, IEffects effects)
         {

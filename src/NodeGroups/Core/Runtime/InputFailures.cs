@@ -15,7 +15,7 @@ internal sealed class InputFailures(ILogger logger, TimeProvider timeProvider)
 
     /// <summary>Creates the exception for a caller whose input has failed.</summary>
     public static InvalidOperationException ToException(Exception cause) =>
-        new("The node could not carry out the command.", cause);
+        new("The node could not complete the operation. See the inner exception.", cause);
 
     /// <summary>Never throws, as its callers have to continue.</summary>
     public void Record(Exception exception)

@@ -104,13 +104,15 @@ internal sealed class NodeContext(NodeRuntime runtime, NodeOptions options, Pend
     public void RefuseCalls() => _refusesCalls = true;
 
     /// <exception cref="ObjectDisposedException">The node stops or has stopped.</exception>
-    public void ThrowIfStopping() => ThrowIf(_isStopping, "The node is stopping, or has stopped.");
+    public void ThrowIfStopping() => ThrowIf(_isStopping, "The node is shutting down or has stopped.");
 
     /// <exception cref="ObjectDisposedException">The node is no member any more.</exception>
     public void ThrowIfLeft()
     {
         ThrowIfStopped();
-        ThrowIf(_hasLeft, "The node is stopping and has left the cluster, so it can neither change groups nor start children.");
+        ThrowIf(
+            _hasLeft,
+            "The node is shutting down and has left the cluster, so it cannot change groups or start child processes.");
     }
 
     /// <exception cref="ObjectDisposedException">The node has finished its handlers and accepts no calls any

@@ -18,7 +18,7 @@ internal sealed class OwnedWorkTable
             if (Array.Exists(_running, other => other.Group == work.Group))
             {
                 throw new InvalidOperationException(
-                    $"This node already runs work in the group '{work.Group}': give each kind of work its own name.");
+                    $"This node already runs a job in the group '{work.Group}'. Give each job its own name.");
             }
 
             _running = [.. _running, work];

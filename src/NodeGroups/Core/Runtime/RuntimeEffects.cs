@@ -14,7 +14,8 @@ internal sealed class RuntimeEffects(
     PendingCalls calls,
     NoticeLog notices) : IEffects
 {
-    private static readonly RawReply s_stopped = new(CallResult.Cancelled, "The node stopped.", default);
+    private static readonly RawReply s_stopped =
+        new(CallResult.Cancelled, "The node stopped before the call completed.", default);
 
     private static readonly RawReply s_failed =
         new(CallResult.Unreachable, "This node failed to send the call.", default);

@@ -244,11 +244,12 @@ internal sealed class Group(GroupRegistry groups, GroupState state, bool leavesO
     private GroupStart? DescribeStart() => Name.IsReserved ? null : new GroupStart(
         Name,
         GroupOptionsData.From(state.Options) ?? throw new SpawnFailedException(
-            SpawnFailure.StartRefused, $"The fan-out of the group '{Name}' is a function, and code never travels."),
+            SpawnFailure.StartRefused,
+            $"The fan-out of the group '{Name}' is a callback, which cannot be sent to a child process."),
         groups.DefinitionOf(state));
 
     /// <summary>Returns text for people: <c>orders v7 (3 members)</c>.</summary>
-    public override string ToString() => state.IsKnown ? View.ToString() : $"{Name} (not known here)";
+    public override string ToString() => state.IsKnown ? View.ToString() : $"{Name} (unknown to this node)";
 
     private ValueTask<GroupReply<GroupView>> PutAsync(
         GroupName group, IEnumerable<NodeAddress> members, GroupOptions? options, CancellationToken cancellationToken)
@@ -256,7 +257,8 @@ internal sealed class Group(GroupRegistry groups, GroupState state, bool leavesO
         ArgumentNullException.ThrowIfNull(members);
         GroupArguments.ThrowIfNotDefinable(group);
         GroupOptionsData? data = options is null ? null : GroupOptionsData.From(options) ?? throw new ArgumentException(
-            "A fan-out function cannot travel: use a count, log or a reliability.", nameof(options));
+            "A fan-out callback cannot be sent to other nodes. Specify the fan-out as a count, log or a reliability.",
+            nameof(options));
         GroupRequest request = new(group, [.. members], data);
         return CallForViewAsync(BuiltInMethods.PutGroup, request, cancellationToken);
     }

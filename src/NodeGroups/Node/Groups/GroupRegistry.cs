@@ -71,7 +71,8 @@ internal sealed class GroupRegistry(NodeContext context, LedgerKeeper ledgers, V
             if (state.Definition is not null)
             {
                 throw new InvalidOperationException(
-                    $"The group '{group}' is defined by hand here: delete it before joining.");
+                    $"The group '{group}' is a defined group on this node. Delete it before you join it as a live "
+                    + "group.");
             }
 
             ThrowIfFull(state);
@@ -129,7 +130,7 @@ internal sealed class GroupRegistry(NodeContext context, LedgerKeeper ledgers, V
             if (state.IsJoined)
             {
                 throw new InvalidOperationException(
-                    $"This node has joined the group '{group}': leave it before defining a view.");
+                    $"This node has joined '{group}' as a live group. Leave the group before you define its members.");
             }
 
             ThrowIfFull(state);
@@ -178,7 +179,8 @@ internal sealed class GroupRegistry(NodeContext context, LedgerKeeper ledgers, V
             if (state is { IsJoined: true })
             {
                 throw new InvalidOperationException(
-                    $"This node has joined the group '{group}': leave it; only a defined group can be deleted.");
+                    $"Only a defined group can be deleted, but this node has joined '{group}' as a live group. Leave "
+                    + "the group instead.");
             }
 
             if (state is not { Definition: not null })
@@ -226,7 +228,8 @@ internal sealed class GroupRegistry(NodeContext context, LedgerKeeper ledgers, V
         {
             _groups.Forget(state);
             throw new InvalidOperationException(
-                $"The node has joined or defined {ProtocolLimits.GroupsPerMember} groups: leave or delete some.");
+                $"The node has reached the limit of {ProtocolLimits.GroupsPerMember} joined or defined groups. Leave "
+                + "or delete a group first.");
         }
     }
 

@@ -76,7 +76,8 @@ public sealed class GroupSelection
         }
 
         throw failure ?? new CallFailedException(new CallFailure(
-            new CallError(ReplyStatus.Unreachable, CallResult.Unreachable, $"No member is in {this}."), method.Name));
+            new CallError(ReplyStatus.Unreachable, CallResult.Unreachable, $"No member matches '{this}'."),
+            method.Name));
     }
 
     /// <inheritdoc cref="IGroup.CallAllAsync"/>
