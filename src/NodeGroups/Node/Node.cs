@@ -9,8 +9,8 @@ using NodeGroups.Values;
 
 namespace NodeGroups;
 
-/// <summary>A node that runs in this process. Start one with <see cref="StartAsync"/>; see <see cref="INode"/> for its
-/// use.</summary>
+/// <summary>A node that runs in this process. Call <see cref="StartAsync"/> to start a node, and see
+/// <see cref="INode"/> for how to use it.</summary>
 public sealed class Node : INode, INodeParts
 {
     private readonly NodeLoggerFactory _loggers;
@@ -129,14 +129,14 @@ public sealed class Node : INode, INodeParts
 
     /// <summary>Starts a node and joins it to the cluster.</summary>
     /// <param name="options">The options, which are copied.</param>
-    /// <param name="cancellationToken">Cancels the start and closes what was opened.</param>
-    /// <returns>The running node. It has joined through a seed node, and has the members in view that the seed node has
+    /// <param name="cancellationToken">Cancels the startup, and closes everything that the node has opened.</param>
+    /// <returns>The running node. If it joined through a seed node, its view contains the members that the seed node
     /// reported.</returns>
     /// <exception cref="NodeOptionsException">The options are not valid.</exception>
     /// <exception cref="TransportException">The address is in use or not available.</exception>
     /// <exception cref="DataFolderException">The data folder cannot be used.</exception>
-    /// <exception cref="JoinFailedException">No seed node answered within <see cref="NodeOptions.JoinTimeout"/>, or
-    /// there were too few members.</exception>
+    /// <exception cref="JoinFailedException">No seed node responded within <see cref="NodeOptions.JoinTimeout"/>, or
+    /// the cluster had too few members.</exception>
     /// <exception cref="OperationCanceledException"><paramref name="cancellationToken"/> was cancelled. If the node was
     /// joining, the inner exception is a <see cref="JoinFailedException"/>.</exception>
     public static ValueTask<Node> StartAsync(NodeOptions options, CancellationToken cancellationToken = default) =>
@@ -212,13 +212,11 @@ public sealed class Node : INode, INodeParts
     /// <inheritdoc/>
     public NodeHealth GetHealth() => HealthReader.Read(this, hasEndedReceiving: Receiving.IsCompleted);
 
-    /// <summary>Stops the node without leaving the cluster, as if its process had died. For tests and
+    /// <summary>Stops the node without leaving the cluster, as if its process had crashed. Use this method in tests and
     /// demonstrations.</summary>
-    /// <remarks>
-    /// Running handlers are cancelled, waiting calls throw <see cref="ObjectDisposedException"/>, and the other members
-    /// have to detect the failure. Calling it again or disposing the node afterwards does nothing. A transport of your
-    /// own is disposed.
-    /// </remarks>
+    /// <remarks>Running handlers are cancelled, pending calls throw <see cref="ObjectDisposedException"/>, and the
+    /// other members have to detect the failure. A custom transport is disposed. Calling this method again, or
+    /// disposing the node afterwards, has no effect.</remarks>
     public void Abort()
     {
         Context.Stop();
@@ -232,7 +230,7 @@ public sealed class Node : INode, INodeParts
     /// <inheritdoc/>
     public ValueTask DisposeAsync() => new(StopAsync(grace: null));
 
-    /// <summary>Returns text for people.</summary>
+    /// <summary>Returns the node's name, short ID and address, for display.</summary>
     /// <returns>For example <c>alpha(1f2e3d4c)@127.0.0.1:7400</c>.</returns>
     public override string ToString() => $"{Name}({Id.ToShortString()})@{Address}";
 

@@ -3,17 +3,20 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups;
 
-/// <summary>Opens channels: one-way messages to single members, once and in order.</summary>
+/// <summary>Provides methods to open channels, which deliver one-way messages to individual members, once and in
+/// order.</summary>
 public static class NodeChannelExtensions
 {
-    /// <summary>Opens a channel to all nodes that open one of the same name.</summary>
-    /// <param name="node">The node. If it is a container's, this waits for its start.</param>
+    /// <summary>Opens a channel to all nodes that open a channel with the same name.</summary>
+    /// <param name="node">The node. If it comes from dependency injection, this method waits until it has
+    /// started.</param>
     /// <param name="name">The channel's name. See <see cref="NameRules"/>.</param>
     /// <param name="receiver">Receives the messages of the other members.</param>
     /// <param name="cancellationToken">Cancels the call and closes the channel.</param>
-    /// <returns>The channel. Every member in view that has answered within three seconds knows this one.</returns>
+    /// <returns>The open channel. Every member in view that responded within three seconds knows that this node has
+    /// opened it.</returns>
     /// <exception cref="ArgumentException">The name is not valid.</exception>
-    /// <exception cref="InvalidOperationException">This node has a channel of that name open.</exception>
+    /// <exception cref="InvalidOperationException">A channel with this name is already open on this node.</exception>
     /// <exception cref="NotSupportedException">The node is a fake.</exception>
     /// <exception cref="OperationCanceledException"><paramref name="cancellationToken"/> was cancelled.</exception>
     /// <exception cref="ObjectDisposedException">The node has stopped.</exception>
@@ -21,15 +24,17 @@ public static class NodeChannelExtensions
         this INode node, string name, IChannelReceiver receiver, CancellationToken cancellationToken = default) =>
         node.OpenChannelAsync(name, receiver, new NodeChannelOptions(), cancellationToken);
 
-    /// <summary>Opens a channel with options.</summary>
-    /// <param name="node">The node. If it is a container's, this waits for its start.</param>
+    /// <summary>Opens a channel to all nodes that open a channel with the same name, using the given options.</summary>
+    /// <param name="node">The node. If it comes from dependency injection, this method waits until it has
+    /// started.</param>
     /// <param name="name">The channel's name. See <see cref="NameRules"/>.</param>
     /// <param name="receiver">Receives the messages of the other members.</param>
-    /// <param name="options">How this node sends in the channel.</param>
+    /// <param name="options">The options that control how this node sends messages on the channel.</param>
     /// <param name="cancellationToken">Cancels the call and closes the channel.</param>
-    /// <returns>The channel. Every member in view that has answered within three seconds knows this one.</returns>
+    /// <returns>The open channel. Every member in view that responded within three seconds knows that this node has
+    /// opened it.</returns>
     /// <exception cref="ArgumentException">The name or an option is not valid.</exception>
-    /// <exception cref="InvalidOperationException">This node has a channel of that name open.</exception>
+    /// <exception cref="InvalidOperationException">A channel with this name is already open on this node.</exception>
     /// <exception cref="NotSupportedException">The node is a fake.</exception>
     /// <exception cref="OperationCanceledException"><paramref name="cancellationToken"/> was cancelled.</exception>
     /// <exception cref="ObjectDisposedException">The node has stopped.</exception>

@@ -1,4 +1,4 @@
 namespace NodeGroups;
 
-/// <summary>The value of a method that returns none.</summary>
+/// <summary>The result type of a method that returns no value.</summary>
 public readonly record struct Nothing;

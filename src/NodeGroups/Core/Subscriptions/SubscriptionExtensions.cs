@@ -2,18 +2,22 @@ using NodeGroups.Runtime;
 
 namespace NodeGroups;
 
-/// <summary>Further ways to read a subscription.</summary>
+/// <summary>Provides additional ways to read a subscription.</summary>
 public static class SubscriptionExtensions
 {
-    /// <summary>Reads messages of raw bytes where they wait. Unlike <c>await foreach</c>, this allocates nothing for
-    /// the messages of a stream, up to 4 KiB each. <see cref="ISubscription{T}.Dropped"/> tells whether the handler is
-    /// too slow.</summary>
-    /// <param name="subscription">The subscription. With several readers, each message goes to one of them.</param>
-    /// <param name="handler">Gets each message and its id, one at a time, on the thread pool. The bytes are valid only
-    /// during the call. If it throws, so does the task, and the later messages stay in the subscription.</param>
-    /// <param name="cancellationToken">Ends the reading. Unread messages stay in the subscription.</param>
-    /// <returns>A task that completes when the subscription is disposed, or its node has stopped and all is
-    /// read.</returns>
+    /// <summary>Reads raw-byte messages directly from the subscription's buffer. Unlike <c>await foreach</c>, this
+    /// method allocates nothing for messages of up to 4 KiB that arrive in a stream.</summary>
+    /// <param name="subscription">The subscription to read. If several loops read it, each message goes to only one of
+    /// them.</param>
+    /// <param name="handler">The callback that receives each message and its ID, one at a time, on the thread pool. The
+    /// bytes are valid only until the callback returns.</param>
+    /// <param name="cancellationToken">A token that stops the reading. Unread messages stay in the
+    /// subscription.</param>
+    /// <returns>A task that completes when the subscription is disposed, or when the node has stopped and all messages
+    /// have been read.</returns>
+    /// <remarks>If <paramref name="handler"/> throws, the task fails with that exception, and later messages stay in
+    /// the subscription. To find out whether the callback is too slow, check
+    /// <see cref="ISubscription{T}.Dropped"/>.</remarks>
     /// <exception cref="ArgumentNullException">An argument is null.</exception>
     /// <exception cref="OperationCanceledException">The token was cancelled.</exception>
     public static Task ReadInPlaceAsync(

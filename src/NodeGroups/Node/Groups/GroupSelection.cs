@@ -3,9 +3,10 @@ using NodeGroups.Runtime;
 
 namespace NodeGroups.Values;
 
-/// <summary>The members of a group that have certain tags. It follows the group's view. Thread-safe.</summary>
-/// <remarks>Get one from <see cref="GroupSelectionExtensions.Where"/>. On a node that has just started, calls first
-/// wait until it has the members' tags, at most 5 seconds.</remarks>
+/// <summary>The members of a group that have certain tags. The selection stays up to date as the group's view changes,
+/// and is thread-safe.</summary>
+/// <remarks>To create a selection, call <see cref="GroupSelectionExtensions.Where"/>. On a node that has just started,
+/// calls first wait up to 5 seconds for the members' tags to arrive.</remarks>
 public sealed class GroupSelection
 {
     private readonly IGroup _group;
@@ -13,7 +14,7 @@ public sealed class GroupSelection
 
     internal GroupSelection(IGroup group, KeyValuePair<string, string>[] tags) => (_group, _tags) = (group, tags);
 
-    /// <summary>Gets the members in view that have the tags, in the order of their ids.</summary>
+    /// <summary>Gets the members in view that have the tags, ordered by ID.</summary>
     /// <value>An immutable copy.</value>
     public IReadOnlyList<Member> Members => Select();
 
@@ -21,9 +22,9 @@ public sealed class GroupSelection
 
     private TimeProvider Time => Context?.Options.TimeProvider ?? ProcessPlatform.Instance.Clock;
 
-    /// <summary>Selects the members that also have another tag.</summary>
+    /// <summary>Narrows the selection to the members that also have another tag with the given value.</summary>
     /// <param name="tag">The tag's name.</param>
-    /// <param name="value">Its value, which is case-sensitive.</param>
+    /// <param name="value">The tag's value, which is case-sensitive.</param>
     /// <returns>The narrower selection.</returns>
     /// <exception cref="ArgumentException"><paramref name="tag"/> is not a valid name.</exception>
     public GroupSelection Where(string tag, string value)
@@ -121,7 +122,7 @@ public sealed class GroupSelection
         }
     }
 
-    /// <summary>Returns text for people.</summary>
+    /// <summary>Returns the group's name and the selected tags, for display.</summary>
     /// <returns>For example <c>orders where role=worker</c>.</returns>
     public override string ToString() =>
         $"{_group.Name} where {string.Join(" and ", _tags.Select(static tag => $"{tag.Key}={tag.Value}"))}";
