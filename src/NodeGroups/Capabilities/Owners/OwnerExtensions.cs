@@ -4,17 +4,17 @@ using NodeGroups.Protocol;
 namespace NodeGroups;
 
 /// <summary>Divides keys among the members of a group.</summary>
-/// <remarks>Each node computes the owners from its own view. This is no lock: during a network split, or if a process
-/// freezes, two members can work on one key.</remarks>
+/// <remarks>Each node computes the owners from its own view. Ownership is not a lock. During a network partition, or if
+/// a process freezes, two members can run the job for the same key.</remarks>
 public static class OwnerExtensions
 {
-    /// <summary>Finds the member that owns a key. Sends no message.</summary>
-    /// <param name="view">The members.</param>
+    /// <summary>Finds the member that owns a key. The owner is computed locally, without network traffic.</summary>
+    /// <param name="view">The view whose members can own the key.</param>
     /// <param name="key">The key, which is case-sensitive.</param>
-    /// <returns>The owner; null if the view is empty. Nodes of all versions get the same result from the same
+    /// <returns>The owner, or null if the view is empty. Nodes of all versions get the same result from the same
     /// members.</returns>
-    /// <remarks>The result depends on the members' addresses, so a node that restarts at its address gets its keys
-    /// back. When a member joins or leaves, only its own keys move.</remarks>
+    /// <remarks>The result depends on the members' addresses, so a node that restarts at the same address gets its keys
+    /// back. When a member joins or leaves, only that member's keys move.</remarks>
     public static Member? FindOwner(this GroupView view, string key)
     {
         ArgumentNullException.ThrowIfNull(view);
@@ -22,27 +22,29 @@ public static class OwnerExtensions
         return OwnerHash.FindOwner(OwnerHash.Of(key), view.AsSpan());
     }
 
-    /// <summary>Joins a live group, and runs work for each key while this node owns it.</summary>
+    /// <summary>Joins a live group, and runs a job for each key while this node owns the key.</summary>
     /// <param name="node">The node.</param>
-    /// <param name="group">The group. Only nodes that run this work may join it, because every member owns
-    /// keys.</param>
-    /// <param name="keys">All keys, which are copied. Every member must pass the same.</param>
-    /// <param name="work">The work on one key. It must end when its token is cancelled. If it throws, it starts again
-    /// after a second, then two, up to a minute. If it returns, it is over until the key has had another owner.</param>
+    /// <param name="group">The group to join. Only nodes that run these jobs may join the group, because every member
+    /// owns keys.</param>
+    /// <param name="keys">All keys. Every member must pass the same keys. The collection is copied.</param>
+    /// <param name="work">The job for one key, which must return when its token is cancelled. A job that throws is
+    /// restarted after a pause that grows from a second to a minute. A job that returns does not run again until the
+    /// key changes owner.</param>
     /// <param name="options">The options. If null, the defaults apply.</param>
-    /// <param name="cancellationToken">Stops the work, and then leaves the group.</param>
-    /// <returns>A task that runs until it is cancelled or the node stops. It ends after the work, for which it waits at
-    /// most <see cref="OwnerOptions.HandOverTimeout"/>.</returns>
-    /// <remarks>Work starts when this node has owned the key for two seconds, and the other members have reported that
-    /// they do not work on it. It waits at most <see cref="OwnerOptions.HandOverTimeout"/> for a member that still
-    /// works, and 5 seconds for one that does not answer. If the work on all its keys keeps failing, the node leaves
-    /// the group for a while, unless too few members would remain.</remarks>
+    /// <param name="cancellationToken">A token that stops the jobs on this node. The node then leaves the
+    /// group.</param>
+    /// <returns>A task that runs until it is cancelled or the node shuts down. Before it completes, the task waits up
+    /// to <see cref="OwnerOptions.HandOverTimeout"/> for the jobs to stop.</returns>
+    /// <remarks>A job starts when this node has owned the key for two seconds, and the other members have reported that
+    /// they are not running the job. The node waits up to <see cref="OwnerOptions.HandOverTimeout"/> for a member that
+    /// is still running the job, and 5 seconds for a member that does not respond. If all of its jobs keep failing, the
+    /// node leaves the group for a while, unless too few members would remain.</remarks>
     /// <exception cref="ArgumentException">The group's name is reserved or missing, a key is null, or an option is out
     /// of range.</exception>
-    /// <exception cref="InvalidOperationException">This node already runs work in the group, or the group is defined by
-    /// a list of addresses here.</exception>
+    /// <exception cref="InvalidOperationException">This node already runs jobs in the group, or the group is a defined
+    /// group on this node.</exception>
     /// <exception cref="OperationCanceledException"><paramref name="cancellationToken"/> was cancelled.</exception>
-    /// <exception cref="ObjectDisposedException">The node was stopping before it had joined the group.</exception>
+    /// <exception cref="ObjectDisposedException">The node started to shut down before it joined the group.</exception>
     public static Task RunOwnedAsync(
         this INode node,
         GroupName group,
@@ -52,16 +54,19 @@ public static class OwnerExtensions
         CancellationToken cancellationToken = default) =>
         RunAsync(node, group, keys, work, options, hasProbation: false, cancellationToken);
 
-    /// <summary>Runs work on one of the nodes that call this method with the same name, and moves it when that node
-    /// leaves or fails.</summary>
+    /// <summary>Runs a job on one of the nodes that call this method with the same name, and moves the job when that
+    /// node leaves or fails.</summary>
     /// <param name="node">The node.</param>
-    /// <param name="name">The name of the work. It is the live group that the node joins, and its only key.</param>
-    /// <param name="work">The work. It must end when its token is cancelled.</param>
+    /// <param name="name">The name of the job. The name is also used for the live group that the node joins, and as the
+    /// group's only key.</param>
+    /// <param name="work">The job, which must return when its token is cancelled.</param>
     /// <param name="options">The options. If null, the defaults apply.</param>
-    /// <param name="cancellationToken">Stops the work, and then leaves the group.</param>
-    /// <returns>A task that runs until it is cancelled or the node stops.</returns>
-    /// <remarks>The rules and exceptions of <see cref="RunOwnedAsync"/> apply. But a node that would take the work from
-    /// another joins only after 30 seconds or more, or when the group has too few members.</remarks>
+    /// <param name="cancellationToken">A token that stops the jobs on this node. The node then leaves the
+    /// group.</param>
+    /// <returns>A task that runs until it is cancelled or the node shuts down.</returns>
+    /// <remarks>The rules and exceptions of <see cref="RunOwnedAsync"/> apply. However, a node that would take the job
+    /// over from another node waits at least 30 seconds before it joins, unless the group has too few
+    /// members.</remarks>
     public static Task RunOnOneAsync(
         this INode node,
         GroupName name,
@@ -74,19 +79,22 @@ public static class OwnerExtensions
             node, name, [name.Value], (_, stop) => work(stop), options, hasProbation: true, cancellationToken);
     }
 
-    /// <summary>Calls the member that owns a key in this node's view, and no other.</summary>
+    /// <summary>Calls the member that owns a key in this node's view. No other member is tried if the call
+    /// fails.</summary>
     /// <typeparam name="TRequest">The argument's type.</typeparam>
     /// <typeparam name="TReply">The result's type.</typeparam>
-    /// <param name="node">The node. It need not be a member of the group.</param>
+    /// <param name="node">The calling node, which does not have to be a member of the group.</param>
     /// <param name="group">The group.</param>
-    /// <param name="key">The key. It is not sent, so put it into the argument if the handler needs it.</param>
+    /// <param name="key">The key whose owner is called. The key is not sent, so include it in the argument if the
+    /// handler needs it.</param>
     /// <param name="method">The method.</param>
     /// <param name="request">The argument.</param>
-    /// <param name="options">The time-out. If null, <see cref="CallOptions.Default"/> applies.</param>
+    /// <param name="options">The options of the call, such as its timeout. If null, <see cref="CallOptions.Default"/>
+    /// applies.</param>
     /// <param name="cancellationToken">Cancels the call and the handler.</param>
     /// <returns>The handler's result.</returns>
-    /// <remarks>While a key moves, the call can reach a member whose work on it has ended or not yet started. The
-    /// handler must be able to refuse it.</remarks>
+    /// <remarks>While a key moves, the call can reach a member whose job for the key has stopped or has not started
+    /// yet. The handler must be able to reject such a call.</remarks>
     /// <exception cref="CallFailedException">The call failed, or the group has no members.</exception>
     /// <exception cref="UnknownGroupException">This node does not know the group.</exception>
     /// <exception cref="OperationCanceledException"><paramref name="cancellationToken"/> was cancelled.</exception>

@@ -1,20 +1,20 @@
 namespace NodeGroups.Owners;
 
-/// <summary>Options for work that runs on the owner of a key. Immutable.</summary>
+/// <summary>Options for a job that runs on the owner of a key. This type is immutable.</summary>
 public sealed record OwnerOptions
 {
-    /// <summary>Gets how many members of its group a node must see in order to
-    /// <see href="../docs/owners.md#require-a-majority">work on its keys</see>. It counts itself, but no suspected
-    /// member, and checks every second that enough of them answer.</summary>
-    /// <value>1 by default, so each side of a network split does all the work. At least 1.</value>
-    /// <remarks>Set it to more than half of the greatest number of members, and only one side of a split
-    /// continues.</remarks>
+    /// <summary>Gets the number of group members that a node must see in order to
+    /// <see href="../docs/owners.md#require-a-majority">run its jobs</see>. The node counts itself, but not suspect
+    /// members, and checks every second that enough members respond.</summary>
+    /// <value>1 by default, so each side of a network partition runs all jobs. At least 1.</value>
+    /// <remarks>To let only one side of a partition continue, set this option to more than half of the largest number
+    /// of members that ever run.</remarks>
     public int MinimumMembers { get; init; } = 1;
 
-    /// <summary>Gets how long <see href="../docs/owners.md#guarantees">cancelled work</see> may take to end. After that,
-    /// its next owner starts, and a node that stops no longer waits for it.</summary>
-    /// <value>30 seconds by default. Above zero, and at most a day.</value>
-    /// <remarks>Set it above the longest step of the work that takes no token, on all members.</remarks>
+    /// <summary>Gets how long a <see href="../docs/owners.md#guarantees">cancelled job</see> may take to stop. After
+    /// this time, the next owner starts the job, and a node that is shutting down stops waiting for it.</summary>
+    /// <value>30 seconds by default. Greater than zero, and at most one day.</value>
+    /// <remarks>On all members, set this timeout higher than the job's longest step that cannot be cancelled.</remarks>
     public TimeSpan HandOverTimeout { get; init; } = TimeSpan.FromSeconds(30);
 
     internal void Validate()

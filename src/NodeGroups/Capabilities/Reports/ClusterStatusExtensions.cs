@@ -11,7 +11,7 @@ public static class ClusterStatusExtensions
     /// <summary>Returns the cluster as this node sees it.</summary>
     /// <param name="node">The node.</param>
     /// <param name="cancellationToken">Cancels the call.</param>
-    /// <returns>The report. The figures of other members are at most some seconds old.</returns>
+    /// <returns>The report. The figures of other members can be a few seconds old.</returns>
     /// <exception cref="ObjectDisposedException">The node has stopped.</exception>
     /// <exception cref="OperationCanceledException"><paramref name="cancellationToken"/> was cancelled.</exception>
     public static ValueTask<ClusterStatus> GetClusterStatusAsync(
@@ -23,10 +23,10 @@ public static class ClusterStatusExtensions
 
     /// <summary>Returns the cluster as another member sees it.</summary>
     /// <param name="node">This node.</param>
-    /// <param name="reporter">The member.</param>
+    /// <param name="reporter">The member whose view of the cluster is returned.</param>
     /// <param name="cancellationToken">Cancels the call.</param>
     /// <returns>The report.</returns>
-    /// <exception cref="CallFailedException">The member did not answer within three seconds, or its version is too
+    /// <exception cref="CallFailedException">The member did not respond within three seconds, or its version is too
     /// old.</exception>
     /// <exception cref="ObjectDisposedException">The node has stopped.</exception>
     /// <exception cref="OperationCanceledException"><paramref name="cancellationToken"/> was cancelled.</exception>
@@ -37,10 +37,10 @@ public static class ClusterStatusExtensions
         return node.CallAsync(reporter, ClusterMethods.Report, default, s_reportOptions, cancellationToken);
     }
 
-    /// <summary>Sends a test message to all members by gossip, and returns who got it.</summary>
-    /// <param name="node">The node that sends it, once a second at most.</param>
+    /// <summary>Sends a test message to all members by gossip, and reports which members received it.</summary>
+    /// <param name="node">The node that sends the test message, at most once per second.</param>
     /// <param name="cancellationToken">Cancels waiting for members.</param>
-    /// <returns>The result, after five seconds at the latest.</returns>
+    /// <returns>The result, which is available within five seconds.</returns>
     /// <exception cref="CallFailedException">The last test message was sent less than a second ago.</exception>
     /// <exception cref="ObjectDisposedException">The node has stopped.</exception>
     /// <exception cref="OperationCanceledException"><paramref name="cancellationToken"/> was cancelled.</exception>
@@ -53,9 +53,9 @@ public static class ClusterStatusExtensions
 
     /// <inheritdoc cref="SendTestMessageAsync(INode, CancellationToken)" path="/*[not(self::param)]"/>
     /// <param name="node">This node.</param>
-    /// <param name="sender">The member that sends it, once a second at most.</param>
+    /// <param name="sender">The member that sends the test message, at most once per second.</param>
     /// <param name="cancellationToken">Cancels the call.</param>
-    /// <exception cref="CallFailedException">The member did not answer, its version is too old, or its last test
+    /// <exception cref="CallFailedException">The member did not respond, its version is too old, or its last test
     /// message was sent less than a second ago.</exception>
     public static ValueTask<TestMessageResult> SendTestMessageAsync(
         this INode node, Member sender, CancellationToken cancellationToken = default)
@@ -66,10 +66,10 @@ public static class ClusterStatusExtensions
 
     /// <summary>Returns the status of a member.</summary>
     /// <param name="node">This node.</param>
-    /// <param name="member">The member; it can be this node.</param>
+    /// <param name="member">The member to query, which can be this node.</param>
     /// <param name="cancellationToken">Cancels the call.</param>
     /// <returns>The status.</returns>
-    /// <exception cref="CallFailedException">The member did not answer.</exception>
+    /// <exception cref="CallFailedException">The member did not respond.</exception>
     /// <exception cref="ObjectDisposedException">The node has stopped.</exception>
     /// <exception cref="OperationCanceledException"><paramref name="cancellationToken"/> was cancelled.</exception>
     public static ValueTask<NodeStatus> GetStatusAsync(
