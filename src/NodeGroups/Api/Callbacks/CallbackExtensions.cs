@@ -8,12 +8,12 @@ public static class CallbackExtensions
 {
     /// <summary>Creates a callback that returns no value.</summary>
     /// <typeparam name="T">The argument's type.</typeparam>
-    /// <param name="node">The node that gets the function.</param>
+    /// <param name="node">The node on which the callback runs.</param>
     /// <param name="handler">The function. It runs like a handler; see <see cref="INode.Handle"/>.</param>
     /// <param name="type">The JSON metadata of the argument's type.</param>
     /// <param name="lease">How long the callback is valid unless it is renewed. If null,
     /// <see cref="NodeOptions.CallbackLease"/> applies.</param>
-    /// <returns>The callback, which can be called at once. Revoke it with
+    /// <returns>The callback, which can be called immediately. Revoke it with
     /// <c>node.Callbacks.Revoke(callback.Token)</c>.</returns>
     /// <exception cref="ArgumentOutOfRangeException"><paramref name="lease"/> is not positive.</exception>
     /// <exception cref="InvalidOperationException">The node has reached
@@ -39,14 +39,14 @@ public static class CallbackExtensions
         return new RemoteCallback<T>(valued.Parts);
     }
 
-    /// <summary>Creates a callback that returns no value. The JSON metadata is found by reflection, so this is not for
-    /// trimmed or natively compiled programs.</summary>
+    /// <summary>Creates a callback that returns no value. This overload uses reflection, so it does not support
+    /// trimming or Native AOT.</summary>
     /// <typeparam name="T">The argument's type.</typeparam>
-    /// <param name="node">The node that gets the function.</param>
+    /// <param name="node">The node on which the callback runs.</param>
     /// <param name="handler">The function. It runs like a handler; see <see cref="INode.Handle"/>.</param>
     /// <param name="lease">How long the callback is valid unless it is renewed. If null,
     /// <see cref="NodeOptions.CallbackLease"/> applies.</param>
-    /// <returns>The callback, which can be called at once. Revoke it with
+    /// <returns>The callback, which can be called immediately. Revoke it with
     /// <c>node.Callbacks.Revoke(callback.Token)</c>.</returns>
     /// <exception cref="ArgumentOutOfRangeException"><paramref name="lease"/> is not positive.</exception>
     /// <exception cref="InvalidOperationException">The node has reached
@@ -58,15 +58,15 @@ public static class CallbackExtensions
         this INode node, Func<T, CallContext, CancellationToken, ValueTask> handler, TimeSpan? lease = null) =>
         node.CreateCallback(handler, ReflectionJson.GetTypeInfo<T>(null), lease);
 
-    /// <summary>Creates a callback that returns a value. The JSON metadata is found by reflection, so this is not for
-    /// trimmed or natively compiled programs. They use <see cref="ICallbackRegistry.Create"/>.</summary>
+    /// <summary>Creates a callback that returns a value. This overload uses reflection, so trimmed and Native AOT
+    /// applications must use <see cref="ICallbackRegistry.Create"/>.</summary>
     /// <typeparam name="TRequest">The argument's type.</typeparam>
     /// <typeparam name="TReply">The result's type.</typeparam>
-    /// <param name="node">The node that gets the function.</param>
+    /// <param name="node">The node on which the callback runs.</param>
     /// <param name="handler">The function. It runs like a handler; see <see cref="INode.Handle"/>.</param>
     /// <param name="lease">How long the callback is valid unless it is renewed. If null,
     /// <see cref="NodeOptions.CallbackLease"/> applies.</param>
-    /// <returns>The callback, which can be called at once. Revoke it with
+    /// <returns>The callback, which can be called immediately. Revoke it with
     /// <c>node.Callbacks.Revoke(callback.Token)</c>.</returns>
     /// <exception cref="ArgumentOutOfRangeException"><paramref name="lease"/> is not positive.</exception>
     /// <exception cref="InvalidOperationException">The node has reached
@@ -90,7 +90,7 @@ public static class CallbackExtensions
     /// <param name="callback">The callback, of this or another node.</param>
     /// <param name="value">The argument.</param>
     /// <param name="type">The JSON metadata of the argument's type.</param>
-    /// <param name="options">The time-out. If null, <see cref="CallOptions.Default"/> applies.</param>
+    /// <param name="options">The timeout. If null, <see cref="CallOptions.Default"/> applies.</param>
     /// <param name="cancellationToken">Cancels the call and the function.</param>
     /// <returns>A task that completes when the function has finished.</returns>
     /// <exception cref="CallFailedException">The call failed; see
@@ -113,13 +113,13 @@ public static class CallbackExtensions
             .ConfigureAwait(false);
     }
 
-    /// <summary>Calls a callback that returns no value. The JSON metadata is found by reflection, so this is not for
-    /// trimmed or natively compiled programs.</summary>
+    /// <summary>Calls a callback that returns no value. This overload uses reflection, so it does not support trimming
+    /// or Native AOT.</summary>
     /// <typeparam name="T">The argument's type.</typeparam>
     /// <param name="node">This node.</param>
     /// <param name="callback">The callback, of this or another node.</param>
     /// <param name="value">The argument.</param>
-    /// <param name="options">The time-out. If null, <see cref="CallOptions.Default"/> applies.</param>
+    /// <param name="options">The timeout. If null, <see cref="CallOptions.Default"/> applies.</param>
     /// <param name="cancellationToken">Cancels the call and the function.</param>
     /// <returns>A task that completes when the function has finished.</returns>
     /// <exception cref="CallFailedException">The call failed; see
@@ -136,14 +136,14 @@ public static class CallbackExtensions
         CancellationToken cancellationToken = default) =>
         node.InvokeAsync(callback, value, ReflectionJson.GetTypeInfo<T>(null), options, cancellationToken);
 
-    /// <summary>Calls a callback that returns a value. The JSON metadata is found by reflection, so this is not for
-    /// trimmed or natively compiled programs. They use <see cref="ICallbackRegistry.InvokeAsync"/>.</summary>
+    /// <summary>Calls a callback that returns a value. This overload uses reflection, so trimmed and Native AOT
+    /// applications must use <see cref="ICallbackRegistry.InvokeAsync"/>.</summary>
     /// <typeparam name="TRequest">The argument's type.</typeparam>
     /// <typeparam name="TReply">The result's type.</typeparam>
     /// <param name="node">This node.</param>
     /// <param name="callback">The callback, of this or another node.</param>
     /// <param name="request">The argument.</param>
-    /// <param name="options">The time-out. If null, <see cref="CallOptions.Default"/> applies.</param>
+    /// <param name="options">The timeout. If null, <see cref="CallOptions.Default"/> applies.</param>
     /// <param name="cancellationToken">Cancels the call and the function.</param>
     /// <returns>The function's result.</returns>
     /// <exception cref="CallFailedException">The call failed; see

@@ -3,8 +3,9 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups;
 
-/// <summary>The remote callbacks of one node. Also invokes those of other nodes. Thread-safe.</summary>
-/// <remarks><see cref="CallbackExtensions"/> has shorter forms.</remarks>
+/// <summary>Manages the remote callbacks of a node, and invokes the callbacks of other nodes. This type is
+/// thread-safe.</summary>
+/// <remarks><see cref="CallbackExtensions"/> provides shorter overloads.</remarks>
 public interface ICallbackRegistry
 {
     /// <summary>Creates a callback from a function.</summary>
@@ -15,7 +16,7 @@ public interface ICallbackRegistry
     /// <param name="reply">The JSON metadata of the result's type.</param>
     /// <param name="lease">How long the callback is valid unless it is renewed. If null,
     /// <see cref="NodeOptions.CallbackLease"/> applies.</param>
-    /// <returns>The callback, which can be called at once.</returns>
+    /// <returns>The callback, which can be called immediately.</returns>
     /// <exception cref="ArgumentOutOfRangeException"><paramref name="lease"/> is not positive.</exception>
     /// <exception cref="InvalidOperationException">The node has reached
     /// <see cref="NodeOptions.CallbackLimit"/>.</exception>
@@ -33,7 +34,7 @@ public interface ICallbackRegistry
     /// <param name="request">The argument.</param>
     /// <param name="requestType">The JSON metadata of the argument's type.</param>
     /// <param name="replyType">The JSON metadata of the result's type.</param>
-    /// <param name="options">The time-out. If null, <see cref="CallOptions.Default"/> applies.</param>
+    /// <param name="options">The timeout. If null, <see cref="CallOptions.Default"/> applies.</param>
     /// <param name="cancellationToken">Cancels the call and the function.</param>
     /// <returns>The function's result.</returns>
     /// <exception cref="CallFailedException">The call failed. The reason is <see cref="CallResult.CallbackExpired"/>,
@@ -51,14 +52,15 @@ public interface ICallbackRegistry
 
     /// <summary>Starts a new lease for a callback of this node.</summary>
     /// <param name="token">The callback's token.</param>
-    /// <param name="lease">The lease, from now on. If null, <see cref="NodeOptions.CallbackLease"/> applies.</param>
-    /// <returns>False if this node does not have the callback, or no longer.</returns>
+    /// <param name="lease">How long the callback stays valid from now. If null, <see cref="NodeOptions.CallbackLease"/>
+    /// applies.</param>
+    /// <returns>False if the callback does not exist on this node, or is no longer valid.</returns>
     /// <exception cref="ArgumentOutOfRangeException"><paramref name="lease"/> is not positive.</exception>
     bool Renew(string token, TimeSpan? lease = null);
 
     /// <summary>Revokes a callback of this node. Later calls fail with <see cref="CallResult.CallbackRevoked"/>;
-    /// running ones continue.</summary>
+    /// running calls continue.</summary>
     /// <param name="token">The callback's token.</param>
-    /// <returns>False if this node does not have the callback, or no longer.</returns>
+    /// <returns>False if the callback does not exist on this node, or is no longer valid.</returns>
     bool Revoke(string token);
 }

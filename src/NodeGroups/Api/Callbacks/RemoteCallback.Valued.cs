@@ -41,7 +41,7 @@ public sealed record RemoteCallback<TRequest, TReply>
 
     internal CallbackToken Parts { get; }
 
-    /// <summary>Returns text for people, without the secret.</summary>
+    /// <summary>Returns a string for display that does not contain the secret.</summary>
     /// <returns>For example <c>callback of 1f2e3d4c@127.0.0.1:7400</c>.</returns>
     public override string ToString() => Parts.ToString();
 }

@@ -1,6 +1,7 @@
 namespace NodeGroups;
 
-/// <summary>Calls with a cancellation token and <see cref="CallOptions.Default"/>.</summary>
+/// <summary>Provides overloads of the call methods that take a cancellation token and use
+/// <see cref="CallOptions.Default"/>.</summary>
 public static class CallExtensions
 {
     /// <inheritdoc cref="INode.CallAsync{TRequest, TReply}(

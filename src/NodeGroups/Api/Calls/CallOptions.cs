@@ -11,8 +11,8 @@ public sealed record CallOptions
     /// <value>5 seconds by default; at most one day.</value>
     public TimeSpan Timeout { get; init; } = TimeSpan.FromSeconds(5);
 
-    /// <summary>Gets how many members must reply before a call to a group completes; the remaining calls are cancelled. Without
-    /// it, the call waits for all members.</summary>
+    /// <summary>Gets how many members must reply before a call to a group completes; the remaining calls are cancelled.
+    /// If not set, the call waits for all members.</summary>
     /// <value>Null by default: all members. At least 1. Calls to one node ignore it.</value>
     public int? Quorum { get; init; }
 

@@ -2,7 +2,7 @@ using System.Collections;
 
 namespace NodeGroups;
 
-/// <summary>The results of a call to a group, one for each member, in the order of their ids. Immutable.</summary>
+/// <summary>The results of a call to a group, one for each member, in the order of their IDs. Immutable.</summary>
 /// <typeparam name="T">The result's type.</typeparam>
 public sealed class GroupReply<T> : IReadOnlyList<MemberReply<T>>
 {
@@ -45,7 +45,7 @@ public sealed class GroupReply<T> : IReadOnlyList<MemberReply<T>>
     public MemberReply<T> this[int index] => _replies[index];
 
     /// <summary>Finds the result or error of a member.</summary>
-    /// <param name="id">The member's id.</param>
+    /// <param name="id">The member's ID.</param>
     /// <returns>The result or error; null if the member was not called.</returns>
     public MemberReply<T>? Find(NodeId id) => Array.Find(_replies, reply => reply.Member.Id == id);
 
@@ -55,7 +55,7 @@ public sealed class GroupReply<T> : IReadOnlyList<MemberReply<T>>
     /// <inheritdoc/>
     IEnumerator IEnumerable.GetEnumerator() => GetEnumerator();
 
-    /// <summary>Returns text for people.</summary>
+    /// <summary>Returns a string for display.</summary>
     /// <returns>For example <c>48 of 50 replied</c>.</returns>
     public override string ToString() => $"{RepliedCount} of {Count} replied";
 }

@@ -4,7 +4,7 @@ namespace NodeGroups;
 
 /// <summary>The result or error of one member in a call to a group. Immutable.</summary>
 /// <typeparam name="T">The result's type.</typeparam>
-/// <remarks>Use <see cref="HasValue"/> to see whether the member replied: a result can be null.</remarks>
+/// <remarks>Use <see cref="HasValue"/> to see whether the member replied, because a result can be null.</remarks>
 public sealed class MemberReply<T>
 {
     private readonly T? _value;
@@ -47,7 +47,7 @@ public sealed class MemberReply<T>
         return Failure is null;
     }
 
-    /// <summary>Returns text for people.</summary>
+    /// <summary>Returns a string for display.</summary>
     /// <returns>For example <c>alpha(1f2e3d4c)@127.0.0.1:7400: TimedOut</c>.</returns>
     public override string ToString() => Error is null ? $"{Member}: {_value}" : $"{Member}: {Error}";
 }

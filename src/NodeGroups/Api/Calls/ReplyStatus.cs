@@ -1,6 +1,6 @@
 namespace NodeGroups;
 
-/// <summary>Determines how a call to one member ended.</summary>
+/// <summary>Describes how a call to one member ended.</summary>
 public enum ReplyStatus
 {
     /// <summary>The handler returned a result.</summary>

@@ -5,11 +5,11 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups;
 
-/// <summary>Creates methods. Create each once, in code that callers and handlers share.</summary>
+/// <summary>Creates methods. Create each method once, in code that callers and handlers share.</summary>
 public static class RpcMethod
 {
-    /// <summary>Creates a method with source-generated JSON metadata, for trimmed and natively compiled
-    /// programs.</summary>
+    /// <summary>Creates a method with source-generated JSON metadata, for trimmed and Native AOT
+    /// applications.</summary>
     /// <typeparam name="TRequest">The argument's type.</typeparam>
     /// <typeparam name="TReply">The result's type.</typeparam>
     /// <param name="name">The name on the wire, for example <c>orders.get-price</c>. See
@@ -22,8 +22,8 @@ public static class RpcMethod
         string name, JsonTypeInfo<TRequest> request, JsonTypeInfo<TReply> reply) =>
         new(name, new JsonFormat<TRequest>(request), new JsonFormat<TReply>(reply));
 
-    /// <summary>Creates a method whose source-generated JSON metadata is loaded at its first use, for programs that
-    /// start often.</summary>
+    /// <summary>Creates a method whose source-generated JSON metadata is loaded on first use, which shortens
+    /// startup.</summary>
     /// <typeparam name="TRequest">The argument's type.</typeparam>
     /// <typeparam name="TReply">The result's type.</typeparam>
     /// <param name="name">The name on the wire. See <see cref="NameRules"/>.</param>
@@ -45,16 +45,16 @@ public static class RpcMethod
     public static RpcMethod<TRequest, Nothing> Create<TRequest>(string name, JsonTypeInfo<TRequest> request) =>
         Create(name, request, NothingJson.Default.Nothing);
 
-    /// <summary>Creates a method with any JSON as argument and result, for tools and callers without the
-    /// types.</summary>
+    /// <summary>Creates a method whose argument and result can be any JSON, for tools and callers that do not have the
+    /// .NET types.</summary>
     /// <param name="name">The name on the wire, for example <c>orders.get-price</c>. See
     /// <see cref="NameRules"/>.</param>
     /// <returns>The method.</returns>
     /// <remarks>
-    /// <para>The part of the name before the last dot is the service. If a member has no handler of the service, the
-    /// call fails with <see cref="CallResult.UnknownService"/>. If it has others of the service, but not this one, the
-    /// call fails with <see cref="CallResult.UnknownMethod"/>. If the handler cannot read the argument, the call fails
-    /// with <see cref="CallResult.BadArgument"/>.</para>
+    /// <para>The part of the name before the last dot is the service. If a member has no handler for any method of that
+    /// service, the call fails with <see cref="CallResult.UnknownService"/>. If it handles other methods of the
+    /// service, but not this method, the call fails with <see cref="CallResult.UnknownMethod"/>. If the handler cannot
+    /// read the argument, the call fails with <see cref="CallResult.BadArgument"/>.</para>
     /// <para>The default <see cref="JsonElement"/> is sent as null. JSON can have 64 levels; a deeper value throws
     /// <see cref="JsonException"/>.</para>
     /// </remarks>
@@ -62,18 +62,18 @@ public static class RpcMethod
     public static RpcMethod<JsonElement, JsonElement> Json(string name) =>
         Create(name, AnyJson.Default.JsonElement, AnyJson.Default.JsonElement);
 
-    /// <summary>Creates a method with raw bytes as argument and result, for formats of your own.</summary>
+    /// <summary>Creates a method with raw bytes as argument and result, for custom formats.</summary>
     /// <param name="name">The name on the wire. See <see cref="NameRules"/>.</param>
     /// <returns>The method.</returns>
-    /// <remarks>Arguments and results can have up to <see cref="TransportLimits.FrameBytes"/> minus 1 KiB, which makes
-    /// 1,023 KiB by default. Calls and handlers copy the bytes they pass, and must not change those they
+    /// <remarks>Arguments and results can have up to <see cref="TransportLimits.FrameBytes"/> minus 1 KiB, which is
+    /// 1,023 KiB by default. The bytes that callers and handlers send are copied. Do not modify the bytes that you
     /// receive.</remarks>
     /// <exception cref="ArgumentException"><paramref name="name"/> is not valid.</exception>
     public static RpcMethod<ReadOnlyMemory<byte>, ReadOnlyMemory<byte>> CreateBytes(string name) =>
         new(name, BytesFormat.Instance, BytesFormat.Instance);
 
-    /// <summary>Creates a method with JSON metadata found by reflection. Not for trimmed or natively compiled
-    /// programs.</summary>
+    /// <summary>Creates a method with JSON metadata found by reflection. This overload does not support trimming or
+    /// Native AOT.</summary>
     /// <typeparam name="TRequest">The argument's type.</typeparam>
     /// <typeparam name="TReply">The result's type.</typeparam>
     /// <param name="name">The name on the wire. See <see cref="NameRules"/>.</param>

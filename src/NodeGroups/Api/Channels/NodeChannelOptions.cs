@@ -1,12 +1,13 @@
 namespace NodeGroups.Channels;
 
-/// <summary>How a node sends in one channel. Other members need not have the same options.</summary>
+/// <summary>Options for how a node sends messages in a channel. Other members can have different options.</summary>
 public sealed class NodeChannelOptions
 {
-    /// <summary>Gets the age of a member's oldest queued message from which the senders of a
-    /// <see href="../docs/channels.md#when-something-fails">channel</see> no longer wait for it. Without it, they wait for as
-    /// long as the member makes progress.</summary>
-    /// <remarks>With a limit, a slow member falls behind alone, and loses messages when its queue overflows.</remarks>
+    /// <summary>Gets how far a member can fall behind before senders on a
+    /// <see href="../docs/channels.md#when-something-fails">channel</see> stop waiting for it, measured as the age of
+    /// its oldest queued message. If not set, senders wait for as long as the member makes progress.</summary>
+    /// <remarks>With a limit, a slow member does not delay the other members, but loses messages when its queue
+    /// overflows.</remarks>
     /// <value>Above zero, and at most a day.</value>
     public TimeSpan? LagLimit { get; init; }
 

@@ -2,7 +2,7 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups;
 
-/// <summary>Shorter ways to use <see cref="INode"/> and <see cref="IGroup"/>.</summary>
+/// <summary>Provides convenience methods for <see cref="INode"/> and <see cref="IGroup"/>.</summary>
 public static class GroupExtensions
 {
     /// <summary>Calls all members in parallel and returns the first result. The remaining calls are
@@ -12,12 +12,12 @@ public static class GroupExtensions
     /// <param name="group">The group.</param>
     /// <param name="method">The method.</param>
     /// <param name="request">The argument for every member.</param>
-    /// <param name="options">The time-out; the quorum is ignored. If null, <see cref="CallOptions.Default"/>
+    /// <param name="options">The timeout; the quorum is ignored. If null, <see cref="CallOptions.Default"/>
     /// applies.</param>
     /// <param name="cancellationToken">Cancels the calls and the handlers.</param>
     /// <returns>The first result.</returns>
-    /// <exception cref="CallFailedException">No member replied. The exception holds the first error, where possible of a
-    /// member that serves the method.</exception>
+    /// <exception cref="CallFailedException">No member returned a result. The exception contains the first error,
+    /// preferably from a member that handles the method.</exception>
     /// <exception cref="UnknownGroupException">This node no longer knows the group.</exception>
     /// <exception cref="OperationCanceledException"><paramref name="cancellationToken"/> was cancelled.</exception>
     /// <exception cref="ObjectDisposedException">The node has stopped.</exception>

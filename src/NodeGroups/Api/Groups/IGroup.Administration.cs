@@ -30,7 +30,7 @@ public partial interface IGroup
     /// <see cref="NodeOptions.Strategies"/>) returns an error and keeps its definition.</param>
     /// <param name="cancellationToken">Cancels the call.</param>
     /// <returns>The new view of the group on each member, or its error.</returns>
-    /// <exception cref="ArgumentException">The name is reserved or missing, or an option contains a function
+    /// <exception cref="ArgumentException">The name is reserved or missing, or an option contains a callback
     /// (<see cref="Fanout.Of"/>), which cannot be sent.</exception>
     /// <exception cref="UnknownGroupException">This node no longer knows the group.</exception>
     /// <exception cref="OperationCanceledException"><paramref name="cancellationToken"/> was cancelled.</exception>
@@ -44,7 +44,7 @@ public partial interface IGroup
     /// <summary>Gets the view that every member has of a group.</summary>
     /// <param name="group">The group to query.</param>
     /// <param name="cancellationToken">Cancels the call.</param>
-    /// <returns>The view of each member, or an error if it does not know the group.</returns>
+    /// <returns>The view of each member, or an error if the member does not know the group.</returns>
     /// <exception cref="ArgumentException">The name is missing.</exception>
     /// <exception cref="UnknownGroupException">This node no longer knows the group.</exception>
     /// <exception cref="OperationCanceledException"><paramref name="cancellationToken"/> was cancelled.</exception>
@@ -80,7 +80,7 @@ public partial interface IGroup
     /// <summary>Deletes a defined group on every member.</summary>
     /// <param name="group">The group to delete.</param>
     /// <param name="cancellationToken">Cancels the call.</param>
-    /// <returns>True for each member that deleted it, or an error if it is not defined there.</returns>
+    /// <returns>True for each member that deleted the group, or an error if the group is not defined there.</returns>
     /// <exception cref="ArgumentException">The name is reserved or missing.</exception>
     /// <exception cref="UnknownGroupException">This node no longer knows the group.</exception>
     /// <exception cref="OperationCanceledException"><paramref name="cancellationToken"/> was cancelled.</exception>

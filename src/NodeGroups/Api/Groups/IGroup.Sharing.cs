@@ -13,9 +13,9 @@ public partial interface IGroup
     /// <typeparam name="T">The values' type.</typeparam>
     /// <param name="map">The map.</param>
     /// <param name="cancellationToken">Cancels waiting.</param>
-    /// <returns>The map, once this node has a full copy. The call waits for 5 seconds, and up to 5 minutes while the
-    /// copy advances. Then it returns anyway, and <see cref="ISharedValues{T}.IsComplete"/> is false until the copy has
-    /// arrived.</returns>
+    /// <returns>The map, once this node has a full copy. The call waits for up to 5 seconds, or up to 5 minutes while
+    /// the transfer makes progress. After that, it returns anyway, and <see cref="ISharedValues{T}.IsComplete"/> is
+    /// false until the copy has arrived.</returns>
     /// <exception cref="InvalidOperationException">The group is neither <c>all</c> nor a live group that this node has
     /// joined.</exception>
     /// <exception cref="OperationCanceledException"><paramref name="cancellationToken"/> was cancelled.</exception>
@@ -27,15 +27,16 @@ public partial interface IGroup
     /// <param name="service">The service's name. Members offer it in <see cref="INode.Catalogue"/>.</param>
     /// <param name="configuration">A value for the service, at most 64 KiB of JSON.</param>
     /// <param name="cancellationToken">Cancels waiting. The members still activate the service.</param>
-    /// <returns>For each member, whether anything has changed there, or an error. It is
+    /// <returns>For each member, whether anything has changed there, or an error. The error is
     /// <see cref="Protocol.CallResult.UnknownService"/> if the member does not offer the service.</returns>
     /// <remarks>
     /// <para>Members that join later activate the service, too, and so do members that offer it later.</para>
     /// <para>A service with a new configuration is removed and set up again. If two nodes change it at the same time,
     /// one configuration replaces the other on all members.</para>
     /// <para>A member has up to 92 seconds to reply.</para>
-    /// <para>A set-up function that changes its own service gets <see cref="Protocol.CallResult.Refused"/>, but the
-    /// member makes that change once the function has returned.</para>
+    /// <para>If a service's factory changes that same service, the call fails with
+    /// <see cref="Protocol.CallResult.Refused"/>, but the member applies the change once the factory has
+    /// returned.</para>
     /// </remarks>
     /// <exception cref="ArgumentException">The name is not valid, or the configuration is too large.</exception>
     /// <exception cref="UnknownGroupException">This node no longer knows the group.</exception>
@@ -57,23 +58,24 @@ public partial interface IGroup
     /// <summary>Runs a method on every member at an interval.</summary>
     /// <typeparam name="TRequest">The argument's type.</typeparam>
     /// <typeparam name="TReply">The result's type.</typeparam>
-    /// <param name="interval">The time between two starts, from 1 millisecond to 30 days.</param>
+    /// <param name="interval">The time between the starts of two runs, from 1 millisecond to 30 days.</param>
     /// <param name="method">The method. Each member runs its own handler and discards the result.</param>
     /// <param name="request">The argument for every run, at most 64 KiB of JSON.</param>
-    /// <param name="options">The delay of the first run, the time-out of each, and the key.</param>
+    /// <param name="options">The delay of the first run, the timeout of each run, and the key.</param>
     /// <param name="cancellationToken">Cancels waiting. The schedule may still be created.</param>
-    /// <returns>The schedule. Any member can cancel it by its id or key.</returns>
+    /// <returns>The schedule. Any member can cancel it by its ID or key.</returns>
     /// <remarks>
-    /// <para>The schedule belongs to the group: members that join later run it in the same rhythm, and it continues if the node that
-    /// created it leaves. It ends with the last member.</para>
-    /// <para>Runs do not overlap on a member. Those that are due while one is running are skipped and counted. A run
-    /// that fails is logged and counted, and the next one takes place; see <see cref="NodeStatus.Schedules"/>.</para>
-    /// <para>A member that stops gracefully lets a run in progress finish, like any handler.</para>
+    /// <para>The schedule belongs to the group: members that join later run it at the same times, and it continues if
+    /// the node that created it leaves. It ends when the group loses its last member.</para>
+    /// <para>Runs do not overlap on a member. Runs that are due while another run is in progress are skipped and
+    /// counted. A run that fails is logged and counted, and the schedule continues; see
+    /// <see cref="NodeStatus.Schedules"/>.</para>
+    /// <para>During a graceful shutdown, a member lets a run in progress finish, like any other handler.</para>
     /// </remarks>
     /// <exception cref="ArgumentException">The interval, an option or the argument's size is out of range, or the
     /// method takes raw bytes or has a reserved name.</exception>
-    /// <exception cref="CallFailedException">No member accepted the schedule, or this node is a member and refused
-    /// it.</exception>
+    /// <exception cref="CallFailedException">No member accepted the schedule, or this node is a member and rejected the
+    /// schedule.</exception>
     /// <exception cref="UnknownGroupException">This node no longer knows the group.</exception>
     /// <exception cref="OperationCanceledException"><paramref name="cancellationToken"/> was cancelled.</exception>
     /// <exception cref="ObjectDisposedException">The node has stopped.</exception>
@@ -84,21 +86,21 @@ public partial interface IGroup
         ScheduleOptions options,
         CancellationToken cancellationToken = default);
 
-    /// <summary>Spreads a message in the group at an interval. One member publishes it for all.</summary>
+    /// <summary>Publishes a message to the group at an interval. One member publishes on behalf of the group.</summary>
     /// <typeparam name="T">The message's type.</typeparam>
     /// <param name="interval">The time between two messages, from 1 millisecond to 30 days.</param>
     /// <param name="topic">The topic.</param>
     /// <param name="value">The message, at most 64 KiB of JSON.</param>
     /// <param name="options">The delay of the first message, and the key.</param>
     /// <param name="cancellationToken">Cancels waiting. The schedule may still be created.</param>
-    /// <returns>The schedule. Any member can cancel it by its id or key.</returns>
+    /// <returns>The schedule. Any member can cancel it by its ID or key.</returns>
     /// <remarks>This node publishes the message while it is a member. Otherwise, and always for a schedule with a
-    /// <see cref="ScheduleOptions.Key"/>, the member with the smallest id does. While the members' views differ, a
+    /// <see cref="ScheduleOptions.Key"/>, the member with the smallest ID does. While the members' views differ, a
     /// message can be published twice or not at all.</remarks>
     /// <exception cref="ArgumentException">The interval, an option or the message's size is out of range, or the topic
-    /// has raw bytes.</exception>
-    /// <exception cref="CallFailedException">No member accepted the schedule, or this node is a member and refused
-    /// it.</exception>
+    /// uses raw bytes.</exception>
+    /// <exception cref="CallFailedException">No member accepted the schedule, or this node is a member and rejected the
+    /// schedule.</exception>
     /// <exception cref="UnknownGroupException">This node no longer knows the group.</exception>
     /// <exception cref="OperationCanceledException"><paramref name="cancellationToken"/> was cancelled.</exception>
     /// <exception cref="ObjectDisposedException">The node has stopped.</exception>
@@ -110,7 +112,7 @@ public partial interface IGroup
         CancellationToken cancellationToken = default);
 
     /// <summary>Cancels a schedule on every member. A run in progress is cancelled, too.</summary>
-    /// <param name="schedule">The schedule's id.</param>
+    /// <param name="schedule">The schedule's ID.</param>
     /// <param name="cancellationToken">Cancels waiting. The members still cancel the schedule.</param>
     /// <returns>For each member, whether the schedule ran there, or an error.</returns>
     /// <exception cref="UnknownGroupException">This node no longer knows the group.</exception>

@@ -26,8 +26,8 @@ public partial interface IGroup : IAsyncDisposable
 
     /// <summary>Streams changes of <see cref="View"/>.</summary>
     /// <param name="cancellationToken">Ends the stream.</param>
-    /// <returns>A stream that first reports the current members as joined, and then each change. A slow reader gets
-    /// several changes combined. The stream ends when the node shuts down.</returns>
+    /// <returns>A stream that first reports the current members as joined, and then each change. If you consume the
+    /// stream slowly, several changes are combined into one. The stream ends when the node shuts down.</returns>
     IAsyncEnumerable<GroupViewChange> WatchAsync(CancellationToken cancellationToken = default);
 
     /// <summary>Waits until the group has enough members.</summary>
@@ -73,8 +73,9 @@ public partial interface IGroup : IAsyncDisposable
     /// applies.</param>
     /// <param name="cancellationToken">Cancels the call and the handler.</param>
     /// <returns>The result of the first member that replied. This node can be among those called.</returns>
-    /// <remarks>Suspect members are chosen last. So are slow members, while at least two thirds are responsive. If a
-    /// connection breaks during the call, the handler may run on two members.</remarks>
+    /// <remarks>Suspect members are chosen last. Slow members are also chosen last, as long as at least two thirds of
+    /// the members are responsive. If a connection breaks during the call, the handler may run on two
+    /// members.</remarks>
     /// <exception cref="ArgumentException">The argument is larger than
     /// <see cref="TransportLimits.FrameBytes"/> minus 1 KiB, or an option is out of range.</exception>
     /// <exception cref="CallFailedException">The handler failed, in which case no other member is tried, or no member
@@ -134,14 +135,12 @@ public partial interface IGroup : IAsyncDisposable
     /// <param name="topic">The topic.</param>
     /// <param name="value">The message.</param>
     /// <param name="cancellationToken">Cancels waiting. The message may still be sent.</param>
-    /// <returns>The message's id, as soon as the message is on its way. It may not have arrived anywhere yet.</returns>
-    /// <remarks>
-    /// This method <see href="../docs/reference/delivery.md#back-pressure">applies back-pressure</see>. It waits while
-    /// members have not acknowledged enough earlier messages, and while a slow reader holds publishers
-    /// (<see cref="SlowReceiverPolicy.HoldPublishers"/>). It also waits rather than discard an unacknowledged message
-    /// younger than <see cref="GossipSettings.MinimumRetention"/>. A large message waits while earlier ones fill this
-    /// node's share of <see cref="LargePayloadSettings.BytesLimit"/>.
-    /// </remarks>
+    /// <returns>The message's ID, as soon as the message is on its way. It may not have arrived anywhere yet.</returns>
+    /// <remarks>This method <see href="../docs/reference/delivery.md#back-pressure">applies back-pressure</see>. It
+    /// waits while members have not acknowledged enough earlier messages, and while a slow subscriber makes publishers
+    /// wait (<see cref="SlowReceiverPolicy.HoldPublishers"/>). It also waits rather than discard an unacknowledged
+    /// message younger than <see cref="GossipSettings.MinimumRetention"/>. A large message waits while earlier ones
+    /// fill this node's share of <see cref="LargePayloadSettings.BytesLimit"/>.</remarks>
     /// <exception cref="ArgumentException">The message is larger than
     /// <see cref="GossipSettings.PayloadBytesLimit"/>.</exception>
     /// <exception cref="InvalidOperationException">16,384 messages are already waiting in this group.</exception>
@@ -157,9 +156,9 @@ public partial interface IGroup : IAsyncDisposable
     /// <param name="isStream">Whether the message is part of a stream: at least three messages within 10 seconds, or 32
     /// per second among more than 100 members.</param>
     /// <returns>The plan, with its expected reach and cost. It considers the current members, the measured loss and
-    /// latency, and the required reliability. It considers neither a full link nor zones.</returns>
-    /// <remarks>If the group has another strategy, use the plan for comparison: that strategy sends in its own way,
-    /// except for large messages, which spread alike under every strategy.</remarks>
+    /// latency, and the required reliability. It does not consider saturated links or zones.</returns>
+    /// <remarks>If the group uses another strategy, the plan is only useful for comparison. However, large messages
+    /// spread in the same way with every strategy.</remarks>
     /// <exception cref="ArgumentOutOfRangeException"><paramref name="payloadBytes"/> is negative.</exception>
     GossipPlan PlanGossip(long payloadBytes, bool isStream = false);
 
@@ -169,7 +168,7 @@ public partial interface IGroup : IAsyncDisposable
     /// <typeparam name="TReply">The result's type.</typeparam>
     /// <param name="method">The method.</param>
     /// <param name="request">The argument.</param>
-    /// <param name="cancellationToken">Cancels waiting. The invocation may still be sent.</param>
+    /// <param name="cancellationToken">Cancels waiting. The call may still be sent.</param>
     /// <returns>The call's ID, as soon as the call is on its way.</returns>
     /// <exception cref="ArgumentException">The argument is larger than
     /// <see cref="GossipSettings.PayloadBytesLimit"/>.</exception>
@@ -196,12 +195,13 @@ public partial interface IGroup : IAsyncDisposable
     /// <exception cref="ObjectDisposedException">The node has stopped.</exception>
     ISubscription<T> Subscribe<T>(Topic<T> topic, SubscriptionOptions? options = null);
 
-    /// <summary>Starts child nodes in parallel as members of this group. If one fails, all are stopped.</summary>
+    /// <summary>Starts child nodes in parallel as members of this group. If one fails to start, all are shut
+    /// down.</summary>
     /// <param name="options">The options of each child.</param>
-    /// <param name="cancellationToken">Cancels the call and stops the children.</param>
-    /// <returns>The children, in the order of the options. Every member has them in view.</returns>
-    /// <remarks>The children join a live group. To a defined group, they are added on this node and on every member
-    /// that knows it.</remarks>
+    /// <param name="cancellationToken">Cancels the call and shuts the children down.</param>
+    /// <returns>The children, in the order of the options. They are in the view of every member.</returns>
+    /// <remarks>If this is a live group, the children join it. If it is a defined group, they are added to its
+    /// definition on this node and on every member that knows the group.</remarks>
     /// <exception cref="SpawnFailedException">A child did not start, or a member did not accept it.</exception>
     /// <exception cref="ArgumentException">An option is not valid.</exception>
     /// <exception cref="UnknownGroupException">This node no longer knows the group.</exception>
@@ -210,14 +210,14 @@ public partial interface IGroup : IAsyncDisposable
     ValueTask<IReadOnlyList<NodeProcess>> SpawnManyAsync(
         IReadOnlyList<NodeProcessOptions> options, CancellationToken cancellationToken = default);
 
-    /// <summary>Stops all other members, then optionally this node.</summary>
-    /// <param name="includeSelf">Whether to stop this node, too. It need not be a member. <see cref="INode.Stopped"/>
-    /// completes when it has stopped.</param>
-    /// <param name="cancellationToken">Cancels waiting. Members that were called still stop.</param>
-    /// <returns>True for each member that stops, or an error. The call ends when these members have left the cluster,
-    /// at most ten seconds after the last one has replied or timed out.</returns>
-    /// <remarks>Child nodes of this node always stop, and the call first waits for each of them for up to its
-    /// <see cref="NodeProcessOptions.StopGrace"/>. Other members must allow it with
+    /// <summary>Shuts down all other members, and then optionally this node.</summary>
+    /// <param name="includeSelf">Whether to shut down this node, too, even if it is not a member.
+    /// <see cref="INode.Stopped"/> completes when it has stopped.</param>
+    /// <param name="cancellationToken">Cancels waiting. Members that were called still shut down.</param>
+    /// <returns>True for each member that shuts down, or an error. The call ends when these members have left the
+    /// cluster, at most ten seconds after the last one has replied or timed out.</returns>
+    /// <remarks>Child nodes of this node always shut down, and the call first waits for each of them for up to its
+    /// <see cref="NodeProcessOptions.StopGrace"/>. Other members must allow the shutdown with
     /// <see cref="ProcessSettings.AllowRemoteStop"/>.</remarks>
     /// <exception cref="UnknownGroupException">This node no longer knows the group.</exception>
     /// <exception cref="OperationCanceledException"><paramref name="cancellationToken"/> was cancelled.</exception>
@@ -226,8 +226,9 @@ public partial interface IGroup : IAsyncDisposable
 
     /// <summary>Streams the progress of large messages that this node sends or receives in the group.</summary>
     /// <param name="cancellationToken">Ends the stream.</param>
-    /// <returns>First the transfers that are running, then each change. A slow reader gets only the latest progress of
-    /// a message, but always its end. The stream ends when the node stops.</returns>
+    /// <returns>A stream that first reports the transfers in progress, and then each change. If you consume it slowly,
+    /// you get only the latest progress of each message, but you always get the end of a transfer. The stream ends when
+    /// the node shuts down.</returns>
     /// <remarks>A message is large if it exceeds <see cref="LargePayloadSettings.ThresholdBytes"/>, 64 KiB by
     /// default.</remarks>
     IAsyncEnumerable<TransferProgress> WatchTransfersAsync(CancellationToken cancellationToken = default);

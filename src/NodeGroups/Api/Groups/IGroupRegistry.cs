@@ -2,12 +2,13 @@ using System.Diagnostics.CodeAnalysis;
 
 namespace NodeGroups;
 
-/// <summary>The groups that one node knows. Defines groups by a list of addresses. Thread-safe.</summary>
+/// <summary>Provides the groups that a node knows, and defines groups by a list of addresses. This type is
+/// thread-safe.</summary>
 /// <remarks>Definitions apply to this node only. To define a group on several nodes, see
 /// <see cref="IGroup.PutGroupAsync(GroupName, IEnumerable{NodeAddress}, CancellationToken)"/>.</remarks>
 public interface IGroupRegistry
 {
-    /// <summary>Gets the names of all groups that this node knows, sorted. Built-in ones are included.</summary>
+    /// <summary>Gets the sorted names of all groups that this node knows, including the built-in groups.</summary>
     IReadOnlyList<GroupName> Names { get; }
 
     /// <summary>Defines a group, or replaces the members of a defined group.</summary>
@@ -23,19 +24,19 @@ public interface IGroupRegistry
     /// <exception cref="ObjectDisposedException">The node has left the cluster.</exception>
     IGroup Put(GroupName group, IEnumerable<NodeAddress> members, GroupOptions? options = null);
 
-    /// <summary>Gets the view of any group.</summary>
+    /// <summary>Gets the current view of a built-in, live or defined group.</summary>
     /// <param name="group">The group's name.</param>
-    /// <returns>The present view.</returns>
+    /// <returns>The current view.</returns>
     /// <exception cref="UnknownGroupException">This node does not know the group.</exception>
     GroupView Get(GroupName group);
 
-    /// <summary>Gets the view of any group, if this node knows it.</summary>
+    /// <summary>Gets the current view of a group, if this node knows the group.</summary>
     /// <param name="group">The group's name.</param>
-    /// <param name="view">The present view, or null.</param>
+    /// <param name="view">The current view, or null.</param>
     /// <returns>Whether this node knows the group.</returns>
     bool TryGet(GroupName group, [NotNullWhen(true)] out GroupView? view);
 
-    /// <summary>Finds any group.</summary>
+    /// <summary>Finds a built-in, live or defined group by its name.</summary>
     /// <param name="group">The group's name.</param>
     /// <returns>The group, or null if this node does not know it. You need not dispose it.</returns>
     IGroup? Find(GroupName group);

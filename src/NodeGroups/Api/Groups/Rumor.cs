@@ -5,9 +5,9 @@ namespace NodeGroups;
 /// <summary>A message received by gossip.</summary>
 /// <typeparam name="T">The message's type.</typeparam>
 /// <param name="Value">The message.</param>
-/// <param name="Id">The message's id.</param>
-/// <param name="Hops">The number of nodes that sent it on the way here: 0 if this node published it, 1 if it came
-/// directly from its publisher.</param>
+/// <param name="Id">The message's ID.</param>
+/// <param name="Hops">The number of hops that the message took: 0 if this node published it, and 1 if it came directly
+/// from its publisher.</param>
 public sealed record Rumor<T>(T Value, RumorId Id, int Hops)
 {
     /// <summary>What few messages have; null if all of it has its default. So the others take no memory for it.</summary>
@@ -16,37 +16,39 @@ public sealed record Rumor<T>(T Value, RumorId Id, int Hops)
     /// <summary>Gets the node that published the message.</summary>
     public NodeId Origin => Id.Origin;
 
-    /// <summary>Gets how many messages the subscription dropped between the previous one and this one.</summary>
-    /// <value>0 unless the reader was too slow.</value>
+    /// <summary>Gets how many messages the subscription dropped between the previous message and this one.</summary>
+    /// <value>0 unless the subscriber was too slow.</value>
     public long DroppedBefore
     {
         get => _rare?.DroppedBefore ?? 0;
         init => _rare = value == DroppedBefore ? _rare : Rare.OrNull((_rare ?? Rare.None) with { DroppedBefore = value });
     }
 
-    /// <summary>Gets how many earlier messages of the same origin, on any topic of the group, this node has given up
-    /// since the subscription's previous message from that origin.</summary>
-    /// <value>0 unless messages could not be repaired in time. If thousands of gaps wait for the reader, a loss can be
-    /// told with an earlier message than the one that follows it.</value>
+    /// <summary>Gets how many messages from the same publisher were lost since the subscription's previous message from
+    /// that publisher. The count covers all topics of the group.</summary>
+    /// <value>0 unless messages could not be repaired in time. If thousands of gaps are queued for the subscription, a
+    /// loss may be reported on an earlier message than the message that follows the gap.</value>
     public long LostBefore
     {
         get => _rare?.LostBefore ?? 0;
         init => _rare = value == LostBefore ? _rare : Rare.OrNull((_rare ?? Rare.None) with { LostBefore = value });
     }
 
-    /// <summary>Gets a value indicating whether the message is known to be older than this application. A node that joins
-    /// gets the messages of the last minute.</summary>
-    /// <value>True if it was published before the application registered its node, or called <see cref="Node.StartAsync"/>.
-    /// In doubt it is false, as for a message that is only a moment older.</value>
+    /// <summary>Gets a value indicating whether the message is known to have been published before this application
+    /// started. A node that joins gets the messages of the last minute.</summary>
+    /// <value>True if it was published before the application registered its node, or called
+    /// <see cref="Node.StartAsync"/>. False if that is uncertain, for example for a message that was published only a
+    /// moment earlier.</value>
     public bool IsHistory
     {
         get => _rare?.IsHistory ?? false;
         init => _rare = value == IsHistory ? _rare : Rare.OrNull((_rare ?? Rare.None) with { IsHistory = value });
     }
 
-    /// <summary>Gets the activity that published the message, as the parent for one that processes it.</summary>
-    /// <value>The default value unless the publisher recorded a trace. A node of 0.1.1752 or older forwards a message
-    /// without it.</value>
+    /// <summary>Gets the trace context of the activity that published the message. Use it as the parent of the activity
+    /// that processes the message.</summary>
+    /// <value>The default value unless the publisher recorded a trace. A node of version 0.1.1752 or older forwards
+    /// messages without their trace context.</value>
     public ActivityContext TraceContext
     {
         get => _rare?.TraceContext ?? default;

@@ -7,11 +7,12 @@ public enum SlowReceiverPolicy
     /// Publishers do not wait.</summary>
     DropOldest = 0,
 
-    /// <summary>When the buffer is three-quarters full, <see cref="IGroup.GossipAsync"/> waits on all members until it
-    /// is below that mark again. A reader that advances loses nothing.</summary>
-    /// <remarks>Messages already on their way have room beyond the buffer's limits, up to 65,536 of them. After such a
-    /// burst, the mark is higher for a while, and publishers continue at half the reader's pace. A reader that takes no
-    /// message for <see cref="Protocol.GossipSettings.HoldLimit"/> is ignored until it reads again. A reader that
-    /// publishes must do so in another group, or it waits for itself.</remarks>
+    /// <summary>When a subscription's buffer is three-quarters full, <see cref="IGroup.GossipAsync"/> waits on all
+    /// members until the buffer is below that threshold again. A subscriber that keeps making progress loses no
+    /// messages.</summary>
+    /// <remarks>Up to 65,536 messages that are already in transit can exceed the buffer's limits. After such a burst,
+    /// the threshold is higher for a while, and publishers continue at half the subscriber's pace. If a subscriber
+    /// takes no message for <see cref="Protocol.GossipSettings.HoldLimit"/>, publishers ignore it until it resumes. A
+    /// subscriber must not publish in the same group, because it would wait for itself.</remarks>
     HoldPublishers = 1,
 }

@@ -6,11 +6,10 @@ using NodeGroups.Runtime;
 
 namespace NodeGroups;
 
-/// <summary>Creates topics. Create each once, in code that publishers and subscribers share.</summary>
+/// <summary>Creates topics. Create each topic once, in code that publishers and subscribers share.</summary>
 public static class Topic
 {
-    /// <summary>Creates a topic with source-generated JSON metadata, for trimmed and natively compiled
-    /// programs.</summary>
+    /// <summary>Creates a topic with source-generated JSON metadata, for trimmed and Native AOT applications.</summary>
     /// <typeparam name="T">The message's type.</typeparam>
     /// <param name="name">The name on the wire, for example <c>orders.price-changes</c>. See
     /// <see cref="NameRules"/>.</param>
@@ -20,8 +19,8 @@ public static class Topic
     public static Topic<T> Create<T>(string name, JsonTypeInfo<T> message) =>
         new(name, new JsonFormat<T>(message));
 
-    /// <summary>Creates a topic whose source-generated JSON metadata is loaded at its first use, for programs that
-    /// start often.</summary>
+    /// <summary>Creates a topic whose source-generated JSON metadata is loaded on first use, which shortens
+    /// startup.</summary>
     /// <typeparam name="T">The message's type.</typeparam>
     /// <param name="name">The name on the wire. See <see cref="NameRules"/>.</param>
     /// <param name="message">Returns the JSON metadata of the message's type. It is called once.</param>
@@ -35,12 +34,12 @@ public static class Topic
     /// <param name="name">The name on the wire. See <see cref="NameRules"/>.</param>
     /// <returns>The topic.</returns>
     /// <remarks>A message can have up to <see cref="GossipSettings.PayloadBytesLimit"/> bytes, 64 MiB by default.
-    /// Publishing copies the bytes. Subscribers must not change those they receive.</remarks>
+    /// Publishing copies the bytes. Subscribers must not modify the bytes that they receive.</remarks>
     /// <exception cref="ArgumentException"><paramref name="name"/> is not valid.</exception>
     public static Topic<ReadOnlyMemory<byte>> CreateBytes(string name) => new(name, BytesFormat.Instance);
 
-    /// <summary>Creates a topic with JSON metadata found by reflection. Not for trimmed or natively compiled
-    /// programs.</summary>
+    /// <summary>Creates a topic with JSON metadata found by reflection. This overload does not support trimming or
+    /// Native AOT.</summary>
     /// <typeparam name="T">The message's type.</typeparam>
     /// <param name="name">The name on the wire. See <see cref="NameRules"/>.</param>
     /// <param name="options">The JSON options. If null, the library's defaults apply.</param>

@@ -7,14 +7,14 @@ namespace NodeGroups;
 /// <remarks>
 /// <para>Get the node by dependency injection after <c>AddNodeGroups</c>, or start one with
 /// <see cref="Node.StartAsync"/>.</para>
-/// <para>Disposing the node shuts it down gracefully. It cancels its work on keys, lets running handlers finish, stops
-/// its services and child nodes, and closes its connections. Running handlers can use the node until they return.
+/// <para>Disposing the node shuts it down gracefully. It cancels its jobs, lets running handlers finish, stops its
+/// services and child nodes, and closes its connections. Running handlers can use the node until they return.
 /// Afterwards, methods throw <see cref="ObjectDisposedException"/>, streams end, and properties keep their last
 /// value.</para>
-/// <para>Without a host, handlers have two seconds to finish, and disposal takes up to about 14 seconds. Work on keys,
-/// child nodes, subscribers, caches and members on a slow link can
-/// <see href="../docs/reference/lifecycle.md#shutdown">extend that time</see>. In a host, your code has until its
-/// <c>ShutdownTimeout</c>, and the node's last steps can take a few seconds more.</para>
+/// <para>Without a host, handlers have two seconds to finish, and disposal takes up to about 14 seconds. Jobs, child
+/// nodes, subscribers, caches and members on a slow link can <see href="../docs/reference/lifecycle.md#shutdown">extend
+/// that time</see>. In a host, your code has until its <c>ShutdownTimeout</c>, and the node's last steps can take a few
+/// seconds more.</para>
 /// </remarks>
 public interface INode : IAsyncDisposable
 {
@@ -72,8 +72,8 @@ public interface INode : IAsyncDisposable
     /// <typeparam name="TRequest">The argument's type.</typeparam>
     /// <typeparam name="TReply">The result's type.</typeparam>
     /// <param name="method">The method.</param>
-    /// <param name="handler">The handler. Its token is cancelled when the caller cancels the call or the node stops. If
-    /// it throws, the caller gets the exception's type name and message.</param>
+    /// <param name="handler">The handler. Its token is cancelled when the caller cancels the call or the node shuts
+    /// down. If it throws, the caller gets the exception's type name and message.</param>
     /// <returns>A registration. Dispose it to remove the handler; running invocations continue.</returns>
     /// <remarks>Handlers run concurrently on the thread pool, up to <see cref="NodeOptions.HandlerConcurrencyLimit"/>.
     /// They should not block threads. If they do, the pool has to add threads, which delays calls. Log event 1303 names
@@ -84,7 +84,7 @@ public interface INode : IAsyncDisposable
     IDisposable Handle<TRequest, TReply>(
         RpcMethod<TRequest, TReply> method, Func<TRequest, CallContext, CancellationToken, ValueTask<TReply>> handler);
 
-    /// <summary>Calls the node at an address. It can be this node.</summary>
+    /// <summary>Calls the node at an address, which can be this node's own address.</summary>
     /// <typeparam name="TRequest">The argument's type.</typeparam>
     /// <typeparam name="TReply">The result's type.</typeparam>
     /// <param name="address">The address.</param>
@@ -106,7 +106,7 @@ public interface INode : IAsyncDisposable
         CallOptions? options = null,
         CancellationToken cancellationToken = default);
 
-    /// <summary>Calls a member. If it has restarted, the call fails, even if the new node has the same
+    /// <summary>Calls a member. If the member has restarted, the call fails, even if the new node has the same
     /// address.</summary>
     /// <typeparam name="TRequest">The argument's type.</typeparam>
     /// <typeparam name="TReply">The result's type.</typeparam>
@@ -129,9 +129,9 @@ public interface INode : IAsyncDisposable
         CallOptions? options = null,
         CancellationToken cancellationToken = default);
 
-    /// <summary>Starts child nodes in parallel. If one fails, all are stopped.</summary>
+    /// <summary>Starts child nodes in parallel. If one fails to start, all are shut down.</summary>
     /// <param name="options">The options of each child.</param>
-    /// <param name="cancellationToken">Cancels the call and stops the children.</param>
+    /// <param name="cancellationToken">Cancels the call and shuts the children down.</param>
     /// <returns>The children, in the order of the options. Each has joined the cluster and is in this node's
     /// view.</returns>
     /// <exception cref="SpawnFailedException">A child did not start.</exception>

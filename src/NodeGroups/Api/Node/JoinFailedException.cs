@@ -1,6 +1,6 @@
 namespace NodeGroups;
 
-/// <summary>Thrown if a node could not join in time: no seed node answered, or there are fewer members than
+/// <summary>Thrown if a node could not join in time: no seed node responded, or there are fewer members than
 /// <see cref="NodeOptions.MinimumMembers"/>.</summary>
 public sealed class JoinFailedException : Exception
 {
@@ -44,8 +44,8 @@ public sealed class JoinFailedException : Exception
     }
 
     /// <summary>Gets the failure of each seed node.</summary>
-    /// <value>Empty if the exception was created without them. If there were too few members, the seed nodes that could
-    /// not be reached.</value>
+    /// <value>Empty if the exception was created without failures. If there were too few members, the list contains the
+    /// seed nodes that could not be reached.</value>
     public IReadOnlyList<SeedFailure> Failures { get; } = [];
 
     /// <summary>Gets the addresses of the seed nodes.</summary>

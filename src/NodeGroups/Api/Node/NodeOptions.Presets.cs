@@ -10,7 +10,7 @@ public sealed partial class NodeOptions
     public static NodeOptions Lan() => new();
 
     /// <summary>Creates options for nodes that are far apart. Failures are detected later, so that high latency does
-    /// not count as one.</summary>
+    /// not count as a failure.</summary>
     /// <returns>New options.</returns>
     public static NodeOptions Wan() => new()
     {
@@ -34,7 +34,7 @@ public sealed partial class NodeOptions
         },
     };
 
-    /// <summary>Creates options for nodes on one machine, for example in tests. Silent nodes are noticed within
+    /// <summary>Creates options for nodes on one machine, for example in tests. Unresponsive nodes are detected within
     /// three seconds.</summary>
     /// <returns>New options.</returns>
     public static NodeOptions Local() => new()

@@ -27,7 +27,7 @@ public sealed class NodeOptionsException : Exception
     }
 
     /// <summary>Creates an exception with several problems.</summary>
-    /// <param name="problems">A sentence for each problem.</param>
+    /// <param name="problems">A description of each problem.</param>
     public NodeOptionsException(IReadOnlyList<string> problems)
         : base(problems is [string only]
             ? $"Check the node options: {only}"
@@ -36,6 +36,6 @@ public sealed class NodeOptionsException : Exception
         Problems = problems;
     }
 
-    /// <summary>Gets a sentence for each problem.</summary>
+    /// <summary>Gets a description of each problem.</summary>
     public IReadOnlyList<string> Problems { get; }
 }

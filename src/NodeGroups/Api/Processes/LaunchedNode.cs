@@ -9,18 +9,19 @@ public abstract class LaunchedNode : IAsyncDisposable
 
     private Task? _killed;
 
-    /// <summary>Gets the stream to the child's standard input. When it ends, the child leaves and exits.</summary>
+    /// <summary>Gets the stream to the child's standard input. When the stream is closed, the child leaves the cluster
+    /// and exits.</summary>
     public abstract Stream Input { get; }
 
-    /// <summary>Gets the stream of the child's standard output, which ends with the child.</summary>
+    /// <summary>Gets the stream of the child's standard output, which ends when the child exits.</summary>
     public abstract Stream Output { get; }
 
     /// <summary>Gets the stream of the child's standard error.</summary>
     /// <value>Null by default: there is none.</value>
     public virtual Stream? Error => null;
 
-    /// <summary>Gets the child's process id.</summary>
-    /// <value>The id of this process by default.</value>
+    /// <summary>Gets the child's process ID.</summary>
+    /// <value>The ID of this process by default.</value>
     public virtual int ProcessId => Environment.ProcessId;
 
     /// <summary>Gets a task that completes with the exit code when the child has exited.</summary>

@@ -1,8 +1,8 @@
 namespace NodeGroups;
 
-/// <summary>A running child node. Disposing it stops the child. Thread-safe.</summary>
-/// <remarks>When the parent node is disposed, its children stop. When the parent's process dies, they leave the cluster
-/// and exit.</remarks>
+/// <summary>A running child node. Dispose it to shut the child down. Thread-safe.</summary>
+/// <remarks>When the parent node is disposed, its children shut down. When the parent's process dies, they leave the
+/// cluster and exit.</remarks>
 public sealed class NodeProcess : IAsyncDisposable
 {
     private readonly TimeSpan _stopGrace;
@@ -15,10 +15,10 @@ public sealed class NodeProcess : IAsyncDisposable
         StartDuration = startDuration;
     }
 
-    /// <summary>Gets the child as a member, to call it.</summary>
+    /// <summary>Gets the child as a cluster member, which you can pass to <c>CallAsync</c>.</summary>
     public Member Member { get; }
 
-    /// <summary>Gets the child's id.</summary>
+    /// <summary>Gets the child's ID.</summary>
     public NodeId Id => Member.Id;
 
     /// <summary>Gets the child's name.</summary>
@@ -27,7 +27,7 @@ public sealed class NodeProcess : IAsyncDisposable
     /// <summary>Gets the child's address.</summary>
     public NodeAddress Address => Member.Address;
 
-    /// <summary>Gets the child's process id. A child in this process has the id of this process.</summary>
+    /// <summary>Gets the child's process ID. For an in-process child, this is the ID of the current process.</summary>
     public int ProcessId => Link.ProcessId;
 
     /// <summary>Gets how long the child took to start.</summary>
@@ -45,13 +45,13 @@ public sealed class NodeProcess : IAsyncDisposable
 
     internal IChildLink Link { get; }
 
-    /// <summary>Stops the child. It finishes running handlers, leaves the cluster and exits. If it does not exit in
-    /// time, it is killed.</summary>
-    /// <param name="grace">How long the child may take, at most one day. If null,
+    /// <summary>Shuts the child down gracefully: it finishes running handlers, leaves the cluster and exits. If the
+    /// child does not exit in time, it is killed.</summary>
+    /// <param name="grace">How long the child may take to shut down, at most one day. If null,
     /// <see cref="NodeProcessOptions.StopGrace"/> applies. Only the first call sets it.</param>
-    /// <param name="cancellationToken">Cancels waiting. The child still stops.</param>
+    /// <param name="cancellationToken">Cancels waiting. The child still shuts down.</param>
     /// <returns>The result, the same for every call.</returns>
-    /// <remarks>Processes that the child started end, too; on Windows only if the child is killed.</remarks>
+    /// <remarks>Processes that the child started also end. On Windows, they end only if the child is killed.</remarks>
     /// <exception cref="ArgumentOutOfRangeException"><paramref name="grace"/> is negative or above a day.</exception>
     public async ValueTask<NodeStopResult> StopAsync(
         TimeSpan? grace = null, CancellationToken cancellationToken = default)
@@ -73,8 +73,8 @@ public sealed class NodeProcess : IAsyncDisposable
         await Link.DisposeAsync().ConfigureAwait(false);
     }
 
-    /// <summary>Returns text for people.</summary>
-    /// <returns>The member and the process id.</returns>
+    /// <summary>Returns a string for display.</summary>
+    /// <returns>The member and the process ID.</returns>
     public override string ToString() => $"{Member}, process {ProcessId}";
 
     /// <summary>Stops the child as its parent stops, within the parent's limit.</summary>

@@ -2,81 +2,80 @@ using System.Text;
 
 namespace NodeGroups;
 
-/// <summary>Options of a child node. Immutable. By default, the child runs this program and listens at a free
+/// <summary>Options of a child node. Immutable. By default, the child runs this program and listens on a free
 /// port.</summary>
-/// <remarks>
-/// The child joins the parent's cluster and inherits its membership, gossip and transport settings. It reads them from
-/// a private pipe, so its arguments and environment hold no secrets.
-/// </remarks>
+/// <remarks>The child joins the parent's cluster and inherits its membership, gossip and transport settings. It reads
+/// them from a private pipe, so its arguments and environment contain no secrets.</remarks>
 public sealed record NodeProcessOptions
 {
-    /// <summary>Gets the child's name. Without it, the child has its parent's name with a number, such as
+    /// <summary>Gets the child's name. If not set, the child gets its parent's name with a number, such as
     /// <c>alpha-1</c>.</summary>
     /// <value>Null by default: the parent's name with a number, such as <c>alpha-1</c>. See
     /// <see cref="Protocol.NameRules"/>.</value>
     public string? Name { get; init; }
 
-    /// <summary>Gets the address at which the child listens. Without it, the child uses its parent's host and any free
+    /// <summary>Gets the address on which the child listens. If not set, the child uses its parent's host and any free
     /// port.</summary>
     /// <value>Null by default: the parent's host and any free port.</value>
-    /// <remarks>A child that listens at all interfaces advertises the parent's host.</remarks>
+    /// <remarks>A child that listens on all interfaces advertises the parent's host.</remarks>
     public NodeAddress? Listen { get; init; }
 
-    /// <summary>Gets the executable or <c>.dll</c> to start, whose <c>Main</c> calls <c>NodeHost.RunAsync</c>. Without it, the
-    /// parent starts <see href="../docs/processes.md#start-children">its own program or the stand-alone host</see>.</summary>
-    /// <value>
-    /// Null by default: this program if it calls <see cref="NodeHost.IsSpawned"/>, or else the ready-made host
-    /// <c>nodegroups-node</c> in this program's folder.
-    /// </value>
+    /// <summary>Gets the executable or <c>.dll</c> to start, whose <c>Main</c> calls <c>NodeHost.RunAsync</c>. If not
+    /// set, the parent starts <see href="../docs/processes.md#start-children">its own program or the stand-alone
+    /// host</see>.</summary>
+    /// <value>Null by default: this program if it calls <see cref="NodeHost.IsSpawned"/>, or else the stand-alone host
+    /// <c>nodegroups-node</c> in this program's folder.</value>
     public string? FileName { get; init; }
 
     /// <summary>Gets the list of the program's arguments. No shell interprets them.</summary>
     /// <value>None by default. They must not contain the character NUL.</value>
     public IReadOnlyList<string> Arguments { get; init; } = [];
 
-    /// <summary>Gets the child's working folder, if it is not the parent's.</summary>
+    /// <summary>Gets the child's working directory. If not set, the child uses the parent's working
+    /// directory.</summary>
     /// <value>Null by default: the parent's.</value>
     public string? WorkingDirectory { get; init; }
 
     /// <summary>Gets environment variables to set for the child, which inherits all others. A <c>null</c> value removes a
     /// variable.</summary>
-    /// <value>None by default. Names must not be empty or contain <c>=</c>, and texts must not contain the character
-    /// NUL.</value>
+    /// <value>None by default. Names must not be empty or contain <c>=</c>, and names and values must not contain the
+    /// character NUL.</value>
     public IReadOnlyDictionary<string, string?> Environment { get; init; } = new Dictionary<string, string?>();
 
-    /// <summary>Gets the name of one of the child's <c>StartActions</c>, which it runs before it joins the group. If the action
-    /// throws, the start fails.</summary>
+    /// <summary>Gets the name of one of the child's <c>StartActions</c>, which it runs before it joins the group. If
+    /// the action throws, the child fails to start.</summary>
     /// <value>Null by default: none.</value>
     public string? StartAction { get; init; }
 
-    /// <summary>Gets a text for the start action, of at most 65,536 characters.</summary>
+    /// <summary>Gets the string that is passed to the start action, of at most 65,536 characters.</summary>
     /// <value>Null by default; at most 65,536 characters.</value>
     public string? StartArgument { get; init; }
 
     /// <summary>Gets the child's <c>RandomSeed</c>.</summary>
-    /// <value>Null by default: a random one.</value>
+    /// <value>Null by default: a random seed.</value>
     public ulong? RandomSeed { get; init; }
 
-    /// <summary>Gets how long the child may take to start. After that, the start fails and the process is killed.</summary>
+    /// <summary>Gets how long the child may take to start. After that, startup fails and the process is
+    /// killed.</summary>
     /// <value>30 seconds by default; above zero and at most one day.</value>
-    /// <remarks>If several children start together, the time of each begins with its own process. Once all are ready,
-    /// the members of the group have the same time again to get them in view.</remarks>
+    /// <remarks>If several children start together, the timeout of each child begins when its own process starts. Once
+    /// all children are ready, the members of the group get the same time again to add them to their views.</remarks>
     public TimeSpan StartTimeout { get; init; } = TimeSpan.FromSeconds(30);
 
-    /// <summary>Gets how long the child may take to stop before it is killed.</summary>
+    /// <summary>Gets how long the child may take to shut down before it is killed.</summary>
     /// <value>5 seconds by default; zero to one day.</value>
     public TimeSpan StopGrace { get; init; } = TimeSpan.FromSeconds(5);
 
-    /// <summary>Gets a value indicating whether members other than the parent may stop the child.</summary>
+    /// <summary>Gets a value indicating whether members other than the parent may shut the child down.</summary>
     /// <value>False by default.</value>
     public bool AllowRemoteStop { get; init; }
 
-    /// <summary>Gets a thread-safe function that receives each line that the child prints. While it runs, the child can block
-    /// on its output. Without it, the lines are logged.</summary>
-    /// <value>Null by default: the lines are logged (events 1510 and 1511).</value>
+    /// <summary>Gets a thread-safe callback that receives each line that the child prints. A slow callback can block
+    /// the child's output. If not set, the lines are logged.</summary>
+    /// <value>Null by default: the lines are logged (log events 1510 and 1511).</value>
     public Action<NodeOutputLine>? Output { get; init; }
 
-    /// <summary>Gets what starts this child, in place of <c>Processes:Launcher</c>.</summary>
+    /// <summary>Gets the launcher that starts this child, instead of <c>Processes:Launcher</c>.</summary>
     /// <value>Null by default: <see cref="ProcessSettings.Launcher"/>.</value>
     public INodeLauncher? Launcher { get; init; }
 

@@ -1,6 +1,6 @@
 namespace NodeGroups;
 
-/// <summary>The result of stopping a child node.</summary>
+/// <summary>The result of shutting down a child node.</summary>
 /// <param name="ExitCode">The exit code; see <see cref="NodeExitCode"/>.</param>
 /// <param name="Forced">Whether the child was killed, for example because it did not exit in time.</param>
 public readonly record struct NodeStopResult(int ExitCode, bool Forced)

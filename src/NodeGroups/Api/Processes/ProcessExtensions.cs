@@ -1,6 +1,6 @@
 namespace NodeGroups;
 
-/// <summary>Extension methods that start and stop nodes.</summary>
+/// <summary>Extension methods that start and shut down nodes.</summary>
 public static class ProcessExtensions
 {
     /// <summary>The time of a start, and that of a call for the reply.</summary>
@@ -12,9 +12,9 @@ public static class ProcessExtensions
     /// <summary>Starts a child node.</summary>
     /// <param name="node">The parent.</param>
     /// <param name="options">The child's options; null for the defaults.</param>
-    /// <param name="cancellationToken">Cancels the call and stops what was started.</param>
-    /// <returns>The running child. The parent has it in view.</returns>
-    /// <exception cref="SpawnFailedException">The child did not start. No process is left.</exception>
+    /// <param name="cancellationToken">Cancels the call and shuts down any child that was started.</param>
+    /// <returns>The running child, which is in the parent's view.</returns>
+    /// <exception cref="SpawnFailedException">The child did not start. No process is left running.</exception>
     /// <exception cref="ArgumentException">An option is not valid.</exception>
     public static async ValueTask<NodeProcess> SpawnAsync(
         this INode node, NodeProcessOptions? options = null, CancellationToken cancellationToken = default)
@@ -28,10 +28,10 @@ public static class ProcessExtensions
     /// <summary>Starts a child node as a member of a group; see <see cref="IGroup.SpawnManyAsync"/>.</summary>
     /// <param name="group">The group.</param>
     /// <param name="options">The options; null for the defaults.</param>
-    /// <param name="cancellationToken">Cancels the call and stops what was started.</param>
-    /// <returns>The running child. Every member has it in view.</returns>
-    /// <exception cref="SpawnFailedException">The child did not start, or a member did not accept it. No
-    /// process is left.</exception>
+    /// <param name="cancellationToken">Cancels the call and shuts down any child that was started.</param>
+    /// <returns>The running child, which is in the view of every member.</returns>
+    /// <exception cref="SpawnFailedException">The child did not start, or a member did not accept it. No process is
+    /// left running.</exception>
     /// <exception cref="UnknownGroupException">This node no longer knows the group.</exception>
     /// <exception cref="ArgumentException">An option is not valid.</exception>
     public static async ValueTask<NodeProcess> SpawnAsync(
@@ -48,9 +48,9 @@ public static class ProcessExtensions
     /// <param name="node">The parent.</param>
     /// <param name="count">The number of children, limited by <see cref="ProcessSettings.ChildLimit"/>.</param>
     /// <param name="options">The options; null for the defaults.</param>
-    /// <param name="cancellationToken">Cancels the call and stops what was started.</param>
+    /// <param name="cancellationToken">Cancels the call and shuts down any child that was started.</param>
     /// <returns>The children.</returns>
-    /// <exception cref="SpawnFailedException">A child did not start. No process is left.</exception>
+    /// <exception cref="SpawnFailedException">A child did not start. No process is left running.</exception>
     /// <exception cref="ArgumentOutOfRangeException"><paramref name="count"/> is negative or above 4,096.</exception>
     /// <exception cref="ArgumentException">An option is not valid.</exception>
     public static ValueTask<IReadOnlyList<NodeProcess>> SpawnManyAsync(
@@ -65,10 +65,10 @@ public static class ProcessExtensions
     /// <param name="group">The group.</param>
     /// <param name="count">The number of children, limited by <see cref="ProcessSettings.ChildLimit"/>.</param>
     /// <param name="options">The options; null for the defaults.</param>
-    /// <param name="cancellationToken">Cancels the call and stops what was started.</param>
+    /// <param name="cancellationToken">Cancels the call and shuts down any child that was started.</param>
     /// <returns>The children.</returns>
-    /// <exception cref="SpawnFailedException">A child did not start, or a member did not accept it. No
-    /// process is left.</exception>
+    /// <exception cref="SpawnFailedException">A child did not start, or a member did not accept it. No process is left
+    /// running.</exception>
     /// <exception cref="UnknownGroupException">This node no longer knows the group.</exception>
     /// <exception cref="ArgumentOutOfRangeException"><paramref name="count"/> is negative or above 4,096.</exception>
     /// <exception cref="ArgumentException">An option is not valid.</exception>
@@ -79,10 +79,11 @@ public static class ProcessExtensions
         return group.SpawnManyAsync(Repeat(count, options), cancellationToken);
     }
 
-    /// <summary>Stops all members of a group except this node; see <see cref="IGroup.StopMembersAsync"/>.</summary>
+    /// <summary>Shuts down all members of a group except this node; see
+    /// <see cref="IGroup.StopMembersAsync"/>.</summary>
     /// <param name="group">The group.</param>
-    /// <param name="cancellationToken">Cancels waiting. Members that were called still stop.</param>
-    /// <returns>True for each member that stops, or an error.</returns>
+    /// <param name="cancellationToken">Cancels waiting. Members that were called still shut down.</param>
+    /// <returns>True for each member that shuts down, or an error.</returns>
     /// <exception cref="UnknownGroupException">This node no longer knows the group.</exception>
     public static ValueTask<GroupReply<bool>> StopMembersAsync(
         this IGroup group, CancellationToken cancellationToken = default)
@@ -91,13 +92,14 @@ public static class ProcessExtensions
         return group.StopMembersAsync(includeSelf: false, cancellationToken);
     }
 
-    /// <summary>Stops another node. It finishes running handlers and leaves the cluster.</summary>
+    /// <summary>Shuts down another node gracefully. That node finishes running handlers and leaves the
+    /// cluster.</summary>
     /// <param name="node">This node.</param>
-    /// <param name="member">The node to stop. It must allow it with
+    /// <param name="member">The node to shut down. It must allow the request with
     /// <see cref="ProcessSettings.AllowRemoteStop"/>.</param>
     /// <param name="cancellationToken">Cancels waiting for the reply.</param>
-    /// <returns>A task that completes when the node starts to stop.</returns>
-    /// <exception cref="CallFailedException">The node did not reply or refused.</exception>
+    /// <returns>A task that completes when the node begins to shut down.</returns>
+    /// <exception cref="CallFailedException">The node did not reply or rejected the request.</exception>
     public static async ValueTask StopNodeAsync(
         this INode node, Member member, CancellationToken cancellationToken = default)
     {
@@ -107,15 +109,15 @@ public static class ProcessExtensions
 
     /// <summary>Starts a child of another node from one of that node's launch profiles.</summary>
     /// <param name="node">This node.</param>
-    /// <param name="parent">The child's parent. It must allow it with
+    /// <param name="parent">The child's parent. It must allow the request with
     /// <see cref="ProcessSettings.AllowRemoteSpawn"/>.</param>
     /// <param name="profile">The name of the launch profile.</param>
     /// <param name="name">The child's name; null for the profile's.</param>
     /// <param name="startArgument">The argument of the start action; null for the profile's.</param>
-    /// <param name="options">The time-out, which must cover the child's start. If null, it is 35 seconds.</param>
-    /// <param name="cancellationToken">Cancels the call and the start.</param>
+    /// <param name="options">The timeout, which must cover the child's startup. If null, it is 35 seconds.</param>
+    /// <param name="cancellationToken">Cancels the call and the child's startup.</param>
     /// <returns>The running child.</returns>
-    /// <exception cref="CallFailedException">The node did not reply or refused, or the child did not
+    /// <exception cref="CallFailedException">The node did not reply or rejected the request, or the child did not
     /// start.</exception>
     /// <exception cref="ArgumentException"><paramref name="profile"/> is not a valid name.</exception>
     public static ValueTask<RemoteNode> SpawnOnAsync(

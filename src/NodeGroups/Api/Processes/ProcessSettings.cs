@@ -4,7 +4,8 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups;
 
-/// <summary>Settings of a node's children and of remote control, which is off by default.</summary>
+/// <summary>Settings for a node's child nodes, and for remote shutdown and remote spawning, which are off by
+/// default.</summary>
 public sealed class ProcessSettings
 {
     /// <summary>The largest possible <see cref="ChildLimit"/>.</summary>
@@ -12,21 +13,22 @@ public sealed class ProcessSettings
 
     private IEnumerable<string> _unreadableProfiles = [];
 
-    /// <summary>Gets or sets how many children the node can have. Starting one more throws <c>SpawnFailedException</c> with
-    /// <c>LimitReached</c>.</summary>
+    /// <summary>Gets or sets how many children the node can have. Exceeding the limit throws
+    /// <c>SpawnFailedException</c> with <c>LimitReached</c>.</summary>
     /// <value>64 by default; 0 to 4,096.</value>
     public int ChildLimit { get; set; } = 64;
 
-    /// <summary>Gets or sets how many children can be starting at a time; the default is at least 4. Further ones wait, and
-    /// their <c>StartTimeout</c> starts later.</summary>
-    /// <value>Twice the number of processors by default, at least 4; 1 to 1,024.</value>
+    /// <summary>Gets or sets how many children can be starting concurrently. The default is at least 4. Additional
+    /// children wait, and that wait does not count towards their <c>StartTimeout</c>.</summary>
+    /// <value>Twice the number of CPUs by default, at least 4; 1 to 1,024.</value>
     public int SpawnConcurrencyLimit { get; set; } = Math.Max(4, 2 * Environment.ProcessorCount);
 
-    /// <summary>Gets or sets what starts the children. The default starts processes on this machine.</summary>
+    /// <summary>Gets or sets the launcher that starts the children. The default launcher starts processes on this
+    /// machine.</summary>
     /// <value><see cref="NodeLaunchers.Process"/> by default.</value>
     public INodeLauncher Launcher { get; set; } = NodeLaunchers.Process;
 
-    /// <summary>Gets or sets a value indicating whether other members may stop this node.</summary>
+    /// <summary>Gets or sets a value indicating whether other members may shut this node down.</summary>
     /// <value>False by default.</value>
     public bool AllowRemoteStop { get; set; }
 
@@ -35,20 +37,21 @@ public sealed class ProcessSettings
     /// <value>False by default.</value>
     public bool AllowRemoteSpawn { get; set; }
 
-    /// <summary>Gets or sets a function that allows or refuses each remote stop and start.</summary>
+    /// <summary>Gets or sets a callback that allows or rejects each remote request to shut this node down or to start a
+    /// child.</summary>
     /// <value>Null by default: every member may do what these settings and <see cref="NodeOptions.Authorize"/>
     /// allow.</value>
-    /// <remarks>The caller's id is only as trustworthy as the transport.</remarks>
+    /// <remarks>The caller's ID is only as trustworthy as the transport.</remarks>
     public Func<CallContext, bool>? Authorize { get; set; }
 
-    /// <summary>Gets the children that other members may start, each a named <c>NodeProcessOptions</c>. A caller can change
-    /// only the child's name and its <c>StartArgument</c>.</summary>
+    /// <summary>Gets the launch profiles: the named <c>NodeProcessOptions</c> from which other members may start
+    /// children. A caller can change only the child's name and its <c>StartArgument</c>.</summary>
     /// <value>None by default.</value>
     public IDictionary<string, NodeProcessOptions> LaunchProfiles { get; init; } =
         new Dictionary<string, NodeProcessOptions>(StringComparer.Ordinal);
 
     /// <summary>Gets or sets the configuration section of <see cref="LaunchProfiles"/>. Only the configuration binder
-    /// uses this property, as it ignores profiles that it cannot read.</summary>
+    /// uses this property, which reports the profiles that the binder would silently ignore.</summary>
     /// <value>Null by default: there is no configuration.</value>
     [EditorBrowsable(EditorBrowsableState.Never)]
     [ConfigurationKeyName(nameof(LaunchProfiles))]

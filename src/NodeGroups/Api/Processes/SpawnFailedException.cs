@@ -1,6 +1,6 @@
 namespace NodeGroups;
 
-/// <summary>Thrown if a child node did not start. No process is left.</summary>
+/// <summary>Thrown if a child node did not start. No process is left running.</summary>
 public sealed class SpawnFailedException : Exception
 {
     /// <summary>Creates the exception.</summary>
@@ -52,10 +52,10 @@ public sealed class SpawnFailedException : Exception
     /// <value><see cref="SpawnFailure.LaunchFailed"/> by default.</value>
     public SpawnFailure Failure { get; }
 
-    /// <summary>Gets the name that the child would have.</summary>
+    /// <summary>Gets the name of the child that failed to start.</summary>
     public string NodeName { get; } = string.Empty;
 
-    /// <summary>Gets the child's process id; null if no process was started.</summary>
+    /// <summary>Gets the child's process ID; null if no process was started.</summary>
     public int? ProcessId { get; }
 
     /// <summary>Gets the exit code; null if no process was started or it did not exit by itself. See

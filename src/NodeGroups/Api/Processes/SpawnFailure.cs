@@ -36,13 +36,14 @@ public enum SpawnFailure
     StartActionFailed,
 
     /// <summary>The child's program does not know the start action or the gossip strategy, or cannot read or use the
-    /// parent's options. Also if the group's fan-out is a function, which cannot be sent to a child.</summary>
+    /// parent's options. This value is also used if the group's fan-out is a callback, which cannot be sent to a
+    /// child.</summary>
     StartRefused,
 
-    /// <summary>Another node answers at the reported address.</summary>
+    /// <summary>A different node responded at the address that the child reported.</summary>
     NotVerified,
 
-    /// <summary>A member of the group refused the child, or another child exited.</summary>
+    /// <summary>A member of the group rejected the child, or another child exited.</summary>
     GroupIncomplete,
 
     /// <summary>The parent would have more than <see cref="ProcessSettings.ChildLimit"/> children.</summary>

@@ -1,17 +1,17 @@
 namespace NodeGroups;
 
 /// <summary>A task that a group repeats until it is cancelled. Immutable.</summary>
-/// <param name="Id">The id, by which any member can cancel the schedule.</param>
+/// <param name="Id">The ID, by which any member can cancel the schedule.</param>
 /// <param name="Group">The group.</param>
 /// <param name="Kind">What each run does.</param>
 /// <param name="Name">The name of the method or topic.</param>
 /// <param name="Interval">The time between the starts of two runs.</param>
-/// <param name="RunTimeout">The time-out of a run; see <see cref="ScheduleOptions.RunTimeout"/>.</param>
+/// <param name="RunTimeout">The timeout of a run; see <see cref="ScheduleOptions.RunTimeout"/>.</param>
 public sealed record Schedule(
     ScheduleId Id, GroupName Group, ScheduleKind Kind, string Name, TimeSpan Interval, TimeSpan RunTimeout)
 {
     /// <summary>Gets the <see cref="ScheduleOptions.Key"/>, by which any member can cancel the schedule.</summary>
-    /// <value>Null if it has none, or if it came through a node that
+    /// <value>Null if the schedule has no key, or if it arrived through a node that
     /// <see href="../docs/reference/older-releases.md#with-nodes-of-012338">does not forward keys</see>.</value>
     public string? Key { get; init; }
 }

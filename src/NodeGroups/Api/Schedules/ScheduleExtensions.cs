@@ -9,7 +9,7 @@ public static class ScheduleExtensions
     /// <typeparam name="TRequest">The argument's type.</typeparam>
     /// <typeparam name="TReply">The result's type.</typeparam>
     /// <param name="group">The group.</param>
-    /// <param name="interval">The time between two starts, from 1 millisecond to 30 days.</param>
+    /// <param name="interval">The time between the starts of two runs, from 1 millisecond to 30 days.</param>
     /// <param name="method">The method.</param>
     /// <param name="request">The argument for every run.</param>
     /// <param name="cancellationToken">Cancels waiting. The schedule may still be created.</param>
@@ -27,7 +27,8 @@ public static class ScheduleExtensions
         return group.ScheduleAsync(interval, method, request, ScheduleOptions.Default, cancellationToken);
     }
 
-    /// <summary>Spreads a message in the group at an interval. See <see cref="IGroup.ScheduleGossipAsync"/>.</summary>
+    /// <summary>Publishes a message to the group at an interval. See
+    /// <see cref="IGroup.ScheduleGossipAsync"/>.</summary>
     /// <typeparam name="T">The message's type.</typeparam>
     /// <param name="group">The group.</param>
     /// <param name="interval">The time between two messages, from 1 millisecond to 30 days.</param>
@@ -44,11 +45,11 @@ public static class ScheduleExtensions
         return group.ScheduleGossipAsync(interval, topic, value, ScheduleOptions.Default, cancellationToken);
     }
 
-    /// <summary>Runs a method on this node alone at an interval.</summary>
+    /// <summary>Runs a method on only this node at an interval.</summary>
     /// <typeparam name="TRequest">The argument's type.</typeparam>
     /// <typeparam name="TReply">The result's type.</typeparam>
     /// <param name="node">The node.</param>
-    /// <param name="interval">The time between two starts, from 1 millisecond to 30 days.</param>
+    /// <param name="interval">The time between the starts of two runs, from 1 millisecond to 30 days.</param>
     /// <param name="method">The method.</param>
     /// <param name="request">The argument for every run.</param>
     /// <param name="cancellationToken">Cancels waiting. The schedule may still be created.</param>
@@ -65,12 +66,13 @@ public static class ScheduleExtensions
         return node.Local.ScheduleAsync(interval, method, request, ScheduleOptions.Default, cancellationToken);
     }
 
-    /// <summary>Cancels the schedule with a key on every member, if there is one. A run in progress is cancelled, too.</summary>
+    /// <summary>Cancels the schedule that has the specified key, if any, on every member. A run in progress is
+    /// cancelled, too.</summary>
     /// <param name="group">The group.</param>
     /// <param name="key">The <see cref="ScheduleOptions.Key"/> with which the schedule was created.</param>
     /// <param name="cancellationToken">Cancels waiting. The members still cancel the schedule.</param>
     /// <returns>For each member, whether the schedule ran there, or an error.</returns>
-    /// <exception cref="ArgumentException">The key breaks the rules for the names of methods.</exception>
+    /// <exception cref="ArgumentException">The key is not a valid name; see <see cref="NameRules"/>.</exception>
     /// <exception cref="UnknownGroupException">This node no longer knows the group.</exception>
     public static ValueTask<GroupReply<bool>> CancelScheduleAsync(this IGroup group, string key, CancellationToken cancellationToken = default)
     {

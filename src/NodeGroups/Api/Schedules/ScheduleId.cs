@@ -7,21 +7,21 @@ using System.Text.Json.Serialization;
 
 namespace NodeGroups;
 
-/// <summary>The id of a schedule, unique in the cluster. Immutable.</summary>
-/// <param name="Creator">The node that created the schedule. For a schedule with a
-/// <see cref="ScheduleOptions.Key"/>, it is a hash of that, and names no node.</param>
+/// <summary>The ID of a schedule, unique in the cluster. Immutable.</summary>
+/// <param name="Creator">The node that created the schedule. For a schedule with a <see cref="ScheduleOptions.Key"/>,
+/// this is a hash of the key, and does not identify a node.</param>
 /// <param name="Number">A number that is unique on that node.</param>
 [JsonConverter(typeof(ScheduleIdJsonConverter))]
 public readonly record struct ScheduleId(NodeId Creator, long Number) : IParsable<ScheduleId>
 {
     private const int CreatorDigits = 2 * NodeId.SizeInBytes;
 
-    /// <summary>Parses an id.</summary>
-    /// <param name="s">The text, from <see cref="ToString"/>.</param>
+    /// <summary>Parses an ID.</summary>
+    /// <param name="s">The string to parse, as <see cref="ToString"/> returns it.</param>
     /// <param name="provider">Ignored.</param>
-    /// <returns>The id.</returns>
+    /// <returns>The ID.</returns>
     /// <exception cref="ArgumentNullException"><paramref name="s"/> is null.</exception>
-    /// <exception cref="FormatException"><paramref name="s"/> is not an id.</exception>
+    /// <exception cref="FormatException"><paramref name="s"/> is not an ID.</exception>
     public static ScheduleId Parse(string s, IFormatProvider? provider = null)
     {
         ArgumentNullException.ThrowIfNull(s);
@@ -30,11 +30,11 @@ public readonly record struct ScheduleId(NodeId Creator, long Number) : IParsabl
             : throw new FormatException($"'{s}' is not the id of a schedule.");
     }
 
-    /// <summary>Parses an id, if the text is one.</summary>
-    /// <param name="s">The text.</param>
+    /// <summary>Tries to parse a schedule ID.</summary>
+    /// <param name="s">The string to parse.</param>
     /// <param name="provider">Ignored.</param>
-    /// <param name="result">The id, or the default value.</param>
-    /// <returns>Whether the text is an id.</returns>
+    /// <param name="result">The ID, or the default value.</param>
+    /// <returns>Whether the string is a valid schedule ID.</returns>
     public static bool TryParse([NotNullWhen(true)] string? s, IFormatProvider? provider, out ScheduleId result)
     {
         result = default;
@@ -50,7 +50,7 @@ public readonly record struct ScheduleId(NodeId Creator, long Number) : IParsabl
         return true;
     }
 
-    /// <summary>Returns the id as text.</summary>
+    /// <summary>Returns the ID as a string.</summary>
     /// <returns>The creator's 32 digits, a hyphen and the number.</returns>
     public override string ToString() => string.Create(CultureInfo.InvariantCulture, $"{Creator}-{Number}");
 

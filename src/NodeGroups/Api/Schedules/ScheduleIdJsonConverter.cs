@@ -1,7 +1,7 @@
 namespace NodeGroups;
 
-/// <summary>Converts a <see cref="ScheduleId"/> to JSON and back. The type refers to it, so you need not register
-/// it.</summary>
+/// <summary>Converts a <see cref="ScheduleId"/> to and from JSON. The converter is applied automatically, so you need
+/// not register it.</summary>
 public sealed class ScheduleIdJsonConverter() : TextJsonConverter<ScheduleId>("The id of a schedule")
 {
     /// <inheritdoc/>

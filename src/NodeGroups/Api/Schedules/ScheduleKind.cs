@@ -6,6 +6,6 @@ public enum ScheduleKind
     /// <summary>Each member runs its own handler of a method.</summary>
     Call = 0,
 
-    /// <summary>One member spreads a message to all.</summary>
+    /// <summary>One member publishes a message to the group.</summary>
     Gossip = 1,
 }

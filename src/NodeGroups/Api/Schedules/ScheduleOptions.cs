@@ -14,21 +14,21 @@ public sealed record ScheduleOptions
     /// <summary>Gets the default options.</summary>
     public static ScheduleOptions Default { get; } = new();
 
-    /// <summary>Gets the time from the creation of a <see href="../docs/services.md#schedules">schedule</see> to its first run.
-    /// Without it, the first run comes after one interval.</summary>
+    /// <summary>Gets the time from the creation of a <see href="../docs/services.md#schedules">schedule</see> to its
+    /// first run. If not set, the first run comes after one interval.</summary>
     /// <value>Null by default: one interval. Up to 30 days.</value>
     public TimeSpan? Delay { get; init; }
 
     /// <summary>Gets how long a run may take. After that, its token is cancelled and it counts as failed. The next run waits
     /// until the handler has ended.</summary>
     /// <value>1 minute by default; at most one day.</value>
-    /// <remarks>It does not limit the publication of a scheduled message.</remarks>
+    /// <remarks>The timeout does not apply to publishing a scheduled message.</remarks>
     public TimeSpan RunTimeout { get; init; } = TimeSpan.FromMinutes(1);
 
-    /// <summary>Gets a name under which the group has at most one <see href="../docs/services.md#schedules">schedule</see>, so
-    /// that every instance can create it at its start. An equal schedule keeps its rhythm, and one with another method, topic,
-    /// value, interval or timeout is replaced.</summary>
-    /// <value>Null by default: each call adds a schedule. A key follows the rules for the names of methods.</value>
+    /// <summary>Gets a key that identifies the <see href="../docs/services.md#schedules">schedule</see> in its group,
+    /// so that every instance can create it at startup without causing duplicates. If an identical schedule has this
+    /// key, it keeps its timing. If its method, topic, value, interval or timeout differs, it is replaced.</summary>
+    /// <value>Null by default: each call adds a schedule. For valid keys, see <see cref="NameRules"/>.</value>
     public string? Key { get; init; }
 
     /// <summary>Returns whether the times pass <see cref="Validate"/>.</summary>

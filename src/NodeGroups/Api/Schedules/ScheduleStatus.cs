@@ -2,7 +2,7 @@ namespace NodeGroups;
 
 /// <summary>The status of one schedule on one node. Immutable.</summary>
 /// <param name="Schedule">The schedule.</param>
-/// <param name="Runs">The number of finished runs, with failed ones.</param>
+/// <param name="Runs">The number of finished runs, including failed runs.</param>
 /// <param name="Failures">The number of runs that threw, timed out or found no handler.</param>
 /// <param name="Skipped">The number of runs skipped because the previous one was still running.</param>
 /// <param name="IsRunning">Whether a run is in progress.</param>
@@ -10,6 +10,7 @@ namespace NodeGroups;
 public sealed record ScheduleStatus(
     Schedule Schedule, long Runs, long Failures, long Skipped, bool IsRunning, string? LastError)
 {
-    /// <summary>Gets the latest error, without control characters: another node may have written it.</summary>
+    /// <summary>Gets the error of the last run, or null if it succeeded. Control characters are removed, because the
+    /// text may come from another node.</summary>
     public string? LastError { get; init; } = LastError is null ? null : PrintableText.From(LastError);
 }

@@ -4,7 +4,7 @@ using System.Text.Json.Serialization.Metadata;
 
 namespace NodeGroups;
 
-/// <summary>Passed to a <see cref="ServiceFactory"/>, which sets up a service for one group on one node.
+/// <summary>The context for a <see cref="ServiceFactory"/>, which sets up a service for one group on one node.
 /// Thread-safe.</summary>
 public sealed class ServiceContext
 {
@@ -58,7 +58,7 @@ public sealed class ServiceContext
     /// <typeparam name="TReply">The result's type.</typeparam>
     /// <param name="method">The method. By convention its name starts with the service's name and a dot.</param>
     /// <param name="handler">See <see cref="INode.Handle"/>.</param>
-    /// <remarks>Calls and gossiped invocations through this group run this handler, not the node's. In the groups
+    /// <remarks>Direct calls and calls by gossip in this group run this handler, not the node's. In the groups
     /// <c>all</c> and <c>local</c> the handler serves the whole node.</remarks>
     /// <exception cref="InvalidOperationException">The method already has a handler in this group, or the service was
     /// removed.</exception>
@@ -71,7 +71,7 @@ public sealed class ServiceContext
         _registrations.Handle(method, handler);
     }
 
-    /// <summary>Handles a method that returns no value until the service is removed.</summary>
+    /// <summary>Handles a method that has no result, until the service is removed.</summary>
     /// <typeparam name="TRequest">The argument's type.</typeparam>
     /// <param name="method">The method.</param>
     /// <param name="handler">See <see cref="INode.Handle"/>.</param>
@@ -89,11 +89,11 @@ public sealed class ServiceContext
         });
     }
 
-    /// <summary>Registers an action that runs when the service is removed, the group is left or the node stops. It also
-    /// runs if the factory fails after this call.</summary>
-    /// <param name="action">The action. Its exceptions are logged.</param>
-    /// <remarks>Actions run in reverse order of registration. Before them, the service's handlers are removed and
-    /// running ones have two seconds to finish.</remarks>
+    /// <summary>Registers a callback that runs when the service is removed, or when the node leaves the group or shuts
+    /// down. The callback also runs if the factory fails after this call.</summary>
+    /// <param name="action">The callback. Its exceptions are logged.</param>
+    /// <remarks>Callbacks run in reverse order of registration. Before they run, the service's handlers are removed,
+    /// and running handlers get two seconds to finish.</remarks>
     /// <exception cref="InvalidOperationException">The service was removed.</exception>
     public void OnRemoved(Func<ValueTask> action)
     {

@@ -3,7 +3,7 @@ using System.Text.Json.Serialization.Metadata;
 
 namespace NodeGroups;
 
-/// <summary>Shorter ways to use services.</summary>
+/// <summary>Provides convenience methods for the services of a group.</summary>
 public static class ServiceExtensions
 {
     /// <summary>Activates a service on every member, with a configuration of any type.</summary>

@@ -1,18 +1,19 @@
 namespace NodeGroups;
 
-/// <summary>A cluster as one of its nodes sees it: who is there, who is lost, and what changed. Immutable.</summary>
+/// <summary>The status of a cluster as one of its nodes sees it: the current members, the failed members and recent
+/// changes. Immutable.</summary>
 /// <remarks>Get one with <see cref="ClusterStatusExtensions.GetClusterStatusAsync(INode, CancellationToken)"/>.
 /// </remarks>
 public sealed record ClusterStatus
 {
-    /// <summary>The largest number of members in a report: 2,000, or fewer if the report would not fit a frame. The
-    /// counts cover all.</summary>
+    /// <summary>The largest number of members in a report: 2,000, or fewer if the report would not fit in a frame. The
+    /// counts always cover all members.</summary>
     public const int MemberLimit = 2_000;
 
-    /// <summary>Gets the cluster's name; see <see cref="NodeOptions.ClusterId"/>.</summary>
+    /// <summary>Gets the cluster ID; see <see cref="NodeOptions.ClusterId"/>.</summary>
     public required string ClusterId { get; init; }
 
-    /// <summary>Gets the id of the node that made the report.</summary>
+    /// <summary>Gets the ID of the node that made the report.</summary>
     public required NodeId Reporter { get; init; }
 
     /// <summary>Gets the name of the node that made the report.</summary>
@@ -21,36 +22,37 @@ public sealed record ClusterStatus
     /// <summary>Gets the address of the node that made the report.</summary>
     public required NodeAddress ReporterAddress { get; init; }
 
-    /// <summary>Gets the number of members in view, with the reporter and suspected ones.</summary>
+    /// <summary>Gets the number of members in view, including the reporting node and suspect members.</summary>
     public required int PresentCount { get; init; }
 
-    /// <summary>Gets how many of <see cref="PresentCount"/> do not answer at present.</summary>
+    /// <summary>Gets how many of the members in <see cref="PresentCount"/> are suspect, because they are not
+    /// responding.</summary>
     public int SuspectedCount { get; init; }
 
     /// <summary>Gets the number of failed members.</summary>
-    /// <value>A member counts for an hour after its failure, or until another takes its place: one at its address, or a
-    /// new one of its name. Members that left do not count.</value>
+    /// <value>A member counts for an hour after its failure, or until it is replaced by a member with the same address
+    /// or a new member with the same name. Members that left do not count.</value>
     public int FailedCount { get; init; }
 
-    /// <summary>Gets the members: failed ones first, then suspected ones, then by name.</summary>
+    /// <summary>Gets the members, with failed members first, then suspect members, and then sorted by name.</summary>
     public IReadOnlyList<MemberSummary> Members { get; init; } = [];
 
     /// <summary>Gets the latest changes, the newest first; at most 200.</summary>
     public IReadOnlyList<MemberChange> Changes { get; init; } = [];
 
-    /// <summary>Gets the latest refused connections of all members: a node that is missing may have another
-    /// key.</summary>
+    /// <summary>Gets the most recent rejected connections of all members. They can explain why a node is missing, for
+    /// example because it has a different key.</summary>
     /// <value>The latest first; at most 8. See <see cref="NodeStatus.Refusals"/>.</value>
     public IReadOnlyList<ConnectionRefusal> Refusals { get; init; } = [];
 
-    /// <summary>Gets the groups of all members: those that lost members first, then by name.</summary>
+    /// <summary>Gets the groups of all members, with groups that lost members first, and then sorted by name.</summary>
     public IReadOnlyList<GroupSummary> Groups { get; init; } = [];
 
-    /// <summary>Gets the reporter's traffic in spans of five seconds, the oldest first.</summary>
-    /// <value>Up to ten minutes, since the first report that was requested from it.</value>
+    /// <summary>Gets the reporting node's traffic in intervals of five seconds, the oldest first.</summary>
+    /// <value>Up to ten minutes of samples. A node starts to record them when its first report is requested.</value>
     public IReadOnlyList<TrafficSample> Traffic { get; init; } = [];
 
-    /// <summary>Gets whether all is well, as one sentence.</summary>
+    /// <summary>Gets a one-sentence summary of the cluster's health.</summary>
     /// <value>For example <c>2 of 12 nodes have failed</c> or <c>All 12 nodes are up</c>.</value>
     public string Summary
     {
@@ -76,7 +78,7 @@ public sealed record ClusterStatus
     /// a key.</value>
     public string Keys { get; init; } = string.Empty;
 
-    /// <summary>Returns text for people.</summary>
+    /// <summary>Returns a string for display.</summary>
     /// <returns>The summary.</returns>
     public override string ToString() => Summary;
 }

@@ -1,9 +1,10 @@
 namespace NodeGroups;
 
-/// <summary>Connections that were refused for one reason, by either side, because the settings of two nodes differ.
-/// Immutable.</summary>
-/// <param name="Peer">The host that connected, or the address that was dialled.</param>
-/// <param name="Reason">The reason with its remedy. It has no secrets, but parts can come from the peer.</param>
+/// <summary>Connections that this node or its peer rejected for the same reason, because the settings of the two nodes
+/// differ. Immutable.</summary>
+/// <param name="Peer">The host that connected to this node, or the address to which this node tried to connect.</param>
+/// <param name="Reason">The reason, and how to fix it. The text contains no secrets, but parts of it can come from the
+/// peer.</param>
 /// <param name="Count">The number of connections.</param>
-/// <param name="Age">How long ago the latest one was refused.</param>
+/// <param name="Age">How long ago the most recent connection was rejected.</param>
 public sealed record ConnectionRefusal(string Peer, string Reason, int Count, TimeSpan Age);

@@ -17,13 +17,13 @@ public sealed class GroupStatus
     /// <summary>Gets the status or error of each member.</summary>
     public GroupReply<NodeStatus> Replies { get; }
 
-    /// <summary>Gets the status of the members that replied, in the order of their ids.</summary>
+    /// <summary>Gets the status of the members that replied, in the order of their IDs.</summary>
     public IReadOnlyList<NodeStatus> Members { get; }
 
     /// <summary>Gets the totals over the members that replied.</summary>
     public NodeTotals Totals { get; }
 
-    /// <summary>Returns text for people.</summary>
+    /// <summary>Returns a string for display.</summary>
     /// <returns>For example <c>orders: 5 of 5 replied</c>.</returns>
     public override string ToString() => $"{Group}: {Replies}";
 }

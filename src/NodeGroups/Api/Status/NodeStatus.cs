@@ -9,7 +9,7 @@ public sealed record NodeStatus
     // Generated JSON metadata ignores initializers, and sets what an older node does not send to null. So the getter of
     // a property that is added later has to supply its default.
 
-    /// <summary>Gets the node's id.</summary>
+    /// <summary>Gets the node's ID.</summary>
     public required NodeId Id { get; init; }
 
     /// <summary>Gets the node's name.</summary>
@@ -21,83 +21,84 @@ public sealed record NodeStatus
     /// <summary>Gets how long the node has been running.</summary>
     public required TimeSpan Uptime { get; init; }
 
-    /// <summary>Gets the id of its process.</summary>
+    /// <summary>Gets the ID of the node's process.</summary>
     public required int ProcessId { get; init; }
 
     /// <summary>Gets the runtime, for example <c>.NET 10.0.1</c>.</summary>
     public required string RuntimeVersion { get; init; }
 
-    /// <summary>Gets the version of NodeGroups that it runs, for example <c>0.1.734</c>. Empty from older
-    /// nodes.</summary>
+    /// <summary>Gets the version of NodeGroups that the node runs, for example <c>0.1.734</c>. Empty for nodes of older
+    /// versions.</summary>
     public string Version { get => field ?? string.Empty; init; }
 
-    /// <summary>Gets the version of its application; see <see cref="NodeOptions.ApplicationVersion"/>. Empty from older
-    /// nodes.</summary>
+    /// <summary>Gets the version of the node's application; see <see cref="NodeOptions.ApplicationVersion"/>. Empty for
+    /// nodes of older versions.</summary>
     public string ApplicationVersion { get => field ?? string.Empty; init; }
 
-    /// <summary>Gets the bytes in use on the managed heap of its process.</summary>
+    /// <summary>Gets the bytes in use on the managed heap of the node's process.</summary>
     public required long HeapUsedBytes { get; init; }
 
-    /// <summary>Gets the bytes that the garbage collector of its process has committed. Measured at the last
+    /// <summary>Gets the bytes that the garbage collector of the node's process has committed. Measured at the last
     /// collection.</summary>
     public required long HeapTotalBytes { get; init; }
 
-    /// <summary>Gets the names of all groups that it knows, sorted.</summary>
+    /// <summary>Gets the names of all groups that the node knows, sorted.</summary>
     public required IReadOnlyList<GroupName> Groups { get; init; }
 
     /// <summary>Gets the names of all methods that have a handler, sorted.</summary>
     public required IReadOnlyList<string> Methods { get; init; }
 
-    /// <summary>Gets the groups that it has joined or defined, and the built-in ones, sorted by name.</summary>
+    /// <summary>Gets the groups that the node has joined or defined, and the built-in groups, sorted by name.</summary>
     public IReadOnlyList<HeldGroup> HeldGroups { get; init; } = [];
 
-    /// <summary>Gets the names of the services that it offers, sorted.</summary>
+    /// <summary>Gets the names of the services that the node offers, sorted.</summary>
     public IReadOnlyList<string> OfferedServices { get; init; } = [];
 
-    /// <summary>Gets the services that groups have activated on it. Failed ones are included.</summary>
+    /// <summary>Gets the services that groups have activated on the node, including failed services.</summary>
     public IReadOnlyList<ServiceStatus> Services { get; init; } = [];
 
-    /// <summary>Gets the schedules that run on it.</summary>
+    /// <summary>Gets the schedules that run on the node.</summary>
     public IReadOnlyList<ScheduleStatus> Schedules { get; init; } = [];
 
-    /// <summary>Gets the number of its remote callbacks.</summary>
+    /// <summary>Gets the number of the node's remote callbacks.</summary>
     public int Callbacks { get; init; }
 
-    /// <summary>Gets its running child nodes, sorted by name.</summary>
+    /// <summary>Gets the node's running child nodes, sorted by name.</summary>
     public IReadOnlyList<ChildStatus> Children { get; init; } = [];
 
-    /// <summary>Gets the number of other members by the cluster key that they used last: a key id, <c>plain</c> without
-    /// encryption, or <c>unmet</c> for members without a connection so far.</summary>
+    /// <summary>Gets the number of other members for each cluster key, by the key that they used last. Each entry is
+    /// named by a key ID, by <c>plain</c> for no encryption, or by <c>unmet</c> for members without a connection so
+    /// far.</summary>
     public IReadOnlyDictionary<string, int> MemberKeys { get => field ?? ReadOnlyDictionary<string, int>.Empty; init; }
 
-    /// <summary>Gets the keys that it accepts: key ids, its own first, or the names of the authorities of your
-    /// certificates. <c>plain</c> if it accepts connections without encryption.</summary>
+    /// <summary>Gets the keys that the node accepts: the key IDs with its own key first, or the names of the trusted
+    /// certificate authorities. The list contains <c>plain</c> if the node accepts unencrypted connections.</summary>
     /// <value>Empty for nodes of older versions, and for transports other than TCP.</value>
     public IReadOnlyList<string> AcceptedKeys { get => field ?? []; init; }
 
-    /// <summary>Gets the connections that this node or a peer refused because their settings differ: another key, no
-    /// key, an expired certificate, another cluster.</summary>
-    /// <value>The latest first: at most 8, of the last hour.</value>
+    /// <summary>Gets the connections that this node or a peer rejected, for example because of a different or missing
+    /// key, an expired certificate or a different cluster ID.</summary>
+    /// <value>At most 8 entries from the last hour, with the most recent first.</value>
     public IReadOnlyList<ConnectionRefusal> Refusals { get => field ?? []; init; }
 
-    /// <summary>Gets why it cannot write to its data folder; null if it can, or has none.</summary>
+    /// <summary>Gets why the node cannot write to its data folder; null if it can, or has none.</summary>
     public string? DataFolderProblem { get; init; }
 
-    /// <summary>Gets the number of shared settings that it leaves out at present, because the application's options do
-    /// not accept them.</summary>
+    /// <summary>Gets the number of shared settings that the node currently ignores, because the application's options
+    /// do not accept them.</summary>
     public int RejectedSettings { get; init; }
 
-    /// <summary>Gets the groups in which its work on a key, or on one instance, keeps failing. That includes those that
-    /// it has left for this reason, until it learns that the work runs on another member.</summary>
+    /// <summary>Gets the groups in which the node's jobs keep failing. A group that the node has left for this reason
+    /// stays in the list until the node learns that the job runs on another member.</summary>
     public IReadOnlyList<GroupName> FailingWork { get => field ?? []; init; }
 
-    /// <summary>Gets the members that answer it late, and to which it therefore turns last.</summary>
+    /// <summary>Gets the members that respond slowly to this node, and that the node therefore chooses last.</summary>
     public IReadOnlyList<NodeId> SlowMembers { get => field ?? []; init; }
 
-    /// <summary>Gets its totals.</summary>
+    /// <summary>Gets the node's counters, such as the numbers of messages and calls.</summary>
     public required NodeTotals Totals { get; init; }
 
-    /// <summary>Returns text for people.</summary>
+    /// <summary>Returns a string for display.</summary>
     /// <returns>For example <c>alpha(1f2e3d4c)@127.0.0.1:7400, process 4711, up 1.02:03:04: groups 3, methods 12,
     /// services 1, schedules 0, callbacks 0, children 0, heap 14 MiB</c>.</returns>
     public override string ToString()

@@ -3,103 +3,105 @@ namespace NodeGroups;
 /// <summary>The totals of a node since it started, or their sum over a group. Immutable.</summary>
 public sealed record NodeTotals
 {
-    /// <summary>Gets the protocol messages received.</summary>
+    /// <summary>Gets the number of protocol messages received.</summary>
     public long MessagesHandled { get; init; }
 
-    /// <summary>Gets the protocol messages sent.</summary>
+    /// <summary>Gets the number of protocol messages sent.</summary>
     public long MessagesSent { get; init; }
 
-    /// <summary>Gets the bytes sent. 0 if the transport does not count them.</summary>
+    /// <summary>Gets the number of bytes sent. 0 if the transport does not count them.</summary>
     public long BytesSent { get; init; }
 
-    /// <summary>Gets the bytes received. 0 if the transport does not count them.</summary>
+    /// <summary>Gets the number of bytes received. 0 if the transport does not count them.</summary>
     public long BytesReceived { get; init; }
 
-    /// <summary>Gets the connections that are open now. 0 if the transport has none.</summary>
+    /// <summary>Gets the number of connections that are open now. 0 if the transport has none.</summary>
     public long Connections { get; init; }
 
-    /// <summary>Gets the connections that this node has opened to others.</summary>
+    /// <summary>Gets the number of connections that this node has opened to other nodes.</summary>
     public long ConnectionsDialled { get; init; }
 
-    /// <summary>Gets the protocol messages dropped because of an error or a limit.</summary>
+    /// <summary>Gets the number of protocol messages dropped because of an error or a limit.</summary>
     public long MessagesDropped { get; init; }
 
-    /// <summary>Gets the gossiped messages published.</summary>
+    /// <summary>Gets the number of gossiped messages published.</summary>
     public long RumorsPublished { get; init; }
 
-    /// <summary>Gets the gossiped messages delivered.</summary>
+    /// <summary>Gets the number of gossiped messages delivered.</summary>
     public long RumorsDelivered { get; init; }
 
-    /// <summary>Gets the copies received of gossiped messages that were already known.</summary>
+    /// <summary>Gets the number of received duplicates of gossiped messages.</summary>
     public long RumorsRedundant { get; init; }
 
-    /// <summary>Gets the gossiped messages that could not be repaired.</summary>
+    /// <summary>Gets the number of gossiped messages that could not be repaired.</summary>
     public long RumorsLost { get; init; }
 
-    /// <summary>Gets the gossiped messages dropped because the buffer of a subscription was full.</summary>
+    /// <summary>Gets the number of gossiped messages dropped because the buffer of a subscription was full.</summary>
     public long RumorsDropped { get; init; }
 
-    /// <summary>Gets the gossiped messages that had to wait before they were published.</summary>
+    /// <summary>Gets the number of gossiped messages that had to wait before they were published.</summary>
     public long RumorsHeld { get; init; }
 
-    /// <summary>Gets the copies of gossiped messages sent.</summary>
+    /// <summary>Gets the number of copies of gossiped messages sent.</summary>
     public long PayloadsSent { get; init; }
 
     /// <summary>Gets how many of <see cref="PayloadsSent"/> repaired a missing message.</summary>
     public long PayloadsRepaired { get; init; }
 
-    /// <summary>Gets the gossip messages without payload sent, such as digests.</summary>
+    /// <summary>Gets the number of gossip control messages sent, such as digests.</summary>
     public long GossipControlsSent { get; init; }
 
-    /// <summary>Gets the large messages received in full.</summary>
+    /// <summary>Gets the number of large messages received in full.</summary>
     public long TransfersCompleted { get; init; }
 
-    /// <summary>Gets the large messages abandoned. They count as lost, too.</summary>
+    /// <summary>Gets the number of large messages abandoned. They count as lost, too.</summary>
     public long TransfersDropped { get; init; }
 
-    /// <summary>Gets the bytes of large messages sent.</summary>
+    /// <summary>Gets the number of bytes of large messages sent.</summary>
     public long ChunkBytesSent { get; init; }
 
-    /// <summary>Gets the bytes of memory in use for large messages now.</summary>
+    /// <summary>Gets the number of bytes of memory in use for large messages now.</summary>
     public long LargeBytesHeld { get; init; }
 
-    /// <summary>Gets the calls started.</summary>
+    /// <summary>Gets the number of calls started.</summary>
     public long CallsStarted { get; init; }
 
-    /// <summary>Gets the calls handled.</summary>
+    /// <summary>Gets the number of calls handled.</summary>
     public long CallsServed { get; init; }
 
-    /// <summary>Gets how many of <see cref="CallsStarted"/> the library made, such as requests for a status. 0 from
-    /// older nodes.</summary>
+    /// <summary>Gets how many of <see cref="CallsStarted"/> the library made, such as requests for a status. Older
+    /// versions report 0.</summary>
     public long LibraryCallsStarted { get; init; }
 
-    /// <summary>Gets how many of <see cref="CallsServed"/> the library handled. 0 from older nodes.</summary>
+    /// <summary>Gets how many of <see cref="CallsServed"/> the library handled. Older versions report 0.</summary>
     public long LibraryCallsServed { get; init; }
 
-    /// <summary>Gets the probes sent.</summary>
+    /// <summary>Gets the number of probes sent.</summary>
     public long ProbesSent { get; init; }
 
-    /// <summary>Gets the probes without an answer.</summary>
+    /// <summary>Gets the number of probes without an answer.</summary>
     public long ProbesFailed { get; init; }
 
-    /// <summary>Gets the messages and commands that wait for the node's loop now.</summary>
+    /// <summary>Gets the number of messages and requests that are currently queued for the node to process.</summary>
     public long InputsQueued { get; init; }
 
-    /// <summary>Gets the handlers that run now.</summary>
+    /// <summary>Gets the number of handlers that are currently running.</summary>
     public long HandlersRunning { get; init; }
 
-    /// <summary>Gets the invocations that wait for a handler now.</summary>
+    /// <summary>Gets the number of calls that are currently waiting for a handler.</summary>
     public long HandlersQueued { get; init; }
 
-    /// <summary>Gets the bytes in use on managed heaps. A process counts once for each of its nodes.</summary>
+    /// <summary>Gets the number of bytes in use on managed heaps. A process counts once for each of its
+    /// nodes.</summary>
     public long HeapUsedBytes { get; init; }
 
-    /// <summary>Gets the bytes committed for managed heaps. A process counts once for each of its nodes.</summary>
+    /// <summary>Gets the number of bytes committed for managed heaps. A process counts once for each of its
+    /// nodes.</summary>
     public long HeapTotalBytes { get; init; }
 
     /// <summary>Adds two totals.</summary>
-    /// <param name="left">The first.</param>
-    /// <param name="right">The second.</param>
+    /// <param name="left">The first totals.</param>
+    /// <param name="right">The second totals.</param>
     /// <returns>The sum.</returns>
     public static NodeTotals Add(NodeTotals left, NodeTotals right) => new()
     {

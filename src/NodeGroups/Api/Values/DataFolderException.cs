@@ -1,7 +1,8 @@
 namespace NodeGroups.Values;
 
-/// <summary>A node cannot start with its <see cref="NodeOptions.DataFolder"/>: the folder is in use, cannot be read or
-/// written, belongs to another cluster, or has a later format. The stored values are unchanged.</summary>
+/// <summary>Thrown if a node cannot use its <see cref="NodeOptions.DataFolder"/> at startup, because the folder is in
+/// use, cannot be read or written, belongs to another cluster, or has a newer format. The stored values are
+/// unchanged.</summary>
 public sealed class DataFolderException : IOException
 {
     /// <summary>Creates the exception with a general message.</summary>

@@ -6,13 +6,14 @@ namespace NodeGroups.Values;
 /// <typeparam name="T">The values' type.</typeparam>
 /// <remarks>
 /// <para>Get one from <see cref="IGroup.GetValuesAsync"/>. Keys are case-sensitive.</para>
-/// <para>Reading sends no message. All readers of a value get the same object, so do not change it. A value that does
-/// not fit <typeparamref name="T"/> is logged, and counts as missing.</para>
+/// <para>Reading is local, and sends no message. Every read of a value returns the same object, so do not modify it. A
+/// value that cannot be deserialized as <typeparamref name="T"/> is logged, and treated as missing.</para>
 /// <para>After this node has left the group, the map keeps its last values and cannot be written.</para>
 /// </remarks>
 public interface ISharedValues<T>
 {
-    /// <summary>Gets whether this node has received a full copy. Until then, values may be missing or old.</summary>
+    /// <summary>Gets a value indicating whether this node has received a full copy. Until then, values may be missing
+    /// or outdated.</summary>
     /// <value>Also false while the group has more values than a member accepts, and after leaving the group.</value>
     bool IsComplete { get; }
 
@@ -32,32 +33,33 @@ public interface ISharedValues<T>
     /// <returns>The value, or <paramref name="defaultValue"/>.</returns>
     T GetValueOrDefault(string key, T defaultValue) => TryGetValue(key, out T? value) ? value : defaultValue;
 
-    /// <summary>Sets a value here at once, and sends it to the other members.</summary>
+    /// <summary>Sets a value on this node immediately, and sends it to the other members.</summary>
     /// <param name="key">The key, 1 to 256 bytes in UTF-8.</param>
     /// <param name="value">The value, at most 32 KiB of JSON.</param>
     /// <param name="cancellationToken">Cancels waiting. The value may still be set.</param>
-    /// <returns>How safe the value is. The call waits at most 2 seconds for another member and for a disk, and not for
-    /// what no member can give.</returns>
+    /// <returns>Whether the value was copied to another member and stored on disk. The call waits at most 2 seconds for
+    /// these acknowledgements, and does not wait for one that no member can provide.</returns>
     /// <exception cref="ArgumentException">The key or the value is missing or too large.</exception>
-    /// <exception cref="ValuesFullException">The group has no room for the value.</exception>
+    /// <exception cref="ValuesFullException">The group has reached its limit for shared values.</exception>
     /// <exception cref="InvalidOperationException">This node has left the group.</exception>
     /// <exception cref="OperationCanceledException"><paramref name="cancellationToken"/> was cancelled.</exception>
     /// <exception cref="ObjectDisposedException">The node has stopped.</exception>
     ValueTask<WriteResult> SetAsync(string key, T value, CancellationToken cancellationToken = default);
 
-    /// <summary>Removes a value here at once, and on the other members. The key need not have one here.</summary>
+    /// <summary>Removes a value on this node immediately, and then on the other members. The key need not exist on this
+    /// node.</summary>
     /// <param name="key">The key, 1 to 256 bytes in UTF-8.</param>
     /// <param name="cancellationToken">Cancels waiting. The value may still be removed.</param>
-    /// <returns>How safe the removal is, as for <see cref="SetAsync"/>.</returns>
+    /// <returns>Whether the removal was copied and stored, as for <see cref="SetAsync"/>.</returns>
     /// <exception cref="ArgumentException">The key is missing or too large.</exception>
     /// <exception cref="InvalidOperationException">This node has left the group.</exception>
     /// <exception cref="OperationCanceledException"><paramref name="cancellationToken"/> was cancelled.</exception>
     /// <exception cref="ObjectDisposedException">The node has stopped.</exception>
     ValueTask<WriteResult> RemoveAsync(string key, CancellationToken cancellationToken = default);
 
-    /// <summary>Streams the present values, and then each change.</summary>
+    /// <summary>Streams the current values, and then each change.</summary>
     /// <param name="cancellationToken">Ends the stream.</param>
-    /// <returns>The changes. A slow reader gets only the latest of a key, and never misses that one. The stream ends
-    /// when this node leaves the group or stops.</returns>
+    /// <returns>The changes. If you consume the stream slowly, you may skip changes, but you always get the latest
+    /// change of each key. The stream ends when this node leaves the group or shuts down.</returns>
     IAsyncEnumerable<ValueChange<T>> WatchAsync(CancellationToken cancellationToken = default);
 }

@@ -5,11 +5,10 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups.Values;
 
-/// <summary>Describes maps of shared values. Create each once, in code that all members share.</summary>
+/// <summary>Describes maps of shared values. Create each map once, in code that all members share.</summary>
 public static class ValueMap
 {
-    /// <summary>Describes a map with source-generated JSON metadata, for trimmed and natively compiled
-    /// programs.</summary>
+    /// <summary>Describes a map with source-generated JSON metadata, for trimmed and Native AOT applications.</summary>
     /// <typeparam name="T">The values' type.</typeparam>
     /// <param name="name">The map's name within its group, for example <c>limits</c>. See
     /// <see cref="NameRules"/>.</param>
@@ -19,8 +18,8 @@ public static class ValueMap
     /// (<c>nodegroups.</c>...).</exception>
     public static ValueMap<T> Create<T>(string name, JsonTypeInfo<T> value) => new(name, new JsonFormat<T>(value));
 
-    /// <summary>Describes a map with JSON metadata found by reflection. Not for trimmed or natively compiled
-    /// programs.</summary>
+    /// <summary>Describes a map with JSON metadata found by reflection. This overload does not support trimming or
+    /// Native AOT.</summary>
     /// <typeparam name="T">The values' type.</typeparam>
     /// <param name="name">The map's name within its group. See <see cref="NameRules"/>.</param>
     /// <param name="options">The JSON options. If null, the library's defaults apply.</param>

@@ -1,6 +1,6 @@
 namespace NodeGroups.Values;
 
-/// <summary>A group has no room for a shared value. Remove others first.</summary>
+/// <summary>Thrown if a group has reached its limit for shared values. Remove other values to free space.</summary>
 public sealed class ValuesFullException : InvalidOperationException
 {
     /// <summary>Creates the exception with a general message.</summary>

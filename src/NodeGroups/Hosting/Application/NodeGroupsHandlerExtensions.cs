@@ -10,18 +10,20 @@ namespace NodeGroups;
 /// each call or message. The application also needs <c>AddNodeGroups</c>, in any order.</summary>
 public static class NodeGroupsHandlerExtensions
 {
-    /// <summary>Adds a handler: <c>(Prices prices, PriceQuery query, CancellationToken stop) => prices.GetAsync(query, stop)</c>.</summary>
+    /// <summary>Adds a handler for a method, such as
+    /// <c>(Prices prices, PriceQuery query, CancellationToken stop) => prices.GetAsync(query, stop)</c>.</summary>
     /// <typeparam name="TService">The service to resolve by dependency injection.</typeparam>
     /// <typeparam name="TRequest">The argument's type.</typeparam>
     /// <typeparam name="TReply">The result's type.</typeparam>
-    /// <param name="services">The services.</param>
+    /// <param name="services">The service collection.</param>
     /// <param name="method">The method.</param>
     /// <param name="handler">The handler.</param>
-    /// <returns>The same services.</returns>
-    /// <remarks>The handler serves other nodes from the end of startup until they know that this node is leaving. An
-    /// earlier call fails as <see cref="Protocol.CallResult.Busy"/>, so <c>CallAnyAsync</c> tries another member. A
-    /// call by gossip waits for startup instead, and is skipped if it is older than the application. The host does not
-    /// start if the service is not registered, or if the method already has a handler.</remarks>
+    /// <returns>The same service collection.</returns>
+    /// <remarks>The handler serves calls from the end of startup until the other nodes know that this node is leaving.
+    /// A call that arrives earlier fails as <see cref="Protocol.CallResult.Busy"/>, so <c>CallAnyAsync</c> tries
+    /// another member. A call by gossip waits for startup instead, and is skipped if it was sent before the application
+    /// started. The host does not start if the service is not registered, or if the method already has a
+    /// handler.</remarks>
     /// <exception cref="ArgumentException">The method's name is reserved (<c>nodegroups.</c>...).</exception>
     public static IServiceCollection AddNodeGroupsHandler<TService, TRequest, TReply>(
         this IServiceCollection services,
@@ -38,10 +40,10 @@ public static class NodeGroupsHandlerExtensions
     /// <typeparam name="TService">The service to resolve by dependency injection.</typeparam>
     /// <typeparam name="TRequest">The argument's type.</typeparam>
     /// <typeparam name="TReply">The result's type.</typeparam>
-    /// <param name="services">The services.</param>
+    /// <param name="services">The service collection.</param>
     /// <param name="method">The method.</param>
     /// <param name="handler">The handler.</param>
-    /// <returns>The same services.</returns>
+    /// <returns>The same service collection.</returns>
     /// <exception cref="ArgumentException">The method's name is reserved (<c>nodegroups.</c>...).</exception>
     public static IServiceCollection AddNodeGroupsHandler<TService, TRequest, TReply>(
         this IServiceCollection services,
@@ -58,10 +60,10 @@ public static class NodeGroupsHandlerExtensions
     /// <typeparam name="TService">The service to resolve by dependency injection.</typeparam>
     /// <typeparam name="TRequest">The argument's type.</typeparam>
     /// <typeparam name="TReply">The result's type.</typeparam>
-    /// <param name="services">The services.</param>
+    /// <param name="services">The service collection.</param>
     /// <param name="method">The method.</param>
     /// <param name="handler">The handler.</param>
-    /// <returns>The same services.</returns>
+    /// <returns>The same service collection.</returns>
     /// <exception cref="ArgumentException">The method's name is reserved (<c>nodegroups.</c>...).</exception>
     public static IServiceCollection AddNodeGroupsHandler<TService, TRequest, TReply>(
         this IServiceCollection services,
@@ -77,10 +79,10 @@ public static class NodeGroupsHandlerExtensions
     /// <summary>Adds a handler without a result.</summary>
     /// <typeparam name="TService">The service to resolve by dependency injection.</typeparam>
     /// <typeparam name="TRequest">The argument's type.</typeparam>
-    /// <param name="services">The services.</param>
+    /// <param name="services">The service collection.</param>
     /// <param name="method">The method.</param>
     /// <param name="handler">The handler.</param>
-    /// <returns>The same services.</returns>
+    /// <returns>The same service collection.</returns>
     /// <exception cref="ArgumentException">The method's name is reserved (<c>nodegroups.</c>...).</exception>
     public static IServiceCollection AddNodeGroupsHandler<TService, TRequest>(
         this IServiceCollection services,
@@ -93,13 +95,13 @@ public static class NodeGroupsHandlerExtensions
             WithoutResultAsync(handler(service, request, stop)));
     }
 
-    /// <summary>Adds a handler without a result that also gets the context of the call.</summary>
+    /// <summary>Adds a handler that returns no result and also gets the context of the call.</summary>
     /// <typeparam name="TService">The service to resolve by dependency injection.</typeparam>
     /// <typeparam name="TRequest">The argument's type.</typeparam>
-    /// <param name="services">The services.</param>
+    /// <param name="services">The service collection.</param>
     /// <param name="method">The method.</param>
     /// <param name="handler">The handler.</param>
-    /// <returns>The same services.</returns>
+    /// <returns>The same service collection.</returns>
     /// <exception cref="ArgumentException">The method's name is reserved (<c>nodegroups.</c>...).</exception>
     public static IServiceCollection AddNodeGroupsHandler<TService, TRequest>(
         this IServiceCollection services,
@@ -112,15 +114,15 @@ public static class NodeGroupsHandlerExtensions
             WithoutResultAsync(handler(service, request, call, stop)));
     }
 
-    /// <summary>Adds a subscriber for a topic:
+    /// <summary>Adds a subscriber for a topic, such as
     /// <c>(Catalog catalog, Rumor&lt;Change&gt; change, CancellationToken stop) => catalog.ApplyAsync(change.Value, stop)</c>.</summary>
     /// <typeparam name="TService">The service to resolve by dependency injection.</typeparam>
     /// <typeparam name="T">The message's type.</typeparam>
-    /// <param name="services">The services.</param>
+    /// <param name="services">The service collection.</param>
     /// <param name="topic">The topic. Each of its subscribers gets every message.</param>
     /// <param name="subscriber">The subscriber. Its token is cancelled on shutdown.</param>
     /// <param name="configure">Sets options.</param>
-    /// <returns>The same services.</returns>
+    /// <returns>The same service collection.</returns>
     /// <remarks>The subscriber handles one message at a time, in each publisher's order, from the end of startup until
     /// shutdown. If it throws, the node logs the exception and continues with the next message. The host does not start
     /// if the service is not registered.</remarks>

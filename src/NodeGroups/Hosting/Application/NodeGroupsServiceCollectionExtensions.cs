@@ -11,10 +11,10 @@ namespace NodeGroups;
 public static class NodeGroupsServiceCollectionExtensions
 {
     /// <summary>Adds a node as the singletons <see cref="INode"/> and <see cref="NodeStarter"/>.</summary>
-    /// <param name="services">The services.</param>
+    /// <param name="services">The service collection.</param>
     /// <param name="configure">Sets options. If you call this method several times, the callbacks run in that
     /// order.</param>
-    /// <returns>The same services.</returns>
+    /// <returns>The same service collection.</returns>
     /// <remarks>
     /// <para>A host starts the node before all hosted services, and shuts it down after them, in any order of
     /// registration. Without a host, await <see cref="StartNodeAsync"/>, and dispose the service provider to shut down.
@@ -32,10 +32,10 @@ public static class NodeGroupsServiceCollectionExtensions
 
     /// <summary>Adds a node whose options depend on other services. For a handler that needs a service, use
     /// <c>AddNodeGroupsHandler</c>, which creates a scope for each call.</summary>
-    /// <param name="services">The services.</param>
+    /// <param name="services">The service collection.</param>
     /// <param name="configure">Sets options when the node is first resolved. Handlers should resolve services,
-    /// <see cref="INode"/> included, when they run.</param>
-    /// <returns>The same services.</returns>
+    /// including <see cref="INode"/>, when they run and not in this callback.</param>
+    /// <returns>The same service collection.</returns>
     public static IServiceCollection AddNodeGroups(
         this IServiceCollection services, Action<IServiceProvider, NodeOptions> configure)
     {
@@ -60,12 +60,12 @@ public static class NodeGroupsServiceCollectionExtensions
     }
 
     /// <summary>Adds a node with options from the application's configuration.</summary>
-    /// <param name="services">The services.</param>
-    /// <param name="configuration">The section with the options, by their names:
+    /// <param name="services">The service collection.</param>
+    /// <param name="configuration">The configuration section that contains the options, such as
     /// <c>builder.Configuration.GetSection("NodeGroups")</c>.</param>
-    /// <param name="configure">Sets further options, which override the configuration.</param>
-    /// <returns>The same services.</returns>
-    /// <remarks>An unknown or invalid setting stops the startup with a <see cref="NodeOptionsException"/> that names
+    /// <param name="configure">Sets additional options, which override the configuration.</param>
+    /// <returns>The same service collection.</returns>
+    /// <remarks>An unknown or invalid setting makes startup fail with a <see cref="NodeOptionsException"/> that names
     /// its source. This overload supports trimming and Native AOT.</remarks>
     public static IServiceCollection AddNodeGroups(
         this IServiceCollection services, IConfiguration configuration, Action<NodeOptions>? configure = null)
@@ -82,12 +82,12 @@ public static class NodeGroupsServiceCollectionExtensions
     }
 
     /// <summary>Starts the registered node, and joins the cluster.</summary>
-    /// <param name="services">The container.</param>
-    /// <param name="cancellationToken">Cancels the start.</param>
+    /// <param name="services">The service provider.</param>
+    /// <param name="cancellationToken">Cancels startup.</param>
     /// <returns>The running node.</returns>
     /// <exception cref="InvalidOperationException"><c>AddNodeGroups</c> was not called.</exception>
     /// <exception cref="NodeOptionsException">The options are not valid.</exception>
-    /// <exception cref="JoinFailedException">No seed node answered in time.</exception>
+    /// <exception cref="JoinFailedException">No seed node responded in time.</exception>
     public static Task<INode> StartNodeAsync(
         this IServiceProvider services, CancellationToken cancellationToken = default)
     {

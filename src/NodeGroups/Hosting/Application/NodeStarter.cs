@@ -2,13 +2,10 @@ using System.Diagnostics.CodeAnalysis;
 
 namespace NodeGroups;
 
-/// <summary>Starts the container's node, once. Thread-safe.</summary>
-/// <remarks>
-/// A host starts the node before the hosted services. An application without a host awaits
-/// <see cref="StartAsync(CancellationToken)"/> or
-/// <see cref="NodeGroupsServiceCollectionExtensions.StartNodeAsync"/>. All containers that are built from the services of
-/// one host share one node.
-/// </remarks>
+/// <summary>Starts the node that <c>AddNodeGroups</c> registered, at most once. This type is thread-safe.</summary>
+/// <remarks>A host starts the node before the hosted services. An application without a host awaits
+/// <see cref="StartAsync(CancellationToken)"/> or <see cref="NodeGroupsServiceCollectionExtensions.StartNodeAsync"/>.
+/// All service providers that are built from the services of one host share one node.</remarks>
 public sealed class NodeStarter : IAsyncDisposable, IDisposable
 {
     internal NodeStarter(ApplicationNode shared, NodeSetup setup)
@@ -18,7 +15,7 @@ public sealed class NodeStarter : IAsyncDisposable, IDisposable
         Node = new ContainerNode(this);
     }
 
-    /// <summary>Gets the node, also before it has started.</summary>
+    /// <summary>Gets the node. You can read this property before the node has started.</summary>
     /// <remarks>Until the node has started, its members throw <see cref="InvalidOperationException"/>.</remarks>
     public INode Node { get; }
 
@@ -32,24 +29,25 @@ public sealed class NodeStarter : IAsyncDisposable, IDisposable
     /// <inheritdoc cref="ApplicationNode.Current"/>
     internal INode? Current => Shared.Current;
 
-    /// <summary>Starts the node unless it has started. After a failure, another call tries again.</summary>
-    /// <param name="cancellationToken">Cancels the start. If another call has started the node, it cancels
-    /// waiting.</param>
+    /// <summary>Starts the node if it is not running yet. If startup fails, you can call this method again to
+    /// retry.</summary>
+    /// <param name="cancellationToken">Cancels startup. If another call is already starting the node, the token only
+    /// cancels waiting.</param>
     /// <returns>The running node.</returns>
     /// <exception cref="NodeOptionsException">The options are not valid.</exception>
     /// <exception cref="TransportException">The address is in use or not available.</exception>
     /// <exception cref="Values.DataFolderException">The data folder cannot be used.</exception>
-    /// <exception cref="JoinFailedException">No seed node answered in time.</exception>
+    /// <exception cref="JoinFailedException">No seed node responded in time.</exception>
     /// <exception cref="OperationCanceledException"><paramref name="cancellationToken"/> was cancelled.</exception>
-    /// <exception cref="ObjectDisposedException">The container was disposed.</exception>
+    /// <exception cref="ObjectDisposedException">The service provider was disposed.</exception>
     public async Task<INode> StartAsync(CancellationToken cancellationToken = default)
     {
         await StartAsync(StartCause.Call, cancellationToken).ConfigureAwait(false);
         return Node;
     }
 
-    /// <summary>Stops the node, or cancels its start. A node that is shared with the host's container keeps
-    /// running.</summary>
+    /// <summary>Shuts the node down, or cancels its startup. A node that is shared with the host's service provider
+    /// keeps running.</summary>
     /// <returns>A task that completes when the node has stopped.</returns>
     public async ValueTask DisposeAsync() => await Shared.RemoveContainerAsync(Setup).ConfigureAwait(false);
 

@@ -8,22 +8,21 @@ namespace NodeGroups;
 /// <summary>Adds hosted services that run on one instance of an application.</summary>
 public static class OnOneServiceCollectionExtensions
 {
-    /// <summary>Adds a hosted service that runs on one of the nodes that add it, and moves when that node leaves or
-    /// fails.</summary>
-    /// <typeparam name="T">The service. Do not add it with <c>AddHostedService</c>, too.</typeparam>
-    /// <param name="services">The services, to which <c>AddNodeGroups</c> adds the node.</param>
-    /// <param name="name">The name of the live group that the nodes join. Keep it when you rename the type, or both
-    /// versions run during an upgrade.</param>
+    /// <summary>Adds a hosted service that runs on only one instance at a time. The service moves to another instance
+    /// when that instance shuts down or fails.</summary>
+    /// <typeparam name="T">The hosted service. Do not also register it with <c>AddHostedService</c>.</typeparam>
+    /// <param name="services">The service collection. The application also needs <c>AddNodeGroups</c>.</param>
+    /// <param name="name">The name of the live group that the instances join. Keep the name when you rename the type.
+    /// Otherwise, both versions run during an upgrade.</param>
     /// <param name="options">The options. If null, the defaults apply.</param>
-    /// <returns>The same services.</returns>
-    /// <remarks>
-    /// Each time this node becomes the owner, it creates a new <typeparamref name="T"/> in a new scope and starts it.
-    /// At the end, it stops and disposes it. If the service throws, a new one starts after a pause, and the host
-    /// continues. If its constructor needs a service that is not registered, the host does not start. The rules of
-    /// <see cref="OwnerExtensions.RunOnOneAsync"/> apply: during a network split, the service can run twice.
-    /// </remarks>
+    /// <returns>The same service collection.</returns>
+    /// <remarks>Each time this node becomes the owner, it creates a new <typeparamref name="T"/> in a new scope and
+    /// starts it. When its ownership ends, the node stops and disposes the service. If the service throws, it is
+    /// recreated after a delay, and the host keeps running. If its constructor needs a service that is not registered,
+    /// the host does not start. The rules of <see cref="OwnerExtensions.RunOnOneAsync"/> apply: during a network
+    /// partition, the service can run twice.</remarks>
     /// <exception cref="ArgumentException">The name is reserved or missing, or an option is out of range.</exception>
-    /// <exception cref="InvalidOperationException">Another service has the name.</exception>
+    /// <exception cref="InvalidOperationException">A hosted service with this name was already added.</exception>
     public static IServiceCollection AddHostedServiceOnOne<
         [DynamicallyAccessedMembers(DynamicallyAccessedMemberTypes.PublicConstructors)] T>(
         this IServiceCollection services, GroupName name, OwnerOptions? options = null)

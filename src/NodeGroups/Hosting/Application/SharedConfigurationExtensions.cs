@@ -10,18 +10,19 @@ public static class SharedConfigurationExtensions
 {
     /// <summary>Lets the values of <see cref="SharedConfiguration.Map"/> override some sections of the configuration,
     /// while the application runs.</summary>
-    /// <param name="builder">The application. It also needs <c>AddNodeGroups</c>, before or after this call.</param>
+    /// <param name="builder">The application builder. Also call <c>AddNodeGroups</c>, before or after this
+    /// method.</param>
     /// <param name="sections">The sections that members may change, such as <c>FeatureManagement</c> or
-    /// <c>Shop:Limits</c>. Further calls add sections.</param>
+    /// <c>Shop:Limits</c>. Call this method again to add more sections.</param>
     /// <returns>The same builder.</returns>
     /// <remarks>
-    /// <para>Shared settings override the sources that were added before the first call. They are there from the
-    /// <c>StartAsync</c> of hosted services on, but not in their constructors. So keep valid defaults in
+    /// <para>Shared settings override the sources that were added before the first call. They are available in the
+    /// <c>StartAsync</c> methods of hosted services and later, but not in their constructors. So keep valid defaults in
     /// <c>appsettings.json</c>, and read options through <c>IOptionsMonitor&lt;T&gt;</c>.</para>
-    /// <para>A setting with which the application's options cannot be bound or validated is logged and left out. So
-    /// is a mistyped flag of Microsoft.FeatureManagement.</para>
+    /// <para>If a setting makes the binding or validation of the application's options fail, it is logged and ignored.
+    /// The same applies to a mistyped flag of Microsoft.FeatureManagement.</para>
     /// </remarks>
-    /// <exception cref="ArgumentException">There is no section, or one is no path, or is within
+    /// <exception cref="ArgumentException">No section is given, or a section is not a valid path or is within
     /// <c>NodeGroups</c>.</exception>
     public static IHostApplicationBuilder AddSharedConfiguration(
         this IHostApplicationBuilder builder, params string[] sections)
@@ -37,8 +38,8 @@ public static class SharedConfigurationExtensions
         return builder;
     }
 
-    /// <summary>Does the same for an application on <c>Host.CreateDefaultBuilder</c>, such as one with a <c>Startup</c>
-    /// class.</summary>
+    /// <summary>Lets shared settings override some sections of the configuration, in an application that uses
+    /// <c>Host.CreateDefaultBuilder</c>, for example with a <c>Startup</c> class.</summary>
     /// <inheritdoc cref="AddSharedConfiguration(IHostApplicationBuilder, string[])"/>
     public static IHostBuilder AddSharedConfiguration(this IHostBuilder builder, params string[] sections)
     {

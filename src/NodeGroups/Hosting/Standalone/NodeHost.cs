@@ -14,13 +14,13 @@ public static class NodeHost
     /// <summary>Gets the text that <c>--help</c> prints.</summary>
     public static string Usage => HostArguments.Usage;
 
-    /// <summary>Returns whether this process was started as a child node. Call it first in <c>Main</c>: then
-    /// <c>SpawnAsync</c> can start this program by default.</summary>
+    /// <summary>Returns whether this process was started as a child node. Call this method first in <c>Main</c>, so
+    /// that <c>SpawnAsync</c> can start this program by default.</summary>
     /// <param name="args">All arguments of the program.</param>
-    /// <returns>True if <c>Main</c> has to call <see cref="RunAsync(string[], NodeHostOptions, CancellationToken)"/>
-    /// and return.</returns>
-    /// <remarks>On Unix, this creates the child's process group. Processes that the child starts later end with
-    /// it.</remarks>
+    /// <returns>True if <c>Main</c> must call <see cref="RunAsync(string[], NodeHostOptions, CancellationToken)"/> and
+    /// return.</returns>
+    /// <remarks>On Unix, this method creates the child's process group. Processes that the child starts later end when
+    /// the child ends.</remarks>
     /// <exception cref="ArgumentNullException"><paramref name="args"/> is null.</exception>
     public static bool IsSpawned(IReadOnlyList<string> args)
     {
@@ -39,10 +39,10 @@ public static class NodeHost
         return isSpawned;
     }
 
-    /// <summary>Runs a node until it is stopped.</summary>
+    /// <summary>Runs a node until it is shut down.</summary>
     /// <param name="args">The program's arguments; see <see cref="Usage"/>.</param>
-    /// <param name="onStart">A function that runs after the node has joined; null for none.</param>
-    /// <param name="cancellationToken">Stops the node.</param>
+    /// <param name="onStart">A callback that runs after the node has joined the cluster, or null.</param>
+    /// <param name="cancellationToken">Shuts the node down.</param>
     /// <returns>The exit code; see <see cref="NodeExitCode"/>.</returns>
     /// <exception cref="ArgumentNullException"><paramref name="args"/> is null.</exception>
     public static Task<int> RunAsync(
@@ -51,18 +51,18 @@ public static class NodeHost
         CancellationToken cancellationToken = default) =>
         RunAsync(args, new NodeHostOptions { OnStart = onStart }, cancellationToken);
 
-    /// <summary>Runs a node until SIGTERM, Ctrl-C, a closed terminal, its parent, the parent's death, an allowed remote
-    /// stop or the token ends it. It leaves the cluster first.</summary>
+    /// <summary>Runs a node until SIGTERM, Ctrl-C, a closed terminal, an allowed remote request or the token shuts it
+    /// down gracefully. A child node also shuts down when its parent requests it or dies.</summary>
     /// <param name="args">The program's arguments; see <see cref="Usage"/>.</param>
     /// <param name="options">The program's options.</param>
-    /// <param name="cancellationToken">Stops the node.</param>
+    /// <param name="cancellationToken">Shuts the node down.</param>
     /// <returns>The exit code; see <see cref="NodeExitCode"/>.</returns>
     /// <remarks>
     /// A child uses standard input and output to communicate with its parent. <see cref="Console.Out"/> writes to
     /// standard error then, which the parent reads, too. When standard input ends, the process of a child exits within
     /// four seconds, even if this method has returned. <c>--stdin watch</c> has the same effect.
     /// <para>On Windows, programs that a child starts need
-    /// <see cref="System.Diagnostics.ProcessStartInfo.RedirectStandardInput"/>: they could read the parent's
+    /// <see cref="System.Diagnostics.ProcessStartInfo.RedirectStandardInput"/>. Otherwise, they could read the parent's
     /// messages.</para>
     /// </remarks>
     /// <exception cref="ArgumentNullException">An argument is null.</exception>
