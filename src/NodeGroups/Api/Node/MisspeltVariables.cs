@@ -34,7 +34,7 @@ internal static class MisspeltVariables
 
     /// <summary>Returns the warning for a variable that stands for another one.</summary>
     public static string Suggest(string name, string meant) =>
-        $"The variable {PrintableText.From(name)} has no effect. Did you mean {meant}?";
+        $"The environment variable {PrintableText.From(name)} has no effect. Did you mean {meant}?";
 
     /// <summary>Returns a sentence for each near miss of a variable that every node reads.</summary>
     public static IEnumerable<string> DescribeForEveryNode() => FindNames()

@@ -24,7 +24,7 @@ internal sealed class LastHandOvers
 
         using CancellationTokenSource usual = new(JobOptions.Patience, node.Runtime.Platform.Clock);
         CancellationToken over = hostTimeout.CanBeCanceled ? hostTimeout : usual.Token;
-        await node.Context.Loops.ObserveAsync("publishing what was queued", CallAsync(node, over)).WaitAsync(over)
+        await node.Context.Loops.ObserveAsync("publishing queued messages", CallAsync(node, over)).WaitAsync(over)
             .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
 

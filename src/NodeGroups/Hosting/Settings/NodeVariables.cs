@@ -52,7 +52,8 @@ internal sealed class NodeVariables
             from one in Short
             let other = _long.GetValueOrDefault($"{Root}:{one.Option}")?.Trim()
             where !string.IsNullOrEmpty(other) && ReadShort(one.Variable) is { } text && text != other
-            select $"The variables {one.Variable} and {LongName(one.Option)} differ. Set only one of them.");
+            select $"The environment variables {one.Variable} and {LongName(one.Option)} have different values. "
+                + "Set only one of them.");
     }
 
     /// <summary>Gets the short spellings with their options, but for those of <see cref="SecurityChoice"/>.</summary>
@@ -156,7 +157,8 @@ internal sealed class NodeVariables
         }
         else if (isLong && !string.IsNullOrWhiteSpace(value))
         {
-            _warnings.Add($"The variable {PrintableText.From(name)} has no effect: it is not a setting.");
+            _warnings.Add(
+                $"The environment variable {PrintableText.From(name)} has no effect, because it matches no setting.");
         }
     }
 }

@@ -157,7 +157,7 @@ internal static class HostStart
             }
             catch (AggregateException exception)
             {
-                NodeLog.StopFailed(node.Context.Logger, "a callback of the start action's token", exception);
+                NodeLog.StopFailed(node.Context.Logger, "a cancellation callback of the start action", exception);
             }
         }
     }

@@ -117,7 +117,7 @@ public static class NodeHost
                 parent = ParentWatch.Start(Console.OpenStandardInput(), endsGroup: false);
                 Stream input = parent.Stream;
                 _ = ErrorOutput.CreateGuard(error)
-                    .RunAsync("reading the input", () => StopAtEndAsync(input, stop), stop.Token);
+                    .RunAsync("reading standard input", () => StopAtEndAsync(input, stop), stop.Token);
             }
 
             Node node = await StartAsync(plan, options, parent, stop.Token).ConfigureAwait(false);

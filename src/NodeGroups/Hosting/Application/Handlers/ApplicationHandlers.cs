@@ -102,7 +102,8 @@ internal sealed class ApplicationHandlers(Node node, ApplicationScopes scopes)
         }
 
         _ = Background.CancelAsync(
-            _stop, exception => NodeLog.StopFailed(node.Context.Logger, "a callback of a subscriber's token", exception));
+            _stop,
+            exception => NodeLog.StopFailed(node.Context.Logger, "a cancellation callback of a subscriber", exception));
         if (hostTimeout.IsCancellationRequested)
         {
             // None has had the time to end, so none is to blame.

@@ -69,9 +69,10 @@ internal sealed class Subscriber<TService, T>(
     {
         // The log has a loop of its own, because OnLoss waits for a message, which may hang.
         await Task.WhenAll(
-            context.Loops.RunAsync("logging the losses of a subscriber", () => LogLossesAsync(stop), stop),
-            context.Loops.RunAsync("watching a subscriber", () => _diagnostics.WatchCallsAsync(() => subscription.Unread, stop), stop),
-            context.Loops.RunAsync("reporting the losses of a subscriber", () => ReportLossesAsync(stop), stop),
+            context.Loops.RunAsync("logging a subscriber's missed messages", () => LogLossesAsync(stop), stop),
+            context.Loops.RunAsync(
+                "monitoring a subscriber", () => _diagnostics.WatchCallsAsync(() => subscription.Unread, stop), stop),
+            context.Loops.RunAsync("calling a subscriber's OnLoss callback", () => ReportLossesAsync(stop), stop),
             context.Loops.RunAsync("running a subscriber", () => ReadAsync(stop), stop)).ConfigureAwait(false);
 
         // Unread messages must not hold publishers while the node stops.

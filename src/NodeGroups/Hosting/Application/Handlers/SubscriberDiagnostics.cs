@@ -95,35 +95,44 @@ internal sealed partial class SubscriberDiagnostics
         }
     }
 
-    /// <remarks>It does not get this message again. Correct the cause in the exception.</remarks>
-    [LoggerMessage(1220, LogLevel.Error, "The subscriber {Service} of topic {Topic} threw at message {Message}, and continues with the next.")]
+    /// <remarks>The message is not delivered to the subscriber again.</remarks>
+    [LoggerMessage(1220, LogLevel.Error,
+        "The subscriber {Service} of topic {Topic} threw an exception while processing message {Message}. It will "
+        + "continue with the next message.")]
     private static partial void LogMessageFailed(ILogger logger, string service, string topic, RumorId message, Exception exception);
 
-    /// <remarks>The subscriber's data may be outdated until then. Correct the cause in the exception.</remarks>
-    [LoggerMessage(1221, LogLevel.Error, "OnLoss of the subscriber {Service} of topic {Topic} threw. It is repeated after a pause.")]
+    /// <remarks>The subscriber's data may be outdated until <c>OnLoss</c> succeeds.</remarks>
+    [LoggerMessage(1221, LogLevel.Error,
+        "The OnLoss callback of the subscriber {Service} of topic {Topic} threw an exception. The callback will be "
+        + "retried after a delay.")]
     private static partial void LogLossFailed(ILogger logger, string service, string topic, Exception exception);
 
-    /// <remarks>Make it faster, or read event 1200. Reload its data in
+    /// <remarks>If messages were dropped, make the subscriber faster. If they never reached this node, see log
+    /// event 1200. Reload the subscriber's data in
     /// <see href="../docs/gossip.md#handle-missed-messages"><c>OnLoss</c></see>.</remarks>
     [LoggerMessage(1222, LogLevel.Warning,
-        "The subscriber {Service} of topic {Topic} has missed messages. So far: {Dropped} because it is too slow, and up to "
-        + "{Lost} that never reached this node.")]
+        "The subscriber {Service} of topic {Topic} missed messages. So far, {Dropped} messages were dropped because "
+        + "the subscriber was too slow, and up to {Lost} never reached this node.")]
     private static partial void LogLoss(ILogger logger, string service, string topic, long dropped, long lost);
 
-    [LoggerMessage(1223, LogLevel.Warning, "Left out {Count} lines about the subscriber {Service} of topic {Topic}.")]
+    [LoggerMessage(1223, LogLevel.Warning,
+        "Suppressed {Count} similar messages about the subscriber {Service} of topic {Topic}. See the earlier "
+        + "messages for the cause.")]
     private static partial void LogLeftOut(ILogger logger, long count, string service, string topic);
 
-    [LoggerMessage(1224, LogLevel.Information, "The subscriber {Service} of topic {Topic} has stopped. Messages that it has not read: {Count}.")]
+    [LoggerMessage(1224, LogLevel.Information,
+        "The subscriber {Service} of topic {Topic} stopped, and {Count} queued messages were not delivered to it.")]
     private static partial void LogStopped(ILogger logger, string service, string topic, int count);
 
-    /// <remarks>Or raise the host's <c>ShutdownTimeout</c>.</remarks>
+    /// <remarks>If the subscriber needs more time to finish, raise the host's <c>ShutdownTimeout</c>.</remarks>
     [LoggerMessage(1225, LogLevel.Warning,
-        "The node stops while the subscriber {Service} of topic {Topic} still runs. Pass its token on to what it awaits. "
-        + "Messages that it has not read: {Count}.")]
+        "The subscriber {Service} of topic {Topic} did not finish in time during shutdown. The node will shut down "
+        + "without waiting for it, and {Count} queued messages will not be delivered. Pass the subscriber's "
+        + "cancellation token to the operations that it awaits.")]
     private static partial void LogAbandoned(ILogger logger, string service, string topic, int count);
 
     [LoggerMessage(1226, LogLevel.Warning,
-        "The subscriber {Service} of topic {Topic} has not returned from {Call} for a minute. Look for a call without a timeout. "
-        + "Messages that wait: {Count}.")]
+        "The subscriber {Service} of topic {Topic} has been busy with {Call} for a minute, and {Count} messages are "
+        + "waiting. Check whether the subscriber awaits an operation that has no timeout.")]
     private static partial void LogHangs(ILogger logger, string service, string topic, string call, int count);
 }
