@@ -24,7 +24,7 @@ internal readonly record struct CallbackToken(NodeId Owner, NodeAddress Address,
             return new CallbackToken(owner, address, text.Substring(OwnerDigits + 1, SecretDigits));
         }
 
-        throw new ArgumentException("The text is not the token of a remote callback.", nameof(text));
+        throw new ArgumentException("The string is not a valid remote callback token.", nameof(text));
     }
 
     public static bool IsSecret(ReadOnlySpan<char> text) =>

@@ -8,7 +8,7 @@ public sealed class CallFailedException : Exception
 {
     /// <summary>Creates an exception.</summary>
     public CallFailedException()
-        : this("The call gave no value.")
+        : this("The call failed.")
     {
     }
 

@@ -12,6 +12,7 @@ internal sealed record CallFailure(CallError Error, string Method, Exception? Ca
 {
     /// <summary>Creates the failure of a call to a group that has no members to call.</summary>
     public static CallFailure NoMembers(GroupName group, string method) => new(
-        new CallError(ReplyStatus.Unreachable, CallResult.Unreachable, $"The group '{group}' has no members here."),
+        new CallError(
+            ReplyStatus.Unreachable, CallResult.Unreachable, $"This node sees no members in the group '{group}'."),
         method);
 }

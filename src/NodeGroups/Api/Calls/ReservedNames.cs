@@ -14,7 +14,9 @@ internal static class ReservedNames
     {
         if (Contains(method))
         {
-            throw new ArgumentException($"Names that begin with '{Prefix}' are the library's.", nameof(method));
+            throw new ArgumentException(
+                $"Method names that begin with '{Prefix}' are reserved for NodeGroups. Choose another name.",
+                nameof(method));
         }
     }
 }

@@ -100,6 +100,7 @@ public static class GroupExtensions
         }
 
         cancellationToken.ThrowIfCancellationRequested();
-        throw new ObjectDisposedException(typeof(INode).FullName, "The node stopped while its view was waited for.");
+        throw new ObjectDisposedException(
+            typeof(INode).FullName, "The node shut down before the group's view met the condition.");
     }
 }

@@ -27,7 +27,8 @@ public sealed class UnknownGroupException : Exception
     /// <summary>Creates an exception for a group.</summary>
     /// <param name="group">The group.</param>
     public UnknownGroupException(GroupName group)
-        : base($"This node does not know a group named '{group}': join it, or put it with node.Groups.Put.")
+        : base($"This node does not know a group named '{group}'. Join the group with node.JoinAsync, or define it "
+            + "with node.Groups.Put.")
     {
         Group = group;
     }

@@ -19,10 +19,11 @@ internal static class ConfiguredSeeds
     [
         .. section.GetChildren().SelectMany(SettingNames.DescribeSection),
         .. Read(section).Where(seed => seed.Address is null)
-            .Select(seed => ClusterKey.IsIn(seed.Text) ? $"{seed.Path} has a cluster key, not an address."
+            .Select(seed => ClusterKey.IsIn(seed.Text) ? $"{seed.Path} contains a cluster key instead of an address."
                 : SettingText.FindAddress(seed.Text) is not null
-                ? $"{seed.Path}: '{seed.Text}' must name a host that nodes reach and a port above 0."
-                : $"{seed.Path}: '{PrintableText.From(seed.Text)}' is not host:port, for example 10.0.0.5:7400."),
+                ? $"{seed.Path}: '{seed.Text}' must have a host that other nodes can reach, and a port above 0."
+                : $"{seed.Path}: '{PrintableText.From(seed.Text)}' is not a valid address. "
+                    + "Use host:port, for example 10.0.0.5:7400."),
     ];
 
     /// <summary>Returns the seed nodes of one text.</summary>

@@ -6,7 +6,7 @@ public sealed class JoinFailedException : Exception
 {
     /// <summary>Creates an exception.</summary>
     public JoinFailedException()
-        : this("No seed node answered in time.")
+        : this("No seed node responded in time.")
     {
     }
 
@@ -30,9 +30,9 @@ public sealed class JoinFailedException : Exception
     /// <param name="elapsed">How long the node tried to join.</param>
     public JoinFailedException(IReadOnlyList<SeedFailure> failures, TimeSpan elapsed)
         : base(
-            $"Could not join within {elapsed.TotalSeconds:0.#} s. "
+            $"Could not join the cluster within {elapsed.TotalSeconds:0.#} s. "
             + string.Join(" ", failures.Select(failure => $"{failure.Seed}: {failure.Reason}"))
-            + " Check that one of the seed nodes runs, can be reached and lets this node in.")
+            + " Check that at least one seed node is running, is reachable, and accepts this node.")
     {
         Failures = failures;
     }
@@ -57,17 +57,17 @@ public sealed class JoinFailedException : Exception
     internal static JoinFailedException NotJoined(
         IReadOnlyList<string> problems, IReadOnlyList<SeedFailure> failures, TimeSpan elapsed) =>
         problems.Count == 0 ? new(failures, elapsed) : new(
-            $"Could not join within {elapsed.TotalSeconds:0.#} s. Sources found no seed nodes: "
+            $"Could not join the cluster within {elapsed.TotalSeconds:0.#} s. Seed sources found no seed nodes: "
                 + string.Join(" ", problems.Concat(failures.Select(failure => $"{failure.Seed}: {failure.Reason}"))),
             failures);
 
     internal static JoinFailedException TooFewMembers(
         int found, int minimum, IReadOnlyList<SeedFailure> failures, TimeSpan elapsed) => new(
         (found < minimum
-            ? $"Found {found} of {minimum} members (MinimumMembers, this node included)"
-            : $"Found {found} members, but fewer than {minimum} (MinimumMembers) see each other")
+            ? $"Found only {found} of the {minimum} required members (MinimumMembers, including this node)"
+            : $"Found {found} members, but fewer than {minimum} (MinimumMembers) saw each other")
             + $" within {elapsed.TotalSeconds:0.#} s."
             + string.Concat(failures.Select(failure => $" {failure.Seed}: {failure.Reason}"))
-            + " Check that the other nodes run and reach this one.",
+            + " Check that the other nodes are running and can reach this node.",
         failures);
 }

@@ -320,7 +320,7 @@ public sealed partial class NodeOptions
         ReservedNames.ThrowIfReserved(method.Name);
         if (!Handlers.TryAdd(method.Name, target => target.Set(method, handler)))
         {
-            throw new InvalidOperationException($"The method '{method.Name}' has a handler in these options already.");
+            throw new InvalidOperationException($"The method '{method.Name}' already has a handler in these options.");
         }
     }
 

@@ -11,10 +11,11 @@ internal static class NodeOptionsValidator
     public const string NameRule =
         "1 to 128 ASCII letters, digits, '.', '_', '-' or ':', beginning with a letter or digit";
 
-    private const string KeyAsName = "is a cluster key, and logs show names. Set the key as Security.";
+    private const string KeyAsName =
+        "contains a cluster key, which would appear in logs. Set the key in the Security option instead.";
 
     private const string Example =
-        "for example new NodeAddress(\"192.168.1.10\", 0); port 0 stands for the one listened at";
+        "for example new NodeAddress(\"192.168.1.10\", 0), where port 0 means the listening port";
 
     public static void Validate(NodeOptions options)
     {
@@ -79,11 +80,12 @@ internal static class NodeOptionsValidator
         (!ClusterKey.IsIn(options.Name), $"Name {KeyAsName}"),
         (!ClusterKey.IsIn(options.ClusterId), $"ClusterId {KeyAsName}"),
         (options.Zone is null || !ClusterKey.IsIn(options.Zone), $"Zone {KeyAsName}"),
-        (!options.Listen.IsNone, "Listen must name a place, for example 127.0.0.1:7400."),
+        (!options.Listen.IsNone, "Listen must be an address, for example 127.0.0.1:7400."),
         (options.Advertise is not { IsNone: true },
-            "Advertise must name a place, for example 10.0.0.5:7400, or be null."),
+            "Advertise must be null or an address, for example 10.0.0.5:7400."),
         (options.Advertise is not { } advertised || !Wildcard.Is(advertised.Host),
-            $"Advertise must be an address at which other nodes reach this one, not {options.Advertise}: {Example}."));
+            $"Advertise must be an address at which other nodes can reach this node, not {options.Advertise}. "
+            + $"Use a specific address, {Example}."));
 
     /// <summary>A template such as <c>$(POD_IP):7400</c> gives an IPv6 address a port, but no brackets. The result is
     /// another valid address.</summary>
@@ -97,10 +99,11 @@ internal static class NodeOptionsValidator
     [
         .. Problems(
             (options.Seeds is not null, "Seeds must not be null."),
-            (options.SeedSources?.Contains(null!) == false, "SeedSources must not be null, nor have one that is.")),
+            (options.SeedSources?.Contains(null!) == false, "SeedSources must not be null or contain null.")),
         .. Problems([.. (options.Seeds ?? []).Select(static (seed, i) => (
             IsSeed(seed),
-            $"Seeds[{i}] must name a host that nodes reach and a port above 0, for example 10.0.0.5:7400."))]),
+            $"Seeds[{i}] must have a host that other nodes can reach, and a port above 0, "
+            + "for example 10.0.0.5:7400."))]),
     ];
 
     private static string[] CheckTags(NodeOptions options) =>
@@ -111,26 +114,27 @@ internal static class NodeOptionsValidator
     private static string[] CheckLimits(NodeOptions options) => Problems(
         (options.JoinTimeout > TimeSpan.Zero && options.JoinTimeout <= TimeSpan.FromDays(1),
             "JoinTimeout must be above zero and at most one day."),
-        (options.MinimumMembers is >= 1 and <= ProtocolLimits.Members, "MinimumMembers must be 1 to 65,536."),
-        (options.HandlerConcurrencyLimit is >= 1 and <= 65_536, "HandlerConcurrencyLimit must be 1 to 65,536."),
-        (options.HandlerQueueLimit is >= 0 and <= 1_048_576, "HandlerQueueLimit must be 0 to 1,048,576."),
-        (options.ScheduleLimit is >= 0 and <= 65_536, "ScheduleLimit must be 0 to 65,536."),
-        (options.CallbackLimit is >= 0 and <= 1_048_576, "CallbackLimit must be 0 to 1,048,576."),
+        (options.MinimumMembers is >= 1 and <= ProtocolLimits.Members, "MinimumMembers must be from 1 to 65,536."),
+        (options.HandlerConcurrencyLimit is >= 1 and <= 65_536,
+            "HandlerConcurrencyLimit must be from 1 to 65,536."),
+        (options.HandlerQueueLimit is >= 0 and <= 1_048_576, "HandlerQueueLimit must be from 0 to 1,048,576."),
+        (options.ScheduleLimit is >= 0 and <= 65_536, "ScheduleLimit must be from 0 to 65,536."),
+        (options.CallbackLimit is >= 0 and <= 1_048_576, "CallbackLimit must be from 0 to 1,048,576."),
         (options.CallbackLease > TimeSpan.Zero, "CallbackLease must be above zero."),
-        (options.InboxLimit is >= 64 and <= 16_777_216, "InboxLimit must be 64 to 16,777,216."));
+        (options.InboxLimit is >= 64 and <= 16_777_216, "InboxLimit must be from 64 to 16,777,216."));
 
     private static IEnumerable<string> CheckOffers(NodeOptions options)
     {
         HashSet<string> names = new(StringComparer.Ordinal);
         IEnumerable<string> services = (options.Services ?? new Dictionary<string, ServiceFactory>())
             .SelectMany(static offer => Problems(
-                (NameRules.IsValid(offer.Key), $"Services: '{offer.Key}' is not a name."),
+                (NameRules.IsValid(offer.Key), $"Services: '{offer.Key}' is not a valid name."),
                 (offer.Value is not null, $"Services: '{offer.Key}' has no factory.")));
         IEnumerable<string> strategies = (options.Strategies ?? []).Select(static strategy => strategy?.Name)
-            .SelectMany(name => name is null ? ["Strategies: one is null."] : Problems(
-                (names.Add(name), $"Strategies: '{name}' is there twice."),
+            .SelectMany(name => name is null ? ["Strategies must not contain null."] : Problems(
+                (names.Add(name), $"Strategies: The name '{name}' is used more than once."),
                 (GossipStrategies.FromName(name) is null,
-                    $"Strategies: '{name}' is a strategy of the library; give yours another name.")));
+                    $"Strategies: The name '{name}' is reserved for a built-in strategy. Choose another name.")));
         return Problems(
             (options.Services is not null, "Services must not be null."),
             (options.Strategies is not null, "Strategies must not be null.")).Concat(services).Concat(strategies);

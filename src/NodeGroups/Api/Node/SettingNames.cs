@@ -16,7 +16,7 @@ internal static class SettingNames
         string parent = setting.Path[..^setting.Key.Length];
         return FindNearest(setting.Key, [.. known, .. elsewhere]) is { } nearest
             ? $"{setting.Path} is not a setting. Did you mean {parent}{nearest}?"
-            : $"{setting.Path} is not a setting; there are: {string.Join(", ", known)}.";
+            : $"{setting.Path} is not a setting. Valid settings are: {string.Join(", ", known)}.";
     }
 
     /// <summary>Describes a value in the place of a section or list, if there is one. An empty text is none: so a file
@@ -24,7 +24,7 @@ internal static class SettingNames
     /// <param name="section">The section or list.</param>
     /// <param name="need">What it must be or have, as part of a sentence.</param>
     public static IEnumerable<string> DescribeValue(IConfigurationSection section, string need) =>
-        string.IsNullOrWhiteSpace(section.Value) ? [] : [$"{section.Path} must {need}, not a value."];
+        string.IsNullOrWhiteSpace(section.Value) ? [] : [$"{section.Path} must {need}, not a single value."];
 
     /// <inheritdoc cref="DescribeValue(IConfigurationSection, string)"/>
     /// <param name="section">The section.</param>
@@ -35,7 +35,7 @@ internal static class SettingNames
     /// <summary>Describes a section or list in the place of a value, if there is one.</summary>
     public static IEnumerable<string> DescribeSection(IConfigurationSection setting) =>
         setting.GetChildren().FirstOrDefault(HasValue) is { } child
-            ? [$"{setting.Path} must be a value, not a section or list with '{child.Key}'."]
+            ? [$"{setting.Path} must be a single value, but is a section or list that contains '{child.Key}'."]
             : [];
 
     /// <summary>Returns the name that was probably meant; null if none is similar.</summary>

@@ -28,7 +28,7 @@ internal static class SettingText
         catch (Exception exception) when (exception is FormatException or ArgumentException or OverflowException)
         {
             problems.Add(ClusterKey.IsIn(text)
-                ? $"{section.Path} has a cluster key, which is not its value."
+                ? $"{section.Path} contains a cluster key, which is not a valid value for this setting."
                 : $"{section.Path}: {PrintableText.From(exception.Message)}");
         }
     }
@@ -42,7 +42,7 @@ internal static class SettingText
         && !text.EndsWith(".000", StringComparison.Ordinal)
         && T.CreateSaturating(number) is var whole && decimal.CreateSaturating(whole) == number
             ? whole
-            : throw new FormatException($"'{text}' is not a whole number in the range of the setting.");
+            : throw new FormatException($"'{text}' is not a whole number, or is out of range for this setting.");
 
     /// <summary>Reads hours, minutes and seconds, with days before them or not.</summary>
     /// <exception cref="FormatException">The text is no time. Fewer parts are none: .NET would read 30 as days, and
@@ -59,7 +59,8 @@ internal static class SettingText
         string rest = startsWithHours ? $"0:{parts[1]}:{parts[2]}" : text;
         return parts.Length >= 3 && TimeSpan.TryParse(rest, CultureInfo.InvariantCulture, out TimeSpan time)
             ? time + TimeSpan.FromHours(startsWithHours ? hours : 0)
-            : throw new FormatException($"'{text}' is not a time, such as 00:00:30 for 30 seconds.");
+            : throw new FormatException(
+                $"'{text}' is not a valid time span. Use hh:mm:ss, for example 00:00:30 for 30 seconds.");
     }
 
     /// <summary>Reads the path of a file. A relative one starts from a folder, unless only the working folder has the
@@ -99,7 +100,7 @@ internal static class SettingText
     public static NodeAddress ReadAddress(string text) =>
         NodeAddress.Parse(text) is var address && !IsOctal(address.Host)
             ? address
-            : throw new FormatException($"'{text}' is not a node address: write its numbers without leading zeros.");
+            : throw new FormatException($"'{text}' is not a valid address. Write its numbers without leading zeros.");
 
     /// <summary>Reads the address of a seed node; null for any other text.</summary>
     public static NodeAddress? FindSeed(string text) =>

@@ -85,11 +85,12 @@ public sealed record NodeProcessOptions
         Check(isNamed, nameof(Name), $"must have {NodeOptionsValidator.NameRule}, not '{Name}'");
         Check(Listen is not { IsNone: true }, nameof(Listen), "must be an address or null");
         Check(FileName is not "", nameof(FileName), "must not be empty");
-        Check(Arguments is not null && !Arguments.Contains(null!), nameof(Arguments), "must not be null or hold null");
+        Check(
+            Arguments is not null && !Arguments.Contains(null!), nameof(Arguments), "must not be null or contain null");
         Check(Environment is not null, nameof(Environment), "must not be null");
         CheckTexts();
         Check(StartAction is not "", nameof(StartAction), "must not be empty");
-        Check(StartArgument is not { Length: > 65_536 }, nameof(StartArgument), "has more than 65,536 characters");
+        Check(StartArgument is not { Length: > 65_536 }, nameof(StartArgument), "must have at most 65,536 characters");
         TimeSpan day = TimeSpan.FromDays(1);
         bool inTime = StartTimeout > TimeSpan.Zero && StartTimeout <= day;
         Check(inTime, nameof(StartTimeout), "must be above 0 and at most one day");
@@ -113,7 +114,7 @@ public sealed record NodeProcessOptions
         {
             string variable = $"{nameof(Environment)}[\"{PrintableText.From(name)}\"]";
             bool isName = name.Length > 0 && !name.AsSpan().ContainsAny('=', '\0');
-            Check(isName, variable, "must have a name without '=' and NUL");
+            Check(isName, variable, "must have a name that is not empty and contains neither '=' nor NUL");
             CheckPairs(name, variable);
             CheckText(value, variable);
         }
@@ -130,7 +131,7 @@ public sealed record NodeProcessOptions
         for (int i = 0; i < text?.Length; i++)
         {
             bool isWhole = Rune.TryGetRuneAt(text, i, out Rune rune);
-            Check(isWhole, property, "must not contain half of a surrogate pair");
+            Check(isWhole, property, "must not contain an unpaired surrogate character");
             i += rune.Utf16SequenceLength - 1;
         }
     }

@@ -63,7 +63,7 @@ public sealed class ProcessSettings
             field = value;
             _unreadableProfiles = value?.GetChildren()
                 .Where(profile => !LaunchProfiles.ContainsKey(profile.Key))
-                .Select(profile => $"{profile.Path} cannot be read: a value in it is not of the right kind.") ?? [];
+                .Select(profile => $"{profile.Path} cannot be read, because a value in it has the wrong type.") ?? [];
         }
     }
 
@@ -83,8 +83,8 @@ public sealed class ProcessSettings
     internal IEnumerable<string> Validate()
     {
         string[] problems = NodeOptionsValidator.Problems(
-            (ChildLimit is >= 0 and <= ChildLimitMaximum, "ChildLimit must be 0 to 4,096."),
-            (SpawnConcurrencyLimit is >= 1 and <= 1_024, "SpawnConcurrencyLimit must be 1 to 1,024."),
+            (ChildLimit is >= 0 and <= ChildLimitMaximum, "ChildLimit must be from 0 to 4,096."),
+            (SpawnConcurrencyLimit is >= 1 and <= 1_024, "SpawnConcurrencyLimit must be from 1 to 1,024."),
             (Launcher is not null, "Launcher must not be null."),
             (LaunchProfiles is not null, "LaunchProfiles must not be null."));
         if (LaunchProfiles is null)
@@ -97,7 +97,7 @@ public sealed class ProcessSettings
         {
             if (!NameRules.IsValid(profile.Key) || profile.Value is null)
             {
-                all.Add($"LaunchProfiles: '{profile.Key}' is not a name, or has no profile.");
+                all.Add($"LaunchProfiles: '{profile.Key}' is not a valid name, or its profile is null.");
             }
         }
 

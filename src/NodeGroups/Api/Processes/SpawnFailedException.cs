@@ -76,6 +76,6 @@ public sealed class SpawnFailedException : Exception
 
         // What a start action throws need not be a sentence.
         string stop = message.EndsWith('.') || (code.Length == 0 && said.Length == 0) ? string.Empty : ".";
-        return $"The node '{name}'{process} did not come up: {message}{stop}{code}{said}";
+        return $"The child node '{name}'{process} failed to start: {message}{stop}{code}{said}";
     }
 }

@@ -27,7 +27,7 @@ public readonly record struct ScheduleId(NodeId Creator, long Number) : IParsabl
         ArgumentNullException.ThrowIfNull(s);
         return TryParse(s, provider, out ScheduleId id)
             ? id
-            : throw new FormatException($"'{s}' is not the id of a schedule.");
+            : throw new FormatException($"'{s}' is not a valid schedule ID.");
     }
 
     /// <summary>Tries to parse a schedule ID.</summary>

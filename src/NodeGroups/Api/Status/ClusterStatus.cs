@@ -59,9 +59,9 @@ public sealed record ClusterStatus
         get
         {
             int all = PresentCount + FailedCount;
-            string does = SuspectedCount == 1 ? "does" : "do";
+            string verb = SuspectedCount == 1 ? "is" : "are";
             return FailedCount > 0 ? $"{FailedCount} of {all} nodes {(FailedCount == 1 ? "has" : "have")} failed"
-                : SuspectedCount > 0 ? $"{SuspectedCount} of {all} nodes {does} not answer"
+                : SuspectedCount > 0 ? $"{SuspectedCount} of {all} nodes {verb} not responding"
                 : all == 1 ? "1 node is up, and it is alone"
                 : all == 2 ? "Both nodes are up"
                 : $"All {all} nodes are up";

@@ -28,20 +28,21 @@ internal static class TagRules
 
             if (value is null || Utf8Text.CountBytes(value) < 0)
             {
-                return $"Tags must have text as their values, which '{name}' has not.";
+                return $"Tags must have string values, but the value of '{name}' is null or not valid Unicode.";
             }
 
             bytes += name.Length + Encoding.UTF8.GetByteCount(value);
         }
 
-        return tags.Count > CountLimit ? $"Tags must be at most {CountLimit}, and would be {tags.Count}."
-            : bytes > BytesLimit ? $"Tags must have at most {BytesLimit} bytes together, and would have {bytes}."
+        return tags.Count > CountLimit ? $"Tags are limited to {CountLimit} per node, but there would be {tags.Count}."
+            : bytes > BytesLimit ? $"Tags are limited to {BytesLimit} bytes in total, but they would take {bytes}."
             : null;
     }
 
     /// <summary>Returns a sentence about the rule that a tag's name breaks; null if it keeps all.</summary>
     public static string? FindProblem(string name) =>
         !NameRules.IsValid(name) ? $"Tags must have names of {NodeOptionsValidator.NameRule}."
-        : ReservedNames.Contains(name) ? $"Tags must not begin with '{ReservedNames.Prefix}', as '{name}' does."
+        : ReservedNames.Contains(name)
+            ? $"Tags that begin with '{ReservedNames.Prefix}' are reserved for NodeGroups. Rename the tag '{name}'."
         : null;
 }

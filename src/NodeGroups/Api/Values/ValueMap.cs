@@ -38,7 +38,8 @@ public static class ValueMap
         if (ReservedNames.Contains(name))
         {
             throw new ArgumentException(
-                $"Names that begin with '{ReservedNames.Prefix}' are the library's.", nameof(name));
+                $"Map names that begin with '{ReservedNames.Prefix}' are reserved for NodeGroups. Choose another name.",
+                nameof(name));
         }
     }
 }

@@ -5,7 +5,7 @@ public sealed class ValuesFullException : InvalidOperationException
 {
     /// <summary>Creates the exception with a general message.</summary>
     public ValuesFullException()
-        : base("The group has no room for the value.")
+        : base("The group has reached its limit for shared values.")
     {
     }
 

@@ -141,7 +141,8 @@ public static class NodeGroupsHandlerExtensions
         configure?.Invoke(options);
         if (options.Group.IsNone)
         {
-            throw new ArgumentException("A subscriber's Group must be a name, such as \"orders\".", nameof(configure));
+            throw new ArgumentException(
+                "The Group option of a subscriber must be set to a group name, such as \"orders\".", nameof(configure));
         }
 
         return RequireNode(services).AddSingleton<SubscriberRegistration>(new SubscriberRegistration<TService, T>(topic, subscriber, options));

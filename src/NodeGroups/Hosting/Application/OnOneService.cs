@@ -12,7 +12,7 @@ internal sealed class OnOneService(
     : BackgroundService
 {
     private readonly INode _node = services.GetService<INode>() ?? throw new InvalidOperationException(
-        $"The hosted service '{name}' needs a node: call AddNodeGroups, too.");
+        $"The hosted service '{name}' needs a node, but none is registered. Call AddNodeGroups.");
 
     /// <summary>Completes when the host's time to stop is over.</summary>
     private readonly TaskCompletionSource _hostHurries = new(TaskCreationOptions.RunContinuationsAsynchronously);

@@ -35,7 +35,7 @@ public static class OnOneServiceCollectionExtensions
         if (services.Any(service => !service.IsKeyedService && taken.Equals(service.ImplementationInstance)))
         {
             throw new InvalidOperationException(
-                $"A hosted service with the name '{name}' was added before: give each its own name.");
+                $"A hosted service with the name '{name}' was already added. Give each service a unique name.");
         }
 
         return services.AddSingleton(taken).AddSingleton<IHostedService>(provider => new OnOneService(

@@ -51,7 +51,7 @@ internal static class LaunchProfileReader
                 problems.AddRange(setting.GetChildren().SelectMany(SettingNames.DescribeSection));
                 return profile with { Arguments = [.. setting.GetChildren().Select(static one => one.Value ?? "")] };
             case "ENVIRONMENT":
-                problems.AddRange(SettingNames.DescribeValue(setting, "have a value for each variable"));
+                problems.AddRange(SettingNames.DescribeValue(setting, "have a value for each environment variable"));
                 problems.AddRange(setting.GetChildren().SelectMany(SettingNames.DescribeSection));
                 return profile with
                 {

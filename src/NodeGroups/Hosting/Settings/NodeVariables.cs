@@ -75,7 +75,8 @@ internal sealed class NodeVariables
 
     /// <summary>Describes a key in a variable whose value logs and errors would show.</summary>
     public static string DescribeKey(string variable) =>
-        $"{variable} has a cluster key, which logs would show. Set it as {SecurityChoice.KeyVariable}.";
+        $"{variable} contains a cluster key, which would appear in logs. "
+        + $"Set the key in {SecurityChoice.KeyVariable} instead.";
 
     /// <summary>Returns the long spelling of an option.</summary>
     public static string LongName(string option) =>

@@ -92,7 +92,7 @@ internal sealed class OptionsReader(NodeOptions options)
         OptionsReader reader = new(options);
         if (section is not IConfigurationSection && section.GetSection(Usual).Exists())
         {
-            reader._problems.Add($"{Usual} is a section. Pass it to AddNodeGroups, not the whole configuration: "
+            reader._problems.Add($"AddNodeGroups received the whole configuration. Pass only the section {Usual}: "
                 + $"configuration.GetSection(\"{Usual}\").");
         }
         else
@@ -199,7 +199,8 @@ internal sealed class OptionsReader(NodeOptions options)
         }
         catch (FormatException exception) when (NameRules.IsValid(text) && !ClusterKey.IsIn(text))
         {
-            string problem = $"{place}: {exception.Message} One of your own has to be in NodeOptions.Strategies.";
+            string problem =
+                $"{place}: {exception.Message} To use a custom strategy, add it to NodeOptions.Strategies.";
             GossipStrategy own =
                 GossipStrategies.Custom(text, () => options.Strategies.First(one => one.Name == text).Create());
             options.NamedStrategies = [.. options.NamedStrategies, (own, problem)];

@@ -20,7 +20,8 @@ internal static class TagReader
             {
                 if (ClusterKey.IsIn(child.Value))
                 {
-                    problems.Add($"{child.Path} has a cluster key, and every member shows tags.");
+                    problems.Add(
+                        $"{child.Path} contains a cluster key. Remove it, because tags are visible to every member.");
                 }
                 else if (child.Value?.Trim() is { Length: > 0 } value)
                 {

@@ -18,8 +18,8 @@ internal sealed class ChildSession(Stream input, Stream output, NodeHostOptions 
 {
     /// <summary>The error of a program that no node has started.</summary>
     public const string NotAStart =
-        "The parent sent no options that this version of NodeGroups can read. A program with "
-        + $"{HostProgram.SpawnedSwitch} is meant to be started by a node.";
+        "The parent sent no options that this version of NodeGroups can read. The argument "
+        + $"{HostProgram.SpawnedSwitch} is only for programs that a parent node starts.";
 
     private const int StartBytesLimit = 1024 * 1024;
 

@@ -41,5 +41,5 @@ internal static class ErrorOutput
     /// <summary>Creates the guard of a loop that starts before the node and its log.</summary>
     public static LoopGuard CreateGuard(TextWriter? error) => new(
         ProcessPlatform.Instance.Clock,
-        (what, exception) => WriteLine(error, $"error: Failed at {what}: {ExceptionText.Describe(exception)}"));
+        (what, exception) => WriteLine(error, $"error: Failed while {what}: {ExceptionText.Describe(exception)}"));
 }

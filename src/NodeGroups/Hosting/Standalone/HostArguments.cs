@@ -7,8 +7,8 @@ namespace NodeGroups.Processes;
 internal static class HostArguments
 {
     private const string KeyAsArgument =
-        "A cluster key is no argument, as every user of the machine can read it there. Write it to a file for "
-        + "--key-file.";
+        "Do not pass a cluster key as an argument, because every user of the machine can read the command line. "
+        + "Write the key to a file, and pass the path with --key-file.";
 
     private const string CreateKey = "--create-key";
     private const string Config = "--config";
@@ -17,26 +17,35 @@ internal static class HostArguments
     /// <summary>The text before the error of a wrong argument.</summary>
     public static string ShortUsage =>
         $"Options: {string.Join(' ', Declared.Select(static one => one.Argument))} {Config} {CreateKey}\n"
-        + "Try --help for what they mean.\n";
+        + "Run with --help for a description of each option.\n";
 
     public static string Usage => $$"""
-        Runs a node until SIGTERM, Ctrl-C, a closed terminal or an allowed remote stop. It leaves the cluster first.
+        Runs a node until SIGTERM, Ctrl-C, a closed terminal or an allowed remote request shuts it down gracefully.
 
         Options:
         {{string.Join('\n', Declared.SelectMany(Describe))}}
           --config JSON|FILE       these options as JSON, for example
                                    {"port":7400,"seeds":["10.0.0.5:7400"],"groups":["orders"]}
-          --create-key             prints a new cluster key, and nothing else; runs no node
+          --create-key             prints a new cluster key and exits
           --help                   prints this text
 
-        NODEGROUPS_NAME, _CLUSTER, _LISTEN (HOST:PORT), _ADVERTISE and _SEEDS (HOST:PORT,...) in the environment
-        override --config, and so do the variables of an application, such as NodeGroups__Seeds. Other arguments
-        override both. An empty value sets nothing.
+        The environment variables NODEGROUPS_NAME, _CLUSTER, _LISTEN (HOST:PORT), _ADVERTISE and _SEEDS (HOST:PORT,...)
+        override --config, and so do those in the long form, such as NodeGroups__Seeds. The other arguments override
+        both --config and the environment variables. Empty values are ignored.
 
         When the node is ready, it prints one line: ready {"id":...,"name":...,"address":...,"processId":...}
-        Exit codes: 0 stopped as requested, 1 failed, 2 invalid argument, 3 cannot listen, 4 cannot join, 5 start action
-        failed, 6 unknown start action, 7 cannot use the data folder, 137 killed. With --stdin watch, the node kills
-        itself 4 s after the end of the input if it is still running.
+        With --stdin watch, the process kills itself if it is still running 4 s after standard input was closed.
+
+        Exit codes:
+          0    the node shut down as requested
+          1    an unexpected failure occurred
+          2    an argument or setting is not valid
+          3    the node could not listen on its address
+          4    the node could not join the cluster
+          5    the start action failed
+          6    the start action is unknown
+          7    the data folder could not be used
+          137  the process was killed
 
         """;
 

@@ -31,8 +31,8 @@ internal sealed class HostConfig(byte[] text, string? folder)
         json = json.Replace("\r\n", "\n", StringComparison.Ordinal).Replace('\r', '\n');
         if (ClusterKey.IsIn(json))
         {
-            throw Bad("--config has a cluster key, which logs could show. Write it to a file of its own, and name "
-                + "that as keyFile.");
+            throw Bad("--config contains a cluster key, which could appear in logs. Write the key to a separate "
+                + "file, and set keyFile to the path of that file.");
         }
 
         try
@@ -47,7 +47,7 @@ internal sealed class HostConfig(byte[] text, string? folder)
         }
         catch (InvalidOperationException)
         {
-            throw Bad("--config has a text with half of a surrogate pair.");
+            throw Bad("--config contains a string with an unpaired surrogate character.");
         }
     }
 
@@ -62,7 +62,7 @@ internal sealed class HostConfig(byte[] text, string? folder)
         };
         if (!isJson && (string.IsNullOrWhiteSpace(text) || Directory.Exists(text)))
         {
-            throw Bad($"--config is JSON or the name of a file with it, not '{text}'.");
+            throw Bad($"--config must be JSON or the path of a JSON file, not '{text}'.");
         }
 
         try
@@ -72,7 +72,7 @@ internal sealed class HostConfig(byte[] text, string? folder)
         catch (Exception exception)
             when (exception is IOException or InvalidDataException or UnauthorizedAccessException or ArgumentException)
         {
-            throw Bad($"--config names a file that cannot be read: {exception.Message}");
+            throw Bad($"The file passed to --config cannot be read: {exception.Message}");
         }
     }
 
@@ -81,8 +81,9 @@ internal sealed class HostConfig(byte[] text, string? folder)
         byte[] line = Encoding.UTF8.GetBytes(json.Split('\n').ElementAtOrDefault((int)exception.LineNumber!) ?? "");
         int offset = (int)Math.Min(line.Length, exception.BytePositionInLine ?? 0);
         string rest = Encoding.UTF8.GetString(line.AsSpan(offset));
-        string near = rest.Length == 0 ? "where the line ends" : $"at '{rest[..Math.Min(rest.Length, ExcerptLength)]}'";
-        return $"--config is not JSON: line {exception.LineNumber + 1}, "
+        string near =
+            rest.Length == 0 ? "at the end of the line" : $"at '{rest[..Math.Min(rest.Length, ExcerptLength)]}'";
+        return $"--config is not valid JSON: line {exception.LineNumber + 1}, "
             + $"column {Encoding.UTF8.GetCharCount(line, 0, offset) + 1}, {near}.";
     }
 
@@ -194,7 +195,7 @@ internal sealed class HostConfig(byte[] text, string? folder)
                 ?? throw Bad(
                     setting.Value,
                     setting.Name,
-                    $"is not a setting of {path}; there are: {string.Join(", ", known)}.");
+                    $"is not a setting of {path}. Valid settings are: {string.Join(", ", known)}.");
             yield return seen.Add(name) ? (name, setting.Value)
                 : throw Bad(setting.Value, setting.Name, $"is given twice in {path}.");
         }
@@ -206,7 +207,7 @@ internal sealed class HostConfig(byte[] text, string? folder)
         JsonValueKind.String => value.GetString()!,
         JsonValueKind.Null => string.Empty,
         JsonValueKind.Number or JsonValueKind.True or JsonValueKind.False => value.GetRawText(),
-        _ => throw Bad(value, path, "must be a value, not null, a list or an object."),
+        _ => throw Bad(value, path, "must be a single value, not a list or an object."),
     };
 
     private HostStartException Bad(JsonElement value, string path, string problem) =>

@@ -72,7 +72,7 @@ internal static class HostEnvironment
         if (variable == Listen)
         {
             NodeAddress address = SettingText.FindAddress(text)
-                ?? throw Bad($"{Listen} is host:port, for example 0.0.0.0:7400, not '{text}'.");
+                ?? throw Bad($"{Listen} must be host:port, for example 0.0.0.0:7400, not '{text}'.");
             settings.Add("port", $"{address.Port}", () => Listen);
             text = address.Host;
         }

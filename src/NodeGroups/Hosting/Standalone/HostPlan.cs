@@ -59,7 +59,7 @@ internal sealed record HostPlan(
     /// <exception cref="HostStartException">The strategy or the fan-out is unknown.</exception>
     public GroupOptions Read(GroupStart group) => Read(
         IsTyped ? group.Options with { Parameters = ParametersOf(group.Options.Strategy) } : group.Options,
-        $"The group '{group.Name}': ");
+        $"The options of the group '{group.Name}' are not valid: ");
 
     /// <summary>Returns options by the names of their strategy and fan-out.</summary>
     /// <exception cref="HostStartException">The strategy or the fan-out is unknown.</exception>

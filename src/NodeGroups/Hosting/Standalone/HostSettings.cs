@@ -112,7 +112,7 @@ internal sealed partial class HostSettings
         GroupName group = new(ReadName(name));
         if (group.IsReserved)
         {
-            throw new HostStartException(NodeExitCode.Usage, $"The group '{group}' is built in: no node joins it.");
+            throw new HostStartException(NodeExitCode.Usage, $"The group '{group}' is built in, and cannot be joined.");
         }
 
         GroupOptionsData options = GroupOptionsData.From(new GroupOptions())!;

@@ -18,7 +18,8 @@ internal static class HostStart
         {
             string known = host.StartActions.Count == 0 ? "none" : string.Join(", ", host.StartActions.Keys);
             throw new HostStartException(
-                NodeExitCode.StartRefused, $"There is no start action '{name}' here; there is: {known}.");
+                NodeExitCode.StartRefused,
+                $"This program has no start action named '{name}'. Available start actions: {known}.");
         }
 
         // Before the node listens, so that an unknown strategy fails early.
@@ -76,8 +77,8 @@ internal static class HostStart
         {
             throw new HostStartException(
                 NodeExitCode.Usage,
-                $"--advertise {advertised} is no place at which other nodes reach this one; "
-                + "add --advertise HOST[:PORT], for example --advertise 192.168.1.10.");
+                $"--advertise {advertised} is a wildcard address, which other nodes cannot connect to. "
+                + "Pass a specific address as --advertise HOST[:PORT], for example --advertise 192.168.1.10.");
         }
 
         try
@@ -179,7 +180,7 @@ internal static class HostStart
         catch (ArgumentException exception)
         {
             throw new HostStartException(
-                NodeExitCode.Usage, $"The group '{group.Name}' cannot be entered: {exception.Message}", exception);
+                NodeExitCode.Usage, $"Could not join the group '{group.Name}': {exception.Message}", exception);
         }
         catch (InvalidOperationException exception)
         {

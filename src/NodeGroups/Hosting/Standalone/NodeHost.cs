@@ -8,8 +8,8 @@ namespace NodeGroups;
 public static class NodeHost
 {
     private const string InputEnded =
-        "Standard input was closed before the node was ready, and --stdin watch ends the node then. Keep the input "
-        + "open, or omit --stdin.";
+        "Standard input was closed before the node was ready, so the node shut down because of --stdin watch. Keep "
+        + "standard input open, or omit --stdin.";
 
     /// <summary>Gets the text that <c>--help</c> prints.</summary>
     public static string Usage => HostArguments.Usage;

@@ -26,7 +26,7 @@ internal sealed class ApplicationHandlers(Node node, ApplicationScopes scopes)
         Dictionary<string, string> served = options.Handlers.Keys.ToDictionary(static method => method, static _ => "one in the node's options");
         foreach (HandlerRegistration handler in services.GetServices<HandlerRegistration>())
         {
-            string description = $"one with the service {ExceptionText.NameOf(handler.Service)}";
+            string description = $"one that uses the service {ExceptionText.NameOf(handler.Service)}";
             if (!served.TryAdd(handler.Method, description))
             {
                 throw new InvalidOperationException(

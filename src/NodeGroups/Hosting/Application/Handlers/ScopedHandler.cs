@@ -26,7 +26,7 @@ internal sealed class ScopedHandler<TService, TRequest, TReply>(
 
         if (scopes.TryCreate() is not { } scope)
         {
-            return new RawReply(CallResult.Stopping, "The application is stopping.", default);
+            return new RawReply(CallResult.Stopping, "The application is shutting down.", default);
         }
 
         await using (scope.ConfigureAwait(false))
