@@ -26,8 +26,9 @@ public sealed record ScheduleOptions
     public TimeSpan RunTimeout { get; init; } = TimeSpan.FromMinutes(1);
 
     /// <summary>Gets a key that identifies the <see href="../docs/services.md#schedules">schedule</see> in its group,
-    /// so that every instance can create it at startup without causing duplicates. If an identical schedule has this
-    /// key, it keeps its timing. If its method, topic, value, interval or timeout differs, it is replaced.</summary>
+    /// so that every instance can create it at startup without causing duplicates. An existing schedule with this key
+    /// keeps its timing if it is identical, and is replaced if its method, topic, value, interval or timeout
+    /// differs.</summary>
     /// <value>Null by default: each call adds a schedule. For valid keys, see <see cref="NameRules"/>.</value>
     public string? Key { get; init; }
 

@@ -10,7 +10,7 @@ namespace NodeGroups;
 public sealed record ScheduleStatus(
     Schedule Schedule, long Runs, long Failures, long Skipped, bool IsRunning, string? LastError)
 {
-    /// <summary>Gets the error of the last run, or null if it succeeded. Control characters are removed, because the
+    /// <summary>Gets the error of the last run, or null if it succeeded. Control characters are replaced, because the
     /// text may come from another node.</summary>
     public string? LastError { get; init; } = LastError is null ? null : PrintableText.From(LastError);
 }
