@@ -33,18 +33,20 @@ internal sealed partial class CacheReports
         _published = meter.CreateCounter<long>(
             "nodegroups.cache.published", "{notice}", "The invalidations that this instance has published.");
         _received = meter.CreateCounter<long>(
-            "nodegroups.cache.received", "{notice}", "The invalidations of other nodes that the cache has applied.");
+            "nodegroups.cache.received", "{notice}", "The invalidations from other nodes that the cache has applied.");
         _dropped = meter.CreateCounter<long>(
             "nodegroups.cache.dropped",
             "{notice}",
-            "The invalidations that arrived `damaged` or at a `slow` cache, and those that were not published because of an "
-            + "`overflow` of the queue, or because the node had `refused` them or had `stopped`.");
+            "The invalidations that were dropped, by reason. A received invalidation was `damaged`, or the cache was "
+            + "too `slow`. An outgoing invalidation was not published because of a queue `overflow`, or because the "
+            + "node had `refused` it or had `stopped`.");
         _cleared = meter.CreateCounter<long>(
             "nodegroups.cache.cleared", "{clear}", "How often a cache was cleared because it may have missed an invalidation.");
         _failed = meter.CreateCounter<long>(
             "nodegroups.cache.failed",
             "{exception}",
-            "The exceptions that the cache threw while it was invalidated, or while it took an outdated value out of its L2 cache.");
+            "The exceptions that the cache threw while it applied an invalidation, or removed a stale value from its "
+            + "L2 cache.");
     }
 
     /// <summary>Gets the cache's name, without characters that could forge a line of a log.</summary>
@@ -128,44 +130,51 @@ internal sealed partial class CacheReports
     private static bool IsFirst(ref bool hasLogged) => !Interlocked.Exchange(ref hasLogged, true);
 
     [LoggerMessage(1900, LogLevel.Information,
-        "The cache {Cache} clears itself, since it may have missed an invalidation ({Reason}).")]
+        "The cache {Cache} is clearing its memory, because it may have missed an invalidation ({Reason}).")]
     private static partial void LogCleared(ILogger logger, string cache, string reason);
 
-    /// <remarks>Check that only the cache packages publish on their topics, and compare their versions.</remarks>
+    /// <remarks>Check that only the cache packages publish on the topics for invalidations, and compare the package
+    /// versions of the instances.</remarks>
     [LoggerMessage(1901, LogLevel.Warning,
-        "The cache {Cache} has dropped a damaged or unknown invalidation. Further ones are only counted.")]
+        "The cache {Cache} dropped an invalidation that is damaged or has an unknown format. This is logged once, and "
+        + "counted in the metric nodegroups.cache.dropped.")]
     private static partial void LogDamaged(ILogger logger, string cache);
 
-    /// <remarks>Correct the cause in the exception.</remarks>
+    /// <remarks>The logged exception shows the cause.</remarks>
     [LoggerMessage(1902, LogLevel.Warning,
-        "The cache {Cache} threw during an invalidation, and will be cleared. Further exceptions are only counted.")]
+        "The cache {Cache} threw an exception during an invalidation, and will be cleared. This is logged once, and "
+        + "counted in the metric nodegroups.cache.failed.")]
     private static partial void LogCacheFailed(ILogger logger, string cache, Exception exception);
 
-    /// <remarks>Use asynchronous calls or a tag to remove many entries, and do so after the start.</remarks>
+    /// <remarks>To remove many entries, use the asynchronous methods or a tag, and wait until the node has
+    /// started.</remarks>
     [LoggerMessage(1903, LogLevel.Warning,
-        "The cache {Cache} could not publish invalidations ({Reason}), so all instances will clear it instead. "
-        + "Further cases are only counted.")]
+        "The cache {Cache} could not publish invalidations ({Reason}), so all instances will clear the cache instead. "
+        + "This is logged once, and counted in the metric nodegroups.cache.dropped.")]
     private static partial void LogUnsent(ILogger logger, string cache, string reason, Exception? exception);
 
-    /// <remarks>Make the last changes before the host has stopped. In a job, read event 1063.</remarks>
+    /// <remarks>Make all changes to the cache before the host has stopped. For a short-lived program, see log event
+    /// 1063.</remarks>
     [LoggerMessage(1904, LogLevel.Warning,
-        "The cache {Cache} was changed while its node was not running. Other instances keep their old entries.")]
+        "The cache {Cache} was changed while its node was not running. Other instances will keep their stale entries.")]
     private static partial void LogStopped(ILogger logger, string cache);
 
-    /// <remarks>If the process ran out of memory, give it more. Otherwise report the exception.</remarks>
+    /// <remarks>If the process ran out of memory, give it more memory. Otherwise, report the exception.</remarks>
     [LoggerMessage(1905, LogLevel.Error,
-        "The cache {Cache} failed at {What}. It continues after a pause, and what may be outdated is cleared.")]
+        "The cache {Cache} failed while {What}. It will continue after a pause, and entries that may be stale will be "
+        + "cleared.")]
     private static partial void LogLoopFailed(ILogger logger, string cache, string what, Exception exception);
 
-    /// <remarks>Correct the cause in the exception, or remove the entry.</remarks>
+    /// <remarks>The logged exception shows the cause. To discard the stale value sooner, remove the entry.</remarks>
     [LoggerMessage(1906, LogLevel.Warning,
-        "The cache {Cache} could not take an outdated value out of its L2 cache, where it stays until it expires. "
-        + "Further cases are only counted.")]
+        "The cache {Cache} could not remove a stale value from its L2 cache. The value will stay there until it "
+        + "expires. This is logged once, and counted in the metric nodegroups.cache.failed.")]
     private static partial void LogTakingBackFailed(ILogger logger, string cache, Exception exception);
 
     [LoggerMessage(1907, LogLevel.Warning,
-        "The L2 cache of {Cache} has an entry in version {Version} of HybridCache's format, whose tags "
-        + "NodeGroups cannot read. After a missed removal of a tag, such entries can stay. Update NodeGroups.HybridCache.")]
+        "The L2 cache of {Cache} contains an entry in version {Version} of HybridCache's format, and NodeGroups cannot "
+        + "read the tags of that version. If this instance misses the removal of a tag, it may keep serving such "
+        + "entries. Update NodeGroups.HybridCache.")]
     private static partial void LogUnknownFormat(ILogger logger, string cache, int version);
 
     private void Count(Counter<long> counter, int amount, string tag, string value)

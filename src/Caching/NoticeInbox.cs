@@ -19,7 +19,7 @@ internal sealed class NoticeInbox
     {
         (_context, _cache, _stopping) = (context, cache, stopping);
         _queue = new NoticeQueue(
-            () => context.KeepRunningAsync("applying notices", DrainAsync, OnLoopFailed, stopping));
+            () => context.KeepRunningAsync("applying invalidations", DrainAsync, OnLoopFailed, stopping));
     }
 
     /// <summary>Gets or sets a value indicating whether the cache is kept off the thread that adds a notice.</summary>
@@ -94,7 +94,7 @@ internal sealed class NoticeInbox
         if (!_stopping.IsCancellationRequested)
         {
             _context.Reports.OnCacheFailed(exception);
-            _ = _context.KeepRunningAsync("planning a clearing", ClearLaterAsync, OnLoopFailed, _stopping);
+            _ = _context.KeepRunningAsync("waiting to clear its memory", ClearLaterAsync, OnLoopFailed, _stopping);
         }
     }
 

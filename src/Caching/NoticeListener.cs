@@ -32,7 +32,7 @@ internal sealed class NoticeListener : IDisposable
         string hash = Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(channel)), 0, 8);
         Topic<ReadOnlyMemory<byte>> topic = Topic.CreateBytes($"nodegroups.cache.{framework}.{hash}");
         _sender.Open(topic);
-        _ = KeepRunningAsync("subscribing to notices", () => RunAsync(topic, _stop.Token));
+        _ = KeepRunningAsync("subscribing to invalidations", () => RunAsync(topic, _stop.Token));
     }
 
     /// <inheritdoc cref="NoticeInbox.OnCacheFailed"/>
@@ -59,10 +59,12 @@ internal sealed class NoticeListener : IDisposable
             MemberWatch members = new(_context, topic.Name, _sender, _inbox);
             await ConnectAsync().ConfigureAwait(false);
             await Task.WhenAll(
-                KeepRunningAsync("following the members", () => members.RunAsync(stopping)),
-                KeepRunningAsync("watching for lost notices", () => WatchLossAsync(subscription, members, stopping)),
-                KeepRunningAsync("watching for late changes of the distributed cache", () => WatchLateChangesAsync(stopping)),
-                KeepRunningAsync("reading notices", () => ReadAsync(subscription, members, stopping)))
+                KeepRunningAsync("watching the members", () => members.RunAsync(stopping)),
+                KeepRunningAsync(
+                    "watching for lost invalidations", () => WatchLossAsync(subscription, members, stopping)),
+                KeepRunningAsync(
+                    "watching for late changes to the distributed cache", () => WatchLateChangesAsync(stopping)),
+                KeepRunningAsync("reading invalidations", () => ReadAsync(subscription, members, stopping)))
                 .ConfigureAwait(false);
         }
     }

@@ -15,7 +15,8 @@ internal sealed class NoticeSender
     {
         _context = context;
         _queue = new NoticeQueue(
-            () => context.KeepRunningAsync("publishing notices", DrainAsync, ReplaceLost, CancellationToken.None));
+            () => context.KeepRunningAsync(
+                "publishing invalidations", DrainAsync, ReplaceLost, CancellationToken.None));
     }
 
     private bool IsOpen => _topic is not null && _context.Started.IsCompleted;

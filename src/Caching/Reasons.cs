@@ -13,22 +13,25 @@ internal static class DropReasons
 /// <summary>Why a cache was cleared, as the metric and the log say it.</summary>
 internal static class ClearReasons
 {
-    /// <summary>A member with this cache has failed, was replaced after that, or has returned after more than the
-    /// <see href="../docs/reference/delivery.md#retention">retention</see>. Or this instance was declared dead, has
-    /// <see href="../docs/reference/delivery.md#lost-messages">lost messages</see>, or was too slow for the invalidations.</summary>
+    /// <summary>A member with this cache failed, was replaced after it failed, or returned after more than the
+    /// <see href="../docs/reference/delivery.md#retention">retention</see>. The reason also applies if this instance
+    /// was declared dead, <see href="../docs/reference/delivery.md#lost-messages">lost messages</see>, or could not
+    /// keep up with the invalidations.</summary>
     public const string Loss = "loss";
 
-    /// <summary>The instance has met others that were running apart from it, for example because it started during a
-    /// partition. Or its distributed cache has received changes that it had missed.</summary>
+    /// <summary>The instance found other instances that had been running separately, for example because it started
+    /// during a partition. The reason also applies if its distributed cache received changes that it had
+    /// missed.</summary>
     public const string Merge = "merge";
 
-    /// <summary>An instance could not publish some invalidations, and has told all to clear instead.</summary>
+    /// <summary>An instance could not publish some invalidations, and told all instances to clear the cache
+    /// instead.</summary>
     public const string Request = "request";
 
-    /// <summary>The cache threw while it applied an invalidation.</summary>
+    /// <summary>The cache threw an exception while it applied an invalidation.</summary>
     public const string Failure = "failure";
 
-    /// <summary>The cache was created more than the retention before its node joined, or its clock is far ahead of the
-    /// others'.</summary>
+    /// <summary>The time between the creation of the cache and the joining of its node exceeded the retention, or this
+    /// instance's clock is far ahead of the other clocks.</summary>
     public const string Start = "start";
 }

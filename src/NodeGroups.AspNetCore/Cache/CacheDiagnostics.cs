@@ -27,11 +27,17 @@ internal sealed partial class CacheDiagnostics(ILogger logger)
     {
         KeyValuePair<string, object?> tag = new(NodeGroupsTelemetry.NodeTag, node);
         meter.CreateObservableGauge(
-            $"{Prefix}entries", () => Tagged(read().Entries), "{entry}", "The entries with a value. Expired ones count for up to 30 seconds longer.");
+            $"{Prefix}entries",
+            () => Tagged(read().Entries),
+            "{entry}",
+            "The entries that have a value. Expired entries are counted for up to 30 more seconds.");
         meter.CreateObservableGauge($"{Prefix}size", () => Tagged(read().Bytes), "By", "The memory that counts toward `BytesLimit`.");
         meter.CreateObservableCounter($"{Prefix}evictions", () => Tagged(read().Evictions), "{entry}", "The entries that a full cache has evicted.");
         meter.CreateObservableCounter(
-            $"{Prefix}waits", () => Tagged(Volatile.Read(ref _waits)), "{call}", "The calls that had to wait until this instance had caught up.");
+            $"{Prefix}waits",
+            () => Tagged(Volatile.Read(ref _waits)),
+            "{call}",
+            "The cache operations that had to wait until this instance had caught up.");
 
         Measurement<long> Tagged(long value) => new(value, tag);
     }
@@ -113,60 +119,69 @@ internal sealed partial class CacheDiagnostics(ILogger logger)
         }
     }
 
-    /// <remarks>Or shorten expiry times. See <see href="../docs/distributed-cache.md#set-the-size">a full cache</see>.</remarks>
+    /// <remarks>You can also shorten the expiration times. See
+    /// <see href="../docs/distributed-cache.md#set-the-size">set the size</see>.</remarks>
     [LoggerMessage(1960, LogLevel.Warning,
-        "The distributed cache is full, and evicts the entries that were used longest ago, idle sessions included. Raise its "
-        + "BytesLimit on all instances.")]
+        "The distributed cache is full, and is evicting the least recently used entries, including idle sessions. "
+        + "Raise the cache's BytesLimit on all instances.")]
     private static partial void LogFull(ILogger logger);
 
-    /// <remarks>That is expected if you stop all instances. Otherwise let a new instance get ready before the last old one
-    /// stops. See <see href="../docs/distributed-cache.md#keep-the-entries-through-a-restart">keep the entries through a restart</see>.</remarks>
+    /// <remarks>This is expected if you shut down all instances. Otherwise, wait until a new instance is ready before
+    /// you shut down the last old instance. See
+    /// <see href="../docs/distributed-cache.md#keep-the-entries-through-a-restart">keep the entries through a
+    /// restart</see>.</remarks>
     [LoggerMessage(1961, LogLevel.Warning,
-        "The distributed cache stops, but no instance that stays has confirmed its {Entries} entries. They may be lost. "
-        + "The option KeepOnDiskFor keeps them through a restart of all instances.")]
+        "The distributed cache is shutting down, but no remaining instance has acknowledged its {Entries} entries. The "
+        + "entries may be lost. To keep them through a restart of all instances, set KeepOnDiskFor.")]
     private static partial void LogNotHandedOver(ILogger logger, int entries);
 
     [LoggerMessage(1962, LogLevel.Warning,
-        "Whoever reaches this node's port can read and forge the entries of the distributed cache, sessions included. "
-        + "Require a cluster key.")]
+        "Anyone who can reach this node's port can read and forge the entries of the distributed cache, including "
+        + "sessions. Configure the nodes to require a cluster key.")]
     private static partial void LogPlainText(ILogger logger);
 
-    /// <remarks>Compare the versions of both, and report it.</remarks>
+    /// <remarks>Compare the NodeGroups versions of the two instances, and report the problem.</remarks>
     [LoggerMessage(1963, LogLevel.Warning,
-        "The distributed cache cannot read an answer of {Peer}, and keeps asking. Further cases are not logged.")]
+        "The distributed cache could not read a reply from {Peer}, and will keep retrying. This is logged once.")]
     private static partial void LogUnreadable(ILogger logger, NodeAddress peer);
 
     [LoggerMessage(1964, LogLevel.Information,
-        "Other instances find this one slow, so their writes to the distributed cache do not wait for it. Each of its calls "
-        + "asks them first.")]
+        "Other instances consider this instance slow, so their writes to the distributed cache no longer wait for it. "
+        + "Each cache operation on this instance will first ask the other instances for changes.")]
     private static partial void LogLeftBehind(ILogger logger);
 
-    [LoggerMessage(1965, LogLevel.Information, "The distributed cache keeps up with the other instances again.")]
+    [LoggerMessage(1965, LogLevel.Information, "The distributed cache is keeping up with the other instances again.")]
     private static partial void LogKeepsUp(ILogger logger);
 
-    /// <remarks>Or give the processes more memory.</remarks>
+    /// <remarks>You can also give the processes more memory.</remarks>
     [LoggerMessage(1966, LogLevel.Warning,
-        "The distributed cache may take {Limit} MiB, but the heap of this process only {Heap} MiB. All instances fill up "
-        + "together, and may then run out of memory. Keep its BytesLimit below half of the heap.")]
+        "The distributed cache may use up to {Limit} MiB, but the heap of this process is limited to {Heap} MiB. All "
+        + "instances fill up together, so they may all run out of memory. Set the cache's BytesLimit to less than half "
+        + "of the heap limit.")]
     private static partial void LogLimitTooHigh(ILogger logger, long limit, long heap);
 
-    /// <remarks>They count as late after 2 seconds, or after up to 30 while this instance is overloaded itself.</remarks>
+    /// <remarks>A reply counts as late after 2 seconds, or after up to 30 seconds while this instance is itself
+    /// overloaded.</remarks>
     [LoggerMessage(1967, LogLevel.Warning,
-        "The instance at {Peer} is running, but its answers to the distributed cache do not arrive in time. If the network "
-        + "is the cause, each of the two serves its own copy, as in a partition. Check their load and the link between them.")]
+        "The instance at {Peer} is running, but its replies to the distributed cache are not arriving in time. If the "
+        + "network is the cause, each of the two instances will serve its own copy, as during a partition. Check the "
+        + "load on both instances and the network between them.")]
     private static partial void LogLateAnswer(ILogger logger, NodeAddress peer);
 
-    [LoggerMessage(1968, LogLevel.Information, "The distributed cache removes {Entries}, at a request that came through the node at {Asker}.")]
+    [LoggerMessage(1968, LogLevel.Information,
+        "The distributed cache is removing {Entries}, as requested through the node at {Asker}.")]
     private static partial void LogClear(ILogger logger, string entries, NodeAddress asker);
 
-    /// <remarks>Let a new instance get ready before the last old one stops, or raise <c>ShutdownTimeout</c>.</remarks>
+    /// <remarks>Wait until a new instance is ready before you shut down the last old instance, or raise the host's
+    /// <c>ShutdownTimeout</c>.</remarks>
     [LoggerMessage(1969, LogLevel.Warning,
-        "The copy of the distributed cache is incomplete, because its source has ended or become too slow. This instance has "
-        + "{Entries} entries, and lacks those that were idle longest.")]
+        "This instance's copy of the distributed cache is incomplete, because the instance that it was copying from "
+        + "stopped or became too slow. The copy has {Entries} entries, and the least recently used entries are "
+        + "missing.")]
     private static partial void LogIncompleteCopy(ILogger logger, int entries);
 
     [LoggerMessage(1970, LogLevel.Information,
-        "The distributed cache forgets its oldest records of removed tags, and drops the cached values that they may have "
-        + "invalidated. To keep more, raise its BytesLimit. Further cases are not logged.")]
+        "The distributed cache discarded its oldest records of removed tags, and the cached values that those records "
+        + "may have invalidated. To keep more records, raise the cache's BytesLimit. This is logged once.")]
     private static partial void LogTagsForgotten(ILogger logger);
 }

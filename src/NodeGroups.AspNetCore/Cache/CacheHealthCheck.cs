@@ -18,7 +18,7 @@ internal sealed class CacheHealthCheck(CacheStarter starter) : IHealthCheck
         }
 
         return HealthCheckResult.Degraded(starter.Diagnostics.IsLeftBehind
-            ? "This instance is slow, so its cache asks the others."
+            ? "This instance is slow, so each operation on the distributed cache waits for the other instances."
             : "The distributed cache has not caught up with the other instances.");
     }
 
@@ -26,9 +26,9 @@ internal sealed class CacheHealthCheck(CacheStarter starter) : IHealthCheck
     {
         if (starter.Diagnostics.IsFull)
         {
-            return "The distributed cache is full, and evicts entries.";
+            return "The distributed cache is full, and is evicting entries.";
         }
 
-        return figures.IsCopyIncomplete ? "The copy of the distributed cache is incomplete." : null;
+        return figures.IsCopyIncomplete ? "This instance's copy of the distributed cache is incomplete." : null;
     }
 }

@@ -142,7 +142,7 @@ internal sealed partial class CacheReplica : ICacheHost
     bool ICacheHost.IsSlow(NodeId member) => _node.IsSlow(member);
 
     void ICacheHost.Follow(CachePeer peer) =>
-        _node.Loops.Start("following the distributed cache", () => FollowAsync(peer), _node.Runtime.Stopped);
+        _node.Loops.Start("fetching changes to the distributed cache", () => FollowAsync(peer), _node.Runtime.Stopped);
 
     void ICacheHost.WakeHeldPulls() => _heldPulls.Raise();
 

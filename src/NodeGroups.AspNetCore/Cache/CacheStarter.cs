@@ -118,7 +118,8 @@ internal sealed class CacheStarter : NodeLifecycleService
         await replica.CatchUpAsync(TimeSpan.MaxValue, CancellationToken.None).ConfigureAwait(false);
         if (files is not null && await files.DiscardAsync().ConfigureAwait(false))
         {
-            _restartDiagnostics.OnNotLoaded("This instance runs without KeepOnDiskFor, and has deleted them.");
+            _restartDiagnostics.OnNotLoaded(
+                "This instance runs without KeepOnDiskFor, so it deleted the saved entries.");
         }
 
         return replica;

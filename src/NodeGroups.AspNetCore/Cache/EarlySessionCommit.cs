@@ -40,12 +40,12 @@ internal sealed partial class EarlySessionCommit : IStartupFilter
     };
 
     [LoggerMessage(1977, LogLevel.Information,
-        "A session could not be saved before its response started. The session middleware retries at the end of the "
-        + "request, and logs an error if that fails, too.")]
+        "A session could not be saved before its response started. The session middleware will retry at the end of the "
+        + "request, and will log an error if that also fails.")]
     private static partial void LogFailed(ILogger logger, Exception exception);
 
     [LoggerMessage(1978, LogLevel.Information,
-        "{Count} further sessions could not be saved before their responses started.")]
+        "Suppressed {Count} similar messages about sessions that could not be saved before their responses started.")]
     private static partial void LogSuppressed(ILogger logger, long count);
 
     private async Task CommitAsync(object context)

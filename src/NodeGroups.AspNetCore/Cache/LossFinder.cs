@@ -6,9 +6,10 @@ namespace NodeGroups.Caching;
 /// ones reports nothing, and instances that start together do not count as running.</remarks>
 internal sealed class LossFinder(SavedFiles files, InstanceFiles instances)
 {
-    private const string Crashed = "An instance has ended without handing its entries over, or does not answer. "
-        + "If it was killed during its shutdown, let the platform wait 10 seconds longer than the host's "
-        + "ShutdownTimeout: set stop_grace_period in Docker Compose, or terminationGracePeriodSeconds in Kubernetes.";
+    private const string Crashed =
+        "An instance ended without handing over its entries, or is not responding. If it was killed during shutdown, "
+        + "set the platform's grace period to 10 seconds more than the host's ShutdownTimeout. The setting is "
+        + "stop_grace_period in Docker Compose, and terminationGracePeriodSeconds in Kubernetes.";
 
     /// <summary>Gets or sets the files that the folder had at the start of the turn.</summary>
     public IReadOnlyList<string> Found { get; set; } = [];
@@ -25,8 +26,9 @@ internal sealed class LossFinder(SavedFiles files, InstanceFiles instances)
     /// <summary>Gets or sets whether this instance has deleted saved entries.</summary>
     public bool HasDiscarded { get; set; }
 
-    private string Overlapped => "Another instance has started at the same moment. It runs without KeepOnDiskFor, or "
-        + $"the locks in {files.Folder} do not reach other machines, as on an SMB share.";
+    private string Overlapped =>
+        "Another instance started at the same time. Either that instance runs without KeepOnDiskFor, or file locks in "
+        + $"{files.Folder} do not work across machines, as on an SMB share.";
 
     /// <param name="replica">The cache, which has its first copy, but not from the disk.</param>
     /// <param name="obstacle">Why the startup has not had its turn; null if it has.</param>
@@ -56,10 +58,11 @@ internal sealed class LossFinder(SavedFiles files, InstanceFiles instances)
 
         if (Found.Contains(files.Receipt) && !Found.Any(InstanceFiles.IsOfInstance))
         {
-            return "An instance without KeepOnDiskFor or without the lock has run since they were saved.";
+            return "After the entries were saved, an instance ran without KeepOnDiskFor, or without the file lock in "
+                + "the seeds folder.";
         }
 
-        return HasDiscarded ? $"{files.Folder} was emptied since they were saved." : null;
+        return HasDiscarded ? $"{files.Folder} was emptied after the entries were saved." : null;
     }
 
     /// <summary>Returns whether an instance has left its file behind, and is not among those that start now.</summary>

@@ -56,26 +56,30 @@ internal sealed partial class HealthAnnouncer(
         node.Context.Loops.Start("awaiting the first health checks", AbandonFirstAnswersAsync, node.Runtime.Stopped);
         foreach (HealthCheckRegistration check in registrations)
         {
-            node.Context.Loops.Start("following a health check", () => FollowAsync(check, stopping), stopping);
+            node.Context.Loops.Start("running a health check", () => FollowAsync(check, stopping), stopping);
         }
     }
 
-    /// <remarks>Mend what the check reports. If it should not decide about requests, exclude it with
-    /// <c>HealthCheckPublisherOptions.Predicate</c>.</remarks>
+    /// <remarks>Fix the problem that the health check reports. If the check should not affect which instances get
+    /// requests, exclude it with <c>HealthCheckPublisherOptions.Predicate</c>.</remarks>
     [LoggerMessage(1989, LogLevel.Warning,
-        "The health check {Check} is unhealthy. Callers leave this instance out while at least half of a service's instances are healthy.")]
+        "The health check {Check} is unhealthy. Callers will avoid this instance as long as at least half of the "
+        + "service's instances are healthy.")]
     private static partial void LogUnhealthy(ILogger logger, string check, Exception? exception);
 
-    [LoggerMessage(1990, LogLevel.Information, "No health check is unhealthy any more, so callers use this instance again.")]
+    [LoggerMessage(1990, LogLevel.Information,
+        "All unhealthy health checks have recovered, so callers will use this instance again.")]
     private static partial void LogRecovered(ILogger logger);
 
     [LoggerMessage(1991, LogLevel.Warning,
-        "The health check {Check} could not run, so it counts as {Status}. Fix the exception in its constructor or in "
-        + "HealthCheckPublisherOptions.Predicate.")]
+        "The health check {Check} could not run, so it counts as {Status}. The exception came from the check's "
+        + "constructor or from HealthCheckPublisherOptions.Predicate.")]
     private static partial void LogNotRun(ILogger logger, string check, HealthStatus status, Exception exception);
 
-    /// <remarks>See event 1991.</remarks>
-    [LoggerMessage(1992, LogLevel.Warning, "{Count} further exceptions of the health check {Check} were not logged.")]
+    /// <remarks>See log event 1991.</remarks>
+    [LoggerMessage(1992, LogLevel.Warning,
+        "Suppressed {Count} similar messages about exceptions from the health check {Check}. See the earlier messages "
+        + "for the cause.")]
     private static partial void LogSuppressed(ILogger logger, long count, string check);
 
     private TimeSpan FindDelay(HealthCheckRegistration check) => check.Delay ?? (options.Delay == s_unset.Delay ? TimeSpan.Zero : options.Delay);

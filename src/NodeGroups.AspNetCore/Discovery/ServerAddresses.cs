@@ -34,15 +34,20 @@ internal sealed partial class ServerAddresses(IServer? server, Node node, IEnume
         return offer.FindUrls(_listening, node.Address.Host);
     }
 
-    [LoggerMessage(1986, LogLevel.Information, "The service {Service} is not offered, because no web server listens at an address.")]
+    [LoggerMessage(1986, LogLevel.Information,
+        "The service {Service} is not offered, because no web server is listening on any address.")]
     private static partial void LogNoAddress(ILogger logger, string service);
 
-    /// <remarks>If a port is only for gRPC or metrics, give it a name of its own, or pass the service's URL.</remarks>
-    [LoggerMessage(1987, LogLevel.Warning, "The service {Service} is offered at several ports, and callers use all of them: {Urls}.")]
+    /// <remarks>If a port is only for gRPC or metrics, offer it as a named endpoint, such as <c>_grpc.catalog</c>. You
+    /// can also pass the service's URL to <c>AddNodeGroupsServiceEndpoint</c>.</remarks>
+    [LoggerMessage(1987, LogLevel.Warning,
+        "The service {Service} is offered on several ports, and callers will use all of them: {Urls}.")]
     private static partial void LogSeveralPorts(ILogger logger, string service, string[] urls);
 
-    /// <remarks>Correct the URL. If the port is forwarded or belongs to another server, write the host in place of the wildcard.</remarks>
-    [LoggerMessage(1988, LogLevel.Warning, "The service {Service} is offered at {Url}, but the web server has no such scheme and port.")]
+    /// <remarks>Check the URL that you pass to <c>AddNodeGroupsServiceEndpoint</c>. If the port is forwarded or belongs
+    /// to another web server, replace the wildcard with the host.</remarks>
+    [LoggerMessage(1988, LogLevel.Warning,
+        "The service {Service} is offered at {Url}, but the web server is not listening on that scheme and port.")]
     private static partial void LogForeignPort(ILogger logger, string service, string url);
 
     private string[] AssignDefault(OfferedEndpoint offer)

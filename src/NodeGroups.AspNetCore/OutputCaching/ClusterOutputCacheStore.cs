@@ -27,7 +27,9 @@ internal sealed class ClusterOutputCacheStore : IOutputCacheStore
         _createMemory = () => (IOutputCacheStore)createMemory(services);
         _memory = starter.Shared.GetOrAdd(typeof(ClusterOutputCacheStore), () => new StrongBox<IOutputCacheStore>(_createMemory()));
         _cleared = services.GetRequiredService<IMeterFactory>().Create(NodeGroupsTelemetry.SourceName).CreateCounter<long>(
-            "nodegroups.output_cache.cleared", "{clear}", "How often the output cache has dropped all pages, because it may have missed an eviction.");
+            "nodegroups.output_cache.cleared",
+            "{clear}",
+            "How often the output cache was cleared because it may have missed an eviction.");
     }
 
     public static Topic<ReadOnlyMemory<byte>> Evictions { get; } = Topic.CreateBytes("nodegroups.output-cache.evictions");

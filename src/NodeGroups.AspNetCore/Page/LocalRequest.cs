@@ -40,7 +40,7 @@ internal static class LocalRequest
     {
         if (http.Connection.RemoteIpAddress is not { } address)
         {
-            return "the connection has no address, as with a Unix socket or a test server";
+            return "the connection has no IP address, as with a Unix socket or a test server";
         }
 
         if (!IsLoopback(address))
@@ -49,7 +49,9 @@ internal static class LocalRequest
         }
 
         // A page of another site can make its own name point to this machine.
-        return NamesThisMachine(http.Request.Host.Host) ? null : "the address bar names no loopback address";
+        return NamesThisMachine(http.Request.Host.Host)
+            ? null
+            : "the host in the request's URL is not localhost or a loopback address";
     }
 
     /// <summary>A proxy on this machine connects by loopback, too.</summary>
@@ -57,11 +59,11 @@ internal static class LocalRequest
     {
         if (HttpProtocol.IsHttp10(request.Protocol))
         {
-            return "a proxy passed the request on, as no browser uses HTTP/1.0";
+            return "the request uses HTTP/1.0, which indicates a proxy";
         }
 
         return request.Headers.Keys.FirstOrDefault(static name => !IsClientHeader(name)) is { } header
-            ? $"a proxy may have passed the request on, as no browser sends the header {Uri.EscapeDataString(header)}"
+            ? $"the request has the header {Uri.EscapeDataString(header)}, which may indicate a proxy"
             : null;
     }
 
@@ -72,7 +74,7 @@ internal static class LocalRequest
         bool isOwnSite = (string?)request.Headers["Sec-Fetch-Site"] is null or "same-origin" or "none"
             && HasOwnOrigin(request)
             && HasLocalReferrer(request);
-        return isOwnSite ? null : "a page of another site sent the request";
+        return isOwnSite ? null : "a page on another site sent the request";
     }
 
     private static bool IsNavigation(HttpRequest request) =>

@@ -86,16 +86,18 @@ internal sealed partial class ViewerCheck(IServiceProvider services)
         }
     }
 
-    /// <remarks>Without authorization, the page is <see href="../docs/reference/symptoms.md#the-live-page">only for this
-    /// machine</see>. Only the first refusal is a warning.</remarks>
+    /// <remarks>Without authorization, the page is available
+    /// <see href="../docs/reference/symptoms.md#the-live-page">only on this machine</see>. Only the first rejected
+    /// request is logged as a warning.</remarks>
     [LoggerMessage(EventId = 1600, Message =
-        "Refused to show the cluster to {Address}: {Reason}. Add RequireAuthorization(...) or AllowAnonymous() to "
-        + "MapNodeGroups to open it to others.")]
+        "Rejected a request for the live page from {Address}, because {Reason}. To allow such requests, add "
+        + "RequireAuthorization(...) or AllowAnonymous() to MapNodeGroups.")]
     private static partial void Refused(ILogger logger, LogLevel level, IPAddress? address, string reason);
 
     [LoggerMessage(EventId = 1601, Level = LogLevel.Warning, Message =
-        "The live page at {Path} requires no authorization. It answers only requests from this machine, but a proxy "
-        + "here that leaves no sign opens it to all its clients. Add RequireAuthorization(...) to MapNodeGroups.")]
+        "The live page at {Path} requires no authorization. It accepts only requests from this machine, but a proxy on "
+        + "this machine that adds no headers can expose the page to all of the proxy's clients. Add "
+        + "RequireAuthorization(...) to MapNodeGroups.")]
     private static partial void NoAuthorization(ILogger logger, string? path);
 
     [LoggerMessage(EventId = 1602, Level = LogLevel.Information, Message =

@@ -38,7 +38,9 @@ internal sealed partial class PermitCounter
         _node = node;
         _table = new PermitTable(node.Options.TimeProvider, onFull: () => LogFull(logger, PermitTable.KeyLimit));
         _fallbacks = meter.CreateCounter<long>(
-            "nodegroups.rate_limits.fallbacks", "{request}", "The requests that a rate limit has decided without their key's owner.");
+            "nodegroups.rate_limits.fallbacks",
+            "{request}",
+            "The requests that a rate limit admitted or rejected without a reply from the owner of their key.");
     }
 
     public static async Task<PermitCounter> StartAsync(INode node, Meter meter, ILogger logger)
@@ -52,7 +54,8 @@ internal sealed partial class PermitCounter
         IGroup group = counter._group = await context.Node.JoinAsync(PermitMethods.Group).ConfigureAwait(false);
         counter._joined.SetResult(group);
         await counter.FetchAsync(group).ConfigureAwait(false);
-        context.Loops.Start("handing rate limits over", () => counter.FollowMembersAsync(group), context.Runtime.Stopped);
+        context.Loops.Start(
+            "handing over rate limit counts", () => counter.FollowMembersAsync(group), context.Runtime.Stopped);
         node.HandOverAtStop((_, _) => counter.LeaveAsync());
         return counter;
     }
@@ -63,9 +66,11 @@ internal sealed partial class PermitCounter
     /// <summary>Returns the last count of a key that this instance knows.</summary>
     public PermitCount Find(PermitKey key) => _table.Find(key);
 
-    /// <remarks>Look for a client that invents keys. Choose keys that it cannot invent, or a shorter window.</remarks>
+    /// <remarks>Look for a client that generates many different keys. Use keys that clients cannot choose freely, or a
+    /// shorter window.</remarks>
     [LoggerMessage(1980, LogLevel.Warning,
-        "The rate limits count {Keys} keys, which is their limit. New keys share counters, so their requests may be refused early.")]
+        "The rate limits on this instance have reached the maximum of {Keys} keys. New keys will share counters, so "
+        + "their requests may be rejected early.")]
     private static partial void LogFull(ILogger logger, int keys);
 
     /// <returns>Null if this instance owns the key, or is the last one.</returns>
@@ -195,7 +200,7 @@ internal sealed partial class PermitCounter
             if (change.Joined.Count + change.Left.Count + change.Failed.Count > 0)
             {
                 // A silent owner must not hold up the next change.
-                _node.Loops.StartOnce("handing rate limits over", () => HandOverAsync(static _ => true));
+                _node.Loops.StartOnce("handing over rate limit counts", () => HandOverAsync(static _ => true));
             }
         }
     }

@@ -14,10 +14,12 @@ internal sealed partial class HubReport(string hub, INode node, ILogger logger, 
         "nodegroups.signalr.sent", "{message}", "The copies of messages that were sent to other instances.");
 
     private readonly Counter<long>? _skipped = meter?.CreateCounter<long>(
-        "nodegroups.signalr.skipped", "{message}", "The copies that were not sent because the other instance has no client for them.");
+        "nodegroups.signalr.skipped",
+        "{message}",
+        "The copies of messages that were not sent because the other instance has no client for them.");
 
     private readonly Counter<long>? _received = meter?.CreateCounter<long>(
-        "nodegroups.signalr.received", "{message}", "The messages from other instances.");
+        "nodegroups.signalr.received", "{message}", "The messages that were received from other instances.");
 
     private readonly Counter<long>? _dropped = meter?.CreateCounter<long>(
         "nodegroups.signalr.dropped", "{message}", "The messages that were dropped, by reason.");
@@ -94,36 +96,39 @@ internal sealed partial class HubReport(string hub, INode node, ILogger logger, 
     }
 
     [LoggerMessage(1820, LogLevel.Warning,
-        "Hub {Hub} dropped a message from {Member} that it cannot read. Further ones are only counted. Check that "
-        + "server's version.")]
+        "Hub {Hub} dropped a message from {Member}, because it could not read the message. Check the NodeGroups "
+        + "version of that instance. This is logged once, and counted in the metric nodegroups.signalr.dropped.")]
     private static partial void LogUnreadable(ILogger logger, string hub, Member member);
 
     [LoggerMessage(1821, LogLevel.Warning,
-        "Hub {Hub} dropped a message for a client of the protocol {Protocol}, which the sending server lacks. Further "
-        + "ones are only counted. Add the same protocols on all servers.")]
+        "Hub {Hub} dropped a message for a client that uses the protocol {Protocol}, because the sending instance does "
+        + "not support that protocol. Add the same hub protocols on all instances. This is logged once, and counted in "
+        + "the metric nodegroups.signalr.dropped.")]
     private static partial void LogProtocolMissing(ILogger logger, string hub, string protocol);
 
     [LoggerMessage(1822, LogLevel.Warning,
-        "Closed the connection {ConnectionId} of hub {Hub} and dropped {Count} messages, because its client is too "
-        + "far behind. Check the client's network, or send less.")]
+        "Closed the connection {ConnectionId} to hub {Hub} and dropped {Count} messages, because the client had fallen "
+        + "too far behind. Check the client's network, or send less data.")]
     private static partial void LogSlowClient(ILogger logger, string connectionId, string hub, int count);
 
     [LoggerMessage(1823, LogLevel.Debug, "Writing to the connection {ConnectionId} of hub {Hub} failed.")]
     private static partial void LogWriteFailed(ILogger logger, string connectionId, string hub, Exception exception);
 
     [LoggerMessage(1825, LogLevel.Warning,
-        "A message of hub {Hub} reaches no other server, because the node has stopped. Further ones are only counted. "
-        + "Send before the host has stopped, such as in the StopAsync of a hosted service.")]
+        "Hub {Hub} could not send a message to the other instances, because the node has stopped. Send messages before "
+        + "the host has stopped, for example in the StopAsync method of a hosted service. This is logged once, and "
+        + "counted in the metric nodegroups.signalr.dropped.")]
     private static partial void LogSentAfterStop(ILogger logger, string hub);
 
     [LoggerMessage(1826, LogLevel.Warning,
-        "{Member} has not confirmed that this server now has clients of hub {Hub}. They may miss its messages until "
-        + "it answers. Check that member and the connection to it.")]
+        "{Member} has not acknowledged that this instance now has clients of hub {Hub}. These clients may miss "
+        + "messages from that member until it responds. Check that member and the connection to it.")]
     private static partial void LogRoleUnconfirmed(ILogger logger, Member member, string hub);
 
     [LoggerMessage(1827, LogLevel.Warning,
-        "Hub {Hub} could not serialize a client's result for another server, so the invocation fails there. Further "
-        + "cases are only counted. Check that the protocol {Protocol} can write a RawResult.")]
+        "Hub {Hub} could not serialize a client's result for another instance, so the invocation will fail on that "
+        + "instance. Check that the protocol {Protocol} can write a RawResult. This is logged once, and counted in the "
+        + "metric nodegroups.signalr.dropped.")]
     private static partial void LogResultNotSerialized(
         ILogger logger, string hub, string protocol, Exception exception);
 

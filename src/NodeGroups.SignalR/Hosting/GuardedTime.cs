@@ -20,7 +20,7 @@ internal sealed partial class GuardedTime(TimeProvider clock, ILogger logger) : 
         new GuardedTimer(clock, _guard, callback, state, dueTime, period);
 
     [LoggerMessage(1829, LogLevel.Error,
-        "A timer of the backplane failed, and runs again. If the process has run out of memory, give it more. "
-        + "Otherwise report the exception.")]
+        "A timer of the SignalR backplane failed, and will run again. If the process ran out of memory, give it more "
+        + "memory. Otherwise, report the exception.")]
     private static partial void LogTimerFailed(ILogger logger, Exception exception);
 }

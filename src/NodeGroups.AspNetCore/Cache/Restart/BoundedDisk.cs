@@ -13,7 +13,7 @@ internal sealed class BoundedDisk(Platform platform, RestartDiagnostics diagnost
     /// <summary>The longest time of one step.</summary>
     public static readonly TimeSpan Limit = TimeSpan.FromSeconds(10);
 
-    private const string KeyRing = "the key ring of Data Protection";
+    private const string KeyRing = "the Data Protection key ring";
 
     private readonly ISharedDisk _disk = platform.SharedDisk;
 
@@ -28,13 +28,13 @@ internal sealed class BoundedDisk(Platform platform, RestartDiagnostics diagnost
     {
         if (!_abandoned.IsCompleted)
         {
-            throw new TimeoutException($"The disk of {path} still does not answer.");
+            throw new TimeoutException($"The disk that contains {path} is still not responding.");
         }
 
         Task<T> running = _disk.RunAsync(() => use(_disk));
         try
         {
-            return await WaitAsync(running, $"the disk of {path}").ConfigureAwait(false);
+            return await WaitAsync(running, $"the disk that contains {path}").ConfigureAwait(false);
         }
         catch (TimeoutException)
         {
@@ -93,8 +93,9 @@ internal sealed class BoundedDisk(Platform platform, RestartDiagnostics diagnost
             }
         }
 
-        string cause = storeError?.Message ?? "Its store does not answer.";
-        throw new TimeoutException($"It has waited {timeout.TotalSeconds} s for {KeyRing}. {cause}", storeError);
+        string cause = storeError?.Message ?? "The key ring's store is not responding.";
+        throw new TimeoutException(
+            $"Timed out after waiting {timeout.TotalSeconds} s for {KeyRing}. {cause}", storeError);
     }
 
     /// <summary>Ends a lock without waiting for the disk.</summary>
@@ -134,7 +135,7 @@ internal sealed class BoundedDisk(Platform platform, RestartDiagnostics diagnost
         if (!running.IsCompleted)
         {
             _ = ObserveAsync(running);
-            throw new TimeoutException($"It has waited {Limit.TotalSeconds} s for {what}.");
+            throw new TimeoutException($"Timed out after waiting {Limit.TotalSeconds} s for {what}.");
         }
 
         return await running.ConfigureAwait(false);

@@ -40,7 +40,9 @@ internal sealed class InstanceFiles(NodeContext node, BoundedDisk disk, string f
             if (!hasLogged && _clock.GetElapsedTime(since) >= BoundedDisk.Notice)
             {
                 hasLogged = true;
-                diagnostics.OnWait($"another instance, which starts or stops and has locked {_turn}", (int)limit.TotalSeconds);
+                diagnostics.OnWait(
+                    $"another instance, which has locked {_turn} while it starts or shuts down",
+                    (int)limit.TotalSeconds);
             }
 
             await Task.Delay(CacheLimits.Tick / 10, _clock).ConfigureAwait(false);
@@ -56,7 +58,8 @@ internal sealed class InstanceFiles(NodeContext node, BoundedDisk disk, string f
         using IDisposable? second = files.TryLock(_turn);
         if (second is not null)
         {
-            throw new IOException($"Locks have no effect in {folder}, as on an SMB share under Linux.");
+            throw new IOException(
+                $"File locks have no effect in {folder}. This happens on an SMB share on Linux, for example.");
         }
     });
 

@@ -13,10 +13,12 @@ internal sealed partial class RestartDiagnostics(ILogger logger)
     {
         string? reason = outcome switch
         {
-            SaveOutcome.PeerIsSilent => "Another instance has crashed or does not answer, and may have changed them.",
-            SaveOutcome.FolderWasEmptied => $"{folder} was emptied while this instance ran.",
+            SaveOutcome.PeerIsSilent =>
+                "Another instance has crashed or is not responding, and may have changed the entries.",
+            SaveOutcome.FolderWasEmptied => $"{folder} was emptied while this instance was running.",
             SaveOutcome.StartedWithoutLock => obstacle,
-            SaveOutcome.PeerLacksOption => "An instance without KeepOnDiskFor has not ended, and may change them.",
+            SaveOutcome.PeerLacksOption =>
+                "An instance without KeepOnDiskFor is still running, and may change the entries.",
             _ => null,
         };
         if (reason is not null)
@@ -25,26 +27,32 @@ internal sealed partial class RestartDiagnostics(ILogger logger)
         }
     }
 
-    [LoggerMessage(1971, LogLevel.Information, "The distributed cache has saved {Entries} entries for the next start, in {File}.")]
+    [LoggerMessage(1971, LogLevel.Information,
+        "The distributed cache saved {Entries} entries to {File} for the next startup.")]
     public partial void OnSaved(int entries, string file);
 
-    [LoggerMessage(1972, LogLevel.Information, "The distributed cache has loaded {Entries} entries from {File}.")]
+    [LoggerMessage(1972, LogLevel.Information, "The distributed cache loaded {Entries} entries from {File}.")]
     public partial void OnLoaded(int entries, string file);
 
-    /// <remarks>The entries end unless another instance keeps running, or saves them. See
-    /// <see href="../docs/distributed-cache.md#keep-the-entries-through-a-restart">keep the entries through a restart</see>.</remarks>
-    [LoggerMessage(1973, LogLevel.Warning, "This instance does not save the entries of the distributed cache. {Reason}")]
+    /// <remarks>The entries are lost unless another instance keeps running or saves them. See
+    /// <see href="../docs/distributed-cache.md#keep-the-entries-through-a-restart">keep the entries through a
+    /// restart</see>.</remarks>
+    [LoggerMessage(1973, LogLevel.Warning,
+        "This instance will not save the entries of the distributed cache. {Reason}")]
     public partial void OnNotSaved(string reason, Exception? exception = null);
 
-    /// <remarks>That is expected after a crash of all instances. Otherwise mend what the reason names, and look for event 1973.</remarks>
-    [LoggerMessage(1974, LogLevel.Warning, "The distributed cache starts without its former entries. {Reason}")]
+    /// <remarks>This is expected after all instances have crashed. Otherwise, fix the problem that the message names,
+    /// and look for an earlier log event 1973.</remarks>
+    [LoggerMessage(1974, LogLevel.Warning, "The distributed cache started without its previous entries. {Reason}")]
     public partial void OnNotLoaded(string reason, Exception? exception = null);
 
-    [LoggerMessage(1975, LogLevel.Information, "The distributed cache waits for {What}, for up to {Seconds} s.")]
+    [LoggerMessage(1975, LogLevel.Information, "The distributed cache is waiting up to {Seconds} s for {What}.")]
     public partial void OnWait(string what, int seconds, Exception? exception = null);
 
-    /// <remarks>If the instances end before the folder is back, empty it before they start again.</remarks>
+    /// <remarks>If the instances stop before the folder is available again, empty the folder before you restart
+    /// them.</remarks>
     [LoggerMessage(1976, LogLevel.Warning,
-        "The distributed cache cannot look for saved entries in {Folder}, which its writes would outdate. It keeps trying. {Reason}")]
+        "The distributed cache could not check {Folder} for saved entries, and will keep trying. It must delete saved "
+        + "entries, because new writes make them stale. {Reason}")]
     public partial void OnNotSearched(string folder, string reason);
 }
