@@ -28,7 +28,8 @@ public static class NodeGroupsOutputCacheExtensions
         if (createMemory?.Target?.GetType().Assembly != typeof(IOutputCacheStore).Assembly)
         {
             throw new InvalidOperationException(
-                "AddNodeGroupsOutputCache() uses ASP.NET Core's own store, but another IOutputCacheStore is registered. Remove that one.");
+                "AddNodeGroupsOutputCache() uses ASP.NET Core's own store, but another IOutputCacheStore is "
+                + "registered. Remove the registration of the other store.");
         }
 
         services.AddMetrics().AddSingleton(provider => new ClusterOutputCacheStore(provider, createMemory));

@@ -30,8 +30,8 @@ public static class NodeGroupsServiceEndpointExtensions
         if (!EndpointTag.IsName(name))
         {
             throw new ArgumentException(
-                $"'{name}' cannot be the name of a service. Use up to 63 ASCII letters, digits, '-' and '_', but neither 'localhost' nor a number. "
-                + "A named endpoint has the form '_grpc.catalog'.",
+                $"'{name}' is not a valid service name. Use up to 63 ASCII letters, digits, '-' and '_'. The name "
+                + "cannot be 'localhost' or a number. A named endpoint has the form '_grpc.catalog'.",
                 nameof(name));
         }
 

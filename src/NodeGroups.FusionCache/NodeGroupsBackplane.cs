@@ -63,7 +63,9 @@ public sealed partial class NodeGroupsBackplane : IFusionCacheBackplane
         if (options.ChannelName is null
             || options is { IncomingMessageHandler: null, IncomingMessageHandlerAsync: null })
         {
-            throw new ArgumentException("A subscription needs a channel and a handler for messages.", nameof(options));
+            throw new ArgumentException(
+                "The subscription options must have a channel name and a handler for incoming messages.",
+                nameof(options));
         }
 
         CacheMemory? memory = CacheMemory.Find(options);
@@ -72,7 +74,8 @@ public sealed partial class NodeGroupsBackplane : IFusionCacheBackplane
         Subscription subscription = new(cache, new NoticeListener(_context, Sender, cache));
         if (Interlocked.CompareExchange(ref _subscription, subscription, null) is not null)
         {
-            throw new InvalidOperationException("This backplane serves a cache already. Create one for each cache.");
+            throw new InvalidOperationException(
+                "This backplane is already used by a cache. Create a separate backplane for each cache.");
         }
 
         _keys = keys;
@@ -164,7 +167,8 @@ public sealed partial class NodeGroupsBackplane : IFusionCacheBackplane
         ArgumentNullException.ThrowIfNull(message);
         if (!message.IsValid())
         {
-            throw new ArgumentException("A message needs a source, a time, an action and a key.", nameof(message));
+            throw new ArgumentException(
+                "The message must have a source ID, a timestamp, an action and a cache key.", nameof(message));
         }
 
         if (!_invalidatesOnSet && message.Action == BackplaneMessageAction.EntrySet && !_keys.IsTag(message.CacheKey!))

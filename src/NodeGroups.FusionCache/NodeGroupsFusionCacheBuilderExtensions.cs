@@ -70,6 +70,6 @@ public static class NodeGroupsFusionCacheBuilderExtensions
         cache.Backplane as NodeGroupsBackplane ?? throw SecondBackplane(builder);
 
     private static InvalidOperationException SecondBackplane(IFusionCacheBuilder builder) => new(
-        $"The cache '{builder.CacheName}' has another backplane beside that of {Line}, but can have only one. "
-        + "Remove one of the two. If you call TryWithAutoSetup, call it first, because it replaces the backplane.");
+        $"The cache '{builder.CacheName}' has another backplane in addition to {Line}, but can have only one. Remove "
+        + "one of the two. If you call TryWithAutoSetup, call it first, because it replaces the backplane.");
 }

@@ -52,8 +52,9 @@ internal static class Runs
             return Fail(alone, request);
         }
 
-        const string hint = "This seed passes when it runs alone. Look for a static field or a file that keeps "
-            + "something from the earlier seeds, or for time or chance that the seed does not decide.";
+        const string hint =
+            "This seed passes when it runs alone. Look for a static field or a file that keeps state from earlier "
+            + "seeds, or for a source of time or randomness that the seed does not control.";
         return new TestClusterException(
             failed with { Failure = $"{hint}{Environment.NewLine}{failed.Failure}" },
             new RunCommand(request with { Seeds = [.. request.Seeds.Take(results.Count)] }).Replay);

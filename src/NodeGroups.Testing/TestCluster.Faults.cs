@@ -163,12 +163,12 @@ public sealed partial class TestCluster
     {
         if (ones.Length == 0 || others.Length == 0)
         {
-            throw new ArgumentException("A cut needs a host on each side.");
+            throw new ArgumentException("A partition needs at least one host on each side.");
         }
 
         if (ones.Intersect(others).FirstOrDefault() is { } both)
         {
-            throw new ArgumentException($"The host {both} cannot be on both sides of a cut.");
+            throw new ArgumentException($"The host {both} cannot be on both sides of a partition.");
         }
     }
 }

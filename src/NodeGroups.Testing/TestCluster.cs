@@ -246,7 +246,7 @@ public sealed partial class TestCluster : IAsyncDisposable
         if (!await WaitAsync(met, limit).ConfigureAwait(false) && !condition())
         {
             string lines = _checks is null ? string.Empty : FailureText.DescribeLines(_world.Transcript.Lines);
-            throw new TimeoutException($"This did not become true within {limit}: {text}{lines}");
+            throw new TimeoutException($"The condition did not become true within {limit}: {text}{lines}");
         }
     }
 
@@ -316,7 +316,7 @@ public sealed partial class TestCluster : IAsyncDisposable
 
         if (setup.Zone is { } zone && string.IsNullOrWhiteSpace(zone))
         {
-            throw new ArgumentException("The zone needs a name. Leave it null for a host without one.", nameof(setup));
+            throw new ArgumentException("The zone name is empty. For a host without a zone, use null.", nameof(setup));
         }
 
         if (!NameRules.IsValid(name))
@@ -331,7 +331,7 @@ public sealed partial class TestCluster : IAsyncDisposable
             if (Array.Exists(_hosts, other => other.Name == name))
             {
                 throw new ArgumentException(
-                    $"There is a host {name} already. Choose another name, or call RestartAsync.", nameof(name));
+                    $"A host named {name} already exists. Choose another name, or call RestartAsync.", nameof(name));
             }
 
             ThrowIfInUse(setup.Address);
@@ -351,7 +351,7 @@ public sealed partial class TestCluster : IAsyncDisposable
             ObjectDisposedException.ThrowIf(_hasEnded, this);
             if (host.Process is { HasEnded: false })
             {
-                throw new InvalidOperationException($"The host {host} is being restarted already.");
+                throw new InvalidOperationException($"The host {host} is already being restarted.");
             }
 
             ThrowIfInUse(host.Address);
@@ -369,7 +369,8 @@ public sealed partial class TestCluster : IAsyncDisposable
     {
         if (Array.Find(_hosts, host => host.Address == address && host.Process is { HasEnded: false }) is { } user)
         {
-            throw new InvalidOperationException($"The host {user} has the address {address}. Stop it first.");
+            throw new InvalidOperationException(
+                $"The host {user} is using the address {address}. Stop that host first.");
         }
     }
 

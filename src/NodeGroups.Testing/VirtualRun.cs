@@ -71,14 +71,16 @@ internal sealed class VirtualRun
         }
         else if (!_clock.FireNext())
         {
-            End("The scenario awaits something that nothing in the run can complete: no work waits and no timer is "
-                + "set. A virtual run does not wait for sockets, processes or other threads.");
+            End(
+                "The scenario awaits something that nothing in the run can complete, because no task is ready to run "
+                + "and no timer is set. A virtual run does not wait for sockets, processes or other threads.");
         }
         else if (Elapsed > _cluster.TimeLimit)
         {
-            End($"The scenario has not ended within {_cluster.TimeLimit} of virtual time. If it needs longer, raise "
-                + "cluster.TimeLimit. Otherwise it awaits something that does not happen, such as a call on a crashed "
-                + "host or real input.");
+            End(
+                $"The scenario did not end within {_cluster.TimeLimit} of virtual time. If it needs longer, raise "
+                + "cluster.TimeLimit. Otherwise, it awaits something that never happens, such as a call on a crashed "
+                + "host or real I/O.");
         }
     }
 
@@ -112,8 +114,9 @@ internal sealed class VirtualRun
     {
         if (Result is null)
         {
-            End("Another thread used a node or the virtual clock, so no seed could repeat the run. Use Task.Run "
-                + $"instead of a thread of your own or TaskCreationOptions.LongRunning.{CallSite.Describe()}");
+            End(
+                "Another thread used a node or the virtual clock, so the run is not repeatable. Use Task.Run instead "
+                + $"of your own thread or TaskCreationOptions.LongRunning.{CallSite.Describe()}");
         }
     }
 }

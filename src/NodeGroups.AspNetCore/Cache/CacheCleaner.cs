@@ -13,7 +13,7 @@ internal sealed class CacheCleaner(CacheStarter starter) : INodeGroupsCacheClean
         // The prefix travels as UTF-8, which would change it.
         return Encoding.UTF8.GetString(Encoding.UTF8.GetBytes(prefix)) == prefix
             ? RemoveAsync(prefix, cancellationToken)
-            : throw new ArgumentException("The prefix has half a surrogate pair.", nameof(prefix));
+            : throw new ArgumentException("The prefix contains an unpaired surrogate.", nameof(prefix));
     }
 
     public Task<long> ClearAllAsync(CancellationToken cancellationToken = default) => RemoveAsync(string.Empty, cancellationToken);
@@ -27,6 +27,7 @@ internal sealed class CacheCleaner(CacheStarter starter) : INodeGroupsCacheClean
         return problems.Length == 0
             ? survey.Removed
             : throw new InvalidOperationException(
-                $"The distributed cache has removed {survey.Removed} entries, but more may be left. {string.Join(' ', problems)}");
+                $"The distributed cache removed {survey.Removed} entries, but others may remain. "
+                + $"{string.Join(' ', problems)}");
     }
 }

@@ -92,7 +92,8 @@ internal sealed class CacheStarter : NodeLifecycleService
         NodeContext node = Starter.Shared.Running.Context;
         if (node.Options.Transport.FrameBytes < CacheLimits.FrameBytes)
         {
-            throw new NodeOptionsException($"The distributed cache needs a Transport.FrameBytes of at least {CacheLimits.FrameBytes}.");
+            throw new NodeOptionsException(
+                $"The distributed cache requires Transport.FrameBytes to be at least {CacheLimits.FrameBytes}.");
         }
 
         if (node.Transport is IInspectableTransport transport && transport.AcceptedKeys.Contains(PeerProof.Plain)
@@ -129,8 +130,9 @@ internal sealed class CacheStarter : NodeLifecycleService
     {
         if (files is null)
         {
-            throw new NodeOptionsException("The distributed cache's KeepOnDiskFor needs a SeedsFolder that all instances share. Set one in "
-                + "the node's options, or leave KeepOnDiskFor at zero where there is none.");
+            throw new NodeOptionsException(
+                "The distributed cache's KeepOnDiskFor needs a SeedsFolder that all instances share. Set SeedsFolder "
+                + "in the node's options, or leave KeepOnDiskFor at zero if there is no shared folder.");
         }
 
         IDataProtectionProvider keys = _services.GetService<IDataProtectionProvider>() ?? throw new NodeOptionsException(

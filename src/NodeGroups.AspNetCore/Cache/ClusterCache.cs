@@ -63,7 +63,8 @@ internal sealed class ClusterCache(CacheStarter starter, BlockedCallers blocked)
         return value.Length <= CacheLimits.ValueBytes
             ? new ValueTask(WriteAsync(key, value.ToArray(), options, token))
             : throw new ArgumentException(
-                $"The value has {value.Length} bytes, but the cache takes at most {CacheLimits.ValueBytes}.", nameof(value));
+                $"The value has {value.Length} bytes, but the cache accepts at most {CacheLimits.ValueBytes}.",
+                nameof(value));
     }
 
     public void Remove(string key) => blocked.Wait(RemoveAsync(key));
@@ -82,7 +83,8 @@ internal sealed class ClusterCache(CacheStarter starter, BlockedCallers blocked)
         if (key.Length > CacheLimits.KeyLength)
         {
             throw new ArgumentException(
-                $"The key has {key.Length} characters, but the cache takes at most {CacheLimits.KeyLength}.", nameof(key));
+                $"The key has {key.Length} characters, but the cache accepts at most {CacheLimits.KeyLength}.",
+                nameof(key));
         }
     }
 

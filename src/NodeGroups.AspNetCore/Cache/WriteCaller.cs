@@ -6,12 +6,13 @@ internal sealed class WriteCaller() : TaskCompletionSource(TaskCreationOptions.R
     public static Exception CreateException(WriteResult result) => result switch
     {
         WriteResult.NotCaughtUp => new TimeoutException(
-            $"The distributed cache has not caught up with the other instances within {CacheLimits.CallerWait.TotalSeconds} s. "
-            + "This instance or its network is overloaded."),
+            "The distributed cache did not catch up with the other instances within "
+            + $"{CacheLimits.CallerWait.TotalSeconds} s. This instance or its network is overloaded."),
         WriteResult.Backlog => new TimeoutException(
-            $"No other instance has confirmed a write to the distributed cache within {CacheLimits.BacklogWait.TotalSeconds} s, "
-            + "because more is written than they can receive, or this instance is overloaded. The write may still take effect."),
-        _ => new InvalidOperationException("The distributed cache has stopped with its node."),
+            "No other instance acknowledged a write to the distributed cache within "
+            + $"{CacheLimits.BacklogWait.TotalSeconds} s. Either the application writes faster than the other "
+            + "instances can receive, or this instance is overloaded. The write may still take effect."),
+        _ => new InvalidOperationException("The distributed cache is unavailable, because its node has stopped."),
     };
 
     public void Release(WriteResult result)

@@ -39,8 +39,10 @@ internal sealed record OfferedEndpoint(string Name, string? Url)
                 .Select(address => new UriBuilder(address.Scheme, IsWildcard(address.Host) ? nodeHost : address.Host, address.Port).ToString()),
         ];
         return urls.Length > 0 ? urls : throw new InvalidOperationException(
-            $"Other members cannot reach the service '{Name}' at [{string.Join(", ", candidates)}], as its node is at {nodeHost}. "
-            + "Let the web server listen at all interfaces, as with --urls http://*:8080, or pass a URL to AddNodeGroupsServiceEndpoint.");
+            $"Other members cannot reach the service '{Name}' at [{string.Join(", ", candidates)}], "
+            + $"because its node is at {nodeHost}. "
+            + "Make the web server listen on all interfaces, for example with --urls http://*:8080, or pass a URL to "
+            + "AddNodeGroupsServiceEndpoint.");
     }
 
     /// <summary>Returns whether its URL has the scheme and the port of an address.</summary>

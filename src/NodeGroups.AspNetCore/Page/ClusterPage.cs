@@ -83,7 +83,7 @@ internal sealed class ClusterPage(IServiceProvider services)
         }
         catch (Exception exception) when (exception is ObjectDisposedException or InvalidOperationException)
         {
-            await RefuseAsync(http, StatusCodes.Status503ServiceUnavailable, "The node of this application is not up.")
+            await RefuseAsync(http, StatusCodes.Status503ServiceUnavailable, "The application's node is not running.")
                 .ConfigureAwait(false);
             return;
         }

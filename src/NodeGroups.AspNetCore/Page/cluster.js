@@ -367,7 +367,8 @@ const cacheProblems = [
     applies: size => size.isCopyIncomplete,
     warning: 'a copy of the cache is incomplete',
     state: 'has an incomplete copy',
-    advice: 'It lacks the entries that were idle longest. Let a new instance get ready before the last old one stops.',
+    advice: 'It lacks the least recently used entries. '
+      + 'Wait until a new instance is ready before you shut down the last old instance.',
   },
   {
     applies: (size, largest) => size.bytesLimit < largest,
@@ -404,7 +405,7 @@ function showCache(survey) {
 
 function showSlow(members) {
   const problems = members.filter(member => member.isSlow).map(member => (
-    { key: member.id, texts: [label(member), 'answers late', 'Check its processor, its thread pool and its link.'] }));
+    { key: member.id, texts: [label(member), 'answers late', 'Check its CPU, its thread pool and its network.'] }));
   find('slow').hidden = problems.length === 0;
   showProblems(find('slow-members'), problems);
 }
@@ -440,9 +441,9 @@ function showTraffic(report) {
   const span = describe(5 * Math.max(1, report.traffic.length));
   setText(find('traffic-title'), `Traffic of ${source} in the last ${span}`);
   const curves = [
-    ['calls a second', 'callsPerSecond', rate], ['messages a second', 'messagesPerSecond', rate],
-    ['exchanged a second', 'bytesPerSecond', value => value === undefined ? '–' : bytes(value)],
-    ['drops a second', 'dropsPerSecond', rate],
+    ['calls per second', 'callsPerSecond', rate], ['messages per second', 'messagesPerSecond', rate],
+    ['exchanged per second', 'bytesPerSecond', value => value === undefined ? '–' : bytes(value)],
+    ['drops per second', 'dropsPerSecond', rate],
   ];
   update(find('curves'), curves, curve => curve[1], ([name]) => {
     const box = create('div');
@@ -582,7 +583,7 @@ function drawSpread(receipts, missing) {
 
 function listSpread(nodes) {
   const head = create('tr');
-  for (const [title, className] of [['Node', ''], ['Hops', 'number'], ['Confirmed after', 'number']]) {
+  for (const [title, className] of [['Node', ''], ['Hops', 'number'], ['Acknowledged after', 'number']]) {
     const cell = create('th', className, title);
     cell.scope = 'col';
     head.append(cell);
@@ -607,9 +608,9 @@ function describeOutcome(result) {
   const got = result.receipts.length;
   const slowest = describe(Math.max(0, ...result.receipts.map(receipt => seconds(receipt.delay))));
   return result.memberCount === 0 ? 'There is no other node.'
-    : result.isSample ? `${got} of ${result.memberCount} nodes, a random sample, confirmed it within ${slowest}.`
-    : result.missing.length && result.memberCount === 1 ? 'The other node did not confirm it.'
-    : result.missing.length ? `${result.missing.length} of ${result.memberCount} nodes did not confirm it.`
+    : result.isSample ? `${got} of ${result.memberCount} nodes, a random sample, acknowledged it within ${slowest}.`
+    : result.missing.length && result.memberCount === 1 ? 'The other node did not acknowledge it.'
+    : result.missing.length ? `${result.missing.length} of ${result.memberCount} nodes did not acknowledge it.`
     : `${result.memberCount === 1 ? 'The other node' : `All ${result.memberCount} other nodes`} got it within ${slowest}.`;
 }
 

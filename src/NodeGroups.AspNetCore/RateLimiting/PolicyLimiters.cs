@@ -31,7 +31,8 @@ internal static class PolicyLimiters
         if (options.QueueLimit != 0)
         {
             throw new ArgumentException(
-                $"A rate limit for all instances has no queue, but QueueLimit is {options.QueueLimit}. Set it to 0, or keep the framework's limiter.",
+                $"A NodeGroups rate limit does not support queuing, but QueueLimit is {options.QueueLimit}. Set "
+                + "QueueLimit to 0, or use the framework's limiter.",
                 nameof(options));
         }
     }
@@ -55,7 +56,8 @@ internal static class PolicyLimiters
         if (text == key.GetType().ToString())
         {
             throw new ArgumentException(
-                $"Instances compare the keys of a rate limit by their text, but {text} does not override ToString. Use a string, a number or a tuple.",
+                $"Instances compare the keys of a rate limit by their string form, but {text} does not override "
+                + "ToString. Use a string, a number or a tuple.",
                 nameof(key));
         }
 

@@ -30,7 +30,8 @@ internal sealed class RateLimitStarter : NodeLifecycleService
     public string? ApplicationName { get; }
 
     public static RateLimitStarter Of(IServiceProvider services) => services.GetService<RateLimitStarter>()
-        ?? throw new InvalidOperationException("A rate limit for all instances needs the line builder.Services.AddNodeGroupsRateLimiting();");
+        ?? throw new InvalidOperationException(
+            "NodeGroups rate limiting is not registered. Add the line builder.Services.AddNodeGroupsRateLimiting();");
 
     protected override Task OnNodeStartedAsync(CancellationToken cancellationToken) => Counter.WaitAsync(cancellationToken);
 

@@ -33,7 +33,9 @@ internal sealed class ClientResults
                 connection.Context.ConnectionAborted.Register(() => invocation.TrySetResult(null));
             if (!connection.Write(new ClientMessage(call.Payloads) { IsDirect = caller is null }))
             {
-                throw new HubException($"The caller lacks the client's protocol '{connection.Context.Protocol.Name}'.");
+                throw new HubException(
+                    "The calling instance does not support the client's hub protocol "
+                    + $"'{connection.Context.Protocol.Name}'.");
             }
 
             await Task.WhenAny(invocation.Task, connection.Ended).WaitAsync(cancellationToken).ConfigureAwait(false);
@@ -115,7 +117,8 @@ internal sealed class ClientResults
         {
             return _open.Count < Limit && _open.TryAdd(call.InvocationId, invocation)
                 ? invocation
-                : throw new HubException($"A server already waits for {_open.Count} results of clients.");
+                : throw new HubException(
+                    $"Too many client results are pending. An instance is already waiting for {_open.Count} results.");
         }
     }
 
@@ -146,6 +149,7 @@ internal sealed class ClientResults
         public NodeId? Caller => caller;
 
         public void Cancel(string id) =>
-            TrySetResult(CompletionMessage.WithError(id, "The client's server has lost contact with the caller."));
+            TrySetResult(CompletionMessage.WithError(
+                id, "The client's instance lost contact with the calling instance."));
     }
 }

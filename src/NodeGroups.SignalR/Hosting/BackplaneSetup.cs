@@ -18,7 +18,7 @@ internal sealed class BackplaneSetup : IHostedService
         {
             throw new InvalidOperationException(
                 $"SignalR has two backplanes: NodeGroups and {other.ImplementationType!.Assembly.GetName().Name}. "
-                + "Remove the line that adds the other, such as AddStackExchangeRedis(...), or "
+                + "Remove either the call that adds the other backplane, such as AddStackExchangeRedis(...), or "
                 + "AddSignalR().AddNodeGroups().");
         }
 

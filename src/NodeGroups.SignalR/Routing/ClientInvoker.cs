@@ -46,7 +46,7 @@ internal sealed class ClientInvoker(
 
         return completion switch
         {
-            { HasResult: false } => throw new HubException(completion.Error ?? "The client has returned no result."),
+            { HasResult: false } => throw new HubException(completion.Error ?? "The client returned no result."),
             { Result: T result } => result,
             { Result: null } when default(T) is null => default!,
             _ => throw new HubException($"Error trying to deserialize result to {typeof(T).Name}."),
@@ -108,10 +108,10 @@ internal sealed class ClientInvoker(
                 ({ Payloads: [var payload] }, _) => protocols.ReadCompletion(payload, resultType),
                 ({ } answer, _) => throw new HubException(answer.Error),
                 (null, [var server, ..]) => throw new HubException(
-                    $"The server {server} was lost before connection '{call.ConnectionId}' had answered."),
+                    $"Contact with the instance {server} was lost before connection '{call.ConnectionId}' replied."),
                 _ when byFailure[true].FirstOrDefault(one => serverList.Contains(open, one)) is { } absent =>
                     throw new HubException(
-                        $"The server {absent} may have the connection '{call.ConnectionId}', but does not answer."),
+                        $"The instance {absent} may have the connection '{call.ConnectionId}', but is not responding."),
                 _ => throw new IOException($"Connection '{call.ConnectionId}' does not exist."),
             };
         }

@@ -65,8 +65,8 @@ internal sealed class GroupChanges(
         if (found is null && silent.Find(one => servers.Contains(open, one)) is { } server)
         {
             throw new TimeoutException(
-                $"The server {server} may have the connection '{change.ConnectionId}', but has not confirmed the change "
-                + "of its groups. It may still make it.");
+                $"The instance {server} may have the connection '{change.ConnectionId}', but did not acknowledge the "
+                + "group change in time. The change may still take effect.");
         }
     }
 

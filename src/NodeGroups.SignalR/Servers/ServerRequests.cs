@@ -20,7 +20,9 @@ internal sealed class ServerRequests(HubChannel channel, TimeProvider time)
         {
             if (_open.Count >= Limit)
             {
-                throw new InvalidOperationException($"This hub already waits for {Limit} answers of other servers.");
+                throw new InvalidOperationException(
+                    $"Too many requests are pending. This hub is already waiting for {Limit} replies from other "
+                    + "instances.");
             }
 
             _open.Add(id = ++_lastId, request);

@@ -22,8 +22,8 @@ internal ref struct NoteWriter
         if (writer._position > BytesLimit)
         {
             throw new ArgumentException(
-                $"The message has {writer._position} bytes in all protocols of the hub together; at most {BytesLimit} "
-                + "(8 MiB) are allowed. Send a hint, and let the client fetch the rest.");
+                $"The message has {writer._position} bytes, summed over all hub protocols, but at most {BytesLimit} "
+                + "(8 MiB) are allowed. Send the location of the data instead, and let the client fetch it.");
         }
 
         byte[] bytes = new byte[writer._position];

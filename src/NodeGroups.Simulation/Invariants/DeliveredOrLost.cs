@@ -31,7 +31,7 @@ internal sealed class DeliveredOrLost : IInvariant
         string report = $"{loss.Receiver.ToShortString()} reported {loss.Count} from {loss.First} as lost";
         if (loss.Count < 1)
         {
-            return $"{report}, which is no loss.";
+            return $"{report}, which is not a valid loss.";
         }
 
         Numbers numbers = NumbersOf(loss.Receiver, loss.First);

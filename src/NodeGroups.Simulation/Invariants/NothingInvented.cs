@@ -34,6 +34,6 @@ internal sealed class NothingInvented : IInvariant
             return $"{receiver} got {rumor.Id} with other content than was published.";
         }
 
-        return delivered.IsMember ? null : $"{receiver} got {rumor.Id} but is no member.";
+        return delivered.IsMember ? null : $"{receiver} got {rumor.Id} but is not a member.";
     }
 }

@@ -63,14 +63,14 @@ public sealed record SpreadEngineOptions
             $"{nameof(MeanLatency)} must be 1 microsecond to 1 hour, not {latency}");
         require(
             NoticedAfter is not (< 0 or double.NaN),
-            $"{nameof(NoticedAfter)} must not be negative, as {NoticedAfter} is");
+            $"{nameof(NoticedAfter)} must not be negative, but is {NoticedAfter}");
         require(Rumors is >= 1 and <= RumorLimit, $"{nameof(Rumors)} must be 1 to {RumorLimit}, not {Rumors}");
         require(
             WarmUp >= 0 && WarmUp < Math.Max(1, Rumors),
             $"{nameof(WarmUp)} must be 0 to {Math.Max(1, Rumors) - 1}, not {WarmUp}");
         require(
             Senders >= 1 && Senders <= options.Live,
-            $"{nameof(Senders)} must be 1 to {options.Live}, the live nodes, not {Senders}");
+            $"{nameof(Senders)} must be 1 to {options.Live} (the number of live nodes), not {Senders}");
         require(
             Interval is > 0 and < 1e9,
             $"{nameof(Interval)} must be above 0 and below 1,000,000,000, not {Interval}");

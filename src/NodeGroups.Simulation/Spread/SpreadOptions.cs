@@ -129,7 +129,7 @@ public sealed record SpreadOptions
         {
             Require(
                 Strategy is not (SpreadStrategy.PushPull or SpreadStrategy.Rumor),
-                $"{Strategy} is a model of rounds; with latencies run the library's strategy as {nameof(Code)}");
+                $"{Strategy} models rounds, not latencies, so pass the library's strategy as {nameof(Code)} instead");
         }
 
         if (problems.Count == 0 && Nodes > 1 && Code is null)

@@ -130,7 +130,7 @@ public sealed class SpreadResult
 
     private static int RankOf(double share, int count) => share is >= 0 and <= 1
         ? Math.Max(0, (int)Math.Ceiling(share * count) - 1)
-        : throw new ArgumentOutOfRangeException(nameof(share), share, "A quantile is between 0 and 1.");
+        : throw new ArgumentOutOfRangeException(nameof(share), share, "A quantile must be between 0 and 1.");
 
     private static (double Mean, double Deviation) Moments(double[] values)
     {

@@ -21,6 +21,6 @@ internal sealed class ProgressGuard
     {
         _repeats = _last == now ? _repeats + 1 : 1;
         _last = now;
-        return _repeats > Limit ? "It wants to be advanced again and again at the same moment." : null;
+        return _repeats > Limit ? "The node repeatedly asks to be advanced without any time passing." : null;
     }
 }

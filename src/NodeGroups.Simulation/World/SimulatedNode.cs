@@ -86,7 +86,7 @@ public sealed class SimulatedNode
 
     internal NodeLife RunningLife => _life is { IsRunning: true } life
         ? life
-        : throw new InvalidOperationException($"{Name} does not run.");
+        : throw new InvalidOperationException($"{Name} is not running.");
 
     /// <summary>Returns this node's handle of a group. The node need not be a member.</summary>
     /// <param name="name">The group.</param>

@@ -143,7 +143,7 @@ public sealed class Simulation : IDisposable
         {
             if (!Step(end))
             {
-                throw new SimulationTimeoutException(Describe($"The condition did not come true within {limit}."));
+                throw new SimulationTimeoutException(Describe($"The condition did not become true within {limit}."));
             }
         }
     }

@@ -37,8 +37,8 @@ internal sealed class ProgressWatch(Thread thread)
         _blocked = isBlocked ? _blocked + 1 : Math.Max(0, _blocked - UnblockedCredit);
         if (_blocked >= BlockedChecks)
         {
-            return "A blocking wait holds the only thread of the run, so nothing else can happen. Use await instead of "
-                + $"Result, Wait or Sleep.{FindWait()}";
+            return "The only thread of the run is stuck in a blocking wait, so nothing else can happen. Use await "
+                + $"instead of Result, Wait or Sleep.{FindWait()}";
         }
 
         TimeSpan processor = Environment.CpuUsage.TotalTime;
@@ -50,14 +50,13 @@ internal sealed class ProgressWatch(Thread thread)
 
         if (processor - _processorAtProgress >= s_busyLimit)
         {
-            return $"The code has computed for {s_busyLimit.TotalSeconds} real seconds while no virtual time has "
-                + "passed. Time passes only when all code waits, so look for a loop that never awaits a timer or a "
-                + "message.";
+            return $"The code ran for {s_busyLimit.TotalSeconds} real seconds without any virtual time passing. Time "
+                + "passes only when all code waits, so look for a loop that never awaits a timer or a message.";
         }
 
         return ++_stalled < StalledChecks ? null
-            : "The run has made no progress for a real minute. Look for a wait for a socket, a process or the console, "
-                + "which a virtual run cannot have. TestCluster.Start gives a cluster in real time.";
+            : "The run made no progress for one minute of real time. Look for code that waits for a socket, a process "
+                + "or the console, which a virtual run does not support. To test in real time, use TestCluster.Start.";
     }
 
     /// <summary>Interrupts the wait, which makes its thread show its stack. That thread then stays where it is, so that

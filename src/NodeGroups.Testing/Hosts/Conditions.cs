@@ -36,11 +36,12 @@ internal sealed class Conditions(Action<Exception> fail)
                 return false;
             }
 
-            fail(new InvalidOperationException($"This must always hold, and does not: {text}"));
+            fail(new InvalidOperationException($"A condition that must always be true was false: {text}"));
         }
         catch (Exception exception)
         {
-            fail(new InvalidOperationException($"This must always hold, and threw: {text}", exception));
+            fail(new InvalidOperationException(
+                $"A condition that must always be true threw an exception: {text}", exception));
         }
 
         return true;

@@ -75,7 +75,7 @@ internal sealed class HostProcess
         _ = LiveAsync();
         if (await Task.WhenAny(_started.Task, _died.Task).ConfigureAwait(false) != _started.Task)
         {
-            throw new OperationCanceledException($"The host {_name} was crashed or killed while it started.");
+            throw new OperationCanceledException($"The host {_name} was crashed or killed during startup.");
         }
 
         await _started.Task.ConfigureAwait(false);
@@ -128,8 +128,9 @@ internal sealed class HostProcess
         if (!_exited.Task.IsCompleted)
         {
             Die(PeerSignal.Reset);
-            throw new TimeoutException($"The host {_name} has not stopped within {limit}, and was killed. Look for a "
-                + "hosted service that ignores the token of StartAsync or StopAsync, or a disposal that never ends.");
+            throw new TimeoutException(
+                $"The host {_name} did not stop within {limit}, and was killed. Look for a hosted service that ignores "
+                + "the token of StartAsync or StopAsync, or a Dispose method that never returns.");
         }
 
         (await _exited.Task.ConfigureAwait(false))?.Throw();
@@ -219,7 +220,7 @@ internal sealed class HostProcess
         else if (startFailure.SourceException is OperationCanceledException && _stopRequested.Task.IsCompleted)
         {
             startFailure = ExceptionDispatchInfo.Capture(new OperationCanceledException(
-                $"The host {_name} was stopped while it started.", startFailure.SourceException));
+                $"The host {_name} was stopped during startup.", startFailure.SourceException));
         }
 
         // After a start that has failed, the disposal cancels services, which the host takes for their failure.
@@ -268,7 +269,7 @@ internal sealed class HostProcess
         await host.StartAsync(cancellationToken).ConfigureAwait(false);
         if (host.Services.GetRequiredService<AbandonedStart>().HasHappened)
         {
-            throw new OperationCanceledException("It waited for the cluster.");
+            throw new OperationCanceledException("Startup was cancelled while the host was waiting for the cluster.");
         }
     }
 

@@ -19,7 +19,7 @@ internal sealed class ProcessNetwork(TestNetwork network, Endpoint endpoint) : I
             if (_hasEnded || endpoint.Listener is not null)
             {
                 throw new TransportException(
-                    $"Cannot listen at {endpoint.Address}: a host of a test cluster has one node.");
+                    $"Cannot listen at {endpoint.Address}, because a host of a test cluster can have only one node.");
             }
 
             return new(endpoint.Listener = _transport = new TestTransport(network, endpoint, context));

@@ -23,7 +23,8 @@ internal sealed class ProgramApplication
     {
         _name = program.GetName().Name!;
         _main = FindMain(program.EntryPoint ?? throw new ArgumentException(
-            $"The assembly {_name} has no Main. Name a type of your application's own project, such as Program."));
+            $"The assembly {_name} has no Main method. Pass a type from your application's own project, such as "
+            + "Program."));
         _configure = configure;
 
         // The test's own arguments come last, and so win. A watcher of files would have a thread of its own.
@@ -68,7 +69,7 @@ internal sealed class ProgramApplication
         }
 
         return run.Started ?? throw new InvalidOperationException(
-            $"The program {_name} has ended without starting a host. If it has caught an exception, look at its output.");
+            $"The program {_name} ended without starting a host. If it caught an exception, check its output.");
     }
 
     /// <summary>For an asynchronous <c>Main</c>, the compiler adds an entry point that blocks until its task has ended.</summary>
@@ -143,7 +144,7 @@ internal sealed class ProgramApplication
         public Task StartAsync(CancellationToken cancellationToken = default)
         {
             run.Started ??= inner;
-            throw new HostAbortedException("A test cluster starts this host.");
+            throw new HostAbortedException("The program was interrupted, because the test cluster starts this host.");
         }
 
         public Task StopAsync(CancellationToken cancellationToken = default) => Task.CompletedTask;

@@ -17,7 +17,8 @@ internal static class TestServers
         if (server?.ImplementationType?.Namespace?.StartsWith("Microsoft.AspNetCore.Server.Kestrel", StringComparison.Ordinal) == true)
         {
             Type testServer = Type.GetType($"{Package}.TestServer, {Package}") ?? throw new InvalidOperationException(
-                $"A web application runs on Microsoft's test server. Add it to your tests: dotnet add package {Package}");
+                "A web application in a test cluster needs Microsoft's test server. Add the package to your test "
+                + $"project: dotnet add package {Package}");
             services[services.IndexOf(server)] = ServiceDescriptor.Singleton(server.ServiceType, testServer);
         }
     }

@@ -4,8 +4,9 @@ namespace NodeGroups.Testing;
 internal static class RunDifference
 {
     private const string Advice =
-        "Something takes time or chance from elsewhere. Look for DateTime.UtcNow, Stopwatch, Guid.NewGuid, "
-        + "Random.Shared, a socket, a thread, or a loop over a ConcurrentDictionary or over hash codes of strings.";
+        "Some code uses a source of time or randomness that the seed does not control. Look for DateTime.UtcNow, "
+        + "Stopwatch, Guid.NewGuid, Random.Shared, a socket, a thread, or a loop over a ConcurrentDictionary or over "
+        + "hash codes of strings.";
 
     /// <returns>A failed result that ends where the runs part; null if they are alike.</returns>
     public static RunResult? Find(RunResult one, RunResult other)

@@ -46,7 +46,7 @@ internal static class SharedProcesses
             return alone;
         }
 
-        const string hint = "This run passes in a new process. Look for something that an earlier test has left behind.";
+        const string hint = "This run passes in a new process. Look for state that an earlier test left behind.";
         results[^1] = results[^1] with { Failure = $"{hint}{Environment.NewLine}{results[^1].Failure}" };
         return results;
     }

@@ -42,7 +42,7 @@ internal static class FailureText
         IEnumerable<string> shown = last.Select((line, i) =>
             i > 0 && line.Number > last[i - 1].Number + 1 ? Indent("...") + Indent(line.Text) : Indent(line.Text));
         return $"{DescribeLoggedExceptions(lines)}{s_paragraph}The last lines:{string.Concat(shown)}"
-            + (leftOut == 0 ? string.Empty : Indent($"(Lines left out in between: {leftOut}. Transcript has them.)"));
+            + (leftOut == 0 ? string.Empty : Indent($"(Lines omitted: {leftOut}. See the Transcript property.)"));
     }
 
     /// <summary>Returns type, message and stack of an exception, and then those of its causes.</summary>
@@ -101,7 +101,8 @@ internal static class FailureText
 
         if (logged.Length > shown.Length)
         {
-            text.Append(Indent($"(Further logged exceptions: {logged.Length - shown.Length}. Transcript has them.)"));
+            text.Append(Indent(
+                $"(Further logged exceptions: {logged.Length - shown.Length}. See the Transcript property.)"));
         }
 
         return text.ToString();

@@ -18,20 +18,22 @@ internal static class ScenarioArgument
     /// <exception cref="ArgumentException">The value would not arrive as it is.</exception>
     public static string Write<T>(T argument)
     {
-        const string advice = "Pass plain values: numbers, text, lists, tuples or records.";
+        const string advice = "Pass plain values, such as numbers, strings, lists, tuples or records.";
         try
         {
             string json = JsonSerializer.Serialize(argument, s_json);
             T? copy = JsonSerializer.Deserialize<T>(json, s_json);
             return JsonSerializer.Serialize(copy, s_json) == json
                 ? json
-                : throw new JsonException("It changes on its way.");
+                : throw new JsonException("The value changes when it is serialized and deserialized.");
         }
         catch (Exception exception) when (exception is JsonException or NotSupportedException
             or InvalidOperationException)
         {
             throw new ArgumentException(
-                $"A {typeof(T)} cannot travel as JSON. {exception.Message} {advice}", nameof(argument), exception);
+                $"An argument of type {typeof(T)} cannot be passed as JSON. {exception.Message} {advice}",
+                nameof(argument),
+                exception);
         }
     }
 
@@ -57,7 +59,7 @@ internal static class ScenarioArgument
         {
             if (value.GetType() != info.Type)
             {
-                throw new NotSupportedException($"A {value.GetType()} would arrive as a {info.Type}.");
+                throw new NotSupportedException($"A {value.GetType()} would be deserialized as a {info.Type}.");
             }
 
             if (isHidden)

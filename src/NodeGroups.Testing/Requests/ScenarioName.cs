@@ -19,7 +19,7 @@ internal sealed record ScenarioName(string AssemblyPath, string Type, string Met
         if (captured.Length > 0)
         {
             throw new ArgumentException(
-                $"The scenario runs in a process of its own, so it cannot capture: {string.Join(", ", captured)}. "
+                $"The scenario runs in a separate process, so it cannot capture: {string.Join(", ", captured)}. "
                 + "Make it static, and pass values with the overload that takes an argument.",
                 nameof(scenario));
         }
@@ -28,7 +28,8 @@ internal sealed record ScenarioName(string AssemblyPath, string Type, string Met
             || method.Module.Assembly is not { IsDynamic: false, Location: { Length: > 0 } path })
         {
             throw new ArgumentException(
-                "The scenario must be one lambda, or one method that is not generic, in an assembly that is a file.",
+                "The scenario must be a single lambda or non-generic method, in an assembly that was loaded from a "
+                + "file.",
                 nameof(scenario));
         }
 
@@ -52,7 +53,7 @@ internal sealed record ScenarioName(string AssemblyPath, string Type, string Met
         {
             throw new FormatException(methods.Length == 0
                 ? $"There is no scenario {Type}.{Method} in {AssemblyPath}. If it has changed, run its test again."
-                : $"Several scenarios have the name {Type}.{Method}. Give each its own.");
+                : $"Several scenarios have the name {Type}.{Method}. Give each scenario a unique name.");
         }
 
         object? target = method.IsStatic ? null : RuntimeHelpers.GetUninitializedObject(type!);

@@ -75,8 +75,9 @@ internal sealed class SavedFiles
         catch (Exception exception) when (BoundedDisk.IsProblem(exception) && _found.Length > 0)
         {
             throw new IOException(
-                $"The distributed cache cannot delete {string.Join(" and ", _found)}, so removed entries could return from there. "
-                    + $"Delete that, and run all instances as one user. {exception.Message}",
+                $"The distributed cache cannot delete {string.Join(" and ", _found)}, "
+                    + "so removed entries could be loaded again. Delete the files yourself, and run all instances as "
+                    + $"the same user. {exception.Message}",
                 exception);
         }
         catch (Exception exception) when (BoundedDisk.IsProblem(exception))
