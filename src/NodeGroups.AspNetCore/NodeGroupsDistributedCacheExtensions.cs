@@ -14,9 +14,9 @@ public static class NodeGroupsDistributedCacheExtensions
 {
     /// <summary>Adds an <see cref="IDistributedCache"/> that keeps every entry in the memory of every instance.
     /// Sessions are committed before their response starts.</summary>
-    /// <param name="services">The services, which need a node, too.</param>
-    /// <param name="configure">Sets options.</param>
-    /// <returns>The same services.</returns>
+    /// <param name="services">The service collection. Also call <c>AddNodeGroups</c> on it.</param>
+    /// <param name="configure">A callback that configures the options.</param>
+    /// <returns>The same service collection.</returns>
     /// <remarks>Reads are local. A write returns when every instance that may serve reads has it. The entries are lost
     /// when the last instance stops, unless it shuts down gracefully with
     /// <see cref="NodeGroupsCacheOptions.KeepOnDiskFor"/>. During a network partition, each side serves its own copy.

@@ -5,25 +5,27 @@ using Microsoft.Extensions.DependencyInjection;
 
 namespace NodeGroups;
 
-/// <summary>Adds a live picture of the cluster to a web application.</summary>
+/// <summary>Adds the cluster's live page to a web application.</summary>
 public static class NodeGroupsEndpointRouteBuilderExtensions
 {
-    /// <summary>Maps a page that shows the cluster of the container's node, and the JSON behind it.</summary>
+    /// <summary>Maps the live page, which shows the cluster of the application's node, and the page's JSON
+    /// endpoints.</summary>
     /// <param name="endpoints">The application's endpoints.</param>
     /// <param name="pattern">The path of the page.</param>
-    /// <returns>The endpoints, to add conventions such as <c>RequireAuthorization("operators")</c>.</returns>
+    /// <returns>A builder for adding conventions such as <c>RequireAuthorization("operators")</c>.</returns>
     /// <exception cref="InvalidOperationException"><c>AddNodeGroups</c> was not called.</exception>
     /// <remarks>
     /// <para>
     /// The application's authorization decides who sees the page. Without <c>RequireAuthorization</c>,
-    /// <c>AllowAnonymous</c> or a fallback policy, only browsers on this machine do; all others get 404, as do
-    /// pages of other sites and requests with a sign of a proxy. A proxy that leaves no sign cannot be detected, so
-    /// outside the environment <c>Development</c> the start logs a warning.
+    /// <c>AllowAnonymous</c> or a fallback policy, only browsers on this machine can see it. Other
+    /// clients get status 404, as do requests from other sites and requests that appear to come through a proxy.
+    /// A proxy that adds no headers cannot always be detected, so a warning is logged at startup unless the
+    /// environment is <c>Development</c>.
     /// </para>
     /// <para>
-    /// Below the path are <c>state</c> (a <see cref="ClusterStatus"/>), <c>member</c> (the <see cref="NodeStatus"/> of
-    /// the member <c>id</c>) and <c>test</c>, which sends a test message to all members. It has to be a POST with the
-    /// header <c>X-NodeGroups</c>.
+    /// The endpoints under the path are <c>state</c> (a <see cref="ClusterStatus"/>), <c>member</c> (the
+    /// <see cref="NodeStatus"/> of the member <c>id</c>) and <c>test</c>, which sends a test message to all members.
+    /// A request to <c>test</c> must be a POST with the header <c>X-NodeGroups</c>.
     /// </para>
     /// </remarks>
     public static IEndpointConventionBuilder MapNodeGroups(

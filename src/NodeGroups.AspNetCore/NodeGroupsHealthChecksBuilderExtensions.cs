@@ -8,8 +8,8 @@ public static class NodeGroupsHealthChecksBuilderExtensions
 {
     /// <summary>Adds two checks: <c>nodegroups-ready</c> with the tag <c>ready</c>, and <c>nodegroups-live</c> with the
     /// tag <c>live</c>.</summary>
-    /// <param name="builder">The health checks.</param>
-    /// <returns>The same health checks.</returns>
+    /// <param name="builder">The health checks builder.</param>
+    /// <returns>The same builder.</returns>
     /// <remarks>
     /// <para>
     /// The readiness check passes from the node's join until its shutdown. The failure of other members never fails it,

@@ -6,15 +6,16 @@ using NodeGroups.Runtime;
 
 namespace NodeGroups;
 
-/// <summary>Lets the evictions of ASP.NET Core's output cache reach all instances.</summary>
+/// <summary>Extends evictions from ASP.NET Core's output cache to all instances.</summary>
 public static class NodeGroupsOutputCacheExtensions
 {
     /// <summary>Adds the output cache, with an <see cref="IOutputCacheStore.EvictByTagAsync"/> that evicts on all instances.</summary>
-    /// <param name="services">The services, which need a node, too.</param>
-    /// <returns>The same services.</returns>
+    /// <param name="services">The service collection. Also call <c>AddNodeGroups</c> on it.</param>
+    /// <returns>The same service collection.</returns>
     /// <exception cref="InvalidOperationException">Another <see cref="IOutputCacheStore"/> is registered.</exception>
-    /// <remarks>Each instance keeps its own pages in the framework's store, within <see cref="OutputCacheOptions.SizeLimit"/>.
-    /// Call <c>AddOutputCache</c> before or after this to set options and policies.</remarks>
+    /// <remarks>Each instance keeps its own responses in the framework's store, up to
+    /// <see cref="OutputCacheOptions.SizeLimit"/>. To set options and policies, call <c>AddOutputCache</c> before or
+    /// after this method.</remarks>
     public static IServiceCollection AddNodeGroupsOutputCache(this IServiceCollection services)
     {
         ArgumentNullException.ThrowIfNull(services);

@@ -13,8 +13,8 @@ public static class NodeGroupsRateLimitingExtensions
     /// <summary>Enables rate limits that count across all instances, for <see cref="NodeGroupsRateLimitPartition"/> and
     /// <see cref="AddNodeGroupsFixedWindowLimiter"/>. A rejected request gets a <c>Retry-After</c> header, unless the
     /// application sets one. The framework's own limiters still count per instance.</summary>
-    /// <param name="services">The services, which need a node, too.</param>
-    /// <returns>The same services.</returns>
+    /// <param name="services">The service collection. Also call <c>AddNodeGroups</c> on it.</param>
+    /// <returns>The same service collection.</returns>
     public static IServiceCollection AddNodeGroupsRateLimiting(this IServiceCollection services)
     {
         ArgumentNullException.ThrowIfNull(services);
@@ -41,10 +41,10 @@ public static class NodeGroupsRateLimitingExtensions
     /// It needs <see cref="AddNodeGroupsRateLimiting"/>.</summary>
     /// <param name="options">The options of the middleware.</param>
     /// <param name="policyName">The name by which endpoints require the policy.</param>
-    /// <param name="configureOptions">Sets the limit and the window.</param>
+    /// <param name="configureOptions">A callback that sets the limit and the window.</param>
     /// <returns>The same options.</returns>
-    /// <exception cref="ArgumentException">The options have a queue, lack a limit or a window, or have a window of more
-    /// than 365 days.</exception>
+    /// <exception cref="ArgumentException"><c>QueueLimit</c> is not 0, the limit or the window is not set, or the
+    /// window is longer than 365 days.</exception>
     public static RateLimiterOptions AddNodeGroupsFixedWindowLimiter(
         this RateLimiterOptions options, string policyName, Action<FixedWindowRateLimiterOptions> configureOptions)
     {
@@ -58,9 +58,11 @@ public static class NodeGroupsRateLimitingExtensions
             starter => PolicyLimiters.Create(starter, new LimiterScope(policyName, IsGlobal: false), key: null, limit)));
     }
 
-    /// <summary>Returns how many permits a request has left, in code that runs after <c>UseRateLimiter</c> or in <c>OnRejected</c>.</summary>
+    /// <summary>Returns how many permits remain for the request's rate limit. Call this method in code that runs after
+    /// <c>UseRateLimiter</c>, or in <c>OnRejected</c>.</summary>
     /// <param name="httpContext">The request.</param>
-    /// <returns>The balance of the limit for all instances that has the fewest permits left, or null if none has decided the request.</returns>
+    /// <returns>The balance of the NodeGroups rate limit that has the fewest permits left, or null if no such limit was
+    /// applied to the request.</returns>
     public static PermitBalance? GetPermitBalance(this HttpContext httpContext)
     {
         ArgumentNullException.ThrowIfNull(httpContext);

@@ -10,15 +10,15 @@ public static class NodeGroupsServiceEndpointExtensions
 {
     /// <summary>Offers this instance as a service while its web server accepts requests. Members with the package
     /// <c>NodeGroups.ServiceDiscovery</c> then reach it at <c>http://name</c> or <c>https://name</c>.</summary>
-    /// <param name="services">The services, which need a node, too.</param>
+    /// <param name="services">The service collection. Also call <c>AddNodeGroups</c> on it.</param>
     /// <param name="name">The service's name: up to 63 ASCII letters, digits, hyphens and underscores. Case does not matter.
     /// A named endpoint of the service has the form <c>_grpc.catalog</c>.</param>
-    /// <param name="url">The address to offer, such as a second port or the host name of a certificate. Its host may be <c>*</c> for
-    /// the node's own. By default, the addresses of the web server are offered, except ports with another name.
-    /// A test server has none.</param>
-    /// <returns>The same services.</returns>
-    /// <exception cref="ArgumentException">The name is <c>localhost</c>, an IP address or otherwise not valid, or the URL is not
-    /// one of HTTP or HTTPS without a path.</exception>
+    /// <param name="url">The address to offer, for example a second port or the host name of a certificate. The host
+    /// <c>*</c> stands for the node's host. By default, the web server's addresses are offered, except for ports that
+    /// are offered under another name. A test server has no addresses.</param>
+    /// <returns>The same service collection.</returns>
+    /// <exception cref="ArgumentException">The name is <c>localhost</c>, an IP address or otherwise not valid, or the
+    /// URL is not an HTTP or HTTPS URL without a path.</exception>
     /// <remarks>On shutdown, the web server keeps running for 1.5 seconds while callers learn of the withdrawal. That
     /// wait takes at most a third of <c>ShutdownTimeout</c>, and <c>StopApplication</c> returns after it. The
     /// application's health checks run every five seconds, or as <c>HealthCheckPublisherOptions</c> specifies, and

@@ -4,8 +4,8 @@ using ZiggyCreatures.Caching.Fusion.Backplane;
 
 namespace NodeGroups.Caching;
 
-/// <summary>A backplane for one FusionCache. It spreads notices by gossip, and clears the cache's memory if it may
-/// have missed one. With a container, use <c>WithNodeGroupsBackplane</c>. Thread-safe.</summary>
+/// <summary>A thread-safe backplane for one FusionCache, which publishes invalidations by gossip and clears the cache's
+/// memory if it may have missed one. With dependency injection, use <c>WithNodeGroupsBackplane</c> instead.</summary>
 public sealed partial class NodeGroupsBackplane : IFusionCacheBackplane
 {
     private readonly CacheContext _context;
@@ -17,9 +17,9 @@ public sealed partial class NodeGroupsBackplane : IFusionCacheBackplane
     /// <summary>Initializes a new instance of the <see cref="NodeGroupsBackplane"/> class.</summary>
     /// <param name="node">The node. It need not have started yet, and several backplanes can share it.</param>
     /// <param name="options">The options; null for the defaults.</param>
-    /// <param name="cacheOptions">The options of the cache. They give its name for logs and metrics, and
-    /// the keys of its tags.</param>
-    /// <param name="loggerFactory">Where to log; null for nowhere.</param>
+    /// <param name="cacheOptions">The options of the cache, which determine its name in logs and metrics, and the keys
+    /// of its tags.</param>
+    /// <param name="loggerFactory">The logger factory, or null for no logging.</param>
     public NodeGroupsBackplane(
         INode node,
         NodeGroupsBackplaneOptions? options = null,
@@ -53,10 +53,10 @@ public sealed partial class NodeGroupsBackplane : IFusionCacheBackplane
 
     internal NoticeSender Sender { get; }
 
-    /// <summary>Subscribes, at once if the node has started and otherwise when it has. It never blocks.</summary>
+    /// <summary>Subscribes to invalidations as soon as the node has started. This method never blocks.</summary>
     /// <param name="options">The cache's channel and handlers.</param>
     /// <exception cref="ArgumentException">The options have no channel or no handler for messages.</exception>
-    /// <exception cref="InvalidOperationException">A cache has subscribed already.</exception>
+    /// <exception cref="InvalidOperationException">A cache has already subscribed to this backplane.</exception>
     public void Subscribe(BackplaneSubscriptionOptions options)
     {
         ArgumentNullException.ThrowIfNull(options);
@@ -96,7 +96,8 @@ public sealed partial class NodeGroupsBackplane : IFusionCacheBackplane
         return ValueTask.CompletedTask;
     }
 
-    /// <summary>Stops receiving. Notices that are still queued are published all the same.</summary>
+    /// <summary>Stops receiving invalidations. Outgoing invalidations that are already queued are still
+    /// published.</summary>
     public void Unsubscribe() => Interlocked.Exchange(ref _subscription, null)?.Listener.Dispose();
 
     /// <inheritdoc cref="Unsubscribe"/>
@@ -107,7 +108,8 @@ public sealed partial class NodeGroupsBackplane : IFusionCacheBackplane
         return ValueTask.CompletedTask;
     }
 
-    /// <summary>Queues a message. It never blocks: if the queue is full, all caches clear themselves instead.</summary>
+    /// <summary>Queues a message without blocking. If the queue is full, the cache is cleared on all instances
+    /// instead.</summary>
     /// <param name="message">The message.</param>
     /// <param name="options">The options of the change.</param>
     /// <param name="token">Not used.</param>
@@ -122,10 +124,11 @@ public sealed partial class NodeGroupsBackplane : IFusionCacheBackplane
         _ = OnPublishingAsync(message, options);
     }
 
-    /// <summary>Queues a message, and waits for room if the node is running.</summary>
+    /// <summary>Queues a message. If the queue is full and the node is running, this method waits for space.</summary>
     /// <param name="message">The message.</param>
     /// <param name="options">The options of the change.</param>
-    /// <param name="token">Ends waiting for room. All caches then clear themselves instead.</param>
+    /// <param name="token">A token that cancels the wait for space. The cache is then cleared on all instances
+    /// instead.</param>
     /// <returns>A task that completes when the message is queued.</returns>
     /// <exception cref="ArgumentException">The message is not valid.</exception>
     public async ValueTask PublishAsync(

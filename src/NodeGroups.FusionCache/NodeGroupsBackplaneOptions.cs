@@ -7,8 +7,8 @@ public sealed class NodeGroupsBackplaneOptions
     /// <see href="../docs/caches.md#fusioncache">FusionCache</see> invalidates it on the other instances. Switch it off for a
     /// cache without an L2 cache.</summary>
     /// <value>True by default.</value>
-    /// <remarks>FusionCache reports the result of a factory in the same way as <c>Set</c>. So without a second level,
-    /// instances keep evicting each other's entries. With false, removals, tags and clearing still reach all
-    /// instances, but <c>Set</c> does not.</remarks>
+    /// <remarks>FusionCache reports the result of a factory in the same way as <c>Set</c>, so without an L2 cache,
+    /// instances keep evicting each other's entries. If this option is false, removing a key, removing a tag and
+    /// clearing the cache still reach all instances, but <c>Set</c> does not.</remarks>
     public bool InvalidateOnSet { get; set; } = true;
 }

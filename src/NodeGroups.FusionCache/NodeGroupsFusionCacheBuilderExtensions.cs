@@ -6,7 +6,7 @@ using ZiggyCreatures.Caching.Fusion.Backplane;
 
 namespace NodeGroups;
 
-/// <summary>Connects FusionCache to the container's node.</summary>
+/// <summary>Connects FusionCache to the application's node.</summary>
 public static class NodeGroupsFusionCacheBuilderExtensions
 {
     private const string Line = "AddFusionCache().WithNodeGroupsBackplane()";
@@ -14,10 +14,10 @@ public static class NodeGroupsFusionCacheBuilderExtensions
     /// <summary>Gives the cache a backplane that reaches the other instances by gossip. An instance that may have
     /// missed an invalidation clears its memory.</summary>
     /// <param name="builder">The result of <c>AddFusionCache</c>.</param>
-    /// <param name="configure">Sets options.</param>
+    /// <param name="configure">A callback that configures the options.</param>
     /// <returns>The same builder.</returns>
-    /// <remarks>The host does not start without a node, nor if the cache gets a second backplane.</remarks>
-    /// <exception cref="InvalidOperationException">The cache has a backplane already.</exception>
+    /// <remarks>The host does not start if no node is registered, or if the cache gets a second backplane.</remarks>
+    /// <exception cref="InvalidOperationException">The cache already has a backplane.</exception>
     public static IFusionCacheBuilder WithNodeGroupsBackplane(
         this IFusionCacheBuilder builder, Action<NodeGroupsBackplaneOptions>? configure = null)
     {

@@ -17,7 +17,7 @@ public static class NodeGroupsHybridCacheBuilderExtensions
     /// <remarks>This method connects every <see cref="HybridCache"/> that is already registered. A keyed cache is
     /// connected to the caches with the same key, compared as strings. The host does not start unless you also call
     /// <c>AddNodeGroups</c>.</remarks>
-    /// <exception cref="InvalidOperationException">All caches are connected already.</exception>
+    /// <exception cref="InvalidOperationException">All registered caches are already connected.</exception>
     public static IHybridCacheBuilder AddNodeGroups(this IHybridCacheBuilder builder)
     {
         ArgumentNullException.ThrowIfNull(builder);

@@ -9,9 +9,10 @@ namespace NodeGroups;
 public static class NodeGroupsServiceDiscoveryExtensions
 {
     /// <summary>Resolves an address such as <c>http://catalog</c> to the members that have called
-    /// <c>AddNodeGroupsServiceEndpoint("catalog")</c>. Suspected, unhealthy and slow members are left out while enough others remain.</summary>
-    /// <param name="services">The services, which need a node, too.</param>
-    /// <returns>The same services.</returns>
+    /// <c>AddNodeGroupsServiceEndpoint("catalog")</c>. Suspect, unhealthy and slow members are skipped as long as
+    /// enough other members remain.</summary>
+    /// <param name="services">The service collection. Also call <c>AddNodeGroups</c> on it.</param>
+    /// <returns>The same service collection.</returns>
     /// <remarks>Endpoints in the configuration take precedence over members, and members over DNS, in any order of
     /// registration.</remarks>
     public static IServiceCollection AddNodeGroupsServiceEndpointProvider(this IServiceCollection services)
@@ -36,9 +37,9 @@ public static class NodeGroupsServiceDiscoveryExtensions
     }
 
     /// <summary>Resolves addresses to members as <see cref="AddNodeGroupsServiceEndpointProvider(IServiceCollection)"/> does, with options.</summary>
-    /// <param name="services">The services, which need a node, too.</param>
-    /// <param name="configure">Sets the options.</param>
-    /// <returns>The same services.</returns>
+    /// <param name="services">The service collection. Also call <c>AddNodeGroups</c> on it.</param>
+    /// <param name="configure">A callback that configures the options.</param>
+    /// <returns>The same service collection.</returns>
     public static IServiceCollection AddNodeGroupsServiceEndpointProvider(
         this IServiceCollection services, Action<NodeGroupsServiceEndpointProviderOptions> configure)
     {

@@ -8,8 +8,8 @@ public sealed partial class TestCluster
 {
     /// <summary>Gets or sets the probability that a frame is lost, from 0 to 1.</summary>
     /// <value>0 by default.</value>
-    /// <remarks>This is harsher than a real network, where TCP repeats a lost packet. A call whose request or reply is
-    /// lost times out.</remarks>
+    /// <remarks>This loss is harsher than on a real network, where TCP retransmits a lost packet. A call whose request
+    /// or reply is lost times out.</remarks>
     /// <exception cref="ArgumentOutOfRangeException">The value is not from 0 to 1.</exception>
     public double Loss
     {
@@ -26,8 +26,8 @@ public sealed partial class TestCluster
         }
     }
 
-    /// <summary>Gets or sets the mean time that a frame needs from one host to another. The seed varies it by up to a
-    /// quarter for each frame.</summary>
+    /// <summary>Gets or sets the mean time that a frame takes from one host to another. Each frame's latency varies
+    /// randomly by up to a quarter, depending on the seed.</summary>
     /// <value>0.5 milliseconds by default; at most one hour.</value>
     /// <exception cref="ArgumentOutOfRangeException">The value is negative or above one hour.</exception>
     public TimeSpan Latency
@@ -42,9 +42,10 @@ public sealed partial class TestCluster
         }
     }
 
-    /// <summary>Gets or sets whether a cut that lasts 30 seconds ends the connections across it, as with TCP. The
-    /// frames that wait in them are then lost.</summary>
-    /// <value>False by default: frames wait for as long as the cut lasts. Set it before you cut.</value>
+    /// <summary>Gets or sets whether a partition that lasts 30 seconds closes the connections across it, as with TCP.
+    /// The frames that are queued in those connections are then lost.</summary>
+    /// <value>False by default, so frames stay queued for as long as the partition lasts. Set this property before you
+    /// create the partition.</value>
     public bool CutsEndConnections
     {
         get => _world.Network.CutsEndConnections;
@@ -53,8 +54,8 @@ public sealed partial class TestCluster
 
     /// <summary>Returns the link that the hosts of two zones share. It has no limit and no delay until you set them.</summary>
     /// <param name="zone">A <see cref="TestHostSetup.Zone"/>, which need not have a host yet.</param>
-    /// <param name="otherZone">Another one.</param>
-    /// <returns>The link, which is the same for both orders.</returns>
+    /// <param name="otherZone">The other zone.</param>
+    /// <returns>The link. The order of the two zones does not matter.</returns>
     /// <exception cref="ArgumentException">A name is empty, or both are the same.</exception>
     public TestZoneLink LinkBetween(string zone, string otherZone)
     {
@@ -64,17 +65,19 @@ public sealed partial class TestCluster
             ?? throw new ArgumentException($"A link needs two zones, but both are '{zone}'.", nameof(otherZone));
     }
 
-    /// <summary>Cuts the network between two hosts, in both directions. Each still reaches all other hosts.</summary>
+    /// <summary>Partitions the network between two hosts, in both directions. Both hosts can still reach all other
+    /// hosts.</summary>
     /// <param name="one">A host.</param>
     /// <param name="other">Another host.</param>
-    /// <remarks>As with TCP, frames wait until the cut heals, and are lost if a node gives the connection up
-    /// before.</remarks>
+    /// <remarks>As with TCP, frames are queued until the partition ends. They are lost if a node closes the connection
+    /// before then.</remarks>
     public void Cut(TestHost one, TestHost other) => Cut([Own(one)], [Own(other)]);
 
-    /// <summary>Cuts the network between each host of one side and each of the other, in both directions.</summary>
-    /// <param name="side">Some hosts.</param>
-    /// <param name="otherSide">Other hosts.</param>
-    /// <exception cref="ArgumentException">A side is empty, or a host is on both.</exception>
+    /// <summary>Partitions the network so that no host on one side can reach a host on the other, in either
+    /// direction.</summary>
+    /// <param name="side">The hosts on one side.</param>
+    /// <param name="otherSide">The hosts on the other side.</param>
+    /// <exception cref="ArgumentException">A side is empty, or a host is on both sides.</exception>
     public void Cut(IEnumerable<TestHost> side, IEnumerable<TestHost> otherSide)
     {
         ArgumentNullException.ThrowIfNull(side);
@@ -93,8 +96,8 @@ public sealed partial class TestCluster
         }
     }
 
-    /// <summary>Cuts one direction between two hosts. An open connection still works in the other direction, but no new
-    /// one can be made.</summary>
+    /// <summary>Blocks traffic from one host to another. An open connection still works in the other direction, but no
+    /// new connection can be made.</summary>
     /// <param name="from">The host whose frames do not arrive.</param>
     /// <param name="to">The host that does not receive them.</param>
     public void CutOneWay(TestHost from, TestHost to)
@@ -104,14 +107,14 @@ public sealed partial class TestCluster
         _world.Network.Cut(from.Endpoint, to.Endpoint);
     }
 
-    /// <summary>Removes all cuts. <see cref="Loss"/> and <see cref="Latency"/> stay as they are.</summary>
+    /// <summary>Ends all partitions. <see cref="Loss"/> and <see cref="Latency"/> are not changed.</summary>
     public void Heal()
     {
         _world.Log("heal all cuts");
         _world.Network.HealAll();
     }
 
-    /// <summary>Removes the cuts between two hosts.</summary>
+    /// <summary>Ends the partitions between two hosts.</summary>
     /// <param name="one">A host.</param>
     /// <param name="other">Another host.</param>
     public void Heal(TestHost one, TestHost other)
@@ -120,8 +123,8 @@ public sealed partial class TestCluster
         _world.Network.Heal(one.Endpoint, other.Endpoint);
     }
 
-    /// <summary>Ends a host as a power failure would. Its timers and its network stop, and no <c>finally</c> block
-    /// runs. Other nodes hear nothing, and notice it by their probes.</summary>
+    /// <summary>Crashes a host as a power failure would: its timers and its network stop, and no <c>finally</c> block
+    /// runs. Other nodes are not notified, and detect the crash when their probes fail.</summary>
     /// <param name="host">The host.</param>
     public void Crash(TestHost host)
     {
@@ -130,9 +133,9 @@ public sealed partial class TestCluster
         _world.Network.SetSilent(host.Endpoint, true);
     }
 
-    /// <summary>Ends a host's process as <c>kill -9</c> would. It differs from <see cref="Crash"/> in that the machine
-    /// resets and refuses connections, so other nodes notice it much sooner.</summary>
-    /// <param name="host">The host. If it does not run, nothing happens.</param>
+    /// <summary>Ends a host's process as <c>kill -9</c> would. Unlike after <see cref="Crash"/>, the machine resets and
+    /// refuses connections, so other nodes detect the failure much sooner.</summary>
+    /// <param name="host">The host. If it is not running, nothing happens.</param>
     public void Kill(TestHost host)
     {
         if (Own(host).Process is { HasEnded: false } process)
@@ -143,11 +146,12 @@ public sealed partial class TestCluster
         }
     }
 
-    /// <summary>Pauses a host's process, as a long garbage collection or a suspended machine would. Its timers and the
-    /// frames for it wait, while its clock runs on. The scenario continues at once.</summary>
-    /// <param name="host">The host. If it does not run, nothing happens.</param>
+    /// <summary>Pauses a host's process, as a long garbage collection or a suspended machine would. The host's timers
+    /// and incoming frames wait, but its clock keeps running.</summary>
+    /// <param name="host">The host. If it is not running, nothing happens.</param>
     /// <param name="duration">The time after which the process continues; at most 30 days.</param>
     /// <exception cref="ArgumentOutOfRangeException">The duration is negative or too long.</exception>
+    /// <remarks>This method returns immediately, so the scenario continues during the pause.</remarks>
     public void Pause(TestHost host, TimeSpan duration)
     {
         ArgumentOutOfRangeException.ThrowIfLessThan(duration, TimeSpan.Zero);

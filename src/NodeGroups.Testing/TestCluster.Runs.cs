@@ -7,11 +7,11 @@ public sealed partial class TestCluster
 {
     private static readonly TimeSpan s_checkInterval = TimeSpan.FromMilliseconds(10);
 
-    /// <summary>Runs a scenario in virtual time, in a process of its own.</summary>
-    /// <param name="seed">The seed of all chance. The same seed repeats the run exactly.</param>
-    /// <param name="scenario">The scenario: a static lambda or method, as it can take nothing from this
-    /// process.</param>
-    /// <param name="cancellationToken">Ends the process of the run.</param>
+    /// <summary>Runs a scenario in virtual time, in a separate process.</summary>
+    /// <param name="seed">The seed of all randomness. The same seed repeats the run exactly.</param>
+    /// <param name="scenario">The scenario. It must be a static lambda or method, because it cannot use the state of
+    /// this process.</param>
+    /// <param name="cancellationToken">A token that ends the process of the run.</param>
     /// <returns>The run.</returns>
     /// <exception cref="ArgumentException">The scenario captures variables.</exception>
     /// <exception cref="TestClusterException">The scenario failed, or did something that cannot be
@@ -20,15 +20,15 @@ public sealed partial class TestCluster
         int seed, Func<TestCluster, Task> scenario, CancellationToken cancellationToken = default) =>
         Runs.RunAsync(RunRequest.For(scenario, [seed]), cancellationToken);
 
-    /// <summary>Runs a scenario with an argument in virtual time, in a process of its own.</summary>
+    /// <summary>Runs a scenario with an argument in virtual time, in a separate process.</summary>
     /// <typeparam name="T">The argument's type.</typeparam>
-    /// <param name="seed">The seed of all chance. The same seed repeats the run exactly.</param>
-    /// <param name="argument">A value for the scenario. Its public properties and fields travel as JSON.</param>
+    /// <param name="seed">The seed of all randomness. The same seed repeats the run exactly.</param>
+    /// <param name="argument">A value for the scenario. Its public properties and fields are passed as JSON.</param>
     /// <param name="scenario">The scenario: a static lambda or method.</param>
-    /// <param name="cancellationToken">Ends the process of the run.</param>
+    /// <param name="cancellationToken">A token that ends the process of the run.</param>
     /// <returns>The run.</returns>
-    /// <exception cref="ArgumentException">The scenario captures variables, or JSON cannot carry the
-    /// argument.</exception>
+    /// <exception cref="ArgumentException">The scenario captures variables, or the argument cannot be passed as
+    /// JSON.</exception>
     /// <exception cref="TestClusterException">The scenario failed, or did something that cannot be
     /// simulated.</exception>
     public static Task<TestRun> RunAsync<T>(
@@ -38,10 +38,10 @@ public sealed partial class TestCluster
     /// <summary>Runs a scenario once for each of many seeds, in one process, until one fails.</summary>
     /// <param name="seeds">The seeds, for example <c>Enumerable.Range(1, 100)</c>.</param>
     /// <param name="scenario">The scenario: a static lambda or method.</param>
-    /// <param name="cancellationToken">Ends the processes of the runs.</param>
+    /// <param name="cancellationToken">A token that ends the processes of the runs.</param>
     /// <returns>The runs, each with only the last 100 lines of its transcript.</returns>
-    /// <remarks>The first seed runs in a second process, too, to check that the scenario repeats. A seed that fails is
-    /// run again alone, to check that no static field of an earlier run has caused it.</remarks>
+    /// <remarks>The first seed also runs in a second process, to check that the scenario is repeatable. A seed that
+    /// fails is run again alone, to check that a static field from an earlier run did not cause the failure.</remarks>
     /// <exception cref="ArgumentException">The scenario captures variables, or there is no seed.</exception>
     /// <exception cref="TestClusterException">A run failed, or two runs of one seed differ.</exception>
     public static Task<IReadOnlyList<TestRun>> RunManyAsync(
@@ -52,12 +52,12 @@ public sealed partial class TestCluster
     /// fails.</summary>
     /// <typeparam name="T">The argument's type.</typeparam>
     /// <param name="seeds">The seeds, for example <c>Enumerable.Range(1, 100)</c>.</param>
-    /// <param name="argument">A value for the scenario. Its public properties and fields travel as JSON.</param>
+    /// <param name="argument">A value for the scenario. Its public properties and fields are passed as JSON.</param>
     /// <param name="scenario">The scenario: a static lambda or method.</param>
-    /// <param name="cancellationToken">Ends the processes of the runs.</param>
+    /// <param name="cancellationToken">A token that ends the processes of the runs.</param>
     /// <returns>The runs, each with only the last 100 lines of its transcript.</returns>
-    /// <exception cref="ArgumentException">The scenario captures variables, there is no seed, or JSON cannot carry the
-    /// argument.</exception>
+    /// <exception cref="ArgumentException">The scenario captures variables, there is no seed, or the argument cannot be
+    /// passed as JSON.</exception>
     /// <exception cref="TestClusterException">A run failed, or two runs of one seed differ.</exception>
     public static Task<IReadOnlyList<TestRun>> RunManyAsync<T>(
         IEnumerable<int> seeds,
@@ -66,10 +66,10 @@ public sealed partial class TestCluster
         CancellationToken cancellationToken = default) =>
         Runs.RunManyAsync(RunRequest.For(scenario, seeds, argument), cancellationToken);
 
-    /// <summary>Creates a cluster in real time and in this process, for tests with a database and for
-    /// breakpoints.</summary>
-    /// <param name="seed">The seed of ids, delays and losses. Threads and timers still vary, so it does not repeat a
-    /// run.</param>
+    /// <summary>Creates a cluster that runs in real time in this process. Use it for tests with a database server, or
+    /// to debug with breakpoints.</summary>
+    /// <param name="seed">The seed for IDs, delays and losses. Threads and timers still vary, so the same seed does not
+    /// repeat a run.</param>
     /// <returns>The cluster, without hosts. Dispose it with <c>await using</c>.</returns>
     public static TestCluster Start(int seed = 1)
     {

@@ -6,7 +6,8 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups.Testing;
 
-/// <summary>Hosts that run your application with real nodes, on a network that a test can cut. Thread-safe.</summary>
+/// <summary>Hosts that run your application with real nodes, on a network that a test can partition.
+/// Thread-safe.</summary>
 /// <remarks><see cref="RunAsync(int, Func{TestCluster, Task}, CancellationToken)"/> runs a scenario in virtual time,
 /// where a seed repeats it exactly. <see cref="Start"/> gives the same cluster in real time.</remarks>
 public sealed partial class TestCluster : IAsyncDisposable
@@ -56,7 +57,8 @@ public sealed partial class TestCluster : IAsyncDisposable
     /// <summary>Gets the seed of the run.</summary>
     public int Seed => _world.Seed;
 
-    /// <summary>Gets random numbers that the seed decides, for the scenario and for your application.</summary>
+    /// <summary>Gets a random number generator that is derived from the seed, for the scenario and for your
+    /// application.</summary>
     /// <remarks>Like any <see cref="System.Random"/>, it is not thread-safe, which matters only in real time.</remarks>
     public Random Random { get; }
 
@@ -66,7 +68,8 @@ public sealed partial class TestCluster : IAsyncDisposable
     /// <summary>Gets the time since the cluster was created.</summary>
     public TimeSpan Elapsed => Clock.GetElapsedTime(_started);
 
-    /// <summary>Gets all hosts in the order of their first start, also those that no longer run.</summary>
+    /// <summary>Gets all hosts in the order in which they first started, including hosts that are no longer
+    /// running.</summary>
     public IReadOnlyList<TestHost> Hosts => Volatile.Read(ref _hosts);
 
     /// <summary>Gets the latest 10,000 lines of the run so far: the scenario's steps and the hosts' logs.</summary>
@@ -86,9 +89,10 @@ public sealed partial class TestCluster : IAsyncDisposable
         }
     } = TimeSpan.FromHours(1);
 
-    /// <summary>Gets or sets whether code may start timers of the system's clock. If one fires, the seed no longer
-    /// repeats the run.</summary>
-    /// <value>False by default: such a timer fails a virtual run at once. It has no effect in real time.</value>
+    /// <summary>Gets or sets whether code may start timers on the system clock. If such a timer fires, the seed no
+    /// longer repeats the run.</summary>
+    /// <value>False by default, so starting such a timer fails a virtual run immediately. This property has no effect
+    /// in real time.</value>
     public bool AllowsRealTimers { get; set; }
 
     internal Conditions Conditions { get; }
@@ -96,29 +100,29 @@ public sealed partial class TestCluster : IAsyncDisposable
     /// <summary>Gets the lines of <see cref="Transcript"/> with their event IDs.</summary>
     internal TranscriptLine[] Lines => _world.Transcript.Lines;
 
-    /// <summary>Starts a host, whose node joins those of the other hosts.</summary>
+    /// <summary>Starts a host, whose node joins the nodes of the other hosts.</summary>
     /// <param name="name">The name of the host and of its node.</param>
-    /// <param name="configure">Adds your application to the host. It runs again for each restart. Null for a node
-    /// alone.</param>
+    /// <param name="configure">A callback that adds your application to the host, and runs again for each restart. Pass
+    /// null to run only a node.</param>
     /// <returns>The host, once its node has joined and its hosted services have started.</returns>
-    /// <remarks>The host starts empty, without configuration files or variables. After <paramref name="configure"/>,
-    /// the cluster sets the <see cref="TimeProvider"/> and the node's name, address, seed nodes and
+    /// <remarks>The host reads no configuration files or environment variables. After <paramref name="configure"/> has
+    /// run, the cluster sets the <see cref="TimeProvider"/> and the node's name, address, seed nodes and
     /// transport.</remarks>
     /// <exception cref="ArgumentException">The name is not valid, or another host has it.</exception>
-    /// <exception cref="OperationCanceledException">The host was crashed, killed or stopped meanwhile.</exception>
+    /// <exception cref="OperationCanceledException">The host was crashed, killed or stopped during startup.</exception>
     public Task<TestHost> StartAsync(string name, Action<IHostApplicationBuilder>? configure = null) =>
         StartAsync(name, configure, new TestHostSetup());
 
     /// <summary>Starts a host at an address of your choice, or with the application's own seed nodes.</summary>
     /// <param name="name">The name of the host and of its node.</param>
-    /// <param name="configure">Adds your application to the host. It runs again for each restart. Null for a node
-    /// alone.</param>
+    /// <param name="configure">A callback that adds your application to the host, and runs again for each restart. Pass
+    /// null to run only a node.</param>
     /// <param name="setup">The host's address, and whether it keeps its seed nodes.</param>
     /// <returns>The host, once its node has joined and its hosted services have started.</returns>
     /// <exception cref="ArgumentException">The name or the address is not valid, or another host has the
     /// name.</exception>
-    /// <exception cref="InvalidOperationException">The process of another host has the address.</exception>
-    /// <exception cref="OperationCanceledException">The host was crashed, killed or stopped meanwhile.</exception>
+    /// <exception cref="InvalidOperationException">Another host's process is using the address.</exception>
+    /// <exception cref="OperationCanceledException">The host was crashed, killed or stopped during startup.</exception>
     public async Task<TestHost> StartAsync(string name, Action<IHostApplicationBuilder>? configure, TestHostSetup setup)
     {
         ArgumentNullException.ThrowIfNull(setup);
@@ -134,19 +138,21 @@ public sealed partial class TestCluster : IAsyncDisposable
         }
     }
 
-    /// <summary>Starts a host with a builder of your own, such as that of a web application on a test server.</summary>
+    /// <summary>Starts a host from your own builder, such as the builder of a web application on a test
+    /// server.</summary>
     /// <typeparam name="TBuilder">The builder's type.</typeparam>
     /// <param name="name">The name of the host and of its node.</param>
     /// <param name="create">Creates the builder, and registers the application's services.</param>
-    /// <param name="build">Builds the application, and adds its middleware and endpoints. It must not start it.</param>
+    /// <param name="build">Builds the application, and adds its middleware and endpoints. This callback must not start
+    /// the application.</param>
     /// <param name="setup">The host's address, and whether it keeps its seed nodes; null for the defaults.</param>
     /// <returns>The host, once its node has joined and its hosted services have started.</returns>
-    /// <remarks>Both functions run again for each restart. Between them, the cluster sets the clocks and the node's
-    /// name, address, seed nodes and transport, and replaces the console's logger by its transcript.</remarks>
+    /// <remarks>Both callbacks run again for each restart. Between the two, the cluster sets the clocks and the node's
+    /// name, address, seed nodes and transport, and replaces the console logger with the transcript.</remarks>
     /// <exception cref="ArgumentException">The name or the address is not valid, or another host has the
     /// name.</exception>
-    /// <exception cref="InvalidOperationException">The process of another host has the address.</exception>
-    /// <exception cref="OperationCanceledException">The host was crashed, killed or stopped meanwhile.</exception>
+    /// <exception cref="InvalidOperationException">Another host's process is using the address.</exception>
+    /// <exception cref="OperationCanceledException">The host was crashed, killed or stopped during startup.</exception>
     public async Task<TestHost> StartAsync<TBuilder>(
         string name, Func<TBuilder> create, Func<TBuilder, IHost> build, TestHostSetup? setup = null)
         where TBuilder : IHostApplicationBuilder
@@ -167,19 +173,21 @@ public sealed partial class TestCluster : IAsyncDisposable
     /// <summary>Starts a host that runs an application's own <c>Program.cs</c>, unchanged.</summary>
     /// <typeparam name="TProgram">Any type of the application's assembly, such as <c>Program</c>.</typeparam>
     /// <param name="name">The name of the host and of its node.</param>
-    /// <param name="configure">Changes the application's services after its own registrations, as for fakes.</param>
-    /// <param name="arguments">Arguments for its command line, such as <c>--ConnectionStrings:Shop=…</c>.</param>
+    /// <param name="configure">A callback that changes the application's services after its own registrations, for
+    /// example to add fakes.</param>
+    /// <param name="arguments">Command-line arguments, such as <c>--ConnectionStrings:Shop=…</c>.</param>
     /// <param name="setup">The host's address, and whether it keeps its seed nodes; null for the defaults.</param>
     /// <returns>The host, once its node has joined and its hosted services have started.</returns>
-    /// <remarks>Its <c>Main</c> runs up to the start of its host, and again for each restart. That start throws
-    /// <see cref="HostAbortedException"/> into the program, and the cluster runs the host. The environment is
-    /// <c>Development</c>, and the content root is the folder of the tests. A web application runs on the server of the
-    /// package <c>Microsoft.AspNetCore.TestHost</c>, which the tests must have.</remarks>
-    /// <exception cref="ArgumentException">The name or the address is not valid, another host has the name, or the assembly
-    /// is no program.</exception>
-    /// <exception cref="InvalidOperationException">The program has ended without starting a host, or the process of another
-    /// host has the address.</exception>
-    /// <exception cref="OperationCanceledException">The host was crashed, killed or stopped meanwhile.</exception>
+    /// <remarks>The program's <c>Main</c> runs until it starts its host, and runs again for each restart. Starting the
+    /// host throws <see cref="HostAbortedException"/> in the program, and the cluster then runs the host. The
+    /// environment is <c>Development</c>, and the content root is the folder of the tests. A web application runs on
+    /// the server from the package <c>Microsoft.AspNetCore.TestHost</c>, which the test project must
+    /// reference.</remarks>
+    /// <exception cref="ArgumentException">The name or the address is not valid, another host has the name, or the
+    /// assembly has no entry point.</exception>
+    /// <exception cref="InvalidOperationException">The program ended without starting a host, or another host's process
+    /// is using the address.</exception>
+    /// <exception cref="OperationCanceledException">The host was crashed, killed or stopped during startup.</exception>
     public async Task<TestHost> StartAsync<TProgram>(
         string name, Action<IServiceCollection>? configure = null, IEnumerable<string>? arguments = null, TestHostSetup? setup = null)
     {
@@ -188,9 +196,9 @@ public sealed partial class TestCluster : IAsyncDisposable
         return await StartHostAsync(name, program.BuildAsync, setup ?? new TestHostSetup()).ConfigureAwait(false);
     }
 
-    /// <summary>Stops a host in order: its services stop, and its node leaves the cluster. A paused host stops when it
-    /// continues.</summary>
-    /// <param name="host">The host. If it does not run, nothing happens.</param>
+    /// <summary>Shuts a host down gracefully: its services stop, and its node leaves the cluster. A paused host shuts
+    /// down when its pause ends.</summary>
+    /// <param name="host">The host. If it is not running, nothing happens.</param>
     /// <returns>A task that completes when the host has stopped.</returns>
     public Task StopAsync(TestHost host)
     {
@@ -203,8 +211,8 @@ public sealed partial class TestCluster : IAsyncDisposable
         return process.StopAsync();
     }
 
-    /// <summary>Starts a new process on a host, with new services and a new node at the same address. If the host still
-    /// runs, it is stopped first.</summary>
+    /// <summary>Starts a new process on a host, with new services and a new node at the same address. If the host is
+    /// still running, it is shut down first.</summary>
     /// <param name="host">The host.</param>
     /// <returns>A task that completes when the node has joined and the hosted services have started.</returns>
     public async Task RestartAsync(TestHost host)
@@ -215,8 +223,8 @@ public sealed partial class TestCluster : IAsyncDisposable
     }
 
     /// <summary>Lets time pass.</summary>
-    /// <param name="time">The time.</param>
-    /// <returns>A task that completes after the time.</returns>
+    /// <param name="time">The time to wait.</param>
+    /// <returns>A task that completes when the time has passed.</returns>
     /// <exception cref="ArgumentOutOfRangeException">The time is negative.</exception>
     public async Task DelayAsync(TimeSpan time)
     {
@@ -226,10 +234,10 @@ public sealed partial class TestCluster : IAsyncDisposable
     }
 
     /// <summary>Lets time pass until a condition is true.</summary>
-    /// <param name="condition">The condition. In virtual time it is checked whenever all work is done, and in real time
-    /// every 10 milliseconds.</param>
-    /// <param name="within">The longest time to wait; null for ten minutes of virtual time, or one of real
-    /// time.</param>
+    /// <param name="condition">The condition. It is checked whenever all code is waiting in virtual time, and every 10
+    /// milliseconds in real time.</param>
+    /// <param name="within">The longest time to wait. If null, the limit is ten minutes in virtual time, or one minute
+    /// in real time.</param>
     /// <param name="text">The condition's source text, which the compiler passes.</param>
     /// <returns>A task that completes when the condition is true.</returns>
     /// <exception cref="TimeoutException">The condition did not become true in time.</exception>
@@ -254,7 +262,7 @@ public sealed partial class TestCluster : IAsyncDisposable
     /// <param name="condition">The condition, which is checked as for <see cref="UntilAsync"/>.</param>
     /// <param name="text">The condition's source text, which the compiler passes.</param>
     /// <returns>An object that ends the checks when you dispose it.</returns>
-    /// <remarks>In real time, the next wait or the cluster's disposal throws the failure.</remarks>
+    /// <remarks>In real time, the failure is thrown by the next wait, or when the cluster is disposed.</remarks>
     public IDisposable Always(Func<bool> condition, [CallerArgumentExpression(nameof(condition))] string text = "")
     {
         ArgumentNullException.ThrowIfNull(condition);
@@ -269,11 +277,12 @@ public sealed partial class TestCluster : IAsyncDisposable
         _world.Log(text);
     }
 
-    /// <summary>Stops all hosts of a cluster in real time, also crashed ones. A virtual run does not need it.</summary>
+    /// <summary>Stops all hosts of a real-time cluster, including crashed hosts. A virtual run does not need to call
+    /// this method.</summary>
     /// <returns>A task that completes when the hosts have stopped.</returns>
     /// <exception cref="TestClusterException">The run has failed, and no wait has reported it.</exception>
-    /// <exception cref="TimeoutException">A host still ran five seconds after its <c>ShutdownTimeout</c>, of which at
-    /// most one minute counts.</exception>
+    /// <exception cref="TimeoutException">A host was still running five seconds after its <c>ShutdownTimeout</c>
+    /// expired. A <c>ShutdownTimeout</c> of more than one minute counts as one minute.</exception>
     public async ValueTask DisposeAsync()
     {
         HostProcess[] processes;

@@ -1,7 +1,7 @@
 namespace NodeGroups.Testing;
 
-/// <summary>A run of a test cluster has failed. The message has the seed, the time, the cause with its stack, the last
-/// lines and the command that replays the run.</summary>
+/// <summary>The exception that is thrown when a run of a test cluster fails. The message contains the seed, the time,
+/// the cause with its stack trace, the last lines of the transcript, and the command that replays the run.</summary>
 public sealed class TestClusterException : Exception
 {
     internal TestClusterException(RunResult result, string? replayCommand, Exception? inner = null)
@@ -20,7 +20,8 @@ public sealed class TestClusterException : Exception
     /// <summary>Gets the time of the failure, since the run started.</summary>
     public TimeSpan Elapsed { get; }
 
-    /// <summary>Gets the cause with its stack. It is text, as a virtual run has a process of its own.</summary>
+    /// <summary>Gets the cause with its stack trace. The cause is a string, because a virtual run executes in a
+    /// separate process.</summary>
     public string Cause { get; }
 
     /// <summary>Gets the command that repeats the run; null in real time.</summary>

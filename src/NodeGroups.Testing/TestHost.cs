@@ -38,7 +38,8 @@ public sealed class TestHost
     /// host counts as running.</summary>
     public bool IsRunning => Process is { IsRunning: true };
 
-    /// <summary>Gets the services of the host's latest process. After a crash, they stay as they were then.</summary>
+    /// <summary>Gets the services of the host's latest process. After a crash, the services keep the state that they
+    /// had at that moment.</summary>
     public IServiceProvider Services =>
         Process?.Services ?? throw new InvalidOperationException($"The application of {Name} has not been built.");
 
@@ -46,9 +47,9 @@ public sealed class TestHost
     public INode Node => Get<INode>();
 
     /// <summary>Gets or sets how far the host's date and time are ahead of the cluster's.</summary>
-    /// <value>Zero by default; negative for behind; at most 10,000 days either way.</value>
-    /// <remarks>It changes <see cref="TimeProvider.GetUtcNow"/>. As on a real machine, timers and timestamps do not
-    /// follow.</remarks>
+    /// <value>Zero by default; negative for a clock that is behind; at most 10,000 days either way.</value>
+    /// <remarks>The offset changes <see cref="TimeProvider.GetUtcNow"/>. As on a real machine, timers and timestamps
+    /// are not affected.</remarks>
     /// <exception cref="ArgumentOutOfRangeException">The value is more than 10,000 days from zero.</exception>
     public TimeSpan ClockOffset
     {
@@ -62,7 +63,8 @@ public sealed class TestHost
         }
     }
 
-    /// <summary>Gets or sets the bytes that the host can send in a second. Its connections share them evenly.</summary>
+    /// <summary>Gets or sets the host's upload bandwidth in bytes per second. The host's connections share the
+    /// bandwidth evenly.</summary>
     /// <value>Null by default, for no limit.</value>
     /// <exception cref="ArgumentOutOfRangeException">The value is not above zero.</exception>
     public long? UploadLimit
@@ -87,8 +89,8 @@ public sealed class TestHost
         }
     }
 
-    /// <summary>Gets or sets how slow the host is: it receives each frame, and each of its timers fires, this much
-    /// later, as in a process that waits for a processor.</summary>
+    /// <summary>Gets or sets the delay with which the host receives each frame and fires each timer, as in a process
+    /// that waits for CPU time.</summary>
     /// <value>Zero by default; at most one hour.</value>
     /// <exception cref="ArgumentOutOfRangeException">The value is negative or above one hour.</exception>
     public TimeSpan Lag
@@ -136,9 +138,10 @@ public sealed class TestHost
         }
     }
 
-    /// <summary>Starves the host's thread pool: it receives each frame this much later, and its node finds that the
-    /// pool's queue takes as long. Unlike with <see cref="Lag"/>, its timers fire on time.</summary>
-    /// <param name="delay">At most one hour. Zero ends the starvation, which otherwise outlasts restarts.</param>
+    /// <summary>Simulates a starved thread pool: the host receives each frame after a delay, and its node measures the
+    /// same delay in the pool's queue. Unlike with <see cref="Lag"/>, timers fire on time.</summary>
+    /// <param name="delay">The delay; at most one hour. Zero ends the starvation, which otherwise continues across
+    /// restarts.</param>
     /// <remarks>The application's own tasks are not delayed. The delay adds to <see cref="Lag"/>.</remarks>
     /// <exception cref="ArgumentOutOfRangeException"><paramref name="delay"/> is negative or above one
     /// hour.</exception>

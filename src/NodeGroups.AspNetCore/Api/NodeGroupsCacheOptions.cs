@@ -2,7 +2,7 @@ using NodeGroups.Runtime;
 
 namespace NodeGroups.Caching;
 
-/// <summary>The options of <c>AddNodeGroupsDistributedCache</c>. Give all instances the same.</summary>
+/// <summary>Options for <c>AddNodeGroupsDistributedCache</c>. Use the same values on all instances.</summary>
 public sealed class NodeGroupsCacheOptions
 {
     private const int FewestBytes = 1 << 20;
@@ -13,16 +13,18 @@ public sealed class NodeGroupsCacheOptions
     /// <value><c>default</c> by default; at most 64 characters.</value>
     public string Name { get; set; } = "default";
 
-    /// <summary>Gets or sets the memory that the entries may take on each instance. Beyond it, those that were used longest ago
-    /// are evicted. The default is at most a quarter of the heap's limit.</summary>
-    /// <value>128 MiB by default, or a quarter of the heap's limit if that is less; at least 1 MiB.</value>
+    /// <summary>Gets or sets the maximum memory, in bytes, that the entries may use on each instance. When the cache is
+    /// full, it evicts the least recently used entries. The default is at most a quarter of the heap limit.</summary>
+    /// <value>128 MiB by default, or a quarter of the heap limit if that is less; at least 1 MiB.</value>
     public long BytesLimit { get; set; } = Math.Clamp(ProcessPlatform.Instance.HeapLimit / 4, FewestBytes, UsualBytes);
 
-    /// <summary>Gets or sets the longest downtime through which the entries
-    /// <see href="../docs/distributed-cache.md#keep-the-entries-through-a-restart">outlast an orderly stop of all instances</see>. The last
-    /// instance saves them in the <see cref="NodeOptions.SeedsFolder"/>, encrypted by Data Protection. Zero writes no entry to a disk.</summary>
+    /// <summary>Gets or sets the longest downtime after which
+    /// <see href="../docs/distributed-cache.md#keep-the-entries-through-a-restart">saved entries are still
+    /// loaded</see>. Entries are saved only when all instances shut down gracefully. The last instance saves them in
+    /// the <see cref="NodeOptions.SeedsFolder"/>, encrypted by Data Protection. With zero, no entries are written to
+    /// disk.</summary>
     /// <value>Zero by default; not negative.</value>
-    /// <remarks>After a crash of one instance, no entries are saved until an instance has started again.</remarks>
+    /// <remarks>After an instance crashes, no entries are saved until a new instance has started.</remarks>
     public TimeSpan KeepOnDiskFor { get; set; }
 
     /// <exception cref="NodeOptionsException">An option is not valid.</exception>

@@ -1,7 +1,8 @@
 namespace NodeGroups.Testing;
 
 /// <summary>The link between two zones of a test cluster, which all their hosts share. Thread-safe.</summary>
-/// <remarks>Get it from <see cref="TestCluster.LinkBetween"/>. A frame passes it after the upload of its host.</remarks>
+/// <remarks>Get the link from <see cref="TestCluster.LinkBetween"/>. A frame passes through its host's upload limit
+/// first, and then through the link.</remarks>
 public sealed class TestZoneLink
 {
     private readonly TestNetwork _network;
@@ -17,7 +18,8 @@ public sealed class TestZoneLink
         _back = new Uplink(network);
     }
 
-    /// <summary>Gets or sets the bytes that pass in a second, in each direction. The connections share them evenly.</summary>
+    /// <summary>Gets or sets the bandwidth of the link in bytes per second, in each direction. The connections share
+    /// the bandwidth evenly.</summary>
     /// <value>Null by default, for no limit.</value>
     /// <exception cref="ArgumentOutOfRangeException">The value is not above zero.</exception>
     public long? Limit
@@ -40,7 +42,8 @@ public sealed class TestZoneLink
         }
     }
 
-    /// <summary>Gets or sets the time that a frame needs for one way, in addition to <see cref="TestCluster.Latency"/>.</summary>
+    /// <summary>Gets or sets the one-way delay of the link, which is added to
+    /// <see cref="TestCluster.Latency"/>.</summary>
     /// <value>Zero by default; at most one hour.</value>
     /// <exception cref="ArgumentOutOfRangeException">The value is negative or above one hour.</exception>
     public TimeSpan Delay
@@ -62,8 +65,8 @@ public sealed class TestZoneLink
     /// <summary>Gets the bytes of all frames that have entered the link, in both directions.</summary>
     public long BytesSent => _forth.BytesSent + _back.BytesSent;
 
-    /// <summary>Names the link.</summary>
-    /// <returns>A text such as <c>the link east - west</c>.</returns>
+    /// <summary>Returns the name of the link.</summary>
+    /// <returns>A string such as <c>the link east - west</c>.</returns>
     public override string ToString() => $"the link {_first} - {_second}";
 
     internal Uplink From(string zone) => zone == _first ? _forth : _back;
