@@ -4,21 +4,21 @@ namespace NodeGroups.Protocol.Membership;
 /// <remarks>Released CLIs show only the first sentence, so it must hold the cause.</remarks>
 internal static class DeathText
 {
-    public const string Silence = "it did not answer in time. " + Advice;
-    public const string Hearsay = "it did not answer other members. " + Advice;
+    public const string Silence = "it did not respond in time. " + Advice;
+    public const string Hearsay = "it did not respond to other members. " + Advice;
 
     /// <summary>Replaces <see cref="Silence"/> and <see cref="Hearsay"/> if the member's port is closed. Only the
     /// transport knows that.</summary>
-    public const string ClosedPort = "nothing listens at its address, so its process has probably ended.";
+    public const string ClosedPort = "nothing is listening at its address, so its process has probably exited.";
 
     private const string Advice =
-        "Check its process, its machine and the network. If it still runs, it returns by itself.";
+        "Check its process, its machine and the network. If it is still running, it will rejoin automatically.";
 
     public static string Describe(DeathCause cause) => cause switch
     {
         DeathCause.Silence => Silence,
         DeathCause.Hearsay => Hearsay,
-        DeathCause.Replaced => "another process has its address now.",
-        _ => "its process has ended.",
+        DeathCause.Replaced => "another process has taken over its address.",
+        _ => "its process has exited.",
     };
 }

@@ -114,6 +114,7 @@ internal sealed class GroupViews(
     {
         counters.MessagesDropped++;
         effects.Notify(new ProtocolNotice(
-            ProtocolNoticeKind.MessageDropped, null, $"Group {group} was not joined or defined: too many."));
+            ProtocolNoticeKind.MessageDropped, null,
+                $"Group {group} was not joined or defined, because there are too many groups."));
     }
 }

@@ -169,7 +169,7 @@ internal sealed class GroupEffects(
     /// <summary>Reports what a strategy has thrown, by the exception's type unless a cause is given.</summary>
     public void ReportFailure(GossipStrategy strategy, Exception exception, string? cause = null)
     {
-        string detail = $"{peers.Group}: {strategy.Name}: {cause ?? exception.GetType().Name}";
+        string detail = $"group {peers.Group}, strategy {strategy.Name}: {cause ?? exception.GetType().Name}";
         effects.Notify(new ProtocolNotice(ProtocolNoticeKind.StrategyFailed, null, detail) { Exception = exception });
     }
 

@@ -30,7 +30,9 @@ internal sealed class StrategyHost(GossipContext context, GroupEffects effects)
         catch (Exception exception)
         {
             effects.ReportFailure(
-                options.Strategy, exception, "its function returned null or threw, so this node uses push instead.");
+                options.Strategy,
+                exception,
+                "the callback that creates the strategy threw or returned null, so this node will use push instead.");
             _strategy = GossipStrategies.Push().Create();
         }
     }

@@ -52,12 +52,12 @@ internal sealed class CutWarnings(GroupScope group)
         if (isSilent && !(now - _warnedAt < group.Settings.Retention))
         {
             _warnedAt = now;
-            group.Effects.WarnOfCut("no other member has answered for as long as messages are kept");
+            group.Effects.WarnOfCut("no other member has responded for at least the retention time (Gossip.Retention)");
         }
         else if (!isSilent && _warnedAt is not null)
         {
             _warnedAt = null;
-            group.Effects.WarnOfCut("no other member had answered until now");
+            group.Effects.WarnOfCut("other members are responding again, but none did for at least the retention time");
         }
     }
 
@@ -79,7 +79,7 @@ internal sealed class CutWarnings(GroupScope group)
             _departures.RemoveAt(i);
             if (isReached ? links.HasMissedLately(member) : links.IsNotifiedBy(member))
             {
-                group.Effects.WarnOfCut($"member {member.ToShortString()} has left while it was out of reach");
+                group.Effects.WarnOfCut($"member {member.ToShortString()} left while it was unreachable");
             }
         }
     }

@@ -45,7 +45,7 @@ internal sealed class SeedQuery(ISeedSource source, TimeProvider time, ILogger l
             IReadOnlyList<NodeAddress> found = await FindAsync(late, stopped).ConfigureAwait(false);
             if (found is null or { Count: 0 })
             {
-                problem = "It found no address.";
+                problem = "The source returned no addresses.";
                 listed = [];
             }
             else if (found.All(NodeOptionsValidator.IsSeed))
@@ -54,12 +54,12 @@ internal sealed class SeedQuery(ISeedSource source, TimeProvider time, ILogger l
             }
             else
             {
-                problem = "It found an address without a host or port.";
+                problem = "The source returned an address without a host or port.";
             }
         }
         catch (OperationCanceledException) when (late.IsCancellationRequested && !stopped.IsCancellationRequested)
         {
-            problem = $"It did not answer within {s_limit.TotalSeconds} s.";
+            problem = $"The source did not respond within {s_limit.TotalSeconds} s.";
         }
         catch (Exception exception) when (!stopped.IsCancellationRequested)
         {

@@ -40,7 +40,8 @@ internal sealed class DialProblems(ITransport transport)
         // The frames of the library's transports are not recorded, so nothing would end the problem.
         if (_inspected?.Inbox is null)
         {
-            Set(address, $"this node's transport could not send to it ({ExceptionText.Describe(exception)}).");
+            Set(address,
+                $"this node's transport could not send to that address ({ExceptionText.Describe(exception)}).");
         }
     }
 
@@ -67,9 +68,10 @@ internal sealed class DialProblems(ITransport transport)
     private static string? Describe(PeerSignal signal) => signal switch
     {
         PeerSignal.Rejected =>
-            "the handshake was refused. Compare the ClusterId of both nodes, and read the logs of their transports.",
+            "the handshake was rejected. Check that both nodes have the same ClusterId, and read the logs of their "
+            + "transports.",
         PeerSignal.Refused => IInspectableTransport.IsClosedPort,
-        PeerSignal.TimedOut => "the transport could not reach it.",
+        PeerSignal.TimedOut => "the transport could not reach that address.",
         PeerSignal.Self => IInspectableTransport.IsThisNode,
         _ => null,
     };

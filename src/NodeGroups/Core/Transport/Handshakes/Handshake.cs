@@ -112,7 +112,8 @@ internal sealed class Handshake(TransportContext context, NodeAddress advertised
 
         // This node may accept its certificate, but not the other way round.
         return hello.Kind == HandshakeKind.Reject && proof.Identity is not null
-            ? throw new HandshakeException(TransportFailureReason.RefusedByPeer, $"it refused: {hello.Reason}")
+            ? throw new HandshakeException(TransportFailureReason.RefusedByPeer,
+                $"the peer rejected this node: {hello.Reason}")
             : hello;
     }
 
@@ -133,9 +134,9 @@ internal sealed class Handshake(TransportContext context, NodeAddress advertised
         {
             throw new HandshakeException(
                 TransportFailureReason.NotEncrypted,
-                $"it speaks TLS, and this node has no cluster key: set {SecurityChoice.KeyVariable}.",
+                $"the peer uses TLS, but this node has no cluster key. Set {SecurityChoice.KeyVariable}.",
                 // Released nodes replace NODEGROUPS_KEY in this answer with their own setting, so keep that name.
-                $"the node there has no cluster key: set {SecurityChoice.KeyVariable} there.");
+                $"the remote node has no cluster key. Set {SecurityChoice.KeyVariable} there.");
         }
 
         if (!header.AsSpan(0, 4).SequenceEqual(HandshakeMessage.Magic)
@@ -155,7 +156,8 @@ internal sealed class Handshake(TransportContext context, NodeAddress advertised
         if (length + header.Length > context.Limits.HandshakeBytes)
         {
             throw new HandshakeException(
-                TransportFailureReason.TooLarge, $"the handshake claims {length} bytes, more than allowed.");
+                TransportFailureReason.TooLarge,
+                    $"the handshake has {length} bytes, which exceeds Transport.HandshakeBytes.");
         }
 
         byte[] body = new byte[length];
@@ -163,35 +165,37 @@ internal sealed class Handshake(TransportContext context, NodeAddress advertised
         if (message.MinimumVersion > message.MaximumVersion)
         {
             throw new HandshakeException(
-                TransportFailureReason.Garbage, "the handshake has a range of versions that is not valid.");
+                TransportFailureReason.Garbage, "the handshake has an invalid version range.");
         }
 
         if (message.MinimumVersion > HandshakeMessage.Version || message.MaximumVersion < HandshakeMessage.Version)
         {
-            string problem = $"one node speaks handshake versions {message.MinimumVersion} to "
-                + $"{message.MaximumVersion}, the other {HandshakeMessage.Version}; update the older node.";
+            string problem =
+                $"one node supports handshake versions {message.MinimumVersion} to {message.MaximumVersion}, but the "
+                + $"other uses version {HandshakeMessage.Version}. Upgrade the older node.";
             throw new HandshakeException(TransportFailureReason.WrongVersion, problem, problem);
         }
 
         return message.WithBody(body)
             ?? throw new HandshakeException(
-                TransportFailureReason.Garbage, "the handshake has a field that is not valid.");
+                TransportFailureReason.Garbage, "the handshake has an invalid field.");
     }
 
     /// <summary>Describes the origin of bytes that are not a handshake.</summary>
     public static string Describe(ReadOnlySpan<byte> start) =>
-        start.StartsWith("HTTP/"u8) ? "an HTTP server answers there."
+        start.StartsWith("HTTP/"u8) ? "the peer is an HTTP server, not a node."
         : start.StartsWith("GET "u8) || start.StartsWith("HEAD "u8) || start.StartsWith("POST "u8)
             || start.StartsWith("PUT "u8) || start.StartsWith("OPTIONS "u8) || start.StartsWith("CONNECT "u8)
             || start.StartsWith("PRI * HTTP"u8)
-            ? "an HTTP client connected; this port serves only nodes."
-        : "the bytes received are not the handshake of a node.";
+            ? "the peer is an HTTP client, but this port is only for nodes."
+        : "the received data is not a NodeGroups handshake.";
 
     private Peer Check(HandshakeMessage message, HandshakeKind expected, IPAddress remote, PeerProof proof)
     {
         if (message.Kind != expected)
         {
-            throw new HandshakeException(TransportFailureReason.Garbage, "the handshake is out of order.");
+            throw new HandshakeException(TransportFailureReason.Garbage,
+                "the handshake messages arrived in the wrong order.");
         }
 
         if (!string.Equals(message.ClusterId, context.ClusterId, StringComparison.Ordinal))
@@ -201,7 +205,7 @@ internal sealed class Handshake(TransportContext context, NodeAddress advertised
 
         if (message.NodeId == context.NodeId)
         {
-            string problem = $"the node at {advertised} was dialled by itself.";
+            string problem = $"the node at {advertised} connected to itself.";
             throw new HandshakeException(TransportFailureReason.Self, problem, problem);
         }
 

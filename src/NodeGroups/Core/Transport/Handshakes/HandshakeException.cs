@@ -45,13 +45,13 @@ internal sealed class HandshakeException(TransportFailureReason reason, string m
     /// <summary>Creates the exception for a node of another cluster.</summary>
     public static HandshakeException WrongCluster(string expected, string dialling) => new(
         TransportFailureReason.WrongCluster,
-        $"cluster '{expected}' expected, the node that dialled has '{dialling}'.",
+        $"cluster '{expected}' was expected, but the connecting node has the ClusterId '{dialling}'.",
         // Released CLIs parse this answer, so it must start with "cluster '", the cluster ID and a closing quote.
-        $"cluster '{expected}' expected, this node has '{dialling}'.");
+        $"cluster '{expected}' was expected, but this node has the ClusterId '{dialling}'.");
 
     private static HandshakeException Reached(string limit)
     {
-        string problem = $"a limit of connections is reached: {limit}.";
+        string problem = $"a connection limit was reached: {limit}.";
         return new(TransportFailureReason.Limit, problem, problem);
     }
 }

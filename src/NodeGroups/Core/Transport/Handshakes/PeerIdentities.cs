@@ -51,8 +51,8 @@ internal sealed class PeerIdentities
             else if (before.Identity is not null && before.Identity != proof.Identity)
             {
                 return proof.Identity is null
-                    ? "this node has used a key before, and now uses none."
-                    : PrintableText.From($"this node id belongs to '{before.Identity}', not to '{proof.Identity}'.");
+                    ? "the same node ID connected with a key before, but now connects without one."
+                    : PrintableText.From($"the node ID belongs to '{before.Identity}', not to '{proof.Identity}'.");
             }
 
             _shown[id] = new Shown(proof.Identity, proof.KeyId, isNew ? proof.Name : before.Name);

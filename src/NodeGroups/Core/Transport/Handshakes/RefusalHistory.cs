@@ -9,7 +9,7 @@ internal sealed class RefusalHistory(TimeProvider time)
 
     /// <summary>A text that names no cause, and so replaces no other.</summary>
     public const string EndedDuringTls =
-        "it ended the connection during TLS. If it is a node, it has stopped or is overloaded.";
+        "the peer closed the connection during the TLS handshake. If it is a node, it has shut down or is overloaded.";
 
     private const int TextLimit = 300;
     private static readonly TimeSpan s_kept = TimeSpan.FromHours(1);

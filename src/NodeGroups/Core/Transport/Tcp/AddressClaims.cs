@@ -30,9 +30,10 @@ internal sealed class AddressClaims(TcpTransport transport, TcpDialer dialer, Fu
         if (answering != claimant.Id)
         {
             string problem = answering.IsNone
-                ? $"another node is known at {claimant.Address}, and a dial back there was not answered."
-                : $"another node answers at {claimant.Address}, the address that the node that dialled advertises.";
-            problem += " Give each node its own Advertise.";
+                ? $"the connecting node advertises {claimant.Address}, which belongs to another node, and a connection "
+                    + "attempt to that address failed."
+                : $"the connecting node advertises {claimant.Address}, but a different node responds at that address.";
+            problem += " Give each node its own Advertise address.";
             throw new HandshakeException(TransportFailureReason.AddressTaken, problem, problem);
         }
 

@@ -13,7 +13,7 @@ internal sealed class ConnectionWatch(TcpTransport transport) : IDisposable
     /// <summary>Less than the usual pause between two contacts with a seed node.</summary>
     private const int AliasMilliseconds = 5000;
 
-    private readonly RateLimitedLog _log = transport.CreateLog("bad frames");
+    private readonly RateLimitedLog _log = transport.CreateLog("invalid frames");
     private readonly double _patience = transport.Limits.WriteTimeout.TotalMilliseconds;
     private long _cleaned = transport.Now;
     private long _aliasesExpired = transport.Now;
@@ -36,8 +36,8 @@ internal sealed class ConnectionWatch(TcpTransport transport) : IDisposable
         {
             int limit = transport.Limits.FrameBytes;
             string advice = length > limit
-                ? "Give all nodes the same frame limit."
-                : "No node sends such a frame; check what else uses this port.";
+                ? "Set Transport.FrameBytes to the same value on all nodes."
+                : "Nodes never send such a frame, so check whether another program uses this port.";
             TransportLog.BadFrameLength(transport.Logger, peer, length, FrameHeader.Size, limit, advice);
         }
     }

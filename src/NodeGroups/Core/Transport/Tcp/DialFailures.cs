@@ -7,7 +7,7 @@ namespace NodeGroups.Transport;
 /// <summary>Counts and logs failed dials, and finds the signal for each.</summary>
 internal sealed class DialFailures(TcpTransport transport)
 {
-    private readonly RateLimitedLog _log = transport.CreateLog("failed dials");
+    private readonly RateLimitedLog _log = transport.CreateLog("failed connection attempts");
 
     /// <summary>Records a failed dial.</summary>
     /// <param name="address">The address dialled.</param>
@@ -51,7 +51,8 @@ internal sealed class DialFailures(TcpTransport transport)
                     return (PeerSignal.Self, IInspectableTransport.IsThisNode);
                 }
 
-                string refused = handshake.Reason == TransportFailureReason.RefusedByPeer ? "refused: " : string.Empty;
+                string refused = handshake.Reason == TransportFailureReason.RefusedByPeer ? "the peer rejected this "
+                    + "node: " : string.Empty;
                 string problem = $"{refused}{handshake.Message}";
                 if (handshake.IsPassing)
                 {
@@ -63,15 +64,15 @@ internal sealed class DialFailures(TcpTransport transport)
             case SocketException { SocketErrorCode: SocketError.ConnectionRefused }:
                 return (PeerSignal.Refused, IInspectableTransport.IsClosedPort);
             case SocketException { SocketErrorCode: SocketError.TryAgain or SocketError.NoRecovery }:
-                return (PeerSignal.TimedOut, $"the name {address.Host} cannot be resolved.");
+                return (PeerSignal.TimedOut, $"the host name {address.Host} could not be resolved.");
             case TimeoutException:
-                return (PeerSignal.TimedOut, "no name server answers.");
+                return (PeerSignal.TimedOut, "the DNS lookup timed out.");
             case OperationCanceledException:
-                return (PeerSignal.TimedOut, "it did not answer in time.");
+                return (PeerSignal.TimedOut, "the peer did not respond in time.");
             case SocketException:
                 return (PeerSignal.TimedOut, $"{e.Message.TrimEnd('.')}.");
             default:
-                return (PeerSignal.Reset, "it closed the connection during the handshake.");
+                return (PeerSignal.Reset, "the peer closed the connection during the handshake.");
         }
     }
 }

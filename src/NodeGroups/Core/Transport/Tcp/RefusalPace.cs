@@ -31,7 +31,7 @@ internal sealed class RefusalPace(TimeProvider time)
 
             bool isDue = pace.TryTake(now, out long suppressed);
             text += isDue && suppressed > 0
-                ? $" {suppressed} similar connections were refused since the last such message."
+                ? $" Suppressed {suppressed} similar messages about connections from this host."
                 : string.Empty;
             return isDue;
         }

@@ -144,14 +144,14 @@ internal sealed class TcpDialer(TcpTransport transport)
     private void Failed(TcpPeer peer, Exception e)
     {
         PeerSignal signal = PeerSignal.TimedOut;
-        string problem = "this node failed to dial it.";
+        string problem = "the connection attempt failed because of an error on this node.";
         try
         {
             (signal, problem) = Record(peer, e);
         }
         catch (Exception exception)
         {
-            transport.Loops.Report("explaining a failed dial", exception);
+            transport.Loops.Report("diagnosing a failed connection attempt", exception);
         }
 
         try
@@ -160,7 +160,7 @@ internal sealed class TcpDialer(TcpTransport transport)
         }
         catch (Exception exception)
         {
-            transport.Loops.Report("signalling a failed dial", exception);
+            transport.Loops.Report("reporting a failed connection attempt", exception);
         }
     }
 

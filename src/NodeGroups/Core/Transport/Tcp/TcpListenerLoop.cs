@@ -11,7 +11,7 @@ internal sealed class TcpListenerLoop(TcpTransport transport, Socket listener)
     private readonly RateLimitedLog _acceptLog =
         transport.CreateLog("connections that could not be accepted", limit: 1, TimeSpan.FromMinutes(1));
 
-    private readonly RateLimitedLog _handshakeLog = transport.CreateLog("refused connections");
+    private readonly RateLimitedLog _handshakeLog = transport.CreateLog("rejected connections");
     private readonly RefusalPace _pace = new(transport.TimeProvider);
 
     /// <summary>The counter has all of them, so the number of suppressed lines is not logged.</summary>
@@ -213,13 +213,14 @@ internal sealed class TcpListenerLoop(TcpTransport transport, Socket listener)
 
     private static string WhyNotAccepted(Exception e) =>
         e is SocketException { SocketErrorCode: SocketError.TooManyOpenSockets }
-            ? "the process has no file descriptor left; raise its limit (ulimit -n, or LimitNOFILE of a service)."
+            ? "the process has run out of file descriptors. Raise its limit (ulimit -n, or LimitNOFILE for a systemd "
+                + "service)."
             : $"{e.Message.TrimEnd('.')}.";
 
     private static (TransportFailureReason Reason, string Text) Explain(Exception e) => e switch
     {
         HandshakeException handshake => (handshake.Reason, handshake.Message),
-        OperationCanceledException => (TransportFailureReason.Timeout, "the handshake took too long."),
+        OperationCanceledException => (TransportFailureReason.Timeout, "the handshake timed out."),
         _ => (TransportFailureReason.Truncated, "the connection ended during the handshake."),
     };
 

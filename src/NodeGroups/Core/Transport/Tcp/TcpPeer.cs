@@ -150,7 +150,7 @@ internal sealed class TcpPeer(TcpTransport transport, NodeAddress address)
         }
         catch (Exception exception)
         {
-            transport.Loops.Report("signalling a failed dial", exception);
+            transport.Loops.Report("reporting a failed connection attempt", exception);
         }
     }
 }

@@ -126,7 +126,8 @@ internal static class TcpSockets
         bool isHidden = IPAddress.IsLoopback(address)
             && host != "localhost" && !host.EndsWith(".localhost", StringComparison.Ordinal);
         string advice =
-            isHidden ? " Other machines do not reach it: listen at an IP address of this one." : string.Empty;
+            isHidden ? " Other machines cannot reach a loopback address. Set Listen to an IP address of this "
+                + "machine." : string.Empty;
         ILogger logger = context.LoggerFactory.CreateLogger(LogCategories.Transport);
         TransportLog.ListensAtName(
             logger, isHidden ? LogLevel.Warning : LogLevel.Information, host, address, advice);

@@ -229,8 +229,8 @@ internal sealed class CredentialStore : IDisposable
 
         return created.KeyIds.Intersect(_current.KeyIds).Any()
             ? null
-            : $"the {_security} has none that is in use, so no other node would accept this one. Add new keys to "
-                + "the old ones first.";
+            : $"the {_security} contains none of the keys in use, so other nodes would reject this node. Add the new "
+                + "key to the file first, and remove the old key later.";
     }
 
     private void LogUse() => TransportLog.Secured(_logger, DescribeSource(), DescribeAccepted());
@@ -242,7 +242,7 @@ internal sealed class CredentialStore : IDisposable
         : _security.ToString();
 
     private string DescribeAccepted() =>
-        $"{(_current.KeyIds.Count > 0 ? "key id" : "a certificate of")} {string.Join(" or ", _current.AcceptedKeys)}";
+        $"{(_current.KeyIds.Count > 0 ? "key ID" : "a certificate from")} {string.Join(" or ", _current.AcceptedKeys)}";
 
     /// <summary>Warns once a day when the user's own certificate is about to expire. Until then, it should have been
     /// replaced: short-lived ones are so after two thirds of their time.</summary>

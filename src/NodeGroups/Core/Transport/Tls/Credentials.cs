@@ -79,49 +79,55 @@ internal sealed class Credentials : IDisposable
         if (certificate is null)
         {
             (string here, string there) = KeyIds.Count > 0
-                ? ("If it is a node, set NODEGROUPS_KEY there.", "A node makes one from its key: set NODEGROUPS_KEY.")
-                : ("Give it one of an authority that this node accepts.", "Use one of an authority that it accepts.");
+                ? ("If it is a node, set NODEGROUPS_KEY there.",
+                    "Nodes derive their certificate from the cluster key, so set NODEGROUPS_KEY.")
+                : (
+                    "Give it a certificate from an authority that this node "
+                    + "trusts.", "Use a certificate from an authority that the cluster trusts.");
             return Refuse(
-                $"it showed no certificate. {here}", $"this cluster needs a certificate, and you showed none. {there}");
+                "the peer presented no certificate. "
+                + $"{here}", $"the cluster requires a certificate, but you presented none. {there}");
         }
 
         string? keyId = KeyAuthority.KeyIdOf(certificate);
         if (KeyIds.Count > 0 && keyId is not null && !KeyIds.Contains(keyId))
         {
             string ours = string.Join(", ", KeyIds);
-            const string remedy = "Give both nodes the same key and ClusterId: the id depends on both.";
+            const string remedy =
+                "Give both nodes the same cluster key and ClusterId, because the key ID depends on both.";
             return Refuse(
-                $"its key id is {keyId}, ours {ours}. {remedy}",
-                $"your key id is {keyId}, this node's {ours}. {remedy}");
+                $"the peer has the key ID {keyId}, but this node accepts {ours}. {remedy}",
+                $"your key ID is {keyId}, but the peer accepts {ours}. {remedy}");
         }
 
         if ((KeyIds.Count > 0) != (keyId is not null))
         {
-            const string remedy = "Give all nodes the key, or all a certificate.";
+            const string remedy = "Use either a cluster key on all nodes, or certificates on all nodes.";
             string mix = keyId is null
-                ? $"certificate comes from {Quote(certificate.Issuer)}, and this node uses a key."
-                : $"key id is {keyId}, and this node uses certificates.";
-            return Refuse($"its {mix} {remedy}", $"your {mix} {remedy}");
+                ? $"certificate was issued by {Quote(certificate.Issuer)}, but the other node uses a cluster key."
+                : $"key ID is {keyId}, but the other node uses certificates.";
+            return Refuse($"the peer's {mix} {remedy}", $"your {mix} {remedy}");
         }
 
         using TrustPath path = TrustPath.Find(certificate, chain?.ChainPolicy ?? CreatePolicy(now), chain);
         X509ChainStatusFlags problems = path.Problems;
         if (problems.HasFlag(X509ChainStatusFlags.NotTimeValid))
         {
-            string remedy = $"Check the clocks of both nodes{(keyId is null ? ", or renew it." : ".")}";
+            string remedy = $"Check the clocks of both nodes{(keyId is null ? ", or renew the certificate." : ".")}";
             string times = $"certificate {DescribeTime(certificate, path, now)}. {remedy}";
-            return Refuse($"its {times}", $"your {times}");
+            return Refuse($"the peer's {times}", $"your {times}");
         }
 
         if (problems != X509ChainStatusFlags.NoError)
         {
             string remedy = problems.HasFlag(X509ChainStatusFlags.NotValidForUsage)
-                    ? "Issue it for server and client authentication."
-                : keyId is not null ? "It was not made with this key."
-                : "Give both nodes the same authority file, and append intermediate certificates to the node's own.";
+                    ? "Issue the certificate for both server and client authentication."
+                : keyId is not null ? "The certificate was not derived from this cluster key."
+                : "Give both nodes the same authority file, and append any intermediate certificates to the node's "
+                    + "certificate file.";
             string issuer =
-                $"certificate comes from {Quote(certificate.Issuer)} and is not accepted ({problems}). {remedy}";
-            return Refuse($"its {issuer}", $"your {issuer}");
+                $"certificate was issued by {Quote(certificate.Issuer)} and failed validation ({problems}). {remedy}";
+            return Refuse($"the peer's {issuer}", $"your {issuer}");
         }
 
         IReadOnlyList<string> names = CertificateNames.Read(certificate);
@@ -129,8 +135,9 @@ internal sealed class Credentials : IDisposable
         {
             string ours = PrintableText.From(string.Join(", ", PeerNames.Count > 0 ? PeerNames : OwnNames));
             string needed =
-                $"has none of the names {ours}. Issue it with one of them, or add one of its names to PeerNames.";
-            return Refuse($"its certificate {needed}", $"your certificate {needed}");
+                $"has none of the names {ours}. Issue it with one of these names, or add one of its names to "
+                + "PeerNames.";
+            return Refuse($"the peer's certificate {needed}", $"your certificate {needed}");
         }
 
         return new PeerProof
@@ -168,15 +175,15 @@ internal sealed class Credentials : IDisposable
         return time >= from && time <= to ? null : string.Create(
             CultureInfo.InvariantCulture,
             $"{(time < from ? "is not valid before" : "expired at")} {(time < from ? from : to):yyyy-MM-dd HH:mm:ss} "
-            + $"UTC, and here it is {time:yyyy-MM-dd HH:mm:ss}");
+            + $"UTC, and the current time is {time:yyyy-MM-dd HH:mm:ss}");
     }
 
     /// <summary>Returns which certificate of a chain is not valid at a time, and why.</summary>
     private static string DescribeTime(X509Certificate2 certificate, TrustPath path, DateTimeOffset now) =>
         DescribeTime(certificate, now)
         ?? path.Certificates.Where(issuer => DescribeTime(issuer, now) is not null)
-            .Select(issuer => $"comes from {Quote(issuer.Subject)}, which {DescribeTime(issuer, now)}").FirstOrDefault()
-        ?? "is not valid now";
+            .Select(issuer => $"depends on {Quote(issuer.Subject)}, which {DescribeTime(issuer, now)}").FirstOrDefault()
+        ?? "is not valid at the current time";
 
     /// <summary>Quotes a name that the peer chose, or its beginning.</summary>
     public static string Quote(string name) =>

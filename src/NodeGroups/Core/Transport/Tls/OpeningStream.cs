@@ -102,7 +102,8 @@ internal sealed class OpeningStream(Stream inner) : Stream
         {
             throw new HandshakeException(
                 TransportFailureReason.TooLarge,
-                $"it sent {Limit} bytes before it proved who it is. If it is a node, its certificates are too large.");
+                $"the peer sent {Limit} bytes without completing authentication. If it is a node, its certificates are "
+                + "too large.");
         }
 
         Memory<byte> allowed = _isKnown ? buffer : buffer[..Math.Min(buffer.Length, Limit - _total)];

@@ -25,8 +25,8 @@ internal static class RenewalCheck
         string after = CertificateNames.IdentityOf(renewed.Own.TargetCertificate);
         return before == after
             ? null
-            : $"peers know this node as {Describe(current, before)}, and would take {Describe(renewed, after)} for "
-                + "another member. To use this certificate, restart the node.";
+            : $"peers know this node as {Describe(current, before)}, and would treat {Describe(renewed, after)} as a "
+                + "different member. To use this certificate, restart the node.";
 
         static string Describe(Credentials credentials, string identity) =>
             Credentials.Quote(credentials.OwnCallerName ?? identity);
@@ -43,9 +43,9 @@ internal static class RenewalCheck
         using TrustPath path = OwnCertificateCheck.FindPath(renewed, judge: current, now);
         return path.Problems == X509ChainStatusFlags.NoError
             ? null
-            : $"the certificate comes from {Credentials.Quote(renewed.Own.TargetCertificate.Issuer)}, which the "
-                + "authorities in use do not accept. Keep the old certificate until the new authority is in the "
-                + "authority file of every node, or restart the node.";
+            : $"the certificate was issued by {Credentials.Quote(renewed.Own.TargetCertificate.Issuer)}, which this "
+                + "node does not currently trust. Keep the old certificate until the new authority is in the authority "
+                + "file of every node, or restart the node.";
     }
 
     private static string? CheckNames(Credentials current, Credentials renewed, IReadOnlyList<PeerProof> peers)
@@ -56,7 +56,7 @@ internal static class RenewalCheck
         return needed is null
             ? null
             : $"the certificate has none of the names {Credentials.Quote(string.Join(", ", needed))}, which peers "
-                + "need. Keep one of them until all nodes have a new name in common, or restart the node.";
+                + "require. Keep one of these names until all nodes have a new name in common, or restart the node.";
     }
 
     private static IReadOnlyList<string>? FindMissingPeerNames(Credentials current, Credentials renewed)

@@ -71,14 +71,16 @@ internal sealed class TlsStreams(CredentialStore store, bool allowsPlain) : IStr
     private static PeerProof RefusePlain(Credentials credentials) => credentials.KeyIds.Count > 0
         ? PeerProof.Refuse(
             TransportFailureReason.NotEncrypted,
-            "it has no cluster key, and this cluster needs one. Set NODEGROUPS_KEY there. "
+            "the peer has no cluster key, but this cluster requires one. Set NODEGROUPS_KEY there. "
             + SecurityChoice.AdviceForPlainPeer,
             // Released nodes replace NODEGROUPS_KEY in this answer with their own setting, so keep that name.
-            "this cluster needs a key: set NODEGROUPS_KEY.")
+            "the cluster requires a cluster key. Set NODEGROUPS_KEY.")
         : PeerProof.Refuse(
             TransportFailureReason.NotEncrypted,
-            "it has no certificate, and this cluster needs one. Set the three files of one there.",
-            "this cluster needs a certificate: set the three files of one under NodeGroups__Security.");
+            "the peer has no certificate, but this cluster requires one. Set CertificateFile, CertificateKeyFile and "
+            + "AuthorityFile there.",
+            "the cluster requires a certificate. Set CertificateFile, CertificateKeyFile and AuthorityFile under "
+            + "NodeGroups__Security.");
 
     private async ValueTask<UpgradedStream> AcceptAsync(OpeningStream opening, CancellationToken cancellationToken)
     {
@@ -157,8 +159,8 @@ internal sealed class TlsStreams(CredentialStore store, bool allowsPlain) : IStr
         {
             return new HandshakeException(
                 TransportFailureReason.NotEncrypted,
-                "it ended the connection instead of speaking TLS: it has no cluster key, or it is an older version, or a "
-                + "proxy whose node is down.")
+                "the peer closed the connection instead of starting TLS. It may have no cluster key, run an older "
+                + "version, or be a proxy whose node is down.")
             {
                 IsPlainPeer = true,
 
@@ -170,7 +172,7 @@ internal sealed class TlsStreams(CredentialStore store, bool allowsPlain) : IStr
         // A node finishes TLS also with a peer that it refuses, unless it is overloaded.
         return hasEnded
             ? new HandshakeException(
-                TransportFailureReason.Truncated, "it ended the connection during the TLS handshake.")
+                TransportFailureReason.Truncated, "the peer closed the connection during the TLS handshake.")
             {
                 IsPassing = true,
             }
@@ -183,9 +185,10 @@ internal sealed class TlsStreams(CredentialStore store, bool allowsPlain) : IStr
     {
         // The first message of a client or server: type, length, version.
         [HandshakeMessage.TlsHandshake, _, _, _, _, 1 or 2, _, _, _, 3, 1 or 2, ..] =>
-            $"it speaks TLS 1.{opening[10] - 1}, and nodes need 1.2 or 1.3. Update its system.",
+            $"the peer uses TLS 1.{opening[10] - 1}, but nodes require TLS 1.2 or 1.3. Update the peer's operating "
+            + "system.",
         [TlsAlert, _, _, 0, 2, _, ProtocolVersionAlert, ..] =>
-            "it speaks neither TLS 1.2 nor 1.3, and nodes need one of them. Update its system.",
+            "the peer supports neither TLS 1.2 nor 1.3, which nodes require. Update the peer's operating system.",
         _ => null,
     };
 
