@@ -34,7 +34,7 @@ internal sealed class LostPeers(MembershipEngine membership, CallTable calls)
             }
             else
             {
-                End(lost.Member.ToPeer(), lost.IsReplaced, "It does not answer and is declared dead.");
+                End(lost.Member.ToPeer(), lost.IsReplaced, "The member did not respond and was declared dead.");
             }
         }
     }
@@ -48,13 +48,13 @@ internal sealed class LostPeers(MembershipEngine membership, CallTable calls)
 
     private static string Describe(PeerSignal signal) => signal switch
     {
-        PeerSignal.Refused => "No process listens there.",
-        PeerSignal.Replaced => "Another process listens there.",
-        PeerSignal.Ended => "Its process has ended.",
-        PeerSignal.Closed or PeerSignal.Finished => "It has left the cluster.",
-        PeerSignal.TimedOut => "It could not be reached.",
-        PeerSignal.Rejected => "It refused the connection.",
-        PeerSignal.Self => "The address is this node's own.",
-        _ => "The connection broke.",
+        PeerSignal.Refused => "No process is listening at the member's address.",
+        PeerSignal.Replaced => "Another process is listening at the member's address.",
+        PeerSignal.Ended => "The member's process has exited.",
+        PeerSignal.Closed or PeerSignal.Finished => "The member has left the cluster.",
+        PeerSignal.TimedOut => "The member could not be reached.",
+        PeerSignal.Rejected => "The member rejected the connection.",
+        PeerSignal.Self => "The member's address is this node's own address.",
+        _ => "The connection was lost.",
     };
 }

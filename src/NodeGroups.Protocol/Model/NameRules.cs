@@ -31,8 +31,8 @@ public static class NameRules
         if (!IsValid(name))
         {
             throw new ArgumentException(
-                $"A name has 1 to {LengthLimit} ASCII characters: "
-                + "a letter or digit, then letters, digits, '.', '_', '-' or ':'.",
+                $"A name must have 1 to {LengthLimit} ASCII characters. It must start with a letter or digit, and can "
+                + "contain only letters, digits, '.', '_', '-' and ':'.",
                 parameterName);
         }
     }

@@ -35,8 +35,8 @@ public readonly struct NodeAddress : IEquatable<NodeAddress>, IComparable<NodeAd
         if (!IsHost(host))
         {
             throw new ArgumentException(
-                $"The host must be an IP address or a DNS name of at most {HostLengthLimit} characters; with a colon "
-                + "it must be an IPv6 address, for example ::1. The port stands apart.",
+                $"The host must be an IP address or a DNS name of at most {HostLengthLimit} characters. Only an IPv6 "
+                + "address, such as ::1, can contain a colon. Pass the port separately.",
                 nameof(host));
         }
 
@@ -72,7 +72,7 @@ public readonly struct NodeAddress : IEquatable<NodeAddress>, IComparable<NodeAd
         TryParse(s, provider, out NodeAddress address)
             ? address
             : throw new FormatException(
-                $"'{s}' is not a node address: host:port is expected, for example 10.0.0.5:7400 or [::1]:7400.");
+                $"'{s}' is not a valid node address. Use host:port, for example 10.0.0.5:7400 or [::1]:7400.");
 
     /// <inheritdoc cref="Parse(ReadOnlySpan{char}, IFormatProvider?)"/>
     /// <exception cref="ArgumentNullException"><paramref name="s"/> is null.</exception>

@@ -64,7 +64,7 @@ public readonly record struct NodeId : IComparable<NodeId>, ISpanParsable<NodeId
     public static NodeId Parse(ReadOnlySpan<char> s, IFormatProvider? provider = null) =>
         TryParse(s, provider, out NodeId id)
             ? id
-            : throw new FormatException($"'{s}' is not a node id: 32 hexadecimal digits are expected.");
+            : throw new FormatException($"'{s}' is not a valid node ID. A node ID has 32 hexadecimal digits.");
 
     /// <inheritdoc cref="Parse(ReadOnlySpan{char}, IFormatProvider?)"/>
     /// <exception cref="ArgumentNullException"><paramref name="s"/> is null.</exception>

@@ -61,7 +61,7 @@ public sealed class Fanout : IEquatable<Fanout>
         if (!(reliability > 0 && reliability < 1))
         {
             throw new ArgumentOutOfRangeException(
-                nameof(reliability), reliability, "The reliability must be above 0 and below 1.");
+                nameof(reliability), reliability, "The reliability must be greater than 0 and less than 1.");
         }
 
         return new Fanout(
@@ -83,7 +83,8 @@ public sealed class Fanout : IEquatable<Fanout>
         ArgumentNullException.ThrowIfNull(text);
         return TryParse(text, out Fanout? fanout)
             ? fanout
-            : throw new FormatException($"'{text}' is not a fan-out: a count, log, log+2 or 0.999 is expected.");
+            : throw new FormatException(
+                $"'{text}' is not a valid fan-out. Use a count such as 3, log, log+2, or a reliability such as 0.999.");
     }
 
     /// <summary>Tries to read a fan-out from text; see <see cref="Parse"/>.</summary>

@@ -89,17 +89,17 @@ public sealed class GossipPlan
     public string Reason => Strategy switch
     {
         PlannedStrategy.Broadcast =>
-            $"With {Members} members the origin can send to all directly: one hop.",
+            $"With {Members} members, the publisher can send to each member directly, in one hop.",
         PlannedStrategy.Striped =>
-            $"{PayloadBytes} bytes are too much for one upload: chunks travel along several trees.",
+            $"{PayloadBytes} bytes are too much for one node to upload, so chunks travel along several trees.",
         PlannedStrategy.Tree when PayloadBytes > RouteChoice.LightBytes =>
-            $"Copies of {PayloadBytes} bytes are expensive: a tree needs only one for each member.",
+            $"Copies of {PayloadBytes} bytes are expensive, and a tree needs only one copy per member.",
         PlannedStrategy.Tree =>
-            "Rumors follow each other quickly, so gaps are noticed soon: a tree needs only one copy for each member.",
+            "Messages are frequent, so gaps are noticed soon, and a tree needs only one copy per member.",
         _ when Conditions.IsStream || !RouteChoice.IsSmall(Members, PayloadBytes) => string.Create(
             CultureInfo.InvariantCulture,
-            $"{Conditions.Loss:P0} of messages are lost: {Fanout} copies for each member on rings are safer."),
-        _ => $"A single small rumor: {Fanout} copies for each member on rings, then digests.",
+            $"{Conditions.Loss:P0} of messages are lost, so {Fanout} copies per member on rings are safer."),
+        _ => $"A single small message travels on rings, with {Fanout} copies per member, followed by repair.",
     };
 
     /// <summary>Gets the predictions as text.</summary>

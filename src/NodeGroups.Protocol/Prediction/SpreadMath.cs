@@ -26,7 +26,7 @@ internal static class SpreadMath
     {
         if (!holds)
         {
-            throw new ArgumentOutOfRangeException(name, value, "The value is out of its range.");
+            throw new ArgumentOutOfRangeException(name, value, "The value is out of range.");
         }
     }
 

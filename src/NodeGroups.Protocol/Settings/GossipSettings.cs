@@ -129,15 +129,16 @@ public sealed record GossipSettings
             (WindowSize is >= 64 and <= 16_384 && WindowSize % 64 == 0,
                 "WindowSize must be a multiple of 64, from 64 to 16,384."),
             WindowSize == UsualWindowSize
-                ? (RetainedRumorsLimit is > 0 and <= MostRetainedRumors, "RetainedRumorsLimit must be 1 to 262,144.")
+                ? (RetainedRumorsLimit is > 0 and <= MostRetainedRumors,
+                    "RetainedRumorsLimit must be between 1 and 262,144.")
                 : (RetainedRumorsLimit > 0 && RetainedRumorsLimit <= WindowSize,
                     "RetainedRumorsLimit must be positive, and at most WindowSize."),
             (RetainedBytesLimit > 0, "RetainedBytesLimit must be positive."),
             (StrangersLimit > 0, "StrangersLimit must be positive."),
-            (RemovedGroupsLimit is >= 0 and <= 65_536, "RemovedGroupsLimit must be 0 to 65,536."),
+            (RemovedGroupsLimit is >= 0 and <= 65_536, "RemovedGroupsLimit must be between 0 and 65,536."),
             (Retention > TimeSpan.Zero, "Retention must be positive."),
             (MinimumRetention >= TimeSpan.Zero && MinimumRetention < Retention,
-                "MinimumRetention must be zero or more, and below Retention."),
+                "MinimumRetention must not be negative, and must be less than Retention."),
             (HoldLimit >= TimeSpan.Zero, "HoldLimit must not be negative."),
             (InitialLatency > TimeSpan.Zero, "InitialLatency must be positive."),
             (FirstRepairDelay > TimeSpan.Zero, "FirstRepairDelay must be positive."),

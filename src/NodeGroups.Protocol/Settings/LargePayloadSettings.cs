@@ -48,16 +48,17 @@ public sealed record LargePayloadSettings
         long chunks = payloadBytesLimit / Math.Max(1, ChunkBytes);
         return SettingsCheck.Problems(
             (ThresholdBytes >= 0 && ThresholdBytes <= room,
-                "ThresholdBytes must be zero or more, and at least 1 KiB below Transport.FrameBytes."),
+                "ThresholdBytes must not be negative, and must be at least 1 KiB below Transport.FrameBytes."),
             (ChunkBytes >= 1024 && ChunkBytes <= Math.Min(room, ProtocolLimits.ChunkBytes),
-                "ChunkBytes must be 1 KiB to 256 KiB, and at least 1 KiB below Transport.FrameBytes."),
+                "ChunkBytes must be between 1 KiB and 256 KiB, and at least 1 KiB below Transport.FrameBytes."),
             (chunks <= Math.Min(ProtocolLimits.ChunksPerPayload, room / ChunkHash.Size) - 2,
-                $"ChunkBytes must be so large that PayloadBytesLimit has fewer than {ProtocolLimits.ChunksPerPayload} "
-                + "chunks, and Transport.FrameBytes room for 16 bytes for each."),
+                "ChunkBytes must be large enough to split PayloadBytesLimit into fewer than "
+                + $"{ProtocolLimits.ChunksPerPayload} chunks, and Transport.FrameBytes must have room for 16 bytes per "
+                + "chunk."),
             (ChunksInFlightPerPeer is >= 1 and <= ProtocolLimits.ChunksPerPull,
-                $"ChunksInFlightPerPeer must be 1 to {ProtocolLimits.ChunksPerPull}."),
+                $"ChunksInFlightPerPeer must be between 1 and {ProtocolLimits.ChunksPerPull}."),
             (BytesLimit / 2 >= payloadBytesLimit, "BytesLimit must be at least twice PayloadBytesLimit."),
             (StallTimeout > TimeSpan.Zero && StallTimeout <= TimeSpan.FromDays(1),
-                "StallTimeout must be above zero and at most one day."));
+                "StallTimeout must be positive and at most one day."));
     }
 }

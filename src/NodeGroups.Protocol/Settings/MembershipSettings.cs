@@ -79,16 +79,16 @@ public sealed record MembershipSettings
     public IReadOnlyList<string> Validate() => SettingsCheck.Problems(
         (ProbeInterval > TimeSpan.Zero, "ProbeInterval must be positive."),
         (ProbeTimeout > TimeSpan.Zero && ProbeTimeout < ProbeInterval,
-            "ProbeTimeout must be positive and below ProbeInterval."),
-        (IndirectProbes is >= 0 and <= 16, "IndirectProbes must be 0 to 16."),
-        (SuspicionMultiplier is >= 1 and <= 64, "SuspicionMultiplier must be 1 to 64."),
+            "ProbeTimeout must be positive and less than ProbeInterval."),
+        (IndirectProbes is >= 0 and <= 16, "IndirectProbes must be between 0 and 16."),
+        (SuspicionMultiplier is >= 1 and <= 64, "SuspicionMultiplier must be between 1 and 64."),
         (ConfirmedSuspicionTimeout > TimeSpan.Zero, "ConfirmedSuspicionTimeout must be positive."),
         (GossipInterval > TimeSpan.Zero, "GossipInterval must be positive."),
-        (GossipFanout is >= 1 and <= 64, "GossipFanout must be 1 to 64."),
-        (RetransmitMultiplier is >= 1 and <= 64, "RetransmitMultiplier must be 1 to 64."),
-        (SyncsServedLimit is >= 1 and <= 4096, "SyncsServedLimit must be 1 to 4096."),
+        (GossipFanout is >= 1 and <= 64, "GossipFanout must be between 1 and 64."),
+        (RetransmitMultiplier is >= 1 and <= 64, "RetransmitMultiplier must be between 1 and 64."),
+        (SyncsServedLimit is >= 1 and <= 4096, "SyncsServedLimit must be between 1 and 4096."),
         (SyncInterval > TimeSpan.Zero, "SyncInterval must be positive."),
         (JoinRetryInterval > TimeSpan.Zero && JoinRetryInterval <= RejoinInterval,
             "JoinRetryInterval must be positive and at most RejoinInterval."),
-        (TombstoneRetention > ProbeInterval, "TombstoneRetention must be above ProbeInterval."));
+        (TombstoneRetention > ProbeInterval, "TombstoneRetention must be greater than ProbeInterval."));
 }

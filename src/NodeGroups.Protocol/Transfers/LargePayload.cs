@@ -20,7 +20,8 @@ public static class LargePayload
         if (payload.Length > settings.PayloadBytesLimit)
         {
             throw new ArgumentException(
-                $"The payload has {payload.Length} bytes; at most {settings.PayloadBytesLimit} may be gossiped.",
+                $"The message has {payload.Length} bytes, but Gossip.PayloadBytesLimit is "
+                + $"{settings.PayloadBytesLimit}. Raise the limit, or publish the location of the data instead.",
                 nameof(payload));
         }
 

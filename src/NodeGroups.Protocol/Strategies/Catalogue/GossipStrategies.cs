@@ -187,7 +187,7 @@ public static class GossipStrategies
             : text[^1] == ')' ? FromText(name, text[(open + 1)..^1])
             : null;
         return strategy ?? throw new FormatException(
-            $"'{text}' is not a gossip strategy of the library, such as push or push(fanout=3). "
+            $"'{text}' is not a valid built-in gossip strategy, such as push or push(fanout=3). "
             + Gossip.StrategyTable.Describe(name));
     }
 
@@ -203,6 +203,7 @@ public static class GossipStrategies
         GossipStrategy custom = new(name, "", create);
         return FromName(name) is null
             ? custom
-            : throw new ArgumentException($"'{name}' is a strategy of the library.", nameof(name));
+            : throw new ArgumentException(
+                $"The name '{name}' is reserved for a built-in strategy. Choose another name.", nameof(name));
     }
 }

@@ -36,7 +36,7 @@ public sealed class GossipStrategy
     /// <exception cref="InvalidOperationException">The function of a custom strategy returned null.</exception>
     public IGossipStrategy Create() =>
         _create()
-        ?? throw new InvalidOperationException($"The strategy '{Name}' made no instance: its function returned null.");
+        ?? throw new InvalidOperationException($"The callback that creates the strategy '{Name}' returned null.");
 
     /// <summary>Returns the name and the parameters.</summary>
     /// <returns>For example <c>push(fanout=3)</c>.</returns>

@@ -28,9 +28,9 @@ internal static class StrategyTable
     /// name.</summary>
     public static string Describe(string name) =>
         Array.Find(s_rows, row => row.Name == name)?.Create is not { } create
-            ? $"There are: {string.Join(", ", Names)}."
+            ? $"The built-in strategies are: {string.Join(", ", Names)}."
             : StrategyText.Describe(create) is { Length: > 0 } parameters
-                ? $"All parameters, with defaults and times in milliseconds: {name}({parameters})."
+                ? $"The parameters and their defaults are {name}({parameters}). Times are in milliseconds."
                 : $"{name} has no parameters.";
 
     private static Func<StrategyText, GossipStrategy> WithFanout(Func<Fanout?, GossipStrategy> create) =>

@@ -31,7 +31,8 @@ internal sealed partial class SeedFile(string path) : ISeedSource
 
             if (JoinedToComment().IsMatch(line.Comment))
             {
-                throw Bad(line, "an address is joined to the end of a comment. Put a line end before it.");
+                throw Bad(line,
+                    "an address directly follows a comment on the same line. Put a line break before the address.");
             }
         }
 
@@ -45,7 +46,7 @@ internal sealed partial class SeedFile(string path) : ISeedSource
             string first = FirstOfJoined().Match(rest) is { Success: true } joined ? joined.Value : rest;
             yield return SettingText.FindAddress(first) ?? throw Bad(line, ClusterKey.IsIn(line.Text)
                 ? "this is a cluster key, not the address of a seed node."
-                : $"'{PrintableText.From(word)}' is not host:port, for example 10.0.0.5:7400.");
+                : $"'{PrintableText.From(word)}' is not a valid address. Use host:port, for example 10.0.0.5:7400.");
             rest = rest[first.Length..];
         }
     }

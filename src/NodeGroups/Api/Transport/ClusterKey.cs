@@ -55,11 +55,13 @@ internal sealed class ClusterKey
         if (text.Length != Length)
         {
             throw new FormatException(
-                $"The cluster key has {text.Length} characters, not {Length}: it is cut, or something follows it.");
+                $"The cluster key has {text.Length} characters instead of {Length}. It is truncated, or followed by "
+                + "other text.");
         }
 
         return new ClusterKey(ReadSecret(text[Prefix.Length..])
-            ?? throw new FormatException("The checksum of the cluster key does not fit: a character was changed."));
+            ?? throw new FormatException(
+                "The cluster key has an invalid checksum, so at least one character is wrong."));
     }
 
     /// <summary>Returns the secret in the characters after the prefix; null if its checksum does not fit.</summary>

@@ -70,7 +70,7 @@ public sealed class ClusterSecurity
         {
             // Logs and errors show paths.
             throw new ArgumentException(
-                "This is a cluster key, not the path of a file with one.", nameof(path));
+                "The value is a cluster key, not the path of a key file.", nameof(path));
         }
 
         return new ClusterSecurity(new KeyFileSource(Path.GetFullPath(path)));

@@ -90,7 +90,7 @@ internal sealed class ConfiguredSecurity
         }
         else if (given.Length > 0)
         {
-            _problems.Add($"{section.Path} has {string.Join(" and ", given)}: set either {Key}, or {KeyFile}, or all "
+            _problems.Add($"{section.Path} has {string.Join(" and ", given)}. Set either {Key}, or {KeyFile}, or all "
                 + $"of {string.Join(", ", s_certificates)}.");
         }
 
@@ -98,7 +98,7 @@ internal sealed class ConfiguredSecurity
             ?.Split([',', ' ', '\t', '\r', '\n'], StringSplitOptions.RemoveEmptyEntries) ?? [];
         if (names.Length > 0 && !given.SequenceEqual(s_certificates))
         {
-            _problems.Add($"{section.Path}:{PeerNames} needs {string.Join(", ", s_certificates)}.");
+            _problems.Add($"{section.Path}:{PeerNames} can be used only with {string.Join(", ", s_certificates)}.");
         }
 
         security?.Place = given is [var only] ? $"{section.Path}:{only}" : section.Path;

@@ -51,7 +51,8 @@ internal static class CredentialReader
 
         if (Directory.Exists(path))
         {
-            throw new IOException($"{path} is a folder, not a file. Docker makes one if the file to mount is missing.");
+            throw new IOException(
+                $"{path} is a folder, not a file. Docker creates a folder if the file to mount does not exist.");
         }
 
         using FileStream file = File.OpenRead(path);

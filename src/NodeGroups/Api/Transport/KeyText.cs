@@ -9,7 +9,7 @@ internal static class KeyText
     /// <summary>How a key begins in base64, as Kubernetes shows a secret.</summary>
     private const string Base64Prefix = "bmdrZXkx";
 
-    private const string Remedy = "Make one with ClusterSecurity.CreateKey() or --create-key.";
+    private const string Remedy = "Create a key with ClusterSecurity.CreateKey() or --create-key.";
 
     private static readonly char[] s_separators = [',', ';', ' ', '\t', '\r', '\n', '\ufeff'];
     private static readonly char[] s_quotes = ['"', '\'', '`', '\u2018', '\u2019', '\u201c', '\u201d', '\u201e'];
@@ -77,8 +77,9 @@ internal static class KeyText
         int start = comment.LastIndexOf(Prefix, StringComparison.Ordinal);
         if (start > 0 && comment.Length - start >= ClusterKey.Length && !SetsKeyApart(comment[start - 1]))
         {
-            throw new FormatException("A key is joined to the end of a comment. Put a line end before the key to use "
-                + "it, or a space to keep it in the comment.");
+            throw new FormatException(
+                "A key directly follows a comment on the same line. To use the key, put a line break before it. To "
+                + "keep it as part of the comment, put a space before it.");
         }
     }
 
@@ -92,16 +93,17 @@ internal static class KeyText
     /// cluster.</summary>
     private static string Explain(string word, bool isMoreThanPassword) =>
         word.StartsWith("ngkey", StringComparison.Ordinal)
-            ? "The cluster key has a format that this version does not know. Update the node."
+            ? "The cluster key has a format that this version does not support. Upgrade the node."
         : word.TrimStart(s_quotes).StartsWith(Prefix, StringComparison.Ordinal)
-            ? "The cluster key stands in quotes. Remove them."
+            ? "The cluster key is enclosed in quotes. Remove the quotes."
         : word.Contains(Prefix, StringComparison.Ordinal)
-            ? $"Other text stands before the cluster key. Remove all before '{Prefix}'."
+            ? $"The cluster key is preceded by other text. Remove everything before '{Prefix}'."
         : word.TrimStart(s_quotes).StartsWith(Base64Prefix, StringComparison.Ordinal)
-            ? $"The cluster key is encoded in base64. Decode it: it then begins with '{Prefix}'."
+            ? $"The cluster key is base64-encoded. Decode it, so that it begins with '{Prefix}'."
         : isMoreThanPassword
-            ? $"A cluster key begins with '{Prefix}', but other text stands here, perhaps the output of a build. "
-                + "Remove that text."
-        : $"A cluster key begins with '{Prefix}'. A password is not enough: who sees a connection could guess it. "
+            ? "Found text that is not a cluster key, such as build output. Remove that text. A cluster key begins with "
+                + $"'{Prefix}'."
+        : $"A cluster key must begin with '{Prefix}'. A password is not accepted, because anyone who observes a "
+            + "connection could guess it. "
             + Remedy;
 }

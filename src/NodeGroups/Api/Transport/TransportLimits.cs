@@ -120,7 +120,8 @@ public sealed record TransportLimits
     {
         if (value < minimum || value > maximum)
         {
-            problems.Add(FormattableString.Invariant($"{name} must be {minimum} to {maximum}; it is {value}."));
+            problems.Add(
+                FormattableString.Invariant($"{name} must be between {minimum} and {maximum}, but is {value}."));
         }
     }
 
@@ -128,7 +129,7 @@ public sealed record TransportLimits
     {
         if (value <= TimeSpan.Zero || value > TimeSpan.FromDays(1))
         {
-            problems.Add($"{name} must be above zero and at most one day; it is {value}.");
+            problems.Add($"{name} must be positive and at most one day, but is {value}.");
         }
     }
 }

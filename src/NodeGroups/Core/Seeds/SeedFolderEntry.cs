@@ -32,7 +32,8 @@ internal sealed class SeedFolderEntry(SeedFolder folder, NodeAddress self, TimeS
         if (options.SeedsFolder.Split('/', '\\').Contains("~"))
         {
             throw new NodeOptionsException(PrintableText.From(
-                $"SeedsFolder {options.SeedsFolder} cannot be used. Only a shell replaces ~, so write the whole path."));
+                $"SeedsFolder {options.SeedsFolder} cannot be used. Only a shell expands ~, so specify the full "
+                + "path."));
         }
 
         try
@@ -48,8 +49,9 @@ internal sealed class SeedFolderEntry(SeedFolder folder, NodeAddress self, TimeS
         catch (Exception exception) when (SeedFolder.IsProblem(exception) || exception is TimeoutException)
         {
             throw new NodeOptionsException(
-                PrintableText.From($"SeedsFolder {options.SeedsFolder} cannot be used. Set it to a folder in which all "
-                    + $"instances can read and write: {exception.Message}"),
+                PrintableText.From(
+                    $"SeedsFolder {options.SeedsFolder} cannot be used. Set it to a folder that all instances can read "
+                    + $"and write. The error was: {exception.Message}"),
                 exception);
         }
     }

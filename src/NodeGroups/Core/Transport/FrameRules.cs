@@ -12,15 +12,16 @@ internal static class FrameRules
     {
         if (to.IsNone || to.Port == 0)
         {
-            throw new ArgumentException("The address to send to must have a host and a port.", nameof(to));
+            throw new ArgumentException("The destination address must have a host and a port.", nameof(to));
         }
 
         if (frame.Length < FrameHeader.Size || frame.Length > frameLimit
             || BinaryPrimitives.ReadUInt32LittleEndian(frame) != frame.Length)
         {
             throw new ArgumentException(
-                $"A frame has {FrameHeader.Size} to {frameLimit} bytes and starts with its length; "
-                + $"this one has {frame.Length}. Send less at a time, or raise the frame limit on all nodes.",
+                $"A frame must have {FrameHeader.Size} to {frameLimit} bytes, and must start with its length. This "
+                + $"frame has {frame.Length} bytes. Send less data at a time, or raise Transport.FrameBytes on all "
+                + "nodes.",
                 nameof(frame));
         }
     }

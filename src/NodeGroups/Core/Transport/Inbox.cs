@@ -74,7 +74,8 @@ internal sealed class Inbox(int frameLimit, long byteLimit, bool inline = true)
     {
         if (Interlocked.Exchange(ref _readers, 1) != 0)
         {
-            throw new InvalidOperationException("A transport has one reader; it is being read already.");
+            throw new InvalidOperationException(
+                "The transport is already being read. Only one caller at a time can enumerate ReceiveAllAsync.");
         }
 
         try

@@ -34,7 +34,7 @@ public sealed class InMemoryNetwork : ITransportFactory, IInProcessNetwork
         {
             if (!(value >= 0 && value <= 1))
             {
-                throw new ArgumentOutOfRangeException(nameof(value), value, "The loss must be from 0 to 1.");
+                throw new ArgumentOutOfRangeException(nameof(value), value, "Loss must be between 0 and 1.");
             }
 
             Volatile.Write(ref _loss, value);
@@ -60,7 +60,8 @@ public sealed class InMemoryNetwork : ITransportFactory, IInProcessNetwork
             return _nodes.TryAdd(address, transport)
                 ? new ValueTask<ITransport>(transport)
                 : throw new TransportException(
-                    $"Cannot listen at {address}: it is in use; choose another port, or port 0 for any free one.");
+                    $"Cannot listen at {address}: the address is already in use. Choose another port, or use port 0 "
+                    + "for any free port.");
         }
     }
 

@@ -37,7 +37,7 @@ internal static class TcpSockets
         catch (TimeoutException e)
         {
             throw new TransportException(
-                $"Cannot listen at {address}: no name server answers; listen at an IP address.", e);
+                $"Cannot listen at {address}: the DNS lookup timed out. Set Listen to an IP address.", e);
         }
     }
 
@@ -45,16 +45,18 @@ internal static class TcpSockets
     public static string Advise(SocketError error, bool isWindows) => error switch
     {
         SocketError.AddressAlreadyInUse =>
-            "it is in use; stop the other process or choose another port, or port 0 for any free one",
-        SocketError.AddressNotAvailable => "this machine has no such address; listen at one that it has",
+            "the address is already in use. Stop the other process, choose another port, or use port 0 for any free "
+            + "port",
+        SocketError.AddressNotAvailable =>
+            "this machine does not have that address. Set Listen to one of its addresses",
         SocketError.AccessDenied when isWindows =>
-            "access is denied, as another process uses the port alone or Windows has reserved it (netsh int ipv4 show "
-            + "excludedportrange tcp); choose another port, or port 0 for any free one",
-        SocketError.AccessDenied => "access is denied; choose a port from 1024 on, or port 0 for any free one",
-        SocketError.HostNotFound or SocketError.NoData => "there is no host of that name; check the address",
+            "access is denied, because another process uses the port exclusively or Windows has reserved it (see netsh "
+            + "int ipv4 show excludedportrange tcp). Choose another port, or use port 0 for any free port",
+        SocketError.AccessDenied => "access is denied. Choose port 1024 or higher, or use port 0 for any free port",
+        SocketError.HostNotFound or SocketError.NoData => "the host name was not found. Check the Listen address",
         SocketError.TryAgain or SocketError.NoRecovery =>
-            "the name cannot be resolved; check the name server, or listen at an IP address",
-        _ => $"{error}; check the address",
+            "the host name could not be resolved. Check the DNS server, or set Listen to an IP address",
+        _ => $"socket error {error}. Check the Listen address",
     };
 
     /// <exception cref="SocketException">The connection failed.</exception>

@@ -23,11 +23,12 @@ internal static class CertificateFiles
             return certificates;
         }
 
-        string instead = blocks.Count > 0 ? " It has a private key: are two settings swapped?"
-            : bytes.Contains("CERTIFICATE REQUEST", StringComparison.Ordinal) ? " It has only a request for one."
-            : string.IsNullOrWhiteSpace(bytes) ? " It is empty."
+        string instead = blocks.Count > 0 ? " It contains a private key, so check whether two settings are swapped."
+            : bytes.Contains("CERTIFICATE REQUEST", StringComparison.Ordinal) ? " It contains only a certificate "
+                + "request."
+            : string.IsNullOrWhiteSpace(bytes) ? " The file is empty."
             : string.Empty;
-        throw new InvalidDataException($"{path} has no certificate in PEM form.{instead}");
+        throw new InvalidDataException($"{path} contains no certificate in PEM format.{instead}");
     }
 
     /// <summary>Returns a certificate whose private key TLS can use: on Windows it may not live in memory
@@ -64,9 +65,9 @@ internal static class CertificateFiles
             catch (CryptographicException exception)
             {
                 throw new InvalidDataException(
-                    "Windows can store the private key neither for this user nor for the machine. Give the process a "
-                    + "user profile; in IIS, set Load User Profile for its pool, and in App Service, "
-                    + $"WEBSITE_LOAD_USER_PROFILE=1. {exception.Message}",
+                    "Windows could not store the private key for either the current user or the machine. Give the "
+                    + "process a user profile. In IIS, enable Load User Profile for the application pool. In App "
+                    + $"Service, set WEBSITE_LOAD_USER_PROFILE=1. {exception.Message}",
                     exception);
             }
         }
@@ -84,11 +85,12 @@ internal static class CertificateFiles
         if (converter is not null)
         {
             throw new InvalidDataException(
-                $"{block.Place}: the form BEGIN {block.Label} is not read. Convert it: {converter} -in FILE.");
+                $"{block.Place}: the format BEGIN {block.Label} is not supported. Convert the file with: {converter} "
+                + "-in FILE.");
         }
 
         byte[] data = block.Decode();
-        string damaged = $"{block.Place} has a certificate that cannot be read. A part of it is missing or changed.";
+        string damaged = $"{block.Place}: the certificate cannot be read, because it is incomplete or corrupt.";
         try
         {
             X509Certificate2 certificate = X509CertificateLoader.LoadCertificate(data);

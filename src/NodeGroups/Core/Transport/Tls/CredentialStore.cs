@@ -58,13 +58,15 @@ internal sealed class CredentialStore : IDisposable
         catch (Exception exception) when (IsExpected(exception))
         {
             string place = security.Place is { } setting ? $"{setting}: " : string.Empty;
-            throw new NodeOptionsException($"{place}The keys cannot be used: {exception.Message}", exception);
+            throw new NodeOptionsException(
+                $"{place}The keys or certificates cannot be used: {exception.Message}", exception);
         }
         catch (InvalidOperationException exception) when (Environment.GetEnvironmentVariable("HOME") is null or "")
         {
             // The runtime looks for certificates there. Containers often run as a user without an account.
             throw new NodeOptionsException(
-                "Encryption needs the variable HOME, as this user has no home folder. Any path will do.", exception);
+                "Encryption requires the environment variable HOME, because this user has no home folder. Set it to "
+                + "any path.", exception);
         }
 
         _lookedAt = context.TimeProvider.GetTimestamp();

@@ -21,14 +21,16 @@ internal static class OwnCertificateCheck
             .Sum(static one => one.RawDataMemory.Length);
         if (size > ChainLimit)
         {
-            throw new InvalidDataException($"{files.Certificate} has a chain of {size} bytes, and peers accept at most "
-                + $"{ChainLimit}. Issue smaller certificates, or fewer intermediate ones.");
+            throw new InvalidDataException(
+                $"The certificate chain in {files.Certificate} has {size} bytes, but peers accept at most "
+                + $"{ChainLimit}. Use smaller certificates, or fewer intermediate certificates.");
         }
 
         if (credentials.PeerNames.Count == 0 && credentials.OwnNames.Count == 0)
         {
-            throw new InvalidDataException($"{files.Certificate} has neither a DNS name nor a URI, so peers "
-                + "cannot be recognized. Issue it with one, or set PeerNames.");
+            throw new InvalidDataException(
+                $"The certificate in {files.Certificate} has neither a DNS name nor a URI, so this node cannot "
+                + "recognize its peers. Issue the certificate with such a name, or set PeerNames.");
         }
     }
 
@@ -49,13 +51,16 @@ internal static class OwnCertificateCheck
         if (KeyAuthority.KeyIdOf(credentials.Own.TargetCertificate) is not null)
         {
             throw new InvalidDataException(
-                $"{place}: the issuer is named like that of a cluster key, so peers refuse it. Use another authority.");
+                $"{place}: the issuer has a name that is reserved for cluster keys, so peers would reject the "
+                + "certificate. Use another authority.");
         }
 
         if (TrialHandshake.FindProblem(credentials, now) is { } problem)
         {
-            throw new InvalidDataException($"{place}: the TLS of this system cannot use the certificate. Issue it for "
-                + $"signatures, with SHA-256 and a key of P-256, P-384 or RSA with 2048 bits or more. ({problem})");
+            throw new InvalidDataException(
+                $"{place}: this system's TLS library cannot use the certificate. Issue a certificate that allows "
+                + "digital signatures, with SHA-256 and a P-256, P-384 or RSA key (at least 2048 bits for RSA). "
+                + $"({problem})");
         }
     }
 
@@ -98,7 +103,7 @@ internal static class OwnCertificateCheck
             }
         }
 
-        return $"{credentials.Files[0].Place}: the certificate is not valid now";
+        return $"{credentials.Files[0].Place}: the certificate is not valid at the current time";
     }
 
     private static string Explain(
@@ -107,9 +112,9 @@ internal static class OwnCertificateCheck
         string place = credentials.Files[0].Place;
         if ((path.Problems & (X509ChainStatusFlags.PartialChain | X509ChainStatusFlags.UntrustedRoot)) != 0)
         {
-            return $"{place}: the certificate comes from {Credentials.Quote(path.Certificates[^1].Issuer)}, which is "
-                + $"not an authority in {files.Authority}. Use the file of its authority, or append the missing "
-                + "intermediate certificate to the node's own.";
+            return $"{place}: the certificate was issued by {Credentials.Quote(path.Certificates[^1].Issuer)}, which "
+                + $"is not an authority in {files.Authority}. Use the authority file that contains this issuer, or "
+                + "append the missing intermediate certificate to the node's certificate file.";
         }
 
         if (path.Problems.HasFlag(X509ChainStatusFlags.NotTimeValid))
@@ -119,13 +124,14 @@ internal static class OwnCertificateCheck
 
         if (path.Problems.HasFlag(X509ChainStatusFlags.NotSignatureValid))
         {
-            return $"{place}: the certificate was not signed by the authority in {files.Authority}, but by another of "
-                + "the same name. Use the file of its authority.";
+            return $"{place}: the certificate was not signed by the authority in {files.Authority}, but by another "
+                + "authority with the same name. Use the file of the authority that signed it.";
         }
 
         return path.Problems.HasFlag(X509ChainStatusFlags.NotValidForUsage)
-            ? $"{place}: the certificate, or one that it comes from, does not allow {role} authentication. Issue it "
-                + "for server and client authentication."
-            : $"{place}: the authorities in {files.Authority} do not allow this certificate ({path.Problems}).";
+            ? $"{place}: the certificate, or one of its issuers, does not allow {role} authentication. Issue it for "
+                + "both server and client authentication."
+            : $"{place}: the certificate failed validation against the authorities in {files.Authority} "
+                + $"({path.Problems}).";
     }
 }

@@ -9,9 +9,11 @@ namespace NodeGroups.Transport;
 internal sealed record PemBlock(string Label, string Body, string Place)
 {
     private string Advice =>
-        Body.Contains("\\n", StringComparison.Ordinal) ? "Its line ends are written as \\n, as in JSON. Decode it: jq -r."
-        : Body.Contains('#', StringComparison.Ordinal) ? "A # does not turn it off. Remove the whole block."
-        : "A part is missing, or something was added.";
+        Body.Contains("\\n", StringComparison.Ordinal) ? "Its line breaks are escaped as \\n, as in JSON. Decode it "
+            + "with jq -r."
+        : Body.Contains('#', StringComparison.Ordinal) ? "A # does not comment out a PEM block. Remove the whole block "
+            + "instead."
+        : "The block is incomplete, or contains other text.";
 
     /// <exception cref="InvalidDataException">The body is not base64.</exception>
     public byte[] Decode()
@@ -23,7 +25,7 @@ internal sealed record PemBlock(string Label, string Body, string Place)
         catch (FormatException exception)
         {
             throw new InvalidDataException(
-                $"{Place}: the text after BEGIN {Label} is not base64. {Advice}", exception);
+                $"{Place}: the text after BEGIN {Label} is not valid base64. {Advice}", exception);
         }
     }
 
@@ -62,13 +64,15 @@ internal static partial class PemFile
             string place = PlaceOf(path, text, begin.Index);
             if (!begin.Groups["begin"].Success)
             {
-                throw new InvalidDataException($"{place}: END {label} has no BEGIN. The start of it is missing.");
+                throw new InvalidDataException(
+                    $"{place}: END {label} has no matching BEGIN line, so the start of the block is missing.");
             }
 
             Match end = begin.NextMatch();
             if (!end.Success || end.Groups["begin"].Success || end.Groups["label"].Value != label)
             {
-                throw new InvalidDataException($"{place}: BEGIN {label} has no END. The rest of it is missing.");
+                throw new InvalidDataException(
+                    $"{place}: BEGIN {label} has no matching END line, so the block is incomplete.");
             }
 
             blocks.Add(new PemBlock(label, text[(begin.Index + begin.Length)..end.Index], place));
@@ -106,15 +110,16 @@ internal static partial class PemFile
 
         if (between.IndexOf(EncodedMarker, StringComparison.Ordinal) is >= 0 and int encoded)
         {
-            throw new InvalidDataException($"{PlaceOf(path, text, from + encoded)}: this is PEM that was encoded as "
-                + "base64 once more. Decode it: base64 -d.");
+            throw new InvalidDataException(
+                $"{PlaceOf(path, text, from + encoded)}: the PEM data is itself base64-encoded. Decode the file with "
+                + "base64 -d.");
         }
 
         if (MarkerStart.Matches(between).FirstOrDefault(
             static start => FirstMarker.StartsWith(start.Value, StringComparison.Ordinal)) is { } cut)
         {
             throw new InvalidDataException(
-                $"{PlaceOf(path, text, from + cut.Index)}: a BEGIN line is cut. The rest of it is missing.");
+                $"{PlaceOf(path, text, from + cut.Index)}: a BEGIN line is truncated.");
         }
     }
 
@@ -123,8 +128,9 @@ internal static partial class PemFile
         // After its length, an archive has the version 3.
         bool isArchive = data[..Math.Min(data.Length, 7)].Contains("\u0002\u0001\u0003", StringComparison.Ordinal);
         return isArchive
-            ? "this is PKCS#12 (PFX), not PEM. Convert it: openssl pkcs12 -nodes -in FILE."
-            : "this is DER, not PEM. Convert it: openssl x509 -inform der -in FILE; for a key, openssl pkey.";
+            ? "the data is in PKCS#12 (PFX) format, not PEM. Convert it with: openssl pkcs12 -nodes -in FILE."
+            : "the data is in DER format, not PEM. Convert it with: openssl x509 -inform der -in FILE. For a private "
+                + "key, use openssl pkey instead.";
     }
 
     private static string PlaceOf(string path, string text, int index) =>

@@ -22,7 +22,7 @@ internal static class PrivateKeyFile
         PemBlock[] keys = [.. PemFile.Parse(path, bytes).Where(IsKey)];
         if (keys.Length == 0)
         {
-            throw new InvalidDataException($"{path} has no private key in PEM form.");
+            throw new InvalidDataException($"{path} contains no private key in PEM format.");
         }
 
         X509Certificate2 own =
@@ -32,8 +32,9 @@ internal static class PrivateKeyFile
         if (signer is null)
         {
             own.Dispose();
-            throw new InvalidDataException($"{certificates[0].Place}: the certificate does not allow signatures by RSA "
-                + "or ECDSA. Issue it for such a key, with the key usage digitalSignature.");
+            throw new InvalidDataException(
+                $"{certificates[0].Place}: the certificate does not allow RSA or ECDSA signatures. Issue it for an RSA "
+                + "or ECDSA key, with the key usage digitalSignature.");
         }
 
         return own;
@@ -60,24 +61,24 @@ internal static class PrivateKeyFile
     {
         if (key.Label == "ENCRYPTED PRIVATE KEY" || key.Body.Contains("Proc-Type:", StringComparison.Ordinal))
         {
-            return "the private key is encrypted. Remove its password: openssl pkey -in FILE.";
+            return "the private key is encrypted. Remove its password with: openssl pkey -in FILE.";
         }
 
         if (key.Label is not ("PRIVATE KEY" or "RSA PRIVATE KEY" or "EC PRIVATE KEY"))
         {
-            return $"the form BEGIN {key.Label} is not read. Use an RSA or ECDSA key in PKCS#8.";
+            return $"the format BEGIN {key.Label} is not supported. Use an RSA or ECDSA key in PKCS#8 format.";
         }
 
         string? algorithm = AlgorithmOf(key);
         if (algorithm is null)
         {
-            return "the private key cannot be read. A part of it is missing or changed.";
+            return "the private key cannot be read, because it is incomplete or corrupt.";
         }
 
         if (algorithm is not (Rsa or EllipticCurve))
         {
-            return $"the private key is of the type {NameOf(algorithm)}, which nodes cannot use. Issue the "
-                + "certificate for an RSA or ECDSA key.";
+            return $"the private key has the type {NameOf(algorithm)}, which is not supported. Issue the certificate "
+                + "for an RSA or ECDSA key.";
         }
 
         foreach (FiledCertificate later in certificates.Skip(1))
@@ -85,15 +86,15 @@ internal static class PrivateKeyFile
             using X509Certificate2? attached = TryAttach(later, key, out _);
             if (attached is not null)
             {
-                return $"the private key belongs to the certificate at {later.Place}, which is not the first. Change "
-                    + "the order: the node's own certificate, then its issuers.";
+                return $"the private key belongs to the certificate at {later.Place}, which is not the first in its "
+                    + "file. Put the node's own certificate first, followed by its issuers.";
             }
         }
 
         // .NET has no exception of its own for a wrong pair, so the system's cryptography may have failed instead.
         TryAttach(certificates[0], key, out string? reason)?.Dispose();
         return $"the private key does not belong to the certificate at {certificates[0].Place}. Replace both files "
-            + $"together. If they are a pair, this system cannot use them. It reports: {reason}";
+            + $"together. If they do belong together, this system does not support them. The system reported: {reason}";
     }
 
     /// <summary>Returns the object identifier of a key's type; null if the key is damaged.</summary>
