@@ -1,17 +1,19 @@
 namespace NodeGroups;
 
-/// <summary>The state of a large payload's transfer at one node.</summary>
+/// <summary>The state of a large message's transfer on one node.</summary>
 public enum TransferState
 {
-    /// <summary>It is announced, and waits for memory (<c>Gossip.Large.BytesLimit</c>).</summary>
+    /// <summary>The message has been announced, and the transfer is waiting for memory
+    /// (<c>Gossip.Large.BytesLimit</c>).</summary>
     Waiting = 1,
 
     /// <summary>Chunks are being sent or received.</summary>
     Running = 2,
 
-    /// <summary>Incoming: complete and delivered. Outgoing: every chunk has been sent once.</summary>
+    /// <summary>An incoming message is complete and has been delivered, or every chunk of an outgoing message has been
+    /// sent once.</summary>
     Completed = 3,
 
-    /// <summary>It was abandoned. An incoming payload is not delivered here.</summary>
+    /// <summary>The transfer was abandoned. An incoming message is not delivered on this node.</summary>
     Dropped = 4,
 }

@@ -5,8 +5,9 @@ namespace NodeGroups;
 /// <summary>The members of a group as one node sees them at one moment. Immutable.</summary>
 /// <remarks>Members are alive or suspect. This node is among them if it belongs to the group.</remarks>
 /// <param name="group">The group.</param>
-/// <param name="version">Greater than the version of every earlier view of this group on this node.</param>
-/// <param name="members">The members in the order of their ids. Do not change the array afterwards.</param>
+/// <param name="version">The version, which must be greater than that of every earlier view of this group on this
+/// node.</param>
+/// <param name="members">The members, ordered by ID. Do not change the array afterwards.</param>
 /// <exception cref="ArgumentNullException"><paramref name="members"/> is null.</exception>
 public sealed class GroupView(GroupName group, ulong version, Member[] members)
 {
@@ -15,13 +16,14 @@ public sealed class GroupView(GroupName group, ulong version, Member[] members)
     /// <summary>Gets the group.</summary>
     public GroupName Group { get; } = group;
 
-    /// <summary>Gets the version. It grows with each change of the group's view on this node.</summary>
+    /// <summary>Gets the version of the view, which increases with each change of the group on this node.</summary>
     public ulong Version { get; } = version;
 
-    /// <summary>Gets the members in the order of their ids.</summary>
+    /// <summary>Gets the members, ordered by ID.</summary>
     public IReadOnlyList<Member> Members => _members;
 
-    /// <summary>Gets the members in the order of their ids as a span, which is faster to iterate over.</summary>
+    /// <summary>Gets the members as a span, ordered by ID. A span is faster to iterate over than
+    /// <see cref="Members"/>.</summary>
     /// <returns>The members.</returns>
     public ReadOnlySpan<Member> AsSpan() => _members;
 
@@ -40,7 +42,7 @@ public sealed class GroupView(GroupName group, ulong version, Member[] members)
     /// <returns>The member, or null.</returns>
     public Member? Find(NodeId id) => IndexOf(id) is >= 0 and int index ? _members[index] : null;
 
-    /// <summary>Returns the group, version and number of members as text.</summary>
+    /// <summary>Returns the group, version and number of members as a string.</summary>
     /// <returns>For example <c>orders v7 (3 members)</c>.</returns>
     public override string ToString() => $"{Group} v{Version} ({_members.Length} members)";
 }

@@ -3,15 +3,17 @@ namespace NodeGroups;
 /// <summary>The state of a member as another node knows it.</summary>
 public enum MemberStatus
 {
-    /// <summary>Running, as far as is known.</summary>
+    /// <summary>The member is running, as far as this node knows.</summary>
     Alive = 1,
 
-    /// <summary>Probes failed, and the member has not objected yet. It is still in every view.</summary>
+    /// <summary>The member has missed a probe, and has not refuted the suspicion yet. It remains in every
+    /// view.</summary>
     Suspect = 2,
 
-    /// <summary>Declared dead. Only the member itself can undo this, with a higher incarnation.</summary>
+    /// <summary>The member was declared dead. If it is still running, it can return with a higher
+    /// <see cref="Member.Incarnation"/>.</summary>
     Dead = 3,
 
-    /// <summary>The member has left the cluster. Final for this node id.</summary>
+    /// <summary>The member has left the cluster. This state is final for its node ID.</summary>
     Left = 4,
 }

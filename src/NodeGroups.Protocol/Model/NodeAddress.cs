@@ -15,17 +15,17 @@ namespace NodeGroups;
 [TypeConverter(typeof(NodeAddressConverter))]
 public readonly struct NodeAddress : IEquatable<NodeAddress>, IComparable<NodeAddress>, ISpanParsable<NodeAddress>
 {
-    /// <summary>The longest host, in characters: the limit of a DNS name.</summary>
+    /// <summary>The maximum length of a host, in characters, which is the limit for a DNS name.</summary>
     public const int HostLengthLimit = 253;
 
     private readonly string? _host;
 
     /// <summary>Creates an address.</summary>
-    /// <param name="host">A DNS name, or an IP address without brackets. It becomes lower case, an IPv6 address gets
-    /// its shortest form, and <c>::ffff:10.0.0.5</c> becomes the IPv4 address that it stands for.</param>
-    /// <param name="port">0 to 65,535. A node that listens at 0 gets any free port.</param>
-    /// <exception cref="ArgumentException"><paramref name="host"/> is empty, too long, has a character that hosts
-    /// cannot have, or has a colon and is not an IPv6 address.</exception>
+    /// <param name="host">A DNS name, or an IP address without brackets. The host is converted to lower case, an IPv6
+    /// address to its shortest form, and an IPv4-mapped address such as <c>::ffff:10.0.0.5</c> to IPv4.</param>
+    /// <param name="port">The port, from 0 to 65,535. A node that listens at port 0 gets any free port.</param>
+    /// <exception cref="ArgumentException"><paramref name="host"/> is empty, too long, contains an invalid character,
+    /// or contains a colon but is not an IPv6 address.</exception>
     /// <exception cref="ArgumentOutOfRangeException"><paramref name="port"/> is out of range.</exception>
     public NodeAddress(string host, int port)
     {
@@ -57,17 +57,17 @@ public readonly struct NodeAddress : IEquatable<NodeAddress>, IComparable<NodeAd
     public bool IsNone => _host is null;
 
     /// <summary>Creates an address on this machine's IPv4 loopback.</summary>
-    /// <param name="port">0 to 65,535. A node that listens at 0 gets any free port.</param>
+    /// <param name="port">The port, from 0 to 65,535. A node that listens at port 0 gets any free port.</param>
     /// <returns>The address <c>127.0.0.1:port</c>.</returns>
     /// <exception cref="ArgumentOutOfRangeException"><paramref name="port"/> is out of range.</exception>
     public static NodeAddress Loopback(int port = 0) => new("127.0.0.1", port);
 
-    /// <summary>Reads an address such as <c>10.0.0.5:7400</c>, <c>[::1]:7400</c> or
+    /// <summary>Parses an address such as <c>10.0.0.5:7400</c>, <c>[::1]:7400</c> or
     /// <c>node-1.example:7400</c>.</summary>
-    /// <param name="s">The text.</param>
-    /// <param name="provider">Not used: the form is the same in every culture.</param>
+    /// <param name="s">The string to parse.</param>
+    /// <param name="provider">Ignored, because the format is the same in every culture.</param>
     /// <returns>The address.</returns>
-    /// <exception cref="FormatException"><paramref name="s"/> is not of that form.</exception>
+    /// <exception cref="FormatException"><paramref name="s"/> is not a valid address.</exception>
     public static NodeAddress Parse(ReadOnlySpan<char> s, IFormatProvider? provider = null) =>
         TryParse(s, provider, out NodeAddress address)
             ? address
@@ -82,11 +82,11 @@ public readonly struct NodeAddress : IEquatable<NodeAddress>, IComparable<NodeAd
         return Parse(s.AsSpan(), provider);
     }
 
-    /// <summary>Tries to read an address.</summary>
-    /// <param name="s">The text.</param>
-    /// <param name="provider">Not used: the form is the same in every culture.</param>
+    /// <summary>Tries to parse an address.</summary>
+    /// <param name="s">The string to parse.</param>
+    /// <param name="provider">Ignored, because the format is the same in every culture.</param>
     /// <param name="result">The address, or <see cref="None"/>.</param>
-    /// <returns>True if the text is an address.</returns>
+    /// <returns>True if the string is an address.</returns>
     public static bool TryParse(ReadOnlySpan<char> s, IFormatProvider? provider, out NodeAddress result)
     {
         result = default;
@@ -168,7 +168,7 @@ public readonly struct NodeAddress : IEquatable<NodeAddress>, IComparable<NodeAd
     /// <inheritdoc/>
     public override bool Equals([NotNullWhen(true)] object? obj) => obj is NodeAddress other && Equals(other);
 
-    /// <summary>Gets a hash of host and port. It differs between processes, so do not store it or order by
+    /// <summary>Gets a hash of host and port. The hash differs between processes, so do not store it or sort by
     /// it.</summary>
     /// <returns>The hash.</returns>
     public override int GetHashCode()
@@ -185,7 +185,7 @@ public readonly struct NodeAddress : IEquatable<NodeAddress>, IComparable<NodeAd
         return host != 0 ? host : Port.CompareTo(other.Port);
     }
 
-    /// <summary>Returns the address as text, which <see cref="Parse(string, IFormatProvider?)"/> reads.</summary>
+    /// <summary>Returns the address as a string, which <see cref="Parse(string, IFormatProvider?)"/> reads.</summary>
     /// <returns>For example <c>127.0.0.1:7400</c> or <c>[::1]:7400</c>; empty for <see cref="None"/>.</returns>
     public override string ToString()
     {

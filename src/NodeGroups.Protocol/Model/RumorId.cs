@@ -1,13 +1,14 @@
 namespace NodeGroups;
 
-/// <summary>The id of a rumor: a group, the node that published the rumor, and its number.</summary>
+/// <summary>Identifies a published message by its group, its publisher and its sequence number.</summary>
 /// <param name="Group">The group.</param>
-/// <param name="Origin">The node that published the rumor.</param>
-/// <param name="Sequence">The number among the origin's rumors in the group: from 1, without gaps.</param>
-/// <remarks>As there are no gaps, a receiver knows which rumors it misses.</remarks>
+/// <param name="Origin">The node that published the message.</param>
+/// <param name="Sequence">The sequence number among the publisher's messages in the group. Numbers start at 1 and have
+/// no gaps.</param>
+/// <remarks>Because sequence numbers have no gaps, a receiver can tell which messages it has missed.</remarks>
 public readonly record struct RumorId(GroupName Group, NodeId Origin, ulong Sequence)
 {
-    /// <summary>Returns the group, the origin's short id and the number as text.</summary>
+    /// <summary>Returns the group, the origin's short ID and the number as a string.</summary>
     /// <returns>For example <c>orders/1f2e3d4c#17</c>.</returns>
     public override string ToString() =>
         string.Create(

@@ -24,7 +24,7 @@ public sealed class Fanout : IEquatable<Fanout>
     /// <value>Null, unless the fan-out comes from <see cref="ForReliability"/>.</value>
     public double? Reliability { get; private init; }
 
-    /// <summary>Returns a fixed fan-out.</summary>
+    /// <summary>Creates a fixed fan-out.</summary>
     /// <param name="count">The number of peers; at least 0.</param>
     /// <returns>The fan-out.</returns>
     /// <exception cref="ArgumentOutOfRangeException"><paramref name="count"/> is negative.</exception>
@@ -34,7 +34,7 @@ public sealed class Fanout : IEquatable<Fanout>
         return new Fanout(count.ToString(CultureInfo.InvariantCulture), _ => count);
     }
 
-    /// <summary>Returns a fan-out of ⌈ln(members)⌉ plus a constant.</summary>
+    /// <summary>Creates a fan-out of ⌈ln(members)⌉ plus a constant.</summary>
     /// <param name="extra">The constant. With each additional peer, a push misses about a third as many
     /// members.</param>
     /// <returns>The fan-out.</returns>
@@ -46,16 +46,15 @@ public sealed class Fanout : IEquatable<Fanout>
         return new Fanout(text, members => (int)Math.Ceiling(Math.Log(Math.Max(1, members))) + extra);
     }
 
-    /// <summary>Returns the smallest fan-out with which a push, without repair, reaches all members with a given
+    /// <summary>Creates the smallest fan-out with which a push, without repair, reaches all members with a given
     /// probability.</summary>
     /// <param name="reliability">The probability; above 0 and below 1, for example 0.999999.</param>
     /// <returns>The fan-out.</returns>
     /// <exception cref="ArgumentOutOfRangeException"><paramref name="reliability"/> is not between 0 and 1.</exception>
-    /// <remarks>
-    /// P(all) = exp(−L (1 − q f/(n−1))^(L−1)) with L live ones of n members and a share q of messages that
-    /// arrive; Erdős and Rényi; Kermarrec, Massoulié and Ganesh, 2003. A node uses the loss that its probes measure;
-    /// see <see cref="For(int, double, double)"/>.
-    /// </remarks>
+    /// <remarks>The probability of reaching all members is exp(−L (1 − q f/(n−1))^(L−1)), where f is the fan-out, n is
+    /// the number of members, L is the number of live members, and q is the share of messages that arrive (Erdős and
+    /// Rényi; Kermarrec, Massoulié and Ganesh, 2003). A node uses the loss that its probes measure. See
+    /// <see cref="For(int, double, double)"/>.</remarks>
     public static Fanout ForReliability(double reliability)
     {
         if (!(reliability > 0 && reliability < 1))
@@ -72,7 +71,7 @@ public sealed class Fanout : IEquatable<Fanout>
         };
     }
 
-    /// <summary>Reads a fan-out from text.</summary>
+    /// <summary>Parses a fan-out from a string.</summary>
     /// <param name="text">A count (<c>3</c>), <c>log</c>, <c>log+2</c>, or a reliability between 0 and 1
     /// (<c>0.999999</c>).</param>
     /// <returns>The fan-out.</returns>
@@ -87,10 +86,10 @@ public sealed class Fanout : IEquatable<Fanout>
                 $"'{text}' is not a valid fan-out. Use a count such as 3, log, log+2, or a reliability such as 0.999.");
     }
 
-    /// <summary>Tries to read a fan-out from text; see <see cref="Parse"/>.</summary>
-    /// <param name="text">The text.</param>
+    /// <summary>Tries to parse a fan-out from a string. See <see cref="Parse"/> for the format.</summary>
+    /// <param name="text">The string to parse.</param>
     /// <param name="fanout">The fan-out, or null.</param>
-    /// <returns>True if the text is a fan-out.</returns>
+    /// <returns>True if the string is a valid fan-out.</returns>
     public static bool TryParse([NotNullWhen(true)] string? text, [NotNullWhen(true)] out Fanout? fanout)
     {
         CultureInfo culture = CultureInfo.InvariantCulture;
@@ -115,9 +114,9 @@ public sealed class Fanout : IEquatable<Fanout>
         return fanout is not null;
     }
 
-    /// <summary>Returns a fan-out that a function computes.</summary>
-    /// <param name="function">Gets the number of members, this node included, and returns the number of peers. It must
-    /// always return the same for the same number.</param>
+    /// <summary>Creates a fan-out that a callback computes from the size of the group.</summary>
+    /// <param name="function">A callback that receives the number of members, including this node, and returns the
+    /// number of peers. It must always return the same result for the same input.</param>
     /// <returns>The fan-out.</returns>
     /// <exception cref="ArgumentNullException"><paramref name="function"/> is null.</exception>
     public static Fanout Of(Func<int, int> function)
@@ -131,14 +130,15 @@ public sealed class Fanout : IEquatable<Fanout>
     /// <returns>0 to <paramref name="memberCount"/> − 1.</returns>
     public int For(int memberCount) => memberCount <= 1 ? 0 : Math.Clamp(_function(memberCount), 0, memberCount - 1);
 
-    /// <summary>Gets the number of peers where messages are lost, or where members are dead but still in the
-    /// view.</summary>
+    /// <summary>Gets the number of peers in a group of a given size, allowing for lost messages and for dead members
+    /// that are still in the view.</summary>
     /// <param name="memberCount">The number of members, this node and dead ones included.</param>
     /// <param name="loss">The share of messages lost; at least 0 and below 1.</param>
     /// <param name="deadShare">The share of members that are dead; at least 0 and below 1.</param>
     /// <returns>0 to <paramref name="memberCount"/> − 1. Only a fan-out from <see cref="ForReliability"/> depends on
-    /// the shares.</returns>
-    /// <exception cref="ArgumentOutOfRangeException">A share is out of its range.</exception>
+    /// <paramref name="loss"/> and <paramref name="deadShare"/>.</returns>
+    /// <exception cref="ArgumentOutOfRangeException"><paramref name="loss"/> or <paramref name="deadShare"/> is out of
+    /// range.</exception>
     public int For(int memberCount, double loss, double deadShare = 0)
     {
         SpreadMath.ThrowUnlessShare(loss, nameof(loss));
@@ -152,7 +152,7 @@ public sealed class Fanout : IEquatable<Fanout>
         return SpreadEstimate.TargetsFor(memberCount, live, loss, reliability);
     }
 
-    /// <summary>Returns whether another fan-out has the same text, or the same function.</summary>
+    /// <summary>Returns whether another fan-out has the same string representation, or the same callback.</summary>
     /// <param name="other">The other fan-out.</param>
     /// <returns>True if the two are equal.</returns>
     public bool Equals(Fanout? other) =>
@@ -173,7 +173,7 @@ public sealed class Fanout : IEquatable<Fanout>
         return hash;
     }
 
-    /// <summary>Returns the fan-out as text, which <see cref="Parse"/> reads.</summary>
+    /// <summary>Returns the fan-out as a string, which <see cref="Parse"/> reads.</summary>
     /// <returns>For example <c>3</c>, <c>log+2</c> or <c>0.999999</c>.</returns>
     public override string ToString() => _text;
 }

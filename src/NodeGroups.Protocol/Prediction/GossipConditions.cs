@@ -2,18 +2,16 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups;
 
-/// <summary>The required reliability and the state of the network, from which a rumor's route is chosen.
+/// <summary>The required reliability and the state of the network, from which a message's route is chosen.
 /// Immutable.</summary>
-/// <remarks>
-/// A node measures loss and latency by its probes. It cannot measure the share of dead members, which changes only what
-/// a plan predicts, not its route.
-/// </remarks>
+/// <remarks>A node measures loss and latency by its probes. It cannot measure the share of dead members. That share
+/// affects only the predictions of a plan, not its route.</remarks>
 public sealed record GossipConditions
 {
     /// <summary>Gets the conditions of an unknown network: all defaults.</summary>
     public static GossipConditions Default { get; } = new();
 
-    /// <summary>Gets the required probability that every live member gets the rumor, repair included.</summary>
+    /// <summary>Gets the required probability that every live member gets the message, repair included.</summary>
     /// <value>0.999999; above 0 and below 1.</value>
     public double Reliability { get; init; } = 0.999999;
 
@@ -29,7 +27,8 @@ public sealed record GossipConditions
     /// <value>Null if it is not known; not negative.</value>
     public TimeSpan? Latency { get; init; }
 
-    /// <summary>Gets the one-way latency that few messages exceed. Strategies wait for multiples of it.</summary>
+    /// <summary>Gets the one-way latency that few messages exceed. Strategies use multiples of this value as
+    /// timeouts.</summary>
     /// <value>
     /// 5 milliseconds; not negative. A node measures it by its probes, as half of the mean round trip plus four mean
     /// deviations. Before the first measurement it is
@@ -37,10 +36,10 @@ public sealed record GossipConditions
     /// </value>
     public TimeSpan LatencyBound { get; init; } = TimeSpan.FromMilliseconds(5);
 
-    /// <summary>Gets a value indicating whether rumors follow each other quickly, so that members soon notice a missing
-    /// one.</summary>
-    /// <value>False. A node sets it from the third rumor within 10 seconds on. Among more than 100 members, it needs 32
-    /// rumors of its own within a second.</value>
+    /// <summary>Gets a value indicating whether messages follow each other quickly, so that members soon notice a
+    /// missing one.</summary>
+    /// <value>False by default. A node sets it to true from the third message within 10 seconds. In a group of more
+    /// than 100 members, the node itself must publish 32 messages within one second.</value>
     public bool IsStream { get; init; }
 
     /// <summary>Checks the values.</summary>

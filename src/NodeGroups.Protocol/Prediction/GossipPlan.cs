@@ -4,14 +4,14 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups;
 
-/// <summary>The route that <see cref="GossipStrategies.Auto"/> chooses for a rumor, with its expected reach and cost.
+/// <summary>The route that <see cref="GossipStrategies.Auto"/> chooses for a message, with its expected reach and cost.
 /// Immutable.</summary>
-/// <remarks>
-/// The models are those of <see cref="SpreadEstimate"/>: loss and crashes are independent, and crashes are not noticed.
-/// The eager phase consists of the copies that members get without a request. Announcements, and what members fetch
-/// because of them, belong to repair, so with loss a tree reaches more members than its eager phase. Predictions are
-/// computed when they are first read, in about a millisecond. Thread-safe.
-/// </remarks>
+/// <remarks><para>The plan uses the models of <see cref="SpreadEstimate"/>, which assume that losses and crashes are
+/// independent, and that crashes go unnoticed. The eager phase consists of the copies that members receive without
+/// requesting them. Announcements, and the messages that members fetch because of them, count as repair. On a lossy
+/// network, a tree therefore reaches more members than its eager phase does.</para>
+/// <para>Predictions are computed on
+/// first access, which takes about a millisecond. This type is thread-safe.</para></remarks>
 public sealed class GossipPlan
 {
     private readonly RumorRoute _route;
@@ -29,7 +29,7 @@ public sealed class GossipPlan
         _settings = settings;
     }
 
-    /// <summary>Gets the number of members, the origin included.</summary>
+    /// <summary>Gets the number of members, the publisher included.</summary>
     public int Members { get; }
 
     /// <summary>Gets the payload's size in bytes.</summary>
@@ -41,31 +41,32 @@ public sealed class GossipPlan
     /// <summary>Gets the route.</summary>
     public PlannedStrategy Strategy => _route.Strategy;
 
-    /// <summary>Gets the number of members to which a node sends: all others for a broadcast, the rings, the children
-    /// in a tree, or the stripes of a large payload.</summary>
-    /// <value>On rings, the origin sends twice as many copies, as the first ones matter most.</value>
+    /// <summary>Gets the number of members to which a node sends the message. Depending on the route, this is the
+    /// number of other members, of rings, of children in the tree, or of trees for a large message.</summary>
+    /// <value>On rings, the publisher sends twice as many copies, because the first copies matter most.</value>
     public int Fanout => _route.Fanout;
 
-    /// <summary>Gets the probability that every live member has the rumor before any repair.</summary>
-    /// <value>Within 0.02 up to a loss of 0.2. With a fan-out of your own of 1 or 2 it is up to 0.15 too low where
-    /// messages are lost, as is <see cref="EagerCoverage"/>.</value>
+    /// <summary>Gets the probability that every live member has the message before any repair.</summary>
+    /// <value>An estimate that is accurate to within 0.02 for a loss of up to 0.2. With a custom fan-out of 1 or 2 on a
+    /// lossy network, this value and <see cref="EagerCoverage"/> can be up to 0.15 too low.</value>
     public double EagerReliability => Predicted.Eager.Reliability;
 
-    /// <summary>Gets the expected share of live members that have the rumor before any repair.</summary>
+    /// <summary>Gets the expected share of live members that have the message before any repair.</summary>
     public double EagerCoverage => Predicted.Eager.Coverage;
 
     /// <summary>Gets the number of repair rounds until the required reliability is reached; often 0.</summary>
     /// <value>Nodes send digests even if no round is needed; <see cref="BytesPerNode"/> includes them.</value>
     public int RepairRounds => Predicted.RepairRounds;
 
-    /// <summary>Gets the probability that every live member has the rumor after these repair rounds.</summary>
-    /// <remarks>Repair continues while the rumor is retained.</remarks>
+    /// <summary>Gets the probability that every live member has the message after <see cref="RepairRounds"/> rounds of
+    /// repair.</summary>
+    /// <remarks>Repair continues while the message is retained.</remarks>
     public double Reliability => Predicted.Reliability;
 
     /// <summary>Gets the approximate number of hops to the last member, without repair.</summary>
     public double Rounds => Predicted.Eager.Rounds ?? 0;
 
-    /// <summary>Gets the approximate time that these hops take.</summary>
+    /// <summary>Gets the approximate time to reach the last member, without repair.</summary>
     /// <value>Null if the latency is not known.</value>
     public TimeSpan? Latency => Conditions.Latency * Rounds;
 
@@ -74,12 +75,14 @@ public sealed class GossipPlan
 
     /// <summary>Gets the approximate number of bytes that a live member sends on average, with headers, announcements
     /// and the digests until repair reaches its idle interval.</summary>
-    /// <value>For a single rumor, it is within 17 %. Rumors that follow each other share digests and cost less; large
-    /// payloads cost up to a quarter more where a fifth of the messages is lost.</value>
+    /// <value>An estimate that is accurate to within 17 % for a single message. Messages in a stream share digests and
+    /// cost less. Large messages cost up to 25 % more if 20 % of the traffic is lost.</value>
     public double BytesPerNode => Predicted.Bytes;
 
-    /// <summary>Gets how many payloads the busiest member sends, without repair, and without the copies that an origin
-    /// repeats because few were confirmed. The shares of a large payload are added.</summary>
+    /// <summary>Gets how many copies of the payload the busiest member sends. The chunks of a large message count as
+    /// fractions of a copy.</summary>
+    /// <remarks>The number excludes repair, and copies that the publisher resends because few were
+    /// acknowledged.</remarks>
     public double BusiestNodeSends => Predicted.BusiestSends;
 
     private GossipPrediction Predicted =>
@@ -102,22 +105,23 @@ public sealed class GossipPlan
         _ => $"A single small message travels on rings, with {Fanout} copies per member, followed by repair.",
     };
 
-    /// <summary>Gets the predictions as text.</summary>
+    /// <summary>Gets the predictions as a string.</summary>
     public string Prediction => string.Create(
         CultureInfo.InvariantCulture,
         $"all members with probability {EagerReliability:0.000000} in {Rounds:0} hops, {Reliability:0.000000} after "
         + $"{RepairRounds} repair rounds; {PayloadSendsPerNode:0.00} payloads and {BytesPerNode:N0} bytes per node");
 
-    /// <summary>Plans the route of a rumor. Needs no node. Thread-safe.</summary>
-    /// <param name="members">The members of the group, the origin and the dead included; at least 1.</param>
+    /// <summary>Plans the route of a message. This method is thread-safe, and does not need a running node.</summary>
+    /// <param name="members">The number of members in the group, including the publisher and dead members; at least
+    /// 1.</param>
     /// <param name="payloadBytes">The payload's size; not negative.</param>
     /// <param name="conditions">The conditions; null for <see cref="GossipConditions.Default"/>.</param>
-    /// <param name="fanout">The fan-out of the strategy (<c>GossipStrategies.FromName("auto", fanout)</c>): the number
-    /// of rings of a small rumor, or a reliability, which replaces that of the conditions. If null, the number is
-    /// computed.</param>
-    /// <param name="settings">The node's settings of large payloads and repair; null for the defaults.</param>
+    /// <param name="fanout">The fan-out of the strategy, as in <c>GossipStrategies.FromName("auto", fanout)</c>. It is
+    /// either the number of rings for a small message, or a reliability that overrides the one in
+    /// <paramref name="conditions"/>. If null, the number of rings is computed.</param>
+    /// <param name="settings">The node's settings for large messages and repair; null for the defaults.</param>
     /// <returns>The plan.</returns>
-    /// <exception cref="ArgumentOutOfRangeException">An argument or a condition is out of its range.</exception>
+    /// <exception cref="ArgumentOutOfRangeException">An argument or a condition is out of range.</exception>
     public static GossipPlan For(
         int members,
         long payloadBytes,
@@ -137,7 +141,7 @@ public sealed class GossipPlan
         return new GossipPlan(members, payloadBytes, conditions, route, settings);
     }
 
-    /// <summary>Returns the plan as text.</summary>
+    /// <summary>Returns the plan as a string.</summary>
     /// <returns>For example <c>Tree, fan-out 7: 50 members, 64 bytes, loss 0 %</c>.</returns>
     public override string ToString() => string.Create(
         CultureInfo.InvariantCulture,

@@ -2,8 +2,9 @@ namespace NodeGroups;
 
 /// <summary>A gossip message as a strategy sends and receives it, without the payload bytes.</summary>
 /// <param name="Kind">The kind of message.</param>
-/// <param name="Rumor">The rumor it concerns; the default value if none.</param>
-/// <param name="Hops">The number of hops from the rumor's origin to the sender; 0 where it does not matter.</param>
+/// <param name="Rumor">The rumor that the message refers to, or the default value if there is none.</param>
+/// <param name="Hops">The number of hops from the rumor's origin to the sender, or 0 if the strategy does not use
+/// it.</param>
 /// <param name="Value">A number that the strategy defines.</param>
 public readonly record struct GossipMessage(GossipMessageKind Kind, RumorId Rumor, int Hops = 0, ulong Value = 0)
 {

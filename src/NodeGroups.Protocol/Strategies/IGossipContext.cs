@@ -3,27 +3,24 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups;
 
-/// <summary>
-/// A group as this node sees it, and the actions of a strategy. Valid only during the call that receives it.
-/// </summary>
-/// <remarks>
-/// Real nodes, the simulator and its model of a million nodes implement it alike. A message to this node or to a
-/// non-member, or with a payload that this node does not have, is counted and not sent. Between the calls of a
-/// strategy, a node's <see cref="Send"/>, <see cref="SetTimer"/> and <see cref="ScheduleRound"/> throw an
-/// <see cref="InvalidOperationException"/>.
-/// </remarks>
+/// <summary>Gives a strategy this node's view of a group, and lets it send messages and set timers. A context is valid
+/// only during the call that receives it.</summary>
+/// <remarks>The context behaves the same on real nodes, in the simulator, and in the simulator's model of a million
+/// nodes. A message is counted but not sent if it is addressed to this node or to a non-member, or if this node does
+/// not have its payload. Outside a call to the strategy, <see cref="Send"/>, <see cref="SetTimer"/> and
+/// <see cref="ScheduleRound"/> throw an <see cref="InvalidOperationException"/> on a node.</remarks>
 public interface IGossipContext
 {
-    /// <summary>Gets this node's id.</summary>
+    /// <summary>Gets this node's ID.</summary>
     NodeId Self { get; }
 
-    /// <summary>Gets the present time.</summary>
+    /// <summary>Gets the current time.</summary>
     MonotonicTime Now { get; }
 
-    /// <summary>Gets the number of members, this node included if it is one.</summary>
+    /// <summary>Gets the number of members, including this node if it is a member.</summary>
     int MemberCount { get; }
 
-    /// <summary>Gets the number of peers that the group's fan-out yields for its present size.</summary>
+    /// <summary>Gets the number of peers that the group's fan-out yields for its current size.</summary>
     /// <value>From 1 to the number of other members; 0 if there is none.</value>
     int Fanout { get; }
 
@@ -68,17 +65,19 @@ public interface IGossipContext
     /// <summary>Gets the group's required reliability, and the loss and latency that this node has measured.</summary>
     GossipConditions Conditions => GossipConditions.Default;
 
-    /// <summary>Gets a member by index. The order has no meaning; this is the fastest way to visit all.</summary>
+    /// <summary>Gets a member by index. This is the fastest way to enumerate all members, in no particular
+    /// order.</summary>
     /// <param name="index">From 0 to <see cref="MemberCount"/> − 1.</param>
     /// <returns>The member, possibly this node.</returns>
     NodeId MemberAt(int index) => RingMember(0, index);
 
-    /// <summary>Draws distinct random members other than this node.</summary>
+    /// <summary>Selects distinct random members other than this node.</summary>
     /// <param name="destination">Receives the members.</param>
-    /// <returns>The number of members written: less than the span's length only if the group has fewer.</returns>
+    /// <returns>The number of members written. It is less than the span's length only if the group has too few
+    /// members.</returns>
     int DrawPeers(Span<NodeId> destination);
 
-    /// <summary>Draws a random integer. Runs with the same seed draw the same numbers.</summary>
+    /// <summary>Returns a random integer. Runs with the same seed get the same numbers.</summary>
     /// <param name="bound">The exclusive upper bound; positive.</param>
     /// <returns>A uniform value from 0 to <paramref name="bound"/> − 1.</returns>
     int NextRandom(int bound);
@@ -100,15 +99,18 @@ public interface IGossipContext
 
     /// <summary>Returns whether this node has published or received a rumor.</summary>
     /// <param name="rumor">The rumor.</param>
-    /// <returns>True even if its payload is no longer stored.</returns>
+    /// <returns>True if the node has published or received the rumor, even if its payload is no longer
+    /// stored.</returns>
     bool Knows(in RumorId rumor);
 
-    /// <summary>Gets 64 bits that the strategy can store with a rumor; 0 at first.</summary>
+    /// <summary>Gets a reference to 64 bits of state that the strategy can store for a rumor. The initial value is
+    /// 0.</summary>
     /// <param name="rumor">The rumor.</param>
     /// <returns>A reference valid during this call. If the rumor is not stored here, changes are lost.</returns>
     ref ulong StateOf(in RumorId rumor);
 
-    /// <summary>Gets 64 bits that the strategy can store with a member; 0 at first.</summary>
+    /// <summary>Gets a reference to 64 bits of state that the strategy can store for a member. The initial value is
+    /// 0.</summary>
     /// <param name="member">The member.</param>
     /// <returns>A reference valid during this call. If the node is not a member, changes are lost.</returns>
     ref ulong StateOf(NodeId member);
@@ -122,13 +124,12 @@ public interface IGossipContext
     /// Starts a timer for a rumor. When it expires, the strategy receives <see cref="GossipMessageKind.Timer"/>.
     /// Earlier timers for the same rumor continue.
     /// </summary>
-    /// <param name="rumor">The rumor, known or not.</param>
+    /// <param name="rumor">The rumor, which this node does not need to have received.</param>
     /// <param name="delay">The delay; not negative.</param>
     void SetTimer(in RumorId rumor, TimeSpan delay);
 
-    /// <summary>
-    /// Schedules one call of <see cref="IGossipStrategy.OnRound"/>. Of several requests, the earliest counts.
-    /// </summary>
+    /// <summary>Schedules one call of <see cref="IGossipStrategy.OnRound"/>. If several calls are scheduled, only the
+    /// earliest takes place.</summary>
     /// <param name="delay">The delay; not negative.</param>
     void ScheduleRound(TimeSpan delay);
 }

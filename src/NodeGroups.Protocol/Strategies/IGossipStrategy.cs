@@ -13,18 +13,16 @@ namespace NodeGroups;
 /// </remarks>
 public interface IGossipStrategy
 {
-    /// <summary>Handles a new rumor: this node published it, or received its payload for the first time.</summary>
+    /// <summary>Handles a rumor that this node has just published, or has received for the first time.</summary>
     /// <param name="rumor">The rumor. <see cref="RumorHeader.From"/> is this node if it published the rumor.</param>
-    /// <param name="context">Provides the members, timers and sending.</param>
+    /// <param name="context">The context, which provides the members, sets timers and sends messages.</param>
     void OnRumor(in RumorHeader rumor, IGossipContext context);
 
-    /// <summary>
-    /// Handles any other input: the payload of a known rumor, a control message from a peer, or an expired timer. Does
-    /// nothing by default.
-    /// </summary>
+    /// <summary>Handles a duplicate of a known rumor, a control message from a peer, or an expired timer. Does nothing
+    /// by default.</summary>
     /// <param name="from">The sender; this node for <see cref="GossipMessageKind.Timer"/>.</param>
     /// <param name="message">The message.</param>
-    /// <param name="context">Provides the members, timers and sending.</param>
+    /// <param name="context">The context, which provides the members, sets timers and sends messages.</param>
     void OnMessage(NodeId from, in GossipMessage message, IGossipContext context)
     {
     }
@@ -32,15 +30,17 @@ public interface IGossipStrategy
     /// <summary>
     /// Runs a round that <see cref="IGossipContext.ScheduleRound"/> requested. Does nothing by default.
     /// </summary>
-    /// <param name="context">Provides the members, timers and sending.</param>
+    /// <param name="context">The context, which provides the members, sets timers and sends messages.</param>
     void OnRound(IGossipContext context)
     {
     }
 
     /// <summary>Handles a change of the group's members or of their tags. Does nothing by default.</summary>
-    /// <remarks>This is the first call that an instance gets, with all current members as joined.</remarks>
+    /// <remarks>This method is always called first on a new instance, with all current members reported as
+    /// joined.</remarks>
     /// <param name="change">The change.</param>
-    /// <param name="context">Provides the members after the change, timers and sending.</param>
+    /// <param name="context">The context, which provides the members after the change, sets timers and sends
+    /// messages.</param>
     void OnViewChanged(GroupViewChange change, IGossipContext context)
     {
     }

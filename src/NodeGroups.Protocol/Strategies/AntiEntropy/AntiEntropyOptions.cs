@@ -9,7 +9,7 @@ public sealed record AntiEntropyOptions
     /// <value>1 by default.</value>
     public Fanout Fanout { get; init; } = Fanout.Constant(1);
 
-    /// <summary>Gets the time between the rounds of a node.</summary>
+    /// <summary>Gets the time between a node's gossip rounds.</summary>
     /// <value>50 milliseconds by default.</value>
     public TimeSpan RoundInterval { get; init; } = TimeSpan.FromMilliseconds(50);
 

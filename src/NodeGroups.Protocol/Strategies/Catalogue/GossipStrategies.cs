@@ -1,27 +1,27 @@
 namespace NodeGroups;
 
-/// <summary>Provides the gossip strategies of the library, and creates strategies of your own.</summary>
+/// <summary>Provides the built-in gossip strategies, and creates custom strategies.</summary>
 public static class GossipStrategies
 {
-    /// <summary>Gets the names of the library's strategies, as <see cref="FromName"/> takes them.</summary>
+    /// <summary>Gets the names of the built-in strategies, which <see cref="FromName"/> accepts.</summary>
     public static IReadOnlyList<string> Names => Gossip.StrategyTable.Names;
 
-    /// <summary>Gets the strategy that chooses a route for each rumor: the default.</summary>
-    /// <remarks>
-    /// The origin decides by the size of the group and of the payload, the loss and latency it has measured, and the
-    /// rate of rumors. It sends to all members in small groups, and in larger ones if small rumors follow each other.
-    /// Large payloads and other streams take a tree, and single small rumors take rings. Zones, and twin trees for a
-    /// stream that fills the origin's link, come before these rules. The choice travels with the rumor, so all members
-    /// forward it alike. To see the choice for a size, with its expected time and cost, use <see cref="GossipPlan"/>,
-    /// which predicts neither zones nor twin trees.
-    /// </remarks>
+    /// <summary>Gets the default strategy, which chooses a route for each message.</summary>
+    /// <remarks><para>The publisher chooses the route from the size of the group and of the message, the measured loss
+    /// and latency, and the message rate. It broadcasts in small groups, and in larger groups for a stream of small
+    /// messages. Large messages and other streams use a tree, and single small messages use rings. Two cases take
+    /// precedence over these rules: groups with zones, and a stream that fills the publisher's link, which uses two
+    /// alternating trees.</para>
+    /// <para>The route travels with the message, so all members forward it in the same way.
+    /// To see the route for a given size, with its expected time and cost, use <see cref="GossipPlan"/>. A plan does
+    /// not cover zones or alternating trees.</para></remarks>
     public static GossipStrategy Auto { get; } = new("auto", "", static () => new Gossip.AutoStrategy(null));
 
-    /// <summary>Gets the strategy in which the origin sends each rumor to every member.</summary>
-    /// <remarks>One hop; the origin sends one message per member.</remarks>
+    /// <summary>Gets the strategy in which the publisher sends each message to every member.</summary>
+    /// <remarks>A message needs only one hop, but the publisher sends one copy per member.</remarks>
     public static GossipStrategy Broadcast { get; } = new("broadcast", "", static () => new Gossip.BroadcastStrategy());
 
-    /// <summary>Creates a strategy in which each node sends a new rumor once to random members.</summary>
+    /// <summary>Creates a strategy in which each node sends a new message once to random members.</summary>
     /// <param name="fanout">The number of members; null for the group's fan-out.</param>
     /// <returns>The strategy.</returns>
     /// <remarks>Infect-and-die: Eugster, Guerraoui, Kermarrec and Massoulié, Epidemic Information Dissemination in
@@ -29,30 +29,25 @@ public static class GossipStrategies
     public static GossipStrategy Push(Fanout? fanout = null) =>
         new("push", fanout is null ? "" : $"fanout={fanout}", () => new Gossip.PushStrategy(fanout));
 
-    /// <summary>
-    /// Creates a strategy in which each node sends a new rumor once to its successors on several rings. A ring is a
-    /// pseudo-random order of the members that all nodes compute alike.
-    /// </summary>
+    /// <summary>Creates a strategy in which each node sends a new message once to its successors on several rings. A
+    /// ring is a pseudo-random order of the members that is the same on all nodes.</summary>
     /// <param name="fanout">The number of rings; null for the group's fan-out.</param>
     /// <returns>The strategy.</returns>
-    /// <remarks>
-    /// Each member receives as many copies as there are rings. So without faults 3 or 4 rings reach every member, where
-    /// the same number of random members would miss 6 % or 2 %. Works best while nodes agree on the members. Above 8,
-    /// the fan-out adds further successors on the same rings. Related: Doerr, Friedrich and Sauerwald, Quasirandom
-    /// Rumor Spreading, 2008.
-    /// </remarks>
+    /// <remarks>Each member receives as many copies as there are rings. Without faults, 3 or 4 rings therefore reach
+    /// every member, whereas sending to 3 or 4 random members would miss 6 % or 2 % of the group. The strategy works
+    /// best while nodes agree on the members. A fan-out above 8 adds further successors on the same rings. Related:
+    /// Doerr, Friedrich and Sauerwald, Quasirandom Rumor Spreading, 2008.</remarks>
     public static GossipStrategy RingPush(Fanout? fanout = null) =>
         new("ring", fanout is null ? "" : $"fanout={fanout}", () => new Gossip.RingPushStrategy(fanout));
 
-    /// <summary>
-    /// Creates a strategy that sends payloads along a tree and announcements along the other links of an overlay
-    /// network. The tree grows from use and repairs itself, so each member receives nearly one copy.
-    /// </summary>
+    /// <summary>Creates a strategy that sends payloads along a tree and announcements along the other links of an
+    /// overlay network. The tree forms as messages flow and repairs itself, so each member receives about one
+    /// copy.</summary>
     /// <param name="options">The parameters; null for the defaults.</param>
     /// <returns>The strategy.</returns>
     /// <exception cref="ArgumentException">A parameter is out of range.</exception>
-    /// <remarks>The first rumors cost more, as they form the tree. Leitão, Pereira and Rodrigues, Epidemic Broadcast
-    /// Trees, 2007.</remarks>
+    /// <remarks>The first messages cost more, because they form the tree. Leitão, Pereira and Rodrigues, Epidemic
+    /// Broadcast Trees, 2007.</remarks>
     public static GossipStrategy Plumtree(PlumtreeOptions? options = null)
     {
         options ??= new PlumtreeOptions();
@@ -61,15 +56,13 @@ public static class GossipStrategies
             "plumtree", Gossip.StrategyText.Write(options.Pass), () => new Gossip.PlumtreeStrategy(options));
     }
 
-    /// <summary>
-    /// Creates a strategy that sends payloads along a tree, a different one for each rumor, and announcements to a few
-    /// other members. These request what the tree did not bring.
-    /// </summary>
+    /// <summary>Creates a strategy that sends each message along a different tree, and announces it to a few other
+    /// members. A member requests an announced message if the tree does not deliver it.</summary>
     /// <param name="options">The parameters; null for the defaults.</param>
     /// <returns>The strategy.</returns>
     /// <exception cref="ArgumentException">A parameter is out of range.</exception>
-    /// <remarks>Each node computes the tree from its view of the members, so it works best while nodes agree on the
-    /// members. The announcements are those of <see cref="Plumtree"/>.</remarks>
+    /// <remarks>Each node computes the tree from its view of the members, so the strategy works best while nodes agree
+    /// on the members. Announcements work as in <see cref="Plumtree"/>.</remarks>
     public static GossipStrategy Tree(TreeOptions? options = null)
     {
         options ??= new TreeOptions();
@@ -78,7 +71,7 @@ public static class GossipStrategies
             "tree", Gossip.StrategyText.Write(options.Pass), () => new Gossip.TreeStrategy(options));
     }
 
-    /// <summary>Creates a strategy in which each node sends a rumor to random members again and again for a fixed
+    /// <summary>Creates a strategy in which each node repeatedly sends a message to random members for a fixed
     /// time.</summary>
     /// <param name="options">The parameters; null for the defaults.</param>
     /// <returns>The strategy.</returns>
@@ -92,10 +85,8 @@ public static class GossipStrategies
             "push-forever", Gossip.StrategyText.Write(options.Pass), () => new Gossip.PushForeverStrategy(options));
     }
 
-    /// <summary>
-    /// Creates a strategy in which each node sends a new rumor once to random members, then compares digests with
-    /// random members for a short time. Members fetch what the first copies missed.
-    /// </summary>
+    /// <summary>Creates a strategy in which each node sends a new message once to random members, then compares digests
+    /// with random members for a short time. Members that received no copy fetch the message.</summary>
     /// <param name="options">The parameters; null for the defaults.</param>
     /// <returns>The strategy.</returns>
     /// <exception cref="ArgumentException">A parameter is out of range.</exception>
@@ -108,10 +99,8 @@ public static class GossipStrategies
             "pushpull", Gossip.StrategyText.Write(options.Pass), () => new Gossip.PushPullStrategy(options));
     }
 
-    /// <summary>
-    /// Creates a strategy in which each node keeps sending a new rumor to random members, and stops when enough of them
-    /// already had it.
-    /// </summary>
+    /// <summary>Creates a strategy in which each node keeps sending a new message to random members, and stops when
+    /// enough of them already had it.</summary>
     /// <param name="options">The parameters; null for the defaults.</param>
     /// <returns>The strategy.</returns>
     /// <exception cref="ArgumentException">A parameter is out of range.</exception>
@@ -124,10 +113,8 @@ public static class GossipStrategies
             "rumor", Gossip.StrategyText.Write(options.Pass), () => new Gossip.RumorMongeringStrategy(options));
     }
 
-    /// <summary>
-    /// Creates a strategy in which nodes only compare digests and fetch what they miss: one copy for each member, and
-    /// the longest delay.
-    /// </summary>
+    /// <summary>Creates a strategy in which nodes only compare digests and fetch missing messages. It sends only one
+    /// copy per member, but has the longest delay.</summary>
     /// <param name="options">The parameters; null for the defaults.</param>
     /// <returns>The strategy.</returns>
     /// <exception cref="ArgumentException">A parameter is out of range.</exception>
@@ -140,7 +127,7 @@ public static class GossipStrategies
             "antientropy", Gossip.StrategyText.Write(options.Pass), () => new Gossip.AntiEntropyStrategy(options));
     }
 
-    /// <summary>Finds a strategy of the library by name.</summary>
+    /// <summary>Finds a built-in strategy by name.</summary>
     /// <param name="name">
     /// <c>auto</c>, <c>broadcast</c>, <c>ring</c>, <c>push</c>, <c>tree</c>, <c>plumtree</c>, <c>pushpull</c>,
     /// <c>antientropy</c>, <c>push-forever</c> or <c>rumor</c>.
@@ -150,7 +137,7 @@ public static class GossipStrategies
     public static GossipStrategy? FromName(string name, Fanout? fanout = null) =>
         Gossip.StrategyTable.Create(name, new Gossip.StrategyText(fanout));
 
-    /// <summary>Finds a strategy of the library by name, and sets its parameters.</summary>
+    /// <summary>Finds a built-in strategy by name, and sets its parameters.</summary>
     /// <param name="name">The name; see <see cref="FromName"/>.</param>
     /// <param name="parameters">The parameters in the form of <see cref="GossipStrategy.Parameters"/>; empty for the
     /// defaults.</param>
@@ -172,9 +159,9 @@ public static class GossipStrategies
         }
     }
 
-    /// <summary>Finds a strategy of the library by its text.</summary>
-    /// <param name="text">What <see cref="GossipStrategy.ToString"/> returns: a name, or a name with parameters, such
-    /// as <c>push(fanout=3)</c>.</param>
+    /// <summary>Parses a built-in strategy from a string.</summary>
+    /// <param name="text">A name with optional parameters, such as <c>push(fanout=3)</c>, as returned by
+    /// <see cref="GossipStrategy.ToString"/>.</param>
     /// <returns>The strategy.</returns>
     /// <exception cref="ArgumentNullException"><paramref name="text"/> is null.</exception>
     /// <exception cref="FormatException">There is no such strategy.</exception>
@@ -191,12 +178,14 @@ public static class GossipStrategies
             + Gossip.StrategyTable.Describe(name));
     }
 
-    /// <summary>Creates a strategy of your own.</summary>
-    /// <param name="name">Its name. Nodes find the strategy by this name; see <see cref="Protocol.NameRules"/>.</param>
-    /// <param name="create">Creates an instance; called once for each group on each node.</param>
+    /// <summary>Creates a custom strategy.</summary>
+    /// <param name="name">The name by which nodes identify the strategy. It must follow
+    /// <see cref="Protocol.NameRules"/>.</param>
+    /// <param name="create">A callback that creates an instance of the strategy. It is called once for each group on
+    /// each node.</param>
     /// <returns>The strategy.</returns>
-    /// <exception cref="ArgumentException"><paramref name="name"/> is invalid, or names a strategy of the
-    /// library.</exception>
+    /// <exception cref="ArgumentException"><paramref name="name"/> is invalid, or names a built-in
+    /// strategy.</exception>
     /// <exception cref="ArgumentNullException"><paramref name="create"/> is null.</exception>
     public static GossipStrategy Custom(string name, Func<IGossipStrategy> create)
     {

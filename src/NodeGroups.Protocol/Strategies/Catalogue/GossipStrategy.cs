@@ -3,10 +3,10 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups;
 
-/// <summary>A gossip strategy with its parameters. Immutable; nodes and groups can share it.</summary>
-/// <remarks>
-/// <see cref="GossipStrategies"/> creates it. Nodes exchange only its name and parameters, never code.
-/// </remarks>
+/// <summary>A gossip strategy with its parameters. This type is immutable, so nodes and groups can share an
+/// instance.</summary>
+/// <remarks>Use <see cref="GossipStrategies"/> to create a strategy. Nodes exchange only the strategy's name and
+/// parameters, never code.</remarks>
 [TypeConverter(typeof(GossipStrategyConverter))]
 public sealed class GossipStrategy
 {
@@ -33,7 +33,7 @@ public sealed class GossipStrategy
 
     /// <summary>Creates an instance for one group on one node.</summary>
     /// <returns>A new instance.</returns>
-    /// <exception cref="InvalidOperationException">The function of a custom strategy returned null.</exception>
+    /// <exception cref="InvalidOperationException">The callback of a custom strategy returned null.</exception>
     public IGossipStrategy Create() =>
         _create()
         ?? throw new InvalidOperationException($"The callback that creates the strategy '{Name}' returned null.");

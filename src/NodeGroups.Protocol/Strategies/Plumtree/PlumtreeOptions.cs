@@ -5,21 +5,17 @@ namespace NodeGroups;
 /// <summary>Parameters of <see cref="GossipStrategies.Plumtree"/>. Immutable.</summary>
 public sealed record PlumtreeOptions
 {
-    /// <summary>
-    /// Gets the number of rings on which a node has a link to its successor and its predecessor. More rings survive
-    /// more failures, and cost two announcements each for every member and rumor.
-    /// </summary>
+    /// <summary>Gets the number of rings on which a node has a link to its successor and its predecessor. More rings
+    /// tolerate more failures, but each ring costs two announcements per member and message.</summary>
     /// <value>3 by default; from 1 to 8.</value>
     public int Rings { get; init; } = 3;
 
-    /// <summary>
-    /// Gets the minimum time between the announcement of a rumor and the request for its payload. A node adapts the
-    /// time to measured latencies, between this value and <see cref="MaximumGraftDelay"/>.
-    /// </summary>
+    /// <summary>Gets the minimum time between the announcement of a message and the request for its payload. A node
+    /// adapts the time to measured latencies, between this value and <see cref="MaximumGraftDelay"/>.</summary>
     /// <value>0.5 milliseconds by default.</value>
     public TimeSpan MinimumGraftDelay { get; init; } = TimeSpan.FromMilliseconds(0.5);
 
-    /// <summary>Gets the maximum time between the announcement of a rumor and the request for its payload.</summary>
+    /// <summary>Gets the maximum time between the announcement of a message and the request for its payload.</summary>
     /// <value>2 seconds by default.</value>
     public TimeSpan MaximumGraftDelay { get; init; } = TimeSpan.FromSeconds(2);
 

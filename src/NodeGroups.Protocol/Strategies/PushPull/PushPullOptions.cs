@@ -5,18 +5,16 @@ namespace NodeGroups;
 /// <summary>Parameters of <see cref="GossipStrategies.PushPull"/>. Immutable.</summary>
 public sealed record PushPullOptions
 {
-    /// <summary>Gets the number of random members to which a node sends a new rumor.</summary>
+    /// <summary>Gets the number of random members to which a node sends a new message.</summary>
     /// <value>Null by default: the group's fan-out.</value>
     public Fanout? Fanout { get; init; }
 
-    /// <summary>Gets the time between two comparisons of a node after a new rumor.</summary>
+    /// <summary>Gets the time between a node's digest comparisons after a new message.</summary>
     /// <value>20 milliseconds by default.</value>
     public TimeSpan RoundInterval { get; init; } = TimeSpan.FromMilliseconds(20);
 
-    /// <summary>
-    /// Gets the number of comparisons of a node after a new rumor. Each squares the share of members that miss it: 10
-    /// %, 1 %, 0.01 %.
-    /// </summary>
+    /// <summary>Gets how many times a node compares digests after a new message. Each comparison squares the share of
+    /// members that lack the message, for example from 10 % to 1 % to 0.01 %.</summary>
     /// <value>4 by default; at least 0.</value>
     public int Rounds { get; init; } = 4;
 

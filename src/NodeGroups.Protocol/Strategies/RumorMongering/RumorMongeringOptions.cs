@@ -5,33 +5,31 @@ namespace NodeGroups;
 /// <summary>Parameters of <see cref="GossipStrategies.RumorMongering"/>. Immutable.</summary>
 public sealed record RumorMongeringOptions
 {
-    /// <summary>Gets the number of random members to which a node sends a rumor in each round.</summary>
+    /// <summary>Gets the number of random members to which a node sends a message in each round.</summary>
     /// <value>1 by default.</value>
     public Fanout Fanout { get; init; } = Fanout.Constant(1);
 
-    /// <summary>Gets the time between the rounds of a node. With feedback, it should exceed a round trip. It grows
-    /// while feedback comes later than that.</summary>
+    /// <summary>Gets the time between a node's gossip rounds. With feedback, the interval should be longer than a round
+    /// trip. The node extends the interval while feedback arrives late.</summary>
     /// <value>20 milliseconds by default.</value>
     public TimeSpan RoundInterval { get; init; } = TimeSpan.FromMilliseconds(20);
 
-    /// <summary>
-    /// Gets a value indicating whether members report that they knew a rumor already, and only these contacts count
-    /// towards <see cref="K"/>. Otherwise all contacts count.
-    /// </summary>
+    /// <summary>Gets a value indicating whether receivers report duplicates to the sender. If true, only duplicates
+    /// count towards <see cref="K"/>. Otherwise, every copy sent counts.</summary>
     /// <value>True by default.</value>
     public bool UsesFeedback { get; init; } = true;
 
-    /// <summary>
-    /// Gets a value indicating whether each contact that counts stops the sending with probability 1/<see cref="K"/>.
-    /// Otherwise the K-th one stops it.
-    /// </summary>
+    /// <summary>Gets a value indicating whether a node stops sending a message at random, with probability
+    /// 1/<see cref="K"/> after each counted copy. Otherwise, it stops after exactly K counted copies.</summary>
     /// <value>False by default.</value>
     public bool UsesCoin { get; init; }
 
-    /// <summary>Gets the number of contacts after which a node stops to send a rumor.</summary>
+    /// <summary>Gets the number of copies after which a node stops sending a message. <see cref="UsesFeedback"/>
+    /// determines which copies count.</summary>
     /// <value>3 by default; at least 1.</value>
-    /// <remarks>With feedback and without a coin, the values 1 to 4 miss 20 %, 6 %, 2 % and 0.7 % of the members;
-    /// repair reaches the rest. The share s solves s = e^(−(K+1)(1−s)).</remarks>
+    /// <remarks>With <see cref="UsesFeedback"/> and without <see cref="UsesCoin"/>, the values 1 to 4 miss 20 %, 6 %, 2
+    /// % and 0.7 % of the members, which then get the message through repair. The missed share s solves s =
+    /// e^(−(K+1)(1−s)).</remarks>
     public int K { get; init; } = 3;
 
     /// <summary>Checks the parameters.</summary>

@@ -5,28 +5,25 @@ namespace NodeGroups;
 /// <summary>Parameters of <see cref="GossipStrategies.Tree(TreeOptions?)"/>. Immutable.</summary>
 public sealed record TreeOptions
 {
-    /// <summary>Gets the number of members to which a node of the tree forwards a rumor.</summary>
-    /// <value>4 by default; at least 1 is used.</value>
-    /// <remarks>Measured loss does not change it: members measure different values, but must compute the same tree.
-    /// </remarks>
+    /// <summary>Gets the number of members to which a node of the tree forwards a message.</summary>
+    /// <value>4 by default. A value below 1 is treated as 1.</value>
+    /// <remarks>The measured loss does not affect this number, because members measure different values but must
+    /// compute the same tree.</remarks>
     public Fanout Arity { get; init; } = Fanout.Constant(4);
 
-    /// <summary>
-    /// Gets the number of rings on which a node announces a rumor to its successor, so that members notice what a
-    /// broken tree did not bring. Each ring costs one announcement for every member and rumor.
-    /// </summary>
+    /// <summary>Gets the number of rings on which a node announces a message to its successor, so that members notice
+    /// messages that a broken tree did not deliver. Each ring costs one announcement per member and message.</summary>
     /// <value>3 by default; from 0 to 7. With 0, members wait for repair.</value>
-    /// <remarks>A node that receives a rumor late announces it on all rings, unless this value is 0.</remarks>
+    /// <remarks>A node that receives a message late announces it on all rings, unless this value is 0.</remarks>
     public int AnnouncementRings { get; init; } = 3;
 
-    /// <summary>
-    /// Gets the minimum delay before a node requests an announced rumor, counted from when the tree should have brought
-    /// it. A node adapts the delay to measured latencies, between this value and <see cref="MaximumRequestDelay"/>.
-    /// </summary>
+    /// <summary>Gets the minimum delay before a node requests an announced message, counted from when the tree should
+    /// have delivered the message. A node adapts the delay to measured latencies, between this value and
+    /// <see cref="MaximumRequestDelay"/>.</summary>
     /// <value>0.5 milliseconds by default.</value>
     public TimeSpan MinimumRequestDelay { get; init; } = TimeSpan.FromMilliseconds(0.5);
 
-    /// <summary>Gets the maximum delay before a node requests an announced rumor.</summary>
+    /// <summary>Gets the maximum delay before a node requests an announced message.</summary>
     /// <value>2 seconds by default.</value>
     public TimeSpan MaximumRequestDelay { get; init; } = TimeSpan.FromSeconds(2);
 

@@ -2,12 +2,11 @@ using NodeGroups.Transport;
 
 namespace NodeGroups;
 
-/// <summary>Encryption of a cluster's connections, and authentication of its nodes. Set it at
-/// <see cref="NodeOptions.Security"/>, the same on every node.</summary>
-/// <remarks>
-/// With a key or with certificates, nodes use mutual TLS and refuse all others. Nodes that have the key are equal: each
-/// can take any name and call any node. Certificates of your own, one for each node, keep members apart.
-/// </remarks>
+/// <summary>Configures how a cluster encrypts its connections and authenticates its nodes. Assign matching settings to
+/// <see cref="NodeOptions.Security"/> on every node.</summary>
+/// <remarks>With a cluster key or certificates, nodes use mutual TLS and reject unauthenticated peers. Any node that
+/// has the cluster key can claim any name and call any node. To give each member a verified identity, use a separate
+/// certificate for each node.</remarks>
 public sealed class ClusterSecurity
 {
     private ClusterSecurity(SecuritySource source) => Source = source;
@@ -20,16 +19,17 @@ public sealed class ClusterSecurity
         Place = other.Place;
     }
 
-    /// <summary>Gets the DNS names or URIs of which another node's certificate must have one. A leading <c>*.</c> matches one
-    /// label. Without them, it must <see href="../docs/reference/certificates.md#accepted-names">share a name</see> with this node's
+    /// <summary>Gets the accepted DNS names or URIs. A peer's certificate must contain at least one of these names. A
+    /// leading <c>*.</c> matches one label. If the list is empty, the peer's certificate must
+    /// <see href="../docs/reference/certificates.md#accepted-names">share a name</see> with this node's
     /// certificate.</summary>
-    /// <value>None: the peer must share a name with this node. Only for
+    /// <value>Empty by default. The list applies only to
     /// <see cref="FromCertificates(string, string, string)"/>.</value>
     public IList<string> PeerNames { get; } = [];
 
-    /// <summary>Gets or sets a value indicating whether nodes without a key are accepted, too. Turn it on only while you
-    /// <see href="../docs/security.md#secure-a-running-cluster">secure a running cluster</see>, because an attacker on the
-    /// network can force plain text meanwhile.</summary>
+    /// <summary>Gets or sets a value indicating whether the node also accepts nodes without a cluster key. Enable this
+    /// option only while you <see href="../docs/security.md#secure-a-running-cluster">secure a running cluster</see>,
+    /// because an attacker on the network can force unencrypted connections while it is enabled.</summary>
     /// <value>False.</value>
     public bool AllowInsecurePeers { get; set; }
 
@@ -40,11 +40,12 @@ public sealed class ClusterSecurity
     /// program.</summary>
     internal string? Place { get; set; }
 
-    /// <summary>Secures a cluster by one key that all its nodes share.</summary>
-    /// <param name="key">A key that <see cref="CreateKey"/> made. Of several, separated by commas, the first is this
-    /// node's and all are accepted, so that a key can be replaced while the cluster runs.</param>
-    /// <returns>The security.</returns>
-    /// <exception cref="ArgumentException">The key is not valid. The message never quotes it.</exception>
+    /// <summary>Secures a cluster with a key that all its nodes share.</summary>
+    /// <param name="key">A key from <see cref="CreateKey"/>. To rotate keys while the cluster runs, pass several keys
+    /// separated by commas. The node presents the first key, and accepts all of them.</param>
+    /// <returns>The security settings.</returns>
+    /// <exception cref="ArgumentException">The key is not valid. The exception message never contains the
+    /// value.</exception>
     public static ClusterSecurity FromKey(string key)
     {
         ArgumentNullException.ThrowIfNull(key);
@@ -58,11 +59,12 @@ public sealed class ClusterSecurity
         }
     }
 
-    /// <summary>Secures a cluster by the keys in a file, one a line. The node reads the file again when it changes:
-    /// replacing a key takes no restart.</summary>
-    /// <param name="path">The file. What follows a <c>#</c> is a comment.</param>
-    /// <returns>The security. The file is read when the node starts.</returns>
-    /// <exception cref="ArgumentException">The path is empty, or it is a key. The message never quotes it.</exception>
+    /// <summary>Secures a cluster with the keys in a file, one key per line. The node reloads the file when it changes,
+    /// so you can replace a key without a restart.</summary>
+    /// <param name="path">The path of the key file. In the file, <c>#</c> starts a comment.</param>
+    /// <returns>The security settings. The file is read when the node starts.</returns>
+    /// <exception cref="ArgumentException">The path is empty, or is a cluster key instead of a path. The exception
+    /// message never contains the value.</exception>
     public static ClusterSecurity FromKeyFile(string path)
     {
         ArgumentException.ThrowIfNullOrWhiteSpace(path);
@@ -76,13 +78,15 @@ public sealed class ClusterSecurity
         return new ClusterSecurity(new KeyFileSource(Path.GetFullPath(path)));
     }
 
-    /// <summary>Secures a cluster by certificates of your own, in PEM files. The node reads them again when they
+    /// <summary>Secures a cluster with your own certificates, in PEM files. The node reloads the files when they
     /// change.</summary>
-    /// <param name="certificateFile">This node's certificate, followed by intermediate ones if there are any. It must
-    /// allow both server and client authentication.</param>
-    /// <param name="keyFile">The certificate's private key, without a password.</param>
-    /// <param name="authorityFile">The certificates of the authorities that peers' certificates must come from.</param>
-    /// <returns>The security. The files are read when the node starts.</returns>
+    /// <param name="certificateFile">The path of the file with this node's certificate, followed by any intermediate
+    /// certificates. The certificate must allow both server and client authentication.</param>
+    /// <param name="keyFile">The path of the file with the certificate's private key, which must not have a
+    /// password.</param>
+    /// <param name="authorityFile">The path of the file with the certificate authorities that the node trusts to issue
+    /// its peers' certificates.</param>
+    /// <returns>The security settings. The files are read when the node starts.</returns>
     public static ClusterSecurity FromCertificates(string certificateFile, string keyFile, string authorityFile)
     {
         ArgumentException.ThrowIfNullOrWhiteSpace(certificateFile);
@@ -92,19 +96,20 @@ public sealed class ClusterSecurity
             Path.GetFullPath(certificateFile), Path.GetFullPath(keyFile), Path.GetFullPath(authorityFile)));
     }
 
-    /// <summary>Turns encryption off: everyone who reaches a node's port can join the cluster, read its messages
-    /// and call its handlers. The node does not warn of it.</summary>
-    /// <returns>The security.</returns>
+    /// <summary>Disables encryption, and the warning about unencrypted connections. Anyone who can reach a node's port
+    /// can then join the cluster, read its messages and call its handlers.</summary>
+    /// <returns>The security settings.</returns>
     public static ClusterSecurity InsecurePlainText() => new(new PlainTextSource());
 
-    /// <summary>Makes a new cluster key. Keep it as you keep a password.</summary>
-    /// <returns><c>ngkey1_</c> and 48 characters: 256 random bits and a checksum.</returns>
+    /// <summary>Creates a random cluster key. Keep the key secret, like a password.</summary>
+    /// <returns>The prefix <c>ngkey1_</c>, followed by 48 characters that encode 256 random bits and a
+    /// checksum.</returns>
     public static string CreateKey() => ClusterKey.Create();
 
     /// <summary>Copies the security, so that later changes have no effect on a running node.</summary>
     internal ClusterSecurity Copy(bool allowInsecurePeers) => new(this, allowInsecurePeers);
 
-    /// <summary>Describes where the secrets come from, without them.</summary>
+    /// <summary>Describes where the keys or certificates come from, without revealing any secret.</summary>
     /// <returns>For example <c>key file /run/secrets/nodegroups</c>.</returns>
     public override string ToString() => Source.ToString();
 }

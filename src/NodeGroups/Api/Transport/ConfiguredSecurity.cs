@@ -9,7 +9,7 @@ internal sealed class ConfiguredSecurity
     /// <summary>The cluster key itself, a secret that all nodes share.</summary>
     private const string Key = "Key";
 
-    /// <summary>The path of a file with cluster keys, one to a line. The node presents the first key and accepts all of
+    /// <summary>The path of a file with cluster keys, one per line. The node presents the first key and accepts all of
     /// them. It notices a changed file within 30 seconds.</summary>
     private const string KeyFile = "KeyFile";
 
@@ -19,7 +19,8 @@ internal sealed class ConfiguredSecurity
     /// <summary>The path of a PEM file with the certificate's private key, without a password.</summary>
     private const string CertificateKeyFile = "CertificateKeyFile";
 
-    /// <summary>The path of a PEM file with the authorities that the certificates of other nodes must come from.</summary>
+    /// <summary>The path of a PEM file with the certificate authorities that the node trusts to issue its peers'
+    /// certificates.</summary>
     private const string AuthorityFile = "AuthorityFile";
 
     private const string PeerNames = "PeerNames";

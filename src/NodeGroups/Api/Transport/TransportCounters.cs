@@ -1,6 +1,6 @@
 namespace NodeGroups;
 
-/// <summary>Counters of a transport since it was opened. They only grow. Thread-safe.</summary>
+/// <summary>Cumulative counters of a transport since it was opened. This type is thread-safe.</summary>
 public sealed class TransportCounters
 {
     private readonly long[] _dropped = new long[Enum.GetValues<TransportDropReason>().Length];
@@ -25,19 +25,19 @@ public sealed class TransportCounters
     /// <summary>Gets the size of the frames received, in bytes.</summary>
     public long BytesReceived => Volatile.Read(ref _bytesReceived);
 
-    /// <summary>Gets the number of connections that other nodes opened, after their handshake.</summary>
+    /// <summary>Gets the number of incoming connections that completed their handshake.</summary>
     public long ConnectionsAccepted => Volatile.Read(ref _accepted);
 
-    /// <summary>Gets the number of connections that this node opened, after their handshake.</summary>
+    /// <summary>Gets the number of outgoing connections that completed their handshake.</summary>
     public long ConnectionsDialled => Volatile.Read(ref _dialled);
 
-    /// <summary>Gets the number of failed attempts to connect.</summary>
+    /// <summary>Gets the number of failed connection attempts.</summary>
     public long DialsFailed => Volatile.Read(ref _dialsFailed);
 
     /// <summary>Gets the number of frames dropped for any reason.</summary>
     public long FramesDropped => _dropped.Sum();
 
-    /// <summary>Gets the number of connections refused or closed for any reason.</summary>
+    /// <summary>Gets the number of connections rejected or closed for any reason.</summary>
     public long Failures => _failures.Sum();
 
     /// <summary>Returns the number of frames dropped for one reason.</summary>
@@ -45,7 +45,7 @@ public sealed class TransportCounters
     /// <returns>The number of frames.</returns>
     public long DroppedFor(TransportDropReason reason) => Volatile.Read(ref _dropped[(int)reason]);
 
-    /// <summary>Returns the number of connections refused or closed for one reason.</summary>
+    /// <summary>Returns the number of connections rejected or closed for one reason.</summary>
     /// <param name="reason">The reason.</param>
     /// <returns>The number of connections.</returns>
     public long FailedFor(TransportFailureReason reason) => Volatile.Read(ref _failures[(int)reason]);

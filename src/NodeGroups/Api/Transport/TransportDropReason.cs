@@ -3,10 +3,10 @@ namespace NodeGroups;
 /// <summary>The reason why a transport dropped a frame instead of sending it.</summary>
 public enum TransportDropReason
 {
-    /// <summary>The peer cannot be reached, or could not a moment ago.</summary>
+    /// <summary>The peer is unreachable, or a recent connection attempt failed.</summary>
     Unreachable = 0,
 
-    /// <summary>The membership lane of the peer was full.</summary>
+    /// <summary>The peer's queue for probes and membership updates was full.</summary>
     QueueFull = 1,
 
     /// <summary>The connection broke while the frame was being written, or made no progress for too long.</summary>
@@ -15,6 +15,6 @@ public enum TransportDropReason
     /// <summary>The transport was closed.</summary>
     Closed = 3,
 
-    /// <summary>A test network lost it on purpose.</summary>
+    /// <summary>A test network dropped the frame on purpose.</summary>
     Loss = 4,
 }

@@ -1,9 +1,9 @@
 namespace NodeGroups;
 
-/// <summary>The reason why a transport refused or closed a connection.</summary>
+/// <summary>The reason why a transport rejected or closed a connection.</summary>
 public enum TransportFailureReason
 {
-    /// <summary>The bytes are not a handshake of this library, but come from an HTTP client, for example.</summary>
+    /// <summary>The received data was not a NodeGroups handshake. For example, an HTTP client connected.</summary>
     Garbage = 0,
 
     /// <summary>The connection ended or broke in the middle of the handshake.</summary>
@@ -15,26 +15,26 @@ public enum TransportFailureReason
     /// <summary>The handshake was larger than <c>Transport:HandshakeBytes</c>.</summary>
     TooLarge = 3,
 
-    /// <summary>The peer has another <c>ClusterId</c>.</summary>
+    /// <summary>The peer has a different <c>ClusterId</c>.</summary>
     WrongCluster = 4,
 
-    /// <summary>The two nodes have no common version of the handshake.</summary>
+    /// <summary>The two nodes have no handshake version in common.</summary>
     WrongVersion = 5,
 
     /// <summary>A node connected to itself, as happens when it is one of its own seed nodes.</summary>
     Self = 6,
 
-    /// <summary>A limit of connections, handshakes or file descriptors was reached.</summary>
+    /// <summary>A limit on connections, handshakes or file descriptors was reached.</summary>
     Limit = 7,
 
     /// <summary>A frame was shorter than a header, or longer than <c>Transport:FrameBytes</c>. The connection was
     /// closed.</summary>
     BadFrameLength = 8,
 
-    /// <summary>The other side refused this node.</summary>
+    /// <summary>The other side rejected this node.</summary>
     RefusedByPeer = 9,
 
-    /// <summary>The peer advertises the address of another node, and does not answer there.</summary>
+    /// <summary>The peer advertises the address of another node, and does not respond at that address.</summary>
     AddressTaken = 10,
 
     /// <summary>The checksum of a frame was wrong. The connection was closed.</summary>
@@ -53,10 +53,10 @@ public enum TransportFailureReason
     /// needs no attention.</summary>
     Silent = 15,
 
-    /// <summary>One side uses a cluster key or certificates, the other does not.</summary>
+    /// <summary>One side uses a cluster key or certificates, but the other does not.</summary>
     NotEncrypted = 16,
 
-    /// <summary>A certificate was not accepted: the peer has another key, or its certificate has expired or names
-    /// another node.</summary>
+    /// <summary>A certificate was rejected. For example, the peer has a different cluster key, or its certificate has
+    /// expired or was issued to another node.</summary>
     NotTrusted = 17,
 }

@@ -2,17 +2,17 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups;
 
-/// <summary>The limits of a transport. Immutable.</summary>
+/// <summary>The immutable limits of a transport's frames, queues and connections.</summary>
 public sealed record TransportLimits
 {
-    /// <summary>Gets the size of the largest frame, which limits a call's argument and its reply. A larger call fails, and a
-    /// peer that sends a larger frame loses its connection, so give all nodes the same value. Below 65 KiB, you must lower the
-    /// sizes of <see href="../docs/reference/options.md#large-messages">large messages</see>, too. The distributed cache needs
-    /// at least 80 KiB.</summary>
+    /// <summary>Gets the maximum size of a frame, which limits a call's argument and its reply. A larger call fails,
+    /// and the node disconnects a peer that sends a larger frame, so give all nodes the same value. For a value below
+    /// 65 KiB, you must also lower the sizes for <see href="../docs/reference/options.md#large-messages">large
+    /// messages</see>. The distributed cache needs at least 80 KiB.</summary>
     /// <value>1 MiB; at most <see cref="ProtocolLimits.MaximumFrameBytes"/>.</value>
     public int FrameBytes { get; init; } = ProtocolLimits.DefaultFrameBytes;
 
-    /// <summary>Gets the size of the largest handshake. A peer that sends a larger one is refused.</summary>
+    /// <summary>Gets the maximum size of a handshake. A peer that sends a larger handshake is rejected.</summary>
     /// <value>4 KiB.</value>
     public int HandshakeBytes { get; init; } = 4096;
 
@@ -20,64 +20,66 @@ public sealed record TransportLimits
     /// <value>5 seconds.</value>
     public TimeSpan HandshakeTimeout { get; init; } = TimeSpan.FromSeconds(5);
 
-    /// <summary>Gets how long an attempt to connect may take, without the handshake. After that, the calls that wait for it end
-    /// as <c>Unreachable</c>.</summary>
+    /// <summary>Gets how long a connection attempt may take, excluding the handshake. After this timeout, calls that
+    /// are waiting for the connection fail with <c>Unreachable</c>.</summary>
     /// <value>3 seconds.</value>
     public TimeSpan DialTimeout { get; init; } = TimeSpan.FromSeconds(3);
 
-    /// <summary>Gets how many bytes can wait to be sent to one peer. Calls have as much again, so that they can pass a stream.
-    /// Beyond that, your calls to that peer wait. Messages that the node only forwards are dropped, and the peer fetches them
-    /// later. With the default, messages get less in a <see href="../docs/reference/limits.md#memory">small heap</see>.</summary>
+    /// <summary>Gets how many bytes can be queued for sending to one peer. Calls have a separate queue of the same
+    /// size, so that they can overtake a stream of messages. When a queue is full, your calls to that peer wait.
+    /// Messages that the node only forwards are dropped, and the peer fetches them later. With the default, the queue
+    /// for messages is smaller in a <see href="../docs/reference/limits.md#memory">small heap</see>.</summary>
     /// <value>8 MiB.</value>
     public int SendQueueBytes { get; init; } = 8 * 1024 * 1024;
 
-    /// <summary>Gets the size of a separate queue for the probes and member updates to one peer. Beyond it, they are
-    /// dropped.</summary>
+    /// <summary>Gets the size of the separate queue for probes and membership updates to one peer. When the queue is
+    /// full, additional probes and updates are dropped.</summary>
     /// <value>1 MiB.</value>
     public int MembershipQueueBytes { get; init; } = 1024 * 1024;
 
-    /// <summary>Gets how many connections can be in their handshake at a time. Beyond that, a new one is refused, or replaces
-    /// the oldest one of the host that has the most.</summary>
+    /// <summary>Gets how many handshakes can be in progress at the same time. At the limit, a new connection is
+    /// rejected, or replaces the oldest pending handshake of the host that has the most.</summary>
     /// <value>512.</value>
     public int PendingHandshakes { get; init; } = 512;
 
-    /// <summary>Gets how many connections from one address can be in their handshake at a time. Further ones are
-    /// refused.</summary>
-    /// <remarks>IPv6 addresses with the same first 64 bits count as one. This machine is exempt, as all its nodes share
-    /// its addresses.</remarks>
+    /// <summary>Gets how many handshakes from one IP address can be in progress at the same time. Additional
+    /// connections are rejected.</summary>
+    /// <remarks>IPv6 addresses with the same first 64 bits count as one address. Connections from the local machine are
+    /// exempt, because all nodes on a machine share its addresses.</remarks>
     /// <value>100.</value>
     public int PendingHandshakesPerAddress { get; init; } = 100;
 
-    /// <summary>Gets how many handshakes one address may start in a second, or twice as many after a pause. Further ones are
-    /// refused.</summary>
+    /// <summary>Gets how many handshakes one IP address can start per second. After a pause, a burst of twice as many
+    /// is allowed. Additional connections are rejected.</summary>
     /// <remarks>Addresses are counted as for <see cref="PendingHandshakesPerAddress"/>.</remarks>
     /// <value>50.</value>
     public int HandshakesPerSecondPerAddress { get; init; } = 50;
 
-    /// <summary>Gets how many connections can be open. Further ones are refused. If one peer keeps more than two open, its old
-    /// ones are closed.</summary>
+    /// <summary>Gets how many connections can be open at the same time. Additional connections are rejected. If one
+    /// peer keeps more than two connections open, the node closes the older connections.</summary>
     /// <value>4,096.</value>
     public int Connections { get; init; } = 4096;
 
-    /// <summary>Gets how long a connection stays open without any frame. It opens again when it is needed. Beyond the 32 that
-    /// were used last, a connection closes after 20 s.</summary>
+    /// <summary>Gets how long an idle connection stays open. The node reconnects when needed. The timeout applies to
+    /// the 32 most recently used connections, and other idle connections close after 20 s.</summary>
     /// <value>5 minutes.</value>
     public TimeSpan IdleTimeout { get; init; } = TimeSpan.FromMinutes(5);
 
-    /// <summary>Gets how long a write or an arriving frame may make no progress before the connection is closed. An arriving
-    /// frame makes progress with each 16 KiB.</summary>
+    /// <summary>Gets how long sending or receiving a frame can stall before the node closes the connection. An incoming
+    /// frame counts as stalled until another 16 KiB of it have arrived.</summary>
     /// <value>10 seconds.</value>
     public TimeSpan WriteTimeout { get; init; } = TimeSpan.FromSeconds(10);
 
-    /// <summary>Gets how many received frames can wait to be processed. Beyond that, the node stops reading, so its peers
-    /// wait.</summary>
+    /// <summary>Gets how many received frames can wait to be processed. At the limit, the node stops reading from its
+    /// connections, so its peers must wait.</summary>
     /// <value>16,384.</value>
     public int ReceiveQueueFrames { get; init; } = 16_384;
 
-    /// <summary>Gets how many bytes of received frames can wait to be processed. Frames that have arrived only in part may
-    /// together take as much again. Beyond that, the node closes the connections whose frame takes longer than
-    /// <c>WriteTimeout</c>. A <see href="../docs/reference/limits.md#memory">small heap</see> lowers the default.</summary>
-    /// <remarks>Each connection may exceed this by the frames it has just read.</remarks>
+    /// <summary>Gets how many bytes of received frames can wait to be processed. Partly received frames can use the
+    /// same amount of memory in addition. If they use more, the node closes each connection on which a frame takes
+    /// longer than <c>WriteTimeout</c> to arrive. A <see href="../docs/reference/limits.md#memory">small heap</see>
+    /// lowers the default.</summary>
+    /// <remarks>Each connection can exceed this limit by the frames that it has just read.</remarks>
     /// <value>64 MiB.</value>
     public int ReceiveQueueBytes { get; init; } = 64 * 1024 * 1024;
 
@@ -85,7 +87,7 @@ public sealed record TransportLimits
     internal int? BulkLaneBytes { get; init; }
 
     /// <summary>Checks all limits.</summary>
-    /// <returns>A sentence for each limit that is not valid. Empty if all are valid.</returns>
+    /// <returns>A description of each invalid limit, or an empty list if all limits are valid.</returns>
     public IReadOnlyList<string> Validate()
     {
         List<string> problems = [];

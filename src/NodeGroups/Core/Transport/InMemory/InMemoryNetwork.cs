@@ -4,10 +4,10 @@ using NodeGroups.Transport;
 
 namespace NodeGroups;
 
-/// <summary>A network inside one process, for tests and samples. Nodes that use the same instance reach each other.
-/// Thread-safe.</summary>
-/// <remarks>It behaves like a real transport, with queues, limits, back-pressure and signals. Host names are not
-/// resolved.</remarks>
+/// <summary>A thread-safe in-process network for tests and samples. Nodes that use the same instance can reach each
+/// other.</summary>
+/// <remarks>The network behaves like a real transport, with queues, limits, back-pressure and signals. Host names are
+/// not resolved.</remarks>
 public sealed class InMemoryNetwork : ITransportFactory, IInProcessNetwork
 {
     private const int FirstPort = 49_152;
@@ -26,7 +26,7 @@ public sealed class InMemoryNetwork : ITransportFactory, IInProcessNetwork
 
     /// <summary>Gets or sets the probability that a frame is lost, from 0 to 1.</summary>
     /// <value>0 by default.</value>
-    /// <exception cref="ArgumentOutOfRangeException">The value is not from 0 to 1.</exception>
+    /// <exception cref="ArgumentOutOfRangeException">The value is not between 0 and 1.</exception>
     public double Loss
     {
         get => Volatile.Read(ref _loss);

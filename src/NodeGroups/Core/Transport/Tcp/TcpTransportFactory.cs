@@ -5,11 +5,10 @@ using NodeGroups.Transport;
 
 namespace NodeGroups;
 
-/// <summary>Opens TCP transports. This is the default of nodes. Stateless and thread-safe.</summary>
-/// <remarks>
-/// Two nodes share one connection, which opens at the first frame. With <see cref="NodeOptions.Security"/> they speak
-/// mutual TLS; without it, everyone who reaches the port can join and call.
-/// </remarks>
+/// <summary>Opens TCP transports, which nodes use by default. This type is stateless and thread-safe.</summary>
+/// <remarks>Two nodes share one connection, which opens when the first frame is sent. With
+/// <see cref="NodeOptions.Security"/>, they use mutual TLS. Without it, anyone who can reach the port can join the
+/// cluster and make calls.</remarks>
 public sealed class TcpTransportFactory : ITransportFactory
 {
     /// <summary>Gets the factory. All nodes of a process can share it.</summary>
