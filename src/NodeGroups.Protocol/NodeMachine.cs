@@ -342,8 +342,8 @@ public sealed class NodeMachine
         }
         else if (_membership.Table.Find(target.Id) is { IsPresent: false } gone && gone.Id != Settings.Id && !_membership.IsFinishing(gone))
         {
-            _effects.CallCompleted(token, CallResult.Unreachable,
-                $"The member has the status {gone.Status} on this node.", default);
+            _effects.CallCompleted(
+                token, CallResult.Unreachable, $"The member has the status {gone.Status} on this node.", default);
         }
         else
         {

@@ -114,7 +114,8 @@ internal sealed class GroupViews(
     {
         counters.MessagesDropped++;
         effects.Notify(new ProtocolNotice(
-            ProtocolNoticeKind.MessageDropped, null,
-                $"Group {group} was not joined or defined, because there are too many groups."));
+            ProtocolNoticeKind.MessageDropped,
+            null,
+            $"Group {group} was not joined or defined, because there are too many groups."));
     }
 }

@@ -31,7 +31,8 @@ internal sealed partial class SeedFile(string path) : ISeedSource
 
             if (JoinedToComment().IsMatch(line.Comment))
             {
-                throw Bad(line,
+                throw Bad(
+                    line,
                     "an address directly follows a comment on the same line. Put a line break before the address.");
             }
         }

@@ -104,6 +104,5 @@ internal static class KeyText
             ? "Found text that is not a cluster key, such as build output. Remove that text. A cluster key begins with "
                 + $"'{Prefix}'."
         : $"A cluster key must begin with '{Prefix}'. A password is not accepted, because anyone who observes a "
-            + "connection could guess it. "
-            + Remedy;
+            + "connection could guess it. " + Remedy;
 }

@@ -40,7 +40,8 @@ internal sealed class DialProblems(ITransport transport)
         // The frames of the library's transports are not recorded, so nothing would end the problem.
         if (_inspected?.Inbox is null)
         {
-            Set(address,
+            Set(
+                address,
                 $"this node's transport could not send to that address ({ExceptionText.Describe(exception)}).");
         }
     }

@@ -112,8 +112,8 @@ internal sealed class Handshake(TransportContext context, NodeAddress advertised
 
         // This node may accept its certificate, but not the other way round.
         return hello.Kind == HandshakeKind.Reject && proof.Identity is not null
-            ? throw new HandshakeException(TransportFailureReason.RefusedByPeer,
-                $"the peer rejected this node: {hello.Reason}")
+            ? throw new HandshakeException(
+                TransportFailureReason.RefusedByPeer, $"the peer rejected this node: {hello.Reason}")
             : hello;
     }
 
@@ -157,7 +157,7 @@ internal sealed class Handshake(TransportContext context, NodeAddress advertised
         {
             throw new HandshakeException(
                 TransportFailureReason.TooLarge,
-                    $"the handshake has {length} bytes, which exceeds Transport.HandshakeBytes.");
+                $"the peer announced a handshake of {length} bytes, more than Transport.HandshakeBytes allows.");
         }
 
         byte[] body = new byte[length];
@@ -194,8 +194,8 @@ internal sealed class Handshake(TransportContext context, NodeAddress advertised
     {
         if (message.Kind != expected)
         {
-            throw new HandshakeException(TransportFailureReason.Garbage,
-                "the handshake messages arrived in the wrong order.");
+            throw new HandshakeException(
+                TransportFailureReason.Garbage, "the handshake messages arrived in the wrong order.");
         }
 
         if (!string.Equals(message.ClusterId, context.ClusterId, StringComparison.Ordinal))

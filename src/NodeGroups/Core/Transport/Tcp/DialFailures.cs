@@ -51,8 +51,9 @@ internal sealed class DialFailures(TcpTransport transport)
                     return (PeerSignal.Self, IInspectableTransport.IsThisNode);
                 }
 
-                string refused = handshake.Reason == TransportFailureReason.RefusedByPeer ? "the peer rejected this "
-                    + "node: " : string.Empty;
+                string refused = handshake.Reason == TransportFailureReason.RefusedByPeer
+                    ? "the peer rejected this node: "
+                    : string.Empty;
                 string problem = $"{refused}{handshake.Message}";
                 if (handshake.IsPassing)
                 {

@@ -127,9 +127,9 @@ internal static class TcpSockets
         string host = context.Listen.Host;
         bool isHidden = IPAddress.IsLoopback(address)
             && host != "localhost" && !host.EndsWith(".localhost", StringComparison.Ordinal);
-        string advice =
-            isHidden ? " Other machines cannot reach a loopback address. Set Listen to an IP address of this "
-                + "machine." : string.Empty;
+        string advice = isHidden
+            ? " Other machines cannot reach a loopback address. Set Listen to an IP address of this machine."
+            : string.Empty;
         ILogger logger = context.LoggerFactory.CreateLogger(LogCategories.Transport);
         TransportLog.ListensAtName(
             logger, isHidden ? LogLevel.Warning : LogLevel.Information, host, address, advice);

@@ -24,8 +24,8 @@ internal static class CertificateFiles
         }
 
         string instead = blocks.Count > 0 ? " It contains a private key, so check whether two settings are swapped."
-            : bytes.Contains("CERTIFICATE REQUEST", StringComparison.Ordinal) ? " It contains only a certificate "
-                + "request."
+            : bytes.Contains("CERTIFICATE REQUEST", StringComparison.Ordinal)
+                ? " It contains only a certificate request."
             : string.IsNullOrWhiteSpace(bytes) ? " The file is empty."
             : string.Empty;
         throw new InvalidDataException($"{path} contains no certificate in PEM format.{instead}");

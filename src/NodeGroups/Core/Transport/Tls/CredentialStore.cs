@@ -66,7 +66,8 @@ internal sealed class CredentialStore : IDisposable
             // The runtime looks for certificates there. Containers often run as a user without an account.
             throw new NodeOptionsException(
                 "Encryption requires the environment variable HOME, because this user has no home folder. Set it to "
-                + "any path.", exception);
+                + "any path.",
+                exception);
         }
 
         _lookedAt = context.TimeProvider.GetTimestamp();

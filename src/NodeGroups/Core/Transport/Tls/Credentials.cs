@@ -81,12 +81,11 @@ internal sealed class Credentials : IDisposable
             (string here, string there) = KeyIds.Count > 0
                 ? ("If it is a node, set NODEGROUPS_KEY there.",
                     "Nodes derive their certificate from the cluster key, so set NODEGROUPS_KEY.")
-                : (
-                    "Give it a certificate from an authority that this node "
-                    + "trusts.", "Use a certificate from an authority that the cluster trusts.");
+                : ("Give it a certificate from an authority that this node trusts.",
+                    "Use a certificate from an authority that the cluster trusts.");
             return Refuse(
-                "the peer presented no certificate. "
-                + $"{here}", $"the cluster requires a certificate, but you presented none. {there}");
+                $"the peer presented no certificate. {here}",
+                $"the cluster requires a certificate, but you presented none. {there}");
         }
 
         string? keyId = KeyAuthority.KeyIdOf(certificate);
@@ -103,10 +102,12 @@ internal sealed class Credentials : IDisposable
         if ((KeyIds.Count > 0) != (keyId is not null))
         {
             const string remedy = "Use either a cluster key on all nodes, or certificates on all nodes.";
-            string mix = keyId is null
-                ? $"certificate was issued by {Quote(certificate.Issuer)}, but the other node uses a cluster key."
-                : $"key ID is {keyId}, but the other node uses certificates.";
-            return Refuse($"the peer's {mix} {remedy}", $"your {mix} {remedy}");
+            (string shown, string used) = keyId is null
+                ? ($"certificate was issued by {Quote(certificate.Issuer)}", "a cluster key")
+                : ($"key ID is {keyId}", "certificates");
+            return Refuse(
+                $"the peer's {shown}, but this node uses {used}. {remedy}",
+                $"your {shown}, but the peer uses {used}. {remedy}");
         }
 
         using TrustPath path = TrustPath.Find(certificate, chain?.ChainPolicy ?? CreatePolicy(now), chain);

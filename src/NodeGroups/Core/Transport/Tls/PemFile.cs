@@ -9,10 +9,10 @@ namespace NodeGroups.Transport;
 internal sealed record PemBlock(string Label, string Body, string Place)
 {
     private string Advice =>
-        Body.Contains("\\n", StringComparison.Ordinal) ? "Its line breaks are escaped as \\n, as in JSON. Decode it "
-            + "with jq -r."
-        : Body.Contains('#', StringComparison.Ordinal) ? "A # does not comment out a PEM block. Remove the whole block "
-            + "instead."
+        Body.Contains("\\n", StringComparison.Ordinal)
+            ? "Its line breaks are escaped as \\n, as in JSON. Decode it with jq -r."
+        : Body.Contains('#', StringComparison.Ordinal)
+            ? "A # does not comment out a PEM block. Remove the whole block instead."
         : "The block is incomplete, or contains other text.";
 
     /// <exception cref="InvalidDataException">The body is not base64.</exception>
