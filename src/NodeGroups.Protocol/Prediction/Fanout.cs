@@ -46,8 +46,8 @@ public sealed class Fanout : IEquatable<Fanout>
         return new Fanout(text, members => (int)Math.Ceiling(Math.Log(Math.Max(1, members))) + extra);
     }
 
-    /// <summary>Creates the smallest fan-out with which a push, without repair, reaches all members with a given
-    /// probability.</summary>
+    /// <summary>Creates the smallest fan-out with which forwarding alone, without repair, reaches all members with a
+    /// given probability.</summary>
     /// <param name="reliability">The probability; above 0 and below 1, for example 0.999999.</param>
     /// <returns>The fan-out.</returns>
     /// <exception cref="ArgumentOutOfRangeException"><paramref name="reliability"/> is not between 0 and 1.</exception>

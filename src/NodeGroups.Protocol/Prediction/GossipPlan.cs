@@ -6,12 +6,13 @@ namespace NodeGroups;
 
 /// <summary>The route that <see cref="GossipStrategies.Auto"/> chooses for a message, with its expected reach and cost.
 /// Immutable.</summary>
-/// <remarks><para>The plan uses the models of <see cref="SpreadEstimate"/>, which assume that losses and crashes are
+/// <remarks>
+/// <para>The plan uses the models of <see cref="SpreadEstimate"/>, which assume that losses and crashes are
 /// independent, and that crashes go unnoticed. The eager phase consists of the copies that members receive without
 /// requesting them. Announcements, and the messages that members fetch because of them, count as repair. On a lossy
 /// network, a tree therefore reaches more members than its eager phase does.</para>
-/// <para>Predictions are computed on
-/// first access, which takes about a millisecond. This type is thread-safe.</para></remarks>
+/// <para>Predictions are computed on first access, which takes about a millisecond. This type is thread-safe.</para>
+/// </remarks>
 public sealed class GossipPlan
 {
     private readonly RumorRoute _route;

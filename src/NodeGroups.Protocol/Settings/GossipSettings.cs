@@ -34,9 +34,9 @@ public sealed record GossipSettings
     /// <value>60 seconds.</value>
     public TimeSpan Retention { get; init; } = TimeSpan.FromSeconds(60);
 
-    /// <summary>Gets how long a publisher keeps a message at least, unless all members have acknowledged it. When the
-    /// retention is full, publishing waits instead of removing a younger message. With 0, publishers neither request
-    /// acknowledgements nor wait for them.</summary>
+    /// <summary>Gets the minimum time for which a publisher keeps a message, unless all members have acknowledged it.
+    /// When the retention is full, publishing waits instead of removing a younger message. With 0, publishers neither
+    /// request acknowledgements nor wait for them.</summary>
     /// <value>100 milliseconds, which is enough for three attempts to fetch a message on a local network. With the
     /// other defaults, this allows about 160,000 small messages or 330 MB per second while a member acknowledges
     /// nothing.</value>
@@ -108,8 +108,8 @@ public sealed record GossipSettings
     /// <summary>Gets the number of groups for which the node still remembers the received messages after it has left
     /// them. If the node rejoins a group that it has forgotten, it starts like a new member.</summary>
     /// <value>256; 0 to 65,536.</value>
-    /// <remarks>The node first forgets the group that it left first. Even after rejoining a forgotten group, it does
-    /// not reuse the sequence numbers of its own messages.</remarks>
+    /// <remarks>Groups are forgotten in the order in which the node left them. Even after rejoining a forgotten group,
+    /// the node does not reuse the sequence numbers of its own messages.</remarks>
     public int RemovedGroupsLimit { get; init; } = 256;
 
     /// <summary>Gets how many of each publisher's latest messages the node tracks as received or missing. The value

@@ -13,8 +13,8 @@ public sealed record LargePayloadSettings
 
     /// <summary>Gets the maximum size of a chunk. A message that is smaller than 512 chunks of this size uses smaller
     /// chunks. The value must be at least 1 KiB below <c>Transport:FrameBytes</c>. A message of
-    /// <c>PayloadBytesLimit</c> bytes must fit into 4,094 chunks, so with the default limit, the value must be slightly
-    /// above 16 KiB or higher.</summary>
+    /// <c>PayloadBytesLimit</c> bytes must fit into 4,094 chunks, so with the default limit, the lowest valid value is
+    /// slightly above 16 KiB.</summary>
     /// <value>64 KiB; 1 KiB to 256 KiB, and at least 1 KiB below the largest frame. The largest message must fit into
     /// 4,094 chunks.</value>
     public int ChunkBytes { get; init; } = 64 * 1024;

@@ -7,14 +7,16 @@ public static class GossipStrategies
     public static IReadOnlyList<string> Names => Gossip.StrategyTable.Names;
 
     /// <summary>Gets the default strategy, which chooses a route for each message.</summary>
-    /// <remarks><para>The publisher chooses the route from the size of the group and of the message, the measured loss
-    /// and latency, and the message rate. It broadcasts in small groups, and in larger groups for a stream of small
+    /// <remarks>
+    /// <para>The publisher chooses the route from the size of the group and of the message, the measured loss and
+    /// latency, and the message rate. It broadcasts in small groups, and in larger groups for a stream of small
     /// messages. Large messages and other streams use a tree, and single small messages use rings. Two cases take
     /// precedence over these rules: groups with zones, and a stream that fills the publisher's link, which uses two
     /// alternating trees.</para>
-    /// <para>The route travels with the message, so all members forward it in the same way.
-    /// To see the route for a given size, with its expected time and cost, use <see cref="GossipPlan"/>. A plan does
-    /// not cover zones or alternating trees.</para></remarks>
+    /// <para>The route travels with the message, so all members forward it in the same way. To see the route for a
+    /// given size, with its expected time and cost, use <see cref="GossipPlan"/>. A plan does not cover zones or
+    /// alternating trees.</para>
+    /// </remarks>
     public static GossipStrategy Auto { get; } = new("auto", "", static () => new Gossip.AutoStrategy(null));
 
     /// <summary>Gets the strategy in which the publisher sends each message to every member.</summary>
