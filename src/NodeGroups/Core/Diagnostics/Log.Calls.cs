@@ -54,4 +54,13 @@ internal static partial class CallLog
         "Dropped a {Frame} for {Peer}, because this node has no memory left for calls that are waiting to be sent. "
         + "Check whether the peer is slow, make fewer concurrent calls, or give this process more memory.")]
     public static partial void NoMemoryToSend(ILogger logger, string frame, NodeAddress peer);
+
+    [LoggerMessage(1308, LogLevel.Information,
+        "The handler of {Method} threw an exception after the call from {Caller} had timed out or was cancelled. "
+        + "This is harmless if the exception only reports the cancellation.")]
+    public static partial void HandlerFailedLate(ILogger logger, string method, NodeId caller, Exception exception);
+
+    [LoggerMessage(1309, LogLevel.Information,
+        "Suppressed {Suppressed} similar messages about handlers that threw after a cancellation.")]
+    public static partial void LateFailuresLeftOut(ILogger logger, long suppressed);
 }

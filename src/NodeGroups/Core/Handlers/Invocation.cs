@@ -142,10 +142,13 @@ internal sealed class Invocation(HandlerDispatcher dispatcher) : ICallingHandler
         {
             reply = new RawReply(CallResult.HandlerFailed, ExceptionText.Describe(exception), default);
             observed?.Fail(exception);
-            bool isExpected = scope.IsCancellationRequested && (IsBuiltIn || ExceptionKinds.IsCancellation(exception));
-            if (!isExpected)
+            if (!scope.IsCancellationRequested)
             {
                 dispatcher.Log.Failed(_context, exception);
+            }
+            else if (!IsBuiltIn && !ExceptionKinds.IsCancellation(exception))
+            {
+                dispatcher.Log.FailedAfterCancellation(_context, exception);
             }
         }
         finally

@@ -9,6 +9,8 @@ internal sealed class InvocationLog(INodeLoop loop, ILogger logger, TimeProvider
     private readonly RateLimitedLog _failures = new(timeProvider, left => CallLog.FailuresLeftOut(logger, left));
     private readonly RateLimitedLog _drops =
         new(timeProvider, left => CallLog.DropsLeftOut(logger, left), limit: 1, TimeSpan.FromSeconds(10));
+    private readonly RateLimitedLog _lateFailures =
+        new(timeProvider, left => CallLog.LateFailuresLeftOut(logger, left), limit: 3, TimeSpan.FromMinutes(1));
 
     /// <summary>Counts and logs a handler that threw.</summary>
     public void Failed(in CallContext context, Exception exception)
@@ -17,6 +19,17 @@ internal sealed class InvocationLog(INodeLoop loop, ILogger logger, TimeProvider
         if (_failures.TryAcquire())
         {
             CallLog.HandlerFailed(logger, context.Method, context.Caller, exception);
+        }
+    }
+
+    /// <summary>Logs a handler that threw after its call was cancelled. That is no warning, because a quorum cancels
+    /// handlers in healthy programs, and some database drivers report a cancellation with their own
+    /// exception.</summary>
+    public void FailedAfterCancellation(in CallContext context, Exception exception)
+    {
+        if (_lateFailures.TryAcquire())
+        {
+            CallLog.HandlerFailedLate(logger, context.Method, context.Caller, exception);
         }
     }
 

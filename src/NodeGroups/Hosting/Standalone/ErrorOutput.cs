@@ -1,3 +1,4 @@
+using Microsoft.Extensions.Logging;
 using NodeGroups.Runtime;
 
 namespace NodeGroups.Processes;
@@ -25,7 +26,8 @@ internal static class ErrorOutput
     public static void Write(TextWriter? writer, ChildLogEntry entry)
     {
         // Scripts take a line that starts with "error:" for a failed startup.
-        string line = $"warning: {PrintableText.From(entry.Text)}";
+        string level = entry.Level < LogLevel.Warning ? "info" : "warning";
+        string line = $"{level}: {PrintableText.From(entry.Text)}";
         if (entry.Exception is { } exception)
         {
             line += $"{Environment.NewLine}{new ChildException(exception)}";

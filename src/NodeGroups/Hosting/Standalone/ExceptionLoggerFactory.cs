@@ -2,9 +2,9 @@ using Microsoft.Extensions.Logging;
 
 namespace NodeGroups.Processes;
 
-/// <summary>The log of a host whose program has set none. It forwards the warnings and errors that have an exception,
+/// <summary>The log of a host whose program has set none. It forwards the entries that have an exception,
 /// and the counts of those that were suppressed. Thread-safe.</summary>
-/// <remarks>Other warnings are dropped, because every child would repeat what its parent logs about the
+/// <remarks>Other entries are dropped, because every child would repeat what its parent logs about the
 /// cluster.</remarks>
 /// <param name="write">Receives the entries. It may block, because a node logs in the background.</param>
 internal sealed class ExceptionLoggerFactory(Action<ChildLogEntry> write) : ILoggerFactory
@@ -56,7 +56,7 @@ internal sealed class ExceptionLoggerFactory(Action<ChildLogEntry> write) : ILog
         public IDisposable? BeginScope<TState>(TState state)
             where TState : notnull => null;
 
-        public bool IsEnabled(LogLevel logLevel) => logLevel is >= LogLevel.Warning and < LogLevel.None;
+        public bool IsEnabled(LogLevel logLevel) => logLevel is >= LogLevel.Information and < LogLevel.None;
 
         public void Log<TState>(
             LogLevel logLevel,
@@ -77,7 +77,7 @@ internal sealed class ExceptionLoggerFactory(Action<ChildLogEntry> write) : ILog
                 details = ChildException.Format(exception);
             }
 
-            write(new ChildLogEntry(eventId.Id, logLevel > LogLevel.Warning, formatter(state, exception), details));
+            write(new ChildLogEntry(eventId.Id, logLevel, formatter(state, exception), details));
         }
     }
 }

@@ -30,8 +30,21 @@ internal sealed class ChildLogTests
         NodeLog.NoticesLeftOut(transport, 7, "failed dials");
 
         Assert.That(
-            sent.Select(static entry => (entry.EventId, entry.IsError)),
-            Is.EqualTo([(1022, false), (1301, false), (1201, true), (1014, false)]));
+            sent.Select(static entry => $"{entry.EventId} {entry.Level}"),
+            Is.EqualTo(["1022 Warning", "1301 Warning", "1201 Error", "1014 Warning"]));
+    }
+
+    [Test]
+    public void Exception_after_a_cancellation_should_reach_the_parent_without_a_warning()
+    {
+        List<ChildLogEntry> sent = [];
+        using ExceptionLoggerFactory loggers = new(sent.Add);
+
+        CallLog.HandlerFailedLate(loggers.CreateLogger(LogCategories.Calls), "sell", default, new IOException("late"));
+
+        FakeLogRecord record = Transfer(sent.Single());
+        Assert.That((record.Id.Id, record.Level), Is.EqualTo((1516, LogLevel.Information)));
+        Assert.That(record.Exception?.Message, Does.EndWith("late"));
     }
 
     /// <summary>A child recognizes a count by the name of its log method.</summary>
@@ -62,7 +75,7 @@ internal sealed class ChildLogTests
         string text = string.Concat(Enumerable.Repeat(filler, 5000));
         string exception = $"{text}{Environment.NewLine}   at Shop.Sell()";
 
-        FakeLogRecord record = Transfer(new ChildLogEntry(1201, IsError: true, text, exception));
+        FakeLogRecord record = Transfer(new ChildLogEntry(1201, LogLevel.Error, text, exception));
 
         Assert.That((record.Id.Id, record.Level), Is.EqualTo((1513, LogLevel.Error)));
         Assert.That(record.Exception?.ToString(), Is.EqualTo(exception));
@@ -73,7 +86,7 @@ internal sealed class ChildLogTests
     {
         string exception = $"Huge: \u001b{new string('x', 1_000_000)}\n   at Shop.Sell()";
 
-        string? logged = Transfer(new ChildLogEntry(1300, IsError: false, "Failed.", exception)).Exception?.ToString();
+        string? logged = Transfer(new ChildLogEntry(1300, LogLevel.Warning, "Failed.", exception)).Exception?.ToString();
 
         Assert.That(logged, Does.StartWith("Huge: \ufffdx").And.EndWith("at Shop.Sell()"));
         Assert.That(logged, Has.Length.LessThan(33 * 1024));
@@ -85,7 +98,7 @@ internal sealed class ChildLogTests
         FakeTimeProvider time = new();
         FakeLogger logger = new();
         ChildLogReader reader = new("worker", logger, time);
-        string[] lines = [.. ChildLogFormat.Write(new ChildLogEntry(1300, IsError: false, "Failed.", "IOException"))];
+        string[] lines = [.. ChildLogFormat.Write(new ChildLogEntry(1300, LogLevel.Warning, "Failed.", "IOException"))];
 
         for (int i = 0; i < ChildLogReader.ExceptionLimit + 7; i++)
         {

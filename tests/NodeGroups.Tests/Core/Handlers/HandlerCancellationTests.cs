@@ -4,6 +4,7 @@ namespace NodeGroups.Tests;
 internal sealed class HandlerCancellationTests
 {
     private const int HandlerFailed = 1300;
+    private const int HandlerFailedLate = 1308;
 
     [Test]
     public async Task Handler_should_log_its_own_cancellation()
@@ -53,7 +54,8 @@ internal sealed class HandlerCancellationTests
         await ThrowAfterCancellationAsync(new IOException("Aborted.", new OperationCanceledException()));
         await ThrowAfterCancellationAsync(failure);
 
-        Assert.That((await log.FirstAsync(HandlerFailed)).Exception, Is.SameAs(failure));
+        Assert.That((await log.FirstAsync(HandlerFailedLate)).Exception, Is.SameAs(failure));
+        Assert.That(log.Has(HandlerFailed), Is.False, "A quorum cancels handlers in a healthy program.");
 
         async Task ThrowAfterCancellationAsync(Exception exception)
         {

@@ -10,7 +10,7 @@ internal static class ChildLogFormat
 {
     public const string PartField = "exception-part";
     public const string EventField = "log-event";
-    public const string ErrorField = "log-error";
+    public const string LevelField = "log-level";
     public const string TextField = "log-text";
 
     /// <summary>The number of characters of an exception that reach the parent.</summary>
@@ -26,7 +26,7 @@ internal static class ChildLogFormat
     {
         Fields fields = new Fields()
             .Add(EventField, entry.EventId.ToString(CultureInfo.InvariantCulture))
-            .Add(ErrorField, entry.IsError ? "yes" : null)
+            .Add(LevelField, ((int)entry.Level).ToString(CultureInfo.InvariantCulture))
             .Add(TextField, entry.Text[..FindPartEnd(entry.Text, start: 0)]);
         return WriteException(entry.Exception ?? string.Empty).Append(fields.ToString());
     }

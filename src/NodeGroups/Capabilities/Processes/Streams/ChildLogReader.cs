@@ -31,7 +31,7 @@ internal sealed class ChildLogReader(string child, ILogger logger, TimeProvider 
 
             if (fields.Find<int>(ChildLogFormat.EventField) is { } eventId)
             {
-                Log(eventId, fields.Has(ChildLogFormat.ErrorField), fields.Get(ChildLogFormat.TextField));
+                Log(eventId, (LogLevel)fields.Get<int>(ChildLogFormat.LevelField), fields.Get(ChildLogFormat.TextField));
                 return true;
             }
         }
@@ -52,7 +52,7 @@ internal sealed class ChildLogReader(string child, ILogger logger, TimeProvider 
         return exception;
     }
 
-    private void Log(int eventId, bool isError, string text)
+    private void Log(int eventId, LogLevel level, string text)
     {
         Exception? exception = TakeException();
         if (exception is not null && !_limit.TryAcquire())
@@ -61,13 +61,17 @@ internal sealed class ChildLogReader(string child, ILogger logger, TimeProvider 
         }
 
         string printable = PrintableText.From(text);
-        if (isError)
+        if (level > LogLevel.Warning)
         {
             ProcessLog.ChildError(logger, child, eventId, printable, exception);
         }
-        else
+        else if (level == LogLevel.Warning)
         {
             ProcessLog.ChildWarning(logger, child, eventId, printable, exception);
+        }
+        else
+        {
+            ProcessLog.ChildInformation(logger, child, eventId, printable, exception);
         }
     }
 }

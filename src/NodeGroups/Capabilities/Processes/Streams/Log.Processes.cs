@@ -76,4 +76,8 @@ internal static partial class ProcessLog
         "Suppressed {Suppressed} similar messages about the output callback of child {Child}. See the earlier "
         + "messages for the cause.")]
     public static partial void OutputFailuresLeftOut(ILogger logger, long suppressed, string child);
+
+    [LoggerMessage(1516, LogLevel.Information, "Child {Child} logged event {ChildEvent}: {Text}")]
+    public static partial void ChildInformation(
+        ILogger logger, string child, int childEvent, string text, Exception? exception);
 }
