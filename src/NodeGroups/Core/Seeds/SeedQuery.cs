@@ -113,7 +113,12 @@ internal sealed class SeedQuery(ISeedSource source, TimeProvider time, ILogger l
         await ((Task)answer).WaitAsync(token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         if (token.IsCancellationRequested && !answer.IsCompletedSuccessfully)
         {
-            _ = ObserveAbandonedAsync(answer);
+            // A source may report the cancellation with any exception, which is no problem during a shutdown.
+            if (!stopped.IsCancellationRequested)
+            {
+                _ = ObserveAbandonedAsync(answer);
+            }
+
             throw new OperationCanceledException(token);
         }
 

@@ -117,6 +117,29 @@ internal sealed class SeedSourceTests
         Assert.That(logs.Lines.LatestRecord.Exception, Is.SameAs(failure));
     }
 
+    [Test]
+    public async Task Source_that_the_shutdown_cancels_should_cause_no_warning()
+    {
+        using FakeLoggers logs = new();
+        using CancellationTokenSource stopped = new();
+        TaskCompletionSource started = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        TaskCompletionSource<IReadOnlyList<NodeAddress>> answer = new();
+        Source source = new(_ =>
+        {
+            started.SetResult();
+            return new(answer.Task);
+        });
+        Task running = new SeedQuery(source, new FakeTimeProvider(), logs.CreateLogger("test")).RunAsync(stopped.Token);
+        await started.Task;
+        await stopped.CancelAsync();
+        await Assert.ThatAsync(() => running, Throws.InstanceOf<OperationCanceledException>());
+
+        // Without a synchronization context, all continuations run within this call.
+        await Task.Run(() => answer.SetException(new IOException("Aborted.")));
+
+        Assert.That(logs.Lines.Count, Is.Zero);
+    }
+
     private sealed class Source(Func<CancellationToken, ValueTask<IReadOnlyList<NodeAddress>>> find) : ISeedSource
     {
         public ValueTask<IReadOnlyList<NodeAddress>> FindAsync(CancellationToken cancellationToken) =>
