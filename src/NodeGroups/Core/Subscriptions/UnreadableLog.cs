@@ -16,9 +16,10 @@ internal sealed class UnreadableLog(ILogger logger, TimeProvider time, GroupStat
     private readonly RateLimitedLog _limit =
         new(time, left => NodeLog.NoticesLeftOut(logger, left, "unreadable messages"));
 
-    /// <summary>Counts the messages within the pause of their subscription.</summary>
+    /// <summary>Counts the messages within the pause of their subscription. It reports rarely, because the next log
+    /// entry of the subscription has the count, too.</summary>
     private readonly RateLimitedLog _paused =
-        new(time, left => NodeLog.NoticesLeftOut(logger, left, "unreadable messages"), window: s_pause);
+        new(time, left => NodeLog.NoticesLeftOut(logger, left, "unreadable messages"), window: 30 * s_pause);
 
     /// <summary>Writes a line, unless there were too many lately.</summary>
     /// <param name="rumor">The message.</param>

@@ -44,7 +44,7 @@ internal sealed class SuppressedLineTests
         await node.All.GossipAsync(Methods.Numbers, 1, cluster.Token);
         await subscription.FirstAsync(cluster.Token);
 
-        time.Advance(TimeSpan.FromSeconds(20));
+        time.Advance(TimeSpan.FromMinutes(10));
 
         Assert.That((await log.FirstAsync(Suppressed)).Message, Does.Contain("3 similar messages about unreadable"));
     }
