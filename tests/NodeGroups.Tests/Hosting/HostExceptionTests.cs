@@ -1,3 +1,6 @@
+using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Logging.Abstractions;
+
 namespace NodeGroups.Tests;
 
 /// <summary>Exceptions of a stand-alone host's own code.</summary>
@@ -38,10 +41,12 @@ internal sealed class HostExceptionTests
         using CancellationTokenSource stop = new(TimeSpan.FromMinutes(1));
         using StringWriter error = new();
         Node? started = null;
+        ILoggerFactory? configured = null;
         NodeHostOptions host = new()
         {
             Error = error,
             Output = TextWriter.Null,
+            Configure = options => configured = options.LoggerFactory,
             OnStart = async (node, token) =>
             {
                 started = (Node)node;
@@ -55,6 +60,7 @@ internal sealed class HostExceptionTests
         await started!.FlushLogAsync();
 
         Assert.That(error.ToString(), Does.StartWith("warning: ").And.Contain("no stock").And.Contain(OwnFrame));
+        Assert.That(configured, Is.SameAs(NullLoggerFactory.Instance), "A program may test for the default.");
     }
 
     [Test]

@@ -80,8 +80,10 @@ internal sealed class ChildSession(Stream input, Stream output, NodeHostOptions 
         ChildStart start = ReadStart(await reader.ReadAsync(cancellationToken).ConfigureAwait(false));
         _ = ErrorOutput.CreateGuard(host.Error)
             .RunAsync("reading the parent's messages", () => WatchParentAsync(reader), cancellationToken);
-        HostPlan plan = HostPlan.From(start);
-        plan.Options.LoggerFactory = new ExceptionLoggerFactory(entry => Send(ChildLogFormat.Write(entry)));
+        HostPlan plan = HostPlan.From(start) with
+        {
+            FallbackLog = new ExceptionLoggerFactory(entry => Send(ChildLogFormat.Write(entry))),
+        };
         inherit?.Invoke(plan.Options);
         Node node = await HostStart.StartAsync(plan, host, Prepare, cancellationToken).ConfigureAwait(false);
         Send(ChildMessageFormat.Instance.ToLine(new ChildMessage { Id = node.Id, Address = node.Address }));

@@ -1,3 +1,4 @@
+using Microsoft.Extensions.Logging;
 using NodeGroups.Runtime;
 
 namespace NodeGroups.Processes;
@@ -28,6 +29,9 @@ internal sealed record HostPlan(
 
     /// <summary>Gets what receives warnings about variables if the program has no log; null for nothing.</summary>
     public TextWriter? Error { get; init; }
+
+    /// <summary>Gets the log that the node uses if the program sets none.</summary>
+    public ILoggerFactory? FallbackLog { get; init; }
 
     public static HostPlan From(ChildStart start)
     {

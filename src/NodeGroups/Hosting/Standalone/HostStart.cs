@@ -25,7 +25,13 @@ internal static class HostStart
         // Before the node listens, so that an unknown strategy fails early.
         host.Configure?.Invoke(plan.Options);
         plan.Options.GroupDefaults = plan.GroupDefaults is { } data ? plan.Read(data) : plan.Options.GroupDefaults;
-        WarnWithoutLog(plan);
+        if (plan.Options.LoggerFactory is NullLoggerFactory)
+        {
+            // Only after Configure, which may test for the default before it sets its own log.
+            plan.Options.LoggerFactory = plan.FallbackLog ?? plan.Options.LoggerFactory;
+            PrintVariableWarnings(plan);
+        }
+
         GroupOptions[] options = [.. plan.Groups.Select(group => plan.Read(group))];
         StartPlan start = host.ChangeStart?.Invoke(plan.Start) ?? plan.Start;
         Node node = await ListenAsync(plan.Options, start, cancellationToken).ConfigureAwait(false);
@@ -58,10 +64,9 @@ internal static class HostStart
     public static string Explain(Exception exception) =>
         ExceptionText.Describe(exception.GetBaseException());
 
-    private static void WarnWithoutLog(HostPlan plan)
+    private static void PrintVariableWarnings(HostPlan plan)
     {
-        if (plan.Options.LoggerFactory is NullLoggerFactory or ExceptionLoggerFactory
-            && plan.Options.VariableWarnings is { } warnings)
+        if (plan.Options.VariableWarnings is { } warnings)
         {
             foreach (string warning in warnings)
             {

@@ -110,8 +110,11 @@ public static class NodeHost
                 return NodeExitCode.Success;
             }
 
-            HostPlan plan = HostArguments.Read(args) with { Error = error };
-            plan.Options.LoggerFactory = new ExceptionLoggerFactory(entry => ErrorOutput.Write(error, entry));
+            HostPlan plan = HostArguments.Read(args) with
+            {
+                Error = error,
+                FallbackLog = new ExceptionLoggerFactory(entry => ErrorOutput.Write(error, entry)),
+            };
             if (plan.WatchesInput)
             {
                 parent = ParentWatch.Start(Console.OpenStandardInput(), endsGroup: false);

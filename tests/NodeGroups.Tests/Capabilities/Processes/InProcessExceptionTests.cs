@@ -1,4 +1,3 @@
-using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Logging.Testing;
 using NodeGroups.Tests.Transport;
 
@@ -61,7 +60,8 @@ internal sealed class InProcessExceptionTests
         using FakeLoggers parentLog = new();
         await using MemoryCluster cluster = new();
         Node parent = await cluster.StartAsync("parent", options => options.LoggerFactory = parentLog);
-        NodeHostOptions host = new() { Configure = static options => options.LoggerFactory = NullLoggerFactory.Instance };
+        using FakeLoggers childLog = new();
+        NodeHostOptions host = new() { Configure = options => options.LoggerFactory = childLog };
         NodeProcess child = await parent.SpawnAsync(new() { Launcher = NodeLaunchers.InProcess(host) }, cluster.Token);
         await child.StopAsync(cancellationToken: cluster.Token);
 
