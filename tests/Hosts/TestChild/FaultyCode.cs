@@ -19,6 +19,14 @@ internal static class FaultyCode
         return ValueTask.CompletedTask;
     }
 
+    /// <summary>Throws an exception that is larger than a pipe, and then copies a line from input to output.</summary>
+    public static async ValueTask FillErrorPipeAsync(INode node, string? argument, CancellationToken cancellationToken)
+    {
+        node.Handle(s_fail, (_, _, _) => Fail(new string('x', 2_000_000)));
+        await node.All.CallAllAsync(s_fail, "", cancellationToken);
+        Console.WriteLine(await Console.In.ReadLineAsync(cancellationToken));
+    }
+
     private static ValueTask<string> Fail(string text) =>
         throw new InvalidOperationException(text, new IOException("no disk"));
 }

@@ -24,6 +24,7 @@ internal static class StartActions
         {
             ["serve"] = Serve,
             ["faulty"] = FaultyCode.Serve,
+            ["fill-error-pipe"] = FaultyCode.FillErrorPipeAsync,
             ["relay"] = (node, argument, _) =>
             {
                 NodeAddress next = NodeAddress.Parse(argument!);

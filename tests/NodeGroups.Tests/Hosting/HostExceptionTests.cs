@@ -1,5 +1,7 @@
+using System.Diagnostics;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
+using NodeGroups.Harness;
 
 namespace NodeGroups.Tests;
 
@@ -61,6 +63,26 @@ internal sealed class HostExceptionTests
 
         Assert.That(error.ToString(), Does.StartWith("warning: ").And.Contain("no stock").And.Contain(OwnFrame));
         Assert.That(configured, Is.SameAs(NullLoggerFactory.Instance), "A program may test for the default.");
+    }
+
+    [Test]
+    [Category("Slow")]
+    public async Task Standard_error_that_nobody_reads_should_not_block_standard_output()
+    {
+        using CancellationTokenSource limit = new(TimeSpan.FromMinutes(1));
+        ProcessStartInfo start = new(Path.Combine(AppContext.BaseDirectory, "TestChild"), ["--start", "fill-error-pipe"])
+        {
+            RedirectStandardInput = true,
+            RedirectStandardOutput = true,
+            RedirectStandardError = true,
+        };
+        using Process process = OwnedProcess.Launch(start);
+
+        // The host has started to write the exception, and cannot finish.
+        await process.StandardError.BaseStream.ReadExactlyAsync(new byte[1], limit.Token);
+        await process.StandardInput.WriteLineAsync("alive");
+
+        Assert.That(await process.StandardOutput.ReadLineAsync(limit.Token), Is.EqualTo("alive"));
     }
 
     [Test]

@@ -1,4 +1,5 @@
 using Microsoft.Extensions.Logging;
+using Microsoft.Win32.SafeHandles;
 using NodeGroups.Runtime;
 
 namespace NodeGroups.Processes;
@@ -20,6 +21,22 @@ internal static class ErrorOutput
         {
             // The disk is full, or the stream is closed.
         }
+    }
+
+    /// <summary>Opens standard error for log entries.</summary>
+    /// <remarks>On Unix, <see cref="Console"/> has one lock for both streams. A write to a full pipe that nobody reads
+    /// would therefore block the program's own output, so a pipe is written directly.</remarks>
+    public static TextWriter OpenForLog()
+    {
+        const int StandardError = 2;
+        if (OperatingSystem.IsWindows() || !Console.IsErrorRedirected)
+        {
+            return Console.Error;
+        }
+
+        // A FileStream would write a regular file at its own position, and overwrite other output.
+        FileStream stream = new(new SafeFileHandle(StandardError, ownsHandle: false), FileAccess.Write, bufferSize: 0);
+        return stream.CanSeek ? Console.Error : new StreamWriter(stream) { AutoFlush = true };
     }
 
     /// <summary>Writes a log entry in one piece, with its exception on the following lines.</summary>

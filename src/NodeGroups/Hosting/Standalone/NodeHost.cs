@@ -101,6 +101,7 @@ public static class NodeHost
 
         // The node's log writes from another thread.
         TextWriter error = TextWriter.Synchronized(options.Error ?? Console.Error);
+        Lazy<TextWriter> log = new(() => options.Error is null ? ErrorOutput.OpenForLog() : error);
         ParentWatch? parent = null;
         try
         {
@@ -113,7 +114,7 @@ public static class NodeHost
             HostPlan plan = HostArguments.Read(args) with
             {
                 Error = error,
-                FallbackLog = new ExceptionLoggerFactory(entry => ErrorOutput.Write(error, entry)),
+                FallbackLog = new ExceptionLoggerFactory(entry => ErrorOutput.Write(log.Value, entry)),
             };
             if (plan.WatchesInput)
             {
