@@ -114,7 +114,7 @@ internal sealed class WatchCommand(
             string kind = json.GetProperty("kind").GetString()! switch
             {
                 nameof(MemberChangeKind.Joined) => "joined",
-                nameof(MemberChangeKind.Suspected) => "does not answer",
+                nameof(MemberChangeKind.Suspected) => "is not responding",
                 nameof(MemberChangeKind.Returned) => "is back",
                 nameof(MemberChangeKind.Failed) => "failed",
                 nameof(MemberChangeKind.Left) => "left",

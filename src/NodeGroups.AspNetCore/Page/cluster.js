@@ -4,7 +4,7 @@
 const base = location.pathname.replace(/\/?$/, '/');
 const states = { Alive: ['●', 'Up'], Suspect: ['▲', 'No answer'], Dead: ['✖', 'Failed'], Left: ['○', 'Left'] };
 const worst = ['Dead', 'Suspect', 'Alive'];
-const kinds = { Joined: 'joined', Suspected: 'does not answer', Returned: 'is back', Failed: 'failed', Left: 'left' };
+const kinds = { Joined: 'joined', Suspected: 'is not responding', Returned: 'is back', Failed: 'failed', Left: 'left' };
 const zoneTag = 'nodegroups.zone';
 const order = new Intl.Collator('en', { numeric: true });
 const find = id => document.getElementById(id);
@@ -683,8 +683,8 @@ async function ask() {
     reporter = '';
     document.body.classList.add('stale');
     const time = newsAt === null ? '' : new Date(newsAt).toLocaleTimeString();
-    showSentence(time ? `No news since ${time}` : 'No answer yet', '%23808890');
-    setText(find('source'), 'The application does not answer. Trying again.');
+    showSentence(time ? `No updates since ${time}` : 'No answer yet', '%23808890');
+    setText(find('source'), 'The application is not responding. Retrying.');
   }
 }
 

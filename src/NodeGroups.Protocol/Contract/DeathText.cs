@@ -9,7 +9,7 @@ internal static class DeathText
 
     /// <summary>Replaces <see cref="Silence"/> and <see cref="Hearsay"/> if the member's port is closed. Only the
     /// transport knows that.</summary>
-    public const string ClosedPort = "nothing is listening at its address, so its process has probably exited.";
+    public const string ClosedPort = "nothing listens at its address, so its process has probably ended.";
 
     private const string Advice =
         "Check its process, its machine and the network. If it is still running, it will rejoin automatically.";
