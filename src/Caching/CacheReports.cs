@@ -172,9 +172,9 @@ internal sealed partial class CacheReports
     private static partial void LogTakingBackFailed(ILogger logger, string cache, Exception exception);
 
     [LoggerMessage(1907, LogLevel.Warning,
-        "The L2 cache of {Cache} contains an entry in version {Version} of HybridCache's format, and NodeGroups cannot "
-        + "read the tags of that version. If this instance misses the removal of a tag, it may keep serving such "
-        + "entries. Update NodeGroups.HybridCache.")]
+        "The L2 cache of {Cache} contains an entry in a HybridCache format that NodeGroups does not know (version "
+        + "{Version}). This instance may keep serving such entries after their tag was removed. Update "
+        + "NodeGroups.HybridCache.")]
     private static partial void LogUnknownFormat(ILogger logger, string cache, int version);
 
     private void Count(Counter<long> counter, int amount, string tag, string value)

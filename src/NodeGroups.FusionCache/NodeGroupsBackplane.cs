@@ -153,15 +153,15 @@ public sealed partial class NodeGroupsBackplane : IFusionCacheBackplane
     }
 
     [LoggerMessage(1950, LogLevel.Warning,
-        "The cache {Cache} has no L2 cache, so whenever an instance fills an entry, the other instances will evict it. "
-        + "Use WithNodeGroupsBackplane(options => options.InvalidateOnSet = false), and call Remove instead of Set "
-        + "after a change.")]
+        "The cache {Cache} has no L2 cache, so whenever an instance stores an entry, the other instances will "
+        + "evict their copies. To prevent that, use WithNodeGroupsBackplane(options => options.InvalidateOnSet = "
+        + "false), and call Remove instead of Set after a change.")]
     private static partial void LogFillsEvict(ILogger logger, string cache);
 
     /// <remarks>Until you have updated the package, use short expiration times.</remarks>
     [LoggerMessage(1951, LogLevel.Warning,
-        "The cache {Cache} cannot be cleared after a missed invalidation, because NodeGroups does not recognize the "
-        + "internals of this FusionCache version. Update NodeGroups.FusionCache.")]
+        "The cache {Cache} may keep stale entries after a missed invalidation, because NodeGroups cannot clear it "
+        + "with this version of FusionCache. Update NodeGroups.FusionCache.")]
     private static partial void LogCannotClear(ILogger logger, string cache);
 
     /// <returns>The notice; null if the message is not to be published.</returns>

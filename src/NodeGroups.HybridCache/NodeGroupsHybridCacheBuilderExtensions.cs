@@ -62,8 +62,8 @@ public static class NodeGroupsHybridCacheBuilderExtensions
                 && services.Last(one => one.ServiceType == typeof(HybridCache) && Equals(one.ServiceKey, cache.ServiceKey))
                     is not Connected;
             _ = !isReplaced ? wrapper.Value : throw new InvalidOperationException(
-                $"Another HybridCache was registered after {Line}, and replaces the connected cache. Remove one of the "
-                + "two registrations.");
+                $"Another HybridCache was registered after {Line}, and replaces the cache that uses the backplane. "
+                + "Remove one of the two registrations.");
         }));
     }
 

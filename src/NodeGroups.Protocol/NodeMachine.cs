@@ -98,7 +98,7 @@ public sealed class NodeMachine
     {
         if (_started)
         {
-            throw new InvalidOperationException("The machine has started already.");
+            throw new InvalidOperationException("NodeMachine.Start has already been called.");
         }
 
         using MachineEffects.Input input = _effects.Open(effects);
@@ -280,7 +280,7 @@ public sealed class NodeMachine
 
     private MachineEffects.Input Open(IEffects effects) => _started
         ? _effects.Open(effects)
-        : throw new InvalidOperationException("The machine has not started.");
+        : throw new InvalidOperationException("NodeMachine.Start has not been called.");
 
     private void Enter(MonotonicTime now)
     {

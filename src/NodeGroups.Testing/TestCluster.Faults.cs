@@ -18,7 +18,7 @@ public sealed partial class TestCluster
         {
             if (value is not (>= 0 and <= 1))
             {
-                throw new ArgumentOutOfRangeException(nameof(value), value, "The loss must be from 0 to 1.");
+                throw new ArgumentOutOfRangeException(nameof(value), value, "Loss must be between 0 and 1.");
             }
 
             _world.Network.Loss = value;
@@ -62,7 +62,8 @@ public sealed partial class TestCluster
         ArgumentException.ThrowIfNullOrWhiteSpace(zone);
         ArgumentException.ThrowIfNullOrWhiteSpace(otherZone);
         return _world.Network.FindLink(zone, otherZone)
-            ?? throw new ArgumentException($"A link needs two zones, but both are '{zone}'.", nameof(otherZone));
+            ?? throw new ArgumentException(
+                $"A link needs two different zones, but both zones are '{zone}'.", nameof(otherZone));
     }
 
     /// <summary>Partitions the network between two hosts, in both directions. Both hosts can still reach all other

@@ -155,17 +155,17 @@ internal sealed partial class CacheDiagnostics(ILogger logger)
 
     /// <remarks>You can also give the processes more memory.</remarks>
     [LoggerMessage(1966, LogLevel.Warning,
-        "The distributed cache may use up to {Limit} MiB, but the heap of this process is limited to {Heap} MiB. All "
-        + "instances fill up together, so they may all run out of memory. Set the cache's BytesLimit to less than half "
-        + "of the heap limit.")]
+        "The distributed cache may use up to {Limit} MiB, but the heap of this process is limited to {Heap} MiB. "
+        + "Every instance stores all entries, so all instances may run out of memory at the same time. Set the "
+        + "cache's BytesLimit to less than half of the heap limit.")]
     private static partial void LogLimitTooHigh(ILogger logger, long limit, long heap);
 
     /// <remarks>A reply counts as late after 2 seconds, or after up to 30 seconds while this instance is itself
     /// overloaded.</remarks>
     [LoggerMessage(1967, LogLevel.Warning,
-        "The instance at {Peer} is running, but its replies to the distributed cache are not arriving in time. If the "
-        + "network is the cause, each of the two instances will serve its own copy, as during a partition. Check the "
-        + "load on both instances and the network between them.")]
+        "The instance at {Peer} is running, but is not responding to the distributed cache in time. If the "
+        + "network is the cause, the two instances may return different values for a key. Check the load on both "
+        + "instances and the network between them.")]
     private static partial void LogLateAnswer(ILogger logger, NodeAddress peer);
 
     [LoggerMessage(1968, LogLevel.Information,
@@ -175,9 +175,8 @@ internal sealed partial class CacheDiagnostics(ILogger logger)
     /// <remarks>Wait until a new instance is ready before you shut down the last old instance, or raise the host's
     /// <c>ShutdownTimeout</c>.</remarks>
     [LoggerMessage(1969, LogLevel.Warning,
-        "This instance's copy of the distributed cache is incomplete, because the instance that it was copying from "
-        + "stopped or became too slow. The copy has {Entries} entries, and the least recently used entries are "
-        + "missing.")]
+        "This instance's copy of the distributed cache is incomplete, because the source instance stopped or "
+        + "became too slow. {Entries} entries were copied. The least recently used entries are missing.")]
     private static partial void LogIncompleteCopy(ILogger logger, int entries);
 
     [LoggerMessage(1970, LogLevel.Information,

@@ -56,8 +56,8 @@ internal static class PolicyLimiters
         if (text == key.GetType().ToString())
         {
             throw new ArgumentException(
-                $"Instances compare the keys of a rate limit by their string form, but {text} does not override "
-                + "ToString. Use a string, a number or a tuple.",
+                $"The type {text} cannot be the key of a rate limit, because it does not override ToString. Use a "
+                + "string, a number or a tuple.",
                 nameof(key));
         }
 

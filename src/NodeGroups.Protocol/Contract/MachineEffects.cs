@@ -16,7 +16,7 @@ internal sealed class MachineEffects(NodeCounters counters) : IEffects
         ArgumentNullException.ThrowIfNull(shell, "effects");
         if (_shell is not null)
         {
-            throw new InvalidOperationException("An effect must not call back into the machine.");
+            throw new InvalidOperationException("An IEffects method must not call back into the NodeMachine.");
         }
 
         _shell = shell;

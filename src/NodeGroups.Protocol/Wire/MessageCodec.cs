@@ -79,7 +79,8 @@ public static class MessageCodec
     {
         if (frame.Length < FrameHeader.Size)
         {
-            throw new ArgumentException($"A frame has at least {FrameHeader.Size} bytes.", nameof(frame));
+            throw new ArgumentException(
+                $"The frame is too short. It must have at least {FrameHeader.Size} bytes.", nameof(frame));
         }
 
         if (frame.Length < Checksum.PatchFrom)
@@ -119,7 +120,7 @@ public static class MessageCodec
         bound + FrameHeader.Size <= ProtocolLimits.MaximumFrameBytes
             ? output.GetSpan((int)bound + FrameHeader.Size)
             : throw new ArgumentException(
-                $"The frame could be longer than {ProtocolLimits.MaximumFrameBytes} bytes.");
+                $"The message is too large. Its frame could exceed {ProtocolLimits.MaximumFrameBytes} bytes.");
 
     /// <summary>Writes the header and returns the length of the frame.</summary>
     private static int Finish(IBufferWriter<byte> output, Span<byte> frame, int bodyBytes, MessageTag tag, NodeId to)

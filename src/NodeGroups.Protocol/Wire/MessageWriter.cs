@@ -25,7 +25,7 @@ internal static class MessageWriter
         TableHash or JoinQueued => 16,
         ClusterSample m => ClusterSampleFormat.Bound(m),
         LostMembers m => 8L + m.Members.Sum(lost => 16L + lost.Address.Host.Length),
-        _ => throw new ArgumentException("The message has no number.", nameof(message)),
+        _ => throw new ArgumentException("This type of message cannot be encoded.", nameof(message)),
     };
 
     /// <summary>Writes a body.</summary>

@@ -57,7 +57,7 @@ internal static class WireLimits
     {
         if (!valid)
         {
-            throw new ArgumentException("The message breaks a limit or rule of the wire format.");
+            throw new ArgumentException("The message cannot be encoded, because a field is too large or not valid.");
         }
     }
 

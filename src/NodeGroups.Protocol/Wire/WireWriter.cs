@@ -76,7 +76,7 @@ internal ref struct WireWriter(Span<byte> buffer)
     {
         if (value.IsNone)
         {
-            throw new ArgumentException("The message names no group.");
+            throw new ArgumentException("The message cannot be encoded without a group name.");
         }
 
         WriteAscii(value.Value);

@@ -121,8 +121,9 @@ internal sealed partial class HubReport(string hub, INode node, ILogger logger, 
     private static partial void LogSentAfterStop(ILogger logger, string hub);
 
     [LoggerMessage(1826, LogLevel.Warning,
-        "{Member} has not acknowledged that this instance now has clients of hub {Hub}. These clients may miss "
-        + "messages from that member until it responds. Check that member and the connection to it.")]
+        "{Member} did not respond when this instance asked it to send messages for new clients of hub {Hub}. "
+        + "These clients may miss messages from that member until it responds. Check that member and the connection "
+        + "to it.")]
     private static partial void LogRoleUnconfirmed(ILogger logger, Member member, string hub);
 
     [LoggerMessage(1827, LogLevel.Warning,

@@ -111,7 +111,8 @@ internal sealed class ClientInvoker(
                     $"Contact with the instance {server} was lost before connection '{call.ConnectionId}' replied."),
                 _ when byFailure[true].FirstOrDefault(one => serverList.Contains(open, one)) is { } absent =>
                     throw new HubException(
-                        $"The instance {absent} may have the connection '{call.ConnectionId}', but is not responding."),
+                        $"Connection '{call.ConnectionId}' was not found. It may be on the instance {absent}, "
+                        + "which is not responding."),
                 _ => throw new IOException($"Connection '{call.ConnectionId}' does not exist."),
             };
         }

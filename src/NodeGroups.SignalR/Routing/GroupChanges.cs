@@ -65,8 +65,8 @@ internal sealed class GroupChanges(
         if (found is null && silent.Find(one => servers.Contains(open, one)) is { } server)
         {
             throw new TimeoutException(
-                $"The instance {server} may have the connection '{change.ConnectionId}', but did not acknowledge the "
-                + "group change in time. The change may still take effect.");
+                $"The instance {server} did not acknowledge the group change for connection "
+                + $"'{change.ConnectionId}' in time. The change may still take effect.");
         }
     }
 

@@ -36,12 +36,12 @@ internal sealed class Conditions(Action<Exception> fail)
                 return false;
             }
 
-            fail(new InvalidOperationException($"A condition that must always be true was false: {text}"));
+            fail(new InvalidOperationException($"A condition that was passed to Always became false: {text}"));
         }
         catch (Exception exception)
         {
             fail(new InvalidOperationException(
-                $"A condition that must always be true threw an exception: {text}", exception));
+                $"A condition that was passed to Always threw an exception: {text}", exception));
         }
 
         return true;

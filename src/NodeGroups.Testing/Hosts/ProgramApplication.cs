@@ -144,7 +144,9 @@ internal sealed class ProgramApplication
         public Task StartAsync(CancellationToken cancellationToken = default)
         {
             run.Started ??= inner;
-            throw new HostAbortedException("The program was interrupted, because the test cluster starts this host.");
+            throw new HostAbortedException(
+                "The test cluster has taken over this host, and ends the program's Main method. This exception is "
+                + "expected.");
         }
 
         public Task StopAsync(CancellationToken cancellationToken = default) => Task.CompletedTask;

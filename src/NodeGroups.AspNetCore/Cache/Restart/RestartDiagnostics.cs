@@ -52,7 +52,7 @@ internal sealed partial class RestartDiagnostics(ILogger logger)
     /// <remarks>If the instances stop before the folder is available again, empty the folder before you restart
     /// them.</remarks>
     [LoggerMessage(1976, LogLevel.Warning,
-        "The distributed cache could not check {Folder} for saved entries, and will keep trying. It must delete saved "
-        + "entries, because new writes make them stale. {Reason}")]
+        "The distributed cache could not access {Folder} to delete outdated saved entries, and will keep trying. "
+        + "Until it succeeds, a restart could load stale entries. {Reason}")]
     public partial void OnNotSearched(string folder, string reason);
 }

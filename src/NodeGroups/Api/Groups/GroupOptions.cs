@@ -44,7 +44,8 @@ public sealed record GroupOptions
         ArgumentNullException.ThrowIfNull(Fanout);
         if (!Enum.IsDefined(Order))
         {
-            throw new ArgumentOutOfRangeException(nameof(Order), Order, "The order must be Publisher or Arrival.");
+            throw new ArgumentOutOfRangeException(nameof(Order), Order,
+                "Order must be MessageOrder.Publisher or MessageOrder.Arrival.");
         }
 
         return new GroupGossipOptions(Strategy, Fanout)

@@ -97,7 +97,8 @@ internal sealed class ChannelRoster(
                     && _entries.Values.Count(static one => one.AbsentSince is not null) >= ChannelLimits.UnknownNodes)
                 {
                     throw new CallRefusedException(
-                        CallResult.Busy, "Too many nodes that are not in this node's view are using the channel.");
+                        CallResult.Busy,
+                        "The channel has reached its limit of senders that are not members of the cluster.");
                 }
 
                 string name = Encoding.ASCII.GetString(greeting.Body.Span);

@@ -35,9 +35,9 @@ internal static partial class OwnerLog
     public static partial void NotStopping(ILogger logger, string key, GroupName group, double seconds);
 
     [LoggerMessage(1756, LogLevel.Warning,
-        "The job for {Key} in group {Group} is starting, although {Member} did not report in time that it is not "
-        + "running the job. Both nodes may run the job at the same time. Check that member's log and the connection "
-        + "to it. If the job needs more time to stop, raise OwnerOptions.HandOverTimeout.")]
+        "The job for {Key} in group {Group} is starting on this node, but may still be running on {Member}, which "
+        + "did not report the job as stopped in time. Check that member's log and the connection to it. If the job "
+        + "needs more time to stop, raise OwnerOptions.HandOverTimeout.")]
     public static partial void Unconfirmed(ILogger logger, string key, GroupName group, Member member);
 
     [LoggerMessage(1757, LogLevel.Warning,
@@ -58,8 +58,8 @@ internal static partial class OwnerLog
     public static partial void Resigned(ILogger logger, GroupName group);
 
     [LoggerMessage(1760, LogLevel.Warning,
-        "{Service} is also registered for dependency injection, but the hosted service '{Name}' creates its own "
-        + "object on one instance, and never runs the registered object. Work that you pass to the injected object "
-        + "will not be done. Store the work in a database, or call the owner.")]
+        "{Service} runs as the hosted service '{Name}' on one instance, but is also registered for dependency "
+        + "injection. The injected service is a separate object that is never started, so work that you pass to it "
+        + "will not be done. Store the work in a database, or call the instance that runs the service.")]
     public static partial void AlsoInContainer(ILogger logger, string service, GroupName name);
 }

@@ -41,7 +41,7 @@ internal static class GroupConfirmation
             throw new SpawnFailedException(
                 SpawnFailure.GroupIncomplete,
                 ended.Name,
-                $"The child exited before all members of the group '{group.Name}' had seen it.",
+                $"The child exited before it had appeared in the views of all members of the group '{group.Name}'.",
                 ended.ProcessId,
                 await ended.Exited.ConfigureAwait(false),
                 ended.RecentOutput,
@@ -55,7 +55,9 @@ internal static class GroupConfirmation
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {
             throw new SpawnFailedException(
-                SpawnFailure.TimedOut, $"Not every member of the group '{group.Name}' saw the new children in time.");
+                SpawnFailure.TimedOut,
+                $"The new children did not appear in the views of all members of the group '{group.Name}' in "
+                + "time.");
         }
     }
 

@@ -17,8 +17,7 @@ internal static partial class SharedSettingsLog
     public static partial void Foreign(ILogger logger, string path, string sections);
 
     [LoggerMessage(1742, LogLevel.Warning,
-        "Reloading the configuration threw an exception. The latest shared settings were applied anyway, because "
-        + "reloading also fails without them. Check the application's own settings and its change listeners. Reason: "
-        + "{Reason}")]
+        "Reloading the configuration threw an exception. The latest shared settings are not the cause, and were "
+        + "applied. Check the application's own settings and its change listeners. Reason: {Reason}")]
     public static partial void ReloadFails(ILogger logger, string reason, Exception exception);
 }

@@ -237,7 +237,7 @@ internal sealed class SharedGroup
         if (!GroupLedger.IsPlausible(entry.Version, _ledger.Version))
         {
             return new CallRefusedException(
-                CallResult.BadArgument, "The change's version is far higher than any that this node knows.");
+                CallResult.BadArgument, "The change was rejected, because its version number is implausibly high.");
         }
 
         bool isOneMore = !entry.IsRemoved && _ledger.Find(entry.Key) is null or { IsRemoved: true };

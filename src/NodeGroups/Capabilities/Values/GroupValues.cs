@@ -155,7 +155,8 @@ internal sealed class GroupValues : IDisposable
             string limit = frameRoom < ValueLimits.ValueBytes
                 ? $"{frameRoom} fit in a frame (Transport.FrameBytes)"
                 : $"{ValueLimits.ValueBytes} (32 KiB) are allowed";
-            throw new ArgumentException($"The value has {value.Length} bytes of JSON; at most {limit}.", nameof(value));
+            throw new ArgumentException(
+                $"The value has {value.Length} bytes of JSON, but at most {limit}.", nameof(value));
         }
     }
 }

@@ -118,7 +118,7 @@ internal sealed class SharedValues<T>(GroupValues group, ValueMap<T> map) : ISha
         {
             case { IsForeign: true } foreign:
                 cause = new JsonException(
-                    $"The JSON has none of the type's properties. The type needs {foreign.Parameters}.");
+                    $"The JSON has none of the properties that the type requires: {foreign.Parameters}.");
                 break;
             case { } mismatch:
                 _copy.Report.OnLacking(_copy.Group, entry.Key, mismatch.Parameters);

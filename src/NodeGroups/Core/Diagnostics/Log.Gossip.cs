@@ -66,8 +66,8 @@ internal static partial class GossipLog
 
     /// <remarks>See <see href="../docs/gossip.md#slow-subscribers">slow subscribers</see>.</remarks>
     [LoggerMessage(1207, LogLevel.Warning,
-        "A subscriber of topic {Topic} in group {Group} read no message for {Seconds} s, which delayed a message that "
-        + "this node was publishing in the same group. If the subscriber awaits GossipAsync, it is waiting for itself, "
-        + "so publish in another group. Otherwise, find out what blocks the subscriber.")]
+        "A subscriber of topic {Topic} in group {Group} read no message for {Seconds} s, so this node's "
+        + "GossipAsync in that group had to wait. If the subscriber itself awaits GossipAsync, it blocks itself. In "
+        + "that case, publish in another group. Otherwise, find out what blocks the subscriber.")]
     public static partial void ReaderHoldsOwnNode(ILogger logger, string topic, string group, double seconds);
 }

@@ -42,16 +42,16 @@ internal static partial class NodeLog
     /// a cache, but could not notify any instance before it exited. If no instance is running, you can ignore this
     /// warning. Otherwise, fix the cause that the warning names, and clear the cache.</remarks>
     [LoggerMessage(1063, LogLevel.Warning,
-        "This process is exiting without having started its node, and could not reach the cluster to publish its "
-        + "changes. {Cause}")]
+        "This process is exiting, and could not reach the cluster to publish its pending changes, such as cache "
+        + "invalidations. Running instances may keep stale entries. {Cause}")]
     public static partial void NotHandedOver(ILogger logger, string cause, Exception? exception);
 
     /// <remarks>Unless this process is a <see href="../docs/hosting.md#migrations-and-short-lived-programs">short-lived
     /// program</see>, its host will fail to start. Log event 1042 says what is in use.</remarks>
     [LoggerMessage(1064, LogLevel.Warning,
-        "The port or the data folder is still in use, so the node started on a free port, and the host cannot start. "
-        + "For a short-lived program such as a migration, set port 0 in Listen and leave DataFolder unset to avoid the "
-        + "wait.")]
+        "The configured port or data folder is still in use. The node started on a free port instead, which suits "
+        + "only a short-lived program such as a migration. Starting the host will fail. In such a program, set port "
+        + "0 in Listen and leave DataFolder unset, so that it starts without waiting.")]
     public static partial void RunsAsJob(ILogger logger);
 
     /// <remarks>See the rules for a <see href="../docs/transports.md#addresses-and-connections">handshake</see>.</remarks>
@@ -110,9 +110,8 @@ internal static partial class NodeLog
     public static partial void ReceiptsGivenUp(ILogger logger, GroupName group);
 
     [LoggerMessage(1029, LogLevel.Warning,
-        "The application's TimeProvider does not use the system's timestamps, so publishers will not wait for "
-        + "acknowledgements, and members can lose messages under load. Except in tests, make GetTimestamp return the "
-        + "system's timestamp.")]
+        "The application's TimeProvider has a custom GetTimestamp. That turns off back pressure for publishers, "
+        + "so members can lose messages under load. In production, return Stopwatch.GetTimestamp() from that method.")]
     public static partial void NoFlowControl(ILogger logger);
 
     [LoggerMessage(1028, LogLevel.Error,
@@ -222,9 +221,9 @@ internal static partial class NodeLog
 
     /// <remarks>The node needs a few seconds without further disruption to recover.</remarks>
     [LoggerMessage(1020, LogLevel.Warning,
-        "Other members suspected this node or declared it dead, so it announced that it is alive. This is normal after "
-        + "a process pause or a network failure. If it repeats without such a cause, the machine is overloaded, or the "
-        + "network is saturated or loses many packets.")]
+        "Other members suspected this node or declared it dead, so it announced that it is alive. This is normal "
+        + "after a process pause or a network failure. If it keeps happening, check for an overloaded machine, a "
+        + "saturated network or packet loss.")]
     public static partial void SelfRefuted(ILogger logger);
 
     [LoggerMessage(1012, LogLevel.Debug, "Joining through seed node {Seed}.")]

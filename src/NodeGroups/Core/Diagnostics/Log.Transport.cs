@@ -59,8 +59,8 @@ internal static partial class TransportLog
     /// <remarks>Several places configure different security settings. Remove the setting that you do not want to
     /// use.</remarks>
     [LoggerMessage(1425, LogLevel.Warning,
-        "The cluster key in {Place} is ignored, because another setting takes precedence. Code overrides environment "
-        + "variables, which override the configuration.")]
+        "The cluster key in {Place} is ignored, because another setting takes precedence. The order of precedence "
+        + "is code, then environment variables, then the configuration.")]
     public static partial void KeyNotUsed(ILogger logger, string place);
 
     /// <remarks>See <see href="../docs/reference/certificates.md#renew-a-certificate">renew a certificate</see>.</remarks>
@@ -81,16 +81,15 @@ internal static partial class TransportLog
     public static partial void KeyNotForTransport(ILogger logger);
 
     [LoggerMessage(1442, LogLevel.Warning,
-        "Dropped a frame that the custom transport delivered from {Peer}, because that peer has not authenticated with "
-        + "the wrapped TCP transport. Connect all nodes through the TCP transport, and pass on the sender of each "
-        + "frame unchanged.")]
+        "Dropped a frame from {Peer}, because that peer has no authenticated TCP connection to this node. A "
+        + "custom transport that wraps TCP must receive all frames through TCP, and must not change their senders.")]
     public static partial void NotAdmitted(ILogger logger, NodeGroups.Protocol.Peer peer);
 
     /// <remarks>See <see href="../docs/reference/certificates.md#accepted-names">accepted names</see>.</remarks>
     [LoggerMessage(1440, LogLevel.Warning,
-        "Accepted a peer whose certificate has the names {Names}. The only name that it shares with this node's "
-        + "certificate is localhost, or a URI that differs in case, so the peer may belong to another service. Set "
-        + "PeerNames to the names of your nodes.")]
+        "Accepted a peer whose certificate has the names {Names}. The peer may belong to another service, because "
+        + "its certificate matches this node's certificate only by localhost, or by a URI with different casing. "
+        + "Set PeerNames to the names of your nodes.")]
     public static partial void AdmittedByChance(ILogger logger, string names);
 
     [LoggerMessage(1441, LogLevel.Warning,
@@ -150,9 +149,9 @@ internal static partial class TransportLog
         ILogger logger, NodeGroups.Protocol.Peer peer, double seconds, int bytes);
 
     [LoggerMessage(1415, LogLevel.Warning,
-        "Closed the connection to {Peer}, because a frame took more than {Seconds} s to arrive while incomplete frames "
-        + "used more than {Limit} bytes of memory. The node will reconnect when needed. If this keeps happening, check "
-        + "the network, or raise Transport.ReceiveQueueBytes.")]
+        "Closed the connection to {Peer}, because its frame was still incomplete after {Seconds} s, and this node "
+        + "needed the memory. Incomplete frames may use {Limit} bytes in total. The node will reconnect when "
+        + "needed. If this keeps happening, check the network, or raise Transport.ReceiveQueueBytes.")]
     public static partial void SlowFrame(
         ILogger logger, NodeGroups.Protocol.Peer peer, double seconds, long limit);
 

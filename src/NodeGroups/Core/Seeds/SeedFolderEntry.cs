@@ -32,7 +32,7 @@ internal sealed class SeedFolderEntry(SeedFolder folder, NodeAddress self, TimeS
         if (options.SeedsFolder.Split('/', '\\').Contains("~"))
         {
             throw new NodeOptionsException(PrintableText.From(
-                $"SeedsFolder {options.SeedsFolder} cannot be used. Only a shell expands ~, so specify the full "
+                $"SeedsFolder {options.SeedsFolder} cannot be used, because ~ is not expanded. Specify the full "
                 + "path."));
         }
 

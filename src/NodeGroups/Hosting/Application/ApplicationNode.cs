@@ -82,9 +82,9 @@ internal sealed class ApplicationNode
 
             ObjectDisposedException.ThrowIf(_hasEnded, typeof(INode));
             throw new InvalidOperationException(
-                "The node has not started. The host starts the node before the hosted services, so use it in "
-                + "StartAsync, in ExecuteAsync or later, but not in a constructor. To use the node before Run, await "
-                + "node.EnsureStartedAsync() first. Without a host, await services.StartNodeAsync() first.");
+                "The node has not started. Use it in a hosted service's StartAsync or ExecuteAsync, or later, but "
+                + "not in a constructor. To use the node before the host runs, await node.EnsureStartedAsync() "
+                + "first. Without a host, await services.StartNodeAsync() first.");
         }
     }
 

@@ -44,8 +44,8 @@ internal static partial class ServiceLog
     public static partial void OptionsRefused(ILogger logger, GroupName group, string reason);
 
     [LoggerMessage(1119, LogLevel.Warning,
-        "{Member} did not accept the schedule {Key} of group {Group}, and will retry automatically. If the member "
-        + "has reached a limit, raise the limit. Error: {Error}")]
+        "{Member} could not start the schedule {Key} of group {Group}, and will retry automatically. If the error "
+        + "names a limit, raise that limit on the member. Error: {Error}")]
     public static partial void MemberRefused(ILogger logger, string member, string key, GroupName group, string error);
 
     [LoggerMessage(1120, LogLevel.Warning,

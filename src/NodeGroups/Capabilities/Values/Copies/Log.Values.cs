@@ -25,7 +25,7 @@ internal static partial class ValueLog
 
     [LoggerMessage(1703, LogLevel.Warning,
         "Dropped {Count} invalid entries that another member sent for the shared values of group {Group}. Check "
-        + "that all members use the NodeGroups library.")]
+        + "that no other program sends frames to the cluster.")]
     public static partial void Invalid(ILogger logger, int count, GroupName group);
 
     [LoggerMessage(1704, LogLevel.Debug, "Could not exchange the values of group {Group} with {Member}: {Reason}")]
@@ -39,9 +39,8 @@ internal static partial class ValueLog
     /// <see href="../docs/reference/older-releases.md#with-nodes-of-011443">upgrade from 0.1.1443</see>. Look for
     /// missing values in the subfolder <c>aside</c>.</remarks>
     [LoggerMessage(1706, LogLevel.Warning,
-        "The data folder is outdated for group {Group}, because it missed removals that no member remembers any "
-        + "more. The node will move {Count} older entries to the subfolder 'aside', and use the members' values "
-        + "instead.")]
+        "The data folder is too old for group {Group}, and may contain values that have since been removed. The "
+        + "node will move {Count} older entries to the subfolder 'aside', and use the members' values instead.")]
     public static partial void FolderOutdated(ILogger logger, GroupName group, int count);
 
     [LoggerMessage(1707, LogLevel.Warning,
@@ -50,24 +49,24 @@ internal static partial class ValueLog
 
     /// <remarks>Check the most recent values. Shut down one node at a time, or give some nodes a data folder.</remarks>
     [LoggerMessage(1708, LogLevel.Warning,
-        "This node is leaving group {Group}, but no other member acknowledged having all of its {Count} values. "
-        + "Some values may be lost, unless they are stored in a data folder.")]
+        "This node is leaving group {Group}, but could not hand its {Count} values over to another member. Some "
+        + "values may be lost, unless they are stored in a data folder.")]
     public static partial void NotHandedOver(ILogger logger, GroupName group, int count);
 
     /// <remarks>Set the values again. See <see href="../docs/values.md#keep-values-through-a-deployment">how to keep
     /// values through a deployment</see>.</remarks>
     [LoggerMessage(1709, LogLevel.Warning,
         "This node is leaving group {Group} with the last copy of its {Count} values, and no remaining node took "
-        + "them over. To keep values, join the group and await GetValuesAsync before an instance reports that it is "
-        + "ready, or use a data folder.")]
+        + "them over. To keep values through a deployment, use a data folder. Alternatively, let each new instance "
+        + "join the group and await GetValuesAsync before it reports that it is ready.")]
     public static partial void LastCopyDropped(ILogger logger, GroupName group, int count);
 
     /// <remarks>If a <see href="../docs/reference/values.md#when-a-removed-value-can-return">removed value has
     /// returned</see>, remove it again.</remarks>
     [LoggerMessage(1710, LogLevel.Warning,
-        "This node missed removals in group {Group} that no member remembers any more. The node kept {Count} older "
-        + "values, although some of them may have been removed. Check the group for removed values that have "
-        + "returned.")]
+        "This node was out of contact with group {Group} for so long that it cannot tell which values were "
+        + "removed meanwhile. It kept {Count} older values, so removed values may reappear. Check the group's "
+        + "values.")]
     public static partial void MissedRemovals(ILogger logger, GroupName group, int count);
 
     /// <remarks>See <see href="../docs/values.md#choose-and-change-a-type">how to change a type</see>.</remarks>

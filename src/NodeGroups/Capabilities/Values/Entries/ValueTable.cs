@@ -86,7 +86,7 @@ internal sealed class ValueTable
         return seen < ulong.MaxValue
             ? Math.Max(seen + 1, clock)
             : throw new InvalidOperationException(
-                "The key cannot be written, because a member gave it the highest possible timestamp.");
+                "The key cannot be overwritten, because its current value has the highest possible timestamp.");
     }
 
     /// <summary>Returns whether an entry keeps the table within a multiple of its limits, or does not enlarge

@@ -22,16 +22,16 @@ internal static partial class StorageLog
     /// <remarks>Free some disk space, or replace the disk. If another program has changed the files, keep that program
     /// away from the folder. Do not stop all nodes until log event 1724 reports the recovery.</remarks>
     [LoggerMessage(1723, LogLevel.Error,
-        "Could not write to the data folder {Folder}. This node will keep its values in memory, acknowledge no "
-        + "write as stored, and retry every 10 seconds. Reason: {Reason}")]
+        "Could not write to the data folder {Folder}. This node will retry every 10 seconds. Until then, it keeps "
+        + "new writes only in memory. Reason: {Reason}")]
     public static partial void CannotWrite(ILogger logger, string folder, string reason);
 
     [LoggerMessage(1724, LogLevel.Information, "The data folder {Folder} is writable again, and is up to date.")]
     public static partial void WritesAgain(ILogger logger, string folder);
 
     [LoggerMessage(1725, LogLevel.Warning,
-        "Could not lock the data folder {Folder}. A second node that uses the same folder would go unnoticed and "
-        + "destroy values. Use a local disk, and do not set DOTNET_SYSTEM_IO_DISABLEFILELOCKING.")]
+        "Could not lock the data folder {Folder}. If a second node uses the same folder, values will be "
+        + "corrupted. Use a local disk, and do not set DOTNET_SYSTEM_IO_DISABLEFILELOCKING.")]
     public static partial void NotLocked(ILogger logger, string folder);
 
     [LoggerMessage(1726, LogLevel.Warning,
@@ -40,8 +40,8 @@ internal static partial class StorageLog
     public static partial void FileMissing(ILogger logger, string file);
 
     [LoggerMessage(1727, LogLevel.Warning,
-        "This node is shutting down, but {Count} entries were not written to its data folder {Folder}. Keep "
-        + "another member running until this node has restarted with a working disk.")]
+        "This node is shutting down, but {Count} entries were not written to its data folder {Folder}. To avoid "
+        + "losing them, keep another member running until this node has restarted with a working disk.")]
     public static partial void ClosedBehind(ILogger logger, string folder, int count);
 
     [LoggerMessage(1728, LogLevel.Information, "Copied the files of the data folder to {Files}.")]

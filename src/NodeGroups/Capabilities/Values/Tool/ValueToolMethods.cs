@@ -76,7 +76,7 @@ internal static class ValueToolMethods
         {
             throw new CallRefusedException(
                 CallResult.BadArgument,
-                $"Only a value for the map '{ISettingJudge.Map}' of the group 'all' can be checked.");
+                $"Only shared settings can be checked. They are in the map '{ISettingJudge.Map}' of the group 'all'.");
         }
 
         return await new SettingInquiry(context, all, edit).PreviewAsync(cancellationToken).ConfigureAwait(false)

@@ -293,7 +293,7 @@ internal sealed class CredentialStore : IDisposable
         KeySource source => FromKeys(source.Keys),
         KeyFileSource file => FromKeys(ClusterKey.ParseFile(file.Path, content.Keys)),
         CertificateSource files => FromFiles(files, content.Certificates!),
-        _ => throw new InvalidOperationException("Plain text has no credentials."),
+        _ => throw new InvalidOperationException("An unencrypted transport has no credentials."),
     };
 
     private Credentials FromKeys(IReadOnlyList<ClusterKey> keys)
