@@ -8,232 +8,244 @@ public static class NodeGroupsTelemetry
     /// <summary>The name of the meter and of the activity source.</summary>
     public const string SourceName = "NodeGroups";
 
-    /// <summary>The members that are <c>alive</c>, <c>suspect</c> or <c>failed</c>. Alert on <c>failed</c>, which is
-    /// the number that the CLI and the live page show, and excludes members that shut down gracefully.</summary>
-    /// <remarks>A gauge, by <see cref="StatusTag"/>.</remarks>
+    /// <summary>The number of members, tagged by status: <c>alive</c>, <c>suspect</c> or <c>failed</c>. Alert on
+    /// <c>failed</c>, which matches the count in the CLI and on the live page. A member that shut down gracefully does
+    /// not count as failed.</summary>
+    /// <remarks>A gauge, tagged by <see cref="StatusTag"/>.</remarks>
     public const string Members = "nodegroups.members";
 
-    /// <summary>The other members, by the ID of the <see href="../docs/security.md#replace-a-key">cluster key</see>
-    /// that they used last. The tag is <c>plain</c> without encryption, and <c>unmet</c> before the first
-    /// connection.</summary>
-    /// <remarks>A gauge, by <see cref="KeyTag"/>.</remarks>
+    /// <summary>The number of other members, tagged by the ID of the
+    /// <see href="../docs/security.md#replace-a-key">cluster key</see> that each member used last. The tag is
+    /// <c>plain</c> for a member without encryption, and <c>unmet</c> for a member that has had no connection with this
+    /// node yet.</summary>
+    /// <remarks>A gauge, tagged by <see cref="KeyTag"/>.</remarks>
     public const string MembersKeys = "nodegroups.members.keys";
 
-    /// <summary>The members that this node considers
-    /// <see href="../docs/reference/membership.md#slow-members">slow</see>, by name. While no member is slow, the value
-    /// is 0 and the tag is empty.</summary>
-    /// <remarks>A gauge, by <see cref="MemberTag"/>.</remarks>
+    /// <summary>The number of members that this node considers
+    /// <see href="../docs/reference/membership.md#slow-members">slow</see>, tagged by the member's name. While no
+    /// member is slow, the value is 0 and the tag is empty.</summary>
+    /// <remarks>A gauge, tagged by <see cref="MemberTag"/>.</remarks>
     public const string MembersSlow = "nodegroups.members.slow";
 
-    /// <summary>The keys whose <see href="../docs/owners.md">job</see> is running on this node, in all groups. A job
-    /// does not count while it waits to start or to restart after an exception, or after it has returned.</summary>
+    /// <summary>The number of keys whose <see href="../docs/owners.md">job</see> is running on this node, in all
+    /// groups. A job does not count if it has returned, or if it is waiting to start or to restart after an
+    /// exception.</summary>
     /// <remarks>A gauge.</remarks>
     public const string OwnersKeys = "nodegroups.owners.keys";
 
-    /// <summary>The messages that were delivered to this node, including its own.</summary>
+    /// <summary>The number of messages that were delivered to this node, including the messages that the node published
+    /// itself.</summary>
     /// <remarks>A counter.</remarks>
     public const string RumorsDelivered = "nodegroups.rumors.delivered";
 
-    /// <summary>The duplicate copies of messages that this node received. Most strategies send some duplicates on
-    /// purpose.</summary>
+    /// <summary>The number of duplicate copies of messages that this node received. Most strategies send some
+    /// duplicates on purpose.</summary>
     /// <remarks>A counter.</remarks>
     public const string RumorsRedundant = "nodegroups.rumors.redundant";
 
-    /// <summary>The received copies that had the ID of a known message but different content. They indicate a faulty or
-    /// malicious node.</summary>
+    /// <summary>The number of received messages that had the same ID as a known message, but different content. Such
+    /// messages indicate a faulty or malicious node.</summary>
     /// <remarks>A counter.</remarks>
     public const string RumorsContradicted = "nodegroups.rumors.contradicted";
 
-    /// <summary>The messages that this node missed and then fetched from another member.</summary>
+    /// <summary>The number of messages that this node missed and then fetched from another member.</summary>
     /// <remarks>A counter.</remarks>
     public const string RumorsRepaired = "nodegroups.rumors.repaired";
 
-    /// <summary>The messages that the node has missed and <see href="../docs/reference/delivery.md#lost-messages">can no longer
-    /// fetch</see>.</summary>
+    /// <summary>The number of messages that this node missed and
+    /// <see href="../docs/reference/delivery.md#lost-messages">can no longer fetch</see>.</summary>
     /// <remarks>A counter.</remarks>
     public const string RumorsLost = "nodegroups.rumors.lost";
 
-    /// <summary>The messages that were rejected because too many unknown nodes published at the same time. See
-    /// <c>Gossip:StrangersLimit</c> in the
+    /// <summary>The number of messages that this node rejected because too many unknown nodes published at the same
+    /// time. See <c>Gossip:StrangersLimit</c> in the
     /// <see href="../docs/reference/options.md#recognizing-duplicates">options</see>.</summary>
     /// <remarks>A counter.</remarks>
     public const string RumorsRefused = "nodegroups.rumors.refused";
 
-    /// <summary>The messages that a subscription dropped because its
+    /// <summary>The number of messages that subscriptions dropped because a
     /// <see href="../docs/gossip.md#slow-subscribers">subscriber was too slow</see>.</summary>
     /// <remarks>A counter.</remarks>
     public const string RumorsDropped = "nodegroups.rumors.dropped";
 
-    /// <summary>The messages that <see href="../docs/reference/delivery.md#back-pressure">had to wait</see> before this
-    /// node could publish them.</summary>
+    /// <summary>The number of messages that <see href="../docs/reference/delivery.md#back-pressure">had to wait</see>
+    /// before this node could publish them.</summary>
     /// <remarks>A counter.</remarks>
     public const string RumorsHeld = "nodegroups.rumors.held";
 
-    /// <summary>The messages that this node published, by route: <c>broadcast</c>, <c>ring</c> or <c>tree</c>. The
-    /// route through zones counts as <c>broadcast</c>, and twin trees count as <c>tree</c>. Large messages count as
-    /// <c>striped</c> with every strategy.</summary>
-    /// <remarks>A counter, by <see cref="StrategyTag"/>.</remarks>
+    /// <summary>The number of messages that this node published, tagged by route: <c>broadcast</c>, <c>ring</c>,
+    /// <c>tree</c> or <c>striped</c>. Large messages count as <c>striped</c> with every strategy. A route through zones
+    /// counts as <c>broadcast</c>, and a stream that alternates between two trees counts as <c>tree</c>.</summary>
+    /// <remarks>A counter, tagged by <see cref="StrategyTag"/>.</remarks>
     public const string RumorsPlanned = "nodegroups.rumors.planned";
 
-    /// <summary>The predicted probability that a message reaches all members without any member having to fetch it. The
-    /// value is for the latest message whose route this node planned.</summary>
+    /// <summary>The predicted probability, from 0 to 1, that a message reaches all members without repair. The
+    /// prediction is for the last message for which this node chose a route.</summary>
     /// <remarks>A gauge.</remarks>
     public const string PlanReliability = "nodegroups.plan.reliability";
 
-    /// <summary>The predicted number of hops from node to node for the latest message whose route this node
-    /// planned.</summary>
+    /// <summary>The predicted number of forwarding rounds (hops) that a message needs to reach all members. The
+    /// prediction is for the last message for which this node chose a route.</summary>
     /// <remarks>A gauge.</remarks>
     public const string PlanRounds = "nodegroups.plan.rounds";
 
-    /// <summary>The predicted number of bytes that each member sends for the latest message whose route this node
-    /// planned.</summary>
+    /// <summary>The predicted number of bytes that the average member sends to spread a message. The prediction is for
+    /// the last message for which this node chose a route.</summary>
     /// <remarks>A gauge, in bytes.</remarks>
     public const string PlanBytes = "nodegroups.plan.bytes";
 
-    /// <summary>The fraction of messages that the network loses, estimated from this node's probes.</summary>
+    /// <summary>The fraction of messages that the network loses, from 0 to 1. The node estimates the fraction from its
+    /// probes.</summary>
     /// <remarks>A gauge.</remarks>
     public const string MessageLoss = "nodegroups.messages.loss";
 
-    /// <summary>The <see href="../docs/gossip.md#large-messages">large messages</see> that this node received in full
-    /// from other nodes.</summary>
+    /// <summary>The number of <see href="../docs/gossip.md#large-messages">large messages</see> that this node received
+    /// in full from other nodes.</summary>
     /// <remarks>A counter.</remarks>
     public const string TransfersCompleted = "nodegroups.transfers.completed";
 
-    /// <summary>The large messages that the node abandoned. They also count as lost.</summary>
+    /// <summary>The number of large messages whose transfer this node abandoned. These messages also count as
+    /// lost.</summary>
     /// <remarks>A counter.</remarks>
     public const string TransfersDropped = "nodegroups.transfers.dropped";
 
-    /// <summary>The memory that large messages use on this node.</summary>
+    /// <summary>The memory that large messages use on this node, in bytes.</summary>
     /// <remarks>A gauge, in bytes.</remarks>
     public const string TransfersHeld = "nodegroups.transfers.held";
 
-    /// <summary>The frames that the node has dropped, by
+    /// <summary>The number of frames that this node dropped, tagged by
     /// <see href="../docs/reference/metrics.md#why-a-frame-was-dropped">reason</see>.</summary>
-    /// <remarks>A counter, by <see cref="ReasonTag"/>.</remarks>
+    /// <remarks>A counter, tagged by <see cref="ReasonTag"/>.</remarks>
     public const string FramesDropped = "nodegroups.frames.dropped";
 
-    /// <summary>The connections that were rejected, or closed because of an error, by
-    /// <see href="../docs/reference/metrics.md#why-a-connection-failed">reason</see>.</summary>
-    /// <remarks>A counter, by <see cref="ReasonTag"/>.</remarks>
+    /// <summary>The number of connections that were rejected, or were closed because of an error. The metric is tagged
+    /// by <see href="../docs/reference/metrics.md#why-a-connection-failed">reason</see>.</summary>
+    /// <remarks>A counter, tagged by <see cref="ReasonTag"/>.</remarks>
     public const string ConnectionsFailed = "nodegroups.connections.failed";
 
-    /// <summary>This node's failed connection attempts.</summary>
+    /// <summary>The number of times that this node failed to connect to another node.</summary>
     /// <remarks>A counter.</remarks>
     public const string DialsFailed = "nodegroups.dials.failed";
 
-    /// <summary>The open connections to other nodes.</summary>
+    /// <summary>The number of open connections to other nodes.</summary>
     /// <remarks>A gauge.</remarks>
     public const string Connections = "nodegroups.connections";
 
-    /// <summary>The bytes of the frames that the node has sent (<c>transmit</c>) and received (<c>receive</c>).</summary>
-    /// <remarks>A counter, in bytes, by <see cref="DirectionTag"/>.</remarks>
+    /// <summary>The number of bytes that this node sent and received in frames, tagged by direction: <c>transmit</c> or
+    /// <c>receive</c>.</summary>
+    /// <remarks>A counter, in bytes, tagged by <see cref="DirectionTag"/>.</remarks>
     public const string NetworkIO = "nodegroups.network.io";
 
-    /// <summary>The items that are queued in the node: messages and commands that it has yet to process
-    /// (<c>inputs</c>), calls that are waiting for a handler (<c>handlers</c>), frames for slow peers (<c>frames</c>),
-    /// unread messages (<c>subscriptions</c>), and messages that members have not acknowledged
+    /// <summary>The number of items that are queued in this node, tagged by queue. The queues hold unprocessed messages
+    /// and commands (<c>inputs</c>), calls that are waiting for a handler (<c>handlers</c>), frames for slow peers
+    /// (<c>frames</c>), unread messages (<c>subscriptions</c>), and unacknowledged channel messages
     /// (<c>channels</c>).</summary>
-    /// <remarks>A gauge, by <see cref="QueueTag"/>.</remarks>
+    /// <remarks>A gauge, tagged by <see cref="QueueTag"/>.</remarks>
     public const string QueueLength = "nodegroups.queue.length";
 
-    /// <summary>How long this node's calls took.</summary>
-    /// <remarks>A histogram, in seconds, by <see cref="MethodTag"/>.</remarks>
+    /// <summary>The duration of the calls that this node made, in seconds, tagged by method.</summary>
+    /// <remarks>A histogram, in seconds, tagged by <see cref="MethodTag"/>.</remarks>
     public const string ClientCallDuration = "rpc.client.call.duration";
 
-    /// <summary>How long this node's handlers ran. A call that was rejected before its handler ran is recorded with a
-    /// duration of zero, and a method that has no handler appears as <c>_OTHER</c>.</summary>
-    /// <remarks>A histogram, in seconds, by <see cref="MethodTag"/>.</remarks>
+    /// <summary>The time for which this node's handlers ran, in seconds, tagged by method. A call that was rejected
+    /// before its handler ran is recorded with a duration of zero. A method that has no handler is tagged
+    /// <c>_OTHER</c>.</summary>
+    /// <remarks>A histogram, in seconds, tagged by <see cref="MethodTag"/>.</remarks>
     public const string ServerCallDuration = "rpc.server.call.duration";
 
-    /// <summary>How long this node's calls took, by outcome only. The buckets start at 0.1 ms, whereas the buckets of
-    /// the two <c>rpc.</c> metrics start at 5 ms.</summary>
-    /// <remarks>A histogram, in seconds, by <see cref="StatusTag"/>.</remarks>
+    /// <summary>The duration of the calls that this node made, in seconds, tagged by outcome instead of by method. The
+    /// smallest bucket is 0.1 ms, compared with 5 ms for <c>rpc.client.call.duration</c> and
+    /// <c>rpc.server.call.duration</c>.</summary>
+    /// <remarks>A histogram, in seconds, tagged by <see cref="StatusTag"/>.</remarks>
     public const string CallDuration = "nodegroups.call.duration";
 
-    /// <summary>The probes that this node has started.</summary>
+    /// <summary>The number of probes that this node started.</summary>
     /// <remarks>A counter.</remarks>
     public const string ProbesSent = "nodegroups.probe.sent";
 
-    /// <summary>The probes that got no reply.</summary>
+    /// <summary>The number of this node's probes that got no reply.</summary>
     /// <remarks>A counter.</remarks>
     public const string ProbesFailed = "nodegroups.probe.failed";
 
-    /// <summary>The round-trip time of each probe that the member answered directly.</summary>
+    /// <summary>The round-trip time of this node's probes, in seconds. Only probes that the probed member answered
+    /// directly are recorded.</summary>
     /// <remarks>A histogram, in seconds.</remarks>
     public const string ProbeDuration = "nodegroups.probe.duration";
 
-    /// <summary>How often a handler threw an exception.</summary>
-    /// <remarks>A counter, by <see cref="MethodTag"/>.</remarks>
+    /// <summary>The number of times that a handler threw an exception, tagged by method.</summary>
+    /// <remarks>A counter, tagged by <see cref="MethodTag"/>.</remarks>
     public const string HandlersFailed = "nodegroups.handlers.failed";
 
-    /// <summary>How often a <see href="../docs/gossip.md#publish-and-subscribe">subscriber</see> or its <c>OnLoss</c>
-    /// callback threw an exception.</summary>
-    /// <remarks>A counter, by <see cref="TopicTag"/>.</remarks>
+    /// <summary>The number of times that a <see href="../docs/gossip.md#publish-and-subscribe">subscriber</see> or its
+    /// <c>OnLoss</c> callback threw an exception, tagged by topic.</summary>
+    /// <remarks>A counter, tagged by <see cref="TopicTag"/>.</remarks>
     public const string SubscribersFailed = "nodegroups.subscribers.failed";
 
-    /// <summary>How long each child process took to start. The tag is <c>Up</c>, or the
-    /// <see href="../docs/reference/programs.md#why-a-child-failed-to-start">reason why the child failed to
-    /// start</see>.</summary>
-    /// <remarks>A histogram, in seconds, by <see cref="StatusTag"/>.</remarks>
+    /// <summary>The startup duration of child processes, in seconds, tagged by outcome. The tag is <c>Up</c> if the
+    /// child started. Otherwise, the tag is the
+    /// <see href="../docs/reference/programs.md#why-a-child-failed-to-start">reason for the failure</see>.</summary>
+    /// <remarks>A histogram, in seconds, tagged by <see cref="StatusTag"/>.</remarks>
     public const string SpawnDuration = "nodegroups.spawn.duration";
 
-    /// <summary>The shared values in all maps of a group, excluding removed values and node tags. The
-    /// <see href="../docs/values.md#limits">limit</see> is 16,384.</summary>
-    /// <remarks>A gauge, by <see cref="GroupTag"/>.</remarks>
+    /// <summary>The number of shared values in all maps of a group, tagged by group. Removed values and the tags of
+    /// nodes do not count. The <see href="../docs/values.md#limits">limit</see> is 16,384 values per group.</summary>
+    /// <remarks>A gauge, tagged by <see cref="GroupTag"/>.</remarks>
     public const string ValuesEntries = "nodegroups.values.entries";
 
-    /// <summary>The size of the shared values with their keys. The limit is 16 MiB.</summary>
-    /// <remarks>A gauge, in bytes, by <see cref="GroupTag"/>.</remarks>
+    /// <summary>The size of a group's shared values and their keys, in bytes, tagged by group. The limit is 16 MiB per
+    /// group.</summary>
+    /// <remarks>A gauge, in bytes, tagged by <see cref="GroupTag"/>.</remarks>
     public const string ValuesBytes = "nodegroups.values.bytes";
 
-    /// <summary>The changes to shared values that are not yet saved in this node's data folder. Without a data folder,
-    /// the value is 0.</summary>
+    /// <summary>The number of changes to shared values that are not yet saved in this node's data folder. If the node
+    /// has no data folder, the number is 0.</summary>
     /// <remarks>A gauge.</remarks>
     public const string ValuesUnstored = "nodegroups.values.unstored";
 
-    /// <summary>This node's writes and removals of shared values, by <see href="../docs/values.md#guarantees">what was
-    /// acknowledged</see>: <c>copied</c>, <c>stored</c>, <c>copied-and-stored</c> or <c>unconfirmed</c>.</summary>
-    /// <remarks>A counter, by <see cref="StatusTag"/>.</remarks>
+    /// <summary>The number of times that this node set or removed a shared value. The metric is tagged by
+    /// <see href="../docs/values.md#guarantees">how durable the change was</see>: <c>copied</c>, <c>stored</c>,
+    /// <c>copied-and-stored</c> or <c>unconfirmed</c>.</summary>
+    /// <remarks>A counter, tagged by <see cref="StatusTag"/>.</remarks>
     public const string ValuesWrites = "nodegroups.values.writes";
 
-    /// <summary>The shared values that this node rejected or ignored, by reason.</summary>
-    /// <remarks>A counter, by <see cref="ReasonTag"/>.</remarks>
+    /// <summary>The number of shared values that this node rejected or ignored, tagged by reason.</summary>
+    /// <remarks>A counter, tagged by <see cref="ReasonTag"/>.</remarks>
     public const string ValuesRefused = "nodegroups.values.refused";
 
-    /// <summary>The messages that <see href="../docs/channels.md#when-something-fails">channels</see> dropped, because
-    /// the receiving member did not acknowledge them in time (<c>unconfirmed</c>) or had closed the channel
-    /// (<c>closed</c>).</summary>
-    /// <remarks>A counter, by <see cref="ReasonTag"/>.</remarks>
+    /// <summary>The number of messages that <see href="../docs/channels.md#when-something-fails">channels</see>
+    /// dropped, tagged by reason. The reason is <c>unconfirmed</c> if the receiver did not acknowledge the message in
+    /// time, and <c>closed</c> if the receiver had closed the channel.</summary>
+    /// <remarks>A counter, tagged by <see cref="ReasonTag"/>.</remarks>
     public const string ChannelsDropped = "nodegroups.channels.dropped";
 
-    /// <summary>The tag for the node's name, which all metrics have. If two nodes of a process have the same name, the
-    /// second appears as <c>name#2</c>.</summary>
+    /// <summary>The tag for the node's name. Every metric has this tag. If two nodes in a process have the same name,
+    /// the second node appears as <c>name#2</c>.</summary>
     public const string NodeTag = "nodegroups.node";
 
-    /// <summary>The tag for the ID of a cluster key. The value is <c>plain</c> without encryption, and <c>unmet</c>
-    /// before the first connection.</summary>
+    /// <summary>The tag for the ID of the cluster key that a member used last. The value is <c>plain</c> for a member
+    /// without encryption, and <c>unmet</c> for a member that has had no connection with this node yet.</summary>
     public const string KeyTag = "nodegroups.key";
 
     /// <summary>The tag for the name of another member.</summary>
     public const string MemberTag = "nodegroups.member";
 
-    /// <summary>The tag for the status of a member, or for the outcome of a call, a write or the startup of a child
-    /// process.</summary>
+    /// <summary>The tag for a status. Depending on the metric, the value is the status of a member, or the outcome of a
+    /// call, of a write, or of starting a child process.</summary>
     public const string StatusTag = "nodegroups.status";
 
     /// <summary>The tag for the route of a message: <c>broadcast</c>, <c>ring</c>, <c>tree</c> or
     /// <c>striped</c>.</summary>
     public const string StrategyTag = "nodegroups.strategy";
 
-    /// <summary>The tag for the reason why a frame or message was dropped, or why a connection or shared value was
-    /// rejected.</summary>
+    /// <summary>The tag for the reason why something was dropped or rejected: a frame, a message, a connection or a
+    /// shared value.</summary>
     public const string ReasonTag = "nodegroups.reason";
 
     /// <summary>The tag for the direction of network traffic: <c>transmit</c> or <c>receive</c>.</summary>
     public const string DirectionTag = "network.io.direction";
 
-    /// <summary>The tag that names a queue of <see cref="QueueLength"/>: <c>inputs</c>, <c>handlers</c>, <c>frames</c>,
-    /// <c>subscriptions</c> or <c>channels</c>.</summary>
+    /// <summary>The tag for the queue that the metric <see cref="QueueLength"/> measures: <c>inputs</c>,
+    /// <c>handlers</c>, <c>frames</c>, <c>subscriptions</c> or <c>channels</c>.</summary>
     public const string QueueTag = "nodegroups.queue";
 
     /// <summary>The tag for the method of a call or handler. The value is <c>_OTHER</c> for calls to methods that have
@@ -243,6 +255,7 @@ public static class NodeGroupsTelemetry
     /// <summary>The tag for the topic of a message.</summary>
     public const string TopicTag = "nodegroups.topic";
 
-    /// <summary>The tag for the group of a call or of shared values.</summary>
+    /// <summary>The tag for the name of a group. The metrics of shared values have this tag, and so do the traces of
+    /// calls in a group.</summary>
     public const string GroupTag = "nodegroups.group";
 }
