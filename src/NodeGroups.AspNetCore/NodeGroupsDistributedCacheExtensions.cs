@@ -12,8 +12,8 @@ namespace NodeGroups;
 /// <summary>Adds a distributed cache that lives in the instances of the application.</summary>
 public static class NodeGroupsDistributedCacheExtensions
 {
-    /// <summary>Adds an <see cref="IDistributedCache"/> that keeps every entry in the memory of every instance.
-    /// Sessions are committed before their response starts.</summary>
+    /// <summary>Adds an <see cref="IDistributedCache"/> that keeps every entry in the memory of every instance. Changes
+    /// to an ASP.NET Core session are saved before the response starts.</summary>
     /// <param name="services">The service collection. Also call <c>AddNodeGroups</c> on it.</param>
     /// <param name="configure">A callback that configures the options.</param>
     /// <returns>The same service collection.</returns>

@@ -9,7 +9,8 @@ namespace NodeGroups;
 /// <summary>Extends evictions from ASP.NET Core's output cache to all instances.</summary>
 public static class NodeGroupsOutputCacheExtensions
 {
-    /// <summary>Adds the output cache, with an <see cref="IOutputCacheStore.EvictByTagAsync"/> that evicts on all instances.</summary>
+    /// <summary>Adds ASP.NET Core's output cache, and makes <see cref="IOutputCacheStore.EvictByTagAsync"/> evict the
+    /// cached responses on all instances.</summary>
     /// <param name="services">The service collection. Also call <c>AddNodeGroups</c> on it.</param>
     /// <returns>The same service collection.</returns>
     /// <exception cref="InvalidOperationException">Another <see cref="IOutputCacheStore"/> is registered.</exception>

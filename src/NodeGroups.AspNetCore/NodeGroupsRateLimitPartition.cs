@@ -7,9 +7,8 @@ namespace NodeGroups;
 /// <summary>Creates partitions for rate limits that count across all instances.</summary>
 public static class NodeGroupsRateLimitPartition
 {
-    /// <summary>Replaces <see cref="RateLimitPartition.GetFixedWindowLimiter"/> with a limit that counts across all
-    /// instances of this application. As in the framework, each named policy and the global limiter have separate
-    /// counts.</summary>
+    /// <summary>Returns a partition with a fixed-window limit that counts the requests of all instances of this
+    /// application. Use this method instead of <see cref="RateLimitPartition.GetFixedWindowLimiter"/>.</summary>
     /// <typeparam name="TKey">The type of the key.</typeparam>
     /// <param name="httpContext">The request.</param>
     /// <param name="partitionKey">The key by which requests are counted, which may be null. Instances compare keys by
@@ -17,6 +16,7 @@ public static class NodeGroupsRateLimitPartition
     /// <param name="factory">A callback that returns the options for a key. <c>QueueLimit</c> must be 0 and the window
     /// at most 365 days, or the request fails with an <see cref="ArgumentException"/>.</param>
     /// <returns>The partition. Its limiter grants permits only in <c>AcquireAsync</c>.</returns>
+    /// <remarks>As in ASP.NET Core, each named policy has its own counts, and so does the global limiter.</remarks>
     /// <exception cref="InvalidOperationException"><c>AddNodeGroupsRateLimiting</c> was not called.</exception>
     public static RateLimitPartition<TKey> GetFixedWindowLimiter<TKey>(
         HttpContext httpContext, TKey partitionKey, Func<TKey, FixedWindowRateLimiterOptions> factory)

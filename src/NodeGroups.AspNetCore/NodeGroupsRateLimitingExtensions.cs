@@ -37,8 +37,8 @@ public static class NodeGroupsRateLimitingExtensions
             });
     }
 
-    /// <summary>Replaces <c>AddFixedWindowLimiter</c> with a policy that has one count for all instances of this application.
-    /// It needs <see cref="AddNodeGroupsRateLimiting"/>.</summary>
+    /// <summary>Adds a fixed-window policy that counts the requests of all instances of this application. Use this
+    /// method instead of <c>AddFixedWindowLimiter</c>, and also call <see cref="AddNodeGroupsRateLimiting"/>.</summary>
     /// <param name="options">The options of the middleware.</param>
     /// <param name="policyName">The name by which endpoints require the policy.</param>
     /// <param name="configureOptions">A callback that sets the limit and the window.</param>

@@ -8,8 +8,9 @@ namespace NodeGroups;
 /// <summary>Offers a web application to the other members under a name.</summary>
 public static class NodeGroupsServiceEndpointExtensions
 {
-    /// <summary>Offers this instance as a service while its web server accepts requests. Members with the package
-    /// <c>NodeGroups.ServiceDiscovery</c> then reach it at <c>http://name</c> or <c>https://name</c>.</summary>
+    /// <summary>Offers this instance as a named service while its web server accepts requests. Members that use the
+    /// package <c>NodeGroups.ServiceDiscovery</c> can then reach the service at <c>http://name</c> or
+    /// <c>https://name</c>.</summary>
     /// <param name="services">The service collection. Also call <c>AddNodeGroups</c> on it.</param>
     /// <param name="name">The service's name: up to 63 ASCII letters, digits, hyphens and underscores. Case does not matter.
     /// A named endpoint of the service has the form <c>_grpc.catalog</c>.</param>

@@ -4,8 +4,9 @@ using ZiggyCreatures.Caching.Fusion.Backplane;
 
 namespace NodeGroups.Caching;
 
-/// <summary>A thread-safe backplane for one FusionCache, which publishes invalidations by gossip and clears the cache's
-/// memory if it may have missed one. With dependency injection, use <c>WithNodeGroupsBackplane</c> instead.</summary>
+/// <summary>A thread-safe backplane that publishes the invalidations of one FusionCache by gossip. If the backplane may
+/// have missed an invalidation, it clears the cache's memory.</summary>
+/// <remarks>With dependency injection, call <c>WithNodeGroupsBackplane</c> instead of creating this class.</remarks>
 public sealed partial class NodeGroupsBackplane : IFusionCacheBackplane
 {
     private readonly CacheContext _context;

@@ -42,8 +42,8 @@ public sealed partial class TestCluster
         }
     }
 
-    /// <summary>Gets or sets whether a partition that lasts 30 seconds closes the connections across it, as with TCP.
-    /// The frames that are queued in those connections are then lost.</summary>
+    /// <summary>Gets or sets whether a network partition closes the connections that it interrupts after 30 seconds, as
+    /// TCP would. The frames that are queued in those connections are then lost.</summary>
     /// <value>False by default, so frames stay queued for as long as the partition lasts. Set this property before you
     /// create the partition.</value>
     public bool CutsEndConnections
@@ -52,7 +52,8 @@ public sealed partial class TestCluster
         set => _world.Network.CutsEndConnections = value;
     }
 
-    /// <summary>Returns the link that the hosts of two zones share. It has no limit and no delay until you set them.</summary>
+    /// <summary>Returns the simulated network link between two zones. By default, the link has no bandwidth limit and
+    /// no delay.</summary>
     /// <param name="zone">A <see cref="TestHostSetup.Zone"/>, which need not have a host yet.</param>
     /// <param name="otherZone">The other zone.</param>
     /// <returns>The link. The order of the two zones does not matter.</returns>
@@ -134,8 +135,8 @@ public sealed partial class TestCluster
         _world.Network.SetSilent(host.Endpoint, true);
     }
 
-    /// <summary>Ends a host's process as <c>kill -9</c> would. Unlike after <see cref="Crash"/>, the machine resets and
-    /// refuses connections, so other nodes detect the failure much sooner.</summary>
+    /// <summary>Ends a host's process as <c>kill -9</c> would. The machine keeps running and refuses connections, so
+    /// other nodes detect the failure much sooner than after <see cref="Crash"/>.</summary>
     /// <param name="host">The host. If it is not running, nothing happens.</param>
     public void Kill(TestHost host)
     {

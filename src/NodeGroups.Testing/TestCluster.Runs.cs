@@ -35,7 +35,8 @@ public sealed partial class TestCluster
         int seed, T argument, Func<TestCluster, T, Task> scenario, CancellationToken cancellationToken = default) =>
         Runs.RunAsync(RunRequest.For(scenario, [seed], argument), cancellationToken);
 
-    /// <summary>Runs a scenario once for each of many seeds, in one process, until one fails.</summary>
+    /// <summary>Runs a scenario once for each of the given seeds, and stops at the first run that fails. The runs share
+    /// one process.</summary>
     /// <param name="seeds">The seeds, for example <c>Enumerable.Range(1, 100)</c>.</param>
     /// <param name="scenario">The scenario: a static lambda or method.</param>
     /// <param name="cancellationToken">A token that ends the processes of the runs.</param>
@@ -48,8 +49,8 @@ public sealed partial class TestCluster
         IEnumerable<int> seeds, Func<TestCluster, Task> scenario, CancellationToken cancellationToken = default) =>
         Runs.RunManyAsync(RunRequest.For(scenario, seeds), cancellationToken);
 
-    /// <summary>Runs a scenario with an argument once for each of many seeds, in one process, until one
-    /// fails.</summary>
+    /// <summary>Runs a scenario with an argument once for each of the given seeds, and stops at the first run that
+    /// fails. The runs share one process.</summary>
     /// <typeparam name="T">The argument's type.</typeparam>
     /// <param name="seeds">The seeds, for example <c>Enumerable.Range(1, 100)</c>.</param>
     /// <param name="argument">A value for the scenario. Its public properties and fields are passed as JSON.</param>

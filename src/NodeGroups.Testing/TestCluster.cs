@@ -6,8 +6,8 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups.Testing;
 
-/// <summary>Hosts that run your application with real nodes, on a network that a test can partition.
-/// Thread-safe.</summary>
+/// <summary>A cluster for tests, whose hosts run your application with real nodes. The test controls the network
+/// between the hosts, and can partition it. Thread-safe.</summary>
 /// <remarks><see cref="RunAsync(int, Func{TestCluster, Task}, CancellationToken)"/> runs a scenario in virtual time,
 /// where a seed repeats it exactly. <see cref="Start"/> gives the same cluster in real time.</remarks>
 public sealed partial class TestCluster : IAsyncDisposable
@@ -113,7 +113,8 @@ public sealed partial class TestCluster : IAsyncDisposable
     public Task<TestHost> StartAsync(string name, Action<IHostApplicationBuilder>? configure = null) =>
         StartAsync(name, configure, new TestHostSetup());
 
-    /// <summary>Starts a host at an address of your choice, or with the application's own seed nodes.</summary>
+    /// <summary>Starts a host with a <see cref="TestHostSetup"/>. The setup can choose the host's address and zone, and
+    /// can keep the application's own seed nodes.</summary>
     /// <param name="name">The name of the host and of its node.</param>
     /// <param name="configure">A callback that adds your application to the host, and runs again for each restart. Pass
     /// null to run only a node.</param>
@@ -258,7 +259,7 @@ public sealed partial class TestCluster : IAsyncDisposable
         }
     }
 
-    /// <summary>Requires a condition to be true from now on. The run fails when it is not.</summary>
+    /// <summary>Requires a condition to stay true from now on. The run fails if the condition becomes false.</summary>
     /// <param name="condition">The condition, which is checked as for <see cref="UntilAsync"/>.</param>
     /// <param name="text">The condition's source text, which the compiler passes.</param>
     /// <returns>An object that ends the checks when you dispose it.</returns>

@@ -4,8 +4,8 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups.Testing;
 
-/// <summary>A machine of a test cluster, which runs your application with a node. It keeps its name, address, clock
-/// and data folder when its process is restarted.</summary>
+/// <summary>A simulated machine in a test cluster, which runs your application with a node. The host keeps its name,
+/// address, clock and data folder when its process is restarted.</summary>
 public sealed class TestHost
 {
     private static readonly TimeSpan s_offsetLimit = TimeSpan.FromDays(10_000);
@@ -31,7 +31,8 @@ public sealed class TestHost
     /// <summary>Gets the address of the host's node.</summary>
     public NodeAddress Address => Endpoint.Address;
 
-    /// <summary>Gets the host's <see cref="TestHostSetup.Zone"/>; null if it has none.</summary>
+    /// <summary>Gets the host's zone, as set in <see cref="TestHostSetup.Zone"/>; null if the host has no
+    /// zone.</summary>
     public string? Zone => Endpoint.Zone;
 
     /// <summary>Gets whether the application has started, and has not been stopped, crashed or killed since. A paused
@@ -46,7 +47,7 @@ public sealed class TestHost
     /// <summary>Gets the node of the host's latest process.</summary>
     public INode Node => Get<INode>();
 
-    /// <summary>Gets or sets how far the host's date and time are ahead of the cluster's.</summary>
+    /// <summary>Gets or sets how far the host's date and time are ahead of the cluster's clock.</summary>
     /// <value>Zero by default; negative for a clock that is behind; at most 10,000 days either way.</value>
     /// <remarks>The offset changes <see cref="TimeProvider.GetUtcNow"/>. As on a real machine, timers and timestamps
     /// are not affected.</remarks>
@@ -118,7 +119,8 @@ public sealed class TestHost
 
     internal HostProcess? Process { get; private set; }
 
-    /// <summary>Returns a service of the host's latest process, or its hosted service of this type.</summary>
+    /// <summary>Returns the service of the given type from the host's latest process. The type can also be that of a
+    /// hosted service.</summary>
     /// <typeparam name="T">The service's type.</typeparam>
     /// <returns>The service.</returns>
     /// <exception cref="InvalidOperationException">The host has no such service, or has stopped.</exception>
@@ -138,11 +140,12 @@ public sealed class TestHost
         }
     }
 
-    /// <summary>Simulates a starved thread pool: the host receives each frame after a delay, and its node measures the
-    /// same delay in the pool's queue. Unlike with <see cref="Lag"/>, timers fire on time.</summary>
+    /// <summary>Simulates a starved thread pool on the host, which delays every incoming frame. Unlike with
+    /// <see cref="Lag"/>, timers still fire on time.</summary>
     /// <param name="delay">The delay; at most one hour. Zero ends the starvation, which otherwise continues across
     /// restarts.</param>
-    /// <remarks>The application's own tasks are not delayed. The delay adds to <see cref="Lag"/>.</remarks>
+    /// <remarks>The host's node measures the same delay in the thread pool's queue. The application's own tasks are not
+    /// delayed. The delay adds to <see cref="Lag"/>.</remarks>
     /// <exception cref="ArgumentOutOfRangeException"><paramref name="delay"/> is negative or above one
     /// hour.</exception>
     public void Starve(TimeSpan delay)

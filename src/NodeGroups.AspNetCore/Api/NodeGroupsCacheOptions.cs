@@ -20,9 +20,9 @@ public sealed class NodeGroupsCacheOptions
 
     /// <summary>Gets or sets the longest downtime after which
     /// <see href="../docs/distributed-cache.md#keep-the-entries-through-a-restart">saved entries are still
-    /// loaded</see>. Entries are saved only when all instances shut down gracefully. The last instance saves them in
-    /// the <see cref="NodeOptions.SeedsFolder"/>, encrypted by Data Protection. With zero, no entries are written to
-    /// disk.</summary>
+    /// loaded</see>. Entries are saved only when all instances shut down gracefully. The last instance encrypts the
+    /// entries with Data Protection, and saves them in the <see cref="NodeOptions.SeedsFolder"/>. If this option is
+    /// zero, no entries are written to disk.</summary>
     /// <value>Zero by default; not negative.</value>
     /// <remarks>After an instance crashes, no entries are saved until a new instance has started.</remarks>
     public TimeSpan KeepOnDiskFor { get; set; }

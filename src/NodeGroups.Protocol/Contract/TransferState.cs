@@ -10,8 +10,8 @@ public enum TransferState
     /// <summary>Chunks are being sent or received.</summary>
     Running = 2,
 
-    /// <summary>An incoming message is complete and has been delivered, or every chunk of an outgoing message has been
-    /// sent once.</summary>
+    /// <summary>The transfer is complete. On a receiver, the whole message has been delivered. On the publisher, every
+    /// chunk has been sent once.</summary>
     Completed = 3,
 
     /// <summary>The transfer was abandoned. An incoming message is not delivered on this node.</summary>

@@ -13,7 +13,7 @@ public sealed record GroupViewChange(
     /// <summary>Gets the group.</summary>
     public GroupName Group => Current.Group;
 
-    /// <summary>Returns the change as a string, with the names of a few members of each kind.</summary>
+    /// <summary>Returns the change as a string, which names a few of the affected members.</summary>
     /// <returns>For example <c>orders v3 (2 members), joined: alpha(1f2e3d4c)@127.0.0.1:7400</c>.</returns>
     public override string ToString() =>
         $"{Current}{Describe("joined", Joined)}{Describe("left", Left)}{Describe("failed", Failed)}";

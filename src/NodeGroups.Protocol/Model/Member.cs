@@ -41,7 +41,8 @@ public sealed class Member(
     /// <summary>Gets the state of the member as this node knows it.</summary>
     public MemberStatus Status { get; } = status;
 
-    /// <summary>Gets the version of the member's information, which only the member itself increments.</summary>
+    /// <summary>Gets the version number of the member's state. Only the member itself increments this number, for
+    /// example to refute a suspicion.</summary>
     public uint Incarnation { get; } = incarnation;
 
     /// <summary>Gets the live groups that the member has joined, ordered by name, without the built-in

@@ -20,7 +20,8 @@ public sealed class Fanout : IEquatable<Fanout>
         _function = function;
     }
 
-    /// <summary>Gets the required reliability.</summary>
+    /// <summary>Gets the required probability that a message reaches all members, if this fan-out was created by
+    /// <see cref="ForReliability"/>.</summary>
     /// <value>Null, unless the fan-out comes from <see cref="ForReliability"/>.</value>
     public double? Reliability { get; private init; }
 
@@ -152,7 +153,8 @@ public sealed class Fanout : IEquatable<Fanout>
         return SpreadEstimate.TargetsFor(memberCount, live, loss, reliability);
     }
 
-    /// <summary>Returns whether another fan-out has the same string representation, or the same callback.</summary>
+    /// <summary>Returns whether this fan-out equals another fan-out. Two fan-outs are equal if they have the same
+    /// string representation or the same callback.</summary>
     /// <param name="other">The other fan-out.</param>
     /// <returns>True if the two are equal.</returns>
     public bool Equals(Fanout? other) =>

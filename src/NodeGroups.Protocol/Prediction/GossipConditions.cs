@@ -2,8 +2,8 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups;
 
-/// <summary>The required reliability and the state of the network, from which a message's route is chosen.
-/// Immutable.</summary>
+/// <summary>The conditions from which a message's route is chosen: the required reliability and the state of the
+/// network. Immutable.</summary>
 /// <remarks>A node measures loss and latency by its probes. It cannot measure the share of dead members. That share
 /// affects only the predictions of a plan, not its route.</remarks>
 public sealed record GossipConditions
@@ -27,8 +27,8 @@ public sealed record GossipConditions
     /// <value>Null if it is not known; not negative.</value>
     public TimeSpan? Latency { get; init; }
 
-    /// <summary>Gets the one-way latency that few messages exceed. Strategies use multiples of this value as
-    /// timeouts.</summary>
+    /// <summary>Gets an upper estimate of the one-way latency. Few messages take longer, so strategies use multiples of
+    /// this value as timeouts.</summary>
     /// <value>
     /// 5 milliseconds; not negative. A node measures it by its probes, as half of the mean round trip plus four mean
     /// deviations. Before the first measurement it is

@@ -36,15 +36,16 @@ public sealed class GossipPlan
     /// <summary>Gets the payload's size in bytes.</summary>
     public long PayloadBytes { get; }
 
-    /// <summary>Gets the conditions.</summary>
+    /// <summary>Gets the required reliability and the state of the network that the plan assumes.</summary>
     public GossipConditions Conditions { get; }
 
-    /// <summary>Gets the route.</summary>
+    /// <summary>Gets the route that was chosen for the message.</summary>
     public PlannedStrategy Strategy => _route.Strategy;
 
-    /// <summary>Gets the number of members to which a node sends the message. Depending on the route, this is the
-    /// number of other members, of rings, of children in the tree, or of trees for a large message.</summary>
+    /// <summary>Gets the number of members to which a node sends the message.</summary>
     /// <value>On rings, the publisher sends twice as many copies, because the first copies matter most.</value>
+    /// <remarks>For a broadcast, this is the number of other members. For rings, it is the number of rings. For a tree,
+    /// it is the number of children of a node. For a large message, it is the number of trees.</remarks>
     public int Fanout => _route.Fanout;
 
     /// <summary>Gets the probability that every live member has the message before any repair.</summary>
@@ -64,7 +65,8 @@ public sealed class GossipPlan
     /// <remarks>Repair continues while the message is retained.</remarks>
     public double Reliability => Predicted.Reliability;
 
-    /// <summary>Gets the approximate number of hops to the last member, without repair.</summary>
+    /// <summary>Gets the approximate number of hops that the message needs to reach the last member. Repair is not
+    /// included.</summary>
     public double Rounds => Predicted.Eager.Rounds ?? 0;
 
     /// <summary>Gets the approximate time to reach the last member, without repair.</summary>
@@ -74,10 +76,11 @@ public sealed class GossipPlan
     /// <summary>Gets the average number of payloads that a live member sends, repair included.</summary>
     public double PayloadSendsPerNode => Predicted.PayloadSends;
 
-    /// <summary>Gets the approximate number of bytes that a live member sends on average, with headers, announcements
-    /// and the digests until repair reaches its idle interval.</summary>
+    /// <summary>Gets the approximate number of bytes that the average live member sends to spread the message. The
+    /// number includes headers, announcements and digests.</summary>
     /// <value>An estimate that is accurate to within 17 % for a single message. Messages in a stream share digests and
     /// cost less. Large messages cost up to 25 % more if 20 % of the traffic is lost.</value>
+    /// <remarks>Digests are counted until repair has slowed down to its idle interval.</remarks>
     public double BytesPerNode => Predicted.Bytes;
 
     /// <summary>Gets how many copies of the payload the busiest member sends. The chunks of a large message count as

@@ -3,8 +3,8 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups;
 
-/// <summary>Gives a strategy this node's view of a group, and lets it send messages and set timers. A context is valid
-/// only during the call that receives it.</summary>
+/// <summary>Lets a strategy read this node's view of a group, send messages and set timers. A context is valid only
+/// until the strategy method that received it returns.</summary>
 /// <remarks>The context behaves the same on real nodes, in the simulator, and in the simulator's model of a million
 /// nodes. A message is counted but not sent if it is addressed to this node or to a non-member, or if this node does
 /// not have its payload. Outside a call to the strategy, <see cref="Send"/>, <see cref="SetTimer"/> and
@@ -20,7 +20,7 @@ public interface IGossipContext
     /// <summary>Gets the number of members, including this node if it is a member.</summary>
     int MemberCount { get; }
 
-    /// <summary>Gets the number of peers that the group's fan-out yields for its current size.</summary>
+    /// <summary>Gets the group's fan-out, as a number of peers for the current size of the group.</summary>
     /// <value>From 1 to the number of other members; 0 if there is none.</value>
     int Fanout { get; }
 

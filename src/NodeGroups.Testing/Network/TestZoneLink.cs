@@ -1,6 +1,7 @@
 namespace NodeGroups.Testing;
 
-/// <summary>The link between two zones of a test cluster, which all their hosts share. Thread-safe.</summary>
+/// <summary>The simulated network link between two zones of a test cluster. All traffic between the two zones shares
+/// this link. Thread-safe.</summary>
 /// <remarks>Get the link from <see cref="TestCluster.LinkBetween"/>. A frame passes through its host's upload limit
 /// first, and then through the link.</remarks>
 public sealed class TestZoneLink

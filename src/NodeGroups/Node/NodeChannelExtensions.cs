@@ -7,7 +7,8 @@ namespace NodeGroups;
 /// order.</summary>
 public static class NodeChannelExtensions
 {
-    /// <summary>Opens a channel to all nodes that open a channel with the same name.</summary>
+    /// <summary>Opens a named channel on this node. Use the channel to send one-way messages to individual members,
+    /// which must open a channel with the same name.</summary>
     /// <param name="node">The node. If it comes from dependency injection, this method waits until it has
     /// started.</param>
     /// <param name="name">The channel's name. See <see cref="NameRules"/>.</param>
@@ -24,7 +25,8 @@ public static class NodeChannelExtensions
         this INode node, string name, IChannelReceiver receiver, CancellationToken cancellationToken = default) =>
         node.OpenChannelAsync(name, receiver, new NodeChannelOptions(), cancellationToken);
 
-    /// <summary>Opens a channel to all nodes that open a channel with the same name, using the given options.</summary>
+    /// <summary>Opens a named channel on this node, with the given options. Use the channel to send one-way messages to
+    /// individual members, which must open a channel with the same name.</summary>
     /// <param name="node">The node. If it comes from dependency injection, this method waits until it has
     /// started.</param>
     /// <param name="name">The channel's name. See <see cref="NameRules"/>.</param>

@@ -2,8 +2,8 @@ using NodeGroups.Runtime;
 
 namespace NodeGroups;
 
-/// <summary>Provides methods for code that is created before the node, such as a framework integration, to take part in
-/// the node's startup and shutdown.</summary>
+/// <summary>Provides methods to take part in a node's startup and shutdown. They are for code that is created before
+/// the node, such as a framework integration.</summary>
 public static class NodeStartExtensions
 {
     /// <summary>Waits until a node from dependency injection has started and joined the cluster. This method does not
@@ -46,8 +46,8 @@ public static class NodeStartExtensions
         return (node as INodeParts)?.EnsureStartedAsync(cancellationToken) ?? Task.CompletedTask;
     }
 
-    /// <summary>Registers a callback that publishes queued data when the host shuts down, the service provider is
-    /// disposed, or the process exits.</summary>
+    /// <summary>Registers a callback that can publish your queued data before the application ends. The callback runs
+    /// when the host shuts down, the service provider is disposed, or the process exits.</summary>
     /// <param name="node">The node. If it was not registered with <c>AddNodeGroups</c>, the method does
     /// nothing.</param>
     /// <param name="handOver">The callback. It receives the running node, and a token that is cancelled when its time

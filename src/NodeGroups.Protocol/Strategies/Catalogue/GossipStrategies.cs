@@ -42,14 +42,13 @@ public static class GossipStrategies
     public static GossipStrategy RingPush(Fanout? fanout = null) =>
         new("ring", fanout is null ? "" : $"fanout={fanout}", () => new Gossip.RingPushStrategy(fanout));
 
-    /// <summary>Creates a strategy that sends payloads along a tree and announcements along the other links of an
-    /// overlay network. The tree forms as messages flow and repairs itself, so each member receives about one
-    /// copy.</summary>
+    /// <summary>Creates a strategy that sends payloads along a tree, so that each member receives about one copy. The
+    /// tree forms as messages flow, and repairs itself.</summary>
     /// <param name="options">The parameters; null for the defaults.</param>
     /// <returns>The strategy.</returns>
     /// <exception cref="ArgumentException">A parameter is out of range.</exception>
-    /// <remarks>The first messages cost more, because they form the tree. Leitão, Pereira and Rodrigues, Epidemic
-    /// Broadcast Trees, 2007.</remarks>
+    /// <remarks>The tree is part of an overlay network, whose other links carry only announcements. The first messages
+    /// cost more, because they form the tree. Leitão, Pereira and Rodrigues, Epidemic Broadcast Trees, 2007.</remarks>
     public static GossipStrategy Plumtree(PlumtreeOptions? options = null)
     {
         options ??= new PlumtreeOptions();
@@ -58,8 +57,8 @@ public static class GossipStrategies
             "plumtree", Gossip.StrategyText.Write(options.Pass), () => new Gossip.PlumtreeStrategy(options));
     }
 
-    /// <summary>Creates a strategy that sends each message along a different tree, and announces it to a few other
-    /// members. A member requests an announced message if the tree does not deliver it.</summary>
+    /// <summary>Creates a strategy that sends each message along a different tree. Each node also announces the message
+    /// to a few members, which request the message if the tree does not deliver it.</summary>
     /// <param name="options">The parameters; null for the defaults.</param>
     /// <returns>The strategy.</returns>
     /// <exception cref="ArgumentException">A parameter is out of range.</exception>
@@ -101,8 +100,8 @@ public static class GossipStrategies
             "pushpull", Gossip.StrategyText.Write(options.Pass), () => new Gossip.PushPullStrategy(options));
     }
 
-    /// <summary>Creates a strategy in which each node keeps sending a new message to random members, and stops when
-    /// enough of them already had it.</summary>
+    /// <summary>Creates a strategy in which each node keeps sending a new message to random members. The node stops
+    /// when enough of those members report that they already had the message.</summary>
     /// <param name="options">The parameters; null for the defaults.</param>
     /// <returns>The strategy.</returns>
     /// <exception cref="ArgumentException">A parameter is out of range.</exception>

@@ -5,9 +5,11 @@ namespace NodeGroups;
 /// <summary>Parameters of <see cref="GossipStrategies.Plumtree"/>. Immutable.</summary>
 public sealed record PlumtreeOptions
 {
-    /// <summary>Gets the number of rings on which a node has a link to its successor and its predecessor. More rings
-    /// tolerate more failures, but each ring costs two announcements per member and message.</summary>
+    /// <summary>Gets the number of rings that link the nodes. On each ring, a node is linked to its successor and its
+    /// predecessor.</summary>
     /// <value>3 by default; from 1 to 8.</value>
+    /// <remarks>More rings tolerate more failures. For every message, each ring costs two announcements per
+    /// member.</remarks>
     public int Rings { get; init; } = 3;
 
     /// <summary>Gets the minimum time between the announcement of a message and the request for its payload. A node

@@ -19,9 +19,11 @@ public sealed record RumorMongeringOptions
     /// <value>True by default.</value>
     public bool UsesFeedback { get; init; } = true;
 
-    /// <summary>Gets a value indicating whether a node stops sending a message at random, with probability
-    /// 1/<see cref="K"/> after each counted copy. Otherwise, it stops after exactly K counted copies.</summary>
+    /// <summary>Gets a value indicating whether a node decides at random when to stop sending a message. If true, the
+    /// node stops with probability 1/<see cref="K"/> after each copy. If false, it stops after exactly K
+    /// copies.</summary>
     /// <value>False by default.</value>
+    /// <remarks><see cref="UsesFeedback"/> determines which copies count.</remarks>
     public bool UsesCoin { get; init; }
 
     /// <summary>Gets the number of copies after which a node stops sending a message. <see cref="UsesFeedback"/>

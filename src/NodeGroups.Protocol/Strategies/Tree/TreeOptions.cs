@@ -11,16 +11,18 @@ public sealed record TreeOptions
     /// compute the same tree.</remarks>
     public Fanout Arity { get; init; } = Fanout.Constant(4);
 
-    /// <summary>Gets the number of rings on which a node announces a message to its successor, so that members notice
-    /// messages that a broken tree did not deliver. Each ring costs one announcement per member and message.</summary>
+    /// <summary>Gets the number of rings on which a node announces each message to its successor. Announcements let a
+    /// member notice a message that the tree failed to deliver.</summary>
     /// <value>3 by default; from 0 to 7. With 0, members wait for repair.</value>
-    /// <remarks>A node that receives a message late announces it on all rings, unless this value is 0.</remarks>
+    /// <remarks>For every message, each ring costs one announcement per member. A node that receives a message late
+    /// announces it on all rings, unless this value is 0.</remarks>
     public int AnnouncementRings { get; init; } = 3;
 
-    /// <summary>Gets the minimum delay before a node requests an announced message, counted from when the tree should
-    /// have delivered the message. A node adapts the delay to measured latencies, between this value and
-    /// <see cref="MaximumRequestDelay"/>.</summary>
+    /// <summary>Gets the minimum delay before a node requests an announced message. The delay starts when the tree
+    /// should have delivered the message.</summary>
     /// <value>0.5 milliseconds by default.</value>
+    /// <remarks>A node adapts the delay to measured latencies, between this value and
+    /// <see cref="MaximumRequestDelay"/>.</remarks>
     public TimeSpan MinimumRequestDelay { get; init; } = TimeSpan.FromMilliseconds(0.5);
 
     /// <summary>Gets the maximum delay before a node requests an announced message.</summary>

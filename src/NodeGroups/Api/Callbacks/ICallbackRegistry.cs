@@ -8,7 +8,7 @@ namespace NodeGroups;
 /// <remarks><see cref="CallbackExtensions"/> provides shorter overloads.</remarks>
 public interface ICallbackRegistry
 {
-    /// <summary>Creates a callback from a function.</summary>
+    /// <summary>Creates a remote callback, through which other nodes can call a function on this node.</summary>
     /// <typeparam name="TRequest">The argument's type.</typeparam>
     /// <typeparam name="TReply">The result's type.</typeparam>
     /// <param name="handler">The function. It runs like a handler; see <see cref="INode.Handle"/>.</param>

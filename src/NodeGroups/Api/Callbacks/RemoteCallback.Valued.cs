@@ -2,8 +2,8 @@ using System.Text.Json.Serialization;
 
 namespace NodeGroups;
 
-/// <summary>A function on one node that other nodes can call for a result. It can be sent inside any argument, result
-/// or message. Immutable.</summary>
+/// <summary>A reference through which other nodes can call a function on one node and get its result. You can send the
+/// reference inside any argument, result or message. Immutable.</summary>
 /// <typeparam name="TRequest">The argument's type.</typeparam>
 /// <typeparam name="TReply">The result's type.</typeparam>
 /// <remarks>
@@ -31,17 +31,18 @@ public sealed record RemoteCallback<TRequest, TReply>
         Token = parts.ToText();
     }
 
-    /// <summary>Gets the token. Whoever has it can call the function.</summary>
+    /// <summary>Gets the secret token that identifies the callback. Anyone who has the token can call the
+    /// function.</summary>
     [JsonPropertyName("token")]
     public string Token { get; }
 
-    /// <summary>Gets the node that has the function.</summary>
+    /// <summary>Gets the ID of the node on which the function runs.</summary>
     [JsonIgnore]
     public NodeId Owner => Parts.Owner;
 
     internal CallbackToken Parts { get; }
 
-    /// <summary>Returns a string for display that does not contain the secret.</summary>
+    /// <summary>Returns a string for display, without the secret part of the token.</summary>
     /// <returns>For example <c>callback of 1f2e3d4c@127.0.0.1:7400</c>.</returns>
     public override string ToString() => Parts.ToString();
 }

@@ -14,15 +14,17 @@ public readonly record struct CallContext(
     /// discarded.</summary>
     public bool IsGossip => Rumor is not null;
 
-    /// <summary>Gets the name in the caller's verified certificate: its common name, or else its only URI. With a
-    /// cluster key, this is the <see cref="NodeOptions.Name"/> that the caller chose, and with your own certificates,
-    /// it is the name that the authority certified.</summary>
+    /// <summary>Gets the name in the caller's verified certificate. With a cluster key, this is the
+    /// <see cref="NodeOptions.Name"/> that the caller chose for itself.</summary>
     /// <value>Null if the certificate has no such name, if the caller's connection is not encrypted, and for a call by
     /// gossip.</value>
+    /// <remarks>With your own certificates, this is the name that the certificate authority certified. The name is the
+    /// certificate's common name. If the certificate has no common name and exactly one URI, the name is that
+    /// URI.</remarks>
     public string? CallerName { get; init; }
 
-    /// <summary>Gets a value indicating whether a call by gossip is known to have been sent before this application
-    /// started; see <see cref="Rumor{T}.IsHistory"/>.</summary>
+    /// <summary>Gets a value indicating whether the call is known to have been sent before this application started.
+    /// This applies only to calls by gossip; see <see cref="Rumor{T}.IsHistory"/>.</summary>
     public bool IsHistory { get; init; }
 
     /// <summary>Gets how many hops a gossiped invocation made.</summary>

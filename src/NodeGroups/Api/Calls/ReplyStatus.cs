@@ -6,7 +6,7 @@ public enum ReplyStatus
     /// <summary>The handler returned a result.</summary>
     Replied = 0,
 
-    /// <summary>The member returned an error: the handler threw, or it did not run.</summary>
+    /// <summary>The member returned an error, because the handler threw an exception or did not run.</summary>
     Faulted = 1,
 
     /// <summary>No reply arrived in time. The handler may have run.</summary>

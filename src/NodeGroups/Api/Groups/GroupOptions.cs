@@ -15,10 +15,10 @@ public sealed record GroupOptions
     /// <value><see cref="GossipStrategies.Auto"/> by default, which suits nearly all groups.</value>
     public GossipStrategy Strategy { get; init; } = GroupGossipOptions.Default.Strategy;
 
-    /// <summary>Gets the number of members to which a node forwards a message. In a configuration, write a count such
-    /// as <c>3</c>, <c>log+2</c> for the natural logarithm of the group's size plus two, or a probability of reaching
-    /// all members, such as <c>0.999999</c>. Only the strategies <c>push</c>, <c>ring</c> and <c>pushpull</c> use the
-    /// fan-out to choose their routes.</summary>
+    /// <summary>Gets the number of members to which a node forwards a message. In a configuration, write a count
+    /// (<c>3</c>), a formula (<c>log+2</c>), or the probability of reaching all members (<c>0.999999</c>). <c>log+2</c>
+    /// means the natural logarithm of the group's size, plus two. Only the strategies <c>push</c>, <c>ring</c> and
+    /// <c>pushpull</c> use the fan-out to choose their routes.</summary>
     /// <value>⌈ln(members)⌉ + 2 by default.</value>
     /// <remarks>A strategy that was created with its own fan-out ignores this option, and so do broadcast, trees and
     /// Plumtree. <see cref="GossipStrategies.Auto"/> never uses it to choose a route. If the option is a probability,

@@ -41,7 +41,7 @@ public partial interface IGroup
         GroupOptions options,
         CancellationToken cancellationToken = default);
 
-    /// <summary>Gets the view that every member has of a group.</summary>
+    /// <summary>Asks every member for its view of the specified group.</summary>
     /// <param name="group">The group to query.</param>
     /// <param name="cancellationToken">Cancels the call.</param>
     /// <returns>The view of each member, or an error if the member does not know the group.</returns>

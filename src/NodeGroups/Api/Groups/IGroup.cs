@@ -39,8 +39,8 @@ public partial interface IGroup : IAsyncDisposable
     /// <exception cref="ObjectDisposedException">The node stopped while waiting.</exception>
     ValueTask<GroupView> WaitForMembersAsync(int count, CancellationToken cancellationToken = default);
 
-    /// <summary>Calls one member. If a service of this group handles the method, its handler runs instead of the
-    /// node's.</summary>
+    /// <summary>Calls one member. If a service of this group handles the method, the service's handler runs instead of
+    /// the node's own handler.</summary>
     /// <typeparam name="TRequest">The argument's type.</typeparam>
     /// <typeparam name="TReply">The result's type.</typeparam>
     /// <param name="member">The member, from a <see cref="GroupView"/>.</param>
@@ -63,8 +63,8 @@ public partial interface IGroup : IAsyncDisposable
         CallOptions? options = null,
         CancellationToken cancellationToken = default);
 
-    /// <summary>Calls one randomly chosen member. Tries another member if the first is unreachable, busy or shutting
-    /// down, rejects the call, or lacks the group or the handler.</summary>
+    /// <summary>Calls one randomly chosen member, and tries another member if the chosen member cannot take the
+    /// call.</summary>
     /// <typeparam name="TRequest">The argument's type.</typeparam>
     /// <typeparam name="TReply">The result's type.</typeparam>
     /// <param name="method">The method.</param>
@@ -73,9 +73,10 @@ public partial interface IGroup : IAsyncDisposable
     /// applies.</param>
     /// <param name="cancellationToken">Cancels the call and the handler.</param>
     /// <returns>The result of the first member that replied. This node can be among those called.</returns>
-    /// <remarks>Suspect members are chosen last. Slow members are also chosen last, as long as at least two thirds of
-    /// the members are responsive. If a connection breaks during the call, the handler may run on two
-    /// members.</remarks>
+    /// <remarks>Another member is tried if the chosen member is unreachable, busy or shutting down, rejects the call,
+    /// or lacks the group or the handler. Suspect members are chosen last. Slow members are also chosen last, as long
+    /// as at least two thirds of the members are responsive. If a connection breaks during the call, the handler may
+    /// run on two members.</remarks>
     /// <exception cref="ArgumentException">The argument is larger than
     /// <see cref="TransportLimits.FrameBytes"/> minus 1 KiB, or an option is out of range.</exception>
     /// <exception cref="CallFailedException">The handler failed, in which case no other member is tried, or no member

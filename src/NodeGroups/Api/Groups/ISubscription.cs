@@ -34,15 +34,15 @@ public interface ISubscription<T> : IAsyncEnumerable<Rumor<T>>, IAsyncDisposable
     /// 0.</remarks>
     long Lost => 0;
 
-    /// <summary>Streams a report whenever messages were or may have been missed, even if no other message follows, for
-    /// example so that you can clear a cache. A report does not always mean that a message of this topic is
-    /// missing.</summary>
+    /// <summary>Streams a report whenever the subscription has missed messages or may have missed some. Use the reports
+    /// to clear a cache, for example.</summary>
     /// <param name="cancellationToken">Ends the stream.</param>
     /// <returns>A stream that ends when the subscription is disposed or its node has stopped. The first report covers
     /// the time since the subscription was created. Losses that occur while you process a report are combined into the
     /// next report.</returns>
-    /// <remarks>Each enumeration gets all reports. The default implementation reports nothing, so a type that wraps a
-    /// subscription has to forward this method.</remarks>
+    /// <remarks>A report arrives even if no other message follows. It does not always mean that a message of this topic
+    /// is missing. Each enumeration gets all reports. The default implementation reports nothing, so a type that wraps
+    /// a subscription has to forward this method.</remarks>
     /// <exception cref="OperationCanceledException">The token was cancelled.</exception>
     IAsyncEnumerable<LossReport> WatchLossAsync(CancellationToken cancellationToken = default) =>
         AsyncEnumerable.Empty<LossReport>();

@@ -24,8 +24,8 @@ public sealed record Rumor<T>(T Value, RumorId Id, int Hops)
         init => _rare = value == DroppedBefore ? _rare : Rare.OrNull((_rare ?? Rare.None) with { DroppedBefore = value });
     }
 
-    /// <summary>Gets how many messages from the same publisher were lost since the subscription's previous message from
-    /// that publisher. The count covers all topics of the group.</summary>
+    /// <summary>Gets how many messages from this message's publisher were lost since the subscription last received a
+    /// message from that publisher. The count covers all topics of the group.</summary>
     /// <value>0 unless messages could not be repaired in time. If thousands of gaps are queued for the subscription, a
     /// loss may be reported on an earlier message than the message that follows the gap.</value>
     public long LostBefore
@@ -35,7 +35,7 @@ public sealed record Rumor<T>(T Value, RumorId Id, int Hops)
     }
 
     /// <summary>Gets a value indicating whether the message is known to have been published before this application
-    /// started. A node that joins gets the messages of the last minute.</summary>
+    /// started. Such messages arrive because a joining node receives the messages of the last minute.</summary>
     /// <value>True if it was published before the application registered its node, or called
     /// <see cref="Node.StartAsync"/>. False if that is uncertain, for example for a message that was published only a
     /// moment earlier.</value>

@@ -7,9 +7,9 @@ public enum SlowReceiverPolicy
     /// Publishers do not wait.</summary>
     DropOldest = 0,
 
-    /// <summary>When a subscription's buffer is three-quarters full, <see cref="IGroup.GossipAsync"/> waits on all
-    /// members until the buffer is below that threshold again. A subscriber that keeps making progress loses no
-    /// messages.</summary>
+    /// <summary>Publishers wait for a slow subscriber, so a subscriber that keeps making progress loses no messages.
+    /// While a subscription's buffer is at least three-quarters full, <see cref="IGroup.GossipAsync"/> waits on every
+    /// member.</summary>
     /// <remarks>Up to 65,536 messages that are already in transit can exceed the buffer's limits. After such a burst,
     /// the threshold is higher for a while, and publishers continue at half the subscriber's pace. If a subscriber
     /// takes no message for <see cref="Protocol.GossipSettings.HoldLimit"/>, publishers ignore it until it resumes. A

@@ -39,7 +39,8 @@ public interface INode : IAsyncDisposable
     /// <summary>Gets the sorted names of all methods that this node handles, including built-in methods.</summary>
     IReadOnlyList<string> Methods { get; }
 
-    /// <summary>Gets the registry that manages this node's remote callbacks and invokes those of other nodes.</summary>
+    /// <summary>Gets the registry of remote callbacks. Use it to manage this node's callbacks, and to invoke the
+    /// callbacks of other nodes.</summary>
     ICallbackRegistry Callbacks { get; }
 
     /// <summary>Gets the services that this node offers to its groups.</summary>

@@ -59,9 +59,10 @@ public sealed partial class NodeOptions
         init => _seeds = value;
     }
 
-    /// <summary>Gets or sets the configuration section of <see cref="Seeds"/>. Only the configuration binder uses this
-    /// property, which accepts a single string instead of a list, and reports invalid addresses.</summary>
+    /// <summary>Gets or sets the configuration section of <see cref="Seeds"/>. This property is only for the
+    /// configuration binder.</summary>
     /// <value>Null if the options do not come from a configuration.</value>
+    /// <remarks>The property accepts a single string instead of a list, and reports invalid addresses.</remarks>
     [EditorBrowsable(EditorBrowsableState.Never)]
     [ConfigurationKeyName(nameof(Seeds))]
     public IConfigurationSection? SeedsSection
@@ -78,8 +79,8 @@ public sealed partial class NodeOptions
         }
     }
 
-    /// <summary>Gets the sources for seed nodes whose addresses change or are not known in advance:
-    /// <c>SeedSource.File(path)</c>, or your own <c>ISeedSource</c>.</summary>
+    /// <summary>Gets the seed sources, which look up the addresses of seed nodes. Use a source if the addresses change
+    /// or are not known in advance. Add <c>SeedSource.File(path)</c>, or your own <c>ISeedSource</c>.</summary>
     /// <value>None by default.</value>
     public IList<ISeedSource> SeedSources
     {
@@ -103,7 +104,8 @@ public sealed partial class NodeOptions
 
     /// <summary>Gets or sets a value indicating whether the node may
     /// <see href="../docs/deployment.md#a-name-that-lists-only-ready-instances">start a cluster alone</see> when no
-    /// seed node responds, even if its own address is not among the seed addresses.</summary>
+    /// seed node responds. If <c>true</c>, the node may do so even if its own address is not among the seed
+    /// addresses.</summary>
     /// <value>False by default.</value>
     /// <remarks>Nodes that have started alone merge when they find each other. Until then, they behave like the sides
     /// of a network partition, and each of them runs all jobs.</remarks>
@@ -114,9 +116,9 @@ public sealed partial class NodeOptions
     /// <value>Null by default: the version of the program's assembly.</value>
     public string? ApplicationVersion { get; set; }
 
-    /// <summary>Gets or sets the name of the node's site or availability zone. Messages then
-    /// <see href="../docs/large-clusters.md#zones">cross to each other zone only once</see>, and a member in another
-    /// zone acknowledges each write of shared values.</summary>
+    /// <summary>Gets or sets the name of the node's site or availability zone. If zones are set, a message
+    /// <see href="../docs/large-clusters.md#zones">crosses to each other zone only once</see>. Also, each write of a
+    /// shared value is normally acknowledged by a member in another zone.</summary>
     /// <value>Null by default. For names, see <see cref="NameRules"/>.</value>
     /// <remarks>Set the zone if the links between zones are slow or expensive. A publisher uploads one copy for each
     /// zone, so its throughput drops if its own upload bandwidth is the bottleneck. Members see the zone as the tag
@@ -144,10 +146,12 @@ public sealed partial class NodeOptions
     /// <value><c>default</c> by default. See <see cref="NameRules"/>.</value>
     public string ClusterId { get; set; } = "default";
 
-    /// <summary>Gets or sets how long the node tries to join the cluster at startup. After that, startup fails with
-    /// <c>JoinFailedException</c>. A seed node that <see href="../docs/reference/lifecycle.md#startup">cannot tell
-    /// whether a cluster is running</see> starts alone after four fifths of this time. Time spent in the
-    /// <see href="../docs/large-clusters.md#many-nodes-at-once">queue of a seed node</see> does not count.</summary>
+    /// <summary>Gets or sets how long the node tries to join the cluster at startup. After this timeout, startup fails
+    /// with <c>JoinFailedException</c>. If this node is a seed node and
+    /// <see href="../docs/reference/lifecycle.md#startup">cannot tell whether a cluster is running</see>, it starts
+    /// alone after four fifths of the timeout. Time spent waiting in the
+    /// <see href="../docs/large-clusters.md#many-nodes-at-once">queue of a seed node</see> does not count towards the
+    /// timeout.</summary>
     /// <value>30 seconds by default; at most one day.</value>
     public TimeSpan JoinTimeout { get; set; } = TimeSpan.FromSeconds(30);
 
@@ -194,15 +198,16 @@ public sealed partial class NodeOptions
     public int HandlerConcurrencyLimit { get; set; } = 256;
 
     /// <summary>Gets or sets how many calls can wait for a handler. When the queue is full, calls fail as <c>Busy</c>,
-    /// and calls from <c>GossipCallAsync</c> are dropped. With the default limit, the arguments of queued calls can use
-    /// at most an eighth of a <see href="../docs/reference/limits.md#memory">small heap</see>.</summary>
+    /// and calls from <c>GossipCallAsync</c> are dropped. In a process with a
+    /// <see href="../docs/reference/limits.md#memory">small heap</see>, the default also limits the arguments of queued
+    /// calls to an eighth of the heap.</summary>
     /// <value>16,384 by default; up to 1,048,576.</value>
     public int HandlerQueueLimit { get; set; } = UsualHandlerQueueLimit;
 
     internal static int UsualHandlerQueueLimit => 16_384;
 
-    /// <summary>Gets or sets how many <see href="../docs/calls.md#callbacks">callbacks</see> the node can have.
-    /// Exceeding the limit throws <c>InvalidOperationException</c>.</summary>
+    /// <summary>Gets or sets how many <see href="../docs/calls.md#callbacks">remote callbacks</see> the node can have.
+    /// Creating a callback beyond the limit throws <c>InvalidOperationException</c>.</summary>
     /// <value>16,384 by default; up to 1,048,576.</value>
     public int CallbackLimit { get; set; } = 16_384;
 
@@ -234,8 +239,8 @@ public sealed partial class NodeOptions
     /// <value>256 by default; up to 65,536.</value>
     public int ScheduleLimit { get; set; } = 256;
 
-    /// <summary>Gets or sets how many received messages and application requests can be queued for the node to process.
-    /// When the queue is full, their senders wait.</summary>
+    /// <summary>Gets or sets how many items can be queued for the node to process. An item is a received message or a
+    /// request from the application. When the queue is full, senders must wait.</summary>
     /// <value>65,536 by default; 64 to 16,777,216.</value>
     public int InboxLimit { get; set; } = 65_536;
 
@@ -259,8 +264,8 @@ public sealed partial class NodeOptions
             value?.Exists() == true ? new(value, ConfiguredSecurity, ContentRoot) : ConfiguredSecurity;
     }
 
-    /// <summary>Gets or sets a callback that decides whether a caller may change groups, services and schedules on this
-    /// node, shut it down, or start processes on it. If not set, members may do
+    /// <summary>Gets or sets a callback that allows or rejects administrative requests to this node. Such requests
+    /// change groups, services or schedules, shut the node down, or start processes. If not set, members may do
     /// <see href="../docs/security.md#who-can-do-what">everything that the other options allow</see>.</summary>
     /// <value>Null by default: every member can do what the other options allow. Tools can do the same, unless the
     /// nodes use their own certificates.</value>
@@ -277,8 +282,8 @@ public sealed partial class NodeOptions
     /// <value>The defaults of <see cref="TransportLimits"/>.</value>
     public TransportLimits Transport { get; set; } = new();
 
-    /// <summary>Gets or sets the limits of child nodes, and whether other nodes can shut this node down or spawn
-    /// children on it.</summary>
+    /// <summary>Gets or sets the settings for child nodes and remote requests. The settings limit this node's children,
+    /// and decide whether other nodes may shut this node down or start children on it.</summary>
     /// <value>The defaults of <see cref="ProcessSettings"/>: other nodes can do neither.</value>
     public ProcessSettings Processes { get; set; } = new();
 
@@ -289,8 +294,9 @@ public sealed partial class NodeOptions
     /// <remarks>A custom transport can use a cluster key or certificates only if it wraps the TCP transport.</remarks>
     public ITransportFactory? TransportFactory { get; set; }
 
-    /// <summary>Gets or sets the node's clock. If the clock has its own timestamps, as a fake clock does, publishers
-    /// <see href="../docs/reference/delivery.md#back-pressure">do not wait for acknowledgements</see>.</summary>
+    /// <summary>Gets or sets the node's clock. If the clock supplies its own timestamps instead of the system's,
+    /// publishers <see href="../docs/reference/delivery.md#back-pressure">do not wait for acknowledgements</see>. This
+    /// is the case with a fake clock in a test.</summary>
     /// <value>The system clock by default.</value>
     /// <remarks>A few waits during startup and shutdown always use the system clock, and so does the node's check of
     /// the thread pool. A test that advances the clock manually must keep advancing it while it shuts down a node with
@@ -298,8 +304,8 @@ public sealed partial class NodeOptions
     public TimeProvider TimeProvider { get; set; } = TimeProvider.System;
 
     /// <summary>Gets or sets the node's logger factory. The default discards all log messages, but <c>AddNodeGroups</c>
-    /// uses the application's logging. Each message starts with the node's name and short ID, in the property
-    /// <c>Node</c>.</summary>
+    /// uses the application's logging. Each log message starts with the node's name and short ID, which are also in the
+    /// log property <c>Node</c>.</summary>
     /// <value>A factory that discards everything by default.</value>
     public ILoggerFactory LoggerFactory { get; set; } = NullLoggerFactory.Instance;
 

@@ -1,6 +1,7 @@
 namespace NodeGroups;
 
-/// <summary>The running program of a child, as its launcher returns it. Disposing it releases its streams.</summary>
+/// <summary>The running program of a child node, which a launcher returns. Dispose this object to release the program's
+/// streams.</summary>
 public abstract class LaunchedNode : IAsyncDisposable
 {
     /// <summary>The time for a killed process to end. One that waits for a device may take longer, and the system may

@@ -32,8 +32,9 @@ public static class NodeExitCode
     /// format.</summary>
     public const int DataFolderUnavailable = 7;
 
-    /// <summary>The process was killed (Unix). A child node also kills itself if it has not exited four seconds after
-    /// its parent ended, or if its parent has ended and processes that the child started are still running.</summary>
-    /// <remarks>On Windows, a process that .NET has killed ends with -1.</remarks>
+    /// <summary>The process was killed (on Unix), or a child node killed itself after its parent ended.</summary>
+    /// <remarks>A child node kills itself if it has not exited four seconds after its parent ended. It also kills
+    /// itself if its parent has ended and processes that the child started are still running. On Windows, a process
+    /// that .NET has killed ends with -1.</remarks>
     public const int Killed = 137;
 }

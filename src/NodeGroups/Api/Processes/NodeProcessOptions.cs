@@ -2,8 +2,8 @@ using System.Text;
 
 namespace NodeGroups;
 
-/// <summary>Options of a child node. Immutable. By default, the child runs this program and listens on a free
-/// port.</summary>
+/// <summary>Immutable options of a child node. By default, the child runs the same program as its parent, and listens
+/// on a free port.</summary>
 /// <remarks>The child joins the parent's cluster and inherits its membership, gossip and transport settings. It reads
 /// them from a private pipe, so its arguments and environment contain no secrets.</remarks>
 public sealed record NodeProcessOptions
@@ -36,14 +36,14 @@ public sealed record NodeProcessOptions
     /// <value>Null by default: the parent's.</value>
     public string? WorkingDirectory { get; init; }
 
-    /// <summary>Gets environment variables to set for the child, which inherits all others. A <c>null</c> value removes a
-    /// variable.</summary>
+    /// <summary>Gets the environment variables to set for the child. The child inherits all other environment variables
+    /// from its parent. A <c>null</c> value removes an environment variable.</summary>
     /// <value>None by default. Names must not be empty or contain <c>=</c>, and names and values must not contain the
     /// character NUL.</value>
     public IReadOnlyDictionary<string, string?> Environment { get; init; } = new Dictionary<string, string?>();
 
-    /// <summary>Gets the name of one of the child's <c>StartActions</c>, which it runs before it joins the group. If
-    /// the action throws, the child fails to start.</summary>
+    /// <summary>Gets the name of the start action that the child runs before it joins the group. The name must be in
+    /// the child's <c>StartActions</c>. If the action throws, the child fails to start.</summary>
     /// <value>Null by default: none.</value>
     public string? StartAction { get; init; }
 
@@ -51,7 +51,8 @@ public sealed record NodeProcessOptions
     /// <value>Null by default; at most 65,536 characters.</value>
     public string? StartArgument { get; init; }
 
-    /// <summary>Gets the child's <c>RandomSeed</c>.</summary>
+    /// <summary>Gets the seed for the child's random choices, which becomes its
+    /// <c>NodeOptions.RandomSeed</c>.</summary>
     /// <value>Null by default: a random seed.</value>
     public ulong? RandomSeed { get; init; }
 
@@ -75,7 +76,8 @@ public sealed record NodeProcessOptions
     /// <value>Null by default: the lines are logged (log events 1510 and 1511).</value>
     public Action<NodeOutputLine>? Output { get; init; }
 
-    /// <summary>Gets the launcher that starts this child, instead of <c>Processes:Launcher</c>.</summary>
+    /// <summary>Gets the launcher that starts this child. If not set, the parent uses its option
+    /// <c>Processes:Launcher</c>.</summary>
     /// <value>Null by default: <see cref="ProcessSettings.Launcher"/>.</value>
     public INodeLauncher? Launcher { get; init; }
 

@@ -43,7 +43,7 @@ public static class ProcessExtensions
         return children[0];
     }
 
-    /// <summary>Starts several children with the same options. Their names get numbers: <c>name-1</c>,
+    /// <summary>Starts several child nodes with the same options. The children's names are numbered: <c>name-1</c>,
     /// <c>name-2</c>.</summary>
     /// <param name="node">The parent.</param>
     /// <param name="count">The number of children, limited by <see cref="ProcessSettings.ChildLimit"/>.</param>
@@ -60,8 +60,8 @@ public static class ProcessExtensions
         return node.SpawnManyAsync(Repeat(count, options), cancellationToken);
     }
 
-    /// <summary>Starts several members of a group with the same options. Their names get numbers: <c>name-1</c>,
-    /// <c>name-2</c>.</summary>
+    /// <summary>Starts several child nodes with the same options, as members of a group. The children's names are
+    /// numbered: <c>name-1</c>, <c>name-2</c>.</summary>
     /// <param name="group">The group.</param>
     /// <param name="count">The number of children, limited by <see cref="ProcessSettings.ChildLimit"/>.</param>
     /// <param name="options">The options; null for the defaults.</param>
@@ -107,7 +107,8 @@ public static class ProcessExtensions
         await node.CallAsync(member, RemoteControl.Stop, default, null, cancellationToken).ConfigureAwait(false);
     }
 
-    /// <summary>Starts a child of another node from one of that node's launch profiles.</summary>
+    /// <summary>Asks another node to start a child node. The child's options come from a launch profile of that other
+    /// node.</summary>
     /// <param name="node">This node.</param>
     /// <param name="parent">The child's parent. It must allow the request with
     /// <see cref="ProcessSettings.AllowRemoteSpawn"/>.</param>

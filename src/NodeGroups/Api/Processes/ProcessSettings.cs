@@ -4,8 +4,8 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups;
 
-/// <summary>Settings for a node's child nodes, and for remote shutdown and remote spawning, which are off by
-/// default.</summary>
+/// <summary>Settings for a node's child nodes, and for remote requests to shut the node down or start a child. By
+/// default, the node rejects both kinds of remote request.</summary>
 public sealed class ProcessSettings
 {
     /// <summary>The largest possible <see cref="ChildLimit"/>.</summary>
@@ -18,8 +18,8 @@ public sealed class ProcessSettings
     /// <value>64 by default; 0 to 4,096.</value>
     public int ChildLimit { get; set; } = 64;
 
-    /// <summary>Gets or sets how many children can be starting concurrently. The default is at least 4. Additional
-    /// children wait, and that wait does not count towards their <c>StartTimeout</c>.</summary>
+    /// <summary>Gets or sets how many children can be starting concurrently. Additional children wait for their turn,
+    /// and the wait does not count towards their <c>StartTimeout</c>. The default is never less than 4.</summary>
     /// <value>Twice the number of CPUs by default, at least 4; 1 to 1,024.</value>
     public int SpawnConcurrencyLimit { get; set; } = Math.Max(4, 2 * Environment.ProcessorCount);
 
@@ -32,8 +32,8 @@ public sealed class ProcessSettings
     /// <value>False by default.</value>
     public bool AllowRemoteStop { get; set; }
 
-    /// <summary>Gets or sets a value indicating whether other members may start children of this node from its launch
-    /// profiles.</summary>
+    /// <summary>Gets or sets a value indicating whether other members may ask this node to start a child from one of
+    /// its <c>LaunchProfiles</c>.</summary>
     /// <value>False by default.</value>
     public bool AllowRemoteSpawn { get; set; }
 
@@ -50,9 +50,10 @@ public sealed class ProcessSettings
     public IDictionary<string, NodeProcessOptions> LaunchProfiles { get; init; } =
         new Dictionary<string, NodeProcessOptions>(StringComparer.Ordinal);
 
-    /// <summary>Gets or sets the configuration section of <see cref="LaunchProfiles"/>. Only the configuration binder
-    /// uses this property, which reports the profiles that the binder would silently ignore.</summary>
+    /// <summary>Gets or sets the configuration section of <see cref="LaunchProfiles"/>. This property is only for the
+    /// configuration binder.</summary>
     /// <value>Null by default: there is no configuration.</value>
+    /// <remarks>The property reports the profiles that the binder would silently ignore.</remarks>
     [EditorBrowsable(EditorBrowsableState.Never)]
     [ConfigurationKeyName(nameof(LaunchProfiles))]
     public IConfigurationSection? LaunchProfilesSection

@@ -24,7 +24,7 @@ public sealed class SpawnFailedException : Exception
     {
     }
 
-    /// <summary>Creates the exception in an <see cref="INodeLauncher"/>.</summary>
+    /// <summary>Creates the exception with a reason. Use this constructor in an <see cref="INodeLauncher"/>.</summary>
     /// <param name="failure">The reason.</param>
     /// <param name="message">A description of the failure.</param>
     /// <param name="innerException">The cause; null if there is none.</param>

@@ -6,7 +6,8 @@ public enum SpawnFailure
     /// <summary>The launcher failed; see the inner exception.</summary>
     LaunchFailed,
 
-    /// <summary>The program does not exist, or none was named and there is no default.</summary>
+    /// <summary>The program was not found. Either the file does not exist, or no file was specified and there is no
+    /// default program.</summary>
     FileNotFound,
 
     /// <summary>The file is not executable.</summary>
@@ -22,8 +23,8 @@ public enum SpawnFailure
     /// <see cref="SpawnFailedException.ExitCode"/>.</summary>
     ExitedEarly,
 
-    /// <summary>The node was not ready, or not in every member's view, within
-    /// <see cref="NodeProcessOptions.StartTimeout"/>.</summary>
+    /// <summary>The child did not start within <see cref="NodeProcessOptions.StartTimeout"/>. Either the child was not
+    /// ready, or some members did not have it in their view yet.</summary>
     TimedOut,
 
     /// <summary>The address is in use, or the machine does not have it.</summary>
@@ -35,9 +36,11 @@ public enum SpawnFailure
     /// <summary>The start action threw an exception.</summary>
     StartActionFailed,
 
-    /// <summary>The child's program does not know the start action or the gossip strategy, or cannot read or use the
-    /// parent's options. This value is also used if the group's fan-out is a callback, which cannot be sent to a
-    /// child.</summary>
+    /// <summary>The child cannot use the start action, the gossip strategy or the options that its parent
+    /// specified.</summary>
+    /// <remarks>The child's program does not know the start action or the gossip strategy, or cannot read or use the
+    /// parent's options. This value is also used if the group's fan-out is a callback, because a callback cannot be
+    /// sent to a child.</remarks>
     StartRefused,
 
     /// <summary>A different node responded at the address that the child reported.</summary>
@@ -46,6 +49,6 @@ public enum SpawnFailure
     /// <summary>A member of the group rejected the child, or another child exited.</summary>
     GroupIncomplete,
 
-    /// <summary>The parent would have more than <see cref="ProcessSettings.ChildLimit"/> children.</summary>
+    /// <summary>Starting the child would exceed the parent's <see cref="ProcessSettings.ChildLimit"/>.</summary>
     LimitReached,
 }

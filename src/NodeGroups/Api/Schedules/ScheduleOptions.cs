@@ -25,10 +25,10 @@ public sealed record ScheduleOptions
     /// <remarks>The timeout does not apply to publishing a scheduled message.</remarks>
     public TimeSpan RunTimeout { get; init; } = TimeSpan.FromMinutes(1);
 
-    /// <summary>Gets a key that identifies the <see href="../docs/services.md#schedules">schedule</see> in its group,
-    /// so that every instance can create it at startup without causing duplicates. An existing schedule with this key
-    /// keeps its timing if it is identical, and is replaced if its method, topic, value, interval or timeout
-    /// differs.</summary>
+    /// <summary>Gets a key that identifies the <see href="../docs/services.md#schedules">schedule</see> in its group.
+    /// With a key, every instance can create the schedule at startup without causing duplicates. If an identical
+    /// schedule with this key exists, that schedule keeps its timing. If the method, topic, value, interval or timeout
+    /// differs, the new schedule replaces the existing schedule.</summary>
     /// <value>Null by default: each call adds a schedule. For valid keys, see <see cref="NameRules"/>.</value>
     public string? Key { get; init; }
 

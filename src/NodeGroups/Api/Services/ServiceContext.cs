@@ -89,11 +89,12 @@ public sealed class ServiceContext
         });
     }
 
-    /// <summary>Registers a callback that runs when the service is removed, or when the node leaves the group or shuts
-    /// down. The callback also runs if the factory fails after this call.</summary>
+    /// <summary>Registers a cleanup callback for the service. The callback runs when the service is removed, or when
+    /// the node leaves the group or shuts down.</summary>
     /// <param name="action">The callback. Its exceptions are logged.</param>
-    /// <remarks>Callbacks run in reverse order of registration. Before they run, the service's handlers are removed,
-    /// and running handlers get two seconds to finish.</remarks>
+    /// <remarks>A registered callback also runs if the service's factory then fails. Callbacks run in reverse order of
+    /// registration. Before they run, the service's handlers are removed, and running handlers get two seconds to
+    /// finish.</remarks>
     /// <exception cref="InvalidOperationException">The service was removed.</exception>
     public void OnRemoved(Func<ValueTask> action)
     {

@@ -6,8 +6,9 @@ namespace NodeGroups;
 /// </remarks>
 public sealed record ClusterStatus
 {
-    /// <summary>The largest number of members in a report: 2,000, or fewer if the report would not fit in a frame. The
-    /// counts always cover all members.</summary>
+    /// <summary>The maximum number of members that a report lists, which is 2,000. The report's counts still cover all
+    /// members.</summary>
+    /// <remarks>A report lists fewer members if it would otherwise not fit in a frame.</remarks>
     public const int MemberLimit = 2_000;
 
     /// <summary>Gets the cluster ID; see <see cref="NodeOptions.ClusterId"/>.</summary>
@@ -34,18 +35,20 @@ public sealed record ClusterStatus
     /// or a new member with the same name. Members that left do not count.</value>
     public int FailedCount { get; init; }
 
-    /// <summary>Gets the members, with failed members first, then suspect members, and then sorted by name.</summary>
+    /// <summary>Gets the members. Failed members come first, followed by suspect members, slow members and the rest,
+    /// each sorted by name.</summary>
     public IReadOnlyList<MemberSummary> Members { get; init; } = [];
 
     /// <summary>Gets the latest changes, the newest first; at most 200.</summary>
     public IReadOnlyList<MemberChange> Changes { get; init; } = [];
 
-    /// <summary>Gets the most recent rejected connections of all members. They can explain why a node is missing, for
-    /// example because it has a different key.</summary>
+    /// <summary>Gets the connections that were most recently rejected anywhere in the cluster. The list can explain why
+    /// a node is missing, for example because that node has a different cluster key.</summary>
     /// <value>The latest first; at most 8. See <see cref="NodeStatus.Refusals"/>.</value>
     public IReadOnlyList<ConnectionRefusal> Refusals { get; init; } = [];
 
-    /// <summary>Gets the groups of all members, with groups that lost members first, and then sorted by name.</summary>
+    /// <summary>Gets the groups of all members, sorted by name, except that groups with failed members come
+    /// first.</summary>
     public IReadOnlyList<GroupSummary> Groups { get; init; } = [];
 
     /// <summary>Gets the reporting node's traffic in intervals of five seconds, the oldest first.</summary>
@@ -68,12 +71,12 @@ public sealed record ClusterStatus
         }
     }
 
-    /// <summary>Gets which versions the members run, as one sentence.</summary>
+    /// <summary>Gets a sentence that says which versions the members run.</summary>
     /// <value>For example <c>3 nodes run 1.2.0, 1 runs 1.1.0</c>. Empty if no member has reported its
     /// <see cref="NodeStatus.ApplicationVersion"/>.</value>
     public string Versions { get; init; } = string.Empty;
 
-    /// <summary>Gets which keys the members use and accept, as one sentence.</summary>
+    /// <summary>Gets a sentence that says which cluster keys the members use and accept.</summary>
     /// <value>For example <c>2 use 2aec7262, 1 uses 9f0c11aa; all accept 2aec7262, 9f0c11aa</c>. Empty if no member has
     /// a key.</value>
     public string Keys { get; init; } = string.Empty;

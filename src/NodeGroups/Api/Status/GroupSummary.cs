@@ -18,7 +18,8 @@ public sealed record GroupSummary(GroupName Name, int MemberCount, int FailedCou
     /// group.</summary>
     public long RumorsRepaired { get; init; }
 
-    /// <summary>Gets how many shared values the group has, and how many members agree about them.</summary>
+    /// <summary>Gets how many shared values the group has, and how many members have identical copies of the
+    /// values.</summary>
     /// <value>Null if no member has reported a value.</value>
     public ValuesSummary? Values { get; init; }
 }

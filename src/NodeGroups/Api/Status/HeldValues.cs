@@ -1,6 +1,7 @@
 namespace NodeGroups.Values;
 
-/// <summary>A node's copy of the shared values of a group, without their keys and contents. Immutable.</summary>
+/// <summary>A summary of a node's copy of a group's shared values. The summary does not contain the keys or the values.
+/// Immutable.</summary>
 /// <param name="Count">The number of values, in all maps.</param>
 /// <param name="Bytes">The size of their keys and contents.</param>
 /// <param name="Digest">A hash of the values and removals, which is equal on members that agree.</param>

@@ -66,14 +66,17 @@ public sealed record NodeStatus
     /// <summary>Gets the node's running child nodes, sorted by name.</summary>
     public IReadOnlyList<ChildStatus> Children { get; init; } = [];
 
-    /// <summary>Gets the number of other members for each cluster key, by the key that they used last. Each entry is
-    /// named by a key ID, by <c>plain</c> for no encryption, or by <c>unmet</c> for members without a connection so
-    /// far.</summary>
+    /// <summary>Gets how many of the other members use each cluster key. The dictionary maps a key ID to the number of
+    /// members that most recently used that key.</summary>
+    /// <remarks>The entry <c>plain</c> counts the members that use no encryption. The entry <c>unmet</c> counts the
+    /// members with which the node has had no connection yet.</remarks>
     public IReadOnlyDictionary<string, int> MemberKeys { get => field ?? ReadOnlyDictionary<string, int>.Empty; init; }
 
-    /// <summary>Gets the keys that the node accepts: the key IDs with its own key first, or the names of the trusted
-    /// certificate authorities. The list contains <c>plain</c> if the node accepts unencrypted connections.</summary>
+    /// <summary>Gets the IDs of the cluster keys that the node accepts. The first ID identifies the key that the node
+    /// itself uses.</summary>
     /// <value>Empty for nodes of older versions, and for transports other than TCP.</value>
+    /// <remarks>If the node uses your own certificates, the list contains the names of the trusted certificate
+    /// authorities instead. The list contains <c>plain</c> if the node accepts unencrypted connections.</remarks>
     public IReadOnlyList<string> AcceptedKeys { get => field ?? []; init; }
 
     /// <summary>Gets the connections that this node or a peer rejected, for example because of a different or missing
@@ -88,11 +91,12 @@ public sealed record NodeStatus
     /// do not accept them.</summary>
     public int RejectedSettings { get; init; }
 
-    /// <summary>Gets the groups in which the node's jobs keep failing. A group that the node has left for this reason
-    /// stays in the list until the node learns that the job runs on another member.</summary>
+    /// <summary>Gets the groups in which the node's jobs keep failing.</summary>
+    /// <remarks>If the node leaves a group because of these failures, the group stays in the list until the node learns
+    /// that the job runs on another member.</remarks>
     public IReadOnlyList<GroupName> FailingWork { get => field ?? []; init; }
 
-    /// <summary>Gets the members that respond slowly to this node, and that the node therefore chooses last.</summary>
+    /// <summary>Gets the members that respond slowly to this node. The node chooses these members last.</summary>
     public IReadOnlyList<NodeId> SlowMembers { get => field ?? []; init; }
 
     /// <summary>Gets the node's counters, such as the numbers of messages and calls.</summary>

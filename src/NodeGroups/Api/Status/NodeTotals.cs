@@ -1,6 +1,7 @@
 namespace NodeGroups;
 
-/// <summary>The totals of a node since it started, or their sum over a group. Immutable.</summary>
+/// <summary>The counters of one node since it started, or the sums of the counters of all members of a group.
+/// Immutable.</summary>
 public sealed record NodeTotals
 {
     /// <summary>Gets the number of protocol messages received.</summary>
@@ -24,16 +25,16 @@ public sealed record NodeTotals
     /// <summary>Gets the number of protocol messages dropped because of an error or a limit.</summary>
     public long MessagesDropped { get; init; }
 
-    /// <summary>Gets the number of gossiped messages published.</summary>
+    /// <summary>Gets the number of messages that were published by gossip.</summary>
     public long RumorsPublished { get; init; }
 
-    /// <summary>Gets the number of gossiped messages delivered.</summary>
+    /// <summary>Gets the number of gossiped messages that were delivered.</summary>
     public long RumorsDelivered { get; init; }
 
-    /// <summary>Gets the number of received duplicates of gossiped messages.</summary>
+    /// <summary>Gets the number of duplicate copies of gossiped messages that were received.</summary>
     public long RumorsRedundant { get; init; }
 
-    /// <summary>Gets the number of gossiped messages that could not be repaired.</summary>
+    /// <summary>Gets the number of gossiped messages that were missed and could not be fetched.</summary>
     public long RumorsLost { get; init; }
 
     /// <summary>Gets the number of gossiped messages dropped because the buffer of a subscription was full.</summary>
@@ -42,10 +43,11 @@ public sealed record NodeTotals
     /// <summary>Gets the number of gossiped messages that had to wait before they were published.</summary>
     public long RumorsHeld { get; init; }
 
-    /// <summary>Gets the number of copies of gossiped messages sent.</summary>
+    /// <summary>Gets the number of times that a copy of a gossiped message was sent to another node.</summary>
     public long PayloadsSent { get; init; }
 
-    /// <summary>Gets how many of <see cref="PayloadsSent"/> repaired a missing message.</summary>
+    /// <summary>Gets the number of message copies that were sent to members that had missed the message.
+    /// <see cref="PayloadsSent"/> includes these copies.</summary>
     public long PayloadsRepaired { get; init; }
 
     /// <summary>Gets the number of gossip control messages sent, such as digests.</summary>
@@ -57,10 +59,10 @@ public sealed record NodeTotals
     /// <summary>Gets the number of large messages abandoned. They count as lost, too.</summary>
     public long TransfersDropped { get; init; }
 
-    /// <summary>Gets the number of bytes of large messages sent.</summary>
+    /// <summary>Gets the number of bytes that were sent as chunks of large messages.</summary>
     public long ChunkBytesSent { get; init; }
 
-    /// <summary>Gets the number of bytes of memory in use for large messages now.</summary>
+    /// <summary>Gets the memory that large messages currently use, in bytes.</summary>
     public long LargeBytesHeld { get; init; }
 
     /// <summary>Gets the number of calls started.</summary>
@@ -69,11 +71,14 @@ public sealed record NodeTotals
     /// <summary>Gets the number of calls handled.</summary>
     public long CallsServed { get; init; }
 
-    /// <summary>Gets how many of <see cref="CallsStarted"/> the library made, such as requests for a status. Older
-    /// versions report 0.</summary>
+    /// <summary>Gets the number of calls that NodeGroups started for its own purposes, such as status requests.
+    /// <see cref="CallsStarted"/> includes these calls.</summary>
+    /// <remarks>Older versions report 0.</remarks>
     public long LibraryCallsStarted { get; init; }
 
-    /// <summary>Gets how many of <see cref="CallsServed"/> the library handled. Older versions report 0.</summary>
+    /// <summary>Gets the number of handled calls to the built-in methods of NodeGroups. <see cref="CallsServed"/>
+    /// includes these calls.</summary>
+    /// <remarks>Older versions report 0.</remarks>
     public long LibraryCallsServed { get; init; }
 
     /// <summary>Gets the number of probes sent.</summary>
@@ -91,12 +96,12 @@ public sealed record NodeTotals
     /// <summary>Gets the number of calls that are currently waiting for a handler.</summary>
     public long HandlersQueued { get; init; }
 
-    /// <summary>Gets the number of bytes in use on managed heaps. A process counts once for each of its
-    /// nodes.</summary>
+    /// <summary>Gets the number of bytes in use on managed heaps. If several nodes share a process, the heap of that
+    /// process is counted once per node.</summary>
     public long HeapUsedBytes { get; init; }
 
-    /// <summary>Gets the number of bytes committed for managed heaps. A process counts once for each of its
-    /// nodes.</summary>
+    /// <summary>Gets the number of bytes committed for managed heaps. If several nodes share a process, the heap of
+    /// that process is counted once per node.</summary>
     public long HeapTotalBytes { get; init; }
 
     /// <summary>Adds two totals.</summary>

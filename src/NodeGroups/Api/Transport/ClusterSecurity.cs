@@ -19,17 +19,17 @@ public sealed class ClusterSecurity
         Place = other.Place;
     }
 
-    /// <summary>Gets the accepted DNS names or URIs. A peer's certificate must contain at least one of these names. A
-    /// leading <c>*.</c> matches one label. If the list is empty, the peer's certificate must
-    /// <see href="../docs/reference/certificates.md#accepted-names">share a name</see> with this node's
-    /// certificate.</summary>
+    /// <summary>Gets the DNS names or URIs that the node accepts in a peer's certificate. The certificate must contain
+    /// at least one of these names. A leading <c>*.</c> matches one DNS label. If the list is empty, the peer's
+    /// certificate must <see href="../docs/reference/certificates.md#accepted-names">share a name</see> with this
+    /// node's certificate.</summary>
     /// <value>Empty by default. The list applies only to
     /// <see cref="FromCertificates(string, string, string)"/>.</value>
     public IList<string> PeerNames { get; } = [];
 
-    /// <summary>Gets or sets a value indicating whether the node also accepts nodes without a cluster key. Enable this
-    /// option only while you <see href="../docs/security.md#secure-a-running-cluster">secure a running cluster</see>,
-    /// because an attacker on the network can force unencrypted connections while it is enabled.</summary>
+    /// <summary>Gets or sets a value indicating whether the node also accepts nodes that have no cluster key. While
+    /// this option is enabled, an attacker on the network can force unencrypted connections. Enable it only while you
+    /// <see href="../docs/security.md#secure-a-running-cluster">secure a running cluster</see>.</summary>
     /// <value>False.</value>
     public bool AllowInsecurePeers { get; set; }
 

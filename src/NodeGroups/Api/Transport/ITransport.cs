@@ -20,8 +20,8 @@ public interface ITransport : IAsyncDisposable
     /// full.</returns>
     ValueTask SendAsync(NodeAddress to, ReadOnlyMemory<byte> frame, CancellationToken cancellationToken = default);
 
-    /// <summary>Receives the frames from all peers, in order with the signals about their connections. Only one caller
-    /// at a time can enumerate the stream.</summary>
+    /// <summary>Receives the frames from all peers and the signals about their connections, as one ordered stream. Only
+    /// one caller at a time can enumerate the stream.</summary>
     /// <param name="cancellationToken">Cancels the enumeration.</param>
     /// <returns>A stream that ends when the transport is disposed. The node keeps the memory of each frame, so the
     /// transport must never change or reuse it.</returns>

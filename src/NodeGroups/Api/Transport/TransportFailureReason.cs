@@ -34,7 +34,8 @@ public enum TransportFailureReason
     /// <summary>The other side rejected this node.</summary>
     RefusedByPeer = 9,
 
-    /// <summary>The peer advertises the address of another node, and does not respond at that address.</summary>
+    /// <summary>The peer advertises an address that belongs to another node, and the peer does not respond at that
+    /// address.</summary>
     AddressTaken = 10,
 
     /// <summary>The checksum of a frame was wrong. The connection was closed.</summary>

@@ -5,9 +5,9 @@ namespace NodeGroups;
 /// <summary>The immutable limits of a transport's frames, queues and connections.</summary>
 public sealed record TransportLimits
 {
-    /// <summary>Gets the maximum size of a frame, which limits a call's argument and its reply. A larger call fails,
-    /// and the node disconnects a peer that sends a larger frame, so give all nodes the same value. For a value below
-    /// 65 KiB, you must also lower the sizes for <see href="../docs/reference/options.md#large-messages">large
+    /// <summary>Gets the maximum size of a frame, in bytes. A call fails if its argument or its reply does not fit in a
+    /// frame. The node disconnects a peer that sends a larger frame, so give all nodes the same value. For a value
+    /// below 65 KiB, you must also lower the sizes for <see href="../docs/reference/options.md#large-messages">large
     /// messages</see>. The distributed cache needs at least 80 KiB.</summary>
     /// <value>1 MiB; at most <see cref="ProtocolLimits.MaximumFrameBytes"/>.</value>
     public int FrameBytes { get; init; } = ProtocolLimits.DefaultFrameBytes;
@@ -25,10 +25,11 @@ public sealed record TransportLimits
     /// <value>3 seconds.</value>
     public TimeSpan DialTimeout { get; init; } = TimeSpan.FromSeconds(3);
 
-    /// <summary>Gets how many bytes can be queued for sending to one peer. Calls have a separate queue of the same
-    /// size, so that they can overtake a stream of messages. When a queue is full, your calls to that peer wait.
-    /// Messages that the node only forwards are dropped, and the peer fetches them later. With the default, the queue
-    /// for messages is smaller in a <see href="../docs/reference/limits.md#memory">small heap</see>.</summary>
+    /// <summary>Gets how many bytes can be queued for sending to one peer. Calls and messages each have a queue of this
+    /// size, so that calls can overtake a stream of messages. When a queue is full, your calls to that peer wait.
+    /// Messages that the node only forwards are dropped instead, and the peer fetches them later. In a process with a
+    /// <see href="../docs/reference/limits.md#memory">small heap</see>, the default for the message queue is
+    /// lower.</summary>
     /// <value>8 MiB.</value>
     public int SendQueueBytes { get; init; } = 8 * 1024 * 1024;
 
@@ -37,8 +38,9 @@ public sealed record TransportLimits
     /// <value>1 MiB.</value>
     public int MembershipQueueBytes { get; init; } = 1024 * 1024;
 
-    /// <summary>Gets how many handshakes can be in progress at the same time. At the limit, a new connection is
-    /// rejected, or replaces the oldest pending handshake of the host that has the most.</summary>
+    /// <summary>Gets how many handshakes can be in progress at the same time. At the limit, the node either rejects a
+    /// new connection or cancels a pending handshake to make room. It cancels the oldest handshake of the IP address
+    /// that has the most pending handshakes.</summary>
     /// <value>512.</value>
     public int PendingHandshakes { get; init; } = 512;
 
@@ -60,13 +62,13 @@ public sealed record TransportLimits
     /// <value>4,096.</value>
     public int Connections { get; init; } = 4096;
 
-    /// <summary>Gets how long an idle connection stays open. The node reconnects when needed. The timeout applies to
-    /// the 32 most recently used connections, and other idle connections close after 20 s.</summary>
+    /// <summary>Gets how long an idle connection stays open. This timeout applies only to the 32 most recently used
+    /// connections. Other idle connections close after 20 s. The node reconnects when needed.</summary>
     /// <value>5 minutes.</value>
     public TimeSpan IdleTimeout { get; init; } = TimeSpan.FromMinutes(5);
 
-    /// <summary>Gets how long sending or receiving a frame can stall before the node closes the connection. An incoming
-    /// frame counts as stalled until another 16 KiB of it have arrived.</summary>
+    /// <summary>Gets how long sending or receiving a frame can stall before the node closes the connection. For an
+    /// incoming frame, the timeout restarts each time another 16 KiB have arrived.</summary>
     /// <value>10 seconds.</value>
     public TimeSpan WriteTimeout { get; init; } = TimeSpan.FromSeconds(10);
 
@@ -75,10 +77,10 @@ public sealed record TransportLimits
     /// <value>16,384.</value>
     public int ReceiveQueueFrames { get; init; } = 16_384;
 
-    /// <summary>Gets how many bytes of received frames can wait to be processed. Partly received frames can use the
-    /// same amount of memory in addition. If they use more, the node closes each connection on which a frame takes
-    /// longer than <c>WriteTimeout</c> to arrive. A <see href="../docs/reference/limits.md#memory">small heap</see>
-    /// lowers the default.</summary>
+    /// <summary>Gets how many bytes of received frames can wait to be processed. Partly received frames have a separate
+    /// limit of the same size. If that separate limit is exceeded, the node closes each connection on which a frame
+    /// takes longer than <c>WriteTimeout</c> to arrive. In a process with a
+    /// <see href="../docs/reference/limits.md#memory">small heap</see>, the default is lower.</summary>
     /// <remarks>Each connection can exceed this limit by the frames that it has just read.</remarks>
     /// <value>64 MiB.</value>
     public int ReceiveQueueBytes { get; init; } = 64 * 1024 * 1024;

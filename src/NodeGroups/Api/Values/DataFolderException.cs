@@ -1,8 +1,9 @@
 namespace NodeGroups.Values;
 
-/// <summary>Thrown if a node cannot use its <see cref="NodeOptions.DataFolder"/> at startup, because the folder is in
-/// use, cannot be read or written, belongs to another cluster, or has a newer format. The stored values are
+/// <summary>Thrown if a node cannot use its <see cref="NodeOptions.DataFolder"/> at startup. The stored values are
 /// unchanged.</summary>
+/// <remarks>The folder is in use, cannot be read or written, belongs to another cluster, or has a newer
+/// format.</remarks>
 public sealed class DataFolderException : IOException
 {
     /// <summary>Creates the exception with a general message.</summary>

@@ -2,7 +2,8 @@ using System.Diagnostics.CodeAnalysis;
 
 namespace NodeGroups.Values;
 
-/// <summary>A map of which every member of a group has a copy. The last writer of a key wins. Thread-safe.</summary>
+/// <summary>A map of shared values. Every member of the group has a copy, and the last write of a key wins.
+/// Thread-safe.</summary>
 /// <typeparam name="T">The values' type.</typeparam>
 /// <remarks>
 /// <para>Get one from <see cref="IGroup.GetValuesAsync"/>. Keys are case-sensitive.</para>

@@ -54,8 +54,8 @@ public static class OwnerExtensions
         CancellationToken cancellationToken = default) =>
         RunAsync(node, group, keys, work, options, hasProbation: false, cancellationToken);
 
-    /// <summary>Runs a job on one of the nodes that call this method with the same name, and moves the job when that
-    /// node leaves or fails.</summary>
+    /// <summary>Runs a job on only one of the nodes that call this method with the same name. If the node that runs the
+    /// job leaves or fails, another node takes the job over.</summary>
     /// <param name="node">The node.</param>
     /// <param name="name">The name of the job. The name is also used for the live group that the node joins, and as the
     /// group's only key.</param>

@@ -4,15 +4,16 @@ namespace NodeGroups.Owners;
 public sealed record OwnerOptions
 {
     /// <summary>Gets the number of group members that a node must see in order to
-    /// <see href="../docs/owners.md#require-a-majority">run its jobs</see>. The node counts itself, but not suspect
-    /// members, and checks every second that enough members respond.</summary>
+    /// <see href="../docs/owners.md#require-a-majority">run its jobs</see>. The number includes the node itself, and
+    /// excludes suspect members. The node checks every second that enough members respond.</summary>
     /// <value>1 by default, so each side of a network partition runs all jobs. At least 1.</value>
     /// <remarks>To let only one side of a partition continue, set this option to more than half of the largest number
     /// of members that ever run.</remarks>
     public int MinimumMembers { get; init; } = 1;
 
     /// <summary>Gets how long a <see href="../docs/owners.md#guarantees">cancelled job</see> may take to stop. After
-    /// this time, the next owner starts the job, and a node that is shutting down stops waiting for it.</summary>
+    /// this timeout, the next owner starts the job anyway. A node that is shutting down also waits no longer than this
+    /// timeout for the job.</summary>
     /// <value>30 seconds by default. Greater than zero, and at most one day.</value>
     /// <remarks>On all members, set this timeout higher than the job's longest step that cannot be cancelled.</remarks>
     public TimeSpan HandOverTimeout { get; init; } = TimeSpan.FromSeconds(30);

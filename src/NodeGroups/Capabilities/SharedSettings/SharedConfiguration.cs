@@ -5,8 +5,8 @@ namespace NodeGroups.Values;
 /// <summary>Provides the map of shared settings that <c>AddSharedConfiguration</c> applies.</summary>
 public static class SharedConfiguration
 {
-    /// <summary>Gets the map <c>configuration</c>, which holds the shared settings. Open the map in
-    /// <see cref="INode.All"/> to change settings from code.</summary>
+    /// <summary>Gets the map of shared values that holds the shared settings, named <c>configuration</c>. To change
+    /// settings from code, open this map in the group <see cref="INode.All"/>.</summary>
     /// <remarks>A key is a path such as <c>Limits:Max</c>. A JSON object or array defines several settings below its
     /// key, and those settings are accepted or rejected together.</remarks>
     public static ValueMap<JsonElement> Map { get; } = ValueMap.Create(ISettingJudge.Map, AnyJson.Default.JsonElement);

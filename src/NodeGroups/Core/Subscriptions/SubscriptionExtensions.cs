@@ -5,8 +5,8 @@ namespace NodeGroups;
 /// <summary>Provides additional ways to read a subscription.</summary>
 public static class SubscriptionExtensions
 {
-    /// <summary>Reads raw-byte messages directly from the subscription's buffer. Unlike <c>await foreach</c>, this
-    /// method allocates nothing for messages of up to 4 KiB that arrive in a stream.</summary>
+    /// <summary>Reads messages of raw bytes directly from the subscription's buffer. Unlike <c>await foreach</c>, this
+    /// method allocates no memory for a steady stream of messages of up to 4 KiB each.</summary>
     /// <param name="subscription">The subscription to read. If several loops read it, each message goes to only one of
     /// them.</param>
     /// <param name="handler">The callback that receives each message and its ID, one at a time, on the thread pool. The

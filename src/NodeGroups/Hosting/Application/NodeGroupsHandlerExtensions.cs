@@ -7,7 +7,7 @@ using NodeGroups.Runtime;
 namespace NodeGroups;
 
 /// <summary>Adds handlers and subscribers whose first parameter is resolved by dependency injection, in a new scope for
-/// each call or message. The application also needs <c>AddNodeGroups</c>, in any order.</summary>
+/// each call or message. Also call <c>AddNodeGroups</c>, before or after these methods.</summary>
 public static class NodeGroupsHandlerExtensions
 {
     /// <summary>Adds a handler for a method, such as

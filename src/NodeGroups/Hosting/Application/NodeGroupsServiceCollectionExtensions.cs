@@ -10,7 +10,8 @@ namespace NodeGroups;
 /// <summary>Registers a node for dependency injection.</summary>
 public static class NodeGroupsServiceCollectionExtensions
 {
-    /// <summary>Adds a node as the singletons <see cref="INode"/> and <see cref="NodeStarter"/>.</summary>
+    /// <summary>Adds a node to the application, and registers the singleton services <see cref="INode"/> and
+    /// <see cref="NodeStarter"/>.</summary>
     /// <param name="services">The service collection.</param>
     /// <param name="configure">Sets options. If you call this method several times, the callbacks run in that
     /// order.</param>

@@ -46,12 +46,12 @@ public sealed class NodeStarter : IAsyncDisposable, IDisposable
         return Node;
     }
 
-    /// <summary>Shuts the node down, or cancels its startup. A node that is shared with the host's service provider
-    /// keeps running.</summary>
+    /// <summary>Shuts the node down, or cancels its startup. If this starter shares its node with the host's service
+    /// provider, the node keeps running.</summary>
     /// <returns>A task that completes when the node has stopped.</returns>
     public async ValueTask DisposeAsync() => await Shared.RemoveContainerAsync(Setup).ConfigureAwait(false);
 
-    /// <summary>Blocks, as the disposal of a host does.</summary>
+    /// <summary>Does the same as <see cref="DisposeAsync"/>, and blocks until it has finished.</summary>
     [SuppressMessage("Design", "CA1063", Justification = "Only a container is meant to call it.")]
     void IDisposable.Dispose() => Shared.RemoveContainerAsync(Setup).GetAwaiter().GetResult();
 

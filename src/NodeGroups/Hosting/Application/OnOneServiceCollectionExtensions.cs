@@ -8,8 +8,8 @@ namespace NodeGroups;
 /// <summary>Adds hosted services that run on one instance of an application.</summary>
 public static class OnOneServiceCollectionExtensions
 {
-    /// <summary>Adds a hosted service that runs on only one instance at a time. The service moves to another instance
-    /// when that instance shuts down or fails.</summary>
+    /// <summary>Adds a hosted service that runs on only one instance at a time. If that instance shuts down or fails,
+    /// the service moves to another instance.</summary>
     /// <typeparam name="T">The hosted service. Do not also register it with <c>AddHostedService</c>.</typeparam>
     /// <param name="services">The service collection. The application also needs <c>AddNodeGroups</c>.</param>
     /// <param name="name">The name of the live group that the instances join. Keep the name when you rename the type.

@@ -8,8 +8,8 @@ namespace NodeGroups;
 /// <summary>Adds the cluster's shared settings to an application's configuration.</summary>
 public static class SharedConfigurationExtensions
 {
-    /// <summary>Lets the values of <see cref="SharedConfiguration.Map"/> override some sections of the configuration,
-    /// while the application runs.</summary>
+    /// <summary>Lets shared settings override the specified sections of the configuration while the application runs.
+    /// The settings are the values in <see cref="SharedConfiguration.Map"/>.</summary>
     /// <param name="builder">The application builder. Also call <c>AddNodeGroups</c>, before or after this
     /// method.</param>
     /// <param name="sections">The sections that members may change, such as <c>FeatureManagement</c> or
@@ -38,8 +38,8 @@ public static class SharedConfigurationExtensions
         return builder;
     }
 
-    /// <summary>Lets shared settings override some sections of the configuration, in an application that uses
-    /// <c>Host.CreateDefaultBuilder</c>, for example with a <c>Startup</c> class.</summary>
+    /// <summary>Lets shared settings override the specified sections of the configuration. Use this overload with
+    /// <c>Host.CreateDefaultBuilder</c>, for example in an application with a <c>Startup</c> class.</summary>
     /// <inheritdoc cref="AddSharedConfiguration(IHostApplicationBuilder, string[])"/>
     public static IHostBuilder AddSharedConfiguration(this IHostBuilder builder, params string[] sections)
     {

@@ -14,8 +14,8 @@ public static class NodeHost
     /// <summary>Gets the text that <c>--help</c> prints.</summary>
     public static string Usage => HostArguments.Usage;
 
-    /// <summary>Returns whether this process was started as a child node. Call this method first in <c>Main</c>, so
-    /// that <c>SpawnAsync</c> can start this program by default.</summary>
+    /// <summary>Returns whether this process was started as a child node. Call this method at the start of <c>Main</c>,
+    /// so that <c>SpawnAsync</c> can use this program as the default program for children.</summary>
     /// <param name="args">All arguments of the program.</param>
     /// <returns>True if <c>Main</c> must call <see cref="RunAsync(string[], NodeHostOptions, CancellationToken)"/> and
     /// return.</returns>
@@ -51,13 +51,15 @@ public static class NodeHost
         CancellationToken cancellationToken = default) =>
         RunAsync(args, new NodeHostOptions { OnStart = onStart }, cancellationToken);
 
-    /// <summary>Runs a node until SIGTERM, Ctrl-C, a closed terminal, an allowed remote request or the token shuts it
-    /// down gracefully. A child node also shuts down when its parent requests it or dies.</summary>
+    /// <summary>Runs a node until it is asked to stop, and then shuts it down gracefully.</summary>
     /// <param name="args">The program's arguments; see <see cref="Usage"/>.</param>
     /// <param name="options">The program's options.</param>
     /// <param name="cancellationToken">Shuts the node down.</param>
     /// <returns>The exit code; see <see cref="NodeExitCode"/>.</returns>
     /// <remarks>
+    /// <para>The node stops on SIGTERM, on Ctrl-C, when the terminal closes, on an allowed remote request, and when the
+    /// cancellation token is cancelled. A child node also stops when its parent requests it, and when its parent
+    /// dies.</para>
     /// A child uses standard input and output to communicate with its parent. <see cref="Console.Out"/> writes to
     /// standard error then, which the parent reads, too. When standard input ends, the process of a child exits within
     /// four seconds, even if this method has returned. <c>--stdin watch</c> has the same effect.

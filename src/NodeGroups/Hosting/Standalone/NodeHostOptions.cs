@@ -7,8 +7,8 @@ public sealed class NodeHostOptions
     /// <value>Null by default: none.</value>
     public Func<INode, CancellationToken, ValueTask>? OnStart { get; set; }
 
-    /// <summary>Gets the start actions by name. The parent or <c>--start</c> selects one of them, which runs after
-    /// <c>OnStart</c>.</summary>
+    /// <summary>Gets the start actions by name. The parent node or the argument <c>--start</c> selects one action. The
+    /// selected action runs after <c>OnStart</c>.</summary>
     /// <value>None by default.</value>
     public IDictionary<string, NodeStartAction> StartActions { get; init; } =
         new Dictionary<string, NodeStartAction>(StringComparer.Ordinal);

@@ -9,15 +9,16 @@ public sealed class SubscriberOptions<TService>
     /// <value><see cref="GroupName.All"/> by default.</value>
     public GroupName Group { get; set; } = GroupName.All;
 
-    /// <summary>Gets or sets a value indicating whether the subscriber also receives the messages that are
-    /// <see href="../docs/reference/delivery.md#history">older than the application</see>.</summary>
+    /// <summary>Gets or sets a value indicating whether the subscriber also receives messages that were
+    /// <see href="../docs/reference/delivery.md#history">published before the application started</see>.</summary>
     /// <value>False by default.</value>
     public bool IncludesHistory { get; set; }
 
     /// <summary>Gets or sets a callback that runs when messages
-    /// <see href="../docs/gossip.md#handle-missed-messages">were or may have been missed</see>. Use it to reload your
-    /// data. The callback gets its own scope, and never runs concurrently with the subscriber. If it throws, it is
-    /// retried after a delay. If messages were queued, it runs again after they have been processed.</summary>
+    /// <see href="../docs/gossip.md#handle-missed-messages">were or may have been missed</see>. Use the callback to
+    /// reload your data. It gets its own dependency injection scope, and never runs concurrently with the subscriber.
+    /// If the callback throws, it is retried after a delay. If messages were queued for the subscriber, the callback
+    /// runs again after the subscriber has processed them.</summary>
     /// <value>Null by default: losses are only logged and counted.</value>
     public Func<TService, LossReport, CancellationToken, Task>? OnLoss { get; set; }
 }
