@@ -23,7 +23,8 @@ public sealed class StrategyInventoryTests
             FormatException? wrong = Assert.Throws<FormatException>(() => GossipStrategies.Parse($"{name}(?)"));
             string text = wrong!.Message.EndsWith(" has no parameters.", StringComparison.Ordinal)
                 ? name
-                : wrong.Message.Split(' ')[^1].TrimEnd('.');
+                : wrong.Message.Split(' ').Last(word => word.StartsWith($"{name}(", StringComparison.Ordinal))
+                    .TrimEnd('.');
             Assert.That(manual, Does.Contain($"| `{text}` |"));
         }
     }
