@@ -37,7 +37,7 @@ internal static class RestPhase
             isHere ? Environment.WorkingSet >> 20 : null,
             isHere ? Math.Round(100 * cores, 1) : null);
         context.Log.Done(
-            $"an idle node has {report.Connections} connections and sends {report.BytesPerSecond} bytes a second");
+            $"an idle node has {report.Connections} connections and sends {report.BytesPerSecond} bytes per second");
         return report;
     }
 

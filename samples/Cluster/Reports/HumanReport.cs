@@ -102,11 +102,11 @@ internal static class HumanReport
             "connections",
             Number(rest.Connections),
             $"at most {rest.MostConnections} each, {rest.ConnectionsOpened} new");
-        table.AddRow("bytes sent a second", Number(rest.BytesPerSecond), "");
+        table.AddRow("bytes sent per second", Number(rest.BytesPerSecond), "");
         if (rest.HeapKiB is not null)
         {
             table.AddRow("memory", $"{rest.HeapKiB} KiB", $"{rest.ResidentMiB} MiB resident");
-            table.AddRow("processor", "", $"{Number(rest.CorePercent)} % of a core");
+            table.AddRow("CPU", "", $"{Number(rest.CorePercent)} % of a core");
         }
 
         return table;
