@@ -10,7 +10,10 @@ internal static class PartialFrames
     public static IEnumerable<T> Choose<T>(List<(T Owner, long Bytes, long Start)> frames, long limit, long deadline)
     {
         long held = frames.Sum(frame => frame.Bytes);
-        foreach ((T owner, long bytes, long start) in frames.OrderBy(frame => frame.Start))
+
+        // A frame has no start while its connection waits for this node's inbox. That delay is not the peer's.
+        IEnumerable<(T Owner, long Bytes, long Start)> started = frames.Where(frame => frame.Start != 0);
+        foreach ((T owner, long bytes, long start) in started.OrderBy(frame => frame.Start))
         {
             if (held <= limit || start > deadline)
             {

@@ -62,6 +62,14 @@ internal sealed class FrameReaderTests
         Assert.That(string.Join(' ', PartialFrames.Choose(frames, limit, deadline)), Is.EqualTo(expected));
     }
 
+    [Test]
+    public void Frame_that_waits_for_the_inbox_should_not_count_as_the_slowest()
+    {
+        List<(string Owner, long Bytes, long Start)> frames = [("waiting", 20, 0), ("slow", 20, 10)];
+
+        Assert.That(PartialFrames.Choose(frames, limit: 30, deadline: 50), Is.EqualTo(["slow"]));
+    }
+
     /// <summary>Reads a large frame whose bytes come by so many at a time, each time after nine seconds.</summary>
     /// <returns>For how many seconds there had been no progress, at each read after the first.</returns>
     private static async Task<int[]> WaitsAsync(int bytes, int reads)
