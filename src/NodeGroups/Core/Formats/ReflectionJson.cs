@@ -10,8 +10,8 @@ namespace NodeGroups;
 internal static class ReflectionJson
 {
     public const string Message =
-        "This overload uses reflection for JSON serialization. In trimmed or Native AOT applications, use the overload "
-        + "that takes JsonTypeInfo.";
+        "JSON metadata is found by reflection. "
+        + "Use the overload that takes JsonTypeInfo in trimmed or natively compiled programs.";
 
     /// <summary>The one resolver: options share cached metadata only if they have the same one.</summary>
     private static readonly DefaultJsonTypeInfoResolver s_resolver = new() { Modifiers = { PublicFields.Add } };
