@@ -82,6 +82,8 @@ internal sealed class GossipMembers
     /// <summary>Gets the strategy's bits for a member.</summary>
     public ref ulong StateOf(int index) => ref _states[index];
 
+    public void ClearStates() => Array.Clear(_states);
+
     /// <summary>Gets what is known of a member for fast streams.</summary>
     public ref StreamPeer StreamOf(int index) => ref (_streams ??= new StreamPeer[_members.Length])[index];
 

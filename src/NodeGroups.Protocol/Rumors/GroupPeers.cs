@@ -72,7 +72,12 @@ internal sealed class GroupPeers(GroupName group, NodeId self)
     }
 
     /// <summary>Discards the strategy's state of each member.</summary>
-    public void ClearStates()
+    /// <remarks>The state of flow control stays. Otherwise the bytes in flight would never leave the members' send
+    /// windows.</remarks>
+    public void ClearStates() => (_members ?? _former)?.ClearStates();
+
+    /// <summary>Discards everything that is known of each member, when the group ends on this node.</summary>
+    public void Clear()
     {
         _members = null;
         _former = null;
