@@ -46,7 +46,7 @@ public sealed class PageFailureTests
         using HttpResponseMessage answer = await web.Client.GetAsync("/cluster/state");
 
         Assert.That(answer.StatusCode, Is.EqualTo(HttpStatusCode.ServiceUnavailable));
-        Assert.That(await answer.Content.ReadAsStringAsync(), Is.EqualTo("The node of this application is not up."));
+        Assert.That(await answer.Content.ReadAsStringAsync(), Is.EqualTo("The application's node is not running."));
     }
 
     [Test]

@@ -30,8 +30,8 @@ public sealed class ClusterPageTests : BrowserFixture
         await Expect(page.Locator("#problems")).ToBeHiddenAsync();
 
         await web.StopAsync();
-        await Expect(sentence).ToContainTextAsync("No news since");
-        Assert.That(await page.TitleAsync(), Does.StartWith("No news since"));
+        await Expect(sentence).ToContainTextAsync("No updates since");
+        Assert.That(await page.TitleAsync(), Does.StartWith("No updates since"));
         Assert.That(await page.Locator("#icon").GetAttributeAsync("href"), Does.Not.Contain("%2312813f"));
     }
 

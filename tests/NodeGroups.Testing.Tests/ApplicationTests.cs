@@ -61,7 +61,9 @@ public sealed class ApplicationTests
 
         JoinFailedException refused = await Failure.OfAsync<JoinFailedException>(cluster.StartAsync(
             "stranger", host => host.Services.AddNodeGroups(options => options.ClusterId = "other")));
-        Assert.That(refused.Message, Does.Contain("cluster 'default' expected, this node has 'other'"));
+        Assert.That(
+            refused.Message,
+            Does.Contain("cluster 'default' was expected, but this node has the ClusterId 'other'"));
         Assert.That(hosts[0].Sees(), Is.EqualTo(["w1", "w2", "w3"]));
 
         static void NeedThree(IHostApplicationBuilder host) =>

@@ -88,7 +88,8 @@ internal sealed class DeadlineTests
             new TestHostSetup { KeepsSeeds = true }));
 
         Assert.That(failure.Message, Does.Contain(Path.GetFullPath("/nowhere/seeds"))
-            .And.Contain("It found no address.").And.Contain("It found an address without a host or port."));
+            .And.Contain("The source returned no addresses.")
+            .And.Contain("The source returned an address without a host or port."));
     });
 
     /// <returns>A task that completes when a call was cancelled.</returns>

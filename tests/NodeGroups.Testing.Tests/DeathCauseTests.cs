@@ -44,7 +44,7 @@ internal sealed class DeathCauseTests
 
             Assert.That(
                 cluster.FindEvents(EventIds.Deaths),
-                Has.Exactly(3).Items.And.All.Contains("dead: it did not answer"));
+                Has.Exactly(3).Items.And.All.Contains("dead: it did not respond"));
         });
 
     /// <summary>The tutorial sets this multiplier, so that a process can pause at a breakpoint.</summary>

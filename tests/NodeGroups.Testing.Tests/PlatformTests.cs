@@ -32,7 +32,7 @@ public sealed class PlatformTests
         {
             TestHost[] hosts = await cluster.StartManyAsync(2);
             TestHostSetup same = new() { Address = hosts[1].Address };
-            Assert.That(await CatchAsync(cluster.StartAsync("next", null, same)), Has.Message.Contains("w2 has"));
+            Assert.That(await CatchAsync(cluster.StartAsync("next", null, same)), Has.Message.Contains("w2 is using"));
             Assert.That(
                 await CatchAsync(cluster.StartAsync("next", null, new() { Address = default(NodeAddress) })),
                 Is.InstanceOf<ArgumentException>());
@@ -43,7 +43,7 @@ public sealed class PlatformTests
             await cluster.UntilWholeAsync();
             await hosts[0].PostAsync(hosts[1], "to the address");
             Assert.That(next.Mail(), Is.EqualTo(["to the address"]));
-            Assert.That(await CatchAsync(cluster.RestartAsync(hosts[1])), Has.Message.Contains("next has"));
+            Assert.That(await CatchAsync(cluster.RestartAsync(hosts[1])), Has.Message.Contains("next is using"));
 
             await cluster.StopAsync(next);
             cluster.Heal();

@@ -98,7 +98,7 @@ public sealed class RealTimeTests
 
         TimeoutException failure = await Failure.OfAsync<TimeoutException>(cluster.DisposeAsync().AsTask());
 
-        Assert.That(failure.Message, Does.StartWith("The host w1 has not stopped"));
+        Assert.That(failure.Message, Does.StartWith("The host w1 did not stop"));
     }
 
     [Test]

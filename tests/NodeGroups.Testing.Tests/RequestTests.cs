@@ -39,7 +39,7 @@ public sealed class RequestTests
 
     [TestCaseSource(nameof(Untransportable))]
     public void Argument_that_would_change_should_be_refused(Action run) =>
-        Assert.That(() => run(), Throws.ArgumentException.With.Message.Contains("cannot travel as JSON"));
+        Assert.That(() => run(), Throws.ArgumentException.With.Message.Contains("cannot be passed as JSON"));
 
     [Test]
     public Task Plain_values_should_arrive() => TestCluster.RunAsync(

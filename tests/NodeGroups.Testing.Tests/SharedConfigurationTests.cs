@@ -30,7 +30,7 @@ public sealed class SharedConfigurationTests
             cluster.Kill(two);
             await cluster.RestartAsync(two);
             Assert.That((Read(two).Min, Read(two).Max), Is.EqualTo((0, 100)));
-            Assert.That(cluster.Transcript, Has.Some.Contains("Limits:Min is left out"));
+            Assert.That(cluster.Transcript, Has.Some.Match(@"rejected the \w+ of the shared setting Limits:Min\."));
 
             await cluster.StopAsync(two);
         });

@@ -26,7 +26,9 @@ internal sealed class TooFewMembersTests
             await cluster.DelayAsync(Seconds(0.01));
 
             JoinFailedException failure = (JoinFailedException)starting.Exception!.InnerException!;
-            Assert.That(failure.Message, Does.StartWith("Found 2 of 3 members (MinimumMembers, this node included)"));
+            Assert.That(
+                failure.Message,
+                Does.StartWith("Found only 2 of the 3 required members (MinimumMembers, including this node)"));
             Assert.That(failure.Seeds, Is.EqualTo([absent]));
             Assert.That(cluster.Transcript, Has.Some.Contains("left the cluster. Members in view: 1."));
         });

@@ -27,21 +27,21 @@ internal sealed class ArgumentTests
         Assert.That(string.Join(' ', arguments[0], arguments[1], arguments[2]).TrimEnd(), Is.EqualTo(values));
     }
 
-    [TestCase("values set map --jsno 1", "--jsno is no option. Try nodegroups values set --help.")]
-    [TestCase("values set map key --json=1", "--json takes no value.")]
+    [TestCase("values set map --jsno 1", "--jsno is not an option. Try nodegroups values set --help.")]
+    [TestCase("values set map key --json=1", "--json does not take a value.")]
     [TestCase("status --node", "--node needs a value.")]
-    [TestCase("status --node a:1 --node b:1", "--node is given twice.")]
-    [TestCase("status --all", "status takes no --all.")]
+    [TestCase("status --node a:1 --node b:1", "--node was specified more than once.")]
+    [TestCase("status --all", "The command 'status' does not accept --all.")]
     [TestCase("cache clear --prefix= --json", "--prefix is empty.")]
     [TestCase("cache clear --prefix --json", "--prefix needs a value.")]
     [TestCase("cache clear --prefix --timeout=9", "--prefix needs a value.")]
-    [TestCase("cache clear pages:", "'pages:' is not expected. Try nodegroups cache clear --help.")]
-    [TestCase("call web-1", "Write: nodegroups call NODE|GROUP METHOD [JSON]")]
-    [TestCase("call --group shop", "Write: nodegroups call METHOD [JSON]")]
-    [TestCase("cache claer --all", "Write: nodegroups cache clear.")]
-    [TestCase("call --group shop web-1 count 1", "'1' is not expected.")]
-    [TestCase("web-1 call web-2 count", "'web-1' is not expected.")]
-    [TestCase("stauts", "'stauts' is no command.")]
+    [TestCase("cache clear pages:", "Unexpected argument 'pages:'. Try nodegroups cache clear --help.")]
+    [TestCase("call web-1", "Usage: nodegroups call NODE|GROUP METHOD [JSON]")]
+    [TestCase("call --group shop", "Usage: nodegroups call METHOD [JSON]")]
+    [TestCase("cache claer --all", "Usage: nodegroups cache clear.")]
+    [TestCase("call --group shop web-1 count 1", "Unexpected argument '1'.")]
+    [TestCase("web-1 call web-2 count", "Unexpected argument 'web-1'.")]
+    [TestCase("stauts", "'stauts' is not a command.")]
     public void Wrong_line_should_name_its_fault(string line, string problem) => Assert.That(
         () => new Arguments(line.Split(' '), s_nothing.GetValueOrDefault), Throws.TypeOf<ToolException>().With.Message.StartsWith(problem));
 

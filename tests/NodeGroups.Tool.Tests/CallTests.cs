@@ -143,7 +143,9 @@ public sealed class CallTests
         using (Assert.EnterMultipleScope())
         {
             Assert.That(failed.ExitCode, Is.EqualTo(1));
-            Assert.That(failed.Error, Does.Match($"^web-2 at {cluster[1].Address} failed .*s ago: it .*[^.][.]\\s*$"));
+            Assert.That(failed.Error, Does.Match(
+                $"^web-2 at {cluster[1].Address} failed .*s ago: "
+                + @"nothing listens at its address, so its process has probably ended[.]\s*$"));
             Assert.That(left.ExitCode, Is.EqualTo(1));
             Assert.That(left.Error, Does.Match($"^web-3 at {cluster[2].Address} left .*s ago[.]\\s*$"));
         }
@@ -151,9 +153,9 @@ public sealed class CallTests
 
     [TestCase("ping web-3", "There is no node 'web-3'.")]
     [TestCase("call web-3 test.double 1", "There is no node or group 'web-3'.")]
-    [TestCase("call --group none test.double 1", "The queried node knows no group 'none'.")]
-    [TestCase("members --group none", "The queried node knows no group 'none'.")]
-    [TestCase("send none test.news 1", "The queried node knows no group 'none'.")]
+    [TestCase("call --group none test.double 1", "The queried node does not know the group 'none'.")]
+    [TestCase("members --group none", "The queried node does not know the group 'none'.")]
+    [TestCase("send none test.news 1", "The queried node does not know the group 'none'.")]
     [TestCase("call all test.nobody 1", "")]
     [TestCase("call web-2 nobody.double 1", "")]
     public async Task Unknown_names_should_be_wrong_usage(string line, string expected)
@@ -242,9 +244,11 @@ public sealed class CallTests
         using (Assert.EnterMultipleScope())
         {
             Assert.That(refused.ExitCode, Is.EqualTo(4));
-            Assert.That(refused.Output, Does.Match(@"^web-\d: This node does not allow it .*AllowRemoteStop"));
+            Assert.That(
+                refused.Output,
+                Does.Match(@"^web-\d: This node does not allow the request, .*AllowRemoteStop"));
             Assert.That(stopped.ExitCode, Is.Zero);
-            Assert.That(stopped.Output, Does.Contain("leaves the cluster"));
+            Assert.That(stopped.Output, Does.Contain("is leaving the cluster"));
         }
     }
 }

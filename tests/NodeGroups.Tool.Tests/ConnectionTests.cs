@@ -46,9 +46,9 @@ public sealed class ConnectionTests
         {
             Assert.That(other.ExitCode, Is.EqualTo(4));
             Assert.That(other.Error, Does.StartWith(
-                $"{cluster[0].Address} belongs to the cluster 'default'. Name that with --cluster."));
+                $"{cluster[0].Address} belongs to the cluster 'default'. Pass that ID with --cluster."));
             Assert.That(gone.ExitCode, Is.EqualTo(3));
-            Assert.That(gone.Error, Does.StartWith($"Nothing listens at {cluster[0].Address}."));
+            Assert.That(gone.Error, Does.StartWith($"Nothing is listening at {cluster[0].Address}."));
         }
     }
 

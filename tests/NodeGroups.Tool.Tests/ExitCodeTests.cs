@@ -56,6 +56,6 @@ public sealed class ExitCodeTests
 
         Assert.That(table.Lines[1], Does.StartWith("Failed"));
         Assert.That((table.ExitCode, json.ExitCode), Is.EqualTo((0, 0)));
-        Assert.That(help.Output, Does.Contain("members only lists: it ends with 0"));
+        Assert.That(help.Output, Does.Contain("'members' exits with 0 even if some members have failed"));
     }
 }

@@ -52,9 +52,9 @@ public sealed class KeyTests
         Assert.That(run.Output, Is.Empty);
     }
 
-    [TestCase("key", "Write: nodegroups key new|show. Try nodegroups key --help.")]
-    [TestCase("key show", "Write: nodegroups key show FILE")]
-    [TestCase("key new file", "'file' is not expected. Try nodegroups key new --help.")]
+    [TestCase("key", "Usage: nodegroups key new|show. Try nodegroups key --help.")]
+    [TestCase("key show", "Usage: nodegroups key show FILE")]
+    [TestCase("key new file", "Unexpected argument 'file'. Try nodegroups key new --help.")]
     public async Task Wrong_usage_should_show_the_right_one(string line, string usage)
     {
         ToolRun run = await ToolRun.OfAsync(s_nothing, line.Split(' '));

@@ -44,8 +44,8 @@ public sealed class OutputTests
 
     [Platform("Linux")]
     [TestCase("key new >/dev/full", 5, "The output cannot be written: No space left on device.\n")]
-    [TestCase("key new >&-", 5, "The output cannot be written: It is closed.\n")]
-    [TestCase("key new <&- >&-", 5, "The output cannot be written: It is closed.\n")]
+    [TestCase("key new >&-", 5, "The output cannot be written: The stream is closed.\n")]
+    [TestCase("key new <&- >&-", 5, "The output cannot be written: The stream is closed.\n")]
     [TestCase("key new 1</dev/null", 5, "The output cannot be written: Bad file descriptor.\n")]
     [TestCase("key new >/dev/full 2>&1", 5, "")]
     [TestCase("nonsense 2>/dev/full", 2, "")]

@@ -24,7 +24,9 @@ public sealed class ReportTests
             Assert.That(whole.Lines, Is.EqualTo(new[] { "All 3 nodes are up (as web-1 sees it)", "All run 2.4.0" }));
             Assert.That(torn.ExitCode, Is.EqualTo(1));
             Assert.That(torn.Lines[0], Is.EqualTo("1 of 3 nodes has failed (as web-1 sees it)"));
-            Assert.That(torn.Lines[1], Does.Match(@"^  web-3 at [\d.:]+, failed for [\d.]+ m?s: it \w+[^.]+$"));
+            Assert.That(torn.Lines[1], Does.Match(
+                @"^  web-3 at [\d.:]+, failed for [\d.]+ m?s: "
+                + "nothing listens at its address, so its process has probably ended$"));
             Assert.That(json.ExitCode, Is.EqualTo(1));
             Assert.That(json.Json.Single().GetProperty("summary").GetString(), Is.EqualTo(summary));
         }
@@ -36,7 +38,7 @@ public sealed class ReportTests
         TaskCompletionSource logged = new(TaskCreationOptions.RunContinuationsAsynchronously);
         using FakeLoggers loggers = new(line =>
         {
-            if (line.Contains("cluster 'default' expected", StringComparison.Ordinal))
+            if (line.Contains("cluster 'default' was expected", StringComparison.Ordinal))
             {
                 logged.TrySetResult();
             }
@@ -51,7 +53,8 @@ public sealed class ReportTests
         Assert.That(refused.ExitCode, Is.EqualTo(4));
         Assert.That(status.ExitCode, Is.Zero);
         Assert.That(status.Lines[1], Does.Match(
-            @"^No connection to 127\.0\.0\.1 [\d.]+ m?s ago \(1 ×\): cluster 'default' expected, the node that "));
+            @"^A connection with 127\.0\.0\.1 failed [\d.]+ m?s ago \(1 ×\): "
+            + "cluster 'default' was expected, but the connecting node "));
     }
 
     [Test]
@@ -138,7 +141,7 @@ public sealed class ReportTests
         await interrupt.CancelAsync();
         await watching;
 
-        Assert.That(lost, Does.StartWith("No news since"));
+        Assert.That(lost, Does.StartWith("No updates since"));
         Assert.That(back, Is.EqualTo($"web-1 at {address} has restarted."));
     }
 

@@ -12,7 +12,7 @@ public sealed class SettingEffectTests
     [TestCase("Limits:Admins", "[]", "'Limits:Admins:0': \"ann\" -> nothing")]
     [TestCase("Limits:Wait", "30", "\"00:00:10\" -> \"30\", which means 30 days")]
     [TestCase("Limits:Max", "null", "\"10\" -> nothing, which means 0")]
-    [TestCase("Limits:Sub:Port", "\"44x\"", "which means nothing, because it is no Int32")]
+    [TestCase("Limits:Sub:Port", "\"44x\"", "which means nothing, because it is not a valid Int32")]
     [TestCase("Limits:Until", "\"01.02.2027\"", "which means 2 January 2027")]
     [TestCase("FeatureManagement:Lvie", "false", ":Lvie': nothing -> \"False\" (no source had this path)")]
     [TestCase("FeatureManagement: Live", "false", ": Live': nothing -> \"False\" (no source had this path)")]
@@ -28,7 +28,7 @@ public sealed class SettingEffectTests
         Assert.That((run.ExitCode, run.Lines[1][..7]), Is.EqualTo((0, "Copied:")));
     }
 
-    [TestCase("Limits:Mxa", "5", "No options and no flags read 'Limits:Mxa'.")]
+    [TestCase("Limits:Mxa", "5", "No options or feature flags read 'Limits:Mxa'.")]
     [TestCase("Limits:Mxa", "null", "read 'Limits:Mxa'. Check the spelling, unless")]
     [TestCase("Limits:Mxa", "[0,1,2,3,4,5,6]", "'Limits:Mxa:4' and 2 more.")]
     [TestCase("Limits:Sub__X", "5", "read 'Limits:Sub__X'.")]
@@ -36,9 +36,9 @@ public sealed class SettingEffectTests
     [TestCase("FeatureManagement:Live", """{"enabled":false}""", "read 'FeatureManagement:Live:enabled'.")]
     [TestCase("FeatureManagement:B", "true", "under feature_management hides")]
     [TestCase("Limits:Admins", "\"ann,bob\"", "expect an array or an object at 'Limits:Admins'")]
-    [TestCase("Limits:Sub:Fixed", "5", "overrides 'Limits:Sub:Fixed'.")]
-    [TestCase("Limits:Sub", "null", "overrides 'Limits:Sub:Fixed'.")]
-    [TestCase(Listed, """[{"id":"B","enabled":true}]""", $"mixed with '{Listed}:1:enabled', '{Listed}:1:id'.", 2)]
+    [TestCase("Limits:Sub:Fixed", "5", "The change to 'Limits:Sub:Fixed' is overridden")]
+    [TestCase("Limits:Sub", "null", "The change to 'Limits:Sub:Fixed' is overridden")]
+    [TestCase(Listed, """[{"id":"B","enabled":true}]""", $"also contains '{Listed}:1:enabled', '{Listed}:1:id'.", 2)]
     public async Task Write_that_misses_its_aim_should_be_warned_of(
         string key, string json, string warning, int warnings = 1)
     {
@@ -77,7 +77,7 @@ public sealed class SettingEffectTests
         ToolRun emptied = await shop.SetAsync(Listed, "[]");
 
         Assert.That(merged.Output, Does.Not.Contain("Warning"));
-        Assert.That(emptied.Output, Does.Contain("removes no flag of another source"));
+        Assert.That(emptied.Output, Does.Contain("does not remove the flags of other configuration sources"));
     }
 
     [Test]
@@ -112,7 +112,7 @@ public sealed class SettingEffectTests
 
         ToolRun run = await shop.SetAsync(key, json, "--json");
 
-        Assert.That(run.Output + run.Error, Does.Contain("It shares only").And.Not.Contain("secret"));
+        Assert.That(run.Output + run.Error, Does.Contain("it shares only").And.Not.Contain("secret"));
     }
 
     [Test]

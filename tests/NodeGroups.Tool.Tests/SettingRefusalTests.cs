@@ -21,9 +21,9 @@ public sealed class SettingRefusalTests
 
         Assert.That((good.ExitCode, wrong.ExitCode, table.ExitCode), Is.EqualTo((0, 1, 0)));
         Assert.That(good.Output, Does.Contain("Effect on shop:").And.Contain("\"10\" -> \"20\""));
-        Assert.That(wrong.Error, Does.StartWith("shop does not apply the change").And.Contain("Max is negative."));
+        Assert.That(wrong.Error, Does.StartWith("shop did not apply the change").And.Contain("Max is negative."));
         Assert.That(unmarked.Lines[0], Does.EndWith("VALUE"));
-        Assert.That(table.Output, Does.Contain("REFUSED BY").And.Contain("Max is negative."));
+        Assert.That(table.Output, Does.Contain("REJECTED BY").And.Contain("Max is negative."));
         Assert.That(json.Json.Single().GetProperty("refusal").GetString(), Does.StartWith("shop: "));
     }
 
@@ -62,7 +62,7 @@ public sealed class SettingRefusalTests
 
         ToolRun run = await ToolRun.OfAsync(cluster[0], [.. s_setMax, "-1"]);
 
-        Assert.That(run.Lines[^1], Does.EndWith("so the change is not checked."));
+        Assert.That(run.Lines[^1], Does.EndWith("so the change was not validated."));
         Assert.That(run.ExitCode, Is.Zero);
     }
 

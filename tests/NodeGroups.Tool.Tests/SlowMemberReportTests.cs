@@ -16,7 +16,7 @@ internal sealed class SlowMemberReportTests
 
         ToolRun run = await ToolRun.OfAsync(cluster[0], "status");
 
-        Assert.That(run.Lines, Has.Member("web-2 is slow; check its processor, its thread pool and its link."));
+        Assert.That(run.Lines, Has.Member("web-2 is slow. Check its CPU, its thread pool and its network."));
         Assert.That(run.ExitCode, Is.Zero);
         Assert.That((await ToolRun.OfAsync(cluster[0], "members")).Lines, Has.One.Match("^Slow +web-2"));
     }

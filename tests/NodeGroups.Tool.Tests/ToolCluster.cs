@@ -1,6 +1,8 @@
 namespace NodeGroups.Tool.Tests;
 
 /// <summary>Nodes on loopback. They notice failures within a second.</summary>
+/// <remarks>With <see cref="TolerantOptions"/>, a node does not act on silence or on another node's report until it has
+/// found the port closed itself. So the cause of an aborted node's death is always the closed port.</remarks>
 internal sealed class ToolCluster : IAsyncDisposable
 {
     private readonly List<Node> _nodes = [];

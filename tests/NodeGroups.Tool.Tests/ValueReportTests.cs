@@ -75,10 +75,10 @@ public sealed class ValueReportTests
             }));
             Assert.That(failing.Lines[2..], Is.EqualTo(new[]
             {
-                "Values of all: 1, the same on 2 of 2 nodes, stored on 0; 1 disk fails",
+                "Values of all: 1, the same on 2 of 2 nodes, stored on 0; 1 failing disk",
                 "Values of orders: 1, the same on 1 of 1 node, stored on 0",
                 "bare cannot write to its data folder: No space left on device",
-                "web-1 rejects 2 shared settings; see its log.",
+                "web-1 rejects 2 shared settings. See its log.",
             }));
             Assert.That(failing.ExitCode, Is.Zero);
             Assert.That(json.Output, Does.Contain("agreeingCount").And.Not.Contain("private"));

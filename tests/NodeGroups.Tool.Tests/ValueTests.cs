@@ -94,7 +94,7 @@ public sealed class ValueTests
         using (Assert.EnterMultipleScope())
         {
             Assert.That(limits.GetValueOrDefault("eu", 0), Is.EqualTo(7));
-            Assert.That((set.ExitCode, set.Lines[1]), Is.EqualTo((1, "Copied: not confirmed")));
+            Assert.That((set.ExitCode, set.Lines[1]), Is.EqualTo((1, "Copied: not acknowledged")));
             Assert.That((get.ExitCode, get.Output.Trim()), Is.EqualTo((0, "5")));
             Assert.That(inAll.ExitCode, Is.EqualTo(1));
             Assert.That(unknown.ExitCode, Is.EqualTo(2));
@@ -133,7 +133,7 @@ public sealed class ValueTests
                 Is.EqualTo(new[] { "Copied: no (no other member in view keeps values)", "Stored: yes" }));
             Assert.That(failed.ExitCode, Is.EqualTo(1));
             Assert.That(failed.Json.Single().GetProperty("isStored").GetBoolean(), Is.False);
-            Assert.That(failed.JsonError.GetProperty("error").GetString(), Does.Contain("has taken effect on bare"));
+            Assert.That(failed.JsonError.GetProperty("error").GetString(), Does.Contain("took effect on bare"));
             Assert.That(get.Lines, Is.EqualTo(new[] { "2" }));
         }
     }
@@ -153,9 +153,9 @@ public sealed class ValueTests
 
         using (Assert.EnterMultipleScope())
         {
-            Assert.That(set.Lines[^1], Does.StartWith("The copy of bare is incomplete"));
+            Assert.That(set.Lines[^1], Does.StartWith("bare has an incomplete copy of the values"));
             Assert.That(reads.Select(run => run.ExitCode), Is.All.EqualTo(3));
-            Assert.That(reads.Select(run => run.Error), Is.All.StartWith("The copy of bare is incomplete"));
+            Assert.That(reads.Select(run => run.Error), Is.All.StartWith("bare has an incomplete copy of the values"));
             Assert.That(reads.Select(run => run.Lines.Length), Is.EqualTo(new[] { 2, 2, 1, 0 }));
         }
     }
@@ -179,7 +179,7 @@ public sealed class ValueTests
                 keys.Json.Select(entry => entry.GetProperty("key").GetString()),
                 Is.EqualTo(names.Select(name => name + padding)));
             Assert.That(set.ExitCode, Is.EqualTo(4));
-            Assert.That(set.Error, Does.Contain("at most 16,384"));
+            Assert.That(set.Error, Does.Contain("the limits are 16,384"));
         }
     }
 
@@ -221,7 +221,7 @@ public sealed class ValueTests
             Assert.That((raw.ExitCode, raw.Output), Is.EqualTo((1, "")));
             Assert.That(table.Lines, Has.Length.EqualTo(3).And.None.Matches<string>(line => line.Any(char.IsControl)));
             Assert.That(json.Json[0].GetProperty("key").GetString(), Is.EqualTo(key));
-            Assert.That(json.Json[1].GetProperty("error").GetString(), Is.EqualTo("The value is no JSON."));
+            Assert.That(json.Json[1].GetProperty("error").GetString(), Is.EqualTo("The value is not valid JSON."));
         }
     }
 
@@ -233,12 +233,12 @@ public sealed class ValueTests
         [
             ([], "list|get|set|remove"),
             (["drop", "limits"], "list|get|set|remove"),
-            (["get", "limits"], "Write: nodegroups values get MAP KEY"),
-            (["list", "limits", "eu"], "'eu' is not expected. Try nodegroups values list --help."),
-            (["set", "limits", "eu", "high"], "a text needs quotes of its own"),
-            (["set", "limits", "eu", "True"], "This is no JSON: True (JSON writes true)"),
-            (["set", "two words", "eu", "1"], "MAP is a name"),
-            (["set", "nodegroups.tags", "eu", "1"], "are the library's"),
+            (["get", "limits"], "Usage: nodegroups values get MAP KEY"),
+            (["list", "limits", "eu"], "Unexpected argument 'eu'. Try nodegroups values list --help."),
+            (["set", "limits", "eu", "high"], "a string needs its own double quotes"),
+            (["set", "limits", "eu", "True"], "The argument is not valid JSON: True (in JSON, write true)"),
+            (["set", "two words", "eu", "1"], "MAP must be a name"),
+            (["set", "nodegroups.tags", "eu", "1"], "are reserved"),
             (["set", "limits", "", "1"], "1 to 256 bytes"),
             (["set", "limits", new string('ä', 129), "1"], "1 to 256 bytes"),
             (["set", "limits", "eu", new string('1', 32_769)], "at most 32768"),

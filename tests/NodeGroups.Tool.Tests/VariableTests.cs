@@ -28,8 +28,8 @@ internal sealed class VariableTests
     }
 
     [TestCase("NodeGroups__Security__Key", "", "NodeGroups:Security:Key is empty")]
-    [TestCase("NodeGroups__Security__CertificateFile", "a.crt", "has CertificateFile: set either")]
-    [TestCase("NODEGROUPS_CLUSTER", "a b", "NODEGROUPS_CLUSTER is a name")]
+    [TestCase("NodeGroups__Security__CertificateFile", "a.crt", "has CertificateFile. Set either")]
+    [TestCase("NODEGROUPS_CLUSTER", "a b", "NODEGROUPS_CLUSTER must be a name")]
     public async Task Wrong_variable_should_be_named(string variable, string value, string problem)
     {
         await using Node node = await Node.StartAsync(new NodeOptions());

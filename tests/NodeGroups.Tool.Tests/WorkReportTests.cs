@@ -13,7 +13,7 @@ internal sealed class WorkReportTests
 
         ToolRun run = await ToolRun.OfAsync(cluster[1], "status");
 
-        Assert.That(run.Lines, Has.Member("Work keeps failing on web-2: report; see its log."));
+        Assert.That(run.Lines, Has.Member("Jobs keep failing on web-2: report. See its log."));
     }
 
     private sealed record Work(GroupName Group, bool KeepsFailing) : IOwnedWork

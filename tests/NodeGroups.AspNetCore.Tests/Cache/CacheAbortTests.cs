@@ -8,7 +8,7 @@ namespace NodeGroups.AspNetCore.Tests;
 /// <summary>Callers of a cache whose node ends. No tick follows, so no time-out would end their wait.</summary>
 internal sealed class CacheAbortTests
 {
-    private const string Stopped = "The distributed cache has stopped with its node.";
+    private const string Stopped = "The distributed cache is unavailable, because its node has stopped.";
 
     [Test]
     public Task Abort_should_fail_a_write_that_waits_and_later_reads() => TestCluster.RunAsync(1, static async cluster =>

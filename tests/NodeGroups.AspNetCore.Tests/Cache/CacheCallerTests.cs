@@ -47,7 +47,7 @@ internal sealed class CacheCallerTests
 
         await host.Get<IDistributedCache>().SetAsync("larger", new byte[700_000]);
         await cluster.DelayAsync(TimeSpan.FromSeconds(1));
-        const string Warning = "The distributed cache is full, and evicts entries.";
+        const string Warning = "The distributed cache is full, and is evicting entries.";
         Assert.That(await CheckAsync(), Is.EqualTo((HealthStatus.Healthy, Warning)));
 
         async Task<(HealthStatus, string?)> CheckAsync()

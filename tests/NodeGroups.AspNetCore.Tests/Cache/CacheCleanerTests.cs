@@ -58,7 +58,8 @@ internal sealed class CacheCleanerTests
         Assert.That(await small.Get<INodeGroupsCacheCleaner>().ClearAllAsync(), Is.EqualTo(3));
 
         await ExpectAsync(cluster, null);
-        await cluster.UntilAsync(() => cluster.Transcript.Count(static line => line.Contains("removes all entries")) == 2);
+        await cluster.UntilAsync(
+            () => cluster.Transcript.Count(static line => line.Contains("is removing all entries")) == 2);
     });
 
     [Test]
@@ -90,7 +91,8 @@ internal sealed class CacheCleanerTests
 
         await Assert.ThatAsync(
             () => a.Get<INodeGroupsCacheCleaner>().ClearAsync(Key),
-            Throws.InvalidOperationException.With.Message.Match(@"removed 1 entries.* old at \S+ is too old.* web1 at \S+ does not answer"));
+            Throws.InvalidOperationException.With.Message.Match(
+                @"removed 1 entries.* old at \S+ is too old.* web1 at \S+ did not respond"));
 
         await cluster.DelayAsync(Seconds(5));
         Assert.That(await Cache(frozen).GetAsync(Key), Is.Null);

@@ -53,7 +53,9 @@ internal sealed class CacheDeploymentTests
             CacheInquiry inquiry = new((await (await starting).Get<CacheStarter>().Replica).Node, "default");
             Assert.That((await inquiry.SurveyAsync(CancellationToken.None)).Instances.Count(static one => one.Size?.IsCopyIncomplete == true), Is.EqualTo(1));
             await cluster.DelayAsync(CacheLimits.Warning);
-            Assert.That(cluster.Transcript, Has.One.Contains("web1 warning: The copy of the distributed cache is incomplete"));
+            Assert.That(
+                cluster.Transcript,
+                Has.One.Contains("web1 warning: This instance's copy of the distributed cache is incomplete"));
             Assert.That((await health.CheckHealthAsync()).Entries["nodegroups-cache"].Description, Is.Null);
         });
 

@@ -36,7 +36,7 @@ internal sealed class CacheRecoveryTests
                 await cluster.DelayAsync(Seconds(0.05));
             }
 
-            Assert.That(cluster.Transcript, Has.One.Contains("web2 info: The distributed cache keeps up"));
+            Assert.That(cluster.Transcript, Has.One.Contains("web2 info: The distributed cache is keeping up"));
             Assert.That(longest, Is.LessThan(Seconds(0.02)));
         });
 

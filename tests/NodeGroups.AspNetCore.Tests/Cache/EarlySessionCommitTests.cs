@@ -89,7 +89,7 @@ internal sealed class EarlySessionCommitTests
 
         IReadOnlyList<FakeLogRecord> lines = application.Services.GetFakeLogCollector().GetSnapshot();
         Assert.That(lines.Single(static line => line.Id.Id == 1977).Exception, Is.TypeOf<TimeoutException>());
-        Assert.That(lines.Single(static line => line.Id.Id == 1978).Message, Does.StartWith("2 further"));
+        Assert.That(lines.Single(static line => line.Id.Id == 1978).Message, Does.StartWith("Suppressed 2 similar"));
     }
 
     private sealed class CacheThatFailsOnce()

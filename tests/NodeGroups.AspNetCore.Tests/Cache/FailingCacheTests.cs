@@ -26,7 +26,7 @@ internal sealed class FailingCacheTests
             await cluster.UntilAsync(() => wasServing.Count >= 3, Seconds(2));
 
             Assert.That(wasServing[..3], Is.EqualTo([true, false, true]));
-            Assert.That(cluster.Transcript, Has.One.Contains("following the distributed cache"));
+            Assert.That(cluster.Transcript, Has.One.Contains("fetching changes to the distributed cache"));
 
             async ValueTask<Page> AnswerAsync(Pull pull, CallContext call, CancellationToken cancellationToken)
             {

@@ -120,8 +120,8 @@ internal sealed class SickCacheTests
             c.Lag = TimeSpan.Zero;
             await cluster.DelayAsync(Seconds(25));
             Assert.That(await CheckHealthAsync(c), Is.EqualTo(HealthStatus.Healthy));
-            Assert.That(cluster.Transcript, Has.One.Contains("web2 info: Other instances find this one slow"));
-            Assert.That(cluster.Transcript, Has.One.Contains("web2 info: The distributed cache keeps up"));
+            Assert.That(cluster.Transcript, Has.One.Contains("web2 info: Other instances consider this instance slow"));
+            Assert.That(cluster.Transcript, Has.One.Contains("web2 info: The distributed cache is keeping up"));
         });
 
     [Test]

@@ -152,7 +152,7 @@ internal sealed class HostingTableTests(string name, bool isNodeFirst)
         HostApplicationBuilder builder = CreateBuilder();
         builder.Services.AddNodeGroups(options => options.Listen = old.Address).AddFakeLogging(logs => logs.OutputSink = line =>
         {
-            if (line.Contains("may still be stopping", StringComparison.Ordinal))
+            if (line.Contains("may still be shutting down", StringComparison.Ordinal))
             {
                 waits.TrySetResult();
             }

@@ -29,7 +29,7 @@ internal sealed class ProgramTests
 
         await Assert.ThatAsync(
             () => cluster.StartAsync<NewsHub>("job", arguments: ["--End=return"]),
-            Throws.InvalidOperationException.With.Message.Contains("SeededApp has ended without starting a host"));
+            Throws.InvalidOperationException.With.Message.Contains("SeededApp ended without starting a host"));
         await Assert.ThatAsync(() => cluster.StartAsync<NewsHub>("broken", arguments: ["--End=throw"]), Throws.TypeOf<InvalidDataException>());
         await Assert.ThatAsync(() => cluster.StartAsync<INode>("library"), Throws.ArgumentException.With.Message.Contains("has no Main"));
 

@@ -28,7 +28,10 @@ internal sealed class DiscoveryHealthTests
 
         check.Status = HealthStatus.Degraded;
         await ExpectAsync(cluster, caller, Both);
-        Assert.That(cluster.Transcript, Has.One.Contains("The health check database is unhealthy").And.One.Contains("No health check is unhealthy"));
+        Assert.That(
+            cluster.Transcript,
+            Has.One.Contains("The health check database is unhealthy")
+                .And.One.Contains("All unhealthy health checks have recovered"));
     });
 
     [TestCase(0.001)]
@@ -171,7 +174,9 @@ internal sealed class DiscoveryHealthTests
         await cluster.DelayAsync(Seconds(70));
 
         string[] warnings = cluster.Transcript.FindWarningsAndErrors();
-        Assert.That(warnings, Has.Length.EqualTo(3).And.One.Contains("11 further exceptions"));
+        Assert.That(
+            warnings,
+            Has.Length.EqualTo(3).And.One.Contains("Suppressed 11 similar messages about exceptions"));
     });
 
     [Test]

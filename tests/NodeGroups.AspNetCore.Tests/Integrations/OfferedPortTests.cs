@@ -38,7 +38,10 @@ internal sealed class OfferedPortTests
     {
         await StartAsync(cluster, "_grpc.catalog", "http://*:9090");
 
-        Assert.That(cluster.Transcript, Has.One.Match("several ports.*8080.*8081").And.One.Contains("9090, but the web server has no such"));
+        Assert.That(
+            cluster.Transcript,
+            Has.One.Match("several ports.*8080.*8081")
+                .And.One.Contains("9090, but the web server is not listening on"));
     });
 
     private static async Task<TestHost> StartAsync(TestCluster cluster, string secondName, string url)

@@ -49,7 +49,7 @@ internal sealed class CallsToRestartedNodeTests
         LoneMachine node = Calling(Old.ToPeer());
         node.Execute(new ReportPeerSignal(Old.ToPeer(), PeerSignal.Ended));
         Assert.That(node.Effects.Completed.Single().Result, Is.EqualTo(CallResult.Unreachable));
-        Assert.That(node.Effects.Completed.Single().ErrorText, Is.EqualTo("Its process has ended."));
+        Assert.That(node.Effects.Completed.Single().ErrorText, Is.EqualTo("The member's process has exited."));
         Assert.That(node.All.Contains(Old.Id), Is.False);
     }
 

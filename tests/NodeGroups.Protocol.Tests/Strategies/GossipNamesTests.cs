@@ -122,14 +122,14 @@ public sealed class GossipNamesTests
     [Test]
     public void An_unknown_name_should_be_no_strategy() => Assert.That(GossipStrategies.FromName("magic"), Is.Null);
 
-    [TestCase("pull", "There are: antientropy, auto, broadcast, plumtree, push, push-forever, pushpull, ring, rumor, "
-        + "tree.")]
+    [TestCase("pull", "The built-in strategies are: antientropy, auto, broadcast, plumtree, push, push-forever, "
+        + "pushpull, ring, rumor, tree.")]
     [TestCase("", ", tree.")]
-    [TestCase("push(3)", ": push(fanout=N).")]
+    [TestCase("push(3)", " are push(fanout=N). Times are in milliseconds.")]
     [TestCase("broadcast(k=1)", "broadcast has no parameters.")]
-    [TestCase("tree(rings=9)", ": tree(fanout=4,rings=3,shortest=0.5,longest=2000).")]
-    [TestCase("tree(fanout=5", ": tree(fanout=4,rings=3,shortest=0.5,longest=2000).")]
-    [TestCase("rumor(blond)", ": rumor(fanout=1,k=3,blind,coin,interval=20).")]
+    [TestCase("tree(rings=9)", " are tree(fanout=4,rings=3,shortest=0.5,longest=2000). Times are in milliseconds.")]
+    [TestCase("tree(fanout=5", " are tree(fanout=4,rings=3,shortest=0.5,longest=2000). Times are in milliseconds.")]
+    [TestCase("rumor(blond)", " are rumor(fanout=1,k=3,blind,coin,interval=20). Times are in milliseconds.")]
     public void Wrong_text_should_be_answered_with_what_there_is(string text, string answer) => Assert.That(
         () => GossipStrategies.Parse(text), Throws.TypeOf<FormatException>().With.Message.EndsWith(answer));
 }

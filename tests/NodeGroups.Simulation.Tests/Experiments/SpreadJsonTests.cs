@@ -95,7 +95,7 @@ public sealed class SpreadJsonTests
     }
 
     [TestCase("spread --strategy=rumor --k 0", "--k must be at least 1, not 0")]
-    [TestCase("spread --strategy tree --noticed -1", "--noticed must not be negative, as -1 is")]
+    [TestCase("spread --strategy tree --noticed -1", "--noticed must not be negative, but is -1")]
     [TestCase("spread --strategy push --payload=-1", "--payload must be 0 to")]
     [TestCase("spread --strategy tree --rumors 0", "--rumors must be 1 to 1000000, not 0.\n")]
     [TestCase("streams --case load --strategy nope", "it is one of antientropy")]

@@ -30,7 +30,7 @@ public sealed class InvariantTests
         Assert.That(invariant.Observe(published), Is.Null);
         Assert.That(invariant.Observe(new RumorDelivered(T, B, true, Rumor("x"))), Is.Null);
         Assert.That(invariant.Observe(new RumorDelivered(T, B, true, Rumor("y"))), Does.Contain("other content"));
-        Assert.That(invariant.Observe(new RumorDelivered(T, B, false, Rumor("x"))), Does.Contain("no member"));
+        Assert.That(invariant.Observe(new RumorDelivered(T, B, false, Rumor("x"))), Does.Contain("not a member"));
         Assert.That(invariant.Observe(published), Does.Contain("two publications"));
         Assert.That(invariant.Observe(published with { Origin = B }), Does.Contain("was published by"));
     }
@@ -75,7 +75,7 @@ public sealed class InvariantTests
         ProgressGuard guard = new();
         string?[] told = [.. Enumerable.Range(0, ProgressGuard.Limit).Select(_ => guard.Advance(T))];
         Assert.That(told, Is.All.Null);
-        Assert.That(guard.Advance(T), Does.Contain("again and again"));
+        Assert.That(guard.Advance(T), Does.Contain("repeatedly asks to be advanced"));
         Assert.That(guard.Advance(T + TimeSpan.FromTicks(1)), Is.Null, "it got on");
         Assert.That(guard.Advance(T), Is.Null, "another moment begins a new count");
     }

@@ -34,7 +34,7 @@ public sealed class StreamInvariantTests
         Assert.That(invariant.Observe(Lost(4, 1)), Does.Contain("twice"));
         Assert.That(invariant.Observe(Lost(5, 2)), Does.Contain("had delivered"));
         Assert.That(invariant.Observe(Delivered(4)), Does.Contain("had reported"));
-        Assert.That(invariant.Observe(Lost(9, 0)), Does.Contain("no loss"));
+        Assert.That(invariant.Observe(Lost(9, 0)), Does.Contain("not a valid loss"));
     }
 
     private static RumorDelivered Delivered(ulong number, string topic = "t") => new(

@@ -54,7 +54,9 @@ internal sealed class SmallHeapCallTests
             Assert.That(errors.Select(static error => error.Reason), Is.Not.Empty.And.All.EqualTo(test.reason));
             Assert.That(errors.Select(static error => error.Message), Is.All.Contains("no memory left"));
             Assert.That(cluster.Elapsed - start, Is.LessThan(Seconds(2)));
-            Assert.That(cluster.Transcript, Has.One.Contains("has no memory left for calls that wait to be sent"));
+            Assert.That(
+                cluster.Transcript,
+                Has.One.Contains("has no memory left for calls that are waiting to be sent"));
         });
 
     [Test]
@@ -68,7 +70,7 @@ internal sealed class SmallHeapCallTests
             Assert.That(
                 errors.OfType<CallError>().Select(static error => (error.Reason, error.Message)),
                 Is.Not.Empty.And.All.EqualTo(
-                    (CallResult.Busy, "The node has no memory left for calls that wait for a handler.")));
+                    (CallResult.Busy, "The node has no memory left for calls that are waiting for a handler.")));
         });
 
     [Test]

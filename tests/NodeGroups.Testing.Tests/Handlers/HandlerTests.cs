@@ -67,7 +67,7 @@ internal sealed class HandlerTests
         await starting;
         await old.Node.CallAsync(warming.Address, Desk.Ask, "late");
         Assert.That(Desk.JournalOf(warming), Is.EqualTo(["own", "gossip 0", "gossip 1", "late"]));
-        Assert.That(cluster.Transcript, Has.One.Contains("Too many calls wait for the application's start."));
+        Assert.That(cluster.Transcript, Has.One.Contains("Too many calls are waiting for the application to start."));
     });
 
     [Test]

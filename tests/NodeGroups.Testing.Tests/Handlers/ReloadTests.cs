@@ -32,7 +32,10 @@ internal sealed class ReloadTests
         await cluster.DelayAsync(Seconds(120));
 
         Assert.That(shop.Reloads.Select(static report => (report.Lost, report.MayHaveLostMore)), Is.EqualTo([(1L, true)]));
-        Assert.That(cluster.Transcript.Count(static line => line.Contains("OnLoss of the subscriber")), Is.InRange(5, 15), "the pauses grow");
+        Assert.That(
+            cluster.Transcript.Count(static line => line.Contains("OnLoss callback of the subscriber")),
+            Is.InRange(5, 15),
+            "the pauses grow");
     });
 
     [Test]

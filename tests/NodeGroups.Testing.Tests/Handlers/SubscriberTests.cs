@@ -24,7 +24,9 @@ internal sealed class SubscriberTests
         await cluster.DelayAsync(Seconds(5));
 
         Assert.That(web.Get<List<string>>(), Is.EqualTo(["slow", "slow done", "disposed", "bad", "disposed", "next", "disposed"]));
-        Assert.That(cluster.Transcript, Has.One.Contains($"The subscriber Desk of topic news threw at message {bad}"));
+        Assert.That(
+            cluster.Transcript,
+            Has.One.Contains($"The subscriber Desk of topic news threw an exception while processing message {bad}"));
         Assert.That(web.IsRunning, Is.True);
     });
 
@@ -79,8 +81,14 @@ internal sealed class SubscriberTests
                 Desk.JournalOf(web).Where(static line => line != "bad"),
                 Is.EqualTo(["slow loss", "slow loss done", "slow news", "slow news done"])
                     .Or.EqualTo(new[] { "slow news", "slow news done", "slow loss", "slow loss done" }));
-            Assert.That(cluster.Transcript, Has.One.Contains("0 because it is too slow, and up to 1 that never reached this node"));
-            Assert.That(cluster.Transcript, Has.Some.Contains("OnLoss of the subscriber Desk of topic news threw."));
+            Assert.That(
+                cluster.Transcript,
+                Has.One.Contains(
+                    "0 messages were dropped because the subscriber was too slow, "
+                    + "and up to 1 never reached this node"));
+            Assert.That(
+                cluster.Transcript,
+                Has.Some.Contains("OnLoss callback of the subscriber Desk of topic news threw an exception."));
         });
 
     [TestCase(3, 0)]
@@ -154,8 +162,10 @@ internal sealed class SubscriberTests
         await cluster.DelayAsync(Seconds(2));
         await cluster.StopAsync(web);
 
-        int dropped = ReadNumber(cluster.Transcript.Last(static line => line.Contains("has missed messages")), "So far: ");
-        int unread = ReadNumber(cluster.Transcript.Single(static line => line.Contains("INode of topic news still runs")), "not read: ");
+        int dropped = ReadNumber(cluster.Transcript.Last(static line => line.Contains("missed messages")), "So far, ");
+        int unread = ReadNumber(
+            cluster.Transcript.Single(static line => line.Contains("INode of topic news did not finish in time")),
+            "without waiting for it, and ");
         Assert.That(1 + dropped + unread, Is.EqualTo(Count));
 
         static int ReadNumber(string line, string label) =>
@@ -176,7 +186,7 @@ internal sealed class SubscriberTests
         }
 
         Assert.That(full.Dropped, Is.EqualTo(3));
-        Assert.That(cluster.Transcript, Has.One.Contains("A subscription to topic news of group all is full"));
+        Assert.That(cluster.Transcript, Has.One.Contains("a subscription to topic news in group all is full"));
     });
 
     [Test]
@@ -199,7 +209,7 @@ internal sealed class SubscriberTests
 
         Assert.That(steps, Is.EqualTo(["ready: True"]));
         Assert.That(cluster.FindEvents(EventIds.SubscriberFailed, EventIds.OnLossFailed), Is.Empty);
-        Assert.That(cluster.Transcript, Has.One.Contains("Messages that it has not read: 1."));
+        Assert.That(cluster.Transcript, Has.One.Contains("Undelivered messages: 1."));
     });
 
     [Test]
@@ -299,9 +309,11 @@ internal sealed class SubscriberTests
         await cluster.DelayAsync(Seconds(169));
         Assert.That(cluster.FindEvents(EventIds.SubscriberHangs), Is.Empty);
         await cluster.DelayAsync(Seconds(2));
-        Assert.That(cluster.Transcript, Has.One.Match("INode of topic news has not returned from a message for a minute.*wait: 1"));
+        Assert.That(
+            cluster.Transcript,
+            Has.One.Match("INode of topic news has been busy with a message for a minute.*Waiting messages: 1"));
         await cluster.DelayAsync(Seconds(300));
-        Assert.That(cluster.Transcript, Has.One.Contains("has not returned"));
+        Assert.That(cluster.Transcript, Has.One.Contains("has been busy with"));
     });
 
     [Test]
@@ -313,7 +325,7 @@ internal sealed class SubscriberTests
         cluster.Kill(other);
         await cluster.DelayAsync(Seconds(80));
 
-        Assert.That(cluster.Transcript, Has.One.Contains("has not returned from OnLoss"));
+        Assert.That(cluster.Transcript, Has.One.Contains("has been busy with OnLoss"));
     });
 
     private static IServiceCollection AddDesk(IHostApplicationBuilder host, Action<SubscriberOptions<Desk>>? configure = null) => Desk.AddTo(host)

@@ -98,7 +98,9 @@ public sealed class HandOverTests
         TimeSpan waited = await cluster.MeasureAsync(() => cluster.UntilAsync(() => crew.HasOverlap));
         Assert.That(waited, Is.InRange(Seconds(30), Seconds(31)));
         await cluster.UntilAsync(() => crew.IsSettled);
-        Assert.That(cluster.Transcript, Has.Some.Contains("still runs 30 seconds").And.Some.Contains("not confirmed"));
+        Assert.That(
+            cluster.Transcript,
+            Has.Some.Contains("is still running 30 seconds").And.Some.Contains("did not report in time"));
 
         // The two stay in each other's view, as a third member reaches both.
         crew.StopTime = TimeSpan.Zero;
@@ -113,7 +115,7 @@ public sealed class HandOverTests
         TestHost idle = await cluster.StartAsync("idle");
         await using IGroup group = await idle.Node.JoinAsync(Crew.Group);
         await cluster.DelayAsync(Seconds(15));
-        Assert.That(cluster.Transcript, Has.Some.Match(@"idle\(.* does not run its work"));
+        Assert.That(cluster.Transcript, Has.Some.Match(@"idle\(.* does not run the group's jobs"));
 
         await cluster.StopAsync(third);
         await cluster.DelayAsync(Seconds(3));

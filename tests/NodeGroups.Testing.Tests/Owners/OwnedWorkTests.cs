@@ -19,7 +19,7 @@ public sealed class OwnedWorkTests
         await failing.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
 
         Assert.That(starts.Zip(starts.Skip(1), (a, b) => b - a), Is.EqualTo([1, 2, 4, 8, 16, 32, 60, 60]).Within(0.01));
-        Assert.That(cluster.Transcript, Has.Some.Contains("a\ufffdb in group failing threw"));
+        Assert.That(cluster.Transcript, Has.Some.Contains("a\ufffdb in group failing failed"));
         Assert.That(failing.IsCanceled);
         Assert.That(one.Node.All.View.Members[0].Groups, Is.Empty);
 

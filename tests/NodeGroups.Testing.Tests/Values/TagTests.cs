@@ -165,7 +165,9 @@ internal sealed class TagTests
 
             using (Assert.EnterMultipleScope())
             {
-                Assert.That(() => node.SetTag("more", "x"), Throws.ArgumentException.With.Message.Contains("most 32"));
+                Assert.That(
+                    () => node.SetTag("more", "x"),
+                    Throws.ArgumentException.With.Message.Contains("limited to 32"));
                 Assert.That(
                     () => node.SetTag("t0", new string('ü', 500)),
                     Throws.ArgumentException.With.Message.Contains("1024"));

@@ -82,7 +82,7 @@ internal sealed class ValueHandOverTests
         TimeSpan stop = await cluster.MeasureAsync(() => cluster.StopAsync(hosts[0]));
 
         Assert.That(stop, Is.AtMost(Seconds(6)), "the time of a stop in which nothing is copied");
-        Assert.That(cluster.Transcript, Has.Some.Contains("no other member has confirmed that it has all its values, 10 in all"));
+        Assert.That(cluster.Transcript, Has.Some.Contains("no other member acknowledged having all of its 10 values"));
     });
 
     [TestCase(1, true)]
@@ -100,7 +100,7 @@ internal sealed class ValueHandOverTests
                 : groups.Select(static group => group.DisposeAsync().AsTask()));
 
             await cluster.DelayAsync(Seconds(1));
-            Assert.That(cluster.Transcript, Has.Some.Contains("shop with the last copy of its values, 10 in all"));
+            Assert.That(cluster.Transcript, Has.Some.Contains("shop with the last copy of its 10 values"));
         });
 
     [Test]
@@ -115,8 +115,8 @@ internal sealed class ValueHandOverTests
             Assert.That(cluster.FindEvents(EventIds.ValuesNotHandedOver, EventIds.LastCopyDropped), Is.Empty);
         });
 
-    [TestCase(30, "all with the last copy of its values, 10 in all")]
-    [TestCase(400, "all, 10 in all, and knows no node that stays")]
+    [TestCase(30, "all with the last copy of its 10 values")]
+    [TestCase(400, "10 values of group all, and knows of no node that will keep running")]
     public Task Last_node_should_log_its_values_and_warn_if_it_has_lost_a_member_lately(int seconds, string line) =>
         TestCluster.RunAsync(1, (seconds, line), static async (cluster, given) =>
         {
@@ -127,7 +127,7 @@ internal sealed class ValueHandOverTests
 
             await cluster.StopAsync(hosts[0]);
 
-            Assert.That(cluster.Transcript, Has.One.Contains("10 in all").And.One.Contains(given.line));
+            Assert.That(cluster.Transcript, Has.One.Contains("10 values").And.One.Contains(given.line));
         });
 
     private static async Task<TestHost[]> StartAsync(TestCluster cluster, int count)

@@ -12,7 +12,7 @@ internal sealed partial class ValueShapeTests
         TestCluster.RunAsync(1, static async cluster =>
         {
             IGroup all = (await cluster.StartAsync("a")).Node.All;
-            const string missing = "counts as missing";
+            const string missing = "will be treated as missing";
             await ReadAsync<Limit>("""{"mxa":100}""", missing);
             await ReadAsync<Renamed>("""{"max":100}""", missing);
             await ReadAsync<Small>("""{"mxa":100}""", missing);
@@ -53,12 +53,12 @@ internal sealed partial class ValueShapeTests
         TestCluster.RunAsync(1, static async cluster =>
         {
             IGroup all = (await cluster.StartAsync("a")).Node.All;
-            await WriteAsync<IOrderedEnumerable<int>>(Enumerable.Range(1, 2).Order(), "cannot be read back");
-            await WriteAsync<Animal>(new Cat(), "cannot be read back");
-            await WriteAsync(new Basket { Items = { "tea" } }, "'items' comes back changed");
-            await WriteAsync(new Basket().Close(), "'isClosed' comes back changed");
+            await WriteAsync<IOrderedEnumerable<int>>(Enumerable.Range(1, 2).Order(), "could not be read back");
+            await WriteAsync<Animal>(new Cat(), "could not be read back");
+            await WriteAsync(new Basket { Items = { "tea" } }, "'items' is different after deserialization");
+            await WriteAsync(new Basket().Close(), "'isClosed' is different after deserialization");
             await WriteAsync<Animal>(new Cat(), "NotSupportedException");
-            await WriteAsync(new Stock().Refill(), "'count' comes back changed");
+            await WriteAsync(new Stock().Refill(), "'count' is different after deserialization");
             await WriteAsync(new SortedSet<int>([1, 2], Comparer<int>.Create(static (x, y) => y - x)), null);
             await WriteAsync(new Basket(), null);
             await WriteAsync<Figure>(new Circle(1), null);

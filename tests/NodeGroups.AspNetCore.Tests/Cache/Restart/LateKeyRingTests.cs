@@ -24,7 +24,9 @@ internal sealed class LateKeyRingTests
 
             await starting;
             string[] log = await farm.TakeLogAsync();
-            Assert.That(log, Has.One.Contains("waits for the key ring").And.One.Contains(Loaded));
+            Assert.That(
+                log,
+                Has.One.Match(@"is waiting up to \d+ s for the Data Protection key ring").And.One.Contains(Loaded));
             Assert.That(log, Has.None.Contains(NotLoaded));
         });
 
@@ -53,7 +55,9 @@ internal sealed class LateKeyRingTests
         await farm.ExpectAtStartAsync(basket: null);
 
         Assert.That(cluster.Elapsed - start, Is.InRange(Seconds(20), Seconds(21)));
-        Assert.That(await farm.TakeLogAsync(), Has.One.Match($"{NotLoaded}.*It has waited 20 s.*Connection refused"));
+        Assert.That(
+            await farm.TakeLogAsync(),
+            Has.One.Match($"{NotLoaded}.*Timed out after waiting 20 s.*Connection refused"));
     });
 
     [Test]
@@ -94,7 +98,7 @@ internal sealed class LateKeyRingTests
         await farm.ExpectAtStartAsync(basket: null);
 
         Assert.That(cluster.Elapsed - start, Is.LessThan(Seconds(0.5)));
-        Assert.That(await farm.TakeLogAsync(), Has.One.Match($"{NotLoaded}.*needs another key ring"));
+        Assert.That(await farm.TakeLogAsync(), Has.One.Match($"{NotLoaded}.*a different Data Protection key ring"));
     });
 
     [Test]

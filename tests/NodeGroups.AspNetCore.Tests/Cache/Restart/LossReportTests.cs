@@ -18,9 +18,9 @@ internal sealed class LossReportTests
         NoOption,
     }
 
-    [TestCase(Loss.WrongKeyRing, "needs another key ring")]
-    [TestCase(Loss.TooOld, "and KeepOnDiskFor is 900 s")]
-    [TestCase(Loss.Crash, "has ended without handing its entries over")]
+    [TestCase(Loss.WrongKeyRing, "a different Data Protection key ring")]
+    [TestCase(Loss.TooOld, "but KeepOnDiskFor is 900 s")]
+    [TestCase(Loss.Crash, "ended without handing over its entries")]
     [TestCase(Loss.NoOption, "This instance runs without KeepOnDiskFor")]
     public Task One_of_the_instances_that_start_together_should_log_the_reason(Loss loss, string reason) =>
         TestCluster.RunAsync(1, (loss, reason), static async (cluster, state) =>
@@ -57,7 +57,7 @@ internal sealed class LossReportTests
 
             await StartThreeAsync(farm);
 
-            Assert.That(await TakeReportsAsync(farm), Is.Not.Empty.And.All.Contains("or does not answer"));
+            Assert.That(await TakeReportsAsync(farm), Is.Not.Empty.And.All.Contains("or is not responding"));
         });
 
     /// <summary>Each step of a startup takes a millisecond, so the delays meet all of them.</summary>
@@ -80,7 +80,7 @@ internal sealed class LossReportTests
                 if (await Cache(await first).GetStringAsync(Basket) is null)
                 {
                     losses++;
-                    Assert.That(await TakeReportsAsync(farm), Is.Not.Empty.And.All.Contains("other machines"));
+                    Assert.That(await TakeReportsAsync(farm), Is.Not.Empty.And.All.Contains("across machines"));
                 }
 
                 await farm.StopAllAsync();

@@ -117,7 +117,9 @@ internal sealed class RestartFaultTests
         TestHost next = await farm.ExpectAtStartAsync(basket: null);
 
         Assert.That(cluster.Elapsed - start, Is.InRange(Seconds(30), Seconds(31)));
-        Assert.That(await farm.TakeLogAsync(), Has.One.Contains("waits for another instance").And.One.Match($"{NotLoaded}.*frozen"));
+        Assert.That(
+            await farm.TakeLogAsync(),
+            Has.One.Match(@"is waiting up to \d+ s for another instance").And.One.Match($"{NotLoaded}.*frozen"));
         await Cache(next).RemoveAsync(Ticket);
         start = cluster.Elapsed;
         await cluster.StopAsync(next);
@@ -138,7 +140,11 @@ internal sealed class RestartFaultTests
         await Cache(host).SetStringAsync(Basket, "coffee");
         await cluster.StopAsync(host);
 
-        Assert.That(await farm.TakeLogAsync(), Has.One.Match($"{NotLoaded}.*Locks have no effect").And.One.Contains(NotSaved).And.None.Contains(Saved));
+        Assert.That(
+            await farm.TakeLogAsync(),
+            Has.One.Match($"{NotLoaded}.*File locks have no effect")
+                .And.One.Contains(NotSaved)
+                .And.None.Contains(Saved));
         farm.Faults = null;
         await farm.ExpectAtStartAsync(basket: null);
     });

@@ -137,7 +137,7 @@ internal sealed class RestartTests
         await cluster.StopAsync(await farm.StartWithEntriesAsync());
 
         Assert.That(operations, Has.None.AnyOf(nameof(FaultyShare.TryLock), nameof(FaultyShare.Write)));
-        Assert.That(await farm.TakeLogAsync(), Has.One.Match("confirmed its 2 entries.*KeepOnDiskFor"));
+        Assert.That(await farm.TakeLogAsync(), Has.One.Match("acknowledged its 2 entries.*KeepOnDiskFor"));
         farm.KeepOnDiskFor = Seconds(60);
         await farm.ExpectAtStartAsync(basket: null);
         Assert.That(await farm.TakeLogAsync(), Has.One.Match($"{NotLoaded}.*without KeepOnDiskFor"));
@@ -201,7 +201,7 @@ internal sealed class RestartTests
         await ExpectAsync(cluster, null, Basket);
     });
 
-    [TestCase(901, 0, "901.0 s ago, and KeepOnDiskFor is 900 s")]
+    [TestCase(901, 0, "901.0 s ago, but KeepOnDiskFor is 900 s")]
     [TestCase(1, 3600, "in the future")]
     public Task Entries_from_another_time_should_not_be_loaded(int downtime, int clockAhead, string reason) =>
         TestCluster.RunAsync(1, (downtime, clockAhead, reason), static async (cluster, state) =>
