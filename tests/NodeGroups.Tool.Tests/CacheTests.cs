@@ -1,5 +1,6 @@
 using System.Text.Json;
 using NodeGroups.Caching;
+using NodeGroups.Protocol;
 using NodeGroups.Runtime;
 
 namespace NodeGroups.Tool.Tests;
@@ -58,6 +59,20 @@ public sealed class CacheTests
 
         Assert.That(run.ExitCode, Is.EqualTo(1));
         Assert.That(run.Error, Does.Contain($"web-2 at {cluster[1].Address} is too old."));
+    }
+
+    [Test]
+    public async Task Member_that_shuts_down_during_the_query_should_not_count_as_too_old()
+    {
+        await using ToolCluster cluster = await ToolCluster.StartAsync(2);
+        await using CachingShop shop = await CachingShop.StartAsync(cluster[0]);
+        cluster[1].Context.Dispatcher.Handlers.Set(
+            RpcMethod.CreateBytes(CacheNames.Pull("default")),
+            static (_, _, _) => throw new CallRefusedException(CallResult.Stopping, "The node is shutting down."));
+
+        ToolRun run = await ToolRun.OfAsync(cluster[0], "cache");
+
+        Assert.That((run.ExitCode, run.Error), Is.EqualTo((0, "")));
     }
 
     [Test]

@@ -78,30 +78,36 @@ internal sealed class CacheInquiry
                 Size = await _context.CallAsync(member.ToPeer(), describe, default, s_query, cancellationToken).ConfigureAwait(false),
             };
         }
-        catch (CallFailedException exception) when (IsUnknown(exception))
-        {
-            return await HasOldCacheAsync(member, cancellationToken).ConfigureAwait(false)
-                ? instance with { Problem = "is too old. Upgrade it to a version after 0.1.1752." }
-                : null;
-        }
         catch (CallFailedException exception)
         {
-            return HasEnded(member, exception.Error.Reason) ? null : instance with { Problem = Describe(exception.Error) };
+            string? problem = IsUnknown(exception)
+                ? await FindOldCacheAsync(member, cancellationToken).ConfigureAwait(false)
+                : FindProblem(member, exception.Error);
+            return problem is null ? null : instance with { Problem = problem };
         }
     }
 
+    private string? FindProblem(Member member, CallError error) =>
+        HasEnded(member, error.Reason) ? null : Describe(error);
+
     /// <summary>An instance of 0.1.1752 serves only pulls. It refuses an empty one, which has no effect.</summary>
-    private async Task<bool> HasOldCacheAsync(Member member, CancellationToken cancellationToken)
+    /// <returns>The <see cref="CacheInstance.Problem"/>; null if the member has no such cache, or has ended.</returns>
+    private async Task<string?> FindOldCacheAsync(Member member, CancellationToken cancellationToken)
     {
+        const string TooOld = "is too old. Upgrade it to a version after 0.1.1752.";
         RpcMethod<ReadOnlyMemory<byte>, ReadOnlyMemory<byte>> pull = new(CacheNames.Pull(_cache), BytesFormat.Instance, BytesFormat.Instance);
         try
         {
             await _context.CallAsync(member.ToPeer(), pull, default, s_query, cancellationToken).ConfigureAwait(false);
-            return true;
+            return TooOld;
+        }
+        catch (CallFailedException exception) when (exception.Error.Reason == CallResult.BadArgument)
+        {
+            return TooOld;
         }
         catch (CallFailedException exception)
         {
-            return !IsUnknown(exception);
+            return IsUnknown(exception) ? null : FindProblem(member, exception.Error);
         }
     }
 
