@@ -121,7 +121,7 @@ public sealed class ClusterPageTests : BrowserFixture
         });
         IPage page = await OpenAsync(web);
 
-        await Expect(page.Locator("#values td")).ToHaveTextAsync(["all", "1,200", "1 of 2", "0 (1 disk fails)"]);
+        await Expect(page.Locator("#values td")).ToHaveTextAsync(["all", "1,200", "1 of 2", "0 (1 failing disk)"]);
         await Expect(page.Locator("#value-problems li")).ToContainTextAsync(
             [$"disk cannot write to its data folder{markup}", "web rejects 2 shared settings"]);
         await Expect(page.Locator("#value-problems")).ToBeVisibleAsync();

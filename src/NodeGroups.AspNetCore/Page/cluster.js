@@ -350,7 +350,7 @@ function showValues(report) {
     setText(agreeing, `${count(values.agreeingCount)} of ${count(memberCount)}`);
     storing.classList.toggle('Dead', failing > 0);
     setText(storing, count(values.storingCount)
-      + (failing === 0 ? '' : failing === 1 ? ' (1 disk fails)' : ` (${count(failing)} disks fail)`));
+      + (failing === 0 ? '' : failing === 1 ? ' (1 failing disk)' : ` (${count(failing)} failing disks)`));
   });
   showProblems(find('value-problems'), problems);
 }

@@ -121,7 +121,7 @@ internal sealed partial class SubscriberDiagnostics
     private static partial void LogLeftOut(ILogger logger, long count, string service, string topic);
 
     [LoggerMessage(1224, LogLevel.Information,
-        "The subscriber {Service} of topic {Topic} stopped, and {Count} queued messages were not delivered to it.")]
+        "The subscriber {Service} of topic {Topic} stopped. Undelivered messages: {Count}.")]
     private static partial void LogStopped(ILogger logger, string service, string topic, int count);
 
     /// <remarks>If the subscriber needs more time to finish, raise the host's <c>ShutdownTimeout</c>.</remarks>
@@ -132,7 +132,7 @@ internal sealed partial class SubscriberDiagnostics
     private static partial void LogAbandoned(ILogger logger, string service, string topic, int count);
 
     [LoggerMessage(1226, LogLevel.Warning,
-        "The subscriber {Service} of topic {Topic} has been busy with {Call} for a minute, and {Count} messages are "
-        + "waiting. Check whether the subscriber awaits an operation that has no timeout.")]
+        "The subscriber {Service} of topic {Topic} has been busy with {Call} for a minute. Check whether the "
+        + "subscriber awaits an operation that has no timeout. Waiting messages: {Count}.")]
     private static partial void LogHangs(ILogger logger, string service, string topic, string call, int count);
 }
