@@ -70,7 +70,7 @@ internal sealed class HostExceptionTests
     public async Task Standard_error_that_nobody_reads_should_not_block_standard_output()
     {
         using CancellationTokenSource limit = new(TimeSpan.FromMinutes(1));
-        ProcessStartInfo start = new(Path.Combine(AppContext.BaseDirectory, "TestChild"), ["--start", "fill-error-pipe"])
+        ProcessStartInfo start = new(Processes.SpawnFixture.ChildFile, ["--start", "fill-error-pipe"])
         {
             RedirectStandardInput = true,
             RedirectStandardOutput = true,
