@@ -188,7 +188,7 @@ internal sealed class DependencyInjectionTests
         Assert.That(await failed, Is.Empty, "it has left");
         await running.FlushLogAsync();
         Assert.That(logs.Warnings, Has.Some.Contains(
-            "Stopping took too long at: running handlers. The rest is stopped by force."));
+            "A shutdown step timed out: waiting for running handlers. The shutdown will continue without waiting"));
     }
 
     [Test]

@@ -23,8 +23,8 @@ internal sealed class FolderAndTagSettingTests
         Assert.That(options.VariableWarnings, Is.Empty);
     }
 
-    [TestCase("--tag=role", "--tag is NAME=VALUE")]
-    [TestCase("--tag==worker", "--tag is NAME=VALUE")]
+    [TestCase("--tag=role", "--tag must be NAME=VALUE")]
+    [TestCase("--tag==worker", "--tag must be NAME=VALUE")]
     [TestCase("""--config={"tags":["a"]}""", "'tags' must be an object")]
     [TestCase("""--config={"tags":{"a":1,"a":2}}""", "'tags.a' is given twice")]
     public void Host_should_refuse_what_is_no_tag(string argument, string problem) => Assert.That(
@@ -57,7 +57,7 @@ internal sealed class FolderAndTagSettingTests
 
     [TestCase("Tags=role=worker", "must have a setting for each tag")]
     [TestCase("Tags:no name=x", "Tags must have names of")]
-    [TestCase("Tags:key=KEY", "has a cluster key")]
+    [TestCase("Tags:key=KEY", "contains a cluster key")]
     public void Application_should_refuse_what_is_no_tag(string setting, string problem)
     {
         setting = setting.Replace("KEY", ClusterSecurity.CreateKey(), StringComparison.Ordinal);

@@ -12,8 +12,10 @@ internal sealed class HandlerRegistrationTests
 
     [TestCase("handler", "The handler of the method 'echo' needs the service Prices, which is not registered.")]
     [TestCase("subscriber", "A subscriber of the topic 'numbers' needs the service Prices, which is not registered.")]
-    [TestCase("two", "The method 'echo' has two handlers: one with the service INode, and one with the service Prices.")]
-    [TestCase("options", "The method 'echo' has two handlers: one in the node's options, and one with the service Prices.")]
+    [TestCase("two",
+        "The method 'echo' has two handlers: one that uses the service INode, and one that uses the service Prices.")]
+    [TestCase("options",
+        "The method 'echo' has two handlers: one in the node's options, and one that uses the service Prices.")]
     [TestCase("no node", "A handler or subscriber needs a node")]
     public void Host_should_not_start_with_a_mistake(string mistake, string message)
     {

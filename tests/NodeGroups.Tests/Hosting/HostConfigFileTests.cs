@@ -83,28 +83,32 @@ internal sealed class HostConfigFileTests
         string file = folder.Path("node.json");
         File.WriteAllBytes(file, Encoding.Latin1.GetBytes("{\n  \"startArgument\": \"Größe\" }"));
         Assert.That(() => Tell(file), Throws.TypeOf<HostStartException>().With.Message.EqualTo(
-            "--config names a file that cannot be read: line 2, column 23 is not UTF-8. Save the file as UTF-8."));
+            "The file passed to --config cannot be read: line 2, column 23 is not valid UTF-8. Save the file "
+            + "as UTF-8."));
     }
 
-    [TestCase("{\n \"port\": \"x\" }", "2, column 10: 'port' is a whole number from 0 to 65535, not 'x'.")]
-    [TestCase("{\n \"port\": 7400.5 }", "2, column 10: 'port' is a whole number from 0 to 65535, not '7400.5'.")]
+    [TestCase("{\n \"port\": \"x\" }", "2, column 10: 'port' must be a whole number from 0 to 65535, not 'x'.")]
+    [TestCase("{\n \"port\": 7400.5 }", "2, column 10: 'port' must be a whole number from 0 to 65535, not '7400.5'.")]
     [TestCase("{ \"startArgument\": \"ö\", \"port\": {} }",
-        "1, column 33: 'port' must be a value, not null, a list or an object.")]
-    [TestCase("{\n \"name\": \"a\",\n \"prot\": 1 }", "3, column 10: 'prot' is not a setting of --config; there are: ")]
+        "1, column 33: 'port' must be a single value, not a list or an object.")]
+    [TestCase("{\n \"name\": \"a\",\n \"prot\": 1 }",
+        "3, column 10: 'prot' is not a setting of --config. Valid settings are: ")]
     [TestCase("{\n \"port\": 1,\n \"Port\": 2 }", "3, column 10: 'Port' is given twice in --config.")]
     [TestCase("{\"groups\": [\"a\",\n {\"name\": \"b\", \"fanout\": \"1\", \"Fanout\": \"2\"}]}",
         "2, column 41: 'Fanout' is given twice in groups[1].")]
     [TestCase("{\"groups\": [\"a\",\n {\"name\": \"b\", \"size\": 1}]}",
-        "2, column 24: 'size' is not a setting of groups[1]; there are: name, strategy, fanout.")]
+        "2, column 24: 'size' is not a setting of groups[1]. Valid settings are: name, strategy, fanout.")]
     [TestCase("{\"allowRemoteStop\": \"perhaps\"}",
         "1, column 21: 'allowRemoteStop' must be true or false, not 'perhaps'.")]
-    [TestCase("{\"name\": [1]}", "1, column 10: 'name' must be a value, not null, a list or an object.")]
-    [TestCase("{\"seeds\": [\"a:1\", \"b\"]}", "1, column 19: 'seeds[1]' is host:port of a node, for example ")]
+    [TestCase("{\"name\": [1]}", "1, column 10: 'name' must be a single value, not a list or an object.")]
+    [TestCase("{\"seeds\": [\"a:1\", \"b\"]}",
+        "1, column 19: 'seeds[1]' must be the host:port of a node, for example ")]
     public void Problem_should_be_reported_with_line_and_column(string text, string problem) => Assert.That(
         () => Tell(text), Throws.TypeOf<HostStartException>().With.Message.StartsWith($"--config, line {problem}"));
 
-    [TestCase("{\"startArgument\": \"ö\", 'port': 1}", "--config is not JSON: line 1, column 24, at ''port': 1}'.")]
-    [TestCase("{\"\\ud800\": 1}", "--config has a text with half of a surrogate pair.",
+    [TestCase("{\"startArgument\": \"ö\", 'port': 1}",
+        "--config is not valid JSON: line 1, column 24, at ''port': 1}'.")]
+    [TestCase("{\"\\ud800\": 1}", "--config contains a string with an unpaired surrogate character.",
         TestName = "{m}(half of a pair)")]
     public void Text_that_is_not_JSON_should_be_refused(string text, string problem) =>
         Assert.That(() => Tell(text), Throws.TypeOf<HostStartException>().With.Message.EqualTo(problem));

@@ -29,11 +29,12 @@ internal sealed class HostEnvironmentTests
         HostArguments.Read(["--name", "typed"], _ => " ").Options.Seeds, Is.Empty);
 
     [TestCase("NODEGROUPS_NAME", "a b", "NODEGROUPS_NAME must have")]
-    [TestCase("NODEGROUPS_LISTEN", "7400", "NODEGROUPS_LISTEN is host:port, for example 0.0.0.0:7400, not '7400'.")]
+    [TestCase("NODEGROUPS_LISTEN", "7400",
+        "NODEGROUPS_LISTEN must be host:port, for example 0.0.0.0:7400, not '7400'.")]
     [TestCase("NODEGROUPS_SEEDS", "a:1,b",
-        "NODEGROUPS_SEEDS is host:port of a node, for example 10.0.0.5:7400, not 'b'.")]
+        "NODEGROUPS_SEEDS must be the host:port of a node, for example 10.0.0.5:7400, not 'b'.")]
     [TestCase("NODEGROUPS_ALLOW_INSECURE_PEERS", "maybe", "NODEGROUPS_ALLOW_INSECURE_PEERS must be true or false")]
-    [TestCase("NODEGROUPS_ADVERTISE", "a:b", "NODEGROUPS_ADVERTISE is an IP address or a DNS name")]
+    [TestCase("NODEGROUPS_ADVERTISE", "a:b", "NODEGROUPS_ADVERTISE must be an IP address or a DNS name")]
     public void Mistake_should_be_reported_with_its_variable(string variable, string text, string problem) =>
         Assert.That(
             () => HostArguments.Read([], name => name == variable ? text : null),
@@ -58,7 +59,7 @@ internal sealed class HostEnvironmentTests
 
         Assert.That(
             () => HostArguments.Read([], name => name == variable ? key : null),
-            Throws.TypeOf<HostStartException>().With.Message.StartsWith($"{variable} has a cluster key")
+            Throws.TypeOf<HostStartException>().With.Message.StartsWith($"{variable} contains a cluster key")
                 .And.Message.Not.Contains(key));
     }
 

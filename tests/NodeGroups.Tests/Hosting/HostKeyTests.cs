@@ -52,17 +52,17 @@ internal sealed class HostKeyTests
             await NodeHost.RunAsync(["--key-file", "/no/such/file.key"], new NodeHostOptions { Error = error });
 
         Assert.That(exitCode, Is.EqualTo(NodeExitCode.Usage));
-        Assert.That(error.ToString(), Does.StartWith("error: The keys cannot be used: "));
+        Assert.That(error.ToString(), Does.StartWith("error: The keys or certificates cannot be used: "));
     }
 
     [TestCase("--create-key must be the only argument", "--create-key", "--port", "1")]
     [TestCase("--create-key must be the only argument", "--create-key=file")]
-    [TestCase("A cluster key is no argument", "--key=KEY")]
-    [TestCase("A cluster key is no argument", "KEY")]
-    [TestCase("A cluster key is no argument", "--key-file", "KEY")]
-    [TestCase("A cluster key is no argument", "--name", "KEY")]
-    [TestCase("A cluster key is no argument", "--seed=KEY")]
-    [TestCase("--config has a cluster key", "--config", "file")]
+    [TestCase("Do not pass a cluster key as an argument", "--key=KEY")]
+    [TestCase("Do not pass a cluster key as an argument", "KEY")]
+    [TestCase("Do not pass a cluster key as an argument", "--key-file", "KEY")]
+    [TestCase("Do not pass a cluster key as an argument", "--name", "KEY")]
+    [TestCase("Do not pass a cluster key as an argument", "--seed=KEY")]
+    [TestCase("--config contains a cluster key", "--config", "file")]
     public async Task Key_in_the_wrong_place_should_be_refused_without_it(string problem, params string[] args)
     {
         using StringWriter error = new();

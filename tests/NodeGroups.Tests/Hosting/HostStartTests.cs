@@ -39,7 +39,9 @@ internal sealed class HostStartTests
 
         (int exitCode, string error) = await FailAsync(host, "--start", "boil");
         Assert.That(exitCode, Is.EqualTo(NodeExitCode.StartRefused));
-        Assert.That(error, Is.EqualTo($"error: There is no start action 'boil' here; there is: {known}."));
+        Assert.That(
+            error,
+            Is.EqualTo($"error: This program has no start action named 'boil'. Available start actions: {known}."));
     }
 
     [Test]
@@ -82,7 +84,7 @@ internal sealed class HostStartTests
         using (Assert.EnterMultipleScope())
         {
             Assert.That(exitCode, Is.EqualTo(NodeExitCode.StartActionFailed));
-            Assert.That(error, Does.StartWith("error: The group 'orders' is defined by hand here"));
+            Assert.That(error, Does.StartWith("error: The group 'orders' is a defined group on this node"));
             Assert.That(started!.Stopped.IsCompleted);
         }
     }
@@ -96,7 +98,7 @@ internal sealed class HostStartTests
         HostStartException? failure = Assert.ThrowsAsync<HostStartException>(
             () => HostStart.StartAsync(plan, new NodeHostOptions(), prepare: null, cluster.Token));
         Assert.That(failure!.ExitCode, Is.EqualTo(NodeExitCode.Usage));
-        Assert.That(failure.Message, Does.StartWith("The group 'shards' cannot be entered: "));
+        Assert.That(failure.Message, Does.StartWith("Could not join the group 'shards': "));
     }
 
     [Test]

@@ -69,14 +69,14 @@ internal sealed class NodeHostTests
     [TestCase("Unknown argument '--allow-all=1'", "--allow-all=1")]
     [TestCase("--port is given twice", "--port", "1", "--port=2")]
     [TestCase("--allow-remote-stop is given twice", "--allow-remote-stop", "--allow-remote-stop")]
-    [TestCase("--port is a whole number", "--port", "70000")]
+    [TestCase("--port must be a whole number", "--port", "70000")]
     [TestCase("needs a value", "--seed")]
-    [TestCase("--seed is host:port of a node, for example 10.0.0.5:7400, not 'nowhere'.", "--seed", "nowhere")]
-    [TestCase("'seeds[1]' is host:port of a node, for example 10.0.0.5:7400, not 'x'.",
+    [TestCase("--seed must be the host:port of a node, for example 10.0.0.5:7400, not 'nowhere'.", "--seed", "nowhere")]
+    [TestCase("'seeds[1]' must be the host:port of a node, for example 10.0.0.5:7400, not 'x'.",
         "--config", "{\"seeds\":[\"127.0.0.1:1\",\"x\"]}")]
-    [TestCase("--seed is host:port of a node, for example 10.0.0.5:7400, not '127.0.0.1:0'.",
+    [TestCase("--seed must be the host:port of a node, for example 10.0.0.5:7400, not '127.0.0.1:0'.",
         "--seed", "127.0.0.1:0")]
-    [TestCase("--seed is host:port of a node, for example 10.0.0.5:7400, not '0.0.0.0:19501'.",
+    [TestCase("--seed must be the host:port of a node, for example 10.0.0.5:7400, not '0.0.0.0:19501'.",
         "--seed", "0.0.0.0:19501")]
     [TestCase("--name must have 1 to 128 ASCII letters, digits, '.', '_', '-' or ':', beginning with a letter or "
         + "digit, not 'no name'.", "--name", "no name")]
@@ -84,43 +84,45 @@ internal sealed class NodeHostTests
     [TestCase("--cluster must have 1 to 128 ASCII letters", "--cluster", "a b")]
     [TestCase("or digit, not 'x y'.", "--group", "x y")]
     [TestCase("error: --group must have 1 to 128 ASCII letters", "--group", "x y")]
-    [TestCase("--ip is an IP address or a DNS name, not '[::1'.", "--ip", "[::1")]
-    [TestCase("--ip is an IP address or a DNS name, not '127.0.0.1:7'.", "--ip", "127.0.0.1:7")]
-    [TestCase("--advertise is an IP address or a DNS name, with or without a port, not 'foo:bar'.",
+    [TestCase("--ip must be an IP address or a DNS name, not '[::1'.", "--ip", "[::1")]
+    [TestCase("--ip must be an IP address or a DNS name, not '127.0.0.1:7'.", "--ip", "127.0.0.1:7")]
+    [TestCase("--advertise must be an IP address or a DNS name, with or without a port, not 'foo:bar'.",
         "--advertise", "foo:bar")]
-    [TestCase("'prot' is not a setting of --config; there are: advertise, allowInsecurePeers, allowRemoteStop",
+    [TestCase("'prot' is not a setting of --config. Valid settings are: advertise, allowInsecurePeers, allowRemoteStop",
         "--config", "{\"prot\":1}")]
-    [TestCase("--config is not JSON: line 1, column 2, at 'bad'", "--config", "{bad")]
-    [TestCase("--config is not JSON: line 2, column 8, where the line ends", "--config", "{\n\"port\":")]
-    [TestCase("'port' is a whole number from 0 to 65535, not 'x'", "--config", "{\"port\":\"x\"}")]
-    [TestCase("'nome' is not a setting of groups[1]; there are: name, strategy, fanout",
+    [TestCase("--config is not valid JSON: line 1, column 2, at 'bad'", "--config", "{bad")]
+    [TestCase("--config is not valid JSON: line 2, column 8, at the end of the line", "--config", "{\n\"port\":")]
+    [TestCase("'port' must be a whole number from 0 to 65535, not 'x'", "--config", "{\"port\":\"x\"}")]
+    [TestCase("'nome' is not a setting of groups[1]. Valid settings are: name, strategy, fanout",
         "--config", "{\"groups\":[\"a\",{\"nome\":\"b\"}]}")]
     [TestCase("'port' is given twice", "--config", "{\"port\":0,\"seeds\":[],\"port\":5}")]
     [TestCase("'fanout' is given twice in groups[1]",
         "--config", "{\"groups\":[\"a\",{\"name\":\"b\",\"fanout\":\"1\",\"fanout\":\"2\"}]}")]
     [TestCase("cannot be read", "--config", "/no/such/file.json")]
-    [TestCase("is JSON or the name of a file with it, not ''", "--config", "")]
-    [TestCase("is JSON or the name of a file with it, not '/'", "--config", "/")]
+    [TestCase("must be JSON or the path of a JSON file, not ''", "--config", "")]
+    [TestCase("must be JSON or the path of a JSON file, not '/'", "--config", "/")]
     [TestCase("'--config' must be an object", "--config", "[]")]
     [TestCase("--start needs an action", "--start", "=5")]
     [TestCase("watch or ignore", "--stdin", "perhaps")]
-    [TestCase("--advertise 0.0.0.0:7 is no place at which other nodes reach this one; add --advertise HOST[:PORT]",
+    [TestCase("--advertise 0.0.0.0:7 is a wildcard address, which other nodes cannot connect to. Pass a specific "
+        + "address as --advertise HOST[:PORT]",
         "--ip", "0.0.0.0", "--advertise", "0.0.0.0:7")]
     [TestCase("--allow-remote-stop takes no value", "--allow-remote-stop=false")]
     [TestCase("'groups' must be a list", "--config", "{\"groups\":1}", "--group", "a")]
-    [TestCase("'groups[0]' must be a value, not null", "--config", "{\"groups\":[[]]}")]
+    [TestCase("'groups[0]' must be a single value, not a list", "--config", "{\"groups\":[[]]}")]
     [TestCase("'seeds' must be a list", "--config", "{\"seeds\":{}}")]
-    [TestCase("'ip' must be a value, not null", "--config", "{\"ip\":[]}")]
-    [TestCase("'port' is a whole number from 0 to 65535, not '70000'", "--config", "{\"port\":70000}")]
-    [TestCase("'joinTimeoutSeconds' is a whole number from 1 to", "--config", "{\"joinTimeoutSeconds\":0}")]
-    [TestCase("The group 'g': 'x' is not a fan-out: there are a count (3), log, log+2, and a reliability (0.999).",
+    [TestCase("'ip' must be a single value, not a list", "--config", "{\"ip\":[]}")]
+    [TestCase("'port' must be a whole number from 0 to 65535, not '70000'", "--config", "{\"port\":70000}")]
+    [TestCase("'joinTimeoutSeconds' must be a whole number from 1 to", "--config", "{\"joinTimeoutSeconds\":0}")]
+    [TestCase("The options of the group 'g' are not valid: 'x' is not a valid fan-out. Use a count (such as 3), log, "
+        + "log+2, or a reliability (such as 0.999).",
         "--config", "{\"groups\":[{\"name\":\"g\",\"fanout\":\"x\"}]}")]
-    [TestCase("The group 'g': This node knows no gossip strategy 'x'; there are: antientropy, auto, broadcast, "
-        + "plumtree, push, push-forever, pushpull, ring, rumor, tree. One of your own has to be in its "
-        + "NodeOptions.Strategies.",
+    [TestCase("The options of the group 'g' are not valid: This node has no gossip strategy 'x'. Available strategies: "
+        + "antientropy, auto, broadcast, plumtree, push, push-forever, pushpull, ring, rumor, tree. Add a custom "
+        + "strategy to NodeOptions.Strategies on this node.",
         "--config", "{\"groups\":[{\"name\":\"g\",\"strategy\":\"x\"}]}")]
     [TestCase("The group 'all' is built in", "--group", "all")]
-    [TestCase("'port' is a whole number", "--config", "{\"advertise\":\"127.0.0.1\",\"port\":\"x\"}")]
+    [TestCase("'port' must be a whole number", "--config", "{\"advertise\":\"127.0.0.1\",\"port\":\"x\"}")]
     public async Task Bad_argument_should_print_the_usage_and_exit_with_2(string problem, params string[] args)
     {
         using StringWriter error = new();
@@ -128,7 +130,7 @@ internal sealed class NodeHostTests
         using (Assert.EnterMultipleScope())
         {
             Assert.That(exitCode, Is.EqualTo(NodeExitCode.Usage));
-            Assert.That(error.ToString(), Does.StartWith("Options: --ip").And.Contain("Try --help"));
+            Assert.That(error.ToString(), Does.StartWith("Options: --ip").And.Contain("Run with --help"));
             Assert.That(error.ToString().TrimEnd().Split('\n')[^1], Does.StartWith("error: ").And.Contain(problem));
             Assert.That(error.ToString(), Does.Not.Contain("(Parameter"));
         }
@@ -173,7 +175,7 @@ internal sealed class NodeHostTests
         process.StandardInput.Close();
         string error = await process.StandardError.ReadToEndAsync(fixture.Token);
         await process.WaitForExitAsync(fixture.Token);
-        Assert.That(error, Does.Contain("meant to be started by a node"));
+        Assert.That(error, Does.Contain("only for programs that a parent node starts"));
         Assert.That(process.ExitCode, Is.EqualTo(NodeExitCode.StartRefused));
     }
 

@@ -113,18 +113,19 @@ internal sealed class OptionsBindingTests
 
         Assert.That(exception?.Problems, Is.EquivalentTo(new[]
         {
-            "Node:Seeds:1: 'a' is not host:port, for example 10.0.0.5:7400.",
+            "Node:Seeds:1: 'a' is not a valid address. Use host:port, for example 10.0.0.5:7400.",
             "Node:Naem is not a setting. Did you mean Node:Name?",
-            "Node:JoinTimeout: '30' is not a time, such as 00:00:30 for 30 seconds.",
+            "Node:JoinTimeout: '30' is not a valid time span. Use hh:mm:ss, for example 00:00:30 for 30 seconds.",
             "Node:Membership:ProbeInterval: 'soon' is not valid. Example: 00:00:01.",
             "Node:Gossip:Retention: '30' is not valid. Example: 00:01:00.",
-            "Node:Gossip:Large:Chunks is not a setting; there are: ThresholdBytes, ChunkBytes, ChunksInFlightPerPeer, "
-                + "BytesLimit, StallTimeout.",
+            "Node:Gossip:Large:Chunks is not a setting. Valid settings are: ThresholdBytes, ChunkBytes, "
+                + "ChunksInFlightPerPeer, BytesLimit, StallTimeout.",
             "Node:Processes:AllowRemoteStop: 'perhaps' is neither true nor false.",
-            "Node:Processes:LaunchProfiles:worker:StopGrace: '5' is not a time, such as 00:00:30 for 30 seconds.",
-            "Node:Processes:LaunchProfiles:worker:Program is not a setting; there are: Name, Listen, FileName, "
-                + "WorkingDirectory, StartAction, StartArgument, RandomSeed, StartTimeout, StopGrace, AllowRemoteStop, "
-                + "Arguments, Environment.",
+            "Node:Processes:LaunchProfiles:worker:StopGrace: '5' is not a valid time span. Use hh:mm:ss, for example "
+                + "00:00:30 for 30 seconds.",
+            "Node:Processes:LaunchProfiles:worker:Program is not a setting. Valid settings are: Name, Listen, "
+                + "FileName, WorkingDirectory, StartAction, StartArgument, RandomSeed, StartTimeout, StopGrace, "
+                + "AllowRemoteStop, Arguments, Environment.",
         }));
     }
 
@@ -277,7 +278,7 @@ internal sealed class OptionsBindingTests
     {
         NodeOptions options = Bind((path, text));
         Assert.That(options.Validate, Throws.TypeOf<NodeOptionsException>()
-            .With.Message.Contains($"Node:{path}: '{seed}' is not host:port"));
+            .With.Message.Contains($"Node:{path}: '{seed}' is not a valid address. Use host:port"));
     }
 
     [TestCase("StartTimeout", "soon")]

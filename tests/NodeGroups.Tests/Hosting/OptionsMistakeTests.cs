@@ -19,8 +19,8 @@ internal sealed class OptionsMistakeTests
         "Node:ProbeIntervall is not a setting. Did you mean Node:Membership:ProbeInterval?")]
     [TestCase(
         """{ "GroupDefaults": { "Fan": 3, "Colour": "red" } }""",
-        "Node:GroupDefaults:Colour is not a setting; there are: Strategy, Fanout, SlowReceivers, Order.",
-        "Node:GroupDefaults:Fan is not a setting; there are: Strategy, Fanout, SlowReceivers, Order.")]
+        "Node:GroupDefaults:Colour is not a setting. Valid settings are: Strategy, Fanout, SlowReceivers, Order.",
+        "Node:GroupDefaults:Fan is not a setting. Valid settings are: Strategy, Fanout, SlowReceivers, Order.")]
     [TestCase(
         """{ "Security": { "KeyFiel": "a" } }""",
         "Node:Security:KeyFiel is not a setting. Did you mean Node:Security:KeyFile?")]
@@ -31,28 +31,31 @@ internal sealed class OptionsMistakeTests
     [TestCase(
         """{ "Gossip": { "Large": 3 } }""",
         "Node:Gossip:Large must have settings (ThresholdBytes, ChunkBytes, ChunksInFlightPerPeer, BytesLimit, "
-            + "StallTimeout), not a value.")]
+            + "StallTimeout), not a single value.")]
     [TestCase("""{ "Membership": "Wan" }""", "Node:Membership must have settings (")]
     [TestCase("""{ "Processes": true }""", "Node:Processes must have settings (")]
     [TestCase("""{ "Security": "KEY" }""", "Node:Security must have settings (")]
     [TestCase(
         """{ "Processes": { "LaunchProfiles": "worker" } }""",
-        "Node:Processes:LaunchProfiles must have a section for each profile, not a value.")]
+        "Node:Processes:LaunchProfiles must have a section for each profile, not a single value.")]
     [TestCase(
         """{ "Processes": { "LaunchProfiles": { "a": { "Arguments": "-v", "Environment": "A=B" } } } }""",
-        "Node:Processes:LaunchProfiles:a:Arguments must be a list, not a value.",
-        "Node:Processes:LaunchProfiles:a:Environment must have a value for each variable, not a value.")]
+        "Node:Processes:LaunchProfiles:a:Arguments must be a list, not a single value.",
+        "Node:Processes:LaunchProfiles:a:Environment must have a value for each environment variable, not a "
+        + "single value.")]
     public void Value_should_be_reported_in_place_of_a_section(string json, params string[] problems) =>
         AssertStarts(FindProblems(json), problems);
 
-    [TestCase("""{ "Name": { "First": "a" } }""", "Node:Name must be a value, not a section or list with 'First'.")]
-    [TestCase("""{ "Listen": ["a:1"] }""", "Node:Listen must be a value, not a section or list with '0'.")]
+    [TestCase("""{ "Name": { "First": "a" } }""",
+        "Node:Name must be a single value, but is a section or list that contains 'First'.")]
+    [TestCase("""{ "Listen": ["a:1"] }""",
+        "Node:Listen must be a single value, but is a section or list that contains '0'.")]
     [TestCase(
         """{ "Membership": { "ProbeInterval": { "Seconds": 1 } } }""",
-        "Node:Membership:ProbeInterval must be a value, not a section or list with 'Seconds'.")]
+        "Node:Membership:ProbeInterval must be a single value, but is a section or list that contains 'Seconds'.")]
     [TestCase(
         """{ "Seeds": [{ "Host": "a", "Port": 1 }] }""",
-        "Node:Seeds:0 must be a value, not a section or list with 'Host'.")]
+        "Node:Seeds:0 must be a single value, but is a section or list that contains 'Host'.")]
     public void Section_should_be_reported_in_place_of_a_value(string json, params string[] problems) =>
         Assert.That(FindProblems(json), Is.EqualTo(problems));
 
@@ -61,27 +64,28 @@ internal sealed class OptionsMistakeTests
         "Node:Membership:ProbeInterval: '00:00:00' is not valid: ProbeInterval must be positive.")]
     [TestCase(
         """{ "Membership": { "ProbeInterval": "00:00:00.1" } }""",
-        "Node:Membership:ProbeInterval: '00:00:00.1' is not valid: ProbeTimeout must be positive and below "
+        "Node:Membership:ProbeInterval: '00:00:00.1' is not valid: ProbeTimeout must be positive and less than "
             + "ProbeInterval.")]
     [TestCase("""{ "Transport": { "FrameBytes": 10 } }""", "Node:Transport:FrameBytes: '10' is not valid: FrameBytes")]
     [TestCase("""{ "Membership": { "ProbeInterval": 0 } }""", "Node:Membership:ProbeInterval: '0' is not valid.")]
     [TestCase("""{ "Zone": "West Europe" }""", "Node:Zone: 'West Europe' is not valid: Zone must have 1 to 128 ASCII letters")]
     [TestCase("""{ "Name": "a b" }""", "Node:Name: 'a b' is not valid: Name must have 1 to 128 ASCII letters")]
-    [TestCase("""{ "MinimumMembers": 0 }""", "Node:MinimumMembers: '0' is not valid: MinimumMembers must be 1 to")]
+    [TestCase("""{ "MinimumMembers": 0 }""", "Node:MinimumMembers: '0' is not valid: MinimumMembers must be from 1 to")]
     [TestCase("""{ "Transport": { "Connections": 0 } }""", "Node:Transport:Connections: '0' is not valid: ")]
     [TestCase(
         """{ "Transport": { "FrameBytes": 32768 } }""",
-        "Node:Transport:FrameBytes: '32768' is not valid: ThresholdBytes must be",
+        "Node:Transport:FrameBytes: '32768' is not valid: ThresholdBytes must not be negative, and must be",
         "Node:Transport:FrameBytes: '32768' is not valid: ChunkBytes must be")]
     [TestCase(
         """{ "Gossip": { "PayloadBytesLimit": 268435456 } }""",
-        "Node:Gossip:PayloadBytesLimit: '268435456' is not valid: ChunkBytes must be so large that",
+        "Node:Gossip:PayloadBytesLimit: '268435456' is not valid: ChunkBytes must be large enough to",
         "Node:Gossip:PayloadBytesLimit: '268435456' is not valid: BytesLimit must be at least twice")]
     [TestCase("""{ "Processes": { "ChildLimit": -1 } }""", "Node:Processes:ChildLimit: '-1' is not valid: ")]
     [TestCase(
         """{ "Processes": { "LaunchProfiles": { "a b": { "Name": "a" } } } }""",
-        "Node:Processes:LaunchProfiles: 'a b' is not a name, or has no profile.")]
-    [TestCase("""{ "Seeds": ["a:1", "b:0"] }""", "Node:Seeds:1: 'b:0' must name a host that nodes reach and a port")]
+        "Node:Processes:LaunchProfiles: 'a b' is not a valid name, or its profile is null.")]
+    [TestCase("""{ "Seeds": ["a:1", "b:0"] }""",
+        "Node:Seeds:1: 'b:0' must have a host that other nodes can reach, and a port")]
     [TestCase("""{ "Advertise": "0.0.0.0" }""", "Node:Advertise: '0.0.0.0' is not valid: Advertise must be an address")]
     public void Value_out_of_range_should_be_reported_with_its_place(string json, params string[] problems) =>
         AssertStarts(FindProblems(json), problems);
@@ -114,7 +118,7 @@ internal sealed class OptionsMistakeTests
                 "Node:Nmae is not a setting.",
                 "Node:JoinTimeout: '00:00:00' is not valid: JoinTimeout must be above zero",
                 $"Node:ReadyFile: '{ready}' is not valid: ReadyFile cannot be used: ",
-                $"Node:Security:KeyFile: The keys cannot be used: Could not find file '{key}'.",
+                $"Node:Security:KeyFile: The keys or certificates cannot be used: Could not find file '{key}'.",
             ]);
     }
 
@@ -189,7 +193,8 @@ internal sealed class OptionsMistakeTests
             options.ConfigurationProblems, Is.EqualTo((string[])["Nmae is not a setting. Did you mean Name?"]));
     }
 
-    [TestCase("NodeGroups", "NodeGroups, so the node has only the options of the program. Did you mean NodeGroup?")]
+    [TestCase("NodeGroups",
+        "NodeGroups, so the node will use only the options that are set in code. Did you mean NodeGroup?")]
     [TestCase("Orders", null)]
     [TestCase("NodeGroup", null)]
     public async Task Missing_section_should_be_logged_if_there_is_a_similar_one(string name, string? warning)

@@ -48,7 +48,7 @@ internal sealed class OverlappingStartTests
         builder.Services.AddNodeGroups(configure);
         builder.Logging.AddFakeLogging(logs => logs.OutputSink = line =>
         {
-            if (line.Contains("may still be stopping", StringComparison.Ordinal))
+            if (line.Contains("may still be shutting down", StringComparison.Ordinal))
             {
                 warned.TrySetResult();
             }

@@ -79,7 +79,7 @@ internal sealed class SecuritySettingTests
     {
         Assert.That(
             () => Host([], argument, value),
-            Throws.TypeOf<HostStartException>().With.Message.Contains("is the name of a file"));
+            Throws.TypeOf<HostStartException>().With.Message.Contains("must be the path of a file"));
         Assert.That(() => Host(Variables("NODEGROUPS_KEY_FILE=k"), argument, value), Throws.Nothing);
     }
 

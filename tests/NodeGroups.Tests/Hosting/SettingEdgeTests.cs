@@ -59,7 +59,8 @@ internal sealed class SettingEdgeTests
     public void Long_spelling_of_no_setting_should_get_a_warning_unless_it_is_empty(string variable, int warnings) =>
         Assert.That(
             Host(Variables(variable)).VariableWarnings,
-            Has.Count.EqualTo(warnings).And.All.EndsWith("NodeGroups__Colour has no effect: it is not a setting."));
+            Has.Count.EqualTo(warnings).And.All.EndsWith("NodeGroups__Colour has no effect, because it matches no "
+                + "setting."));
 
     [Test]
     public void Long_spelling_of_a_whole_section_should_be_refused() => Assert.That(

@@ -72,7 +72,7 @@ internal sealed class SubscriberFaultTests
         await host.StopAsync(LoneHost.Overdue);
 
         await host.GetNode().Stopped.OrTimeoutAsync();
-        Assert.That((await log.FirstAsync(NoTimeToStop)).Message, Does.Contain("before the node's turn"));
+        Assert.That((await log.FirstAsync(NoTimeToStop)).Message, Does.Contain("before the node began to shut down"));
     }
 
     [Test]

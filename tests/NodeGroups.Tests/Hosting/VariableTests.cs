@@ -64,11 +64,11 @@ internal sealed class VariableTests
 
     [TestCase("NODEGROUPS_NAME=a b", "NODEGROUPS_NAME must have")]
     [TestCase("NODEGROUPS_CLUSTER=\"blue\"", "NODEGROUPS_CLUSTER must have")]
-    [TestCase("NODEGROUPS_LISTEN=7400", "NODEGROUPS_LISTEN: '7400' is not a node address")]
-    [TestCase("NODEGROUPS_SEEDS=a:1,b", "NODEGROUPS_SEEDS: 'b' is not host:port")]
-    [TestCase("NODEGROUPS_SEEDS=KEY", "NODEGROUPS_SEEDS has a cluster key")]
-    [TestCase("NODEGROUPS_ADVERTISE=KEY", "NODEGROUPS_ADVERTISE has a cluster key")]
-    [TestCase("NodeGroups__Listen=KEY", "NodeGroups:Listen has a cluster key")]
+    [TestCase("NODEGROUPS_LISTEN=7400", "NODEGROUPS_LISTEN: '7400' is not a valid node address")]
+    [TestCase("NODEGROUPS_SEEDS=a:1,b", "NODEGROUPS_SEEDS: 'b' is not a valid address. Use host:port")]
+    [TestCase("NODEGROUPS_SEEDS=KEY", "NODEGROUPS_SEEDS contains a cluster key")]
+    [TestCase("NODEGROUPS_ADVERTISE=KEY", "NODEGROUPS_ADVERTISE contains a cluster key")]
+    [TestCase("NodeGroups__Listen=KEY", "NodeGroups:Listen contains a cluster key")]
     public void Wrong_variable_should_stop_an_application(string line, string problem)
     {
         string key = ClusterSecurity.CreateKey();
@@ -113,7 +113,7 @@ internal sealed class VariableTests
     public void Near_miss_should_get_a_warning_with_the_right_spelling(string variable, string meant)
     {
         Dictionary<string, string> environment = Variables($"{variable}=secret");
-        string[] warning = [$"The variable {variable} has no effect. Did you mean {meant}?"];
+        string[] warning = [$"The environment variable {variable} has no effect. Did you mean {meant}?"];
 
         Assert.That(Application(environment).VariableWarnings, Is.EqualTo(warning));
         Assert.That(Host(environment).VariableWarnings, Is.EqualTo(warning));
@@ -131,14 +131,14 @@ internal sealed class VariableTests
 
         Assert.That(
             Host(environment).VariableWarnings,
-            Is.EqualTo([$"The variable {variable} has no effect. Did you mean the argument {argument}?"]));
+            Is.EqualTo([$"The environment variable {variable} has no effect. Did you mean the argument {argument}?"]));
         Assert.That(Application(environment).VariableWarnings, Is.Empty);
     }
 
     [Test]
     public void Key_in_an_unknown_variable_should_get_a_warning() => Assert.That(
         Host(Variables($"NODEGROUPS_CREDENTIALS={ClusterSecurity.CreateKey()}")).VariableWarnings,
-        Is.EqualTo(["The variable NODEGROUPS_CREDENTIALS has no effect. Did you mean NODEGROUPS_KEY?"]));
+        Is.EqualTo(["The environment variable NODEGROUPS_CREDENTIALS has no effect. Did you mean NODEGROUPS_KEY?"]));
 
     [Test]
     public void Prefix_that_only_applications_read_should_get_a_warning_in_the_host()
@@ -162,7 +162,8 @@ internal sealed class VariableTests
     public void Spellings_that_differ_should_get_a_warning() => Assert.That(
         Host(Variables("NODEGROUPS_CLUSTER=a", "NodeGroups__ClusterId=b", "NODEGROUPS_NAME=a", "NodeGroups__Name=a"))
             .VariableWarnings,
-        Is.EqualTo(["The variables NODEGROUPS_CLUSTER and NodeGroups__ClusterId differ. Set only one of them."]));
+        Is.EqualTo(["The environment variables NODEGROUPS_CLUSTER and NodeGroups__ClusterId have different values. Set "
+            + "only one of them."]));
 
     [Test]
     public async Task Every_node_should_report_a_misspelt_key_variable_of_its_process()

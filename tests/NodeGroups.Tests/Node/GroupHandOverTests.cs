@@ -17,7 +17,7 @@ internal sealed class GroupHandOverTests
     public async Task PublishInVainAsync()
     {
         _warning = new TaskCompletionSource<string>(TaskCreationOptions.RunContinuationsAsynchronously);
-        _loggers = new FakeLoggers(line => _ = line.Contains("had confirmed") && _warning.TrySetResult(line));
+        _loggers = new FakeLoggers(line => _ = line.Contains("had acknowledged") && _warning.TrySetResult(line));
         _cluster = new MemoryCluster();
         _publisher = await _cluster.StartAsync("publisher", options => options.LoggerFactory = _loggers);
         _member = await _cluster.StartAsync("member");

@@ -19,7 +19,8 @@ internal sealed class MinimumMembersTests
 
         Assert.That(starts[0].IsCompleted || starts[1].IsCompleted, Is.False);
         Assert.That(first.GetHealth(), Is.EqualTo(
-            new NodeHealth(false, true, false, "The node waits for members: 3 are required.")));
+            new NodeHealth(false, true, false, "The node is waiting until the cluster has 3 members "
+                + "(MinimumMembers).")));
 
         await using Node last = await Node.StartAsync(Options(cluster, 2, 3), cluster.Token);
         await using Node one = await starts[0];

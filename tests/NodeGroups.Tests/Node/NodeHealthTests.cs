@@ -23,7 +23,8 @@ public sealed class NodeHealthTests
         {
             Assert.That(up, Is.EqualTo(new NodeHealth(true, true, false, "The node is up. Members in view: 2.")));
             Assert.That(alone, Is.EqualTo(
-                new NodeHealth(true, true, true, "The node is up, but all others have failed: 1.")));
+                new NodeHealth(true, true, true, "The node is up, but all other members have failed. Failed "
+                    + "members: 1.")));
             Assert.That(ended, Is.EqualTo(new NodeHealth(false, false, false, "The node has stopped.")));
         }
     }

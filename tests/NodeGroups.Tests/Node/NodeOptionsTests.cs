@@ -34,8 +34,8 @@ internal sealed class NodeOptionsTests
         Assert.That(failure!.Problems, Has.Count.EqualTo(12), failure.Message);
     }
 
-    [TestCase("127.0.0.1", "0.0.0.0", "Advertise must be an address at which other nodes reach this one")]
-    [TestCase("0.0.0.0", "::", "Advertise must be an address at which other nodes reach this one")]
+    [TestCase("127.0.0.1", "0.0.0.0", "Advertise must be an address at which other nodes can reach this node")]
+    [TestCase("0.0.0.0", "::", "Advertise must be an address at which other nodes can reach this node")]
     public void Validate_should_report_that_others_cannot_dial_a_wildcard(
         string listen, string advertise, string problem)
     {

@@ -98,7 +98,8 @@ internal sealed class NodeOverTcpTests
             async () => await Node.StartAsync(options, enough.Token)) as OperationCanceledException;
         Assert.That(
             failure!.Message,
-            Does.Contain($"{seed.Address}: refused: cluster 'blue' expected, this node has 'green'."));
+            Does.Contain($"{seed.Address}: the peer rejected this node: cluster 'blue' was expected, but this node has "
+                + "the ClusterId 'green'."));
         Assert.That(log.Warnings, Is.All.EqualTo(1013), "one line for one failed attempt");
         Assert.That(ConnectionsFailed("refuser", TransportFailureReason.WrongCluster), Is.Positive);
     }

@@ -60,7 +60,7 @@ internal sealed class NodeTests
                 options.JoinTimeout = TimeSpan.FromMilliseconds(200);
             }));
         Assert.That(failure!.Seeds, Is.EqualTo(new[] { seed }));
-        Assert.That(failure.Message, Does.Contain("nobody:1: nothing listens there."));
+        Assert.That(failure.Message, Does.Contain("nobody:1: no process is listening at that address."));
     }
 
     [Test]
@@ -77,7 +77,8 @@ internal sealed class NodeTests
             }));
         Assert.That(failure!.Failures, Is.EqualTo(new[]
         {
-            new SeedFailure(seed.Address, "refused: cluster 'blue' expected, this node has 'green'."),
+            new SeedFailure(seed.Address, "the peer rejected this node: cluster 'blue' was expected, but this node has "
+                + "the ClusterId 'green'."),
         }));
     }
 

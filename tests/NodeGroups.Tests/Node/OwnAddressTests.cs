@@ -15,15 +15,18 @@ internal sealed class OwnAddressTests
         Assert.That(
             Choose(listen, machine), Is.EqualTo(expected is null ? (NodeAddress?)null : new(expected, 7400)));
 
-    [TestCase("0.0.0.0", "10.0.0.5 10.0.0.6", "Listen at 0.0.0.0 needs Advertise", "several: 10.0.0.5, 10.0.0.6.")]
-    [TestCase("::", "fd00::5 fd00::6", "Listen at :: needs Advertise", "several: fd00::5, fd00::6.")]
-    [TestCase("0.0.0.0", "fd00::5", "Listen at 0.0.0.0 needs Advertise", "only addresses that they do not reach.")]
-    [TestCase("::", "", "Listen at :: needs Advertise", "only addresses that they do not reach.")]
+    [TestCase("0.0.0.0", "10.0.0.5 10.0.0.6", "Listen uses the wildcard address 0.0.0.0,",
+        "several addresses: 10.0.0.5, 10.0.0.6.")]
+    [TestCase("::", "fd00::5 fd00::6", "Listen uses the wildcard address ::,", "several addresses: fd00::5, fd00::6.")]
+    [TestCase("0.0.0.0", "fd00::5", "Listen uses the wildcard address 0.0.0.0,",
+        "no address that other nodes can reach.")]
+    [TestCase("::", "", "Listen uses the wildcard address ::,", "no address that other nodes can reach.")]
     public void Start_should_stop_when_the_address_is_not_certain(
         string listen, string machine, string problem, string reason) =>
         Assert.That(
             () => Choose(listen, machine),
-            Throws.TypeOf<NodeOptionsException>().With.Message.Contains(problem).And.Message.Contains(reason));
+            Throws.TypeOf<NodeOptionsException>().With.Message.Contains(problem)
+                .And.Message.Contains($"{reason} Set Advertise"));
 
     [Test]
     public void Address_of_loopback_or_of_one_link_should_not_be_found() => Assert.That(

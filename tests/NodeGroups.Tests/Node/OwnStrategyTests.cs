@@ -49,7 +49,9 @@ internal sealed class OwnStrategyTests
 
         await node.JoinAsync("orders", new GroupOptions { Strategy = GossipStrategies.Custom("own", () => null!) });
 
-        Assert.That((await log.FirstAsync(1201)).Message, Does.Contain("orders: own: its function returned null"));
+        Assert.That(
+            (await log.FirstAsync(1201)).Message,
+            Does.Contain("group orders, strategy own: the callback that creates the strategy threw or returned null"));
     }
 
     [Test]

@@ -108,7 +108,7 @@ internal sealed class OwnTransportTests
 
         await cluster.StartAsync("node", isWrapperOfTcp ? onTcp : null);
 
-        Assert.That((await log.FirstAsync(1410)).Message, Does.Contain("; check your transport."));
+        Assert.That((await log.FirstAsync(1410)).Message, Does.Contain("; check your custom transport."));
     }
 
     [Test]

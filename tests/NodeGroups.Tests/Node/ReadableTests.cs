@@ -27,7 +27,7 @@ internal sealed class ReadableTests
                 $"{self}, process {Environment.ProcessId}, up 1.02:03:04: groups 3, methods {node.Methods.Count}, "
                 + "services 0, schedules 0, callbacks 5, children 0, heap 14 MiB"));
             node.Groups.Delete("shards");
-            Assert.That(group.ToString(), Is.EqualTo("shards (not known here)"));
+            Assert.That(group.ToString(), Is.EqualTo("shards (unknown to this node)"));
         }
     }
 

@@ -29,7 +29,7 @@ internal sealed class SharedSeedListTests
         JoinFailedException? exception = Assert.ThrowsAsync<JoinFailedException>(
             async () => await Node.StartAsync(copied));
 
-        Assert.That(exception?.Message, Does.Contain("another node answers there"));
+        Assert.That(exception?.Message, Does.Contain("another node responds there"));
     }
 
     [Test]

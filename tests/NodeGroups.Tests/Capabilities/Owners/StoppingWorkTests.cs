@@ -61,7 +61,7 @@ internal sealed class StoppingWorkTests
         await host.StopAsync(LoneHost.Overdue);
 
         await host.GetNode().Stopped.OrTimeoutAsync();
-        Assert.That((await log.FirstAsync(NoTimeToStop)).Message, Does.Contain("before the node's turn"));
+        Assert.That((await log.FirstAsync(NoTimeToStop)).Message, Does.Contain("before the node began to shut down"));
         Assert.That(log.Has(StopForced), Is.False);
     }
 
@@ -81,7 +81,7 @@ internal sealed class StoppingWorkTests
         await over.CancelAsync();
         await stopping.OrTimeoutAsync();
 
-        Assert.That((await log.FirstAsync(StopForced)).Message, Does.Contain("the work on its keys"));
+        Assert.That((await log.FirstAsync(StopForced)).Message, Does.Contain("stopping jobs"));
     }
 
     /// <summary>Starts work that never ends.</summary>

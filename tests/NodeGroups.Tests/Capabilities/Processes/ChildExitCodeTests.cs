@@ -11,7 +11,7 @@ internal sealed class ChildExitCodeTests
     [Test]
     public async Task Stop_should_report_the_exit_code([Values(0, 42)] int exitCode)
     {
-        using ExpectedLine line = new("has stopped");
+        using ExpectedLine line = new("stopped with exit code");
         await using SpawnFixture fixture = new();
         (_, NodeProcess child) = await SpawnAsync(fixture, line, exitCode);
 
@@ -27,7 +27,7 @@ internal sealed class ChildExitCodeTests
     public async Task Child_that_has_exited_before_its_stop_should_keep_its_exit_code()
     {
         const int ExitCode = 43;
-        using ExpectedLine line = new("ended unexpectedly");
+        using ExpectedLine line = new("exited unexpectedly");
         await using SpawnFixture fixture = new();
         (Node parent, NodeProcess child) = await SpawnAsync(fixture, line, ExitCode);
 

@@ -108,7 +108,7 @@ internal sealed class ChildLogTests
         time.Advance(TimeSpan.FromSeconds(2));
 
         Assert.That(logger.Collector.Count, Is.EqualTo(ChildLogReader.ExceptionLimit + 1));
-        Assert.That(logger.LatestRecord.Message, Does.StartWith("7 similar messages"));
+        Assert.That(logger.LatestRecord.Message, Does.StartWith("Suppressed 7 similar messages"));
     }
 
     [TestCase("exception-part=%Z")]

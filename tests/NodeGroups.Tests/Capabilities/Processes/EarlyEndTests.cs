@@ -8,14 +8,14 @@ internal sealed class EarlyEndTests
     public async Task Host_that_ends_early_should_not_be_taken_for_another_program()
     {
         string message = await FailAsync(SpawnFixture.Child("exit"));
-        Assert.That(message, Does.Contain("ended before it was ready. Exit code 9"));
+        Assert.That(message, Does.Contain("exited before it was ready. Exit code 9"));
     }
 
     [Test]
     public async Task Host_that_crashes_at_once_should_not_be_taken_for_another_program()
     {
         string message = await FailAsync(SpawnFixture.Misbehaving("crash"));
-        Assert.That(message, Does.Contain("crashed before it had come to NodeHost.RunAsync. Exit code"));
+        Assert.That(message, Does.Contain("crashed before it reached NodeHost.RunAsync. Exit code"));
         Assert.That(message, Does.Contain("InvalidOperationException: no stock"));
     }
 

@@ -107,7 +107,9 @@ internal sealed class InProcessLauncherTests
 
         Assert.That(failure!.Failure, Is.EqualTo(SpawnFailure.StartRefused));
         Assert.That(failure.ExitCode, Is.EqualTo(NodeExitCode.StartRefused));
-        Assert.That(failure.Message, Does.Contain("The group 'orders': This node knows no gossip strategy 'mine'"));
+        Assert.That(
+            failure.Message,
+            Does.Contain("The options of the group 'orders' are not valid: This node has no gossip strategy 'mine'"));
     }
 
     [Test]

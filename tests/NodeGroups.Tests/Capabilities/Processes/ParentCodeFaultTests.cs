@@ -83,7 +83,7 @@ internal sealed class ParentCodeFaultTests
         Assert.That(
             log.Lines.GetSnapshot().Select(static line => (line.Id.Id, line.Exception)),
             Is.EqualTo(new (int, Exception?)[] { (1505, failure), (1515, null) }));
-        Assert.That(log.Lines.LatestRecord.Message, Does.StartWith("2 similar messages"));
+        Assert.That(log.Lines.LatestRecord.Message, Does.StartWith("Suppressed 2 similar messages"));
     }
 
     private static Launcher Wrap(Func<LaunchedNode, LaunchedNode> wrap) =>

@@ -32,7 +32,7 @@ internal sealed class RemoteControlTests
                 new[] { stop.Error.Reason, spawn.Error.Reason, group.Single().Error!.Reason },
                 Is.All.EqualTo(CallResult.Refused));
             Assert.That(
-                loggers.Warnings.Count(line => line.Contains($"Refused nodegroups.stop to {nodes[0].Id}")),
+                loggers.Warnings.Count(line => line.Contains($"Rejected a call to nodegroups.stop from {nodes[0].Id}")),
                 Is.EqualTo(2),
                 "who runs the node reads what others want of it");
             Assert.That(nodes[1].Stopped.IsCompleted, Is.False);

@@ -20,7 +20,7 @@ internal sealed class SpawnFailureTests
             Assert.That(failure.ExitCode, Is.EqualTo(3));
             Assert.That(failure.Output[^1], Is.EqualTo("last words"));
             Assert.That(failure.Output.Sum(line => line.Length + 1), Is.InRange(7000, 8192));
-            Assert.That(failure.Message, Does.Contain("can be spawned. Exit code 3").And.Contain("last words"));
+            Assert.That(failure.Message, Does.Contain("at the start of Main. Exit code 3").And.Contain("last words"));
         }
     }
 
@@ -45,11 +45,12 @@ internal sealed class SpawnFailureTests
         }
 
         Assert.That(failure.Failure, Is.EqualTo(SpawnFailure.TimedOut));
-        Assert.That(failure.Message, Does.Contain("not up within 4 s. It had not come to NodeHost.RunAsync"));
+        Assert.That(failure.Message, Does.Contain("not ready within 4 s. The child did not reach NodeHost.RunAsync"));
     }
 
     [TestCase("throw", SpawnFailure.StartActionFailed, NodeExitCode.StartActionFailed, "no stock. Exit")]
-    [TestCase("nothing-of-that-name", SpawnFailure.StartRefused, NodeExitCode.StartRefused, "There is no start action")]
+    [TestCase("nothing-of-that-name", SpawnFailure.StartRefused, NodeExitCode.StartRefused,
+        "has no start action named")]
     public async Task Spawn_should_fail_when_the_start_action_does(
         string action, SpawnFailure reason, int exitCode, string text)
     {

@@ -45,8 +45,8 @@ public sealed class ClusterStatusTests
     [TestCase(1, 0, 0, "1 node is up, and it is alone")]
     [TestCase(2, 0, 0, "Both nodes are up")]
     [TestCase(12, 0, 0, "All 12 nodes are up")]
-    [TestCase(12, 1, 0, "1 of 12 nodes does not answer")]
-    [TestCase(12, 3, 0, "3 of 12 nodes do not answer")]
+    [TestCase(12, 1, 0, "1 of 12 nodes is not responding")]
+    [TestCase(12, 3, 0, "3 of 12 nodes are not responding")]
     [TestCase(10, 1, 2, "2 of 12 nodes have failed")]
     public void Summary_should_be_one_sentence(int present, int suspected, int failed, string expected)
     {

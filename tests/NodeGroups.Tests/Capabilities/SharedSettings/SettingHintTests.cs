@@ -18,11 +18,11 @@ internal sealed class SettingHintTests
         Assert.That(await WriteAsync("Limits:Max", "50"), Is.Null);
         Assert.That(application.Current.Max, Is.EqualTo(50));
         Assert.That(await WriteAsync("Limits:Min", "20"), Is.Null);
-        Assert.That(await WriteAsync("Limits:Max", "5"), Does.Contain("leaves the change out").And.Contain("above"));
+        Assert.That(await WriteAsync("Limits:Max", "5"), Does.Contain("rejects the change").And.Contain("above"));
         Assert.That(await WriteAsync("Limits:Max", null), Does.Contain("Min is above Max."));
         Assert.That(
             await WriteAsync("Limts:Max", "5"),
-            Is.EqualTo("The application ignores 'Limts:Max'. It shares only: Limits, Mark."));
+            Is.EqualTo("The application ignores 'Limts:Max', because it shares only these sections: Limits, Mark."));
         Assert.That(await WriteAsync("Limts:Max", "5", map: "other"), Is.Null);
         Assert.That(await WriteAsync("Limts:Max", null), Is.Null);
 

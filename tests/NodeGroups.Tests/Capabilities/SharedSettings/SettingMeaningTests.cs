@@ -12,7 +12,7 @@ internal sealed class SettingMeaningTests
     [TestCase("Start", null, ExpectedResult = null)]
     [TestCase("Sizes:0", "5", ExpectedResult = null)]
     [TestCase("Sizes:0", "", ExpectedResult = null)]
-    [TestCase("Sizes:0", "five", ExpectedResult = "nothing, because it is no Int32")]
+    [TestCase("Sizes:0", "five", ExpectedResult = "nothing, because it is not a valid Int32")]
     [TestCase("Timeout", "30", ExpectedResult = "30 days")]
     [TestCase("Timeout", "1:00", ExpectedResult = "1 hour")]
     [TestCase("Start", "01/02/2030", ExpectedResult = "2 January 2030")]

@@ -163,7 +163,7 @@ internal sealed class SharedSettingTests
             Is.EquivalentTo(["Shop:Prices:Tea=3", "Shop:Database=own", "Limits:Max=2"]));
         Assert.That(
             await application.ReadLogAsync(1741),
-            Has.Length.EqualTo(2).And.One.Contains("Shop:Database").And.One.Contains("LimitsOfOthers\ufffd "));
+            Has.Length.EqualTo(2).And.One.Contains("Shop:Database").And.One.Contains("LimitsOfOthers\ufffd,"));
         Assert.That(application.Report.RejectedSettings, Is.Zero);
     }
 
@@ -183,9 +183,9 @@ internal sealed class SharedSettingTests
     [TestCase(new string[0], "at least one")]
     [TestCase(new[] { "Limits", "nodegroups" }, "cannot be shared")]
     [TestCase(new[] { "NodeGroups:Security" }, "cannot be shared")]
-    [TestCase(new[] { "" }, "no section")]
-    [TestCase(new[] { "Limits:" }, "no section")]
-    [TestCase(new[] { " Limits" }, "no section")]
+    [TestCase(new[] { "" }, "not a valid section name")]
+    [TestCase(new[] { "Limits:" }, "not a valid section name")]
+    [TestCase(new[] { " Limits" }, "not a valid section name")]
     public void Wrong_sections_should_be_refused(string[] sections, string message) => Assert.That(
         () => Host.CreateEmptyApplicationBuilder(settings: null).AddSharedConfiguration(sections),
         Throws.ArgumentException.With.Message.Contains(message));

@@ -60,7 +60,7 @@ internal sealed class SharedValuesTests
             Assert.That(DigestOf(late), Is.EqualTo(DigestOf(first)));
             Assert.That(
                 () => copy.SetAsync("one more", "x").AsTask(),
-                Throws.TypeOf<ValuesFullException>().With.Message.Contains("at most 16,384"));
+                Throws.TypeOf<ValuesFullException>().With.Message.Contains("the limits are 16,384"));
         }
 
         void Configure(NodeOptions options) => options.Transport = new TransportLimits { FrameBytes = frameBytes };

@@ -40,7 +40,7 @@ internal sealed class CallTests
         ArgumentException refused = Assert.ThrowsAsync<ArgumentException>(async () =>
             await node.CallAsync(node.Address, Methods.EchoText, large, null, cluster.Token))!;
 
-        string problem = $" has {large.Length + 2} bytes, but the limit is {large.Length}. ";
+        string problem = $" is {large.Length + 2} bytes, but the limit is {large.Length} bytes. ";
         Assert.That(failure.Error!.Message, Does.Contain(problem).And.Contain("Transport.FrameBytes"));
         Assert.That(refused.Message, Does.Contain(problem).And.Contain("Transport.FrameBytes"));
     }

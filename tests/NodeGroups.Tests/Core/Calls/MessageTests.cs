@@ -18,7 +18,8 @@ internal sealed class MessageTests
 
         Assert.That(
             failure!.Message,
-            Is.EqualTo("The call to 'message.echo' on 127.0.0.1:1 failed: Unreachable: nothing listens there."));
+            Is.EqualTo("The call to 'message.echo' on 127.0.0.1:1 failed: Unreachable: no process is listening at that "
+                + "address."));
     }
 
     [Test]
@@ -61,6 +62,6 @@ internal sealed class MessageTests
 
         Assert.That(
             async () => await nodes[1].Groups.Find("team")!.GossipAsync(s_news, "lunch", cluster.Token),
-            Throws.TypeOf<UnknownGroupException>().With.Message.Contains("join it"));
+            Throws.TypeOf<UnknownGroupException>().With.Message.Contains("Call node.JoinAsync"));
     }
 }

@@ -29,7 +29,7 @@ internal sealed class UnreachableAddressTests
             Is.EqualTo(new CallError(
                 ReplyStatus.Unreachable,
                 CallResult.Unreachable,
-                "refused: cluster 'blue' expected, this node has 'green'.")));
+                "the peer rejected this node: cluster 'blue' was expected, but this node has the ClusterId 'green'.")));
     }
 
     [Test]
@@ -42,7 +42,7 @@ internal sealed class UnreachableAddressTests
         await accepted.SendAsync("SSH-2.0-OpenSSH_9.6\r\n"u8.ToArray());
         CallError error = await failing;
         Assert.That(error.Status, Is.EqualTo(ReplyStatus.Unreachable));
-        Assert.That(error.Message, Is.EqualTo("the bytes received are not the handshake of a node."));
+        Assert.That(error.Message, Is.EqualTo("the received data is not a NodeGroups handshake."));
     }
 
     [Test]

@@ -80,7 +80,8 @@ internal sealed class HostileLoggerTests
         await node.JoinAsync("orders", cancellationToken: safety.Token);
         Assert.That(
             await counted.Task.WaitAsync(safety.Token),
-            Does.Contain("2 log lines of this node were not written: the logger threw InvalidOperationException."));
+            Does.Contain("2 log entries of this node were dropped, because the logger threw "
+                + "InvalidOperationException."));
     }
 
     /// <summary>A factory that is its only logger.</summary>

@@ -32,8 +32,9 @@ internal sealed class MemberLossLogTests
         _time.Advance(TimeSpan.FromSeconds(1));
         Assert.That(_logs.Lines.GetSnapshot(clear: true).Select(line => (line.Id.Id, line.Message)), Is.EqualTo(new[]
         {
-            (1023, $"5 members are declared dead: {Names(5)}. 1: no answer came. When it was last dialled: nothing "
-                + "listens there. 4: no answer came. Members in view: 22."),
+            (1023, $"5 members were declared dead: {Names(5)}. Cause for 1 of them: no answer came. The last "
+                + "connection attempt failed: no process is listening at that address. Cause for 4 of them: no answer "
+                + "came. Members in view: 22."),
         }));
     }
 
@@ -46,31 +47,33 @@ internal sealed class MemberLossLogTests
 
         Assert.That(
             _logs.Lines.GetSnapshot(clear: true).Select(line => (line.Level, line.Message)),
-            Is.EqualTo([(LogLevel.Information, "20 similar messages about MemberJoined were suppressed.")]));
+            Is.EqualTo([(LogLevel.Information, "Suppressed 20 similar messages about MemberJoined.")]));
     }
 
     [Test]
     public void Advice_for_several_members_should_follow_all_causes_once()
     {
         const string Advice =
-            "Check its process, its machine and the network. If it still runs, it returns by itself.";
+            "Check its process, its machine and the network. If it is still running, it will rejoin automatically.";
         MemberLossLog log = Create(left: 22);
-        log.Lost(Member(1), $"it did not answer in time. {Advice}");
-        log.Lost(Member(2), $"it did not answer in time. {Advice}");
-        log.Lost(Member(3), $"it did not answer other members. {Advice}");
-        log.Lost(Member(4), "its process has ended.");
+        log.Lost(Member(1), $"it did not respond in time. {Advice}");
+        log.Lost(Member(2), $"it did not respond in time. {Advice}");
+        log.Lost(Member(3), $"it did not respond to other members. {Advice}");
+        log.Lost(Member(4), "its process has exited.");
         log.Flush();
         Assert.That(_logs.Lines.GetSnapshot(clear: true).Single().Message, Is.EqualTo(
-            $"4 members are declared dead: {Names(4)}. 1: nothing listens at its address, so its process has probably "
-            + "ended. 1: it did not answer in time. 1: it did not answer other members. 1: its process has "
-            + "ended. Check the processes, their machines and the network. Members that still run return by "
-            + "themselves. Members in view: 22."));
+            $"4 members were declared dead: {Names(4)}. Cause for 1 of them: nothing listens at its address, so its "
+            + "process has probably ended. Cause for 1 of them: it did not respond in time. Cause for 1 of them: it "
+            + "did not respond to other members. Cause for 1 of them: its process has exited. Check their processes, "
+            + "their machines and the network. Members that are still running will rejoin automatically. "
+            + "Members in view: 22."));
     }
 
     [TestCase(DeathText.Silence, 1, DeathText.ClosedPort)]
     [TestCase(DeathText.Hearsay, 1, DeathText.ClosedPort)]
     [TestCase(DeathText.Silence, 2, DeathText.Silence)]
-    [TestCase("its process has ended.", 1, "its process has ended. When it was last dialled: nothing listens there.")]
+    [TestCase("its process has exited.", 1,
+        "its process has exited. The last connection attempt failed: no process is listening at that address.")]
     public void Closed_port_should_replace_only_silence_as_the_cause(string cause, int port, string expected)
     {
         MemberLossLog log = Create(left: 3);
@@ -301,7 +304,7 @@ internal sealed class MemberLossLogTests
             _logs.CreateLogger("test"),
             _time,
             () => _left,
-            address => address.Port == 1 ? "nothing listens there." : null,
+            address => address.Port == 1 ? "no process is listening at that address." : null,
             new MemberHistory(_time, default));
     }
 }

@@ -117,6 +117,6 @@ internal sealed class NodeLogTests
         await stopped.Task.WaitAsync(cluster.Token);
         Assert.That(
             logs.Lines.GetSnapshot().Single(line => line.Id.Id == 1003).Message,
-            Does.EndWith(": Stopped. It had not joined a cluster."));
+            Does.EndWith(": Stopped. The node had not joined a cluster."));
     }
 }

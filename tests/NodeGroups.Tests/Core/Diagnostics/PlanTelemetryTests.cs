@@ -36,7 +36,7 @@ internal sealed class PlanTelemetryTests
             Assert.That(measured[NodeGroupsTelemetry.PlanRounds], Is.EqualTo(plan.Rounds));
             Assert.That(measured[NodeGroupsTelemetry.PlanBytes], Is.EqualTo(plan.BytesPerNode));
             Assert.That(line.Message, Does.Contain($"in group {publisher.All.Name}: {plan}"));
-            Assert.That(line.Message, Does.EndWith($"predicted: {plan.Prediction}."));
+            Assert.That(line.Message, Does.EndWith($"Prediction: {plan.Prediction}."));
         }
     }
 

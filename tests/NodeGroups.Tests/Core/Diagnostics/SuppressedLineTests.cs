@@ -63,7 +63,7 @@ internal sealed class SuppressedLineTests
 
         clock.Advance(TimeSpan.FromSeconds(10));
 
-        Assert.That(logs.Lines.LatestRecord.Message, Does.StartWith("3 similar messages"));
+        Assert.That(logs.Lines.LatestRecord.Message, Does.StartWith("Suppressed 3 similar messages"));
     }
 
     [Test]

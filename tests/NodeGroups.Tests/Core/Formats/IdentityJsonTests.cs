@@ -87,10 +87,10 @@ internal sealed class IdentityJsonTests
     {
         using (Assert.EnterMultipleScope())
         {
-            ShouldBeRefused<NodeId>("A node id of 32 hexadecimal digits was expected");
+            ShouldBeRefused<NodeId>("A node ID of 32 hexadecimal digits was expected");
             ShouldBeRefused<NodeAddress>("A node address of the form host:port was expected");
             ShouldBeRefused<GroupName>("A group name was expected");
-            ShouldBeRefused<ScheduleId>("The id of a schedule was expected");
+            ShouldBeRefused<ScheduleId>("The ID of a schedule was expected");
         }
 
         void ShouldBeRefused<T>(string message)

@@ -42,9 +42,10 @@ internal sealed class JoinedFileTests
     public async Task Seed_nodes_without_a_line_end_between_them_should_be_read(string first, string second) =>
         Assert.That(await ReadSeedsAsync(Encoding.UTF8.GetBytes(first + second)), Is.EqualTo([first, second]));
 
-    [TestCase("a:1\n10.0.0.5:740010.0.0.6:7401", "line 2: '10.0.0.5:740010.0.0.6:7401' is not host:port")]
-    [TestCase("a:1\r# rack10.0.0.6:7400", "line 2: an address is joined to the end of a comment")]
-    [TestCase("\u001b[31m", "line 1: '\ufffd[31m' is not host:port")]
+    [TestCase("a:1\n10.0.0.5:740010.0.0.6:7401",
+        "line 2: '10.0.0.5:740010.0.0.6:7401' is not a valid address. Use host:port")]
+    [TestCase("a:1\r# rack10.0.0.6:7400", "line 2: an address directly follows a comment on the same line")]
+    [TestCase("\u001b[31m", "line 1: '\ufffd[31m' is not a valid address. Use host:port")]
     [TestCase("{0}", "line 1: this is a cluster key, not")]
     public void Unclear_seeds_file_should_be_refused_with_its_line(string text, string problem) => Assert.That(
         () => ReadSeedsAsync(Encoding.UTF8.GetBytes(Fill(text, s_keys))),
@@ -55,7 +56,7 @@ internal sealed class JoinedFileTests
         [Values("# first rack.", "# rack?", "# ---", "#10.0.0.5:7400", "# b:7400")] string comment,
         [Values("10.0.0.6:7400", "[::2]:7400")] string address) => Assert.That(
         () => ReadSeedsAsync(Encoding.UTF8.GetBytes($"a:1\n{comment}{address}")),
-        Throws.TypeOf<InvalidDataException>().With.Message.Contains("line 2: an address is joined"));
+        Throws.TypeOf<InvalidDataException>().With.Message.Contains("line 2: an address directly follows a comment"));
 
     [Test]
     public async Task Address_kept_in_a_comment_should_not_count(
@@ -63,15 +64,15 @@ internal sealed class JoinedFileTests
         [Values("110.0.0.6:7400", "[::2]:7400")] string address) =>
         Assert.That(await ReadSeedsAsync(Encoding.UTF8.GetBytes($"a:1\n{start}{address}")), Is.EqualTo(["a:1"]));
 
-    [TestCase("\"{0}\"", "line 1: The cluster key stands in quotes")]
-    [TestCase("{0}\r'{1}'", "line 2: The cluster key stands in quotes")]
-    [TestCase("NODEGROUPS_KEY={0}", "line 1: Other text stands before the cluster key")]
-    [TestCase("# secret\nbmdrZXkxX0FBQUFBQUFB", "line 2: The cluster key is encoded in base64")]
-    [TestCase("Building...\n{0}", "line 1: A cluster key begins with 'ngkey1_', but other text")]
-    [TestCase("The build failed.", "line 1: A cluster key begins with 'ngkey1_', but other text")]
+    [TestCase("\"{0}\"", "line 1: The cluster key is enclosed in quotes")]
+    [TestCase("{0}\r'{1}'", "line 2: The cluster key is enclosed in quotes")]
+    [TestCase("NODEGROUPS_KEY={0}", "line 1: The cluster key is preceded by other text")]
+    [TestCase("# secret\nbmdrZXkxX0FBQUFBQUFB", "line 2: The cluster key is base64-encoded")]
+    [TestCase("Building...\n{0}", "line 1: Found text that is not a cluster key")]
+    [TestCase("The build failed.", "line 1: Found text that is not a cluster key")]
     [TestCase("{0}\n{1}x", "line 2: The cluster key has 56 characters")]
-    [TestCase("{0} # first{1}", "line 1: A key is joined to the end of a comment")]
-    [TestCase("#{0}{1}", "line 1: A key is joined to the end of a comment")]
+    [TestCase("{0} # first{1}", "line 1: A key directly follows a comment on the same line")]
+    [TestCase("#{0}{1}", "line 1: A key directly follows a comment on the same line")]
     public void Wrong_key_file_should_be_refused_with_line_and_cause(string text, string problem) => Assert.That(
         () => ReadKeys(Encoding.UTF8.GetBytes(Fill(text, s_keys))),
         Throws.TypeOf<FormatException>().With.Message.StartsWith($"keys: {problem}")
@@ -92,7 +93,8 @@ internal sealed class JoinedFileTests
         {
             Assert.That(
                 () => ReadKeys(Encoding.UTF8.GetBytes($"{s_keys[0]}\n#{old}{s_keys[1]}")),
-                Throws.TypeOf<FormatException>().With.Message.Contains("line 2: A key is joined"), old);
+                Throws.TypeOf<FormatException>()
+                    .With.Message.Contains("line 2: A key directly follows a comment"), old);
         }
     }
 
@@ -100,7 +102,7 @@ internal sealed class JoinedFileTests
     public void Key_joined_to_the_last_sign_of_a_comment_should_be_refused(
         [Values("?", "]", "*", "/", "---", "%", ">")] string end) => Assert.That(
         () => ReadKeys(Encoding.UTF8.GetBytes($"{s_keys[0]} # first{end}{s_keys[1]}")),
-        Throws.TypeOf<FormatException>().With.Message.Contains("line 1: A key is joined"));
+        Throws.TypeOf<FormatException>().With.Message.Contains("line 1: A key directly follows a comment"));
 
     [Test]
     public void Key_kept_in_a_comment_should_not_count(

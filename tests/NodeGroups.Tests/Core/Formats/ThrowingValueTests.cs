@@ -111,7 +111,7 @@ internal sealed class ThrowingValueTests
                 Throws.InstanceOf<KeyNotFoundException>());
             Assert.That(reply!.Error.Reason, Is.EqualTo(CallResult.HandlerFailed));
             Assert.That(reply.Error.Message, Does.EndWith(
-                "The value could not be written as ThrowingGetter: KeyNotFoundException: no such shop"));
+                "The handler's result could not be serialized as ThrowingGetter: KeyNotFoundException: no such shop"));
         }
     }
 

@@ -123,7 +123,9 @@ internal sealed class BlockingHandlerTests
 
             ThreadPool.GetMinThreads(out int minimum, out _);
             Assert.That(minimum, Is.AtLeast(count / 2), "by itself, the pool adds one or two a second");
-            Assert.That(await warning.Task.WaitAsync(cluster.Token), Does.Contain("Readers of topic test.block of group all"));
+            Assert.That(
+                await warning.Task.WaitAsync(cluster.Token),
+                Does.Contain("Subscribers of topic test.block in group all"));
         }
         finally
         {
@@ -209,7 +211,7 @@ internal sealed class BlockingHandlerTests
         await Task.WhenAll(blocking);
         FakeLogRecord line = loggers.Lines.GetSnapshot().Single(line => line.Id.Id == 1303);
         Assert.That(line.Level, Is.EqualTo(LogLevel.Warning));
-        Assert.That(line.Message, Does.Contain("await instead of blocking").IgnoreCase);
+        Assert.That(line.Message, Does.Contain("Use await in the handler instead of blocking").IgnoreCase);
     }
 
     private static async Task WaitForProbeAsync(string prober, CancellationToken cancellationToken)

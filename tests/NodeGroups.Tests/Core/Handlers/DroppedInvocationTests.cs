@@ -15,8 +15,8 @@ internal sealed class DroppedInvocationTests : IDisposable
 
     public DroppedInvocationTests() => _loggers = new FakeLoggers(line =>
     {
-        if (line.Contains("Dropped an invocation", StringComparison.Ordinal)
-            || line.Contains("found a place", StringComparison.Ordinal))
+        if (line.Contains("Dropped a call", StringComparison.Ordinal)
+            || line.Contains("ended while it was still queued", StringComparison.Ordinal))
         {
             _told.TrySetResult();
         }
@@ -84,7 +84,7 @@ internal sealed class DroppedInvocationTests : IDisposable
 
         await _told.Task.WaitAsync(cluster.Token);
         FakeLogRecord line = _loggers.Lines.GetSnapshot().Single(line => line.Id.Id == NoPlaceId);
-        Assert.That(line.Message, Does.Contain(Methods.Echo.Name).And.Contain("1 handlers run"));
+        Assert.That(line.Message, Does.Contain(Methods.Echo.Name).And.Contain("1 handlers are running"));
         Assert.That(() => second, Throws.InstanceOf<OperationCanceledException>());
         release.SetResult();
         Assert.That(await first, Is.EqualTo(1));

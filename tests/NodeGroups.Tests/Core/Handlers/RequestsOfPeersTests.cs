@@ -14,7 +14,7 @@ internal sealed class RequestsOfPeersTests
         TaskCompletionSource<string> dropped = new(TaskCreationOptions.RunContinuationsAsynchronously);
         using FakeLoggers loggers = new(line =>
         {
-            if (line.Contains("Dropped an invocation", StringComparison.Ordinal))
+            if (line.Contains("Dropped a call", StringComparison.Ordinal))
             {
                 dropped.TrySetResult(line);
             }
@@ -62,7 +62,7 @@ internal sealed class RequestsOfPeersTests
         using (Assert.EnterMultipleScope())
         {
             Assert.That(new[] { put!.Error.Reason, added!.Error.Reason }, Is.All.EqualTo(CallResult.BadArgument));
-            Assert.That(put.Message, Does.Contain("no member of the cluster is there"));
+            Assert.That(put.Message, Does.Contain("does not belong to any member of the cluster"));
             Assert.That(nodes[1].Groups.Names, Does.Not.Contain(new GroupName("orders")));
         }
     }

@@ -33,7 +33,7 @@ internal sealed class BackgroundFailureTests
         Assert.That((await log.FirstAsync(ClockFailed)).Exception, Is.TypeOf<NotSupportedException>());
     }
 
-    [TestCase(true, "has run out of memory")]
+    [TestCase(true, "ran out of memory")]
     [TestCase(false, "shows your own code")]
     public async Task Failed_input_should_be_logged_with_its_cause(bool isOutOfMemory, string cause)
     {
@@ -45,7 +45,7 @@ internal sealed class BackgroundFailureTests
         AwaitedLog.Line line = await log.FirstAsync(InputFailed);
         Assert.That(line.Exception, Is.SameAs(failure));
         Assert.That(line.Message, Does.Contain(cause));
-        Assert.That(line.Message.Contains("defect", StringComparison.Ordinal), Is.EqualTo(!isOutOfMemory));
+        Assert.That(line.Message.Contains("bug in NodeGroups", StringComparison.Ordinal), Is.EqualTo(!isOutOfMemory));
     }
 
     private sealed class NoTimers : TimeProvider

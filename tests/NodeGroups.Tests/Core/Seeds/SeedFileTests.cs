@@ -40,7 +40,8 @@ internal sealed class SeedFileTests
         Assert.That(
             async () => await SeedSource.File(path).FindAsync(default),
             Throws.TypeOf<InvalidDataException>()
-                .With.Message.EqualTo($"{path}, line 2: '10.0.0.6' is not host:port, for example 10.0.0.5:7400."));
+                .With.Message.EqualTo($"{path}, line 2: '10.0.0.6' is not a valid address. Use host:port, for example "
+                    + "10.0.0.5:7400."));
     }
 
     [Test]
@@ -51,7 +52,8 @@ internal sealed class SeedFileTests
         File.WriteAllBytes(path, [.. "# M"u8, 0xFC, .. "ller\n"u8]);
         Assert.That(
             async () => await SeedSource.File(path).FindAsync(default),
-            Throws.TypeOf<InvalidDataException>().With.Message.StartsWith($"{path}: line 1, column 4 is not UTF-8"));
+            Throws.TypeOf<InvalidDataException>()
+                .With.Message.StartsWith($"{path}: line 1, column 4 is not valid UTF-8"));
     }
 
     [TestCase("")]

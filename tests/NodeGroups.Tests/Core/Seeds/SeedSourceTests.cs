@@ -30,7 +30,7 @@ internal sealed class SeedSourceTests
         await second.FlushLogAsync();
         Assert.That(
             logs.Warnings.Single(),
-            Does.Contain("correct the source. InvalidOperationException: The registry"));
+            Does.Contain("The node will retry. InvalidOperationException: The registry"));
     }
 
     [Test]
@@ -61,7 +61,7 @@ internal sealed class SeedSourceTests
         }
 
         Assert.That(called.CurrentCount, Is.Zero);
-        Assert.That(query.Problem, Is.EqualTo("It did not answer within 5 s."));
+        Assert.That(query.Problem, Is.EqualTo("The source did not respond within 5 s."));
         Assert.That(logs.Warnings.Count(), Is.EqualTo(1), "the same problem is logged once");
     }
 
@@ -95,7 +95,7 @@ internal sealed class SeedSourceTests
 
         time.Advance(TimeSpan.FromMinutes(20));
         Assert.That((await log.FirstAsync(NoSeedsFound)).Exception, Is.SameAs(failure));
-        Assert.That((await log.FirstAsync(Suppressed)).Message, Does.StartWith("3 similar messages"));
+        Assert.That((await log.FirstAsync(Suppressed)).Message, Does.StartWith("Suppressed 3 similar messages"));
     }
 
     [Test]

@@ -42,7 +42,8 @@ internal sealed class OwnHoldTests
         Assert.That(log.Has(ReaderHoldsOwnNode), Is.EqualTo(!readsMeanwhile));
         if (!readsMeanwhile)
         {
-            Assert.That((await log.FirstAsync(ReaderHoldsOwnNode)).Message, Does.Contain("topic orders of group pipeline"));
+            Assert.That(
+                (await log.FirstAsync(ReaderHoldsOwnNode)).Message, Does.Contain("topic orders in group pipeline"));
         }
     }
 }

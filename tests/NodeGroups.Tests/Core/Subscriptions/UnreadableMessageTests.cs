@@ -64,8 +64,9 @@ internal sealed class UnreadableMessageTests
         Topic<int> numbers = Topic.Create("prices", TestJson.Default.Int32);
         await using ISubscription<int> subscription = node.All.Subscribe(numbers);
         await ReceiveAsync(100);
-        string cause = $"topic prices from {node.All.View.Find(node.Id)} (1 so far): it is a JSON string";
-        Assert.That(await ReadLineAsync(lines, cluster.Token), Does.Contain(cause).And.Contains("as Int32"));
+        string cause = $"topic prices from {node.All.View.Find(node.Id)} (1 so far), because it could not be read "
+            + "as Int32. The payload is a JSON string";
+        Assert.That(await ReadLineAsync(lines, cluster.Token), Does.Contain(cause));
 
         time.Advance(TimeSpan.FromSeconds(10));
         await ReceiveAsync(1);

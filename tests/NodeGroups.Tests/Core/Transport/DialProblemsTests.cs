@@ -6,9 +6,9 @@ namespace NodeGroups.Tests.Transport;
 /// <summary>A node explains the signals of an application's transport.</summary>
 internal sealed class DialProblemsTests
 {
-    [TestCase(PeerSignal.Rejected, "the handshake was refused")]
-    [TestCase(PeerSignal.Refused, "nothing listens there")]
-    [TestCase(PeerSignal.TimedOut, "could not reach it")]
+    [TestCase(PeerSignal.Rejected, "the handshake was rejected")]
+    [TestCase(PeerSignal.Refused, "no process is listening at that address")]
+    [TestCase(PeerSignal.TimedOut, "could not reach that address")]
     public void Log_and_failed_join_should_say_what_the_transport_has_signalled(PeerSignal signal, string reason)
     {
         using CancellationTokenSource start = new(TimeSpan.FromSeconds(60));

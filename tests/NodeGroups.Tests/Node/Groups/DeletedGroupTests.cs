@@ -85,7 +85,7 @@ internal sealed class DeletedGroupTests
             ])
         {
             Assert.That(call, Throws.InstanceOf<CallFailedException>()
-                .With.Message.Contains("The group 'empty' has no members here."));
+                .With.Message.Contains("This node sees no members in the group 'empty'."));
         }
     }
 }

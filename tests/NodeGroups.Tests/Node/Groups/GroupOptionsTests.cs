@@ -59,7 +59,7 @@ internal sealed class GroupOptionsTests
             Assert.That(put.Find(second.Id)!.Error!.Reason, Is.EqualTo(CallResult.Refused));
             Assert.That(
                 put.Find(second.Id)!.Error!.Message,
-                Does.Contain("no gossip strategy 'mine'").And.EndsWith("has to be in its NodeOptions.Strategies."));
+                Does.Contain("no gossip strategy 'mine'").And.EndsWith("to NodeOptions.Strategies on this node."));
             Assert.That(first.Groups.Find("shards")!.Options.Strategy, Is.SameAs(own));
             Assert.That(second.Groups.TryGet("shards", out _), Is.False);
             Assert.That(
@@ -99,16 +99,16 @@ internal sealed class GroupOptionsTests
         {
             Assert.That(Assert.Throws<NodeOptionsException>(options.Validate)!.Problems, Is.EqualTo(new[]
             {
-                "Strategies: 'push' is a strategy of the library; give yours another name.",
-                "Strategies: one is null.",
-                "Strategies: 'mine' is there twice.",
+                "Strategies: The name 'push' is reserved for a built-in strategy. Choose another name.",
+                "Strategies must not contain null.",
+                "Strategies: The name 'mine' is used more than once.",
             }));
             Assert.That(
                 () => GossipStrategies.Custom("push", GossipStrategies.Push().Create),
-                Throws.ArgumentException.With.Message.Contains("'push' is a strategy of the library"));
+                Throws.ArgumentException.With.Message.Contains("'push' is reserved for a built-in strategy"));
             Assert.That(
                 GossipStrategies.Custom("none", () => null!).Create,
-                Throws.InvalidOperationException.With.Message.Contains("'none' made no instance"));
+                Throws.InvalidOperationException.With.Message.Contains("'none' returned null"));
         }
     }
 }

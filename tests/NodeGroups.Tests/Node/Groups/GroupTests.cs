@@ -68,9 +68,9 @@ internal sealed class GroupTests
         {
             Assert.That(
                 async () => await nodes[0].JoinAsync("more", null, cluster.Token),
-                Throws.InvalidOperationException.With.Message.Contains("1024 groups"));
+                Throws.InvalidOperationException.With.Message.Contains("1024 joined or defined groups"));
             Assert.That(() => nodes[0].Groups.Put("more", []), Throws.InvalidOperationException);
-            Assert.That(afar.Find(nodes[0].Id)!.Error!.Message, Does.Contain("1024 groups"));
+            Assert.That(afar.Find(nodes[0].Id)!.Error!.Message, Does.Contain("1024 joined or defined groups"));
             Assert.That(nodes[0].Groups.Put("g1", [nodes[1].Address]).View.Members, Has.Count.EqualTo(1));
         }
 
@@ -123,8 +123,9 @@ internal sealed class GroupTests
             Assert.That(
                 () => node.Groups.Delete("team"),
                 Throws.InvalidOperationException.With.Message.EqualTo(
-                    "This node has joined the group 'team': leave it; only a defined group can be deleted."));
-            Assert.That(remote[0].Error!.Message, Does.Contain("has joined the group 'team'"));
+                    "Only a defined group can be deleted, but this node has joined 'team' as a live group. Leave the "
+                    + "group instead."));
+            Assert.That(remote[0].Error!.Message, Does.Contain("has joined 'team' as a live group"));
             Assert.That(team.View.Contains(node.Id), Is.True);
         }
     }

@@ -102,7 +102,7 @@ internal sealed class ScheduleTests
         }
 
         Assert.That((status.Runs, status.Failures, status.IsRunning), Is.EqualTo((1L, 1L, true)));
-        Assert.That(status.LastError, Is.EqualTo("It took longer than 00:00:00.0500000."));
+        Assert.That(status.LastError, Is.EqualTo("The run took longer than 00:00:00.0500000."));
         mayEnd.SetResult();
         while (!await begun.WaitAsync(TimeSpan.Zero, cluster.Token))
         {

@@ -72,10 +72,10 @@ internal sealed class FailedServiceTests
         await begun.Task.WaitAsync(cluster.Token);
         _time.Advance(TimeSpan.FromMinutes(1));
         Assert.That((await activating).Single().Error?.Reason, Is.EqualTo(CallResult.HandlerFailed));
-        Assert.That(await _announced.Reader.ReadAsync(cluster.Token), Does.Contain("exceeds its time limit"));
+        Assert.That(await _announced.Reader.ReadAsync(cluster.Token), Does.Contain("timed out and is still running"));
 
         mayEnd.SetResult();
-        Assert.That(await _announced.Reader.ReadAsync(cluster.Token), Does.Contain("is set up again"));
+        Assert.That(await _announced.Reader.ReadAsync(cluster.Token), Does.Contain("will be retried"));
         _time.Advance(TimeSpan.FromSeconds(1));
 
         await active.Task.WaitAsync(cluster.Token);
@@ -145,7 +145,8 @@ internal sealed class FailedServiceTests
         _time.Advance(TimeSpan.FromMinutes(1));
 
         Assert.That((await activating).Single().Error?.Message, Does.Contain(nameof(TimeoutException)));
-        while (!(await _announced.Reader.ReadAsync(cluster.Token)).Contains("callback", StringComparison.Ordinal))
+        while (!(await _announced.Reader.ReadAsync(cluster.Token))
+            .Contains("cancellation callback", StringComparison.Ordinal))
         {
             // It may be announced first that the service is set up again.
         }
@@ -159,7 +160,7 @@ internal sealed class FailedServiceTests
 
     private void Announce(string line)
     {
-        string[] parts = ["set up again", "exceeds its time limit", "callback"];
+        string[] parts = ["will be retried", "timed out and is still running", "cancellation callback"];
         if (parts.Any(part => line.Contains(part, StringComparison.Ordinal)))
         {
             _announced.Writer.TryWrite(line);

@@ -22,7 +22,7 @@ internal sealed class HangingServiceTests
         GroupReply<bool> removed = await node.All.RemoveServiceAsync("test", cluster.Token);
         CallError? error = (await activating).Single().Error;
         Assert.That(removed.Single().Status, Is.EqualTo(ReplyStatus.Replied));
-        Assert.That(error!.Message, Does.Contain("changed again before it was set up"));
+        Assert.That(error!.Message, Does.Contain("changed again before its setup completed"));
         Assert.That(node.Catalogue.Active, Is.Empty);
     }
 

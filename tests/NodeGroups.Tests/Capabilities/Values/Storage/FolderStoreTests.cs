@@ -152,8 +152,8 @@ internal sealed class FolderStoreTests
     }
 
     [TestCase("""{"format":"nodegroups-values","version":1,"cluster":"shop"}""", "cluster 'shop'")]
-    [TestCase("""{"format":"nodegroups-values","version":2,"cluster":"default"}""", "later format")]
-    [TestCase("""{"format":"nodegroups-values","version":"1.1"}""", "later format")]
+    [TestCase("""{"format":"nodegroups-values","version":2,"cluster":"default"}""", "newer format")]
+    [TestCase("""{"format":"nodegroups-values","version":"1.1"}""", "newer format")]
     public void Foreign_folder_should_be_refused_unchanged_and_released(string header, string problem)
     {
         StoreRig rig = new();

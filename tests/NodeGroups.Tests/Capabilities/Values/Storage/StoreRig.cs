@@ -17,7 +17,7 @@ internal sealed class StoreRig(FaultyDisk? disk = null)
 
     public FakeLogger Log => field ??= new FakeLogger(line =>
     {
-        if (line.Contains("works again", StringComparison.Ordinal))
+        if (line.Contains("is writable again", StringComparison.Ordinal))
         {
             _recovered.TrySetResult();
         }

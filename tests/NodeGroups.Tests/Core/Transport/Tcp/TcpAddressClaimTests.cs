@@ -22,7 +22,7 @@ public sealed class TcpAddressClaimTests
             HandshakeMessage answer = await liar.ReadHandshakeAsync();
             Assert.That(answer.Kind, Is.EqualTo(HandshakeKind.Reject));
             Assert.That(answer.Code, Is.EqualTo(TransportFailureReason.AddressTaken));
-            Assert.That(answer.Reason, Does.Contain($"another node answers at {b.Address}"));
+            Assert.That(answer.Reason, Does.Contain($"advertises {b.Address}, but a different node responds"));
             await liar.ReadToEndAsync();
         }
 

@@ -133,7 +133,7 @@ internal sealed class TcpDialTests
         await node.NextSignalAsync(PeerSignal.TimedOut);
         Assert.That(
             logs.Lines.GetSnapshot().Single(record => record.Id.Id == 1404).Message,
-            Is.EqualTo("Could not connect to node-2:7400: the name node-2 cannot be resolved."));
+            Is.EqualTo("Could not connect to node-2:7400: the host name node-2 could not be resolved."));
     }
 
     [TestCase(false, LogLevel.Information)]
@@ -148,7 +148,8 @@ internal sealed class TcpDialTests
         await node.NextSignalAsync(PeerSignal.Refused);
         FakeLogRecord line = logs.Lines.GetSnapshot().Single(record => record.Id.Id == 1404);
         Assert.That(line.Level, Is.EqualTo(level));
-        Assert.That(line.Message, Is.EqualTo("Could not connect to 127.0.0.1:1: nothing listens there."));
+        Assert.That(
+            line.Message, Is.EqualTo("Could not connect to 127.0.0.1:1: no process is listening at that address."));
     }
     [Test]
     public async Task Trouble_that_lasts_should_be_logged_ever_more_rarely_and_by_the_members_name()
@@ -171,6 +172,7 @@ internal sealed class TcpDialTests
         // After 0, 3, 6, 12, 24, 48, 96 and 192 s.
         Assert.That(
             logs.Lines.GetSnapshot().Where(line => line.Level >= LogLevel.Information).Select(line => line.Message),
-            Is.EqualTo(Enumerable.Repeat("Could not connect to 127.0.0.1:1 (alpha): nothing listens there.", 8)));
+            Is.EqualTo(Enumerable.Repeat("Could not connect to 127.0.0.1:1 (alpha): no process is listening at that "
+                + "address.", 8)));
     }
 }

@@ -45,7 +45,7 @@ public sealed class TcpHostileInputTests
 
         string[] lines = [.. logs.Warnings];
         Assert.That(lines, Has.Length.EqualTo(6).And.All.Contains("an HTTP client"));
-        Assert.That(lines[^1], Does.Contain("23 similar connections"), "since second 24");
+        Assert.That(lines[^1], Does.Contain("Suppressed 23 similar messages about connections"), "since second 24");
         Assert.That(node.Counters.FailedFor(TransportFailureReason.Garbage), Is.EqualTo(60));
     }
 
@@ -68,8 +68,8 @@ public sealed class TcpHostileInputTests
             logs.Warnings.ToArray()[^2..],
             Is.EqualTo(new[]
             {
-                "50 similar messages about refused connections were suppressed. Earlier ones say what to do.",
-                logs.Warnings.Last(line => line.StartsWith("Refused a connection", StringComparison.Ordinal)),
+                "Suppressed 50 similar messages about rejected connections. See the earlier messages for the cause.",
+                logs.Warnings.Last(line => line.StartsWith("Rejected a connection", StringComparison.Ordinal)),
             }));
         Assert.That(node.Counters.FailedFor(TransportFailureReason.Garbage), Is.EqualTo(61));
     }
@@ -126,11 +126,12 @@ public sealed class TcpHostileInputTests
         using RawPeer silent = await RawPeer.ConnectAsync(b);
         await a.SendAsync(b, TestNode.Frame(1));
         await a.NextSignalAsync(PeerSignal.TimedOut);
-        const string reason = "a limit of connections is reached: Transport.PendingHandshakes.";
+        const string reason = "a connection limit was reached: Transport.PendingHandshakes.";
         Assert.That(listener.Warnings.Single(), Does.Contain(reason));
         Assert.That(listener.FindEvents(EventIds.HandshakeFailed), Is.Empty, "Its advice is about other clusters.");
         Assert.That(
-            dialler.Lines.LatestRecord.Message, Is.EqualTo($"Could not connect to {b.Address}: refused: {reason}"));
+            dialler.Lines.LatestRecord.Message,
+            Is.EqualTo($"Could not connect to {b.Address}: the peer rejected this node: {reason}"));
     }
 
     [TestCase(1u)]

@@ -15,8 +15,8 @@ internal sealed class TcpListenTests
         FakeLogRecord line = await ListenAsync("node-1", IPAddress.Loopback);
         Assert.That(line.Level, Is.EqualTo(LogLevel.Warning));
         Assert.That(line.Message, Is.EqualTo(
-            "Listening at 127.0.0.1, the address of node-1 here. Other machines do not reach it: "
-            + "listen at an IP address of this one."));
+            "Listening at 127.0.0.1, to which node-1 resolves on this machine. "
+            + "Other machines cannot reach a loopback address. Set Listen to an IP address of this machine."));
     }
 
     [Test]
@@ -25,7 +25,7 @@ internal sealed class TcpListenTests
         // All addresses of this machine are reached by others: the one for every interface stands for them here.
         FakeLogRecord line = await ListenAsync("node-1", IPAddress.Loopback, IPAddress.Any);
         Assert.That(line.Level, Is.EqualTo(LogLevel.Information));
-        Assert.That(line.Message, Is.EqualTo("Listening at 0.0.0.0, the address of node-1 here."));
+        Assert.That(line.Message, Is.EqualTo("Listening at 0.0.0.0, to which node-1 resolves on this machine."));
     }
 
     [Test]
@@ -33,13 +33,13 @@ internal sealed class TcpListenTests
     {
         FakeLogRecord line = await ListenAsync("localhost", IPAddress.Parse("192.0.2.1"), IPAddress.Loopback);
         Assert.That(line.Level, Is.EqualTo(LogLevel.Information));
-        Assert.That(line.Message, Is.EqualTo("Listening at 127.0.0.1, the address of localhost here."));
+        Assert.That(line.Message, Is.EqualTo("Listening at 127.0.0.1, to which localhost resolves on this machine."));
     }
 
-    [TestCase(SocketError.AccessDenied, false, "choose a port from 1024 on")]
+    [TestCase(SocketError.AccessDenied, false, "Choose port 1024 or higher")]
     [TestCase(SocketError.AccessDenied, true, "Windows has reserved it")]
-    [TestCase(SocketError.AddressAlreadyInUse, true, "it is in use")]
-    [TestCase(SocketError.TryAgain, false, "the name cannot be resolved")]
+    [TestCase(SocketError.AddressAlreadyInUse, true, "the address is already in use")]
+    [TestCase(SocketError.TryAgain, false, "the host name could not be resolved")]
     public void Advice_should_fit_the_system(SocketError error, bool isWindows, string advice) =>
         Assert.That(TcpSockets.Advise(error, isWindows), Does.Contain(advice));
 

@@ -27,7 +27,7 @@ internal sealed class TcpListenerLoopTests
         time.Advance(TimeSpan.FromMinutes(2));
         Assert.That(
             logs.Warnings.Last(),
-            Does.StartWith("99 similar messages about connections that could not be accepted were suppressed."));
+            Does.StartWith("Suppressed 99 similar messages about connections that could not be accepted."));
     }
 
     [TestCase(false)]

@@ -8,8 +8,8 @@ namespace NodeGroups.Tests.Transport;
 /// <summary>No certificate in a file is lost without a word, and a file without one is described.</summary>
 internal sealed class CertificateFileContentTests
 {
-    [TestCase("request", " It has only a request for one.")]
-    [TestCase("white space", " It is empty.")]
+    [TestCase("request", " It contains only a certificate request.")]
+    [TestCase("white space", " The file is empty.")]
     [TestCase("other text", "")]
     public void File_without_a_certificate_should_be_refused_with_what_it_has(string content, string instead)
     {
@@ -21,7 +21,7 @@ internal sealed class CertificateFileContentTests
             _ => "404 Not Found",
         };
 
-        Assert.That(ProblemOf(bytes), Is.EqualTo($"ca.pem has no certificate in PEM form.{instead}"));
+        Assert.That(ProblemOf(bytes), Is.EqualTo($"ca.pem contains no certificate in PEM format.{instead}"));
     }
 
     [Test]
@@ -29,7 +29,7 @@ internal sealed class CertificateFileContentTests
     {
         string block = PemEncoding.WriteString("CERTIFICATE", [.. CreateDer(1), .. CreateDer(2)]);
 
-        Assert.That(ProblemOf(block), Does.StartWith("ca.pem, line 1 has a certificate that cannot be read."));
+        Assert.That(ProblemOf(block), Does.StartWith("ca.pem, line 1: the certificate cannot be read,"));
     }
 
     [Test]
@@ -38,14 +38,15 @@ internal sealed class CertificateFileContentTests
         string bytes = $"{Encoding.Latin1.GetString(CreateDer(1))}\n"
             + PemEncoding.WriteString("CERTIFICATE", CreateDer(2));
 
-        Assert.That(ProblemOf(bytes), Does.StartWith("ca.pem, line 1: this is DER"));
+        Assert.That(ProblemOf(bytes), Does.StartWith("ca.pem, line 1: the data is in DER format"));
     }
 
     /// <summary>The serial number 3 has the same bytes as the version of a PKCS#12 archive.</summary>
     [TestCase(5)]
     [TestCase(100)]
     public void Binary_certificate_should_be_known_by_its_start_alone(int length) => Assert.That(
-        ProblemOf(Encoding.Latin1.GetString(CreateDer(3), 0, length)), Does.StartWith("ca.pem, line 1: this is DER"));
+        ProblemOf(Encoding.Latin1.GetString(CreateDer(3), 0, length)),
+        Does.StartWith("ca.pem, line 1: the data is in DER format"));
 
     [Test]
     public void Authority_appended_to_a_file_in_utf16_should_be_read()

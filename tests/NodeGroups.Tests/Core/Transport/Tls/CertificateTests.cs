@@ -23,7 +23,7 @@ internal sealed class CertificateTests
     }
 
     [TestCase("other name", "has none of the names nodes.example")]
-    [TestCase("server only", "Issue it for server and client authentication")]
+    [TestCase("server only", "Issue the certificate for both server and client authentication")]
     [TestCase("other authority", "the same authority file")]
     public async Task Certificate_with_a_defect_should_be_refused_with_the_reason(string defect, string reason)
     {
@@ -36,7 +36,8 @@ internal sealed class CertificateTests
             _ => other.Issue("b", "nodes.example"),
         };
         using ExpectedLine here = new(reason);
-        using ExpectedLine there = new(defect == "server only" ? "refused: your certificate" : "its certificate");
+        using ExpectedLine there =
+            new(defect == "server only" ? "rejected this node: your certificate" : "the peer's certificate");
         await using TestNode listener = await OpenAsync(1, authority.Issue("a", "nodes.example"), here.Loggers);
         await using TestNode dialler =
             await TestNode.OpenAsync(new UnprovenTcp(), 2, logs: there.Loggers, security: bad);
@@ -54,8 +55,10 @@ internal sealed class CertificateTests
     public async Task Key_and_certificate_should_refuse_each_other_with_the_remedy(bool isKeyDialled)
     {
         using TestAuthority authority = new();
-        using ExpectedLine atKey = new("authority', and this node uses a key. Give all nodes the key, or all");
-        using ExpectedLine atCertificate = new(", and this node uses certificates. Give all nodes the key, or all");
+        using ExpectedLine atKey =
+            new("authority', but this node uses a cluster key. Use either a cluster key on all nodes, or");
+        using ExpectedLine atCertificate =
+            new(", but this node uses certificates. Use either a cluster key on all nodes, or");
         await using TestNode keyed =
             await OpenAsync(1, ClusterSecurity.FromKey(ClusterSecurity.CreateKey()), atKey.Loggers);
         await using TestNode certified =
@@ -85,7 +88,7 @@ internal sealed class CertificateTests
     public async Task Endless_certificate_should_be_refused_before_it_is_read()
     {
         using TestAuthority authority = new();
-        using ExpectedLine line = new("before it proved who it is");
+        using ExpectedLine line = new("without completing authentication");
         await using TestNode node = await OpenAsync(1, authority.Issue("a", "nodes.example"), line.Loggers);
         authority.Issue("b", "nodes.example", padding: 60_000);
         using X509Certificate2 certificate = CertificateFiles.MakeUsable(
@@ -124,8 +127,8 @@ internal sealed class CertificateTests
     public async Task Certificate_that_is_not_valid_now_should_be_refused_with_both_times(int days)
     {
         using TestAuthority authority = new();
-        const string early = "its certificate is not valid before";
-        const string late = "its certificate expired at";
+        const string early = "the peer's certificate is not valid before";
+        const string late = "the peer's certificate expired at";
         using ExpectedLine here = new(days > 0 ? early : late);
         using ExpectedLine there = new(days > 0 ? late : early);
         TimeSpan shift = TimeSpan.FromDays(days);
@@ -150,8 +153,8 @@ internal sealed class CertificateTests
     public async Task Certificate_that_expires_should_be_announced_and_then_explained_on_both_sides()
     {
         using TestAuthority authority = new();
-        using ExpectedLine here = new("it refused: your certificate expired at");
-        using ExpectedLine there = new("its certificate expired at");
+        using ExpectedLine here = new("the peer rejected this node: your certificate expired at");
+        using ExpectedLine there = new("the peer's certificate expired at");
         ClusterSecurity brief = authority.Issue("a", "nodes.example", TimeSpan.FromDays(-20), TimeSpan.FromDays(3));
         FakeTimeProvider time = new(DateTimeOffset.UtcNow + TimeSpan.FromDays(4));
         await using TestNode listener = await OpenAsync(1, brief, here.Loggers);
@@ -166,7 +169,7 @@ internal sealed class CertificateTests
 
         await there.WrittenAsync(listener.Cancel);
         await here.WrittenAsync(listener.Cancel);
-        Assert.That(here.Loggers.Warnings, Has.One.Contains("a.pem: the certificate is valid until"));
+        Assert.That(here.Loggers.Warnings, Has.One.Contains("a.pem is valid only until"));
     }
 
     [Test]
@@ -191,7 +194,7 @@ internal sealed class CertificateTests
 
         Assert.That(identities.Check(id, one), Is.Null);
         Assert.That(identities.Check(id, one with { Identity = "O=Acme, other.example" }), Does.Contain("belongs to"));
-        Assert.That(identities.Check(id, PeerProof.None), Does.Contain("now uses none"));
+        Assert.That(identities.Check(id, PeerProof.None), Does.Contain("now connects without one"));
         Assert.That(identities.Check(id, one), Is.Null);
     }
 

@@ -28,9 +28,9 @@ internal sealed class ClusterKeyTests
     }
 
     [TestCase("", "empty")]
-    [TestCase("correct horse battery staple", "not enough")]
-    [TestCase("ngkey2_AAEC", "Update")]
-    [TestCase("ngkey1_AAECAwQFBgcICQoLDA0ODxAREhMUFRYXGBkaGxwdHh9jDc0", "54 characters, not 55")]
+    [TestCase("correct horse battery staple", "not accepted")]
+    [TestCase("ngkey2_AAEC", "Upgrade")]
+    [TestCase("ngkey1_AAECAwQFBgcICQoLDA0ODxAREhMUFRYXGBkaGxwdHh9jDc0", "54 characters instead of 55")]
     [TestCase("ngkey1_AAECAwQFBgcICQoLDA0ODxAREhMUFRYXGBkaGxwdHh9jDc0q", "checksum")]
     [TestCase("ngkey1_BAECAwQFBgcICQoLDA0ODxAREhMUFRYXGBkaGxwdHh9jDc0p", "checksum")]
     [TestCase("ngkey1_ÄAECAwQFBgcICQoLDA0ODxAREhMUFRYXGBkaGxwdHh9jDc0p", "checksum")]

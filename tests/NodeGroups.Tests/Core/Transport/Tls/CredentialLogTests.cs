@@ -60,7 +60,8 @@ internal sealed class CredentialLogTests
 
         using TestStore node = new(security);
 
-        Assert.That(node.Lines(InUse).Single(), Does.EndWith("Peers need a certificate of CN=Root or CN=Other."));
+        Assert.That(
+            node.Lines(InUse).Single(), Does.EndWith("Peers must present a certificate from CN=Root or CN=Other."));
     }
 
     [Test]

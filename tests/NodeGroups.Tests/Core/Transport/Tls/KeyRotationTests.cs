@@ -55,7 +55,7 @@ internal sealed class KeyRotationTests
         Write(file, key[..20]);
         uint frames = await ExchangeAsync(one, other, time, 0);
 
-        Assert.That(logs.Warnings, Has.Some.Contains("the old ones still are"));
+        Assert.That(logs.Warnings, Has.Some.Contains("will keep using the previous ones"));
         Assert.That(Repairs(), Is.Empty);
 
         // The same content as before, then another.
@@ -66,7 +66,7 @@ internal sealed class KeyRotationTests
             frames = await ExchangeAsync(one, other, time, frames);
             Write(file, content);
             frames = await ExchangeAsync(one, other, time, frames);
-            Assert.That(Repairs().Single(), Does.Contain($"{file} can be used again. Peers need key id "));
+            Assert.That(Repairs().Single(), Does.Contain($"{file} is valid again. Peers must present key ID "));
         }
 
         IEnumerable<string> Repairs() =>
@@ -88,7 +88,7 @@ internal sealed class KeyRotationTests
         Write(file, ClusterSecurity.CreateKey());
         await ExchangeAsync(one, peer, time, 0);
 
-        Assert.That(logs.Warnings, Has.Some.Contains($"the key file {file} has none that is in use"));
+        Assert.That(logs.Warnings, Has.Some.Contains($"the key file {file} contains none of the keys in use"));
     }
 
     [Test]

@@ -22,18 +22,18 @@ internal sealed class OwnCertificateTests
     [TestCase("expired", "a.pem", "expired at")]
     [TestCase("not yet valid", "a.pem", "is not valid before")]
     [TestCase("too large", "a.pem", "peers accept at most")]
-    [TestCase("reverse order", "a.key, line 1", "which is not the first. Change the order")]
+    [TestCase("reverse order", "a.key, line 1", "not the first in its file. Put the node's own certificate first")]
     [TestCase("other key", "a.key, line 1", "does not belong to the certificate at")]
     [TestCase("encrypted key", "a.key, line 1", "is encrypted")]
     [TestCase("encrypted key of old", "a.key, line 1", "is encrypted")]
-    [TestCase("Ed25519", "a.key, line 1", "of the type Ed25519")]
-    [TestCase("OpenSSH", "a.key, line 1", "BEGIN OPENSSH PRIVATE KEY is not read")]
+    [TestCase("Ed25519", "a.key, line 1", "has the type Ed25519")]
+    [TestCase("OpenSSH", "a.key, line 1", "BEGIN OPENSSH PRIVATE KEY is not supported")]
     [TestCase("damaged key", "a.key, line 1", "the private key cannot be read")]
-    [TestCase("DER key", "a.key, line 1", "this is DER")]
-    [TestCase("no key", "a.key", "has no private key")]
+    [TestCase("DER key", "a.key, line 1", "the data is in DER format")]
+    [TestCase("no key", "a.key", "contains no private key")]
     [TestCase("PFX", "a.pem, line 1", "PKCS#12 (PFX)")]
-    [TestCase("swapped", "a.pem", "It has a private key")]
-    [TestCase("empty", "authority.pem", "It is empty")]
+    [TestCase("swapped", "a.pem", "It contains a private key")]
+    [TestCase("empty", "authority.pem", "The file is empty")]
     [TestCase("folder", "authority.pem", "is a folder")]
     public void Wrong_files_should_stop_the_start_and_change_nothing_later(string defect, string place, string cause)
     {
@@ -57,7 +57,7 @@ internal sealed class OwnCertificateTests
         ECCurve p224 = ECCurve.CreateFromValue("1.3.132.0.33");
         ClusterSecurity security = authority.Issue("a", Name, key: ECDsa.Create(p224));
 
-        Assert.That(TestStore.ProblemOf(security), Does.Contain("a.pem, line 1: the TLS of this system cannot use"));
+        Assert.That(TestStore.ProblemOf(security), Does.Contain("a.pem, line 1: this system's TLS library cannot use"));
     }
 
     [TestCase("RSA in PKCS#1")]

@@ -16,7 +16,7 @@ internal sealed class PeerJudgementTests
         using TestStore node = new(authority.Issue("a", Name));
         unknown.Issue("b", Name);
 
-        Assert.That(Judge(node, unknown).Refusal?.Message, Does.Contain("is not accepted (PartialChain)"));
+        Assert.That(Judge(node, unknown).Refusal?.Message, Does.Contain("failed validation (PartialChain)"));
     }
 
     [Test]
@@ -27,7 +27,7 @@ internal sealed class PeerJudgementTests
         using TestStore node = new(authority.Issue("a", Name));
         unknown.Issue("b", Name);
 
-        Assert.That(Judge(node, unknown, unknown).Refusal?.Message, Does.Contain("is not accepted (UntrustedRoot)"));
+        Assert.That(Judge(node, unknown, unknown).Refusal?.Message, Does.Contain("failed validation (UntrustedRoot)"));
     }
 
     [Test]
@@ -70,7 +70,7 @@ internal sealed class PeerJudgementTests
     }
 
     [TestCase(true, "If it is a node, set NODEGROUPS_KEY there.")]
-    [TestCase(false, "Give it one of an authority that this node accepts.")]
+    [TestCase(false, "Give it a certificate from an authority that this node trusts.")]
     public void Peer_without_a_certificate_should_get_the_advice_that_fits_the_cluster(bool usesKey, string advice)
     {
         using TestAuthority authority = new();
@@ -81,7 +81,7 @@ internal sealed class PeerJudgementTests
     }
 
     [TestCase(true, "Check the clocks of both nodes.")]
-    [TestCase(false, "Check the clocks of both nodes, or renew it.")]
+    [TestCase(false, "Check the clocks of both nodes, or renew the certificate.")]
     public void Renewal_should_be_advised_only_for_a_certificate_of_the_user(bool usesKey, string advice)
     {
         using TestAuthority authority = new();
@@ -104,7 +104,7 @@ internal sealed class PeerJudgementTests
 
         PeerProof proof = credentials.Judge(credentials.Own.TargetCertificate, chain, node.Store.Now);
 
-        Assert.That(proof.Refusal?.Message, Does.Contain("its certificate is not valid now"));
+        Assert.That(proof.Refusal?.Message, Does.Contain("the peer's certificate is not valid at the current time"));
     }
 
     [Test]

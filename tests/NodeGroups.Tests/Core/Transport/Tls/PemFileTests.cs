@@ -47,17 +47,17 @@ internal sealed class PemFileTests
             Is.EqualTo(["CN=a", "CN=b", "CN=c"]));
     }
 
-    [TestCase("cut", "BEGIN CERTIFICATE has no END")]
-    [TestCase("cut before the next", "BEGIN CERTIFICATE has no END")]
-    [TestCase("cut in its first line", "a BEGIN line is cut")]
-    [TestCase("only its end", "END CERTIFICATE has no BEGIN")]
-    [TestCase("line lost", "has a certificate that cannot be read")]
-    [TestCase("escaped line ends", "is not base64. Its line ends are written as")]
+    [TestCase("cut", "BEGIN CERTIFICATE has no matching END")]
+    [TestCase("cut before the next", "BEGIN CERTIFICATE has no matching END")]
+    [TestCase("cut in its first line", "a BEGIN line is truncated")]
+    [TestCase("only its end", "END CERTIFICATE has no matching BEGIN")]
+    [TestCase("line lost", "the certificate cannot be read")]
+    [TestCase("escaped line ends", "is not valid base64. Its line breaks are escaped as")]
     [TestCase("commented out", "Remove the whole block")]
-    [TestCase("trusted", "BEGIN TRUSTED CERTIFICATE is not read. Convert it: openssl x509")]
-    [TestCase("PKCS7", "BEGIN PKCS7 is not read")]
-    [TestCase("DER", "this is DER, not PEM")]
-    [TestCase("encoded twice", "Decode it: base64 -d")]
+    [TestCase("trusted", "BEGIN TRUSTED CERTIFICATE is not supported. Convert the file with: openssl x509")]
+    [TestCase("PKCS7", "BEGIN PKCS7 is not supported")]
+    [TestCase("DER", "the data is in DER format, not PEM")]
+    [TestCase("encoded twice", "Decode the file with base64 -d")]
     public void Part_that_cannot_be_read_should_be_refused_with_its_line(string defect, string cause)
     {
         string pem = Pems[1];

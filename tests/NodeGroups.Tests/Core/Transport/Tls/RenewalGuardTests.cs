@@ -21,11 +21,11 @@ internal sealed class RenewalGuardTests
         authority.Trust(next);
 
         Assert.That(node.Reload(), Is.False);
-        Assert.That(node.Lines(1423).Single(), Does.Contain("the authorities in use do not accept"));
+        Assert.That(node.Lines(1423).Single(), Does.Contain("this node does not currently trust"));
     }
 
-    [TestCase("CN=b", "for another member")]
-    [TestCase("CN=a", "the authorities in use do not accept")]
+    [TestCase("CN=b", "as a different member")]
+    [TestCase("CN=a", "this node does not currently trust")]
     public void Refusal_should_name_the_member_before_the_authority_before_the_names(string subject, string cause)
     {
         using TestAuthority authority = new();

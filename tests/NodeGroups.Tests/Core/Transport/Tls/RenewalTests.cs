@@ -19,11 +19,12 @@ internal sealed class RenewalTests
         Assert.That(node.Reload(), Is.True, string.Concat(node.Lines(1423)));
     }
 
-    [TestCase("CN=a", "x.example", "CN=b", "x.example", "for another member")]
-    [TestCase("CN=a", "x.example", "O=a", "x.example", "for another member")]
-    [TestCase("O=SPIRE", "x.example spiffe://example/a", "O=SPIRE", "x.example spiffe://example/A", "another member")]
-    [TestCase("", "x.example a.example", "", "x.example b.example", "for another member")]
-    [TestCase("OU=a", "x.example", "OU=b", "x.example", "for another member")]
+    [TestCase("CN=a", "x.example", "CN=b", "x.example", "as a different member")]
+    [TestCase("CN=a", "x.example", "O=a", "x.example", "as a different member")]
+    [TestCase("O=SPIRE", "x.example spiffe://example/a", "O=SPIRE", "x.example spiffe://example/A",
+        "a different member")]
+    [TestCase("", "x.example a.example", "", "x.example b.example", "as a different member")]
+    [TestCase("OU=a", "x.example", "OU=b", "x.example", "as a different member")]
     [TestCase("CN=a", "x.example", "CN=a", "y.example", "none of the names 'x.example'")]
     [TestCase("CN=a", "x.example", "CN=a", "*.example", "none of the names 'x.example'")]
     [TestCase("CN=a", "*.example", "CN=a", "x.example", "none of the names '*.example'")]
@@ -83,7 +84,7 @@ internal sealed class RenewalTests
         authority.Trust(keepsOld ? [authority, next] : [next]);
 
         Assert.That(node.Reload(), Is.False);
-        Assert.That(node.Lines(1423).Single(), Does.Contain("'CN=Next', which the authorities in use do not accept"));
+        Assert.That(node.Lines(1423).Single(), Does.Contain("'CN=Next', which this node does not currently trust"));
     }
 
     [Test]

@@ -65,7 +65,8 @@ internal sealed class SecuredNodeTests
         }
 
         Assert.That(
-            logs.Warnings.Single(), Does.Contain(hasKey ? "accepted, too" : "AllowInsecurePeers has no effect"));
+            logs.Warnings.Single(),
+            Does.Contain(hasKey ? "also accepts nodes without" : "AllowInsecurePeers has no effect"));
     }
 
     /// <summary>An operator who sets the variable believes that it encrypts.</summary>
@@ -87,7 +88,7 @@ internal sealed class SecuredNodeTests
             Environment.SetEnvironmentVariable("NODEGROUPS_KEY", null);
         }
 
-        Assert.That(logs.Warnings.Single(), Does.Contain("it protects only TCP, and the program has its own"));
+        Assert.That(logs.Warnings.Single(), Does.Contain("it protects only TCP, and this node uses a custom"));
     }
 
     /// <summary>A forgotten key must not make a second healthy cluster.</summary>
@@ -105,8 +106,8 @@ internal sealed class SecuredNodeTests
     }
 
     /// <summary>The node that is missing cannot be asked, and its log may be out of reach.</summary>
-    [TestCase(false, "it has no cluster key, and this cluster needs one. Set NODEGROUPS_KEY there.")]
-    [TestCase(true, "its key id is ")]
+    [TestCase(false, "the peer has no cluster key, but this cluster requires one. Set NODEGROUPS_KEY there.")]
+    [TestCase(true, "the peer has the key ID ")]
     [Category("Slow")]
     public async Task Status_of_every_member_should_show_refused_nodes_with_reasons(bool hasOtherKey, string reason)
     {

@@ -79,9 +79,9 @@ internal sealed class SecurityChoiceTests
         Assert.That(CredentialReader.Read((KeyFileSource)chosen.Source), Is.EqualTo(s_key));
     }
 
-    [TestCase("KEY", "/run/key", null, "remove one")]
-    [TestCase("a password", null, null, "NODEGROUPS_KEY: A cluster key begins with")]
-    [TestCase(null, "KEY", null, "NODEGROUPS_KEY_FILE: This is a cluster key, not the path")]
+    [TestCase("KEY", "/run/key", null, "Remove one")]
+    [TestCase("a password", null, null, "NODEGROUPS_KEY: A cluster key must begin with")]
+    [TestCase(null, "KEY", null, "NODEGROUPS_KEY_FILE: The value is a cluster key, not the path")]
     [TestCase("", null, null, "NODEGROUPS_KEY is empty")]
     [TestCase(" ", "", null, "NODEGROUPS_KEY is empty")]
     [TestCase(null, "", null, "NODEGROUPS_KEY_FILE is empty")]
@@ -159,14 +159,14 @@ internal sealed class SecurityChoiceTests
         Assert.That((chosen.ToString(), chosen.AllowInsecurePeers), Is.EqualTo(("key file /run/key", true)));
     }
 
-    [TestCase("Key", "secret password", "Node:Security:Key: A cluster key begins with")]
-    [TestCase("KeyFile", "KEY", "Node:Security:KeyFile: This is a cluster key, not the path")]
+    [TestCase("Key", "secret password", "Node:Security:Key: A cluster key must begin with")]
+    [TestCase("KeyFile", "KEY", "Node:Security:KeyFile: The value is a cluster key, not the path")]
     [TestCase("Key", "", "Node:Security:Key is empty")]
     [TestCase("KeyFile", " ", "Node:Security:KeyFile is empty")]
     [TestCase("AuthorityFile", "", "Node:Security:AuthorityFile is empty")]
     [TestCase("Keyfiles", "KEY", "Node:Security:Keyfiles is not a setting. Did you mean Node:Security:KeyFile?")]
     [TestCase("AllowInsecurePeers", "KEY", "Node:Security:AllowInsecurePeers must be true or false")]
-    [TestCase("CertificateFile", "secret", "Node:Security has CertificateFile: set either Key, or KeyFile, or all of")]
+    [TestCase("CertificateFile", "secret", "Node:Security has CertificateFile. Set either Key, or KeyFile, or all of")]
     [TestCase("", "KEY", "Node:Security must have settings (Key, KeyFile, ")]
     public void Mistake_in_the_configuration_should_stop_the_start_with_its_place_and_without_the_value(
         string path, string text, string problem)
@@ -191,7 +191,8 @@ internal sealed class SecurityChoiceTests
         NodeOptions options = new() { Name = s_key, ClusterId = s_key };
 
         Assert.That(options.Validate, Throws.InstanceOf<NodeOptionsException>()
-            .With.Message.Contains("Name is a cluster key").And.Message.Contains("ClusterId is a cluster key")
+            .With.Message.Contains("Name contains a cluster key")
+                .And.Message.Contains("ClusterId contains a cluster key")
             .And.Message.Not.Contain(s_key));
     }
 

@@ -13,9 +13,9 @@ internal sealed class StrangerTests
 {
     private static readonly ClusterSecurity s_security = ClusterSecurity.FromKey(ClusterSecurity.CreateKey());
 
-    [TestCase("and you showed none. A node makes one from its key: set NODEGROUPS_KEY.",
-        "it showed no certificate. If it is a node, set NODEGROUPS_KEY there.")]
-    [TestCase("", "it speaks TLS 1.1, and nodes need 1.2", "-tls1_1", "-cipher", "DEFAULT@SECLEVEL=0",
+    [TestCase("but you presented none. Nodes derive their certificate from the cluster key, so set NODEGROUPS_KEY.",
+        "the peer presented no certificate. If it is a node, set NODEGROUPS_KEY there.")]
+    [TestCase("", "the peer uses TLS 1.1, but nodes require TLS 1.2", "-tls1_1", "-cipher", "DEFAULT@SECLEVEL=0",
         IncludePlatform = "Linux")] // The openssl of macOS is LibreSSL, which rejects SECLEVEL.
     public async Task Openssl_should_be_refused_with_the_reason(string told, string logged, params string[] options)
     {
@@ -43,7 +43,7 @@ internal sealed class StrangerTests
     [Test]
     public async Task Released_node_should_be_refused_in_a_form_that_it_can_read()
     {
-        using ExpectedLine line = new("it has no cluster key, and this cluster needs one.");
+        using ExpectedLine line = new("the peer has no cluster key, but this cluster requires one.");
         await using TestNode node = await OpenAsync(line.Loggers);
         using RawPeer peer = await RawPeer.ConnectAsync(node);
         byte[] body =
@@ -56,7 +56,8 @@ internal sealed class StrangerTests
         Assert.That(header[..8], Is.EqualTo([.. "NGRP"u8, 3, 1, 1, 0]));
         Assert.That(answer, Has.Length.AtMost(4 + 512).And.Length.EqualTo(4 + (answer[2] | (answer[3] << 8))));
         Assert.That(
-            Encoding.ASCII.GetString(answer[4..]), Is.EqualTo("this cluster needs a key: set NODEGROUPS_KEY."));
+            Encoding.ASCII.GetString(answer[4..]),
+            Is.EqualTo("the cluster requires a cluster key. Set NODEGROUPS_KEY."));
         await line.WrittenAsync(node.Cancel);
     }
 
@@ -64,7 +65,8 @@ internal sealed class StrangerTests
     [Test]
     public async Task Dial_of_a_released_node_should_fail_with_the_cause()
     {
-        using ExpectedLine line = new("it has no cluster key, or it is an older version, or a proxy whose node is down.");
+        using ExpectedLine line =
+            new("It may have no cluster key, run an older version, or be a proxy whose node is down.");
         await using TestNode node = await OpenAsync(line.Loggers);
         using Socket listener = RawPeer.Listen(out NodeAddress released);
 

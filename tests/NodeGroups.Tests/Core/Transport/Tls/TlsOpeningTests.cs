@@ -70,7 +70,7 @@ internal sealed class TlsOpeningTests
     public async Task Node_with_certificates_should_tell_a_plain_peer_that_it_needs_one()
     {
         using TestAuthority authority = new();
-        using ExpectedLine here = new("it has no certificate, and this cluster needs one.");
+        using ExpectedLine here = new("the peer has no certificate, but this cluster requires one.");
         await using TestNode node = await TestNode.OpenAsync(
             TcpTransportFactory.Instance, 1, logs: here.Loggers, security: authority.Issue("a", "nodes.example"));
         using RawPeer peer = await RawPeer.ConnectAsync(node);
@@ -81,7 +81,8 @@ internal sealed class TlsOpeningTests
         Assert.That(answer.Code, Is.EqualTo(TransportFailureReason.NotEncrypted));
         Assert.That(
             answer.Reason,
-            Is.EqualTo("this cluster needs a certificate: set the three files of one under NodeGroups__Security."));
+            Is.EqualTo("the cluster requires a certificate. Set CertificateFile, CertificateKeyFile and AuthorityFile "
+                + "under NodeGroups__Security."));
         await here.WrittenAsync(node.Cancel);
     }
 
@@ -116,15 +117,15 @@ internal sealed class TlsOpeningTests
     }
 
     /// <summary>The records of TLS have the types 0x14 to 0x17.</summary>
-    [TestCase("13", TransportFailureReason.Garbage, "not the handshake of a node")]
+    [TestCase("13", TransportFailureReason.Garbage, "not a NodeGroups handshake")]
     [TestCase("14", TransportFailureReason.NotTrusted, "the TLS handshake failed.")]
     [TestCase("17", TransportFailureReason.NotTrusted, "the TLS handshake failed.")]
-    [TestCase("18", TransportFailureReason.Garbage, "not the handshake of a node")]
-    [TestCase("485454502F", TransportFailureReason.Garbage, "an HTTP server answers there.")]
+    [TestCase("18", TransportFailureReason.Garbage, "not a NodeGroups handshake")]
+    [TestCase("485454502F", TransportFailureReason.Garbage, "the peer is an HTTP server, not a node.")]
     [TestCase("15030300020228", TransportFailureReason.NotTrusted, "the TLS handshake failed.")]
-    [TestCase("15030300020246", TransportFailureReason.NotTrusted, "it speaks neither TLS 1.2 nor 1.3")]
-    [TestCase("160301004A020000460301", TransportFailureReason.NotTrusted, "it speaks TLS 1.0,")]
-    [TestCase("160302004A020000460302", TransportFailureReason.NotTrusted, "it speaks TLS 1.1,")]
+    [TestCase("15030300020246", TransportFailureReason.NotTrusted, "the peer supports neither TLS 1.2 nor 1.3")]
+    [TestCase("160301004A020000460301", TransportFailureReason.NotTrusted, "the peer uses TLS 1.0,")]
+    [TestCase("160302004A020000460302", TransportFailureReason.NotTrusted, "the peer uses TLS 1.1,")]
     public void Failed_dial_should_be_explained_by_the_first_bytes(
         string opening, TransportFailureReason reason, string cause)
     {

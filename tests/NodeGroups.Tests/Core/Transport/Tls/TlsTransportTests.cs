@@ -36,9 +36,10 @@ internal sealed class TlsTransportTests
         Assert.That(here, Is.EquivalentTo(Enumerable.Range(1, 50)));
     }
 
-    [TestCase("none", "key", "this cluster needs a key: set NODEGROUPS_KEY.", "it has no cluster key")]
-    [TestCase("key", "none", "the node there has no cluster key: set NODEGROUPS_KEY there", "it speaks TLS, and this")]
-    [TestCase("other key", "key", "its key id is ", "its key id is ")]
+    [TestCase("none", "key", "the cluster requires a cluster key. Set NODEGROUPS_KEY.", "the peer has no cluster key")]
+    [TestCase("key", "none", "the remote node has no cluster key. Set NODEGROUPS_KEY there",
+        "the peer uses TLS, but this")]
+    [TestCase("other key", "key", "the peer has the key ID ", "the peer has the key ID ")]
     public async Task Node_without_the_key_should_be_refused_with_reasons_on_both_sides(
         string dials, string listens, string toldThere, string toldHere)
     {

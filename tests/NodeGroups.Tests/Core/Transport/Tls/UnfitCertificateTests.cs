@@ -46,7 +46,8 @@ internal sealed class UnfitCertificateTests
     {
         using TestAuthority authority = new("nodegroups 0123abcd");
 
-        Assert.That(TestStore.ProblemOf(authority.Issue("a", Name)), Does.Contain("named like that of a cluster key"));
+        Assert.That(
+            TestStore.ProblemOf(authority.Issue("a", Name)), Does.Contain("a name that is reserved for cluster keys"));
     }
 
     [Test]
@@ -72,7 +73,9 @@ internal sealed class UnfitCertificateTests
         using TestAuthority namesake = new();
         authority.Trust(namesake);
 
-        Assert.That(TestStore.ProblemOf(authority.Issue("a", Name)), Does.Contain("but by another of the same name"));
+        Assert.That(
+            TestStore.ProblemOf(authority.Issue("a", Name)),
+            Does.Contain("but by another authority with the same name"));
     }
 
     [Test]
@@ -86,7 +89,7 @@ internal sealed class UnfitCertificateTests
 
         Assert.That(
             TestStore.ProblemOf(security),
-            Does.Contain("do not allow this certificate").And.Contain("InvalidBasicConstraints"));
+            Does.Contain("failed validation against the authorities").And.Contain("InvalidBasicConstraints"));
     }
 
     /// <summary>Writes a certificate without DNS names and URIs. Without an extension, it is its own

@@ -119,7 +119,7 @@ internal sealed class WrappedTcpTests
 
         Assert.That(
             async () => await Node.StartAsync(Options(Key, wrapper)),
-            Throws.TypeOf<NodeOptionsException>().With.Message.Contains("pass the TransportContext"));
+            Throws.TypeOf<NodeOptionsException>().With.Message.Contains("pass its TransportContext"));
         Assert.That((wrapper.IsDisposed, wrapper.HasSent), Is.EqualTo((true, false)));
     }
 
