@@ -156,7 +156,8 @@ internal sealed partial class CacheReports
     /// <remarks>Make all changes to the cache before the host has stopped. For a short-lived program, see log event
     /// 1063.</remarks>
     [LoggerMessage(1904, LogLevel.Warning,
-        "The cache {Cache} was changed while its node was not running. Other instances will keep their stale entries.")]
+        "The cache {Cache} was changed while its node was not running, so no invalidation was sent. Other instances "
+        + "will keep their stale entries.")]
     private static partial void LogStopped(ILogger logger, string cache);
 
     /// <remarks>If the process ran out of memory, give it more memory. Otherwise, report the exception.</remarks>

@@ -37,7 +37,8 @@ public static class NodeGroupsEndpointRouteBuilderExtensions
         if (services.GetService<IServiceProviderIsService>()?.IsService(typeof(INode)) == false)
         {
             throw new InvalidOperationException(
-                "There is no node to show. Call builder.Services.AddNodeGroups(...) first.");
+                "MapNodeGroups() needs a node, but none is registered. Call builder.Services.AddNodeGroups(...) "
+                + "first.");
         }
 
         ClusterPage page = new(services);

@@ -30,8 +30,8 @@ public static class NodeGroupsOutputCacheExtensions
         if (createMemory?.Target?.GetType().Assembly != typeof(IOutputCacheStore).Assembly)
         {
             throw new InvalidOperationException(
-                "AddNodeGroupsOutputCache() uses ASP.NET Core's own store, but another IOutputCacheStore is "
-                + "registered. Remove the registration of the other store.");
+                "AddNodeGroupsOutputCache() works only with ASP.NET Core's in-memory store, but another "
+                + "IOutputCacheStore is registered. Remove the registration of the other store.");
         }
 
         services.AddMetrics().AddSingleton(provider => new ClusterOutputCacheStore(provider, createMemory));

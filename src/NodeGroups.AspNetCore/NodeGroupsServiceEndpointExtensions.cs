@@ -38,7 +38,9 @@ public static class NodeGroupsServiceEndpointExtensions
 
         if (url is not null && !OfferedEndpoint.IsValid(url))
         {
-            throw new ArgumentException($"'{url}' is not an address such as https://web1.example.com:8443 or http://*:8081.", nameof(url));
+            throw new ArgumentException(
+                $"Expected a URL such as https://web1.example.com:8443 or http://*:8081, but got '{url}'.",
+                nameof(url));
         }
 
         services.TryAddEnumerable(ServiceDescriptor.Singleton<IHostedService, EndpointAnnouncer>());

@@ -137,7 +137,8 @@ internal sealed partial class CacheDiagnostics(ILogger logger)
 
     [LoggerMessage(1962, LogLevel.Warning,
         "Anyone who can reach this node's port can read and forge the entries of the distributed cache, including "
-        + "sessions. Configure the nodes to require a cluster key.")]
+        + "sessions. Set the same cluster key on all nodes, for example in NODEGROUPS_KEY, and do not enable "
+        + "AllowInsecurePeers.")]
     private static partial void LogPlainText(ILogger logger);
 
     /// <remarks>Compare the NodeGroups versions of the two instances, and report the problem.</remarks>
@@ -163,9 +164,9 @@ internal sealed partial class CacheDiagnostics(ILogger logger)
     /// <remarks>A reply counts as late after 2 seconds, or after up to 30 seconds while this instance is itself
     /// overloaded.</remarks>
     [LoggerMessage(1967, LogLevel.Warning,
-        "The instance at {Peer} is running, but is not responding to the distributed cache in time. If the "
-        + "network is the cause, the two instances may return different values for a key. Check the load on both "
-        + "instances and the network between them.")]
+        "The instance at {Peer} is running, but is not responding in time to requests for the distributed cache's "
+        + "latest changes. If the network is the cause, the two instances may return different values for a key. Check "
+        + "the load on both instances and the network between them.")]
     private static partial void LogLateAnswer(ILogger logger, NodeAddress peer);
 
     [LoggerMessage(1968, LogLevel.Information,
@@ -175,8 +176,9 @@ internal sealed partial class CacheDiagnostics(ILogger logger)
     /// <remarks>Wait until a new instance is ready before you shut down the last old instance, or raise the host's
     /// <c>ShutdownTimeout</c>.</remarks>
     [LoggerMessage(1969, LogLevel.Warning,
-        "This instance's copy of the distributed cache is incomplete, because the source instance stopped or "
-        + "became too slow. {Entries} entries were copied. The least recently used entries are missing.")]
+        "This instance's copy of the distributed cache is incomplete, because the instance that it was copying from "
+        + "stopped or became too slow. Only {Entries} entries were copied, and the least recently used entries are "
+        + "missing.")]
     private static partial void LogIncompleteCopy(ILogger logger, int entries);
 
     [LoggerMessage(1970, LogLevel.Information,

@@ -63,8 +63,8 @@ internal sealed partial class HealthAnnouncer(
     /// <remarks>Fix the problem that the health check reports. If the check should not affect which instances get
     /// requests, exclude it with <c>HealthCheckPublisherOptions.Predicate</c>.</remarks>
     [LoggerMessage(1989, LogLevel.Warning,
-        "The health check {Check} is unhealthy. Callers will avoid this instance as long as at least half of the "
-        + "service's instances are healthy.")]
+        "The health check {Check} is unhealthy. Callers that use service discovery will avoid this instance, unless "
+        + "more than half of the service's instances are unhealthy.")]
     private static partial void LogUnhealthy(ILogger logger, string check, Exception? exception);
 
     [LoggerMessage(1990, LogLevel.Information,

@@ -48,7 +48,7 @@ internal sealed partial class ServerAddresses(IServer? server, Node node, IEnume
     /// to another web server, replace the wildcard with the host.</remarks>
     [LoggerMessage(1988, LogLevel.Warning,
         "The service {Service} is offered at {Url}, but the web server is not listening on that scheme and port. "
-        + "Unless a proxy forwards that address, correct the URL.")]
+        + "Unless a proxy forwards that address, correct the URL that you pass to AddNodeGroupsServiceEndpoint.")]
     private static partial void LogForeignPort(ILogger logger, string service, string url);
 
     private string[] AssignDefault(OfferedEndpoint offer)

@@ -32,7 +32,7 @@ internal static class PolicyLimiters
         {
             throw new ArgumentException(
                 $"A NodeGroups rate limit does not support queuing, but QueueLimit is {options.QueueLimit}. Set "
-                + "QueueLimit to 0, or use the framework's limiter.",
+                + "QueueLimit to 0, or use one of ASP.NET Core's own limiters, which count per instance.",
                 nameof(options));
         }
     }

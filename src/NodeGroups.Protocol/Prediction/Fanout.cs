@@ -84,7 +84,8 @@ public sealed class Fanout : IEquatable<Fanout>
         return TryParse(text, out Fanout? fanout)
             ? fanout
             : throw new FormatException(
-                $"'{text}' is not a valid fan-out. Use a count such as 3, log, log+2, or a reliability such as 0.999.");
+                $"'{text}' is not a valid fan-out. Use a count (such as 3), a formula (log or log+2), or a reliability "
+                + "(such as 0.999).");
     }
 
     /// <summary>Tries to parse a fan-out from a string. See <see cref="Parse"/> for the format.</summary>

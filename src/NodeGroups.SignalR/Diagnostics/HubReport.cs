@@ -121,15 +121,14 @@ internal sealed partial class HubReport(string hub, INode node, ILogger logger, 
     private static partial void LogSentAfterStop(ILogger logger, string hub);
 
     [LoggerMessage(1826, LogLevel.Warning,
-        "{Member} did not respond when this instance asked it to send messages for new clients of hub {Hub}. "
-        + "These clients may miss messages from that member until it responds. Check that member and the connection "
-        + "to it.")]
+        "New clients of hub {Hub} may miss messages from {Member}, because that member has not yet acknowledged the "
+        + "request to send their messages to this instance. Check that member and the connection to it.")]
     private static partial void LogRoleUnconfirmed(ILogger logger, Member member, string hub);
 
     [LoggerMessage(1827, LogLevel.Warning,
-        "Hub {Hub} could not serialize a client's result for another instance, so the invocation will fail on that "
-        + "instance. Check that the protocol {Protocol} can write a RawResult. This is logged once, and counted in the "
-        + "metric nodegroups.signalr.dropped.")]
+        "Hub {Hub} could not serialize a client's result for another instance, so InvokeAsync will fail on that "
+        + "instance. Check that the hub protocol {Protocol} can serialize SignalR's RawResult type. This is logged "
+        + "once, and counted in the metric nodegroups.signalr.dropped.")]
     private static partial void LogResultNotSerialized(
         ILogger logger, string hub, string protocol, Exception exception);
 

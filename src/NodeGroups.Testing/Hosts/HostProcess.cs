@@ -75,7 +75,8 @@ internal sealed class HostProcess
         _ = LiveAsync();
         if (await Task.WhenAny(_started.Task, _died.Task).ConfigureAwait(false) != _started.Task)
         {
-            throw new OperationCanceledException($"The host {_name} was crashed or killed during startup.");
+            throw new OperationCanceledException(
+                $"The scenario crashed or killed the host {_name} during its startup.");
         }
 
         await _started.Task.ConfigureAwait(false);

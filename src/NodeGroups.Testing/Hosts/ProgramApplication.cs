@@ -69,7 +69,8 @@ internal sealed class ProgramApplication
         }
 
         return run.Started ?? throw new InvalidOperationException(
-            $"The program {_name} ended without starting a host. If it caught an exception, check its output.");
+            $"The program {_name} ended without starting a host. Check its output for an exception that its Main "
+            + "method caught.");
     }
 
     /// <summary>For an asynchronous <c>Main</c>, the compiler adds an entry point that blocks until its task has ended.</summary>

@@ -44,7 +44,8 @@ internal static class ScenarioArgument
     {
         if (info.Type == typeof(object))
         {
-            throw new NotSupportedException("A value that is declared as object loses its type.");
+            throw new NotSupportedException(
+                "A value that is declared as System.Object would not be deserialized as its original type.");
         }
 
         if (info.Kind != JsonTypeInfoKind.Object || Nullable.GetUnderlyingType(info.Type) is not null)

@@ -20,7 +20,7 @@ internal sealed record ScenarioName(string AssemblyPath, string Type, string Met
         {
             throw new ArgumentException(
                 $"The scenario runs in a separate process, so it cannot capture: {string.Join(", ", captured)}. "
-                + "Make it static, and pass values with the overload that takes an argument.",
+                + "Make the scenario static, and pass values with the overload that takes an argument.",
                 nameof(scenario));
         }
 

@@ -224,7 +224,8 @@ internal sealed class CacheCopy
         if (value is not null && !Log.CanHold(entry))
         {
             throw new InvalidOperationException(
-                $"The cache cannot make room for {value.Length} bytes within its BytesLimit of {Log.BytesLimit}. Raise the limit.");
+                $"The cache cannot make room for {value.Length} bytes within its limit of {Log.BytesLimit} bytes. "
+                + "Raise the cache's BytesLimit.");
         }
 
         Merge(entry, missed: null, transit: TimeSpan.Zero, now);

@@ -38,12 +38,14 @@ internal sealed partial class RestartDiagnostics(ILogger logger)
     /// <see href="../docs/distributed-cache.md#keep-the-entries-through-a-restart">keep the entries through a
     /// restart</see>.</remarks>
     [LoggerMessage(1973, LogLevel.Warning,
-        "This instance will not save the entries of the distributed cache. {Reason}")]
+        "This instance will not save the entries of the distributed cache to disk at shutdown, although KeepOnDiskFor "
+        + "is set. {Reason}")]
     public partial void OnNotSaved(string reason, Exception? exception = null);
 
     /// <remarks>This is expected after all instances have crashed. Otherwise, fix the problem that the message names,
     /// and look for an earlier log event 1973.</remarks>
-    [LoggerMessage(1974, LogLevel.Warning, "The distributed cache started without its previous entries. {Reason}")]
+    [LoggerMessage(1974, LogLevel.Warning,
+        "The distributed cache started without restoring its previous entries from disk. {Reason}")]
     public partial void OnNotLoaded(string reason, Exception? exception = null);
 
     [LoggerMessage(1975, LogLevel.Information, "The distributed cache is waiting up to {Seconds} s for {What}.")]
@@ -52,7 +54,7 @@ internal sealed partial class RestartDiagnostics(ILogger logger)
     /// <remarks>If the instances stop before the folder is available again, empty the folder before you restart
     /// them.</remarks>
     [LoggerMessage(1976, LogLevel.Warning,
-        "The distributed cache could not access {Folder} to delete outdated saved entries, and will keep trying. "
-        + "Until it succeeds, a restart could load stale entries. {Reason}")]
+        "The distributed cache could not access {Folder} to delete outdated entries that were saved there, and will "
+        + "keep trying. Until they are deleted, a restart could load those entries. Reason: {Reason}")]
     public partial void OnNotSearched(string folder, string reason);
 }

@@ -175,7 +175,7 @@ public static class GossipStrategies
             : text[^1] == ')' ? FromText(name, text[(open + 1)..^1])
             : null;
         return strategy ?? throw new FormatException(
-            $"'{text}' is not a valid built-in gossip strategy, such as push or push(fanout=3). "
+            $"'{text}' is not a valid built-in gossip strategy. Use a string such as push or push(fanout=3). "
             + Gossip.StrategyTable.Describe(name));
     }
 

@@ -125,7 +125,9 @@ internal sealed class StrategyText
         return found.IsEmpty ? null
             : found.Length == name.Length ? string.Empty
             : found.Length <= name.Length + ValueLengthLimit ? found[(name.Length + 1)..].ToString()
-            : throw new FormatException($"The parameter '{name}' is too long.");
+            : throw new FormatException(
+                $"The value of the strategy parameter '{name}' is too long. It can have at most {ValueLengthLimit - 1} "
+                + "characters.");
     }
 
     private T Pass<T>(string name, T value, T defaultValue, Func<string, T> read, Func<T, string> write)

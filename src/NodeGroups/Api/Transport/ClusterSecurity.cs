@@ -72,7 +72,9 @@ public sealed class ClusterSecurity
         {
             // Logs and errors show paths.
             throw new ArgumentException(
-                "The value is a cluster key, not the path of a key file.", nameof(path));
+                "Expected the path of a key file, but got a cluster key. To pass the key itself, use "
+                + "ClusterSecurity.FromKey.",
+                nameof(path));
         }
 
         return new ClusterSecurity(new KeyFileSource(Path.GetFullPath(path)));

@@ -78,8 +78,8 @@ internal static class KeyText
         if (start > 0 && comment.Length - start >= ClusterKey.Length && !SetsKeyApart(comment[start - 1]))
         {
             throw new FormatException(
-                "A comment ends in what looks like a cluster key, so a line break may be missing. Move the key to "
-                + "its own line. If it belongs to the comment, put a space before it.");
+                "A comment ends in what looks like a cluster key, so a line break may be missing. Move the key to its "
+                + "own line. If the text is meant to be part of the comment, put a space before the text.");
         }
     }
 

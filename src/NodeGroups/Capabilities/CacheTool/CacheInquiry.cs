@@ -22,7 +22,10 @@ internal sealed class CacheInquiry
         _context = context;
         _cache = CacheNames.IsValid(cache)
             ? cache
-            : throw new ArgumentException("The cache name is not valid.", nameof(cache));
+            : throw new ArgumentException(
+                $"A cache name must have 1 to {CacheNames.Length} ASCII letters, digits, '.', '_', '-' or ':', "
+                + "beginning with a letter or digit.",
+                nameof(cache));
     }
 
     public async ValueTask<CacheSurvey> SurveyAsync(CancellationToken cancellationToken) =>

@@ -126,7 +126,7 @@ internal sealed class CallbackRegistry : ICallbackRegistry, IDisposable
         {
             CallResult.CallbackExpired => "The callback's lease has expired.",
             CallResult.CallbackRevoked => "The callback was revoked.",
-            _ => "This node has no such callback.",
+            _ => "The called node has no such callback.",
         };
     }
 }

@@ -98,7 +98,9 @@ internal sealed class ChannelRoster(
                 {
                     throw new CallRefusedException(
                         CallResult.Busy,
-                        "The channel has reached its limit of senders that are not members of the cluster.");
+                        $"The channel on the called node already has {ChannelLimits.UnknownNodes} senders that are not "
+                        + "in that node's view, and accepts no more. Try again once the called node sees the sender as "
+                        + "a member.");
                 }
 
                 string name = Encoding.ASCII.GetString(greeting.Body.Span);

@@ -28,7 +28,7 @@ internal static partial class ChannelLog
 
     /// <remarks>This applies to a channel with a <c>LagLimit</c>, such as the channel of a SignalR hub.</remarks>
     [LoggerMessage(1804, LogLevel.Warning,
-        "{Member} fell behind in channel {Channel}, so senders will not wait for it. Check the member's load and "
-        + "the connection to it.")]
+        "{Member} fell behind in channel {Channel}, so senders will stop waiting for that member, and it may miss "
+        + "messages. Check the member's load and the connection to it.")]
     public static partial void LeftBehind(ILogger logger, Member member, string channel);
 }

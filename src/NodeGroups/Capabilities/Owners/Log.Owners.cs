@@ -41,8 +41,9 @@ internal static partial class OwnerLog
     public static partial void Unconfirmed(ILogger logger, string key, GroupName group, Member member);
 
     [LoggerMessage(1757, LogLevel.Warning,
-        "{Member} joined group {Group} but does not run the group's jobs, so no job runs for the keys that this "
-        + "member owns. Run the jobs on that member too, or use a separate group for the jobs.")]
+        "{Member} joined group {Group} but does not run the group's jobs. Each member owns some of the keys, so the "
+        + "jobs for that member's keys are not running anywhere. Run the jobs on that member too, or use a separate "
+        + "group for the jobs.")]
     public static partial void IdleMember(ILogger logger, Member member, GroupName group);
 
     [LoggerMessage(1758, LogLevel.Warning,
@@ -58,8 +59,9 @@ internal static partial class OwnerLog
     public static partial void Resigned(ILogger logger, GroupName group);
 
     [LoggerMessage(1760, LogLevel.Warning,
-        "{Service} runs as the hosted service '{Name}' on one instance, but is also registered for dependency "
-        + "injection. The injected service is a separate object that is never started, so work that you pass to it "
-        + "will not be done. Store the work in a database, or call the instance that runs the service.")]
+        "{Service} was added with AddHostedServiceOnOne under the name '{Name}', but is also registered for dependency "
+        + "injection. Code that injects this class gets a second object, which is never started, so work passed to "
+        + "that object will not be done. Store the work in a database instead, or send it with a call to the instance "
+        + "that runs the hosted service.")]
     public static partial void AlsoInContainer(ILogger logger, string service, GroupName name);
 }

@@ -35,7 +35,10 @@ internal static class ProcessMethods
             permission.Demand(call);
             if (!settings.LaunchProfiles.TryGetValue(request.Profile ?? string.Empty, out NodeProcessOptions? profile))
             {
-                throw new CallRefusedException(CallResult.Refused, "This node has no launch profile with that name.");
+                throw new CallRefusedException(
+                    CallResult.Refused,
+                    "The called node has no launch profile with the requested name. Add the profile to "
+                    + "NodeOptions.Processes.LaunchProfiles on that node.");
             }
 
             ProcessLog.RemoteSpawn(logger, request.Profile!, call.Caller);
@@ -81,7 +84,8 @@ internal static class ProcessMethods
         {
             throw new CallRefusedException(
                 CallResult.Refused,
-                $"This node does not allow the request, because NodeOptions.Processes.{option} is not enabled.");
+                $"The called node does not allow the request, because its option NodeOptions.Processes.{option} is not "
+                + "enabled.");
         }
     }
 }

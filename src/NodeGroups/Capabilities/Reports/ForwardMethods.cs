@@ -63,7 +63,9 @@ internal static class ForwardMethods
     {
         IGroup? group = request.Group is { } name ? Find(context, name) : null;
         Member member = (group ?? context.Node.All).View.Find(request.Target)
-            ?? throw new CallRefusedException(CallResult.BadArgument, "The target member is not in this node's view.");
+            ?? throw new CallRefusedException(
+                CallResult.BadArgument,
+                "The called node cannot forward the call, because the target member is not in its view.");
         RpcMethod<ReadOnlyMemory<byte>, ReadOnlyMemory<byte>> method =
             new(request.Method, BytesFormat.Instance, BytesFormat.Instance);
         CallOptions options = new() { Timeout = request.Timeout };

@@ -107,7 +107,9 @@ internal static class LedgerMethods
     {
         if (list is null || list.Contains(null))
         {
-            throw new CallRefusedException(CallResult.BadArgument, "The list is missing or contains null.");
+            throw new CallRefusedException(
+                CallResult.BadArgument,
+                "A list in the request is missing or contains null.");
         }
     }
 }

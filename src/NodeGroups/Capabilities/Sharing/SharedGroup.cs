@@ -76,7 +76,9 @@ internal sealed class SharedGroup
         if (entries.Count > GroupLedger.EntryLimit + GroupLedger.RemovedLimit)
         {
             throw new CallRefusedException(
-                CallResult.BadArgument, "The request has more services and schedules than a group can have.");
+                CallResult.BadArgument,
+                $"The request lists {entries.Count} services and schedules, but a group can have at most "
+                + $"{GroupLedger.EntryLimit}, plus {GroupLedger.RemovedLimit} that were removed.");
         }
 
         // Members of another version may have other rules, so invalid entries do not spoil the valid ones.
@@ -237,14 +239,17 @@ internal sealed class SharedGroup
         if (!GroupLedger.IsPlausible(entry.Version, _ledger.Version))
         {
             return new CallRefusedException(
-                CallResult.BadArgument, "The change was rejected, because its version number is implausibly high.");
+                CallResult.BadArgument,
+                "The change was rejected, because its version number is too far ahead of the version that the called "
+                + "node has for the group.");
         }
 
         bool isOneMore = !entry.IsRemoved && _ledger.Find(entry.Key) is null or { IsRemoved: true };
         return isOneMore && _ledger.LiveCount >= GroupLedger.EntryLimit && _ledger.IsNewer(entry)
             ? new CallRefusedException(
                 CallResult.Refused,
-                $"The group has reached its limit of {GroupLedger.EntryLimit} services and schedules. Remove some.")
+                $"The group has reached its limit of {GroupLedger.EntryLimit} services and schedules. Remove a service "
+                + "or cancel a schedule first.")
             : null;
     }
 

@@ -126,7 +126,9 @@ internal sealed class NodeTags(NodeContext context, GroupValues all, bool hasSto
             else
             {
                 _libraryTags[name] = others + name.Length + value.Length <= TagRules.BytesLimit ? value : throw new InvalidOperationException(
-                    $"With '{name}', the names and addresses that this node offers would exceed {TagRules.BytesLimit} characters.");
+                    $"Cannot offer '{name}', because the names and addresses of this node's service endpoints would "
+                    + $"exceed {TagRules.BytesLimit} characters in total. Offer fewer endpoints, or shorten their "
+                    + "names.");
             }
         }
 

@@ -171,5 +171,5 @@ internal sealed class ValueKeeper
         DeterministicRandom.Mix(_context.Id.High ^ _context.Id.Low) + Interlocked.Increment(ref _eras);
 
     private GroupValues Serve(GroupName group) => Find(group) ?? throw new CallRefusedException(
-        CallResult.UnknownGroup, $"This node has not joined a group named '{group}'.");
+        CallResult.UnknownGroup, $"The called node has not joined a group named '{group}'.");
 }

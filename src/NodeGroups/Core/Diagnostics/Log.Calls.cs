@@ -19,15 +19,13 @@ internal static partial class CallLog
     /// <remarks>See <see href="../docs/security.md#who-can-do-what">who can do what</see>. If the log entry has an
     /// exception, fix the code that threw it, which is <c>Authorize</c>, or a converter, constructor or setter of the
     /// argument.</remarks>
-    [LoggerMessage(1302, LogLevel.Warning,
-        "Rejected a call to {Method} from {Caller}. Check the caller's request and this node's permissions. Reason: "
-        + "{Problem}")]
+    [LoggerMessage(1302, LogLevel.Warning, "Rejected a call to {Method} from {Caller}: {Problem}")]
     public static partial void Refused(ILogger logger, string method, NodeId caller, string problem, Exception? exception);
 
     /// <remarks>See <see href="../docs/calls.md#write-handlers">write handlers</see>.</remarks>
     [LoggerMessage(1303, LogLevel.Warning,
-        "The handler of {Method} blocked {Threads} threads for a second, so this node had to wait for a free thread. "
-        + "Use await in the handler instead of blocking.")]
+        "The handler of {Method} blocked {Threads} thread pool threads for a second, so this node had to wait for a "
+        + "free thread. Use await in the handler instead of blocking.")]
     public static partial void HandlerBlocks(ILogger logger, string method, int threads);
 
     /// <remarks>The call came from <c>GossipCallAsync</c>. Register handlers before the node joins the group, or raise
@@ -43,9 +41,9 @@ internal static partial class CallLog
 
     /// <remarks>If the handlers spend most of their time computing, make them faster.</remarks>
     [LoggerMessage(1306, LogLevel.Warning,
-        "A call to {Method} from {Caller} ended while it was still queued. {Running} handlers are running, and "
-        + "{Waiting} more calls are queued. If the handlers spend most of their time waiting, raise "
-        + "HandlerConcurrencyLimit.")]
+        "A call to {Method} from {Caller} ended while it was still queued, so its handler never ran. {Running} "
+        + "handlers are running, and {Waiting} more calls are queued. If the handlers spend most of their time waiting "
+        + "for I/O, raise HandlerConcurrencyLimit.")]
     public static partial void HadNoPlace(ILogger logger, string method, NodeId caller, int running, int waiting);
 
     /// <remarks>The call fails immediately. See <see href="../docs/reference/limits.md#memory">how a node divides a

@@ -5,13 +5,14 @@ namespace NodeGroups.Runtime;
 /// <summary>Log lines about gossip: 1200 to 1299.</summary>
 internal static partial class GossipLog
 {
-    /// <remarks>See <see href="../docs/reference/delivery.md#lost-messages">lost messages</see>.</remarks>
+    /// <remarks>For large messages, raise <c>Gossip.Large.BytesLimit</c>. <c>Gossip.RetainedRumorsLimit</c> can be at
+    /// most 262,144. A node also loses the messages that are in transit when it leaves a group. See
+    /// <see href="../docs/reference/delivery.md#lost-messages">lost messages</see>.</remarks>
     [LoggerMessage(1200, LogLevel.Warning,
-        "This node lost messages ({Detail}). Either no member kept them long enough for this node to fetch them, or "
-        + "this node left the group while they were in transit. The usual cause is a network partition or a process "
-        + "pause that lasted longer than Gossip.Retention. If the cause is load, publish more slowly, or raise "
-        + "Gossip.RetainedRumorsLimit (up to 262,144) or Gossip.RetainedBytesLimit on all members. For large messages, "
-        + "raise Gossip.Large.BytesLimit.")]
+        "This node lost messages ({Detail}), usually because the other members discarded them before this node could "
+        + "fetch them. If the cause was a network partition or a process pause, raise Gossip.Retention. If the cause "
+        + "was load, publish more slowly, or raise Gossip.RetainedRumorsLimit or Gossip.RetainedBytesLimit on all "
+        + "members.")]
     public static partial void RumorLost(ILogger logger, string detail);
 
     /// <remarks>The members of a group must be able to reach each other directly. See
@@ -60,14 +61,14 @@ internal static partial class GossipLog
 
     /// <remarks>See <see href="../docs/calls.md#write-handlers">write handlers</see>.</remarks>
     [LoggerMessage(1206, LogLevel.Warning,
-        "Subscribers of topic {Topic} in group {Group} blocked {Threads} threads for a second, so this node had to "
-        + "wait for a free thread. Use await in the subscribers instead of blocking.")]
+        "Subscribers of topic {Topic} in group {Group} blocked {Threads} thread pool threads for a second, so this "
+        + "node had to wait for a free thread. Use await in the subscribers instead of blocking.")]
     public static partial void ReaderBlocks(ILogger logger, string topic, string group, int threads);
 
     /// <remarks>See <see href="../docs/gossip.md#slow-subscribers">slow subscribers</see>.</remarks>
     [LoggerMessage(1207, LogLevel.Warning,
-        "A subscriber of topic {Topic} in group {Group} read no message for {Seconds} s, so this node's "
-        + "GossipAsync in that group had to wait. If the subscriber itself awaits GossipAsync, it blocks itself. In "
-        + "that case, publish in another group. Otherwise, find out what blocks the subscriber.")]
+        "A subscriber of topic {Topic} in group {Group} read no message for {Seconds} s, so calls to GossipAsync in "
+        + "that group had to wait on this node. If the subscriber awaits GossipAsync in the same group, it is waiting "
+        + "for itself, so make it publish in another group. Otherwise, find out what blocks the subscriber.")]
     public static partial void ReaderHoldsOwnNode(ILogger logger, string topic, string group, double seconds);
 }

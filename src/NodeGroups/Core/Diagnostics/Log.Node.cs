@@ -20,8 +20,8 @@ internal static partial class NodeLog
 
     /// <remarks>If the failure persists, the health check <c>live</c> fails.</remarks>
     [LoggerMessage(1002, LogLevel.Error,
-        "Receiving from the transport failed. The node will retry in {Seconds} s. If the failure repeats and you use a "
-        + "custom transport, fix the transport. Otherwise, restart the node.")]
+        "Receiving from the transport failed. The node will retry in {Seconds} s. If the failure repeats with a custom "
+        + "transport, fix its ReceiveAllAsync method. If it repeats with the built-in transport, restart the node.")]
     public static partial void ReceiveFailed(ILogger logger, double seconds, Exception exception);
 
     /// <remarks>If you do not use a <see href="../docs/transports.md">custom transport</see>, report the exception as a
@@ -49,9 +49,9 @@ internal static partial class NodeLog
     /// <remarks>Unless this process is a <see href="../docs/hosting.md#migrations-and-short-lived-programs">short-lived
     /// program</see>, its host will fail to start. Log event 1042 says what is in use.</remarks>
     [LoggerMessage(1064, LogLevel.Warning,
-        "The configured port or data folder is still in use. The node started on a free port instead, which suits "
-        + "only a short-lived program such as a migration. Starting the host will fail. In such a program, set port "
-        + "0 in Listen and leave DataFolder unset, so that it starts without waiting.")]
+        "The configured port or data folder is still in use, so the node started on a free port. In this state, "
+        + "starting the host will fail. If this process is a short-lived program that never starts its host, such as a "
+        + "migration, set port 0 in Listen and leave DataFolder unset to avoid the wait at startup.")]
     public static partial void RunsAsJob(ILogger logger);
 
     /// <remarks>See the rules for a <see href="../docs/transports.md#addresses-and-connections">handshake</see>.</remarks>
@@ -74,9 +74,9 @@ internal static partial class NodeLog
 
     /// <remarks>A node logs this once. See the <see href="../docs/reference/limits.md#memory">memory of a node</see>.</remarks>
     [LoggerMessage(1074, LogLevel.Warning,
-        "The heap of this process is limited to {Heap} MiB, so this node will keep fewer messages than the default "
-        + "limits allow. A member or subscriber that pauses will miss messages sooner. If messages are missed, give "
-        + "the process more memory.")]
+        "This node is discarding messages early to save memory, because the heap of this process is limited to {Heap} "
+        + "MiB. A member or subscriber that falls behind may miss those messages. If messages are missed, give the "
+        + "process more memory.")]
     public static partial void SmallHeap(ILogger logger, long heap);
 
     [LoggerMessage(1003, LogLevel.Information, "Stopped.{Detail}")]
@@ -90,8 +90,8 @@ internal static partial class NodeLog
     /// <remarks>A stream of server-sent events is an example of an unfinished response.</remarks>
     [LoggerMessage(1073, LogLevel.Warning,
         "The host's ShutdownTimeout expired before the node began to shut down, so the node will not wait for running "
-        + "jobs, subscribers and handlers. Look for a hosted service or an unfinished HTTP response that used up the "
-        + "time.")]
+        + "jobs, subscribers and handlers. Look for what used up the time, such as a hosted service that stops slowly "
+        + "or an unfinished HTTP response.")]
     public static partial void NoTimeToStop(ILogger logger);
 
     [LoggerMessage(1005, LogLevel.Warning,
@@ -101,7 +101,8 @@ internal static partial class NodeLog
     /// <remarks>In an application, the host's <c>ShutdownTimeout</c> sets the time for shutdown.</remarks>
     [LoggerMessage(1007, LogLevel.Warning,
         "The node stopped before all members had fetched a large message that it published: {Transfer}. Some members "
-        + "may not receive the message. Publish large messages earlier, or allow more time for shutdown.")]
+        + "may not receive the message. Publish large messages earlier, or allow more time for shutdown, for example "
+        + "with the host's ShutdownTimeout.")]
     public static partial void PayloadGivenUp(ILogger logger, TransferProgress transfer);
 
     [LoggerMessage(1008, LogLevel.Warning,
@@ -110,8 +111,9 @@ internal static partial class NodeLog
     public static partial void ReceiptsGivenUp(ILogger logger, GroupName group);
 
     [LoggerMessage(1029, LogLevel.Warning,
-        "The application's TimeProvider has a custom GetTimestamp. That turns off back pressure for publishers, "
-        + "so members can lose messages under load. In production, return Stopwatch.GetTimestamp() from that method.")]
+        "The application's TimeProvider overrides GetTimestamp, which turns off back pressure. Publishers will not "
+        + "wait for slow members, so those members can lose messages under load. In production, return "
+        + "Stopwatch.GetTimestamp() from GetTimestamp.")]
     public static partial void NoFlowControl(ILogger logger);
 
     [LoggerMessage(1028, LogLevel.Error,

@@ -52,8 +52,8 @@ internal static partial class TransportLog
     public static partial void KeysNotRead(ILogger logger, string reason);
 
     [LoggerMessage(1424, LogLevel.Warning,
-        "{File} contains a secret, but every user of this machine can read it. Restrict access with chmod 640, or in "
-        + "Kubernetes with defaultMode 0440 and fsGroup.")]
+        "{File} contains a secret, but every user of this machine can read it. Restrict access with chmod 640. In "
+        + "Kubernetes, set the volume's defaultMode to 0440, and set the pod's fsGroup.")]
     public static partial void SecretReadByAll(ILogger logger, string file);
 
     /// <remarks>Several places configure different security settings. Remove the setting that you do not want to
@@ -66,7 +66,7 @@ internal static partial class TransportLog
     /// <remarks>See <see href="../docs/reference/certificates.md#renew-a-certificate">renew a certificate</see>.</remarks>
     [LoggerMessage(1426, LogLevel.Warning,
         "The certificate in {File} is valid only until {End:yyyy-MM-dd HH:mm} UTC. After that, other nodes will reject "
-        + "this node. Replace the file. No restart is needed.")]
+        + "this node. Replace the file with a renewed certificate, which the node will load without a restart.")]
     public static partial void CertificateEnds(ILogger logger, string file, DateTime end);
 
     [LoggerMessage(1427, LogLevel.Information, "The {Source} is valid again. Peers must present {Accepted}.")]
@@ -87,9 +87,9 @@ internal static partial class TransportLog
 
     /// <remarks>See <see href="../docs/reference/certificates.md#accepted-names">accepted names</see>.</remarks>
     [LoggerMessage(1440, LogLevel.Warning,
-        "Accepted a peer whose certificate has the names {Names}. The peer may belong to another service, because "
-        + "its certificate matches this node's certificate only by localhost, or by a URI with different casing. "
-        + "Set PeerNames to the names of your nodes.")]
+        "Accepted a peer that may belong to another application. Its certificate has the names {Names}, and shares "
+        + "only the name localhost with this node's certificate, or only a URI that differs in casing. Set PeerNames "
+        + "to the names in your nodes' certificates.")]
     public static partial void AdmittedByChance(ILogger logger, string names);
 
     [LoggerMessage(1441, LogLevel.Warning,
@@ -149,9 +149,9 @@ internal static partial class TransportLog
         ILogger logger, NodeGroups.Protocol.Peer peer, double seconds, int bytes);
 
     [LoggerMessage(1415, LogLevel.Warning,
-        "Closed the connection to {Peer}, because its frame was still incomplete after {Seconds} s, and this node "
-        + "needed the memory. Incomplete frames may use {Limit} bytes in total. The node will reconnect when "
-        + "needed. If this keeps happening, check the network, or raise Transport.ReceiveQueueBytes.")]
+        "Closed the connection to {Peer}, because a frame from that peer was still incomplete after {Seconds} s, and "
+        + "the memory for incomplete frames ({Limit} bytes) was full. The node will reconnect when needed. If this "
+        + "keeps happening, check the network, or raise Transport.ReceiveQueueBytes.")]
     public static partial void SlowFrame(
         ILogger logger, NodeGroups.Protocol.Peer peer, double seconds, long limit);
 

@@ -101,7 +101,8 @@ internal sealed class RumorPublisher(NodeContext context)
             : id.Group.IsNone ? throw Explain(group)
             : throw new InvalidOperationException(
                 $"Too many messages are waiting to be published in group '{group}', because its members cannot keep "
-                + "up. This message was not published. Await each call to GossipAsync or GossipCallAsync.");
+                + "up. This message was not published. Await each call to GossipAsync or GossipCallAsync before you "
+                + "make the next call.");
     }
 
     private UnknownGroupException Explain(GroupName group) => context.Groups.Find(group) is not null

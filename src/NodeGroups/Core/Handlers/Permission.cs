@@ -36,7 +36,7 @@ internal sealed class Permission(
         if (!isAllowed)
         {
             throw new CallRefusedException(
-                CallResult.Refused, $"The called node's {option} did not allow the request.", failure);
+                CallResult.Refused, $"The called node's {option} callback did not allow the request.", failure);
         }
     }
 }

@@ -27,8 +27,8 @@ internal sealed record GroupOptionsData(string Strategy, string Parameters, stri
         {
             throw new CallRefusedException(
                 CallResult.Refused,
-                $"'{Fanout}' is not a valid fan-out. Use a count (such as 3), log, log+2, or a reliability (such as "
-                + "0.999).");
+                $"'{Fanout}' is not a valid fan-out. Use a count (such as 3), a formula (log or log+2), or a "
+                + "reliability (such as 0.999).");
         }
 
         GossipStrategy? strategy = node.Strategies.FirstOrDefault(own => own.Name == Strategy)
@@ -42,17 +42,18 @@ internal sealed record GroupOptionsData(string Strategy, string Parameters, stri
     {
         string[] known = [.. GossipStrategies.Names.Concat(node.Strategies.Select(own => own.Name)).Distinct()];
         return known.Contains(Strategy)
-            ? $"This node has no gossip strategy '{Strategy}' with the parameters '{Parameters}'. "
+            ? $"The gossip strategy '{Strategy}' is not available with the parameters '{Parameters}'. "
                 + DescribeParameters()
-            : $"This node has no gossip strategy '{Strategy}'. Available strategies: {string.Join(", ", known)}. "
-                + $"Add a custom strategy to {nameof(NodeOptions)}.{nameof(NodeOptions.Strategies)} on this node.";
+            : $"The gossip strategy '{Strategy}' is not registered. Available strategies: "
+                + $"{string.Join(", ", known)}. Add a custom strategy to "
+                + $"{nameof(NodeOptions)}.{nameof(NodeOptions.Strategies)} on every node.";
     }
 
     private string DescribeParameters()
     {
         try
         {
-            return $"This node reads them as '{GossipStrategies.Parse($"{Strategy}({Parameters})").Parameters}'.";
+            return $"They are parsed as '{GossipStrategies.Parse($"{Strategy}({Parameters})").Parameters}'.";
         }
         catch (FormatException exception)
         {

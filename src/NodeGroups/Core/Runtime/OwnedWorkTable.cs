@@ -18,7 +18,8 @@ internal sealed class OwnedWorkTable
             if (Array.Exists(_running, other => other.Group == work.Group))
             {
                 throw new InvalidOperationException(
-                    $"This node already runs a job in the group '{work.Group}'. Give each job its own name.");
+                    $"This node already runs a job in the group '{work.Group}'. Pass a different name or group to each "
+                    + "call of RunOnOneAsync or RunOwnedAsync.");
             }
 
             _running = [.. _running, work];

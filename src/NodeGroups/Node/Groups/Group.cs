@@ -245,7 +245,8 @@ internal sealed class Group(GroupRegistry groups, GroupState state, bool leavesO
         Name,
         GroupOptionsData.From(state.Options) ?? throw new SpawnFailedException(
             SpawnFailure.StartRefused,
-            $"The fan-out of the group '{Name}' is a callback, which cannot be sent to a child process."),
+            $"The fan-out of the group '{Name}' is a callback, which cannot be sent to a child process. Use "
+            + "Fanout.Constant, Fanout.Log or Fanout.ForReliability instead of Fanout.Of."),
         groups.DefinitionOf(state));
 
     /// <summary>Returns text for people: <c>orders v7 (3 members)</c>.</summary>
@@ -257,7 +258,8 @@ internal sealed class Group(GroupRegistry groups, GroupState state, bool leavesO
         ArgumentNullException.ThrowIfNull(members);
         GroupArguments.ThrowIfNotDefinable(group);
         GroupOptionsData? data = options is null ? null : GroupOptionsData.From(options) ?? throw new ArgumentException(
-            "A fan-out callback cannot be sent to other nodes. Specify the fan-out as a count, log or a reliability.",
+            "A fan-out callback cannot be sent to other nodes. Use Fanout.Constant, Fanout.Log or "
+            + "Fanout.ForReliability instead of Fanout.Of.",
             nameof(options));
         GroupRequest request = new(group, [.. members], data);
         return CallForViewAsync(BuiltInMethods.PutGroup, request, cancellationToken);

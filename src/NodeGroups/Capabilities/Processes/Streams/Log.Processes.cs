@@ -23,7 +23,7 @@ internal static partial class ProcessLog
 
     [LoggerMessage(1503, LogLevel.Warning,
         "Child {Child} did not shut down in time and was killed. Make sure that its code returns when its token is "
-        + "cancelled. If the child needs more time, raise StopGrace.")]
+        + "cancelled. If the child needs more time, raise NodeProcessOptions.StopGrace.")]
     public static partial void StopForced(ILogger logger, string child);
 
     /// <remarks>Look up the child's <see href="../docs/reference/programs.md#the-stand-alone-host">exit

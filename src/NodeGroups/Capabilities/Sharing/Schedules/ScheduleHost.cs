@@ -44,7 +44,8 @@ internal sealed class ScheduleHost(NodeContext context, IGroup group, ScheduleSl
             {
                 throw new CallRefusedException(
                     CallResult.Refused,
-                    $"This node has reached its limit of {slots.Limit} schedules (ScheduleLimit). Cancel some first.");
+                    $"The member has reached its limit of {slots.Limit} schedules. Cancel some schedules, or raise "
+                    + "ScheduleLimit on that member.");
             }
 
             try

@@ -39,13 +39,12 @@ internal static partial class ServiceLog
     public static partial void CatchUpSlow(ILogger logger, GroupName group);
 
     [LoggerMessage(1118, LogLevel.Warning,
-        "Could not adopt the options that the other members use for group {Group}. Register the same strategies on "
-        + "all nodes. Reason: {Reason}")]
+        "This node could not adopt the gossip strategy and fan-out that the other members use for group {Group}: "
+        + "{Reason}")]
     public static partial void OptionsRefused(ILogger logger, GroupName group, string reason);
 
     [LoggerMessage(1119, LogLevel.Warning,
-        "{Member} could not start the schedule {Key} of group {Group}, and will retry automatically. If the error "
-        + "names a limit, raise that limit on the member. Error: {Error}")]
+        "{Member} could not start the schedule {Key} of group {Group}, and will retry automatically. Error: {Error}")]
     public static partial void MemberRefused(ILogger logger, string member, string key, GroupName group, string error);
 
     [LoggerMessage(1120, LogLevel.Warning,

@@ -110,8 +110,9 @@ internal sealed class ServiceHost(
             _ = IgnoreAsync(change);
             throw new CallRefusedException(
                 CallResult.Refused,
-                $"Waiting for this change to service '{service}' would deadlock, because an earlier change is "
-                + "waiting for the calling code to finish. The change is queued, and will be applied afterwards.");
+                $"Cannot wait for this change to service '{service}', because an earlier change to the service is "
+                + "waiting for the calling code to finish, which would deadlock. The change is queued, and will be "
+                + "applied after the earlier change.");
         }
 
         await change.ConfigureAwait(false);

@@ -13,8 +13,8 @@ internal static partial class ValueLog
 
     /// <remarks>Alternatively, change the type so that it accepts the stored JSON.</remarks>
     [LoggerMessage(1701, LogLevel.Warning,
-        "The value of {Key} in map {Map} of group {Group} could not be read as {Type}, and will be treated as "
-        + "missing. Set the value again. Reason: {Reason}")]
+        "The value of {Key} in map {Map} of group {Group} could not be read as {Type}, and will be treated as missing "
+        + "until you set it again. Reason: {Reason}")]
     public static partial void Unreadable(
         ILogger logger, string key, string map, GroupName group, string type, string reason, Exception? exception);
 
@@ -39,8 +39,8 @@ internal static partial class ValueLog
     /// <see href="../docs/reference/older-releases.md#with-nodes-of-011443">upgrade from 0.1.1443</see>. Look for
     /// missing values in the subfolder <c>aside</c>.</remarks>
     [LoggerMessage(1706, LogLevel.Warning,
-        "The data folder is too old for group {Group}, and may contain values that have since been removed. The "
-        + "node will move {Count} older entries to the subfolder 'aside', and use the members' values instead.")]
+        "The data folder's copy of group {Group} is too old, and may contain values that have since been removed. The "
+        + "node will move {Count} older entries to the subfolder 'aside', and use the other members' values instead.")]
     public static partial void FolderOutdated(ILogger logger, GroupName group, int count);
 
     [LoggerMessage(1707, LogLevel.Warning,
@@ -56,9 +56,9 @@ internal static partial class ValueLog
     /// <remarks>Set the values again. See <see href="../docs/values.md#keep-values-through-a-deployment">how to keep
     /// values through a deployment</see>.</remarks>
     [LoggerMessage(1709, LogLevel.Warning,
-        "This node is leaving group {Group} with the last copy of its {Count} values, and no remaining node took "
-        + "them over. To keep values through a deployment, use a data folder. Alternatively, let each new instance "
-        + "join the group and await GetValuesAsync before it reports that it is ready.")]
+        "This node is leaving group {Group} with the last copy of its {Count} values, and no remaining node took them "
+        + "over. To keep values through a deployment, set DataFolder. Alternatively, let each new instance join the "
+        + "group and await GetValuesAsync before it reports that it is ready.")]
     public static partial void LastCopyDropped(ILogger logger, GroupName group, int count);
 
     /// <remarks>If a <see href="../docs/reference/values.md#when-a-removed-value-can-return">removed value has
@@ -79,8 +79,8 @@ internal static partial class ValueLog
     /// <remarks>Use a <see href="../docs/values.md#choose-and-change-a-type">type that System.Text.Json can create and
     /// populate</see>.</remarks>
     [LoggerMessage(1712, LogLevel.Warning,
-        "The value of {Key} in map {Map} of group {Group} was written, but could not be read back as the same "
-        + "{Type}. Change the type so that it can be deserialized from its JSON. Reason: {Reason}")]
+        "The value of {Key} in map {Map} of group {Group} was written, but could not be read back as the same {Type}. "
+        + "The type of a shared value must be deserializable from its own JSON. Reason: {Reason}")]
     public static partial void NotReadBack(
         ILogger logger, string key, string map, GroupName group, string type, string reason, Exception? exception);
 

@@ -22,8 +22,8 @@ internal static partial class StorageLog
     /// <remarks>Free some disk space, or replace the disk. If another program has changed the files, keep that program
     /// away from the folder. Do not stop all nodes until log event 1724 reports the recovery.</remarks>
     [LoggerMessage(1723, LogLevel.Error,
-        "Could not write to the data folder {Folder}. This node will retry every 10 seconds. Until then, it keeps "
-        + "new writes only in memory. Reason: {Reason}")]
+        "Could not write to the data folder {Folder}. This node will retry every 10 seconds. Until a retry succeeds, "
+        + "it will keep changes to shared values only in memory. Reason: {Reason}")]
     public static partial void CannotWrite(ILogger logger, string folder, string reason);
 
     [LoggerMessage(1724, LogLevel.Information, "The data folder {Folder} is writable again, and is up to date.")]

@@ -39,7 +39,10 @@ internal static class SettingMethods
             Preview,
             async (edit, _, cancellationToken) => edit.IsWithinLimits()
                 ? await judge.PreviewAsync(edit.Key, edit.Value, cancellationToken).ConfigureAwait(false)
-                : throw new CallRefusedException(CallResult.BadArgument, "The key or the value is too long."),
+                : throw new CallRefusedException(
+                    CallResult.BadArgument,
+                    $"The setting's key or value is too long. A key can have at most {ValueLimits.KeyBytes} bytes, and "
+                    + $"a value at most {ValueLimits.ValueBytes} bytes."),
             context.MembersAndTools);
         LibraryHandlers.Add(
             handlers,

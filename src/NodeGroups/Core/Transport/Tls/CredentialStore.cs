@@ -65,8 +65,8 @@ internal sealed class CredentialStore : IDisposable
         {
             // The runtime looks for certificates there. Containers often run as a user without an account.
             throw new NodeOptionsException(
-                "Encryption requires the environment variable HOME, because this user has no home folder. Set it to "
-                + "any path.",
+                "Encryption needs a home folder, but the user of this process has none. Set the environment variable "
+                + "HOME to any path.",
                 exception);
         }
 
