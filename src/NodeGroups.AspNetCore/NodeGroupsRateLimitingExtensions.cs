@@ -12,7 +12,7 @@ public static class NodeGroupsRateLimitingExtensions
 {
     /// <summary>Enables rate limits that count across all instances, for <see cref="NodeGroupsRateLimitPartition"/> and
     /// <see cref="AddNodeGroupsFixedWindowLimiter"/>. A rejected request gets a <c>Retry-After</c> header, unless the
-    /// application sets one. The framework's own limiters still count per instance.</summary>
+    /// application sets one. ASP.NET Core's own limiters still count per instance.</summary>
     /// <param name="services">The service collection. Also call <c>AddNodeGroups</c> on it.</param>
     /// <returns>The same service collection.</returns>
     public static IServiceCollection AddNodeGroupsRateLimiting(this IServiceCollection services)

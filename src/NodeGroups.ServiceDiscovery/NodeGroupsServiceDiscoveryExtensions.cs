@@ -9,8 +9,8 @@ namespace NodeGroups;
 public static class NodeGroupsServiceDiscoveryExtensions
 {
     /// <summary>Resolves an address such as <c>http://catalog</c> to the members that have called
-    /// <c>AddNodeGroupsServiceEndpoint("catalog")</c>. Suspect, unhealthy and slow members are skipped as long as
-    /// enough other members remain.</summary>
+    /// <c>AddNodeGroupsServiceEndpoint("catalog")</c>. Suspect, unhealthy and slow members are skipped, unless too few
+    /// members would remain.</summary>
     /// <param name="services">The service collection. Also call <c>AddNodeGroups</c> on it.</param>
     /// <returns>The same service collection.</returns>
     /// <remarks>Endpoints in the configuration take precedence over members, and members over DNS, in any order of
@@ -36,7 +36,8 @@ public static class NodeGroupsServiceDiscoveryExtensions
         return services;
     }
 
-    /// <summary>Resolves addresses to members as <see cref="AddNodeGroupsServiceEndpointProvider(IServiceCollection)"/> does, with options.</summary>
+    /// <summary>Resolves an address such as <c>http://catalog</c> to the members that have called
+    /// <c>AddNodeGroupsServiceEndpoint("catalog")</c>. This overload also configures the options.</summary>
     /// <param name="services">The service collection. Also call <c>AddNodeGroups</c> on it.</param>
     /// <param name="configure">A callback that configures the options.</param>
     /// <returns>The same service collection.</returns>

@@ -42,8 +42,8 @@ public sealed partial class TestCluster
         }
     }
 
-    /// <summary>Gets or sets whether a network partition closes the connections that it interrupts after 30 seconds, as
-    /// TCP would. The frames that are queued in those connections are then lost.</summary>
+    /// <summary>Gets or sets whether a connection is closed once a network partition has interrupted it for 30 seconds,
+    /// as with TCP. The frames that are queued in the connection are then lost.</summary>
     /// <value>False by default, so frames stay queued for as long as the partition lasts. Set this property before you
     /// create the partition.</value>
     public bool CutsEndConnections

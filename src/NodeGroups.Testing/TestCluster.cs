@@ -89,8 +89,8 @@ public sealed partial class TestCluster : IAsyncDisposable
         }
     } = TimeSpan.FromHours(1);
 
-    /// <summary>Gets or sets whether code may start timers on the system clock. If such a timer fires, the seed no
-    /// longer repeats the run.</summary>
+    /// <summary>Gets or sets whether code may start timers on the system clock. If such a timer fires, the run cannot
+    /// be reproduced from its seed.</summary>
     /// <value>False by default, so starting such a timer fails a virtual run immediately. This property has no effect
     /// in real time.</value>
     public bool AllowsRealTimers { get; set; }
@@ -113,8 +113,8 @@ public sealed partial class TestCluster : IAsyncDisposable
     public Task<TestHost> StartAsync(string name, Action<IHostApplicationBuilder>? configure = null) =>
         StartAsync(name, configure, new TestHostSetup());
 
-    /// <summary>Starts a host with a <see cref="TestHostSetup"/>. The setup can choose the host's address and zone, and
-    /// can keep the application's own seed nodes.</summary>
+    /// <summary>Starts a host with a <see cref="TestHostSetup"/>. The setup specifies the host's address and zone, and
+    /// whether its node uses the seed nodes that the application configures.</summary>
     /// <param name="name">The name of the host and of its node.</param>
     /// <param name="configure">A callback that adds your application to the host, and runs again for each restart. Pass
     /// null to run only a node.</param>
@@ -223,7 +223,8 @@ public sealed partial class TestCluster : IAsyncDisposable
         await StartProcessAsync(host).ConfigureAwait(false);
     }
 
-    /// <summary>Lets time pass.</summary>
+    /// <summary>Waits for the given time on the cluster's clock, while the hosts keep running. In a virtual run, the
+    /// clock jumps ahead whenever all code is waiting.</summary>
     /// <param name="time">The time to wait.</param>
     /// <returns>A task that completes when the time has passed.</returns>
     /// <exception cref="ArgumentOutOfRangeException">The time is negative.</exception>
@@ -234,7 +235,7 @@ public sealed partial class TestCluster : IAsyncDisposable
             .ConfigureAwait(false);
     }
 
-    /// <summary>Lets time pass until a condition is true.</summary>
+    /// <summary>Waits until a condition is true, while the hosts keep running.</summary>
     /// <param name="condition">The condition. It is checked whenever all code is waiting in virtual time, and every 10
     /// milliseconds in real time.</param>
     /// <param name="within">The longest time to wait. If null, the limit is ten minutes in virtual time, or one minute

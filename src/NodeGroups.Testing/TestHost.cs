@@ -39,12 +39,12 @@ public sealed class TestHost
     /// host counts as running.</summary>
     public bool IsRunning => Process is { IsRunning: true };
 
-    /// <summary>Gets the services of the host's latest process. After a crash, the services keep the state that they
-    /// had at that moment.</summary>
+    /// <summary>Gets the service provider of the application that the host started last. After a crash, the services
+    /// keep the state that they had at that moment.</summary>
     public IServiceProvider Services =>
         Process?.Services ?? throw new InvalidOperationException($"The application of {Name} has not been built.");
 
-    /// <summary>Gets the node of the host's latest process.</summary>
+    /// <summary>Gets the host's node. After a restart, this property returns the new node.</summary>
     public INode Node => Get<INode>();
 
     /// <summary>Gets or sets how far the host's date and time are ahead of the cluster's clock.</summary>
@@ -119,8 +119,8 @@ public sealed class TestHost
 
     internal HostProcess? Process { get; private set; }
 
-    /// <summary>Returns the service of the given type from the host's latest process. The type can also be that of a
-    /// hosted service.</summary>
+    /// <summary>Resolves a service from the host's <see cref="Services"/>. The type can also be that of a hosted
+    /// service.</summary>
     /// <typeparam name="T">The service's type.</typeparam>
     /// <returns>The service.</returns>
     /// <exception cref="InvalidOperationException">The host has no such service, or has stopped.</exception>

@@ -35,7 +35,8 @@ public sealed class Fanout : IEquatable<Fanout>
         return new Fanout(count.ToString(CultureInfo.InvariantCulture), _ => count);
     }
 
-    /// <summary>Creates a fan-out of ⌈ln(members)⌉ plus a constant.</summary>
+    /// <summary>Creates a fan-out that is the natural logarithm of the group's size, rounded up, plus a
+    /// constant.</summary>
     /// <param name="extra">The constant. With each additional peer, a push misses about a third as many
     /// members.</param>
     /// <returns>The fan-out.</returns>
@@ -47,8 +48,8 @@ public sealed class Fanout : IEquatable<Fanout>
         return new Fanout(text, members => (int)Math.Ceiling(Math.Log(Math.Max(1, members))) + extra);
     }
 
-    /// <summary>Creates the smallest fan-out with which forwarding alone, without repair, reaches all members with a
-    /// given probability.</summary>
+    /// <summary>Creates the smallest fan-out with which a message reaches all members with a given probability. The
+    /// probability counts only forwarding, and not the repair of missed messages.</summary>
     /// <param name="reliability">The probability; above 0 and below 1, for example 0.999999.</param>
     /// <returns>The fan-out.</returns>
     /// <exception cref="ArgumentOutOfRangeException"><paramref name="reliability"/> is not between 0 and 1.</exception>

@@ -8,7 +8,7 @@ namespace NodeGroups;
 /// affects only the predictions of a plan, not its route.</remarks>
 public sealed record GossipConditions
 {
-    /// <summary>Gets the conditions of an unknown network: all defaults.</summary>
+    /// <summary>Gets the default conditions, which apply when nothing is known about the network.</summary>
     public static GossipConditions Default { get; } = new();
 
     /// <summary>Gets the required probability that every live member gets the message, repair included.</summary>

@@ -8,8 +8,8 @@ namespace NodeGroups;
 /// <param name="Value">A number that the strategy defines.</param>
 public readonly record struct GossipMessage(GossipMessageKind Kind, RumorId Rumor, int Hops = 0, ulong Value = 0)
 {
-    /// <summary>Gets a number that travels with every copy of the payload. The strategy on the publishing node sets
-    /// this number.</summary>
+    /// <summary>Gets a number whose meaning the strategy defines, such as the route that it chose. The strategy on the
+    /// publishing node sets the number, and every copy of the payload carries it.</summary>
     /// <value>0 by default. Only the origin's first message sets it; nodes that forward the rumor cannot change
     /// it.</value>
     public uint Route { get; init; }

@@ -59,7 +59,8 @@ public interface IGossipContext
     /// <summary>Sends a payload to every other member, if there is a faster way than one by one.</summary>
     internal bool TrySendToAll(in GossipMessage payload) => false;
 
-    /// <summary>Gets the number of rings; see <see cref="RingMember"/>.</summary>
+    /// <summary>Gets the number of rings that <see cref="RingMember"/> offers. A ring is a pseudo-random order of the
+    /// group's members.</summary>
     int RingCount { get; }
 
     /// <summary>Gets the group's required reliability, and the loss and latency that this node has measured.</summary>

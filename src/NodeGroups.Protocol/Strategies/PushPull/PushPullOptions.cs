@@ -13,8 +13,8 @@ public sealed record PushPullOptions
     /// <value>20 milliseconds by default.</value>
     public TimeSpan RoundInterval { get; init; } = TimeSpan.FromMilliseconds(20);
 
-    /// <summary>Gets how many times a node compares digests after a new message. Each comparison squares the share of
-    /// members that lack the message, for example from 10 % to 1 % to 0.01 %.</summary>
+    /// <summary>Gets how many times a node compares digests after a new message. With each comparison, far fewer
+    /// members lack the message: for example 10 % at first, then 1 %, then 0.01 %.</summary>
     /// <value>4 by default; at least 0.</value>
     public int Rounds { get; init; } = 4;
 

@@ -9,25 +9,27 @@ public sealed record RumorMongeringOptions
     /// <value>1 by default.</value>
     public Fanout Fanout { get; init; } = Fanout.Constant(1);
 
-    /// <summary>Gets the time between a node's gossip rounds. With feedback, the interval should be longer than a round
-    /// trip. The node extends the interval while feedback arrives late.</summary>
+    /// <summary>Gets the time between a node's gossip rounds. If <see cref="UsesFeedback"/> is true, the interval
+    /// should be longer than a round trip, so that reports of duplicates arrive before the next round. The node extends
+    /// the interval while those reports arrive late.</summary>
     /// <value>20 milliseconds by default.</value>
     public TimeSpan RoundInterval { get; init; } = TimeSpan.FromMilliseconds(20);
 
-    /// <summary>Gets a value indicating whether receivers report duplicates to the sender. If true, only duplicates
-    /// count towards <see cref="K"/>. Otherwise, every copy sent counts.</summary>
+    /// <summary>Gets a value indicating whether receivers report duplicates to the sender. A node stops sending a
+    /// message after it has counted <see cref="K"/> copies. If true, the node counts only the copies that were reported
+    /// as duplicates. If false, it counts every copy that it sends.</summary>
     /// <value>True by default.</value>
     public bool UsesFeedback { get; init; } = true;
 
-    /// <summary>Gets a value indicating whether a node decides at random when to stop sending a message. If true, the
-    /// node stops with probability 1/<see cref="K"/> after each copy. If false, it stops after exactly K
-    /// copies.</summary>
+    /// <summary>Gets a value indicating whether a node decides at random when to stop sending a message. If false, the
+    /// node stops after the number of copies that the option <see cref="K"/> specifies. If true, it stops with a
+    /// probability of 1/K after each copy, and therefore after K copies on average.</summary>
     /// <value>False by default.</value>
     /// <remarks><see cref="UsesFeedback"/> determines which copies count.</remarks>
     public bool UsesCoin { get; init; }
 
-    /// <summary>Gets the number of copies after which a node stops sending a message. <see cref="UsesFeedback"/>
-    /// determines which copies count.</summary>
+    /// <summary>Gets the number of copies after which a node stops sending a message. If <see cref="UsesFeedback"/> is
+    /// true, only the copies that receivers report as duplicates count.</summary>
     /// <value>3 by default; at least 1.</value>
     /// <remarks>With <see cref="UsesFeedback"/> and without <see cref="UsesCoin"/>, the values 1 to 4 miss 20 %, 6 %, 2
     /// % and 0.7 % of the members, which then get the message through repair. The missed share s solves s =

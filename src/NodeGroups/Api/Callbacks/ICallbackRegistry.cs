@@ -27,7 +27,7 @@ public interface ICallbackRegistry
         JsonTypeInfo<TReply> reply,
         TimeSpan? lease = null);
 
-    /// <summary>Calls a callback.</summary>
+    /// <summary>Calls a remote callback on the node that created it, and returns the result.</summary>
     /// <typeparam name="TRequest">The argument's type.</typeparam>
     /// <typeparam name="TReply">The result's type.</typeparam>
     /// <param name="callback">The callback, of this or another node.</param>
@@ -50,7 +50,8 @@ public interface ICallbackRegistry
         CallOptions? options = null,
         CancellationToken cancellationToken = default);
 
-    /// <summary>Starts a new lease for a callback of this node.</summary>
+    /// <summary>Renews the lease of a remote callback that this node created, so that the callback stays
+    /// valid.</summary>
     /// <param name="token">The callback's token.</param>
     /// <param name="lease">How long the callback stays valid from now. If null, <see cref="NodeOptions.CallbackLease"/>
     /// applies.</param>

@@ -3,7 +3,8 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups;
 
-/// <summary>A method that nodes handle and call: a name and the types of argument and result. Immutable.</summary>
+/// <summary>Describes a method that nodes can call on each other, by its name and the types of its argument and result.
+/// Immutable.</summary>
 /// <typeparam name="TRequest">The argument's type.</typeparam>
 /// <typeparam name="TReply">The result's type.</typeparam>
 public sealed class RpcMethod<TRequest, TReply>
@@ -16,14 +17,16 @@ public sealed class RpcMethod<TRequest, TReply>
         ReplyFormat = reply;
     }
 
-    /// <summary>Gets the name on the wire.</summary>
+    /// <summary>Gets the name that identifies the method on all nodes.</summary>
     public string Name { get; }
 
-    /// <summary>Gets the JSON metadata of the argument's type. A method of raw bytes does not use it.</summary>
+    /// <summary>Gets the JSON metadata of the argument's type. The metadata is not used if the method was created with
+    /// <see cref="RpcMethod.CreateBytes"/>.</summary>
     public JsonTypeInfo<TRequest> Request =>
         (RequestFormat as JsonFormat<TRequest>)?.Type ?? (JsonTypeInfo<TRequest>)(object)BytesFormat.Json;
 
-    /// <summary>Gets the JSON metadata of the result's type. A method of raw bytes does not use it.</summary>
+    /// <summary>Gets the JSON metadata of the result's type. The metadata is not used if the method was created with
+    /// <see cref="RpcMethod.CreateBytes"/>.</summary>
     public JsonTypeInfo<TReply> Reply =>
         (ReplyFormat as JsonFormat<TReply>)?.Type ?? (JsonTypeInfo<TReply>)(object)BytesFormat.Json;
 

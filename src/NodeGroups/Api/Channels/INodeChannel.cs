@@ -19,7 +19,7 @@ public interface INodeChannel : IAsyncDisposable
     /// <see cref="IChannelReceiver.OnMemberLost"/>.</remarks>
     IReadOnlyList<Member> Members { get; }
 
-    /// <summary>Gets all nodes for which the channel keeps a queue, in the order of their IDs.</summary>
+    /// <summary>Gets all nodes for which the channel queues outgoing messages, in the order of their IDs.</summary>
     /// <remarks>Use this list to send a message to all nodes. In addition to <see cref="Members"/>, it contains the
     /// members that failed in the last 60 seconds and may return, and the nodes that have not yet reported whether they
     /// have the channel open.</remarks>

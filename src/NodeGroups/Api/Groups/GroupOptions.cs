@@ -10,8 +10,8 @@ public sealed record GroupOptions
 {
     /// <summary>Gets the <see href="../docs/strategies.md">strategy</see>, which chooses the members that a node sends
     /// a message to. In a configuration, write the strategy as a
-    /// <see href="../docs/reference/settings.md#strategies">string with parameters</see>. With <c>AddNodeGroups</c>,
-    /// the string can also name a custom strategy in <c>Strategies</c>.</summary>
+    /// <see href="../docs/reference/settings.md#strategies">string with parameters</see>. If you use
+    /// <c>AddNodeGroups</c>, the string can also name a custom strategy in <c>Strategies</c>.</summary>
     /// <value><see cref="GossipStrategies.Auto"/> by default, which suits nearly all groups.</value>
     public GossipStrategy Strategy { get; init; } = GroupGossipOptions.Default.Strategy;
 

@@ -30,7 +30,7 @@ public partial interface IGroup : IAsyncDisposable
     /// stream slowly, several changes are combined into one. The stream ends when the node shuts down.</returns>
     IAsyncEnumerable<GroupViewChange> WatchAsync(CancellationToken cancellationToken = default);
 
-    /// <summary>Waits until the group has enough members.</summary>
+    /// <summary>Waits until this node sees at least the given number of members in the group.</summary>
     /// <param name="count">The minimum number of members. This node counts if it is a member.</param>
     /// <param name="cancellationToken">Cancels waiting.</param>
     /// <returns>The first view with enough members.</returns>
@@ -63,8 +63,8 @@ public partial interface IGroup : IAsyncDisposable
         CallOptions? options = null,
         CancellationToken cancellationToken = default);
 
-    /// <summary>Calls one randomly chosen member, and tries another member if the chosen member cannot take the
-    /// call.</summary>
+    /// <summary>Calls one randomly chosen member, and tries another member if the chosen member is unreachable, is busy
+    /// or rejects the call.</summary>
     /// <typeparam name="TRequest">The argument's type.</typeparam>
     /// <typeparam name="TReply">The result's type.</typeparam>
     /// <param name="method">The method.</param>

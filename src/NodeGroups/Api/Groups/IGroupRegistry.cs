@@ -2,8 +2,8 @@ using System.Diagnostics.CodeAnalysis;
 
 namespace NodeGroups;
 
-/// <summary>Provides the groups that a node knows, and defines groups by a list of addresses. This type is
-/// thread-safe.</summary>
+/// <summary>Lets you find the groups that a node knows, and define a group by listing its members' addresses. This type
+/// is thread-safe.</summary>
 /// <remarks>Definitions apply to this node only. To define a group on several nodes, see
 /// <see cref="IGroup.PutGroupAsync(GroupName, IEnumerable{NodeAddress}, CancellationToken)"/>.</remarks>
 public interface IGroupRegistry

@@ -64,10 +64,11 @@ public sealed class Topic<T>
         Format = format;
     }
 
-    /// <summary>Gets the name on the wire.</summary>
+    /// <summary>Gets the name that identifies the topic on all nodes.</summary>
     public string Name { get; }
 
-    /// <summary>Gets the JSON metadata of the message's type. A topic of raw bytes does not use it.</summary>
+    /// <summary>Gets the JSON metadata of the message's type. The metadata is not used if the topic was created with
+    /// <see cref="Topic.CreateBytes"/>.</summary>
     public JsonTypeInfo<T> Message => (Format as JsonFormat<T>)?.Type ?? (JsonTypeInfo<T>)(object)BytesFormat.Json;
 
     /// <summary>Gets a value indicating whether messages are raw bytes.</summary>

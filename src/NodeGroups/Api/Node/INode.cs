@@ -33,7 +33,8 @@ public interface INode : IAsyncDisposable
     /// <summary>Gets the built-in group <c>local</c>, whose only member is this node.</summary>
     IGroup Local { get; }
 
-    /// <summary>Gets the registry of known groups, which also defines groups by a list of addresses.</summary>
+    /// <summary>Gets the registry of the groups that this node knows. Use the registry to find a group, or to define a
+    /// group by listing its members' addresses.</summary>
     IGroupRegistry Groups { get; }
 
     /// <summary>Gets the sorted names of all methods that this node handles, including built-in methods.</summary>

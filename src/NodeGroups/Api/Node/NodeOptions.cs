@@ -294,9 +294,9 @@ public sealed partial class NodeOptions
     /// <remarks>A custom transport can use a cluster key or certificates only if it wraps the TCP transport.</remarks>
     public ITransportFactory? TransportFactory { get; set; }
 
-    /// <summary>Gets or sets the node's clock. If the clock supplies its own timestamps instead of the system's,
-    /// publishers <see href="../docs/reference/delivery.md#back-pressure">do not wait for acknowledgements</see>. This
-    /// is the case with a fake clock in a test.</summary>
+    /// <summary>Gets or sets the node's clock. If the clock overrides <c>GetTimestamp</c> with its own time, as a fake
+    /// clock in a test does, publishers <see href="../docs/reference/delivery.md#back-pressure">do not wait for
+    /// acknowledgements</see>.</summary>
     /// <value>The system clock by default.</value>
     /// <remarks>A few waits during startup and shutdown always use the system clock, and so does the node's check of
     /// the thread pool. A test that advances the clock manually must keep advancing it while it shuts down a node with

@@ -46,7 +46,8 @@ public enum SpawnFailure
     /// <summary>A different node responded at the address that the child reported.</summary>
     NotVerified,
 
-    /// <summary>A member of the group rejected the child, or another child exited.</summary>
+    /// <summary>A member of the group did not add the child to its view, or one of the children that were started
+    /// together exited too early.</summary>
     GroupIncomplete,
 
     /// <summary>Starting the child would exceed the parent's <see cref="ProcessSettings.ChildLimit"/>.</summary>

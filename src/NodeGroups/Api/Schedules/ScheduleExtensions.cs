@@ -45,7 +45,7 @@ public static class ScheduleExtensions
         return group.ScheduleGossipAsync(interval, topic, value, ScheduleOptions.Default, cancellationToken);
     }
 
-    /// <summary>Runs a method on only this node at an interval.</summary>
+    /// <summary>Runs a method at an interval, on this node only.</summary>
     /// <typeparam name="TRequest">The argument's type.</typeparam>
     /// <typeparam name="TReply">The result's type.</typeparam>
     /// <param name="node">The node.</param>

@@ -56,7 +56,8 @@ public sealed record NodeTotals
     /// <summary>Gets the number of large messages received in full.</summary>
     public long TransfersCompleted { get; init; }
 
-    /// <summary>Gets the number of large messages abandoned. They count as lost, too.</summary>
+    /// <summary>Gets the number of large messages whose transfer was abandoned. <see cref="RumorsLost"/> includes these
+    /// messages.</summary>
     public long TransfersDropped { get; init; }
 
     /// <summary>Gets the number of bytes that were sent as chunks of large messages.</summary>

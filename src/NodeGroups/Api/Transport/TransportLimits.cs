@@ -7,8 +7,9 @@ public sealed record TransportLimits
 {
     /// <summary>Gets the maximum size of a frame, in bytes. A call fails if its argument or its reply does not fit in a
     /// frame. The node disconnects a peer that sends a larger frame, so give all nodes the same value. For a value
-    /// below 65 KiB, you must also lower the sizes for <see href="../docs/reference/options.md#large-messages">large
-    /// messages</see>. The distributed cache needs at least 80 KiB.</summary>
+    /// below 65 KiB, you must also lower the size options of
+    /// <see href="../docs/reference/options.md#large-messages">large messages</see>. The distributed cache needs at
+    /// least 80 KiB.</summary>
     /// <value>1 MiB; at most <see cref="ProtocolLimits.MaximumFrameBytes"/>.</value>
     public int FrameBytes { get; init; } = ProtocolLimits.DefaultFrameBytes;
 

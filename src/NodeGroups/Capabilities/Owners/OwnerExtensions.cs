@@ -22,7 +22,8 @@ public static class OwnerExtensions
         return OwnerHash.FindOwner(OwnerHash.Of(key), view.AsSpan());
     }
 
-    /// <summary>Joins a live group, and runs a job for each key while this node owns the key.</summary>
+    /// <summary>Joins a live group, whose members divide the given keys among themselves. This node runs a job for each
+    /// key that it owns, and cancels the job when the key moves to another member.</summary>
     /// <param name="node">The node.</param>
     /// <param name="group">The group to join. Only nodes that run these jobs may join the group, because every member
     /// owns keys.</param>
@@ -79,8 +80,8 @@ public static class OwnerExtensions
             node, name, [name.Value], (_, stop) => work(stop), options, hasProbation: true, cancellationToken);
     }
 
-    /// <summary>Calls the member that owns a key in this node's view. No other member is tried if the call
-    /// fails.</summary>
+    /// <summary>Calls the owner of a key. This node computes the owner from the members that it currently sees in the
+    /// group. No other member is tried if the call fails.</summary>
     /// <typeparam name="TRequest">The argument's type.</typeparam>
     /// <typeparam name="TReply">The result's type.</typeparam>
     /// <param name="node">The calling node, which does not have to be a member of the group.</param>

@@ -8,7 +8,7 @@ public static class ClusterStatusExtensions
     private static readonly CallOptions s_reportOptions = new() { Timeout = TimeSpan.FromSeconds(3) };
     private static readonly CallOptions s_testOptions = new() { Timeout = TimeSpan.FromSeconds(10) };
 
-    /// <summary>Returns the cluster as this node sees it.</summary>
+    /// <summary>Returns the status of the cluster as this node sees it.</summary>
     /// <param name="node">The node.</param>
     /// <param name="cancellationToken">Cancels the call.</param>
     /// <returns>The report. The figures of other members can be a few seconds old.</returns>
@@ -21,7 +21,7 @@ public static class ClusterStatusExtensions
         return node.CallAsync(node.Address, ClusterMethods.Report, default, null, cancellationToken);
     }
 
-    /// <summary>Returns the cluster as another member sees it.</summary>
+    /// <summary>Asks another member for the status of the cluster as that member sees it.</summary>
     /// <param name="node">This node.</param>
     /// <param name="reporter">The member whose view of the cluster is returned.</param>
     /// <param name="cancellationToken">Cancels the call.</param>

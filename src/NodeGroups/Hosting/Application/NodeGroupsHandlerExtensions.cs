@@ -76,7 +76,7 @@ public static class NodeGroupsHandlerExtensions
             new ValueTask<TReply>(handler(service, request)));
     }
 
-    /// <summary>Adds a handler without a result.</summary>
+    /// <summary>Adds a handler for a method that returns no value.</summary>
     /// <typeparam name="TService">The service to resolve by dependency injection.</typeparam>
     /// <typeparam name="TRequest">The argument's type.</typeparam>
     /// <param name="services">The service collection.</param>

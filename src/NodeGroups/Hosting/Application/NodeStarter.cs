@@ -46,8 +46,8 @@ public sealed class NodeStarter : IAsyncDisposable, IDisposable
         return Node;
     }
 
-    /// <summary>Shuts the node down, or cancels its startup. If this starter shares its node with the host's service
-    /// provider, the node keeps running.</summary>
+    /// <summary>Shuts the node down, or cancels its startup. If the host's service provider also uses the node, the
+    /// node keeps running.</summary>
     /// <returns>A task that completes when the node has stopped.</returns>
     public async ValueTask DisposeAsync() => await Shared.RemoveContainerAsync(Setup).ConfigureAwait(false);
 

@@ -17,8 +17,8 @@ public sealed class SubscriberOptions<TService>
     /// <summary>Gets or sets a callback that runs when messages
     /// <see href="../docs/gossip.md#handle-missed-messages">were or may have been missed</see>. Use the callback to
     /// reload your data. It gets its own dependency injection scope, and never runs concurrently with the subscriber.
-    /// If the callback throws, it is retried after a delay. If messages were queued for the subscriber, the callback
-    /// runs again after the subscriber has processed them.</summary>
+    /// If the callback throws, it is retried after a delay. If messages are still queued for the subscriber when the
+    /// callback runs, the callback runs again after the subscriber has processed them.</summary>
     /// <value>Null by default: losses are only logged and counted.</value>
     public Func<TService, LossReport, CancellationToken, Task>? OnLoss { get; set; }
 }
