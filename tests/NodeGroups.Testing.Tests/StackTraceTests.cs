@@ -145,7 +145,7 @@ public sealed class StackTraceTests
             await cluster.DelayAsync(Seconds(1));
         });
 
-        Assert.That(failure.Cause, Does.Contain("must always be true threw an exception").And.Contain(Frame));
+        Assert.That(failure.Cause, Does.Contain("passed to Always threw an exception").And.Contain(Frame));
     }
 
     [Test]

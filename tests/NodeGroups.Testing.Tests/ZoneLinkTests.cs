@@ -56,7 +56,7 @@ internal sealed class ZoneLinkTests
         TestZoneLink link = cluster.LinkBetween("east", "west");
 
         Assert.That(cluster.LinkBetween("west", "east"), Is.SameAs(link));
-        Assert.That(() => cluster.LinkBetween("east", "east"), Throws.ArgumentException.With.Message.Contains("two zones"));
+        Assert.That(() => cluster.LinkBetween("east", "east"), Throws.ArgumentException.With.Message.Contains("two different zones"));
         Assert.That(() => cluster.LinkBetween("east", " "), Throws.ArgumentException);
         Assert.That(() => link.Limit = 0, Throws.InstanceOf<ArgumentOutOfRangeException>());
         Assert.That(() => link.Delay = Seconds(-1), Throws.InstanceOf<ArgumentOutOfRangeException>());

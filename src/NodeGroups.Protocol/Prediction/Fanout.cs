@@ -128,13 +128,13 @@ public sealed class Fanout : IEquatable<Fanout>
         return new Fanout(CustomText, function);
     }
 
-    /// <summary>Gets the number of peers in a group of a given size.</summary>
+    /// <summary>Returns to how many members a node sends each message in a group of the given size.</summary>
     /// <param name="memberCount">The number of members, this node included.</param>
     /// <returns>0 to <paramref name="memberCount"/> − 1.</returns>
     public int For(int memberCount) => memberCount <= 1 ? 0 : Math.Clamp(_function(memberCount), 0, memberCount - 1);
 
-    /// <summary>Gets the number of peers in a group of a given size, allowing for lost messages and for dead members
-    /// that are still in the view.</summary>
+    /// <summary>Returns to how many members a node sends each message in a group of the given size. The number allows
+    /// for lost messages, and for dead members that are still in the view.</summary>
     /// <param name="memberCount">The number of members, this node and dead ones included.</param>
     /// <param name="loss">The share of messages lost; at least 0 and below 1.</param>
     /// <param name="deadShare">The share of members that are dead; at least 0 and below 1.</param>

@@ -76,7 +76,7 @@ internal sealed class HostProcess
         if (await Task.WhenAny(_started.Task, _died.Task).ConfigureAwait(false) != _started.Task)
         {
             throw new OperationCanceledException(
-                $"The scenario crashed or killed the host {_name} during its startup.");
+                $"The host {_name} did not finish starting, because the scenario called Crash or Kill on it.");
         }
 
         await _started.Task.ConfigureAwait(false);

@@ -100,7 +100,7 @@ public sealed class HandOverTests
         await cluster.UntilAsync(() => crew.IsSettled);
         Assert.That(
             cluster.Transcript,
-            Has.Some.Contains("is still running 30 seconds").And.Some.Contains("did not report in time"));
+            Has.Some.Contains("is still running 30 seconds").And.Some.Contains("did not report the job as stopped"));
 
         // The two stay in each other's view, as a third member reaches both.
         crew.StopTime = TimeSpan.Zero;

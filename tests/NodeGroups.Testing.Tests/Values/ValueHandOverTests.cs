@@ -82,7 +82,7 @@ internal sealed class ValueHandOverTests
         TimeSpan stop = await cluster.MeasureAsync(() => cluster.StopAsync(hosts[0]));
 
         Assert.That(stop, Is.AtMost(Seconds(6)), "the time of a stop in which nothing is copied");
-        Assert.That(cluster.Transcript, Has.Some.Contains("no other member acknowledged having all of its 10 values"));
+        Assert.That(cluster.Transcript, Has.Some.Contains("could not hand its 10 values over"));
     });
 
     [TestCase(1, true)]

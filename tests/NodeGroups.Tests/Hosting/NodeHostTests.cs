@@ -117,7 +117,7 @@ internal sealed class NodeHostTests
     [TestCase("The options of the group 'g' are not valid: 'x' is not a valid fan-out. Use a count (such as 3), log, "
         + "log+2, or a reliability (such as 0.999).",
         "--config", "{\"groups\":[{\"name\":\"g\",\"fanout\":\"x\"}]}")]
-    [TestCase("The options of the group 'g' are not valid: This node has no gossip strategy 'x'. Available strategies: "
+    [TestCase("The options of the group 'g' are not valid: The gossip strategy 'x' is not registered. Available strategies: "
         + "antientropy, auto, broadcast, plumtree, push, push-forever, pushpull, ring, rumor, tree. Add a custom "
         + "strategy to NodeOptions.Strategies on this node.",
         "--config", "{\"groups\":[{\"name\":\"g\",\"strategy\":\"x\"}]}")]

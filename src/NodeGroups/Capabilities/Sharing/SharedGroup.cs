@@ -77,8 +77,8 @@ internal sealed class SharedGroup
         {
             throw new CallRefusedException(
                 CallResult.BadArgument,
-                $"The request lists {entries.Count} services and schedules, but a group can have at most "
-                + $"{GroupLedger.EntryLimit}, plus {GroupLedger.RemovedLimit} that were removed.");
+                $"The request lists {entries.Count} services and schedules, which is too many. A group can have "
+                + $"{GroupLedger.EntryLimit} active entries, and remember {GroupLedger.RemovedLimit} removed entries.");
         }
 
         // Members of another version may have other rules, so invalid entries do not spoil the valid ones.

@@ -87,9 +87,9 @@ internal static partial class TransportLog
 
     /// <remarks>See <see href="../docs/reference/certificates.md#accepted-names">accepted names</see>.</remarks>
     [LoggerMessage(1440, LogLevel.Warning,
-        "Accepted a peer that may belong to another application. Its certificate has the names {Names}, and shares "
-        + "only the name localhost with this node's certificate, or only a URI that differs in casing. Set PeerNames "
-        + "to the names in your nodes' certificates.")]
+        "Accepted a peer that may belong to another application. Its certificate ({Names}) matches this node's "
+        + "certificate only weakly, for example by the name localhost. Set PeerNames to the names in your nodes' "
+        + "certificates.")]
     public static partial void AdmittedByChance(ILogger logger, string names);
 
     [LoggerMessage(1441, LogLevel.Warning,

@@ -109,7 +109,7 @@ internal sealed class InProcessLauncherTests
         Assert.That(failure.ExitCode, Is.EqualTo(NodeExitCode.StartRefused));
         Assert.That(
             failure.Message,
-            Does.Contain("The options of the group 'orders' are not valid: This node has no gossip strategy 'mine'"));
+            Does.Contain("The options of the group 'orders' are not valid: The gossip strategy 'mine' is not registered"));
     }
 
     [Test]

@@ -71,8 +71,8 @@ internal sealed class JoinedFileTests
     [TestCase("Building...\n{0}", "line 1: Found text that is not a cluster key")]
     [TestCase("The build failed.", "line 1: Found text that is not a cluster key")]
     [TestCase("{0}\n{1}x", "line 2: The cluster key has 56 characters")]
-    [TestCase("{0} # first{1}", "line 1: A key directly follows a comment on the same line")]
-    [TestCase("#{0}{1}", "line 1: A key directly follows a comment on the same line")]
+    [TestCase("{0} # first{1}", "line 1: A comment ends in what looks like a cluster key")]
+    [TestCase("#{0}{1}", "line 1: A comment ends in what looks like a cluster key")]
     public void Wrong_key_file_should_be_refused_with_line_and_cause(string text, string problem) => Assert.That(
         () => ReadKeys(Encoding.UTF8.GetBytes(Fill(text, s_keys))),
         Throws.TypeOf<FormatException>().With.Message.StartsWith($"keys: {problem}")
@@ -94,7 +94,7 @@ internal sealed class JoinedFileTests
             Assert.That(
                 () => ReadKeys(Encoding.UTF8.GetBytes($"{s_keys[0]}\n#{old}{s_keys[1]}")),
                 Throws.TypeOf<FormatException>()
-                    .With.Message.Contains("line 2: A key directly follows a comment"), old);
+                    .With.Message.Contains("line 2: A comment ends in what looks like"), old);
         }
     }
 
@@ -102,7 +102,7 @@ internal sealed class JoinedFileTests
     public void Key_joined_to_the_last_sign_of_a_comment_should_be_refused(
         [Values("?", "]", "*", "/", "---", "%", ">")] string end) => Assert.That(
         () => ReadKeys(Encoding.UTF8.GetBytes($"{s_keys[0]} # first{end}{s_keys[1]}")),
-        Throws.TypeOf<FormatException>().With.Message.Contains("line 1: A key directly follows a comment"));
+        Throws.TypeOf<FormatException>().With.Message.Contains("line 1: A comment ends in what looks like"));
 
     [Test]
     public void Key_kept_in_a_comment_should_not_count(

@@ -69,7 +69,7 @@ internal sealed class NestedServiceTests
         using (Assert.EnterMultipleScope())
         {
             Assert.That(activated.AllReplied, Is.True, string.Join("; ", activated));
-            Assert.That(refusals, Is.Not.Empty.And.All.Contains("is waiting for the caller"));
+            Assert.That(refusals, Is.Not.Empty.And.All.Contains("is waiting for the calling code"));
             Assert.That(
                 nodes.SelectMany(node => node.Catalogue.Active),
                 Has.Exactly(3 * members).Items.And.All.Property(nameof(ServiceStatus.IsActive)).True);

@@ -81,7 +81,7 @@ internal sealed class SecurityChoiceTests
 
     [TestCase("KEY", "/run/key", null, "Remove one")]
     [TestCase("a password", null, null, "NODEGROUPS_KEY: A cluster key must begin with")]
-    [TestCase(null, "KEY", null, "NODEGROUPS_KEY_FILE: The value is a cluster key, not the path")]
+    [TestCase(null, "KEY", null, "NODEGROUPS_KEY_FILE: Expected the path of a key file, but got a cluster key")]
     [TestCase("", null, null, "NODEGROUPS_KEY is empty")]
     [TestCase(" ", "", null, "NODEGROUPS_KEY is empty")]
     [TestCase(null, "", null, "NODEGROUPS_KEY_FILE is empty")]
@@ -160,7 +160,7 @@ internal sealed class SecurityChoiceTests
     }
 
     [TestCase("Key", "secret password", "Node:Security:Key: A cluster key must begin with")]
-    [TestCase("KeyFile", "KEY", "Node:Security:KeyFile: The value is a cluster key, not the path")]
+    [TestCase("KeyFile", "KEY", "Node:Security:KeyFile: Expected the path of a key file, but got a cluster key")]
     [TestCase("Key", "", "Node:Security:Key is empty")]
     [TestCase("KeyFile", " ", "Node:Security:KeyFile is empty")]
     [TestCase("AuthorityFile", "", "Node:Security:AuthorityFile is empty")]
