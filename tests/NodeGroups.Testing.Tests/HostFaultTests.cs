@@ -106,7 +106,7 @@ public sealed class HostFaultTests
             Task start = cluster.StartAsync("w1", Applications.With(start: WaitAsync));
             await cluster.DelayAsync(Seconds(5));
             cluster.Crash(cluster.Hosts[0]);
-            Assert.That((await Failure.OfAsync<OperationCanceledException>(start)).Message, Does.Contain("crashed"));
+            Assert.That((await Failure.OfAsync<OperationCanceledException>(start)).Message, Does.Contain("Crash or Kill"));
 
             TestHost slow = await cluster.StartAsync("w2", Applications.With(stop: WaitAsync));
             Task stop = cluster.StopAsync(slow);

@@ -246,7 +246,7 @@ public sealed class CallTests
             Assert.That(refused.ExitCode, Is.EqualTo(4));
             Assert.That(
                 refused.Output,
-                Does.Match(@"^web-\d: This node does not allow the request, .*AllowRemoteStop"));
+                Does.Match(@"^web-\d: The called node does not allow the request, .*AllowRemoteStop"));
             Assert.That(stopped.ExitCode, Is.Zero);
             Assert.That(stopped.Output, Does.Contain("is leaving the cluster"));
         }

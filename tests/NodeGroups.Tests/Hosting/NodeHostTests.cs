@@ -114,12 +114,12 @@ internal sealed class NodeHostTests
     [TestCase("'ip' must be a single value, not a list", "--config", "{\"ip\":[]}")]
     [TestCase("'port' must be a whole number from 0 to 65535, not '70000'", "--config", "{\"port\":70000}")]
     [TestCase("'joinTimeoutSeconds' must be a whole number from 1 to", "--config", "{\"joinTimeoutSeconds\":0}")]
-    [TestCase("The options of the group 'g' are not valid: 'x' is not a valid fan-out. Use a count (such as 3), log, "
-        + "log+2, or a reliability (such as 0.999).",
+    [TestCase("The options of the group 'g' are not valid: 'x' is not a valid fan-out. Use a count (such as 3), a "
+        + "formula (log or log+2), or a reliability (such as 0.999).",
         "--config", "{\"groups\":[{\"name\":\"g\",\"fanout\":\"x\"}]}")]
     [TestCase("The options of the group 'g' are not valid: The gossip strategy 'x' is not registered. Available strategies: "
         + "antientropy, auto, broadcast, plumtree, push, push-forever, pushpull, ring, rumor, tree. Add a custom "
-        + "strategy to NodeOptions.Strategies on this node.",
+        + "strategy to NodeOptions.Strategies on every node.",
         "--config", "{\"groups\":[{\"name\":\"g\",\"strategy\":\"x\"}]}")]
     [TestCase("The group 'all' is built in", "--group", "all")]
     [TestCase("'port' must be a whole number", "--config", "{\"advertise\":\"127.0.0.1\",\"port\":\"x\"}")]

@@ -131,7 +131,7 @@ public interface INode : IAsyncDisposable
         CallOptions? options = null,
         CancellationToken cancellationToken = default);
 
-    /// <summary>Starts child nodes in parallel. If one fails to start, all are shut down.</summary>
+    /// <summary>Starts child nodes in parallel. If one fails to start, all are killed.</summary>
     /// <param name="options">The options of each child.</param>
     /// <param name="cancellationToken">Cancels the call and shuts the children down.</param>
     /// <returns>The children, in the order of the options. Each has joined the cluster and is in this node's

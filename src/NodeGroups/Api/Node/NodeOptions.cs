@@ -198,9 +198,9 @@ public sealed partial class NodeOptions
     public int HandlerConcurrencyLimit { get; set; } = 256;
 
     /// <summary>Gets or sets how many calls can wait for a handler. When the queue is full, calls fail as <c>Busy</c>,
-    /// and calls from <c>GossipCallAsync</c> are dropped. In a process with a
-    /// <see href="../docs/reference/limits.md#memory">small heap</see>, the default also limits the arguments of queued
-    /// calls to an eighth of the heap.</summary>
+    /// and calls from <c>GossipCallAsync</c> are dropped. If you keep the default, and the process has a
+    /// <see href="../docs/reference/limits.md#memory">small heap</see>, the arguments of queued calls can use at most
+    /// an eighth of the heap.</summary>
     /// <value>16,384 by default; up to 1,048,576.</value>
     public int HandlerQueueLimit { get; set; } = UsualHandlerQueueLimit;
 

@@ -53,7 +53,9 @@ internal static class ProcessMethods
             call.Caller == start.Parent && start.Proof.IsQuestion(question)
                 ? ValueTask.FromResult(start.Proof.Answer)
                 : throw new CallRefusedException(
-                    CallResult.Refused, "Only the parent may request a child's proof of identity."));
+                    CallResult.Refused,
+                        "Only the parent of the called node may use this internal method, which verifies a new "
+                        + "child."));
 
     private static async ValueTask<bool> AwaitViewAsync(
         INode node, ViewRequest request, CancellationToken cancellationToken)

@@ -130,7 +130,8 @@ internal sealed class Spawn(
         {
             throw new SpawnFailedException(
                 SpawnFailure.NotVerified,
-                $"The node at {child.Address} sent a wrong proof of identity, so it is not the child.");
+                $"The node at {child.Address} is not the child that was started, because it failed the parent's "
+                + "verification.");
         }
     }
 

@@ -142,9 +142,9 @@ internal static partial class TransportLog
         ILogger logger, NodeGroups.Protocol.Peer peer, string problem, string outcome, Exception? exception = null);
 
     [LoggerMessage(1411, LogLevel.Warning,
-        "Closed the connection to {Peer}, because fewer than {Bytes} bytes of an incomplete frame arrived in {Seconds} "
-        + "s. The node will reconnect when needed. If this keeps happening, check the network, or raise "
-        + "Transport.WriteTimeout.")]
+        "Closed the connection to {Peer}, because an incoming frame stalled. Fewer than {Bytes} bytes arrived in "
+        + "{Seconds} s. The node will reconnect when needed. If this keeps happening, check the network, or raise "
+        + "Transport.WriteTimeout, which also applies to receiving.")]
     public static partial void StalledFrame(
         ILogger logger, NodeGroups.Protocol.Peer peer, double seconds, int bytes);
 

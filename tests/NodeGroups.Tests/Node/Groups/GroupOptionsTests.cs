@@ -59,7 +59,7 @@ internal sealed class GroupOptionsTests
             Assert.That(put.Find(second.Id)!.Error!.Reason, Is.EqualTo(CallResult.Refused));
             Assert.That(
                 put.Find(second.Id)!.Error!.Message,
-                Does.Contain("no gossip strategy 'mine'").And.EndsWith("to NodeOptions.Strategies on this node."));
+                Does.Contain("strategy 'mine' is not registered").And.EndsWith("to NodeOptions.Strategies on every node."));
             Assert.That(first.Groups.Find("shards")!.Options.Strategy, Is.SameAs(own));
             Assert.That(second.Groups.TryGet("shards", out _), Is.False);
             Assert.That(

@@ -25,7 +25,7 @@ internal sealed class KeyFileTests
 
         Assert.That(
             () => SecurityChoice.Choose(null, null, name => name == variable ? value : null),
-            Throws.TypeOf<NodeOptionsException>().With.Message.EndsWith($"Use {meant} instead."));
+            Throws.TypeOf<NodeOptionsException>().With.Message.EndsWith($" in {meant} instead."));
     }
 
     [Test]
