@@ -1,13 +1,15 @@
 namespace NodeGroups.Protocol.Membership;
 
-/// <summary>Decides which member is gone when several claim one address: only one process can listen there.</summary>
+/// <summary>Decides which member is gone when several members claim the same address, where only one process can
+/// listen.</summary>
 /// <remarks>
-/// A displaced member has either left or failed. Its own leave message tells, and may still be on its way: nothing is
-/// decided for a moment.
+/// A member whose address another process has taken is called displaced. It has either left or failed, and its leave
+/// message may still be in flight. The decision therefore waits for
+/// <see cref="MembershipSettings.ConfirmedSuspicionTimeout"/>.
 /// </remarks>
 internal sealed class AddressConflicts(MembershipState state, MemberTransitions transitions, Prober prober)
 {
-    /// <summary>How often this node reports a member dead that claims this node's address.</summary>
+    /// <summary>How many times this node spreads the death of a member that claims this node's address.</summary>
     private const int ReportLimit = 4;
 
     private const int ClaimantLimit = 64;
@@ -24,7 +26,8 @@ internal sealed class AddressConflicts(MembershipState state, MemberTransitions 
 
     /// <summary>Records that another process has a member's address.</summary>
     /// <param name="id">The member.</param>
-    /// <param name="isProven">Whether this node has met the other process there; false for hearsay.</param>
+    /// <param name="isProven">True if this node has connected to the other process; false if it only has a
+    /// report.</param>
     /// <returns>True the first time.</returns>
     public bool Displace(NodeId id, bool isProven)
     {
@@ -62,10 +65,8 @@ internal sealed class AddressConflicts(MembershipState state, MemberTransitions 
     }
 
     /// <summary>Declares a member dead that claims this node's address: it was an earlier process here.</summary>
-    /// <remarks>
-    /// One that objects again and again is running, and is configured with the same address. That is reported to the
-    /// log, and the other nodes decide.
-    /// </remarks>
+    /// <remarks>A member that keeps refuting its death is running, and is configured with the same address. This node
+    /// then logs the conflict and leaves the decision to the other nodes.</remarks>
     public void RejectClaim(Member claimant)
     {
         if (_reports.Count >= ClaimantLimit)

@@ -1,28 +1,29 @@
 namespace NodeGroups.Protocol.Membership;
 
-/// <summary>Lets new nodes join through this one in batches, as fast as the cluster can take them.</summary>
+/// <summary>Limits the rate at which new nodes join the cluster through this seed node (admission control).</summary>
 /// <remarks>
-/// Each join is work for every member. So when a batch is full, further nodes wait until a later probe of this node is
-/// answered in time. A node that waits is no member, and costs the others nothing.
+/// Each join is work for every member, so a storm of joins can overload the cluster. Nodes are therefore admitted in
+/// batches. When a batch is full, further nodes wait until a later probe by this node is answered in time. A waiting
+/// node is not a member, and costs the others nothing.
 /// </remarks>
 internal sealed class Admission(MembershipState state, Prober prober, UpdateSpread updates, ListeningPhase listening)
 {
-    /// <summary>The size of a batch. The joins of a batch share their messages and views, so small batches would cost
-    /// more in total.</summary>
+    /// <summary>The maximum number of nodes in a batch. The joins of a batch share their messages and views, so small
+    /// batches would cost more in total.</summary>
     public const int BatchSize = 128;
 
-    /// <summary>The size of a batch that starts although no probe was answered in time. New nodes may be the cure for a
-    /// cluster that is slow or has lost its members.</summary>
+    /// <summary>The size of a batch that starts although no probe was answered in time. A cluster that is slow or has
+    /// lost its members may need new nodes to recover.</summary>
     public const int SmallBatchSize = 16;
 
-    /// <summary>The longest time between two batches, in probe intervals. It outlasts the slowest probe, or small
-    /// batches would keep a cluster so busy that it never shows that it has kept up.</summary>
+    /// <summary>The longest time between two batches, in probe intervals. It must exceed the slowest probe. Otherwise
+    /// small batches could keep the cluster so busy that no probe is ever answered in time.</summary>
     public const int LongestPauseIntervals = 10;
 
-    /// <summary>From so many nodes in a batch on, it pays to send their records to every member.</summary>
+    /// <summary>The number of nodes in a batch from which their records are sent directly to every member.</summary>
     private const int ManyNodes = 32;
 
-    /// <summary>The number of members that get one probe interval to handle a full batch.</summary>
+    /// <summary>The cluster gets one probe interval to handle a full batch for every 300 members.</summary>
     private const double MembersPerInterval = 300;
 
     private static readonly TimeSpan s_longestSettling = TimeSpan.FromSeconds(5);
@@ -30,16 +31,15 @@ internal sealed class Admission(MembershipState state, Prober prober, UpdateSpre
     private readonly OrderedDictionary<NodeId, Applicant> _waiting = [];
     private MonotonicTime _lastAdmission = MonotonicTime.Zero;
 
-    /// <summary>The number of nodes that wait.</summary>
     public int Count => _waiting.Count;
 
-    /// <summary>When <see cref="TakeBatch"/> has nodes next.</summary>
+    /// <summary>When <see cref="TakeBatch"/> can next admit a node.</summary>
     public MonotonicTime NextDeadline => _waiting.Count == 0 || listening.IsActive ? MonotonicTime.Never
         : Room > 0 || HasClusterKeptUp ? state.Now
         : _lastAdmission + LongestPause;
 
-    /// <summary>The free places of the batch. Nodes that have ended occupy none, or a series of short jobs would fill
-    /// it.</summary>
+    /// <summary>The free slots of the batch. Nodes that are gone occupy no slot, or a series of short-lived programs
+    /// would fill the batch.</summary>
     private int Room
     {
         get => Math.Max(field, BatchSize - (state.Table.PresentCount - 1));
@@ -50,12 +50,13 @@ internal sealed class Admission(MembershipState state, Prober prober, UpdateSpre
 
     private bool HasClusterKeptUp => prober.LastPromptProbe > _lastAdmission + SettlingTime;
 
-    /// <summary>A probe right after a full batch says nothing, because the batch's work has yet to start.</summary>
+    /// <summary>How long probes are ignored after a full batch, because the load of the batch has not started
+    /// yet.</summary>
     private TimeSpan SettlingTime => Room > 0 ? TimeSpan.Zero : TimeSpan.Min(
         state.Settings.ProbeInterval * (state.Table.PresentCount / MembersPerInterval), s_longestSettling);
 
-    /// <summary>Returns whether a message is a request to join that is not to be answered now, and keeps that of an
-    /// unknown node for a later batch.</summary>
+    /// <summary>Returns whether a message is a join request that must not be answered now. The request of an unknown
+    /// node is queued for a later batch.</summary>
     public bool TryHold(in Peer from, MembershipMessage message)
     {
         // The table of a node that joins has only its own record.
@@ -67,7 +68,7 @@ internal sealed class Admission(MembershipState state, Prober prober, UpdateSpre
 
         if (state.Table.Find(from.Id) is not null)
         {
-            // A busy seed node reads many repetitions at once, and a large table for each would keep it busy.
+            // A busy seed node reads many repeated requests at once. Sending a large table for each would keep it busy.
             return state.Table.IsLarge && !state.MayCorrect(from.Id);
         }
 
@@ -89,7 +90,8 @@ internal sealed class Admission(MembershipState state, Prober prober, UpdateSpre
         return true;
     }
 
-    /// <summary>Records that a node knows of the queue, and so does not run out of time in it.</summary>
+    /// <summary>Records that a node supports the queue, so that its wait does not count toward its join
+    /// timeout.</summary>
     public void OnCanWait(NodeId node) => _waiting.GetValueOrDefault(node)?.CanWait = true;
 
     /// <summary>Drops the request of a node whose connection has ended.</summary>
@@ -98,7 +100,7 @@ internal sealed class Admission(MembershipState state, Prober prober, UpdateSpre
     /// <summary>Takes the requests to answer now. Each must be handled before the next is taken.</summary>
     public IEnumerable<(Peer From, Sync Request)> TakeBatch()
     {
-        // Nodes of 0.1.1443 or older count the wait toward their time to join, so they go first.
+        // Nodes of 0.1.1443 or older count the wait toward their join timeout, so they go first.
         foreach (Applicant applicant in _waiting.Values.OrderBy(static one => one.CanWait).ToArray())
         {
             // Another seed node may have admitted it meanwhile.

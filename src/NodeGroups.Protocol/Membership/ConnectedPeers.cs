@@ -1,8 +1,8 @@
 namespace NodeGroups.Protocol.Membership;
 
-/// <summary>The peers with an open connection, as the transport reports them. A message to them needs no
-/// dial.</summary>
-/// <remarks>Remembers present members whose connection has closed, too.</remarks>
+/// <summary>Tracks the peers with an open connection, and picks random peers for probes and gossip so that few new
+/// connections are needed.</summary>
+/// <remarks>It also remembers present members whose connection has closed.</remarks>
 internal sealed class ConnectedPeers
 {
     /// <summary>The maximum number of peers stored.</summary>
@@ -13,8 +13,7 @@ internal sealed class ConnectedPeers
     /// <summary>With fewer connections than this, peers are drawn from all neighbours, too.</summary>
     public const int Enough = 8;
 
-    /// <summary>The number of draws for which a connection that neither opens nor fails prevents further
-    /// ones.</summary>
+    /// <summary>The number of draws during which a pending dial prevents further dials.</summary>
     private const int OpeningDraws = 16;
 
     private readonly List<NodeId> _ids = [];
@@ -22,7 +21,6 @@ internal sealed class ConnectedPeers
     private NodeId _opening;
     private int _openingDraws;
 
-    /// <summary>The number of connected peers.</summary>
     public int Count => _ids.Count;
 
     /// <summary>The number of peers that are or were connected.</summary>
@@ -31,10 +29,9 @@ internal sealed class ConnectedPeers
     /// <summary>The connected peers, in no order.</summary>
     public IReadOnlyList<NodeId> Ids => _ids;
 
-    /// <summary>The peers that draws prefer in a large cluster.</summary>
+    /// <summary>The recently probed peers, which draws prefer in a large cluster.</summary>
     public NearPeers Near { get; } = new();
 
-    /// <summary>Returns whether a connection is open.</summary>
     public bool IsConnected(NodeId id) => _places.GetValueOrDefault(id, Unconnected) != Unconnected;
 
     /// <summary>Returns whether a connection is or was open.</summary>
@@ -68,7 +65,8 @@ internal sealed class ConnectedPeers
         Near.Remove(id);
     }
 
-    /// <summary>Draws distinct members: near or connected ones if there are enough, otherwise neighbours.</summary>
+    /// <summary>Draws distinct members from <see cref="Near"/> if it has enough peers, else from the connected peers if
+    /// there are enough, and otherwise from the neighbours.</summary>
     /// <param name="count">The number of members.</param>
     /// <param name="table">All members.</param>
     /// <param name="self">This node, which is not drawn.</param>
@@ -89,8 +87,8 @@ internal sealed class ConnectedPeers
         return drawn.Count > 0 ? drawn : table.Draw(count, self, except, random);
     }
 
-    /// <summary>Draws distinct members: near ones if there are enough, otherwise connected ones, however few. Only a
-    /// node without any draws neighbours.</summary>
+    /// <summary>Draws distinct members from <see cref="Near"/> if it has enough peers, and otherwise from the connected
+    /// peers, however few. Neighbours are drawn only if that finds no member.</summary>
     public List<Member> DrawWithoutDial(
         int count, MemberTable table, NodeId self, NodeId except, DeterministicRandom random)
     {
@@ -103,15 +101,16 @@ internal sealed class ConnectedPeers
         return drawn.Count > 0 ? drawn : Draw(count, table, self, except, random);
     }
 
-    /// <summary>Draws the receivers of a message with member changes: connected members, and any neighbour while few
-    /// are connected.</summary>
+    /// <summary>Draws the receivers of member updates: connected members, plus one arbitrary neighbour while few are
+    /// connected.</summary>
     /// <remarks>
-    /// A few random connections for each node make a graph on which changes spread as fast as with free choice. They
-    /// open one after the other: when many nodes start together, connections are slow, above all encrypted ones, and
-    /// each further message would open more.
+    /// With a few random connections per node, updates spread as fast as if any member could be chosen. The connections
+    /// are opened one at a time. When many nodes start together, connecting is slow, especially with encryption, and
+    /// each further message would otherwise start another dial.
     /// </remarks>
     /// <param name="count">The largest number of members.</param>
-    /// <param name="isFree">Whether to draw any neighbour in any case, which keeps the graph connected.</param>
+    /// <param name="isFree">Whether to draw one arbitrary neighbour even if enough peers are connected. This keeps the
+    /// connected peers from forming isolated sets.</param>
     /// <param name="table">All members.</param>
     /// <param name="self">This node, which is not drawn.</param>
     /// <param name="random">The generator.</param>
@@ -132,11 +131,13 @@ internal sealed class ConnectedPeers
 
         AddConnected(drawn, count, table, self, self, random);
 
-        // The connected peers may all be unknown members yet. An empty result would mean that this node is alone.
+        // It is possible that no connected peer is a known member yet. An empty result would mean that this node is
+        // alone.
         return drawn.Count > 0 ? drawn : table.Draw(count, self, self, random);
     }
 
-    /// <summary>Draws a near peer if there are enough, or else a connected one; none if there is none.</summary>
+    /// <summary>Draws a peer from <see cref="Near"/> if it has enough peers, or else a connected peer. Returns
+    /// <see cref="NodeId.None"/> if no peer is connected.</summary>
     public NodeId Draw(DeterministicRandom random) => Near.AreEnough ? Near.Draw(random)
         : _ids.Count == 0 ? NodeId.None
         : _ids[random.NextInt32(_ids.Count)];

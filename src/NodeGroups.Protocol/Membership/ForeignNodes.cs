@@ -1,20 +1,22 @@
 namespace NodeGroups.Protocol.Membership;
 
-/// <summary>Keeps two clusters apart when a node of one gets the address of a member that the other has lost.</summary>
+/// <summary>Keeps two clusters from merging when a node of one cluster reuses the address of a member that the other
+/// cluster has lost.</summary>
 /// <remarks>
-/// A node that searches at such an address sends a <see cref="ClusterSample"/> before its ping. The node that listens
-/// there answers the ping only if the sample shows its own cluster. Nodes of 0.1.1443 or older neither send nor read
-/// samples, so they answer every search, and every node answers theirs.
+/// A cluster keeps pinging the addresses of lost members, to recover from a partition. Before such a ping, it sends a
+/// <see cref="ClusterSample"/> with some of its members and seed nodes. The receiver ignores the ping unless the sample
+/// matches its own cluster. Nodes of 0.1.1443 or older neither send nor read samples, so they answer every such ping,
+/// and every node answers theirs.
 /// </remarks>
 internal sealed class ForeignNodes(MembershipState state, Joiner joiner, DeterministicRandom random)
 {
     private const int SearcherLimit = 256;
 
-    /// <summary>The foreign nodes whose sample has arrived, and whose ping follows.</summary>
+    /// <summary>The nodes of other clusters whose sample has arrived, and whose next ping must be ignored.</summary>
     private readonly HashSet<NodeId> _searchers = [];
 
-    /// <summary>Members from before this node's time. With them, the parts of a cluster recognize each other although
-    /// all members were replaced during a cut.</summary>
+    /// <summary>The member IDs in the first sample from a member, some of which predate this node. They let both sides
+    /// of a partition recognize each other even if all members were replaced meanwhile.</summary>
     private IReadOnlyList<NodeId> _inherited = [];
 
     /// <summary>Draws a sample of this node's cluster.</summary>
@@ -28,7 +30,8 @@ internal sealed class ForeignNodes(MembershipState state, Joiner joiner, Determi
             [.. joiner.Seeds.Others.Prepend(self.Address).Take(ProtocolLimits.EntriesPerSample)]);
     }
 
-    /// <summary>Handles the sample of a node that searches here, or of a member that has sent its table.</summary>
+    /// <summary>Handles a sample from a node that is searching for a lost member, or from a member that has sent its
+    /// table.</summary>
     public void Receive(NodeId sender, ClusterSample sample)
     {
         if (state.Table.Find(sender) is { IsPresent: true })
@@ -46,7 +49,7 @@ internal sealed class ForeignNodes(MembershipState state, Joiner joiner, Determi
         }
     }
 
-    /// <summary>Returns once that a node which searches here belongs to another cluster.</summary>
+    /// <summary>Returns whether a node's sample showed another cluster, and forgets the node.</summary>
     public bool TakeSearcher(NodeId sender) => _searchers.Remove(sender);
 
     private IEnumerable<NodeId> FindFormer() => joiner.LostIds.Concat(_inherited);
@@ -54,8 +57,11 @@ internal sealed class ForeignNodes(MembershipState state, Joiner joiner, Determi
     private bool SharesMember(ClusterSample sample) =>
         sample.Members.Any(id => state.Table.Find(id) is not null) || FindFormer().Intersect(sample.Members).Any();
 
-    /// <summary>A restarted node knows no member, so only its seed nodes show where it belongs. If both nodes
-    /// find only themselves, their source of seed nodes may have failed.</summary>
+    /// <summary>
+    /// Returns whether this node is alone and may belong to the sample's cluster. A restarted node knows no member, so
+    /// only its seed nodes show where it belongs. If both nodes find only themselves, their source of seed nodes may
+    /// have failed.
+    /// </summary>
     private bool MayHaveRestartedFrom(ClusterSample sample) => state.Table.PresentCount == 1
         && (joiner.Seeds.AreNone || joiner.Seeds.Others.Intersect(sample.Seeds).Any()
             || (joiner is { HasJoined: true, Seeds.Others.Count: 0 } && sample.Seeds.Count == 1));

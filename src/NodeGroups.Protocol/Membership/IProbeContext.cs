@@ -1,31 +1,31 @@
 namespace NodeGroups.Protocol.Membership;
 
-/// <summary>The actions of a <see cref="Prober"/> while it handles one input.</summary>
+/// <summary>What the failure detector, <see cref="Prober"/>, needs from the rest of membership: the time, a way to send
+/// messages, and callbacks for the results of probes.</summary>
 internal interface IProbeContext
 {
-    /// <summary>The present time.</summary>
     MonotonicTime Now { get; }
 
-    /// <summary>How promptly this node's process runs.</summary>
+    /// <summary>How far this node's own process is lagging.</summary>
     OwnPace Pace { get; }
 
-    /// <summary>Sends a message.</summary>
     void Send(in Peer to, ProtocolMessage message);
 
-    /// <summary>Takes the records that a message carries; first that of a member, if it is suspected or gone.</summary>
+    /// <summary>Takes the member records to piggyback on a message. The target's own record is included if the target
+    /// is suspected or gone.</summary>
     IReadOnlyList<Member> Piggyback(NodeId target);
 
     /// <summary>Suspects a member: its probe failed, or there is hard evidence against it.</summary>
     void Suspect(NodeId target, int confirmations, int refusals, bool hard, TimeSpan overtime);
 
-    /// <summary>Returns how long every member may take to object, because silence has lately meant nothing; zero if that is not
-    /// so.</summary>
+    /// <summary>Returns the extended time that every member gets to refute a suspicion because live members have
+    /// recently been late; zero if there is no extension.</summary>
     TimeSpan FindCommonPatience();
 
     /// <summary>Records that a member that was reported dead has refused this node's connection.</summary>
     void OnDeathConfirmed(NodeId target);
 
-    /// <summary>Records that a probed member answered, this node or a helper.</summary>
+    /// <summary>Records that a probed member has answered, directly or through a helper.</summary>
     void OnAnswered(NodeId target);
 
     /// <summary>Records how long a member took to answer this node.</summary>

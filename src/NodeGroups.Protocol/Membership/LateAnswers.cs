@@ -1,23 +1,31 @@
 namespace NodeGroups.Protocol.Membership;
 
-/// <summary>Learns from the answers that come too late for their probes how long the network takes at present.</summary>
-/// <remarks>A link that several members share delays the probes on all its connections, also on those without data. Each
-/// false suspicion then sends further frames across it, until these alone keep it full. A single late member shows nothing
-/// of the kind, so it takes two.</remarks>
+/// <summary>Detects a congested network from late answers to probes, so that the failure detector waits longer before
+/// it suspects a member or declares it dead.</summary>
+/// <remarks>
+/// A saturated link that several members share delays the probes on all its connections, even on idle ones. Each false
+/// suspicion sends more frames over the link, until those frames alone keep it saturated. A single late member may just
+/// be slow, so only two late members count as congestion.
+/// </remarks>
 internal sealed class LateAnswers(MembershipSettings settings)
 {
     public const int PatienceOnFullLinks = 6;
 
     private const int PingsLimit = 64;
 
-    /// <summary>The queues may still be growing, and a helper's answer crosses the link twice.</summary>
+    /// <summary>The multiple of the measured delay that a silence may last. The queues may still be growing, and a
+    /// helper's answer crosses the link twice.</summary>
     private const int DelaysPerSilence = 3;
 
-    /// <summary>Two probes at the worst local health.</summary>
+    /// <summary>How long a late answer is remembered, in probe intervals. It covers two probes at the worst local
+    /// health.</summary>
     private const int MemoryInIntervals = 20;
 
-    /// <summary>A lost packet or a short cut causes late answers and objections, too. If a real failure follows, owned
-    /// work must still move within 20 seconds at the default times.</summary>
+    /// <summary>
+    /// The multiple of the suspicion timeout that applies without evidence of a saturated link. It is small because a
+    /// lost packet or a short partition also causes late answers and refutations. If a real failure follows, jobs must
+    /// still move within 20 seconds with the default settings.
+    /// </summary>
     private const int PatienceAfterMisjudgements = 2;
 
     private readonly List<(uint Sequence, NodeId Target, MonotonicTime SentAt)> _unanswered = [];
@@ -26,15 +34,17 @@ internal sealed class LateAnswers(MembershipSettings settings)
     /// <summary>The members whose answers were overdue although they were alive.</summary>
     private readonly RecentPeers _misjudged = new(2 * MemoryInIntervals * settings.ProbeInterval);
 
-    /// <summary>Those among them that have even been suspected.</summary>
+    /// <summary>The members that were suspected although they were alive.</summary>
     private readonly RecentPeers _objecting = new(2 * MemoryInIntervals * settings.ProbeInterval);
 
-    /// <summary>Those among them whose data kept arriving meanwhile. That tells a full link from a cut.</summary>
+    /// <summary>The members whose data kept arriving while their answer was overdue. That distinguishes a saturated
+    /// link from a partition.</summary>
     private readonly RecentPeers _busy = new(2 * MemoryInIntervals * settings.ProbeInterval);
 
     private MonotonicTime? _firstPing;
 
-    /// <summary>Returns whether the first answers across a full link could still be under way.</summary>
+    /// <summary>Returns whether probing started so recently that the first answers over a saturated link could still be
+    /// in flight.</summary>
     public bool IsUninformed(MonotonicTime now) => now - _firstPing < MemoryInIntervals / 2 * settings.ProbeInterval;
 
     public void OnPing(uint sequence, NodeId target, MonotonicTime now)
@@ -83,11 +93,12 @@ internal sealed class LateAnswers(MembershipSettings settings)
         _objecting.Mark(member, now);
     }
 
-    /// <summary>Returns whether silence has lately meant nothing: for a member itself, whose upload may be full, or for two
-    /// others.</summary>
+    /// <summary>Returns whether a member's silence is weak evidence. That is so if the member recently refuted a
+    /// suspicion, as its uplink may be saturated, or if two live members were recently late.</summary>
     public bool IsSilenceCommon(NodeId member, MonotonicTime now) => _objecting.Contains(member, now) || _misjudged.Count(now) > 1;
 
-    /// <summary>Returns how many configured times to object a member gets; 0 if nothing excuses its silence.</summary>
+    /// <summary>Returns the multiple of the suspicion timeout that a member gets to refute a suspicion; 0 if nothing
+    /// explains its silence.</summary>
     public int FindPatience(NodeId member, MonotonicTime now)
     {
         if (!IsSilenceCommon(member, now))
@@ -98,11 +109,12 @@ internal sealed class LateAnswers(MembershipSettings settings)
         return _busy.Contains(member, now) || _busy.Count(now) > 1 ? PatienceOnFullLinks : PatienceAfterMisjudgements;
     }
 
-    /// <summary>Returns the longest silence that the recent answers of two members can explain.</summary>
+    /// <summary>Returns the longest silence that congestion can explain: three times the second-longest recent delay.
+    /// With late answers after 4 s and 2 s, that is 6 s.</summary>
     public TimeSpan FindAllowance(MonotonicTime now) => _late.Count < 2 ? TimeSpan.Zero : DelaysPerSilence
         * _late.Where(answer => !IsOld(answer.At, now)).Select(static answer => answer.Delay).OrderDescending().ElementAtOrDefault(1);
 
-    /// <summary>Forgets the open pings, because this process was suspended.</summary>
+    /// <summary>Forgets the unanswered pings, because this process was suspended.</summary>
     public void Clear() => _unanswered.Clear();
 
     private bool IsOld(MonotonicTime answeredAt, MonotonicTime now) => now - answeredAt > MemoryInIntervals * settings.ProbeInterval;

@@ -1,8 +1,12 @@
 namespace NodeGroups.Protocol.Membership;
 
-/// <summary>The first moments of a node, in which members that already run can find it by their
-/// <see cref="SeedSearch"/>. Meanwhile it starts no cluster, neither alone nor with other joining nodes.</summary>
-/// <remarks>A running member first sends a ping, and a joining node its table. Released nodes do so, too.</remarks>
+/// <summary>A short wait at the startup of a seed node, during which the members of a running cluster can find the node
+/// through their <see cref="SeedSearch"/>.</summary>
+/// <remarks>
+/// A restarted seed node may know no running member, and would start a second cluster. During the wait, it therefore
+/// starts no cluster, either alone or with other joining nodes. The first message tells the two kinds of node apart, in
+/// every release: a running member sends a ping, and a joining node sends its table.
+/// </remarks>
 internal sealed class ListeningPhase(TimeSpan duration)
 {
     private readonly HashSet<NodeId> _running = [];
@@ -10,7 +14,6 @@ internal sealed class ListeningPhase(TimeSpan duration)
     /// <summary>When the phase would end without <see cref="Hold"/>; null if it is not held.</summary>
     private MonotonicTime? _usualEnd;
 
-    /// <summary>Whether the phase lasts.</summary>
     public bool IsActive => !Deadline.IsNever;
 
     /// <summary>When the phase ends unless the node has joined by then.</summary>
@@ -19,7 +22,7 @@ internal sealed class ListeningPhase(TimeSpan duration)
     /// <summary>Starts the phase, unless its duration is zero.</summary>
     public void Start(MonotonicTime now) => Deadline = duration > TimeSpan.Zero ? now + duration : MonotonicTime.Never;
 
-    /// <summary>Lets the phase last until a time, unless it is released before.</summary>
+    /// <summary>Extends an active phase until the given time, or until <see cref="Release"/> is called.</summary>
     public void Hold(MonotonicTime until)
     {
         if (IsActive)
@@ -29,7 +32,8 @@ internal sealed class ListeningPhase(TimeSpan duration)
         }
     }
 
-    /// <summary>Ends a hold. If the usual time is over, it starts again, so that running members can answer.</summary>
+    /// <summary>Ends an extension. If the usual duration has passed, it starts again, so that running members can
+    /// answer.</summary>
     public void Release(MonotonicTime now)
     {
         if (_usualEnd is { } end)
@@ -44,7 +48,7 @@ internal sealed class ListeningPhase(TimeSpan duration)
     {
         if (IsActive && _running.Count < SyncServer.WaitingLimit && _running.Add(sender) && _running.Count == 1)
         {
-            // The member's table follows.
+            // Wait for the member's table, which follows its ping.
             Deadline = now + duration;
             _usualEnd = null;
         }
@@ -53,7 +57,6 @@ internal sealed class ListeningPhase(TimeSpan duration)
     /// <summary>Returns whether a node is a running member that has found this one during the phase.</summary>
     public bool IsRunning(NodeId node) => _running.Contains(node);
 
-    /// <summary>Ends the phase.</summary>
     public void End()
     {
         _running.Clear();

@@ -3,20 +3,20 @@ using System.Runtime.InteropServices;
 namespace NodeGroups.Protocol.Membership;
 
 /// <summary>
-/// The addresses of members that were lost by silence. They are contacted until a node answers there: behind a network
-/// cut the members are still running, and perhaps no seed node is left to unite the parts.
+/// Remembers for up to seven days the addresses of members that stopped responding. These members may still be running
+/// behind a network partition, and no seed node may be left to reunite the cluster, so the addresses are contacted
+/// until a node answers.
 /// </summary>
-/// <remarks>Each address is stored once, so that a process that crashes again and again displaces no other. Nodes that
-/// join receive the addresses with their ages.</remarks>
+/// <remarks>Each address is stored once, so that a process in a crash loop does not evict other addresses. Joining
+/// nodes receive the addresses with their ages.</remarks>
 internal sealed class LostAddresses(DeterministicRandom random)
 {
-    /// <summary>The maximum number of addresses; a further one replaces a random one.</summary>
+    /// <summary>The maximum number of addresses. Beyond it, a new address replaces a random entry.</summary>
     public const int Limit = 256;
 
     private static readonly TimeSpan s_memory = TimeSpan.FromDays(7);
     private readonly List<(NodeAddress Address, NodeId Id, MonotonicTime End)> _lost = [];
 
-    /// <summary>The number of addresses.</summary>
     public int Count => _lost.Count;
 
     /// <summary>The ids of those lost members that this node has known itself.</summary>

@@ -1,16 +1,16 @@
 namespace NodeGroups.Protocol.Membership;
 
-/// <summary>A record of a <see cref="MemberTable"/>, with what this node stores beside it.</summary>
+/// <summary>An entry of the <see cref="MemberTable"/>: a member's record, and the local bookkeeping about that
+/// member.</summary>
 internal sealed class MemberEntry(Member member, MonotonicTime since)
 {
-    /// <summary>The record.</summary>
     public Member Member { get; set; } = member;
 
-    /// <summary>When it was recorded.</summary>
+    /// <summary>When the record was last set.</summary>
     public MonotonicTime Since { get; set; } = since;
 
-    /// <summary>Its place among the entries that a full table can replace; in no list if it cannot be
-    /// replaced.</summary>
+    /// <summary>The entry's node in one of the table's eviction lists. It is in no list if the entry cannot be
+    /// evicted.</summary>
     public LinkedListNode<MemberEntry> Place => field ??= new LinkedListNode<MemberEntry>(this);
 
     /// <summary>Whether this node has received a message of the member, or had a connection to it.</summary>
@@ -19,9 +19,9 @@ internal sealed class MemberEntry(Member member, MonotonicTime since)
     /// <summary>Whether the member was ever in this node's view.</summary>
     public bool WasPresent { get; set; }
 
-    /// <summary>When another node may be corrected about the member again.</summary>
+    /// <summary>The earliest time for the next correction that is sent to or about the member.</summary>
     public MonotonicTime CorrectAfter { get; set; } = MonotonicTime.Zero;
 
-    /// <summary>When evidence may start a probe again.</summary>
+    /// <summary>The earliest time at which a transport signal or a suspicion may trigger another probe.</summary>
     public MonotonicTime ProbeAfter { get; set; } = MonotonicTime.Zero;
 }

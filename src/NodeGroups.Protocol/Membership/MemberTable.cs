@@ -3,11 +3,12 @@ using NodeGroups.Gossip;
 
 namespace NodeGroups.Protocol.Membership;
 
-/// <summary>All known members, tombstones included. Bounded, and iterated in a deterministic order.</summary>
+/// <summary>The records of all members that this node knows, including tombstones for dead and departed members. Its
+/// size is bounded, and its order is deterministic.</summary>
 internal sealed class MemberTable(int limit)
 {
-    /// <summary>The maximum number of present members at one address. Only one process can listen there; the others
-    /// were restarted, or are invented.</summary>
+    /// <summary>The maximum number of present members at one address. Only one process can listen there, so the other
+    /// records are outdated or forged.</summary>
     public const int MembersPerAddress = 16;
 
     private static readonly TimeSpan s_recent = TimeSpan.FromMinutes(1);
@@ -44,7 +45,6 @@ internal sealed class MemberTable(int limit)
     /// <summary>Returns whether a node has the smallest id of the present members.</summary>
     public bool IsFirst(NodeId id) => _sorted is [var first, ..] && first.Id == id;
 
-    /// <summary>Finds a record.</summary>
     public Member? Find(NodeId id) => _entries.GetValueOrDefault(id)?.Member;
 
     /// <summary>Gets the members that this node probes: its <see cref="Neighbours"/>, or all others in a small
@@ -73,8 +73,10 @@ internal sealed class MemberTable(int limit)
     }
 
     /// <summary>Gets the members of a large cluster that have left within a minute; none in a small one.</summary>
-    /// <remarks>A node that learns of a successor at the same address first would report them as failed. In a small
-    /// cluster that cannot happen, because a member that leaves tells all others itself.</remarks>
+    /// <remarks>
+    /// Without these records, a node that first learns of a successor at the same address would report the member as
+    /// failed. That cannot happen in a small cluster, where a leaving member notifies all others directly.
+    /// </remarks>
     public IEnumerable<MemberEntry> FindRecentlyLeft(MonotonicTime now)
     {
         LinkedListNode<MemberEntry>? place = IsLarge ? _gone.Last : null;
@@ -88,12 +90,12 @@ internal sealed class MemberTable(int limit)
     }
 
     /// <summary>Sets a record.</summary>
-    /// <remarks>In a full table, a new member replaces the one that has been gone longest. If there is none, a member
-    /// that was met replaces one known by hearsay.</remarks>
+    /// <remarks>In a full table, a new member evicts the oldest tombstone. If there is no tombstone, a member that sent
+    /// its own record evicts a member that is known only from reports.</remarks>
     /// <param name="member">The record.</param>
     /// <param name="now">The present time.</param>
     /// <param name="isMet">Whether the member itself sent the record.</param>
-    /// <returns>False if there is no place for it.</returns>
+    /// <returns>False if the table has no space for the record.</returns>
     public bool Set(Member member, MonotonicTime now, bool isMet = false)
     {
         if (_entries.TryGetValue(member.Id, out MemberEntry? entry))
@@ -123,7 +125,7 @@ internal sealed class MemberTable(int limit)
         return true;
     }
 
-    /// <summary>Gives a known member tags, which its later records keep.</summary>
+    /// <summary>Sets the tags of a known member. They are kept when its record changes.</summary>
     public void SetTags(NodeId id, IReadOnlyDictionary<string, string> tags)
     {
         if (_entries.TryGetValue(id, out MemberEntry? entry) && entry.Member.Tags != tags)
@@ -136,7 +138,8 @@ internal sealed class MemberTable(int limit)
         }
     }
 
-    /// <summary>Records that a connection to a node is open, so it is more than hearsay.</summary>
+    /// <summary>Records that a connection to a member is open, so that the member is known from more than
+    /// reports.</summary>
     public void Meet(NodeId id)
     {
         if (_entries.TryGetValue(id, out MemberEntry? entry) && !entry.IsMet)
@@ -146,7 +149,7 @@ internal sealed class MemberTable(int limit)
         }
     }
 
-    /// <summary>Allows one correction in each time span.</summary>
+    /// <summary>Limits the corrections for a member to one per <paramref name="span"/>.</summary>
     /// <returns>Whether a node may be corrected now.</returns>
     public bool MayCorrect(NodeId id, MonotonicTime now, TimeSpan span)
     {
@@ -159,11 +162,11 @@ internal sealed class MemberTable(int limit)
         return true;
     }
 
-    /// <summary>Returns whether evidence about a member may start a probe now.</summary>
+    /// <summary>Returns whether a transport signal or a suspicion may trigger a probe of a member now.</summary>
     public bool MayProbe(NodeId id, MonotonicTime now) =>
         _entries.TryGetValue(id, out MemberEntry? entry) && now >= entry.ProbeAfter;
 
-    /// <summary>Prevents probes caused by evidence about a member for some time.</summary>
+    /// <summary>Makes <see cref="MayProbe"/> return false for a member until the given time.</summary>
     public void HoldProbes(NodeId id, MonotonicTime until)
     {
         if (_entries.TryGetValue(id, out MemberEntry? entry))
@@ -209,7 +212,8 @@ internal sealed class MemberTable(int limit)
         ];
     }
 
-    /// <summary>Gets a member's part of <see cref="Hash"/>. Nodes compare that, so it must never change.</summary>
+    /// <summary>Gets a member's contribution to <see cref="Hash"/>. Nodes compare their hashes, so the formula must
+    /// never change.</summary>
     private static ulong HashOf(Member member) => DeterministicRandom.Mix(member.Id.High
         ^ DeterministicRandom.Mix(member.Id.Low ^ DeterministicRandom.Mix(
             (2 * (ulong)member.Incarnation) + (member.Status == MemberStatus.Suspect ? 1UL : 0))));
@@ -253,7 +257,8 @@ internal sealed class MemberTable(int limit)
         _neighbours = null;
     }
 
-    /// <summary>Keeps the replaceable entries in order: members that are gone, and members known by hearsay.</summary>
+    /// <summary>Moves an entry to its eviction list: that of tombstones, that of members known only from reports, or
+    /// none.</summary>
     private void Rank(MemberEntry entry)
     {
         LinkedList<MemberEntry>? list = !entry.Member.IsPresent ? _gone : entry.IsMet ? null : _unmet;

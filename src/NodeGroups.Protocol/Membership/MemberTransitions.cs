@@ -1,9 +1,7 @@
 namespace NodeGroups.Protocol.Membership;
 
-/// <summary>
-/// Changes the states of members, with all that follows: suspicions start and end, the change spreads, the log and the
-/// search for lost members learn of it.
-/// </summary>
+/// <summary>Applies changes of a member's status (alive, suspect, dead or left) and their consequences. It starts and
+/// ends suspicions, spreads and logs each change, and records lost members.</summary>
 internal sealed class MemberTransitions(
     MembershipState state, UpdateSpread updates, Prober prober, Joiner joiner, SlowMembers slow) : IProbeContext
 {
@@ -17,7 +15,6 @@ internal sealed class MemberTransitions(
     /// <inheritdoc/>
     public OwnPace Pace => state.Pace;
 
-    /// <summary>The number of members under suspicion.</summary>
     public int SuspicionCount => _suspicions.Count;
 
     /// <summary>When <see cref="Advance"/> has work next.</summary>
@@ -48,7 +45,7 @@ internal sealed class MemberTransitions(
         {
             updates.Add(member);
 
-            // The newest change is sent first, so the departure of a predecessor goes before the join.
+            // The newest update is sent first, so a predecessor's departure arrives before this join.
             if (before is null && member.IsPresent && FindPredecessor(member.Address) is { } former)
             {
                 updates.Add(former);
@@ -89,11 +86,12 @@ internal sealed class MemberTransitions(
     public void DeclareDead(Member member, DeathCause cause) =>
         Apply(member.With(MemberStatus.Dead), spread: true, cause);
 
-    /// <summary>Returns whether a received record reports a death that is only a suspicion here.</summary>
+    /// <summary>Returns whether a received report of a death must be treated as a mere suspicion.</summary>
     /// <remarks>
-    /// When a network cut ends, each side reports running members of the other as dead, and a report does not show
-    /// where it comes from. So it counts only if this node has seen the member suspected without an objection, or knows
-    /// a successor at its address. A higher incarnation comes from a parent that saw the process end.
+    /// When a partition ends, each side reports the running members of the other side as dead, and a report does not
+    /// show its origin. A report is therefore believed only if this node has suspected the member for half the
+    /// suspicion timeout, or knows a successor at its address. A report with a higher incarnation is also believed,
+    /// because it comes from a parent that saw the process exit.
     /// </remarks>
     public bool IsDoubtedDeath(Member received, Member? current) =>
         received.Status == MemberStatus.Dead && current is { IsPresent: true }
@@ -103,8 +101,11 @@ internal sealed class MemberTransitions(
     /// <inheritdoc cref="SuspicionTracker.OnSuspended"/>
     public void OnSuspended() => _suspicions.OnSuspended(Now, state.Table.PresentCount);
 
-    /// <summary>Takes the data of a suspected member for its objection, which may wait behind more of that. If its port is
-    /// closed, the data is only what an ended process has left in the sockets.</summary>
+    /// <summary>
+    /// Treats data from a suspected member as a refutation, because the real refutation may be queued behind more data.
+    /// This does not apply if the member's port is closed: the data was then left in the sockets by a process that has
+    /// exited.
+    /// </summary>
     public void OnData(NodeId sender)
     {
         if (_suspicions.FindSilence(sender, Now) is not null)
@@ -125,7 +126,8 @@ internal sealed class MemberTransitions(
             }
             else if (_suspicions.IsHearsay(id))
             {
-                // No node has reported a death, so this one may only have missed the objection.
+                // No probe of this node has failed and nobody has reported a death, so this node may just have missed
+                // the refutation.
                 prober.VerifyUnlessBusy(member, this);
             }
             else if (_suspicions.FindSilence(id, Now) is not { } silence || !IsExplained(id, silence))
@@ -135,9 +137,11 @@ internal sealed class MemberTransitions(
         }
     }
 
-    /// <summary>Returns whether a member's frames may still be under way. On a full link, they can wait on a busy connection
-    /// many times longer than the answers that this node has measured on others. A node that has just joined has measured none, so
-    /// it cannot yet tell such a link from a partition.</summary>
+    /// <summary>Returns whether local lag or congestion can explain a member's silence.</summary>
+    /// <remarks>
+    /// On a saturated link, frames can wait on a busy connection many times longer than the delays measured on other
+    /// connections. A node that has just joined has no measurements, so it cannot yet tell congestion from a partition.
+    /// </remarks>
     public bool IsExplained(NodeId member, TimeSpan silence) => prober.IsExplained(silence, this)
         || (_suspicions.Count > 1 && prober.IsUninformed(Now))
         || silence < FindPatience(member);
@@ -152,7 +156,8 @@ internal sealed class MemberTransitions(
     /// <summary>Takes a member that has not answered <see cref="Prober.QueryLink"/>.</summary>
     public bool TryTakeSilentLink(out NodeId member) => _silentLinks.TryDequeue(out member);
 
-    /// <summary>Returns whether a member that has left still finishes its calls: its connection is open.</summary>
+    /// <summary>Returns whether a member has left but may still be finishing its calls, because its connection is
+    /// open.</summary>
     public bool IsFinishing(Member gone) =>
         gone.Status == MemberStatus.Left && state.Connected.IsConnected(gone.Id);
 

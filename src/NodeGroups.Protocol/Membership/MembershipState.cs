@@ -1,57 +1,49 @@
 namespace NodeGroups.Protocol.Membership;
 
-/// <summary>The common state of the parts of membership: the member table, this node's record, the time of the
-/// input.</summary>
+/// <summary>The state that the parts of the membership protocol share: the member table, this node's record, and the
+/// time of the current input.</summary>
 internal sealed class MembershipState(MachineSettings settings, NodeCounters counters, IEffects effects)
 {
-    /// <summary>The timing.</summary>
     public MembershipSettings Settings => settings.Membership;
 
-    /// <summary>The running totals.</summary>
     public NodeCounters Counters => counters;
 
-    /// <summary>Where requests to the shell go.</summary>
     public IEffects Effects => effects;
 
     /// <summary>The generator for all choices but those of the prober and the joiner.</summary>
     public DeterministicRandom Random { get; } = new DeterministicRandom(settings.RandomSeed).Split("membership");
 
-    /// <summary>All known members.</summary>
     public MemberTable Table { get; } = new(ProtocolLimits.Members);
 
-    /// <summary>The peers with an open connection.</summary>
     public ConnectedPeers Connected { get; } = new();
 
     /// <summary>This node's own record.</summary>
     public Member Self { get; private set; } =
         new(settings.Id, settings.Name, settings.Address, MemberStatus.Alive, 0, []);
 
-    /// <summary>Whether this node has announced that it leaves.</summary>
     public bool HasLeft => Self.Status == MemberStatus.Left;
 
     /// <summary>The seed node through which this node has joined; none before that, or if it was the first.</summary>
     public NodeId EntranceId { get; set; }
 
-    /// <summary>That node's record; null unless it is alive.</summary>
+    /// <summary>The record of the seed node <see cref="EntranceId"/>; null unless that node is alive.</summary>
     public Member? Entrance => Table.Find(EntranceId) is { Status: MemberStatus.Alive } seed ? seed : null;
 
     /// <summary>The time of the current input.</summary>
     public MonotonicTime Now { get; set; }
 
-    /// <summary>How promptly this node's process runs.</summary>
+    /// <summary>How far this node's own process is lagging.</summary>
     public OwnPace Pace { get; set; }
 
-    /// <summary>Replaces this node's own record.</summary>
     public void SetSelf(Member self)
     {
         Self = self;
         Table.Set(self, Now, isMet: true);
     }
 
-    /// <summary>Allows one correction of a node in each probe interval.</summary>
+    /// <summary>Returns whether a correction for a member may be sent now. It allows one per probe interval.</summary>
     public bool MayCorrect(NodeId id) => Table.MayCorrect(id, Now, Settings.ProbeInterval);
 
-    /// <summary>Sends a message.</summary>
     public void Send(in Peer to, ProtocolMessage message) => effects.Send(to, message);
 
     /// <summary>Sends records in as many messages as they need.</summary>

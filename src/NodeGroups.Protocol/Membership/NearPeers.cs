@@ -2,14 +2,17 @@ using System.Runtime.InteropServices;
 
 namespace NodeGroups.Protocol.Membership;
 
-/// <summary>The members of a large cluster whose probe or answer has arrived lately. At rest these are the
-/// neighbours.</summary>
-/// <remarks>The neighbours alone would not do: a node that is cut off from them stays a member through its helpers, and
-/// must get its messages from those. Nor would all connected peers: every node is connected to its seed node, and would
-/// keep that connection in use for ever.</remarks>
+/// <summary>The members of a large cluster from which a probe or an answer to a probe has recently arrived. Gossip
+/// prefers these peers. In a stable cluster, they are the node's neighbours.</summary>
+/// <remarks>
+/// The neighbours alone are not enough, because a node that is partitioned from them stays a member through indirect
+/// probes, and must get its messages from the helpers. Using all connected peers would keep every node's connection to
+/// its seed node in use forever.
+/// </remarks>
 internal sealed class NearPeers
 {
-    /// <summary>For how many probe intervals a peer stays near. A round of the neighbours takes eight.</summary>
+    /// <summary>How long a peer is kept, in probe intervals. Probing all neighbours once takes eight
+    /// intervals.</summary>
     public const int Intervals = 20;
 
     private const int Enough = 5;
@@ -18,8 +21,8 @@ internal sealed class NearPeers
     /// <summary>The peers, the latest last.</summary>
     private readonly List<(NodeId Id, MonotonicTime Until)> _peers = [];
 
-    /// <summary>Whether there are enough to take the place of the connected peers. After joining there are
-    /// not.</summary>
+    /// <summary>Whether there are enough peers to use them instead of the connected peers. Right after joining, there
+    /// are too few.</summary>
     public bool AreEnough => _peers.Count >= Enough;
 
     /// <summary>Adds a peer, or keeps it longer.</summary>
@@ -34,13 +37,10 @@ internal sealed class NearPeers
         _peers.Add((id, until));
     }
 
-    /// <summary>Returns whether a peer is near.</summary>
     public bool Contains(NodeId id) => _peers.Exists(peer => peer.Id == id);
 
-    /// <summary>Removes a peer.</summary>
     public void Remove(NodeId id) => _peers.RemoveAll(peer => peer.Id == id);
 
-    /// <summary>Removes the peers whose time is over.</summary>
     public void Expire(MonotonicTime now)
     {
         while (_peers is [var oldest, ..] && oldest.Until <= now)

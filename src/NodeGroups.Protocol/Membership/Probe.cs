@@ -1,22 +1,21 @@
 namespace NodeGroups.Protocol.Membership;
 
-/// <summary>A running check whether a member answers.</summary>
+/// <summary>The state of one running probe, which checks whether a member is alive: first with a direct ping, and then
+/// through other members, called helpers.</summary>
 internal sealed class Probe(
     uint sequence, Peer target, MonotonicTime started, MembershipSettings settings, int patience)
 {
-    /// <summary>When it started.</summary>
     public MonotonicTime Started { get; } = started;
 
     /// <summary>Identifies the probe in its answers.</summary>
     public uint Sequence { get; } = sequence;
 
-    /// <summary>The member.</summary>
     public Peer Target { get; } = target;
 
-    /// <summary>When helpers are requested.</summary>
+    /// <summary>When the direct ping times out, and helpers are asked to ping the target.</summary>
     public MonotonicTime DirectDeadline { get; } = started + (settings.ProbeTimeout * patience);
 
-    /// <summary>When it fails.</summary>
+    /// <summary>When the probe fails.</summary>
     public MonotonicTime EndDeadline { get; private set; } = started + (settings.ProbeInterval * patience);
 
     /// <summary>The helpers that have not answered yet.</summary>
@@ -34,7 +33,8 @@ internal sealed class Probe(
     /// <summary>Whether data of the target has arrived since the probe started or was postponed.</summary>
     public bool HasSeenData { get; set; }
 
-    /// <summary>How much of its member's time to object it has used up since that was last heard.</summary>
+    /// <summary>How long the probe has been extended since the target's last data. This time counts toward the target's
+    /// time to refute a suspicion.</summary>
     public TimeSpan Overtime { get; set; }
 
     /// <summary>Whether another node has reported the target dead meanwhile.</summary>
@@ -46,7 +46,7 @@ internal sealed class Probe(
     /// <summary>The number of helpers that could not reach the target either.</summary>
     public int Confirmations { get; set; }
 
-    /// <summary>The number of them whose connection the target refused.</summary>
+    /// <summary>The number of helpers whose connection the target refused.</summary>
     public int Refusals { get; set; }
 
     /// <summary>When the next step is due.</summary>
@@ -59,7 +59,8 @@ internal sealed class Probe(
         HasSeenData = false;
     }
 
-    /// <summary>Lets the probe last a number of intervals, if that is longer than it has.</summary>
+    /// <summary>Extends the probe to the given number of intervals from its start. Returns false if it already lasts
+    /// that long.</summary>
     public bool TryExtend(int intervals)
     {
         MonotonicTime before = EndDeadline;

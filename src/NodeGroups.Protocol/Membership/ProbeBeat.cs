@@ -1,14 +1,15 @@
 namespace NodeGroups.Protocol.Membership;
 
-/// <summary>Lets the nodes of a process probe at the same four moments of each interval. To wake the threads for a
-/// probe costs more than the probe.</summary>
+/// <summary>Aligns the probes of all nodes in one process to the same four moments of each interval, because waking the
+/// threads for a probe costs more than the probe itself.</summary>
 /// <param name="interval">The interval between probes.</param>
 /// <param name="offset">See <see cref="MachineSettings.SharedClockOffset"/>.</param>
 internal readonly struct ProbeBeat(TimeSpan interval, TimeSpan? offset)
 {
     private const int Beats = 4;
 
-    /// <summary>Gets the beat that is nearest to a time, so that probes are neither rarer nor more frequent.</summary>
+    /// <summary>Rounds a time to the nearest shared moment, which leaves the average rate of probes
+    /// unchanged.</summary>
     public MonotonicTime Nearest(MonotonicTime time)
     {
         long beat = interval.Ticks / Beats;

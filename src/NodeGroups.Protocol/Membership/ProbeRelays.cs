@@ -1,17 +1,16 @@
 namespace NodeGroups.Protocol.Membership;
 
-/// <summary>The pings that this node sends for a requester, and that suspect no member: as the helper of another node,
-/// or for its own gossip, which needs a direct link.</summary>
+/// <summary>Tracks the pings that this node sends on request: as a helper in another node's indirect probe, or to check
+/// a direct link for its own gossip. A timeout is reported to the requester, and raises no suspicion here.</summary>
 internal sealed class ProbeRelays
 {
     private const int Limit = 1024;
 
-    /// <summary>Far from the sequences of probes and of discovery.</summary>
+    /// <summary>The sequence number of link checks, which is far from those of probes and discovery.</summary>
     private const uint LinkSequence = 1u << 31;
 
     private readonly List<Relay> _relays = [];
 
-    /// <summary>Whether no further ping can start.</summary>
     public bool IsFull => _relays.Count >= Limit;
 
     /// <summary>When <see cref="Advance"/> has work next.</summary>
@@ -72,7 +71,8 @@ internal sealed class ProbeRelays
         }
     }
 
-    /// <summary>Reports an answer to the requester. Gossip sees every answer itself.</summary>
+    /// <summary>Forwards an answer to the requester. A link check needs no report, because gossip sees every
+    /// answer.</summary>
     public void Receive(NodeId target, Ack message, IProbeContext context)
     {
         if (_relays.Find(one => one.Sequence == message.Sequence && one.Target == target) is not { } relay)
@@ -87,7 +87,8 @@ internal sealed class ProbeRelays
         }
     }
 
-    /// <summary>Reports a refused connection to the other nodes; after another signal, pings once more.</summary>
+    /// <summary>Handles a transport signal about a member. A refused connection is reported to the requesters, and any
+    /// other signal repeats the ping once.</summary>
     /// <returns>Whether there was a ping to this member.</returns>
     public bool OnSignal(Member member, bool isRefused, IProbeContext context)
     {
@@ -108,7 +109,8 @@ internal sealed class ProbeRelays
         return relays.Length > 0;
     }
 
-    /// <summary>Drops the pings for other nodes to a member that is gone. Gossip gets a result in any case.</summary>
+    /// <summary>Drops the pings for other nodes to a member that is gone. Link checks stay, because gossip needs their
+    /// result.</summary>
     public void Forget(NodeId target) => _relays.RemoveAll(relay => relay.Target == target && !relay.IsForLink);
 
     /// <summary>Drops all pings for other nodes.</summary>

@@ -1,6 +1,7 @@
 namespace NodeGroups.Protocol.Membership;
 
-/// <summary>The order in which neighbours are probed: each once in a round, shuffled anew for the next.</summary>
+/// <summary>Chooses the next neighbour to probe, in SWIM's randomized round-robin order: each neighbour once per round,
+/// shuffled for every round.</summary>
 internal sealed class ProbeRound(NodeId self, MemberTable table, DeterministicRandom random)
 {
     private NodeId[] _members = [];

@@ -2,12 +2,16 @@ using System.Numerics;
 
 namespace NodeGroups.Protocol.Membership;
 
-/// <summary>Checks whether members answer: one in each probe interval, and any that seems to fail.</summary>
+/// <summary>The failure detector. It probes one member per probe interval, and also any member that seems to have
+/// failed.</summary>
 /// <remarks>
-/// SWIM (Das, Gupta, Motivala 2002) with Lifeguard's nacks and local health (Dadgar, Phillips, Currey 2017): a node
-/// that misses answers, or that others suspect, trusts itself less. It waits longer and probes less often, so that an
-/// overloaded process does not cause even more messages. A refused connection is hard evidence, but of one node only:
-/// the member is suspected when helpers were refused as well, or when there are none.
+/// <para>It implements SWIM (Das, Gupta, Motivala 2002). If a member does not answer a ping, other members, called
+/// helpers, are asked to ping it. If they get no answer either, the member is suspected.</para>
+/// <para>An overloaded node would suspect healthy members, and so cause even more messages. Lifeguard's nacks and local
+/// health (Dadgar, Phillips, Currey 2017) prevent that: a node that misses answers, or that others suspect, waits
+/// longer and probes less often.</para>
+/// <para>A refused connection is hard evidence, but only about one route. It raises a suspicion before the probe ends
+/// only if a helper was refused too, or if no member could help.</para>
 /// </remarks>
 internal sealed class Prober(
     MembershipSettings settings,
@@ -25,13 +29,14 @@ internal sealed class Prober(
     private const int Verifiers = 16;
     private const int MissedLimit = 8;
 
-    /// <summary>The most intervals for a probe that follows a failed one. It outlasts a hitch of the network, and four
-    /// such waves reach 32 members.</summary>
+    /// <summary>The maximum length of a follow-up probe, in probe intervals. It outlasts a brief network outage, and
+    /// four waves of follow-up probes reach 32 members.</summary>
     private const int FollowUpPatience = 3;
 
     private readonly List<Probe> _probes = [];
 
-    /// <summary>The latest probes that their member has so far answered only through a helper.</summary>
+    /// <summary>The latest probes that were answered only through a helper. The direct answer may still
+    /// arrive.</summary>
     private readonly List<(uint Sequence, NodeId Target)> _missed = [];
     private readonly ProbeRelays _relays = new();
     private readonly LateAnswers _late = new(settings);
@@ -43,7 +48,7 @@ internal sealed class Prober(
     /// <summary>Lifeguard's multiplier, from 0, the best, to 8.</summary>
     public int LocalHealth { get; private set; }
 
-    /// <summary>When the last probe started that its member has answered in time.</summary>
+    /// <summary>The start time of the latest probe that was answered directly and in time.</summary>
     public MonotonicTime LastPromptProbe { get; private set; }
 
     /// <summary>When <see cref="Advance"/> has work next.</summary>
@@ -71,17 +76,16 @@ internal sealed class Prober(
     public void Start(MonotonicTime now) =>
         _nextProbe = now + random.NextTimeSpan(TimeSpan.Zero, settings.ProbeInterval * Patience);
 
-    /// <summary>
-    /// Starts to probe as one of many nodes that may have started together, on a machine that is busy with them: local
-    /// health starts at log2 of their number. Each prompt answer halves it.
-    /// </summary>
+    /// <summary>Starts to probe as one of many nodes that may have started together and overloaded their machine. The
+    /// local health multiplier starts at log2 of the number of members, and each timely answer halves it.</summary>
     public void StartAmongMany(MonotonicTime now)
     {
         LocalHealth = Math.Min(LocalHealthLimit, BitOperations.Log2((uint)table.PresentCount));
         Start(now);
     }
 
-    /// <summary>Lowers the local health by log2 of a number of changes that all members have to handle.</summary>
+    /// <summary>Raises the local health multiplier to log2 of the number of changes that all members are about to
+    /// handle.</summary>
     public void ExpectLoad(int changes, MonotonicTime now)
     {
         int expected = Math.Min(LocalHealthLimit, BitOperations.Log2((uint)changes));
@@ -101,7 +105,6 @@ internal sealed class Prober(
         _nextProbe = now;
     }
 
-    /// <summary>Does what is due.</summary>
     public void Advance(IProbeContext context)
     {
         MonotonicTime now = context.Now;
@@ -165,7 +168,7 @@ internal sealed class Prober(
             _missed.RemoveRange(0, Math.Max(0, _missed.Count - MissedLimit));
             if (probe.IsRefused)
             {
-                // Only the link from here is broken: its next refusals are not worth a probe.
+                // Only the link from this node is broken, so its next refusals are not worth a probe.
                 table.HoldProbes(probe.Target.Id, context.Now + settings.ProbeInterval);
             }
 
@@ -187,7 +190,7 @@ internal sealed class Prober(
         }
     }
 
-    /// <summary>Pings a member for another node. Pings no address that is not a member's.</summary>
+    /// <summary>Pings a member for another node. Only present members are pinged.</summary>
     public void Receive(in Peer from, PingRequest message, IProbeContext context)
     {
         if (message.Target == self)
@@ -204,10 +207,10 @@ internal sealed class Prober(
         }
     }
 
-    /// <summary>Finds out whether a member answers without helpers. That makes no member a suspect.</summary>
+    /// <summary>Checks whether a member answers a direct ping. A missing answer raises no suspicion.</summary>
     public void QueryLink(Member member, IProbeContext context) => _relays.StartForLink(member, RelayPatience, context);
 
-    /// <summary>Records that a member's data has arrived, behind which its answer may wait.</summary>
+    /// <summary>Records that data has arrived from a member, whose answer may be queued behind more data.</summary>
     public void OnData(NodeId sender)
     {
         foreach (Probe probe in _probes)
@@ -220,8 +223,8 @@ internal sealed class Prober(
         }
     }
 
-    /// <summary>Returns whether an answer may only be waiting in this process or on a full link, so that a silence is no
-    /// evidence.</summary>
+    /// <summary>Returns whether a silence proves nothing, because the answer may be queued in this process or on a
+    /// saturated link.</summary>
     public bool IsExplained(TimeSpan silence, IProbeContext context) =>
         context.Pace.Explains(silence) || silence < _late.FindAllowance(context.Now);
 
@@ -242,7 +245,7 @@ internal sealed class Prober(
         _relays.Forget(id);
     }
 
-    /// <summary>Lowers this node's trust in itself: it is running, but others suspected it.</summary>
+    /// <summary>Worsens the local health, because others have suspected this node although it is running.</summary>
     public void OnRefuted() => LocalHealth = Math.Min(LocalHealthLimit, LocalHealth + 1);
 
     /// <summary>Probes a member at once because the transport noticed something about it.</summary>
@@ -280,9 +283,10 @@ internal sealed class Prober(
         }
     }
 
-    /// <summary>Probes a member that others suspect: it learns of that, and this node can confirm it.</summary>
-    /// <remarks>Only about sixteen nodes do so, or its neighbours, and none that is busy, so as to flood neither the
-    /// member nor the cluster.</remarks>
+    /// <summary>Probes a member that others suspect. The ping notifies the member of the suspicion, and a failed probe
+    /// confirms the suspicion.</summary>
+    /// <remarks>To avoid flooding the member and the cluster, only about 16 nodes do so, or only the member's
+    /// neighbours in a large cluster. A node with many running probes does not.</remarks>
     public void Verify(Member member, IProbeContext context)
     {
         if (!IsBusy && IsVerifierOf(member))
@@ -291,7 +295,8 @@ internal sealed class Prober(
         }
     }
 
-    /// <summary>Like <see cref="Verify"/>, but also if this node is none of those sixteen.</summary>
+    /// <summary>Probes a suspected member like <see cref="Verify"/>, even if this node is not among the chosen
+    /// nodes.</summary>
     public void VerifyUnlessBusy(Member member, IProbeContext context)
     {
         if (!IsBusy && table.MayProbe(member.Id, context.Now) && Start(member, context) is not null)
@@ -300,8 +305,8 @@ internal sealed class Prober(
         }
     }
 
-    /// <summary>Probes a member that another node has reported dead. A running one learns of that and objects, and the
-    /// machine of a killed one refuses the connection, which confirms the report.</summary>
+    /// <summary>Probes a member that another node has reported dead. A running member learns of the report and refutes
+    /// it. If the process was killed, its machine refuses the connection, which confirms the report.</summary>
     public void VerifyDeath(Member member, IProbeContext context)
     {
         Probe? probe = _probes.Find(one => one.Target.Id == member.Id)
@@ -371,7 +376,8 @@ internal sealed class Prober(
         {
             probe.IsIndirect = true;
 
-            // A late answer can mean overload, which dials would add to. A refusal needs several witnesses.
+            // A late answer can mean overload, which new connections would worsen. A refusal needs several helpers to
+            // confirm it.
             List<Member> helpers = table.IsLarge && !probe.IsRefused
                 ? connected.DrawWithoutDial(settings.IndirectProbes, table, self, probe.Target.Id, random)
                 : connected.Draw(settings.IndirectProbes, table, self, probe.Target.Id, random);
@@ -409,7 +415,8 @@ internal sealed class Prober(
             {
                 _late.OnWaitingBehindData(probe.Target.Id, context.Now);
 
-                // It may also be lost. A steady stream would then postpone this probe for ever, and no other could start.
+                // The answer may also be lost, so ping again. Otherwise a steady stream of data would postpone this
+                // probe forever, and block further probes of the member.
                 context.Send(probe.Target, new Ping(probe.Sequence, context.Piggyback(probe.Target.Id)));
             }
 
@@ -417,8 +424,9 @@ internal sealed class Prober(
             return;
         }
 
-        // A suspicion and its objection cross a full link hundreds of times, and so cause further ones. Therefore half of
-        // the time that every member now has to object passes before it is suspected.
+        // A suspicion and its refutation cross a saturated link hundreds of times, and so cause further suspicions.
+        // During congestion, the probe therefore uses up half of the extended time to refute before it raises a
+        // suspicion.
         if (!probe.IsRefused && probe.Overtime < context.FindCommonPatience() / 2)
         {
             probe.Overtime += settings.ProbeInterval;
@@ -428,9 +436,9 @@ internal sealed class Prober(
 
         LocalHealth = Math.Min(LocalHealthLimit, LocalHealth + probe.Helpers.Count);
 
-        // Silent helpers point to an overload. Each suspicion is work for all members, so among many, false ones would
-        // keep it going. There, the worse health already counts for the probe that has shown it. So it does while
-        // chunks travel, which fill the link of a member that sends this node nothing.
+        // Silent helpers indicate overload. In a large cluster, false suspicions would prolong the overload, because
+        // each is work for all members. There, the worsened local health also extends the current probe. The same
+        // applies while chunks are transferred, which can saturate the link of a member that sends this node nothing.
         bool expectsLoad = table.IsLarge || context.Now < _chunks.TravelUntil;
         if (expectsLoad && probe is { IsRefused: false, Helpers.Count: > 0 } && probe.TryExtend(Patience))
         {
@@ -447,13 +455,15 @@ internal sealed class Prober(
         }
     }
 
-    /// <summary>Probes a silent helper, or else the next member that is not in doubt yet. Many members may have failed
-    /// together, and at the pace of the worsened local health it would take minutes to find them.</summary>
+    /// <summary>
+    /// Probes a helper that did not answer, or else the next member that is neither suspected nor being probed. Many
+    /// members may have failed together, and at the reduced probe rate it would take minutes to find them.
+    /// </summary>
     private void FollowUp(NodeId helper, IProbeContext context)
     {
         Member? member = table.Find(helper);
 
-        // The rest of this round and the next one have every member.
+        // The rest of this round and the next round together contain every member.
         for (int left = 2 * table.PresentCount; left > 0; left--)
         {
             if (member is { Status: MemberStatus.Alive } && !IsProbed(member))

@@ -1,18 +1,20 @@
 namespace NodeGroups.Protocol.Membership;
 
-/// <summary>Merges the member records that other nodes send, and corrects nodes that are mistaken.</summary>
+/// <summary>Merges the member records that other nodes send into the member table. It also refutes suspicions of this
+/// node, and sends corrections to nodes with outdated records.</summary>
 internal sealed class RecordIntake(
     MembershipState state, MemberTransitions transitions, AddressConflicts conflicts, Prober prober)
 {
     private bool _isAccusedInVain;
 
-    /// <summary>This node's incarnation at its last report of its own death, which covers all earlier ones.</summary>
+    /// <summary>This node's incarnation when it last logged that it was declared dead. Reports of a death with a lower
+    /// incarnation are not logged again.</summary>
     private uint _deathsReportedBelow;
 
     /// <summary>Merges the records of a message.</summary>
     /// <param name="from">The sender.</param>
     /// <param name="message">The message.</param>
-    /// <param name="spread">Whether to send changes on to other nodes.</param>
+    /// <param name="spread">Whether to forward changes to other nodes.</param>
     public void Merge(in Peer from, MembershipMessage message, bool spread)
     {
         List<Member> corrections = [];
@@ -33,8 +35,9 @@ internal sealed class RecordIntake(
                     Adopt(from, received, isNew: current is null, spread);
                     if (from.Id == received.Id && received.IsPresent && current is { Status: MemberStatus.Dead })
                     {
-                        // After a pause, it objects to the suspicion that has waited in its socket. It would never
-                        // learn that it was also declared dead, and that nothing was sent to it since.
+                        // After a pause, the member refutes the suspicion that was waiting in its socket. Without this
+                        // correction, it would never learn that it was also declared dead and has been sent nothing
+                        // since.
                         corrections.Add(current);
                     }
 
@@ -72,10 +75,8 @@ internal sealed class RecordIntake(
         state.SendUpdates(from, [.. corrections]);
     }
 
-    /// <summary>
-    /// Corrects a sender that is gone here, or that reported this node gone although this node has objected: sends the
-    /// current record, at most once in each probe interval.
-    /// </summary>
+    /// <summary>Sends the current record to a sender that this node lists as gone, or that has repeated an accusation
+    /// which this node has already refuted. It does so at most once per probe interval.</summary>
     /// <remarks>A node that has left still finishes calls, but it neither probes nor compares tables.</remarks>
     public void Correct(in Peer from, ProtocolMessage message)
     {
@@ -91,14 +92,16 @@ internal sealed class RecordIntake(
         _isAccusedInVain = false;
     }
 
-    /// <summary>Only a few members hear of such a departure first-hand, so they correct everybody who suspects
-    /// it.</summary>
+    /// <summary>In a large cluster, only a few members are notified of a departure directly, so they correct every node
+    /// that suspects the departed member.</summary>
     private bool IsDepartureInLargeCluster(Member? member) =>
         state.Table.IsLarge && member?.Status == MemberStatus.Left;
 
-    /// <summary>Returns whether a probe in a large cluster repeats a suspicion that the member has refuted. Only its
-    /// neighbours verify a suspicion there, so any other node that has missed the objection would suspect it
-    /// for long.</summary>
+    /// <summary>
+    /// Returns whether a probe in a large cluster repeats a suspicion that the member has refuted. Only the member's
+    /// neighbours verify a suspicion there, so another node that missed the refutation would keep suspecting the
+    /// member.
+    /// </summary>
     private bool HasMissedObjection(Member received, Member? current, MembershipMessage message) =>
         state.Table.IsLarge && message is Ping or Ack
         && received.Status == MemberStatus.Suspect && current?.Status == MemberStatus.Alive;
@@ -157,7 +160,7 @@ internal sealed class RecordIntake(
             }
         }
 
-        // A death counts even if this node has already objected to the suspicion before it.
+        // Report a death even if this node has already refuted the suspicion that preceded it.
         if (!accusation.IsPresent && accusation.Incarnation >= _deathsReportedBelow)
         {
             _deathsReportedBelow = state.Self.Incarnation;

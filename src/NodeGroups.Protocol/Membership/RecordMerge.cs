@@ -1,25 +1,27 @@
 namespace NodeGroups.Protocol.Membership;
 
-/// <summary>The way to treat a received member record.</summary>
+/// <summary>What to do with a member record that another node has sent.</summary>
 internal enum MergeDecision
 {
-    /// <summary>Nothing: it is known, or out of date everywhere soon.</summary>
+    /// <summary>Ignore the record. It is already known, or its replacement is already spreading.</summary>
     Ignore,
 
-    /// <summary>Drop it: it cannot be true.</summary>
+    /// <summary>Drop the record, because it cannot be valid.</summary>
     Reject,
 
-    /// <summary>Drop it and query the member: only the member itself may change its record that much.</summary>
+    /// <summary>Drop the record and query the member. Only the member itself may raise its incarnation that
+    /// far.</summary>
     Query,
 
-    /// <summary>Record it.</summary>
+    /// <summary>Store the record.</summary>
     Adopt,
 
-    /// <summary>Send the current record to the sender, which is mistaken.</summary>
+    /// <summary>Send the current record to the sender, whose record is outdated.</summary>
     Correct,
 }
 
-/// <summary>Compares a received record with the current one of the same member.</summary>
+/// <summary>Decides what to do with a received member record, by comparing it with this node's record of the same
+/// member.</summary>
 internal static class RecordMerge
 {
     /// <summary>Decides about a record.</summary>
@@ -45,8 +47,9 @@ internal static class RecordMerge
 
         if (current is null)
         {
-            // The end of an unknown member is news while it spreads, as word of its start may still come. In a table it
-            // is history: if nodes recorded it, each would hand it to the next, and none could ever forget it.
+            // A gossiped tombstone of an unknown member is stored, because the member's join may still arrive. A
+            // tombstone in a table is ignored. Otherwise nodes would keep copying it to each other, and it would never
+            // be pruned.
             return received.IsPresent || message is not Sync ? MergeDecision.Adopt : MergeDecision.Ignore;
         }
 
@@ -59,10 +62,8 @@ internal static class RecordMerge
         !received.Id.IsNone && !received.Address.IsNone && received.Groups.Count <= ProtocolLimits.GroupsPerMember
         && received.Status is >= MemberStatus.Alive and <= MemberStatus.Left;
 
-    /// <summary>
-    /// Returns whether the sender lists a member that is gone, suspects one that has left, or missed an objection.
-    /// Other old records are in transit everywhere, and so is what corrects them.
-    /// </summary>
+    /// <summary>Returns whether the sender lists a member that is gone, suspects a member that has left, or missed a
+    /// refutation. Other outdated records are normal while updates spread, and need no correction.</summary>
     private static bool IsMistake(Member received, Member current, MembershipMessage message) => message is Sync
         ? received.IsPresent && !current.IsPresent
         : current.Status switch

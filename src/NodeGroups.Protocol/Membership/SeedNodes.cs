@@ -1,32 +1,33 @@
 namespace NodeGroups.Protocol.Membership;
 
-/// <summary>
-/// The addresses of the seed nodes, and what dials there have shown: which belong to this node, and which refuse it.
-/// Decides whether and when this node may start a cluster alone.
-/// </summary>
+/// <summary>Tracks the addresses of the seed nodes and the results of dialing them, and decides whether and when this
+/// node may start a cluster alone.</summary>
 /// <remarks>
-/// A node knows its own address in one spelling, so a seed's address can be another name for it. A node that is no seed
-/// never starts alone, nor does one that a seed refuses: that would be a second cluster by mistake. Silence is no
-/// evidence that no cluster runs, so a node that has met it at a name, a source or an address that they list waits for
-/// most of its time to join.
+/// <para>Starting alone while a cluster is running would create a second cluster. So a node never starts alone if it is
+/// not a seed node, or if a seed node rejects it. A timeout does not prove that no cluster is running. If a host name,
+/// a seed source or an address that they list does not respond, the node waits for 80% of its join timeout.</para>
+/// <para>A seed address can be another name for this node, which only a dial reveals.</para>
 /// </remarks>
 internal sealed class SeedNodes(MachineSettings settings)
 {
     /// <summary>The longest time that a seed node waits for another, unless a cluster may be running.</summary>
     public static readonly TimeSpan LongestWait = TimeSpan.FromSeconds(5);
 
-    /// <summary>The number of found seed nodes to contact at a time.</summary>
+    /// <summary>The number of discovered seed nodes to contact at a time.</summary>
     public const int ContactLimit = 3;
 
-    /// <summary>The number of members of a large cluster that keep asking a seed's address at which a member has
-    /// answered. The name may lead to a node of another part later, and each part has so many.</summary>
+    /// <summary>
+    /// The number of members of a large cluster that keep contacting a seed address at which a member has answered. The
+    /// name may later lead to the other side of a partition. Each side has this many such members.
+    /// </summary>
     private const int Watchers = 8;
 
-    /// <summary>The share of its time to join for which a node waits while a cluster may be running. The rest of the
-    /// start needs time, too.</summary>
+    /// <summary>The fraction of the join timeout for which a node waits while a cluster may be running. The remainder
+    /// is left for the rest of startup.</summary>
     private const double ShareInDoubt = 0.8;
 
-    /// <summary>Who answered at the addresses that are no member's own, such as names.</summary>
+    /// <summary>The node that answered at each seed address. It identifies the member behind an alias, such as a host
+    /// name.</summary>
     private readonly Dictionary<NodeAddress, NodeId> _answers = [];
     private readonly List<NodeAddress> _others = OthersIn(settings.Seeds, settings.Address);
     private readonly Dictionary<NodeAddress, SeedState> _states = [];
@@ -42,8 +43,8 @@ internal sealed class SeedNodes(MachineSettings settings)
     /// <summary>What the look-ups and dials together say about a running cluster.</summary>
     private enum Finding
     {
-        /// <summary>Nothing points to one. A configured IP address may be silent: it is given before its machine
-        /// runs.</summary>
+        /// <summary>Nothing indicates a running cluster. A configured IP address may be silent, because it can be
+        /// configured before its machine runs.</summary>
         NoCluster,
 
         /// <summary>A name or source has not answered, or lists an address at which a node may run.</summary>
@@ -77,20 +78,20 @@ internal sealed class SeedNodes(MachineSettings settings)
         _dueInDoubt = now + (settings.JoinTimeout * ShareInDoubt);
     }
 
-    /// <summary>Records what the names and sources have answered.</summary>
+    /// <summary>Records the result of looking up the host names and sources of seed nodes.</summary>
     public void OnLookUp(ReportSeedLookUp lookUp)
     {
         _lookUp = lookUp;
         _finding = Judge();
     }
 
-    /// <summary>Ends the wait for an answer, as none can come.</summary>
+    /// <summary>Ends the wait for a seed node, because no seed node can answer.</summary>
     public void EndWait(MonotonicTime now) => _due = now;
 
-    /// <summary>Waits anew for an answer, from some time on.</summary>
+    /// <summary>Restarts the wait for a seed node at the given time.</summary>
     public void PostponeLoneStart(MonotonicTime from) => _due = MonotonicTime.Max(_due, from + _wait);
 
-    /// <summary>Waits anew if the answer of a seed node may only be waiting in this process.</summary>
+    /// <summary>Restarts the wait if this process is lagging, and may not have read a seed node's answer yet.</summary>
     public void PostponeIfLate(OwnPace pace, MonotonicTime now)
     {
         if (pace.Explains(_wait) && _others.Exists(MayHaveNode))
@@ -99,7 +100,8 @@ internal sealed class SeedNodes(MachineSettings settings)
         }
     }
 
-    /// <summary>Waits anew after this process was suspended, as it could neither dial nor read an answer.</summary>
+    /// <summary>Restarts the wait after this process was suspended, because it could neither dial nor read an
+    /// answer.</summary>
     public void OnSuspended(MonotonicTime now) =>
         _due = MonotonicTime.Max(_due, MonotonicTime.Min(now + _wait, _dueInDoubt));
 
@@ -120,7 +122,7 @@ internal sealed class SeedNodes(MachineSettings settings)
         {
             _areFound = true;
 
-            // A seed node that has waited for this answer must still start within its time to join.
+            // A seed node that has waited for this lookup must still start within its join timeout.
             _due = _isSeed ? MonotonicTime.Min(now + _wait, _dueInDoubt) : now + _wait;
         }
 
@@ -128,10 +130,10 @@ internal sealed class SeedNodes(MachineSettings settings)
         _isSeed |= seeds.Contains(settings.Address);
     }
 
-    /// <summary>Finds the place of an address in <see cref="Others"/>; negative if it has none.</summary>
+    /// <summary>Returns the index of an address in <see cref="Others"/>, or -1.</summary>
     public int IndexOf(NodeAddress address) => _others.IndexOf(address);
 
-    /// <summary>Records which node has answered at the address with a place.</summary>
+    /// <summary>Records which node has answered at the address with the given index.</summary>
     public void OnAnswered(int index, NodeId node)
     {
         if (index < _others.Count)
@@ -140,8 +142,8 @@ internal sealed class SeedNodes(MachineSettings settings)
         }
     }
 
-    /// <summary>Returns the seed nodes to contact now: those that are no members, and of found ones the next
-    /// few.</summary>
+    /// <summary>Returns the seed nodes to contact now: those that are not members, limited by
+    /// <see cref="TakeFew"/>.</summary>
     public List<NodeAddress> Take(MemberTable table)
     {
         List<NodeAddress> missing = _others.FindAll(seed => table.FindPresent(seed) is null && !IsLeftToOthers(seed));
@@ -151,7 +153,8 @@ internal sealed class SeedNodes(MachineSettings settings)
             table.IsLarge && table.Present[Watchers - 1].Id < settings.Id && IsPresent(seed, table);
     }
 
-    /// <summary>Returns the given seed nodes, or the next few of them if they are found ones.</summary>
+    /// <summary>Returns all given addresses, or the next few in round-robin order if the seed nodes were discovered
+    /// rather than configured.</summary>
     public List<NodeAddress> TakeFew(List<NodeAddress> missing, int count = ContactLimit)
     {
         if (!_areFound || missing.Count <= count)
@@ -170,7 +173,8 @@ internal sealed class SeedNodes(MachineSettings settings)
     /// <summary>Returns whether this node or another present member is a seed node.</summary>
     public bool IsAnyPresent(MemberTable table) => _isSeed || _others.Exists(seed => IsPresent(seed, table));
 
-    /// <summary>Finds the addresses at which neither a member is known, nor a node that refuses this one.</summary>
+    /// <summary>Finds the seed addresses that lead to neither a present member, nor this node, nor a node that rejects
+    /// this node.</summary>
     public List<NodeAddress> FindAbsent(MemberTable table) =>
         _others.FindAll(seed => !IsPresent(seed, table) && StateOf(seed) is not (SeedState.Refusing or SeedState.Own));
 
@@ -186,7 +190,8 @@ internal sealed class SeedNodes(MachineSettings settings)
         _finding = Judge();
         if (signal == PeerSignal.Self)
         {
-            // A node that is told to be a seed may have the address of a load balancer, which leads to others, too.
+            // A node that is configured as a seed node may be behind a load balancer, whose address also leads to other
+            // nodes.
             bool isUnique = IsUnique(address.Host) && !settings.IsSeed;
             if (!_isSeed && !isUnique)
             {
@@ -224,7 +229,7 @@ internal sealed class SeedNodes(MachineSettings settings)
 
         return _lookUp.IsComplete && !_lookUp.Listed.Any(MayHaveNode) ? Finding.NoCluster : Finding.InDoubt;
 
-        // An address that a node has listed proves nothing: its port may have gone to any other program.
+        // A rejection at a self-registered address proves nothing, because any other program may have the port by now.
         bool IsTrusted(NodeAddress seed) => settings.Listing == SeedListing.None || settings.Seeds.Contains(seed);
     }
 

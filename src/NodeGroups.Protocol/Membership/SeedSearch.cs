@@ -1,12 +1,16 @@
 namespace NodeGroups.Protocol.Membership;
 
-/// <summary>Decides when a member contacts absent seed nodes. A new process at such an address may know no running
-/// member, so it has to be found during its <see cref="ListeningPhase"/>.</summary>
-/// <remarks>All members share the search while a restart is likely. After that, one continues it, and only while no
-/// seed node is present through which the new process could join.</remarks>
+/// <summary>Decides when a running member contacts the addresses of absent seed nodes. A restarted seed node may know
+/// no running member, so the cluster has to find it during its <see cref="ListeningPhase"/>.</summary>
+/// <remarks>
+/// For five minutes after a seed node has gone, a restart is likely, and all members share the search. After that, only
+/// the member with the smallest ID searches, and only while no seed node is present through which the new process could
+/// join.
+/// </remarks>
 internal sealed class SeedSearch(MachineSettings settings, SeedNodes seeds, DeterministicRandom random)
 {
-    /// <summary>The number of members that search at the full rate. More than these share their attempts.</summary>
+    /// <summary>The number of members that search at the full rate. In a larger cluster, each member searches less
+    /// often.</summary>
     private const int Searchers = 8;
 
     private static readonly TimeSpan s_restartTime = TimeSpan.FromMinutes(5);
@@ -16,7 +20,8 @@ internal sealed class SeedSearch(MachineSettings settings, SeedNodes seeds, Dete
     /// <summary>When the next attempt is due.</summary>
     public MonotonicTime NextAttempt { get; private set; } = MonotonicTime.Never;
 
-    /// <summary>Handles the end of a member, which may have been a seed node or the one that searched.</summary>
+    /// <summary>Handles a member that has died or left. It may have been a seed node, or the member that was
+    /// searching.</summary>
     public void OnGone(Member member, MemberTable table, MonotonicTime now)
     {
         if (seeds.Contains(member))
@@ -32,7 +37,7 @@ internal sealed class SeedSearch(MachineSettings settings, SeedNodes seeds, Dete
     {
         if (NextAttempt.IsNever && FindSought(table, now).Count > 0)
         {
-            // All members learn of an end at once, and must not pause at the same times.
+            // All members learn of a departure at once, so a random delay spreads their attempts.
             NextAttempt = now + (Pause(table, now) * random.NextDouble());
         }
     }

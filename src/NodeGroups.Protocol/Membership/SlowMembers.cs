@@ -2,38 +2,41 @@ using System.Numerics;
 
 namespace NodeGroups.Protocol.Membership;
 
-/// <summary>Judges which members still answer, but late. Whoever has a choice takes them last.</summary>
+/// <summary>Detects the members that still answer, but late, so that code with a choice of members can use them
+/// last.</summary>
 /// <remarks>
-/// <para>A member is slow if it says so, or if several of its recent probes took much longer than its best one of the last
-/// minutes, while those of the others did not. So a distant member is not slow, and neither is one whose handlers take long.</para>
-/// <para>This is a local opinion and only a preference: no guarantee may depend on it.</para>
+/// <para>A member is slow if it reports so itself, or if several of its recent probes took much longer than its best
+/// round trip of the last minutes while the probes of other members did not. So neither distance nor slow handlers make
+/// a member slow.</para>
+/// <para>The result is a local estimate and only a preference. No guarantee may depend on it.</para>
 /// </remarks>
 internal sealed class SlowMembers(MembershipState state)
 {
-    /// <summary>So many of the last eight probes must be late. Two would also happen on a network that loses a few
-    /// packets.</summary>
+    /// <summary>How many of the last eight probes must be late. Two late probes would also occur on a network that
+    /// loses a few packets.</summary>
     private const int LateProbes = 3;
 
-    /// <summary>A member stays slow for at least so many probe intervals. It seems prompt as soon as it gets no work,
-    /// and must not get all of it back at once.</summary>
+    /// <summary>The minimum time for which a member stays slow, in probe intervals. A slow member seems responsive as
+    /// soon as it gets no work, and must not get all its work back at once.</summary>
     private const int ProbationIntervals = 15;
 
     private static readonly TimeSpan s_margin = TimeSpan.FromMilliseconds(40);
 
-    /// <summary>A delay that no probe has undercut in a whole period is distance, as on a backup line. A member whose process
-    /// is the cause reports that itself.</summary>
+    /// <summary>
+    /// The period after which the best round trip is measured anew. A delay that lasts a whole period counts as
+    /// distance, as on a backup line. If the member's process is the cause, the member reports that itself.
+    /// </summary>
     private static readonly TimeSpan s_period = TimeSpan.FromMinutes(2);
 
     private readonly Dictionary<NodeId, History> _histories = [];
 
-    /// <summary>The members with evidence against them, in its order.</summary>
+    /// <summary>The members with evidence of slowness, in the order in which the evidence arrived.</summary>
     private readonly List<NodeId> _accused = [];
 
     /// <summary>The slow members. Immutable, and replaced only when they change. Other threads may read a slightly old
     /// value.</summary>
     public NodeId[] Current { get; private set; } = [];
 
-    /// <summary>The number of members with a history.</summary>
     public int Count => _histories.Count;
 
     private int ProbedCount => state.Table.NeighboursOf(state.Self.Id).Length;
@@ -49,7 +52,7 @@ internal sealed class SlowMembers(MembershipState state)
     /// <param name="roundTrip">The time until its own answer; null if none came.</param>
     public void OnProbed(NodeId member, TimeSpan? roundTrip)
     {
-        // To a late node, all answers seem late.
+        // If this process is lagging, all answers seem late.
         if (state.Pace == default)
         {
             Record(member, roundTrip);
@@ -58,28 +61,28 @@ internal sealed class SlowMembers(MembershipState state)
         Update();
     }
 
-    /// <summary>Records that a member finds its own process slow. A node that has not known it in better times could
-    /// not tell that from distance.</summary>
+    /// <summary>Records that a member reports its own process as slow. Without the report, a node that never saw the
+    /// member responsive would mistake the delay for distance.</summary>
     public void OnReport(NodeId member)
     {
         // A slow node has no reason to prefer itself, and probably shares its machine or its load with the member.
         if (!state.Pace.IsSlow && state.Table.Find(member) is { IsPresent: true })
         {
-            // Many a process is busy once, while it compiles its code. A probation would leave the load of a whole deployment
-            // to the last old instance.
+            // Many processes are busy once, while they compile their code. A probation for that first report would
+            // leave the load of a whole deployment to the last old instance.
             Accuse(member, probation: IsFirstSpell(member) ? 0 : ProbationIntervals);
             Update();
         }
     }
 
-    /// <summary>Records that a member is back after it was declared dead. It has yet to show that it is prompt.</summary>
+    /// <summary>Records that a member is back after it was declared dead. It counts as slow for the probation
+    /// period.</summary>
     public void OnReturned(NodeId member)
     {
         Accuse(member, ProbationIntervals);
         Update();
     }
 
-    /// <summary>Records that a member has died or left.</summary>
     public void OnGone(NodeId member)
     {
         _accused.Remove(member);
@@ -87,7 +90,7 @@ internal sealed class SlowMembers(MembershipState state)
         Update();
     }
 
-    /// <summary>Drops the histories of members that a full table has dropped.</summary>
+    /// <summary>Drops the histories of members that are no longer in the member table.</summary>
     public void Forget()
     {
         _accused.RemoveAll(member => state.Table.Find(member) is null);
@@ -117,8 +120,8 @@ internal sealed class SlowMembers(MembershipState state)
         }
     }
 
-    /// <summary>Returns the lower median of the other members' excess. Behind its own full link, this node sees all
-    /// answers late, and must not pick some of them to blame.</summary>
+    /// <summary>Returns the lower median of the other members' excess delay. If this node's own link is saturated, all
+    /// answers are late, and no single member is to blame.</summary>
     private TimeSpan FindUsualExcess(NodeId except)
     {
         TimeSpan[] others =
@@ -179,7 +182,8 @@ internal sealed class SlowMembers(MembershipState state)
         /// <summary>The shortest round trip of this period and the one before; null before the first.</summary>
         public TimeSpan? Best { get; private set; }
 
-        /// <summary>By how much recent round trips have exceeded the best. Each prompt one halves it.</summary>
+        /// <summary>How much recent round trips have exceeded the best round trip. Each timely answer halves the
+        /// value.</summary>
         public TimeSpan Excess { get; set; }
 
         /// <summary>A bit for each of the last eight probes, set if it was late.</summary>

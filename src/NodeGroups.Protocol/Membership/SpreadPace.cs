@@ -1,9 +1,7 @@
 namespace NodeGroups.Protocol.Membership;
 
-/// <summary>
-/// Limits how often member changes are sent: soon after each other when there are few, more rarely while they continue,
-/// so that many share a message.
-/// </summary>
+/// <summary>Limits the rate of messages with member updates. A few updates are sent quickly, and a steady stream less
+/// often, so that many updates share a message.</summary>
 /// <remarks>
 /// A token bucket, computed as the time at which it would be full again (the generic cell rate algorithm of ITU-T
 /// I.371). A single change needs fewer messages than the bucket holds, so it is never delayed.
@@ -22,14 +20,14 @@ internal sealed class SpreadPace(TimeSpan interval)
     /// <summary>When the next message may be sent.</summary>
     public MonotonicTime Next { get; private set; } = MonotonicTime.Zero;
 
-    /// <summary>Counts a message.</summary>
+    /// <summary>Records that a message was sent.</summary>
     /// <param name="now">The present time.</param>
-    /// <param name="localHealth">0 for a healthy node; each step lengthens the pauses by their length.</param>
+    /// <param name="localHealth">0 for a healthy node. The delays are multiplied by this value plus one.</param>
     public void OnSent(MonotonicTime now, int localHealth) =>
         Fill(now, _sustained * (1 + localHealth), interval * (1 + localHealth));
 
-    /// <summary>Counts a message that its receiver awaits: others may follow at once while the bucket holds
-    /// any.</summary>
+    /// <summary>Records a message that its receiver is waiting for. The next message may follow at once if the bucket
+    /// has tokens left.</summary>
     public void OnAwaitedSent(MonotonicTime now) => Fill(now, _sustained, TimeSpan.Zero);
 
     private void Fill(MonotonicTime now, TimeSpan cost, TimeSpan pause)

@@ -1,14 +1,15 @@
 namespace NodeGroups.Protocol.Membership;
 
 /// <summary>
-/// The first phase of a node that starts among many: until another node introduces it, or a time limit ends, it
-/// exchanges member records only with its sponsor, the node through which it joined.
+/// The quiet first phase of a node that starts together with many others, such as a child process. The node exchanges
+/// member records only with its sponsor, the node through which it joined, until it is introduced to the other members
+/// or a timeout expires.
 /// </summary>
 internal sealed class StartupPhase(TimeSpan limit)
 {
     private Peer? _sponsor;
 
-    /// <summary>Whether the phase lasts, before or after joining.</summary>
+    /// <summary>Whether the phase is active. It starts before the node has joined.</summary>
     public bool IsAwaitingIntroduction => !Deadline.IsNever;
 
     /// <summary>The node through which this one joined; null once the phase is over.</summary>
@@ -23,6 +24,5 @@ internal sealed class StartupPhase(TimeSpan limit)
     /// <summary>Records through which node this one joined.</summary>
     public void OnJoined(in Peer sponsor) => _sponsor = sponsor;
 
-    /// <summary>Ends the phase.</summary>
     public void End() => Deadline = MonotonicTime.Never;
 }

@@ -2,13 +2,15 @@ using NodeGroups.Protocol.Calls;
 
 namespace NodeGroups.Protocol.Membership;
 
-/// <summary>The members under suspicion, and when each suspicion ends.</summary>
+/// <summary>Tracks the suspected members, and the deadline by which each must refute its suspicion to avoid being
+/// declared dead.</summary>
 /// <remarks>
-/// SWIM's suspicion time, which independent confirmations shorten as in Lifeguard (Dadgar, Phillips, Currey 2017): from
-/// twice the configured time down to that time, by ln(c + 1) / ln(k + 1). So a member always has the configured time to
-/// object, and longer if only one node suspects it. A confirmation is a helper's own failed probe (a nack), never a
-/// forwarded record, because a record does not name the accuser. Refused connections seen here and by enough helpers
-/// shorten it to <see cref="MembershipSettings.ConfirmedSuspicionTimeout"/>.
+/// <para>A single node can be wrong, so confirmations shorten SWIM's suspicion timeout, as in Lifeguard (Dadgar,
+/// Phillips, Currey 2017). With c of k expected confirmations, the timeout is the configured time multiplied by 2 -
+/// ln(c + 1) / ln(k + 1). For k = 3, the factor is 2 without a confirmation, 1.5 with one, and 1 with three.</para>
+/// <para>A confirmation is a helper's own failed ping (a nack). A forwarded record does not count, because it does not
+/// name the accuser. If the member has refused connections from this node and from enough helpers, the timeout drops to
+/// <see cref="MembershipSettings.ConfirmedSuspicionTimeout"/>.</para>
 /// </remarks>
 internal sealed class SuspicionTracker(MembershipSettings settings)
 {
@@ -18,13 +20,12 @@ internal sealed class SuspicionTracker(MembershipSettings settings)
     private readonly DeadlineHeap<Suspicion> _deadlines = new();
     private long _order;
 
-    /// <summary>The number of members under suspicion.</summary>
     public int Count => _suspicions.Count;
 
     /// <summary>When the next suspicion ends.</summary>
     public MonotonicTime NextDeadline => _deadlines.Next;
 
-    /// <summary>Gets the time that a silent member always has to object.</summary>
+    /// <summary>Gets the minimum time that a silent member has to refute a suspicion.</summary>
     public TimeSpan ConfiguredTimeout(int members) =>
         settings.ProbeInterval * (settings.SuspicionMultiplier * Math.Max(1, Math.Log10(Math.Max(1, members))));
 
@@ -56,8 +57,10 @@ internal sealed class SuspicionTracker(MembershipSettings settings)
         }
     }
 
-    /// <summary>Returns whether a member has been under suspicion for half of the configured time. The whole time
-    /// would not do, because the node that ends a suspicion first has also started it first.</summary>
+    /// <summary>
+    /// Returns whether a member has been suspected for half the configured time. Requiring the whole time would reject
+    /// valid reports of a death, because the reporting node started its suspicion earlier than this node.
+    /// </summary>
     public bool IsHalfOver(NodeId id, int members, MonotonicTime now) =>
         Find(id) is { } suspicion && now - suspicion.Started >= ConfiguredTimeout(members) / 2;
 
@@ -84,8 +87,8 @@ internal sealed class SuspicionTracker(MembershipSettings settings)
     /// <summary>Counts the <see cref="Probe.Overtime"/> of the probe that has raised a suspicion as part of its silence.</summary>
     public void SetOvertime(NodeId id, TimeSpan overtime) => Find(id)?.Overtime = overtime;
 
-    /// <summary>Restarts all suspicions as hearsay: this process was suspended, and may have missed objections. So only
-    /// a new probe can end one with a death.</summary>
+    /// <summary>Restarts all suspicions as unconfirmed, because this process was suspended and may have missed
+    /// refutations. A suspicion then leads to a death only after a new probe has failed.</summary>
     public void OnSuspended(MonotonicTime now, int members)
     {
         foreach (Suspicion suspicion in _suspicions.Values)
@@ -107,7 +110,6 @@ internal sealed class SuspicionTracker(MembershipSettings settings)
         }
     }
 
-    /// <summary>Ends a suspicion.</summary>
     public void Remove(NodeId id)
     {
         if (_suspicions.Remove(id, out Suspicion? suspicion))
@@ -119,13 +121,13 @@ internal sealed class SuspicionTracker(MembershipSettings settings)
     /// <summary>Returns whether a member is under suspicion, although no probe of this node has failed.</summary>
     public bool IsHearsay(NodeId id) => Find(id) is { IsHearsay: true };
 
-    /// <summary>Returns for how long a member has not objected; null if its port is closed, so that no delay explains
-    /// that.</summary>
+    /// <summary>Returns how long a suspected member has been silent. Returns null if the member is not suspected, or if
+    /// its port is closed, which no delay can explain.</summary>
     public TimeSpan? FindSilence(NodeId id, MonotonicTime now) =>
         Find(id) is { IsRefused: false } suspicion ? now - suspicion.Started + suspicion.Overtime : null;
 
-    /// <summary>Takes the suspicions whose time is over, in the order of their start. One that is not removed is due
-    /// again after a probe interval.</summary>
+    /// <summary>Takes the expired suspicions, in the order in which they started. A suspicion that is not removed
+    /// expires again after a probe interval.</summary>
     public IEnumerable<NodeId> TakeExpired(MonotonicTime now)
     {
         List<Suspicion> expired = [];
@@ -161,7 +163,7 @@ internal sealed class SuspicionTracker(MembershipSettings settings)
 
         public bool IsHearsay { get; set; } = true;
 
-        /// <summary>Whether refused connections have shortened it.</summary>
+        /// <summary>Whether refused connections have shortened the suspicion.</summary>
         public bool IsRefused { get; set; }
     }
 }

@@ -1,9 +1,7 @@
 namespace NodeGroups.Protocol.Membership;
 
-/// <summary>
-/// Limits how many table requests are answered per interval, so that a seed node has time for its probes while many
-/// nodes join. The others wait in order.
-/// </summary>
+/// <summary>Limits how many requests for the member table are answered per interval, so that a seed node has time for
+/// its probes while many nodes join. Further requests are queued.</summary>
 internal sealed class SyncServer(MembershipSettings settings)
 {
     /// <summary>The maximum number of waiting requests. Further ones are dropped, and their senders repeat

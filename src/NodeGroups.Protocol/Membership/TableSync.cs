@@ -1,6 +1,7 @@
 namespace NodeGroups.Protocol.Membership;
 
-/// <summary>Compares whole member tables with other nodes: to join, to find lost members, and regularly.</summary>
+/// <summary>Exchanges whole member tables with other nodes (push-pull anti-entropy): to join the cluster, to reunite
+/// with lost members, and periodically to repair missed updates.</summary>
 /// <remarks>In a large cluster, a regular comparison starts with a hash, and ends there if the tables are
 /// equal.</remarks>
 internal sealed class TableSync(MembershipState state, Joiner joiner, StartupPhase startup, ForeignNodes foreign)
@@ -8,11 +9,12 @@ internal sealed class TableSync(MembershipState state, Joiner joiner, StartupPha
     /// <summary>The sequence of a ping that finds out who listens at an address; probes count up from 1.</summary>
     private const uint Discovery = uint.MaxValue;
 
-    /// <summary>The number of sequences below <see cref="Discovery"/> that stand for seed nodes, by their place in the
-    /// list. An answer does not tell which address it came from.</summary>
+    /// <summary>How many sequence numbers below <see cref="Discovery"/> encode an index in the list of seed nodes. An
+    /// answer does not otherwise show which address was dialed.</summary>
     private const uint SeedSequences = 1 << 16;
 
-    /// <summary>The shortest time between two comparisons, for each member: their cost grows with the table.</summary>
+    /// <summary>The minimum time between two comparisons, per member, because their cost grows with the
+    /// table.</summary>
     private static readonly TimeSpan s_pausePerMember = TimeSpan.FromMilliseconds(5);
 
     private readonly SyncServer _server = new(state.Settings);
@@ -25,7 +27,7 @@ internal sealed class TableSync(MembershipState state, Joiner joiner, StartupPha
     public MonotonicTime NextDeadline => MonotonicTime.Min(
         MonotonicTime.Min(_next, _server.NextDeadline), MonotonicTime.Min(joiner.NextAttempt, joiner.LoneStart));
 
-    /// <summary>Returns whether a message is the ping of <see cref="Discover"/> or its answer, and so no
+    /// <summary>Returns whether a message is the ping of <see cref="Discover"/> or its answer, rather than part of a
     /// probe.</summary>
     public static bool IsDiscovery(MembershipMessage message) =>
         message is Ping { Sequence: >= Discovery - SeedSequences } or Ack { Sequence: >= Discovery - SeedSequences };
@@ -43,7 +45,7 @@ internal sealed class TableSync(MembershipState state, Joiner joiner, StartupPha
         ContactMissing();
     }
 
-    /// <summary>Contacts, answers and compares what is due.</summary>
+    /// <summary>Performs the contacts, replies and comparisons that are due.</summary>
     public void Advance()
     {
         ContactMissing();
@@ -75,8 +77,8 @@ internal sealed class TableSync(MembershipState state, Joiner joiner, StartupPha
     }
 
     /// <summary>Plans the next comparison.</summary>
-    /// <param name="isSoon">Whether a change is likely. Nodes that join together learn of each other only in
-    /// part from the seed node, and no node spreads to them what the others know already.</param>
+    /// <param name="isSoon">Whether the tables probably differ. Nodes that join together learn of only some of each
+    /// other from the seed node, and nobody gossips what the other members already know.</param>
     public void Schedule(bool isSoon)
     {
         MembershipSettings settings = state.Settings;
@@ -88,8 +90,8 @@ internal sealed class TableSync(MembershipState state, Joiner joiner, StartupPha
         _next = state.Now + state.Random.NextTimeSpan(_pause * 0.75, _pause * 1.25);
     }
 
-    /// <summary>Plans a comparison after a silence. Members answer once in each probe interval, so this node was cut
-    /// off or suspended, and may have missed what the others spread only for a moment.</summary>
+    /// <summary>Records a membership message, and schedules a comparison if it ends a silence. Messages normally arrive
+    /// in every probe interval, so this node was partitioned or suspended, and may have missed updates.</summary>
     public void OnMessage()
     {
         bool wasSilent = state.Now - _lastMessage > state.Settings.ProbeInterval * 2;
@@ -100,8 +102,8 @@ internal sealed class TableSync(MembershipState state, Joiner joiner, StartupPha
         }
     }
 
-    /// <summary>Answers a node that has sent its whole table. With it this node has joined, too, unless it awaits its
-    /// introduction.</summary>
+    /// <summary>Answers a node that has sent its whole table. Receiving the table also completes this node's join,
+    /// unless this node is awaiting its introduction.</summary>
     public void OnRequest(in Peer from)
     {
         if (!startup.IsAwaitingIntroduction && joiner.Complete(state.Now))
@@ -115,8 +117,8 @@ internal sealed class TableSync(MembershipState state, Joiner joiner, StartupPha
         }
     }
 
-    /// <summary>Starts to compare whole tables if a hash differs. A busy node does not, and the sender repeats it
-    /// later.</summary>
+    /// <summary>Starts to compare whole tables if a received hash differs. A busy node ignores the hash, and the sender
+    /// tries again later.</summary>
     public void Receive(in Peer from, TableHash message)
     {
         if (message.Hash != state.Table.Hash && _server.TryServeAtOnce(state.Now))
@@ -143,7 +145,8 @@ internal sealed class TableSync(MembershipState state, Joiner joiner, StartupPha
         }
     }
 
-    /// <summary>Finds out who listens at an address: that node may know others that none here knows.</summary>
+    /// <summary>Pings an address to find out which node listens there. That node may know members that this cluster
+    /// does not.</summary>
     public void Discover(NodeAddress address)
     {
         int seed = joiner.Seeds.IndexOf(address);
@@ -151,8 +154,8 @@ internal sealed class TableSync(MembershipState state, Joiner joiner, StartupPha
         state.Send(new Peer(NodeId.None, address), new Ping(sequence, []));
     }
 
-    /// <summary>Like <see cref="Discover"/>, for an address that may have been a member's. Unless it is a seed
-    /// node's, another cluster may have it now.</summary>
+    /// <summary>Pings a possible former member's address like <see cref="Discover"/>. Unless it is a seed address,
+    /// another cluster may use it by now, so a sample of this cluster is sent first.</summary>
     public void Search(NodeAddress address)
     {
         if (joiner.Seeds.IndexOf(address) < 0)
@@ -167,8 +170,8 @@ internal sealed class TableSync(MembershipState state, Joiner joiner, StartupPha
     public bool IsForeignSearch(NodeId sender, MembershipMessage message) =>
         message is Ping { Sequence: Discovery } && foreign.TakeSearcher(sender);
 
-    /// <summary>Returns whether an answer is one to <see cref="Discover"/>; if so, compares tables with an unknown
-    /// node.</summary>
+    /// <summary>Returns whether a message answers <see cref="Discover"/>. If its sender is not a present member, this
+    /// node sends it the table.</summary>
     public bool OnDiscovered(in Peer node, Ack message)
     {
         if (!IsDiscovery(message))
@@ -201,7 +204,7 @@ internal sealed class TableSync(MembershipState state, Joiner joiner, StartupPha
         }
     }
 
-    /// <summary>Returns once that this node has joined.</summary>
+    /// <summary>Returns true once, after this node has joined.</summary>
     public bool TakeJoined()
     {
         bool hasJoined = _hasNewlyJoined;
@@ -226,8 +229,10 @@ internal sealed class TableSync(MembershipState state, Joiner joiner, StartupPha
         }
     }
 
-    /// <summary>Draws a near peer, or else a neighbour; but a connected member while there are few, as after joining.
-    /// That opens no connection while many nodes join.</summary>
+    /// <summary>
+    /// Draws the partner for a comparison: a recently probed peer, or else a neighbour. While few peers are connected,
+    /// as after joining, it draws one of them, so that no connections are opened while many nodes join.
+    /// </summary>
     private Peer? DrawPartner()
     {
         Member? connected = state.Connected is { Count: < ConnectedPeers.Enough } or { Near.AreEnough: true }
@@ -262,7 +267,8 @@ internal sealed class TableSync(MembershipState state, Joiner joiner, StartupPha
         {
             if (joiner.HasJoined)
             {
-                // A member may listen there, as seed nodes are often given by name: it needs no table again and again.
+                // A known member may listen there, because seed nodes are often given by name. So send a ping, not the
+                // table.
                 Search(address);
                 continue;
             }
@@ -272,15 +278,16 @@ internal sealed class TableSync(MembershipState state, Joiner joiner, StartupPha
         }
     }
 
-    /// <summary>Sends the records of all present members, this node's first, and of those that have just left. A
-    /// receiver that still lists another member that is gone reveals it with its own table, and is corrected
-    /// then.</summary>
+    /// <summary>
+    /// Sends this node's record, the records of recently departed members, and those of all present members. A receiver
+    /// that still lists another departed member reveals that in its own table, and is then corrected.
+    /// </summary>
     private void SendTable(in Peer to, bool isRequest) => state.Send(
         to,
         [
             state.Self,
 
-            // Departures that it only knows from a table are not handed on, or no node could ever forget them.
+            // Departures that are known only from a table are not forwarded, or they would never be pruned.
             .. state.Table.FindRecentlyLeft(state.Now).Where(left => left.WasPresent).Select(left => left.Member),
             .. state.Table.Present.Where(member => member.Id != state.Self.Id),
         ],

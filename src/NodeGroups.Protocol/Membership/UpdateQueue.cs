@@ -1,7 +1,7 @@
 namespace NodeGroups.Protocol.Membership;
 
-/// <summary>The member changes to spread: the latest of each member, ordered by times sent, then newest
-/// first.</summary>
+/// <summary>The queue of member updates to gossip. It holds the latest update of each member. The updates that were
+/// sent least often come first, and among those the newest.</summary>
 internal sealed class UpdateQueue
 {
     /// <summary>The maximum number of records in a message.</summary>
@@ -14,7 +14,6 @@ internal sealed class UpdateQueue
     private readonly Dictionary<NodeId, Item> _byId = [];
     private long _order;
 
-    /// <summary>The number of changes.</summary>
     public int Count => _items.Count;
 
     /// <summary>Returns whether a change has been sent fewer than a number of times.</summary>
@@ -37,7 +36,8 @@ internal sealed class UpdateQueue
     /// <remarks>Records sent often enough leave the queue. The first record is taken whatever its size.</remarks>
     /// <param name="receivers">The number of receivers.</param>
     /// <param name="sendLimit">How often to send each change in total.</param>
-    /// <param name="beside">A record that the message carries anyway, or null; the others must fit beside it.</param>
+    /// <param name="beside">A record that the message carries anyway, or null. Its size counts toward the
+    /// limit.</param>
     /// <param name="fewerThan">Takes only changes that have been sent fewer times.</param>
     public Member[] Take(int receivers, int sendLimit, Member? beside = null, int fewerThan = int.MaxValue)
     {
@@ -93,7 +93,7 @@ internal sealed class UpdateQueue
         });
     }
 
-    /// <summary>A change. Its sort key changes only while it is in no set.</summary>
+    /// <summary>A queued update. Its sort key may change only while it is outside the sorted set.</summary>
     private sealed class Item(Member member, long order)
     {
         public Member Member { get; } = member;

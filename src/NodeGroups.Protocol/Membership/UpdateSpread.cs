@@ -2,20 +2,23 @@ using NodeGroups.Gossip;
 
 namespace NodeGroups.Protocol.Membership;
 
-/// <summary>Spreads member changes: in messages of their own, and with probes.</summary>
-/// <remarks>In a large cluster, a change goes to all near peers in one step. Its other sends travel with
-/// probes. So every member gets it eight times, which is too much when hundreds join at once. A seed node that admits
-/// many therefore sends its changes to every member, and that <see cref="Announcement"/> ends their gossip. If the seed
-/// node fails, the gossip simply continues.</remarks>
+/// <summary>Gossips member updates, such as joins, suspicions and departures, in dedicated messages and piggybacked on
+/// probes.</summary>
+/// <remarks>
+/// In a large cluster, an update goes to about eight recently probed peers at once, and its remaining sends are
+/// piggybacked. Every member thus receives it eight times, which is too much when hundreds of nodes join at once. A
+/// seed node that admits many nodes therefore sends its updates directly to every member, and this
+/// <see cref="Announcement"/> ends their gossip. If the seed node fails, the gossip continues.
+/// </remarks>
 internal sealed class UpdateSpread(MembershipState state, StartupPhase startup)
 {
-    /// <summary>Out of this many messages, one goes to a member whether it is connected or not.</summary>
+    /// <summary>On average, one in this many messages also goes to a random member, connected or not.</summary>
     private const int FreeReceiverInterval = 4;
 
-    /// <summary>The pause after an announcement, for each member that has to handle it.</summary>
+    /// <summary>The delay after an announcement, per member that has to handle it.</summary>
     private static readonly TimeSpan s_pausePerMember = TimeSpan.FromMilliseconds(1);
 
-    /// <summary>How long a node sends its changes to the sender of an announcement, too.</summary>
+    /// <summary>How long after an announcement this node also sends its updates to the announcing node.</summary>
     private static readonly TimeSpan s_announcerMemory = TimeSpan.FromSeconds(5);
 
     private readonly UpdateQueue _queue = new();
@@ -24,7 +27,6 @@ internal sealed class UpdateSpread(MembershipState state, StartupPhase startup)
     private MonotonicTime _nextAnnouncement;
     private (NodeId Id, MonotonicTime Until) _announcer;
 
-    /// <summary>The number of changes to spread.</summary>
     public int Count => _queue.Count;
 
     /// <summary>When <see cref="Advance"/> sends next.</summary>
@@ -34,20 +36,20 @@ internal sealed class UpdateSpread(MembershipState state, StartupPhase startup)
 
     private bool IsAnnouncing => state.Now < _announcesUntil;
 
-    /// <summary>The number of sends up to which a change gets messages of its own.</summary>
+    /// <summary>An update gets dedicated messages until it has been sent this many times. After that, it is only
+    /// piggybacked.</summary>
     private int OwnMessagesLimit => state.Table.IsLarge ? Neighbours.Count : int.MaxValue;
 
     private int SendLimit =>
         state.Settings.RetransmitMultiplier * (int)Math.Ceiling(Math.Log2(state.Table.PresentCount + 1));
 
-    /// <summary>Adds a change.</summary>
     public void Add(Member member) => _queue.Add(member);
 
-    /// <summary>Sends the changes to every member for some time.</summary>
+    /// <summary>Sends updates directly to every member until the given time.</summary>
     public void AnnounceUntil(MonotonicTime end) => _announcesUntil = end;
 
-    /// <summary>Stops to spread the records of alive members that another node has sent to all. Failures still spread,
-    /// since that node may not reach every member.</summary>
+    /// <summary>Stops gossiping the records of alive members that another node has sent to everyone. Failures are still
+    /// gossiped, because that node may not reach every member.</summary>
     public void OnAnnounced(NodeId sender, IReadOnlyList<Member> records)
     {
         _announcer = (sender, state.Now + s_announcerMemory);
@@ -57,7 +59,8 @@ internal sealed class UpdateSpread(MembershipState state, StartupPhase startup)
         }
     }
 
-    /// <summary>Takes the records that a probe carries; first that of its target, if it is suspected or gone.</summary>
+    /// <summary>Takes the records to piggyback on a probe. The target's own record is included if the target is
+    /// suspected or gone.</summary>
     public IReadOnlyList<Member> Piggyback(NodeId target)
     {
         Member? accused = state.Table.Find(target) is { Status: not MemberStatus.Alive } record ? record : null;
@@ -65,7 +68,7 @@ internal sealed class UpdateSpread(MembershipState state, StartupPhase startup)
         return accused is not null && !updates.Contains(accused) ? [accused, .. updates] : updates;
     }
 
-    /// <summary>Sends what is due: the first changes at once, more of them at the pace.</summary>
+    /// <summary>Sends the updates that are due: the first ones at once, and further ones at a throttled rate.</summary>
     /// <param name="localHealth">The prober's <see cref="Prober.LocalHealth"/>. A node that misses answers is likely to
     /// be overloaded, or its network is. It sends less often, because suspicions cause messages, and these would keep
     /// up the overload that caused the suspicions.</param>
@@ -78,8 +81,8 @@ internal sealed class UpdateSpread(MembershipState state, StartupPhase startup)
 
         if (startup.Sponsor is { } sponsor)
         {
-            // At once and only once, as the sponsor informs the others: an introduction that follows immediately
-            // includes the groups that this node has joined.
+            // Send at once and only once, because the sponsor notifies the others. An introduction that follows
+            // immediately then includes the groups that this node has joined.
             _pace.OnAwaitedSent(state.Now);
             state.Send(sponsor, new MemberUpdates(_queue.Take(SendLimit, SendLimit)));
             return;
@@ -103,7 +106,8 @@ internal sealed class UpdateSpread(MembershipState state, StartupPhase startup)
         MemberUpdates message = new(_queue.Take(sends, SendLimit, fewerThan: OwnMessagesLimit));
         if (state.Table.IsLarge && message.Updates.Any(static record => record.Status == MemberStatus.Dead))
         {
-            // A member that has just joined may be near to nobody yet. Only a death is urgent enough for a dial to it.
+            // A member that has just joined may not be among anyone's recently probed peers yet. Only a death is urgent
+            // enough to dial it.
             NodeId[] neighbours = state.Table.NeighboursOf(state.Self.Id);
             receivers = [.. receivers.Union(neighbours.Select(id => state.Table.Find(id)!))];
         }
