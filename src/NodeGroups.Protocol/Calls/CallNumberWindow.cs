@@ -1,11 +1,13 @@
 namespace NodeGroups.Protocol.Calls;
 
-/// <summary>Recognizes repeated call numbers, in whatever order they arrive.</summary>
+/// <summary>A sliding window that detects duplicate call numbers from one caller, in whatever order the numbers
+/// arrive.</summary>
 /// <remarks>
-/// Numbers overtake each other: two nodes that dial each other have two connections for a while. The numbers are bits
-/// in pages of 4,096. Empty and full pages take no memory, so a caller usually costs one or two pages.
+/// Requests can arrive out of order, because two nodes that dial each other have two connections for a while. Each
+/// number is a bit, in pages of 4,096 bits. Empty and full pages take no memory, so a caller usually costs one or two
+/// pages.
 /// </remarks>
-/// <param name="size">The minimum of numbers remembered below the highest.</param>
+/// <param name="size">How many numbers below the highest are remembered at least.</param>
 internal sealed class CallNumberWindow(int size)
 {
     private const int PageSize = 4096;

@@ -2,24 +2,25 @@ using NodeGroups.Protocol.Calls;
 
 namespace NodeGroups.Protocol;
 
-/// <summary>The calls of this node that await replies, and the calls of others that run here.</summary>
+/// <summary>The protocol side of calls. It tracks this node's calls that await replies, and the calls from other nodes
+/// that are running here.</summary>
 /// <remarks>
-/// A caller numbers its calls to each peer: 1, 2, 3... Calls to an address whose node id is unknown have numbers of
-/// their own, marked by <see cref="ByAddressFlag"/>. The receiver keeps a window of numbers for each caller, and so
-/// runs each request at most once. Each call ends exactly once: with a reply of the called peer, at its deadline, when
-/// it is cancelled, or when the peer is lost.
+/// A caller numbers its calls to each peer consecutively. Calls to an address whose node ID is unknown have a separate
+/// sequence, marked by <see cref="ByAddressFlag"/>. The receiver remembers a window of numbers for each caller, and so
+/// runs each request at most once. Each call ends exactly once: with the peer's reply, at its deadline, when it is
+/// cancelled, or when the peer is lost.
 /// </remarks>
 internal sealed class CallTable(MachineSettings settings, NodeCounters counters, IEffects effects)
 {
     /// <summary>Marks the number of a call to an address whose node id was unknown.</summary>
     public const ulong ByAddressFlag = 1UL << 62;
 
-    /// <summary>The most ended calls whose objects are kept.</summary>
+    /// <summary>The maximum number of objects that are pooled for reuse after their calls have ended.</summary>
     public const int EndedLimit = 1024;
 
     private readonly NumberTable<PendingCall> _byToken = new();
 
-    /// <summary>The objects of ended calls, for the next ones.</summary>
+    /// <summary>The pool of call objects for reuse.</summary>
     private readonly Stack<PendingCall> _ended = [];
     private readonly DeadlineQueue<PendingCall> _deadlines = new();
     private readonly OutgoingTable _outgoing = new(settings);
@@ -66,7 +67,6 @@ internal sealed class CallTable(MachineSettings settings, NodeCounters counters,
         }
     }
 
-    /// <summary>Cancels a call.</summary>
     public void Cancel(CancelCall command)
     {
         if (_byToken.Find((ulong)command.Token) is { } call)
@@ -103,7 +103,8 @@ internal sealed class CallTable(MachineSettings settings, NodeCounters counters,
 
     /// <summary>Ends the calls to a lost peer as unreachable, and cancels its invocations here.</summary>
     /// <param name="peer">The peer. If its id is unknown, its invocations continue.</param>
-    /// <param name="isAddressTaken">Whether another node has its address and gets the calls to it.</param>
+    /// <param name="isAddressTaken">Whether another node has taken over the address. Calls by address then
+    /// continue.</param>
     /// <param name="problem">The callers' error text.</param>
     public void PeerLost(in Peer peer, bool isAddressTaken, string problem)
     {

@@ -1,6 +1,7 @@
 namespace NodeGroups.Protocol.Calls;
 
-/// <summary>An item of a <see cref="DeadlineQueue{T}"/>. The queue sets the properties.</summary>
+/// <summary>The base class for the items of a <see cref="DeadlineQueue{T}"/>. It holds the list links, which only the
+/// queue sets.</summary>
 internal abstract class QueuedDeadline<T> : Deadlined
     where T : QueuedDeadline<T>
 {
@@ -12,9 +13,11 @@ internal abstract class QueuedDeadline<T> : Deadlined
     public T? Next { get; set; }
 }
 
-/// <summary>The deadlines of calls.</summary>
-/// <remarks>Most calls have the same time-out, so their deadlines come in rising order: these are in a list, from which
-/// an item leaves without a comparison. An item that is due before the last one of the list is in a heap.</remarks>
+/// <summary>A priority queue for the deadlines of calls.</summary>
+/// <remarks>
+/// Most calls have the same timeout, so their deadlines arrive in ascending order. Such items go into a linked list,
+/// where adding and removing take constant time. Only an item that is due before the end of the list goes into a heap.
+/// </remarks>
 /// <typeparam name="T">The items.</typeparam>
 internal sealed class DeadlineQueue<T>
     where T : QueuedDeadline<T>
@@ -23,7 +26,6 @@ internal sealed class DeadlineQueue<T>
     private T? _first;
     private T? _last;
 
-    /// <summary>The number of items.</summary>
     public int Count { get; private set; }
 
     /// <summary>The earliest deadline; never if the queue is empty.</summary>
@@ -52,7 +54,7 @@ internal sealed class DeadlineQueue<T>
         _last = item;
     }
 
-    /// <summary>Removes an item, which must be here.</summary>
+    /// <summary>Removes an item, which must be in the queue.</summary>
     public void Remove(T item)
     {
         Count--;

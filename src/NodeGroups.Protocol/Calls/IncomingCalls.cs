@@ -1,25 +1,24 @@
 namespace NodeGroups.Protocol.Calls;
 
-/// <summary>The calls of one node: their numbers, and the invocations that run here.</summary>
+/// <summary>The calls from one caller to this node: the call numbers already seen, and the invocations that are still
+/// running.</summary>
 internal sealed class IncomingCalls(NodeId caller, int remembered)
 {
     private readonly CallNumberWindow _seen = new(remembered);
     private readonly NumberTable<Invocation> _running = new();
     private CallNumberWindow? _seenByAddress;
 
-    /// <summary>The caller's node id.</summary>
     public NodeId Caller { get; } = caller;
 
     /// <summary>The caller's address as of its latest call.</summary>
     public NodeAddress Address { get; set; }
 
-    /// <summary>The place in <see cref="IncomingTable"/> among the callers without invocations.</summary>
+    /// <summary>This caller's node in the <see cref="IncomingTable"/>'s list of idle callers.</summary>
     public LinkedListNode<IncomingCalls> Idle => field ??= new LinkedListNode<IncomingCalls>(this);
 
     /// <summary>The latest deadline of its calls. Until then, a request may be repeated.</summary>
     public MonotonicTime LastDeadline { get; set; }
 
-    /// <summary>The number of running invocations.</summary>
     public int RunningCount => _running.Count;
 
     /// <summary>Records a call number.</summary>
@@ -33,13 +32,10 @@ internal sealed class IncomingCalls(NodeId caller, int remembered)
         return isNew is null && _running.Find(callId) is not null ? false : isNew;
     }
 
-    /// <summary>Adds a running invocation.</summary>
     public void Add(Invocation invocation) => _running.Add(invocation.CallId, invocation);
 
-    /// <summary>Finds a running invocation.</summary>
     public Invocation? Find(ulong callId) => _running.Find(callId);
 
-    /// <summary>Removes a running invocation.</summary>
     public void Remove(Invocation invocation) => _running.Remove(invocation.CallId);
 
     /// <summary>Copies the running invocations, in the order of their numbers.</summary>

@@ -1,6 +1,7 @@
 namespace NodeGroups.Protocol.Calls;
 
-/// <summary>A call of another node that runs here. When it has ended, another call uses the object.</summary>
+/// <summary>A call from another node that is running on this node. The object is pooled and reused after the call has
+/// ended.</summary>
 internal sealed class Invocation : QueuedDeadline<Invocation>
 {
     /// <summary>The caller's number of the call.</summary>

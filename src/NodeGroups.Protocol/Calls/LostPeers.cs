@@ -2,10 +2,11 @@ using NodeGroups.Protocol.Membership;
 
 namespace NodeGroups.Protocol;
 
-/// <summary>Ends the calls of peers that are gone.</summary>
+/// <summary>Fails the pending calls to a peer that has died or become unreachable, so that they need not wait for their
+/// timeout. If the peer is gone, its calls on this node are cancelled too.</summary>
 internal sealed class LostPeers(MembershipEngine membership, CallTable calls)
 {
-    /// <summary>Ends the calls that a peer will not answer, as the transport's observation shows.</summary>
+    /// <summary>Ends the calls that a peer will not answer, according to a signal from the transport.</summary>
     public void Report(ReportPeerSignal report)
     {
         string problem = report.Problem.Length > 0 ? report.Problem : Describe(report.Signal);

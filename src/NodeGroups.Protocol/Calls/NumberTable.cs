@@ -1,21 +1,20 @@
 namespace NodeGroups.Protocol.Calls;
 
-/// <summary>Finds items by numbers that mostly follow one another, such as those of calls.</summary>
-/// <remarks>The last bits of a number are an item's place, so most items are found without a hash. While another item
-/// has the place, an item is in a dictionary.</remarks>
+/// <summary>A fast dictionary for keys that are mostly consecutive numbers, such as call numbers.</summary>
+/// <remarks>The low bits of a key are the index of a slot in an array, so most lookups need no hashing. An item whose
+/// slot is taken goes into an ordinary dictionary.</remarks>
 /// <typeparam name="T">The items.</typeparam>
 internal sealed class NumberTable<T>
     where T : class
 {
     private const int FewPlaces = 16;
 
-    /// <summary>The number of places that an empty table keeps.</summary>
+    /// <summary>The maximum number of slots that an empty table keeps.</summary>
     private const int KeptPlaces = 1024;
 
     private (ulong Number, T? Item)[] _places = new (ulong, T?)[FewPlaces];
     private Dictionary<ulong, T>? _others;
 
-    /// <summary>The number of items.</summary>
     public int Count { get; private set; }
 
     /// <summary>Adds an item whose number is not in the table.</summary>

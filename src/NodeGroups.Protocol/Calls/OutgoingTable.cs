@@ -1,7 +1,8 @@
 namespace NodeGroups.Protocol.Calls;
 
-/// <summary>Finds the calls to a peer by its node id or, if that is unknown, by its address.</summary>
-/// <remarks>A node may call tens of thousands of others, so no method looks at each of them.</remarks>
+/// <summary>Indexes this node's pending calls by peer: by the peer's node ID or, if that is unknown, by its
+/// address.</summary>
+/// <remarks>A node may call tens of thousands of peers, so no method iterates over all of them.</remarks>
 internal sealed class OutgoingTable(MachineSettings settings)
 {
     private readonly Dictionary<NodeId, OutgoingCalls> _byId =
@@ -12,13 +13,13 @@ internal sealed class OutgoingTable(MachineSettings settings)
     /// <summary>The calls to DNS names, whose peers reply from another address.</summary>
     private readonly Dictionary<ulong, PendingCall> _toNames = [];
 
-    /// <summary>The peers without calls, the one silent longest first.</summary>
+    /// <summary>The peers without pending calls, the longest idle first.</summary>
     private readonly LinkedList<OutgoingCalls> _idle = [];
 
-    /// <summary>The peer of the latest lookup: calls come in bursts.</summary>
+    /// <summary>Caches the latest lookup by ID, because calls come in bursts.</summary>
     private OutgoingCalls? _latest;
 
-    /// <summary>The same for peers whose node id is unknown.</summary>
+    /// <summary>Caches the latest lookup of a peer whose node ID is unknown.</summary>
     private OutgoingCalls? _latestWithoutId;
     private ulong _lastByAddress;
     private ulong _lastForgotten;
@@ -63,7 +64,6 @@ internal sealed class OutgoingTable(MachineSettings settings)
     public ulong NextCallId(OutgoingCalls peer) =>
         peer.Target.Id.IsNone ? ++_lastByAddress | CallTable.ByAddressFlag : ++peer.LastNumber;
 
-    /// <summary>Adds a call.</summary>
     public void Add(PendingCall call)
     {
         OutgoingCalls peer = call.Owner;
@@ -104,14 +104,14 @@ internal sealed class OutgoingTable(MachineSettings settings)
             return Find(from.Id)?.Find(callId);
         }
 
-        // A peer called by its DNS name introduces itself by another address: the port must fit at least.
+        // A peer that was called by its DNS name replies from a different address, so only the port can be checked.
         return FindWithoutId(from.Address)?.Find(callId)
             ?? (_toNames.TryGetValue(callId, out PendingCall? named)
                 && named.Owner.Target.Address.Port == from.Address.Port ? named : null);
     }
 
-    /// <summary>Finds the calls to a lost peer by its id, and those by its address unless another node has taken
-    /// it.</summary>
+    /// <summary>Finds the calls to a lost peer: those made by its ID, and those made by its address unless another node
+    /// has taken over the address.</summary>
     public List<OutgoingCalls> FindAll(in Peer peer, bool isAddressTaken)
     {
         List<OutgoingCalls> found = [];
@@ -129,7 +129,8 @@ internal sealed class OutgoingTable(MachineSettings settings)
         return found;
     }
 
-    /// <summary>Forgets a peer without calls. Its next call gets a number above all forgotten ones.</summary>
+    /// <summary>Forgets a peer without pending calls. Its next call gets a higher number than those of all forgotten
+    /// peers, so that it is not mistaken for a duplicate.</summary>
     public void Forget(OutgoingCalls peer)
     {
         _lastForgotten = Math.Max(_lastForgotten, peer.LastNumber);

@@ -1,6 +1,7 @@
 namespace NodeGroups.Protocol.Calls;
 
-/// <summary>A call of this node that awaits its reply. When it has ended, another call uses the object.</summary>
+/// <summary>A call from this node that is waiting for its reply. The object is pooled and reused after the call has
+/// ended.</summary>
 internal sealed class PendingCall : QueuedDeadline<PendingCall>
 {
     /// <summary>The shell's token for the call.</summary>
