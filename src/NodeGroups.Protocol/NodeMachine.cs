@@ -4,7 +4,8 @@ using NodeGroups.Protocol.Membership;
 
 namespace NodeGroups.Protocol;
 
-/// <summary>One node as a pure, deterministic state machine: it decides everything and does nothing.</summary>
+/// <summary>The protocol of one node (membership, groups, gossip and calls) as a deterministic state machine, without
+/// I/O, threads or a clock.</summary>
 /// <remarks>
 /// A shell (the library's runtime or the simulator) passes it inputs, each with the present time, and carries out the
 /// effects that the machine requests through <see cref="IEffects"/>. Not thread-safe: one input at a time. The same
@@ -21,7 +22,7 @@ public sealed class NodeMachine
     private readonly LostPeers _lost;
     private readonly PeerLinks _links;
 
-    /// <summary>When something else than calls is due.</summary>
+    /// <summary>The next deadline, excluding those of calls.</summary>
     private MonotonicTime _nextBesidesCalls;
     private bool _started;
     private bool _left;
@@ -66,14 +67,14 @@ public sealed class NodeMachine
     /// <see cref="IEffects.Joined"/>.</summary>
     internal NodeId SeedNodeId => _membership.SeedNodeId;
 
-    /// <summary>Gets or sets how promptly the process runs. A shell sets it before <see cref="Advance"/>.</summary>
+    /// <summary>Gets or sets how far the process is lagging. The shell sets it before <see cref="Advance"/>.</summary>
     internal OwnPace Pace
     {
         get => _membership.Pace;
         set => _membership.Pace = value;
     }
 
-    /// <summary>Gets the judgement which members answer late.</summary>
+    /// <summary>Gets the detector of members that answer late.</summary>
     internal SlowMembers Slow => _membership.Slow;
 
     /// <summary>Gets the number of entries of each table that could grow with time.</summary>
@@ -89,8 +90,8 @@ public sealed class NodeMachine
         }
     }
 
-    /// <summary>Starts the node: it joins through the seed nodes, or starts a cluster alone. Once, before any other
-    /// input.</summary>
+    /// <summary>Starts the node, which joins through the seed nodes or starts a cluster alone. Call this method once,
+    /// before any other input.</summary>
     /// <param name="now">The present time.</param>
     /// <param name="effects">Receives the effects.</param>
     /// <exception cref="InvalidOperationException">It has started already, or an effect called back.</exception>
@@ -164,8 +165,8 @@ public sealed class NodeMachine
         SettleBriefly(now);
     }
 
-    /// <summary>Ends a call whose request the shell could not send. Unlike a received reply, this is no sign of the
-    /// peer.</summary>
+    /// <summary>Ends a call whose request the shell could not send. Unlike a received reply, this does not count as a
+    /// sign of life from the peer.</summary>
     internal void FailCall(in Peer target, CallReply error, MonotonicTime now, IEffects effects)
     {
         using MachineEffects.Input input = Open(effects);
@@ -215,7 +216,7 @@ public sealed class NodeMachine
         return id;
     }
 
-    /// <summary>Sends the gossip that has gathered. A shell calls it when it has no further input at hand.</summary>
+    /// <summary>Sends the batched gossip. The shell calls this method when no further input is waiting.</summary>
     /// <param name="effects">Receives the effects.</param>
     /// <exception cref="InvalidOperationException">The machine has not started, or an effect called back.</exception>
     public void Flush(IEffects effects)
@@ -274,7 +275,7 @@ public sealed class NodeMachine
     /// <summary>Returns whether a member has left, but still finishes its calls.</summary>
     internal bool IsFinishing(NodeId member) => _membership.Table.Find(member) is { } gone && _membership.IsFinishing(gone);
 
-    /// <summary>Measures what waits for its turn of one origin in a group.</summary>
+    /// <summary>Measures the rumors of one origin in a group that are waiting to be delivered in order.</summary>
     internal (int Count, long Bytes) MeasureWaiting(GroupName group, NodeId origin) =>
         _gossip.MeasureWaiting(group, origin);
 

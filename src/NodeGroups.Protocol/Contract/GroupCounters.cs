@@ -2,8 +2,8 @@ using System.ComponentModel;
 
 namespace NodeGroups.Protocol;
 
-/// <summary>Counts the events of one group on this node since it knows the group. Other threads may read slightly old
-/// values.</summary>
+/// <summary>Counts the gossip events of one group since this node has known the group. Other threads may read slightly
+/// old values.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class GroupCounters
 {

@@ -3,29 +3,31 @@ using System.Runtime.ExceptionServices;
 
 namespace NodeGroups.Protocol;
 
-/// <summary>Receives the effects of a <see cref="NodeMachine"/>: what its shell is to send, deliver and
-/// report.</summary>
+/// <summary>Receives the output of a <see cref="NodeMachine"/>: the messages to send, the rumors to deliver and the
+/// events to report. The code that runs the machine, called its shell, implements this interface.</summary>
 /// <remarks>
-/// The shell MUST NOT call the machine from within an effect, which throws. It SHOULD queue effects, and carry them out
-/// when the machine has handled the input. Each effect is a method without a default, so that a new one breaks every
-/// shell at compile time; the defaults of <see cref="SendRequest"/> and <see cref="SendReply"/> are
-/// <see cref="Send"/>.
+/// The shell must not call the machine from within an effect, and the machine throws if it does. The shell should queue
+/// effects, and carry them out after the machine has handled the input. Most methods have no default implementation, so
+/// that a shell which lacks one fails to compile. By default, <see cref="SendRequest"/> and <see cref="SendReply"/>
+/// call <see cref="Send"/>.
 /// </remarks>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public interface IEffects
 {
-    /// <summary>Sends a message, which may get lost. A message to several peers is one instance.</summary>
+    /// <summary>Sends a message, which may get lost. The same instance may be sent to several peers.</summary>
     /// <param name="to">The receiver, never this node.</param>
     /// <param name="message">The message.</param>
     void Send(in Peer to, ProtocolMessage message);
 
-    /// <summary>Sends a <see cref="CallRequest"/>. A shell that encodes it at once needs no object for it.</summary>
+    /// <summary>Sends a <see cref="CallRequest"/>. A shell that encodes the request at once can avoid allocating the
+    /// message.</summary>
     /// <param name="to">The receiver, never this node.</param>
     /// <param name="callId">The request's number.</param>
     /// <param name="request">The rest of the request.</param>
     void SendRequest(in Peer to, ulong callId, in RequestContent request) => Send(to, request.ToMessage(callId));
 
-    /// <summary>Sends a <see cref="CallReply"/>. A shell that encodes it at once needs no object for it.</summary>
+    /// <summary>Sends a <see cref="CallReply"/>. A shell that encodes the reply at once can avoid allocating the
+    /// message.</summary>
     /// <param name="to">The receiver, never this node.</param>
     /// <param name="callId">The request's number.</param>
     /// <param name="reply">The rest of the reply.</param>
@@ -42,7 +44,7 @@ public interface IEffects
     /// <summary>Reports once that the node has left the cluster and has sent its last message.</summary>
     void LeaveCompleted();
 
-    /// <summary>Delivers a rumor to subscribers or to a handler: each one at most once.</summary>
+    /// <summary>Delivers a rumor to subscribers or to a handler. Each rumor is delivered at most once.</summary>
     /// <param name="rumor">The rumor. If the node is a member, it also gets its own publications.</param>
     void DeliverRumor(RumorMessage rumor);
 
@@ -58,26 +60,32 @@ public interface IEffects
     {
     }
 
-    /// <summary>Reports that rumors from before this node's time in a group may be gone, although they are younger than the
-    /// application, or that history follows a rumor which was not taken for history.</summary>
+    /// <summary>
+    /// Reports that subscribers may have missed rumors without a countable loss. Either rumors published between the
+    /// application's startup and this node's joining may be gone, or rumors marked as history, which subscribers skip,
+    /// follow a rumor that was delivered as new.
+    /// </summary>
     internal void WarnOfHistory(GroupName group)
     {
     }
 
-    /// <summary>Reports that this node's readers have held a publication of this node until the limit of holds.</summary>
+    /// <summary>Reports that this node's own slow readers have delayed one of its publications for the maximum hold
+    /// time.</summary>
     internal void WarnOfOwnHold(GroupName group)
     {
     }
 
-    /// <summary>Reports that a budget has removed a payload which the settings alone would have kept.</summary>
+    /// <summary>Reports that the memory budget has evicted a payload which the settings alone would have
+    /// kept.</summary>
     internal void WarnOfSmallHeap()
     {
     }
 
     /// <summary>Reports that a rumor was published, or refused.</summary>
     /// <param name="token">The <see cref="PublishRumor.Token"/> of the command.</param>
-    /// <param name="rumor">The rumor's name. It has no origin if the publication was refused: because too many others
-    /// wait if it names the group; else because the group is unknown or the payload too large.</param>
+    /// <param name="rumor">The rumor's ID, which has no origin if the publication was refused. A refusal that names the
+    /// group means that too many publications are waiting. Otherwise the group is unknown or the payload is too
+    /// large.</param>
     void Published(long token, RumorId rumor);
 
     /// <summary>Reports that a publication has run out of memory, possibly after <see cref="Published"/>. The machine

@@ -1,27 +1,33 @@
 namespace NodeGroups.Protocol;
 
-/// <summary>What large payloads show of a full link: members that owe chunks and are silent, and members that still ask for
-/// a payload long after this node has had all of it to send.</summary>
-/// <remarks>Requests for chunks can fill a link at once. A suspicion would then end before the first late answer to a probe
-/// has arrived. A single member may be slow or frozen itself, so it takes two.</remarks>
+/// <summary>Detects a saturated link from delays in the transfer of large messages, so that the failure detector waits
+/// longer before it declares a member dead.</summary>
+/// <remarks>
+/// Requests for chunks can saturate a link at once, and a suspicion would then expire before the first late answer to a
+/// probe reveals the congestion. A member counts as late if it stays silent while its chunks are outstanding, or if it
+/// still requests chunks long after this node had the whole payload. A single member may just be slow or frozen, so two
+/// members must be late.
+/// </remarks>
 internal sealed class LateChunks
 {
-    /// <summary>Chunks take one interval in any stream that saturates an upload, and no suspicion ends within two.</summary>
+    /// <summary>The delay from which chunks are late, in probe intervals. One interval is normal for a stream that
+    /// saturates an uplink, and no suspicion expires within two.</summary>
     private const int LateInIntervals = 2;
 
-    /// <summary>A partition stops chunks, too, and must not take much longer to detect for that.</summary>
+    /// <summary>How long the evidence counts, in probe intervals. It is short because a partition also stops chunks,
+    /// and must still be detected soon.</summary>
     private const int MemoryInIntervals = 10;
 
     private (NodeId Member, MonotonicTime At)? _latest;
 
-    /// <summary>The latest time that holds for two members.</summary>
+    /// <summary>The latest time at which two different members were late.</summary>
     private MonotonicTime? _secondLatest;
 
     public static bool IsLate(TimeSpan wait, MembershipSettings settings) => wait > LateInIntervals * settings.ProbeInterval;
 
     /// <summary>Records that chunks from or for a member are late.</summary>
     /// <param name="member">The member.</param>
-    /// <param name="heardAt">When it has last been heard, or else when the wait for it began.</param>
+    /// <param name="heardAt">When the member last sent something, or else when the wait for it started.</param>
     public void Record(NodeId member, MonotonicTime heardAt)
     {
         if (_latest is { } other && other.Member != member)

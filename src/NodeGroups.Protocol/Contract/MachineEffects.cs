@@ -1,7 +1,7 @@
 namespace NodeGroups.Protocol;
 
-/// <summary>Passes a machine's effects to the shell that provided the present input. Throws if an effect calls the
-/// machine.</summary>
+/// <summary>Forwards the effects of a <see cref="NodeMachine"/> to the <see cref="IEffects"/> that came with the
+/// current input. It also counts sent messages, and throws if an effect calls back into the machine.</summary>
 internal sealed class MachineEffects(NodeCounters counters) : IEffects
 {
     private IEffects? _shell;
@@ -88,10 +88,9 @@ internal sealed class MachineEffects(NodeCounters counters) : IEffects
         return !IsSilent;
     }
 
-    /// <summary>An input that is being handled.</summary>
+    /// <summary>The scope of one input to the machine. Disposing it ends the input.</summary>
     public readonly ref struct Input(MachineEffects effects)
     {
-        /// <summary>Ends the input.</summary>
         public void Dispose() => effects._shell = null;
     }
 }

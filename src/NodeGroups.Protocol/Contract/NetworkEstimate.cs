@@ -13,13 +13,14 @@ internal sealed class NetworkEstimate
     private static readonly double[] s_classes = [0, 0.01, 0.02, 0.05, 0.1, 0.15, 0.2, 0.25, 0.3, 0.4, 0.5];
     private double _missed;
 
-    /// <summary>Gets the share of messages lost, rounded to one of a few values, so that plans change rarely.</summary>
+    /// <summary>Gets the fraction of messages lost, rounded to one of a few values so that gossip plans rarely
+    /// change.</summary>
     public double Loss { get; private set; }
 
     /// <summary>Gets the latency of messages.</summary>
     public LatencyEstimate Latency { get; } = new();
 
-    /// <summary>Gets what large payloads show of a full link.</summary>
+    /// <summary>Gets the evidence of a saturated link from the transfer of large messages.</summary>
     public LateChunks LateChunks { get; } = new();
 
     /// <summary>Gets the mean round trip; zero if unknown.</summary>
@@ -35,8 +36,8 @@ internal sealed class NetworkEstimate
     /// <summary>Records that a target has answered only through a helper.</summary>
     public void RecordMissed() => Record(1);
 
-    /// <summary>Takes <see cref="RecordMissed"/> back, as the target's own answer has only waited in a queue. More copies,
-    /// which help against loss, would lengthen that queue.</summary>
+    /// <summary>Undoes <see cref="RecordMissed"/>, because the direct answer was only delayed in a queue. Counting it
+    /// as lost would make gossip send more copies, and lengthen that queue.</summary>
     public void RecordLate() => SetMissed(Math.Max(0, _missed - LossWeight));
 
     private void Record(double missed) => SetMissed(_missed + ((missed - _missed) * LossWeight));
@@ -47,7 +48,7 @@ internal sealed class NetworkEstimate
         double loss = 1 - Math.Sqrt(1 - _missed);
         double nearest = s_classes.MinBy(one => Math.Abs(one - loss));
 
-        // The value changes only when the estimate is well beyond the border.
+        // Hysteresis: the value changes only when the estimate is clearly closer to another value.
         if (Math.Abs(nearest - loss) < 0.75 * Math.Abs(Loss - loss))
         {
             Loss = nearest;

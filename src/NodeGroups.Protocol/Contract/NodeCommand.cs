@@ -2,7 +2,7 @@ using System.ComponentModel;
 
 namespace NodeGroups.Protocol;
 
-/// <summary>A command of a shell to its <see cref="NodeMachine"/>.</summary>
+/// <summary>A command to a <see cref="NodeMachine"/> from its shell, the code that runs it.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public abstract record NodeCommand
 {
@@ -62,26 +62,28 @@ public sealed record PublishRumor(
     internal string? TraceParent { get; init; }
 }
 
-/// <summary>Asks the members of a group to confirm all that this node has published, as it is about to leave.
-/// <see cref="IEffects.Published"/> reports without a rumor when all but the silent ones have, and with the last rumor
-/// when they have stopped to advance.</summary>
+/// <summary>
+/// A command that asks the members of a group to acknowledge everything that this node has published, before it leaves.
+/// <see cref="IEffects.Published"/> reports the result: no rumor ID if all responsive members have acknowledged, or the
+/// last rumor's ID if they have stopped making progress.
+/// </summary>
 /// <param name="Token">Identifies the command in the report.</param>
 /// <param name="Group">The group.</param>
 internal sealed record AwaitReceipts(long Token, GroupName Group) : NodeCommand
 {
-    /// <summary>Gets a value indicating whether no further wait follows, so that this one also covers what is published
-    /// meanwhile.</summary>
+    /// <summary>Gets a value indicating whether this is the last wait, which also covers rumors published during the
+    /// wait.</summary>
     public bool IsFinal { get; init; } = true;
 }
 
-/// <summary>Reports whether this node's readers in a group are slow. While they are, members that publish hold
-/// back.</summary>
+/// <summary>Reports whether this node's readers in a group are slow. While they are, publishers are asked to
+/// pause.</summary>
 /// <param name="Group">The group.</param>
 /// <param name="IsSlow">Whether they are slow.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record SetReaderPressure(GroupName Group, bool IsSlow) : NodeCommand
 {
-    /// <summary>Gets the time since a slow reader last advanced or fell behind; null if that is unknown.</summary>
+    /// <summary>Gets the time since a slow reader last made progress or fell behind; null if unknown.</summary>
     internal TimeSpan? Idle { get; init; }
 }
 
@@ -128,7 +130,8 @@ public sealed record CompleteInvocation(
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record ReportPeerSignal(Peer Peer, PeerSignal Signal, string Problem = "") : NodeCommand;
 
-/// <summary>Notifies all members of <see cref="Member.IsDraining"/>.</summary>
+/// <summary>A command that notifies all members that this node is draining: it is shutting down and finishing its work.
+/// See <see cref="Member.IsDraining"/>.</summary>
 internal sealed record AnnounceDrain : NodeCommand;
 
 /// <summary>Removes this node from the views of other members. Until <see cref="LeaveCluster"/>, it still answers and
@@ -136,8 +139,8 @@ internal sealed record AnnounceDrain : NodeCommand;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record AnnounceLeave : NodeCommand;
 
-/// <summary>Leaves the cluster, and notifies other members unless <see cref="AnnounceLeave"/> has done so. Then comes
-/// <see cref="IEffects.LeaveCompleted"/>.</summary>
+/// <summary>Leaves the cluster, and notifies other members unless <see cref="AnnounceLeave"/> has done so.
+/// <see cref="IEffects.LeaveCompleted"/> reports the completion.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record LeaveCluster : NodeCommand;
 
@@ -147,19 +150,21 @@ public sealed record LeaveCluster : NodeCommand;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record Introduce(IReadOnlyList<NodeId> Newcomers, IReadOnlyList<NodeId> Receivers) : NodeCommand;
 
-/// <summary>Replaces the seed nodes, as the shell has found others. As there can be thousands, the node contacts a few
-/// at a time.</summary>
+/// <summary>Replaces the seed nodes with those that the shell has discovered. There can be thousands, so the node
+/// contacts a few at a time.</summary>
 /// <param name="Seeds">The addresses; this node's own can be among them.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record SetSeeds(IReadOnlyList<NodeAddress> Seeds) : NodeCommand;
 
-/// <summary>Reports what the names and sources of seed nodes have answered, before the <see cref="SetSeeds"/> that
-/// follows from it.</summary>
-/// <param name="IsComplete">Whether the latest look-up of each has brought an answer, even an empty one.</param>
-/// <param name="Listed">The addresses that they list.</param>
+/// <summary>A command that reports the result of looking up the host names and sources of seed nodes. It precedes the
+/// resulting <see cref="SetSeeds"/>.</summary>
+/// <param name="IsComplete">Whether the latest lookup of every name and source has returned a result, even an empty
+/// one.</param>
+/// <param name="Listed">The addresses that the lookups returned.</param>
 internal sealed record ReportSeedLookUp(bool IsComplete, IReadOnlyList<NodeAddress> Listed) : NodeCommand;
 
-/// <summary>Contacts a seed node's address at once, and compares tables if an unknown node answers.</summary>
+/// <summary>A command that contacts a seed address at once, and exchanges member tables if an unknown node
+/// answers.</summary>
 internal sealed record ContactSeed(NodeAddress Address) : NodeCommand;
 
 /// <summary>Ends this node's wait for its introduction (<see cref="MachineSettings.QuietLimit"/>), as others know it
@@ -167,8 +172,8 @@ internal sealed record ContactSeed(NodeAddress Address) : NodeCommand;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record EndQuiet : NodeCommand;
 
-/// <summary>Shows the tags of members in this node's views.</summary>
+/// <summary>A command that sets the tags which members have in this node's views.</summary>
 internal sealed record SetTags(IReadOnlyList<MemberTags> Members) : NodeCommand;
 
-/// <summary>All tags of a member.</summary>
+/// <summary>A member's ID and all its tags, for <see cref="SetTags"/>.</summary>
 internal sealed record MemberTags(NodeId Member, IReadOnlyDictionary<string, string> Tags);

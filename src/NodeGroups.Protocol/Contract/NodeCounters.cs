@@ -22,8 +22,8 @@ public sealed class NodeCounters
     /// <summary>Gets the number of payloads received again.</summary>
     public long RumorsRedundant { get; internal set; }
 
-    /// <summary>Gets how many of <see cref="RumorsRedundant"/> had another payload than the first rumor of that
-    /// name, which stays.</summary>
+    /// <summary>Gets how many of <see cref="RumorsRedundant"/> had a different payload than the first rumor with the
+    /// same ID. The first rumor is kept.</summary>
     public long RumorsContradicted { get; internal set; }
 
     /// <summary>Gets the number of payloads sent.</summary>
@@ -49,10 +49,8 @@ public sealed class NodeCounters
     /// </summary>
     public long RumorsRefused { get; internal set; }
 
-    /// <summary>
-    /// Gets the number of publications that had to wait: for receipts or slow readers, or because they would have displaced rumors
-    /// too early.
-    /// </summary>
+    /// <summary>Gets the number of publications that had to wait: for acknowledgements, for slow readers, or because
+    /// they would have evicted retained rumors too early.</summary>
     public long PublicationsHeld { get; internal set; }
 
     /// <summary>Gets the number of chunks of large payloads sent.</summary>

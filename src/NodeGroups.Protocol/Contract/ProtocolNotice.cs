@@ -9,7 +9,8 @@ namespace NodeGroups.Protocol;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record ProtocolNotice(ProtocolNoticeKind Kind, Member? Member, string Detail)
 {
-    /// <summary>The detail of a <see cref="ProtocolNoticeKind.SelfRefuted"/> that answers a mere suspicion.</summary>
+    /// <summary>The detail of a <see cref="ProtocolNoticeKind.SelfRefuted"/> that refutes a suspicion rather than a
+    /// death.</summary>
     internal const string Suspected = "suspected";
 
     /// <summary>Gets the plan of <see cref="ProtocolNoticeKind.RouteChosen"/>. Its predictions are computed when

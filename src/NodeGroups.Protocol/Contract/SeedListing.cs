@@ -1,6 +1,7 @@
 namespace NodeGroups.Protocol;
 
-/// <summary>Which seed nodes come from a list into which every node enters itself once it listens.</summary>
+/// <summary>How many of the seed nodes come from a self-registration list, such as the seeds folder, to which every
+/// node adds itself once it listens.</summary>
 internal enum SeedListing
 {
     None,
