@@ -8,7 +8,8 @@ namespace NodeGroups.Protocol.Groups;
 /// live group.</remarks>
 internal sealed class GroupTable(NodeId self, GroupGossipOptions allOptions)
 {
-    // By text: the runtime has this collection compiled for classes, and would compile it at each start for a struct.
+    // Keyed by string, because the runtime has precompiled code for reference types. A struct key would need JIT
+    // compilation at each startup.
     private readonly SortedDictionary<string, Entry> _entries = new(StringComparer.Ordinal)
     {
         [GroupName.All.Value] = new Entry(GroupName.All) { Options = allOptions },
@@ -29,7 +30,7 @@ internal sealed class GroupTable(NodeId self, GroupGossipOptions allOptions)
     public GroupName[] Joined =>
         Array.ConvertAll([.. _entries.Values.Where(static entry => entry.IsJoined)], static entry => entry.Name);
 
-    /// <summary>Returns whether a group is new, and this node has joined and defined too many others.</summary>
+    /// <summary>Returns whether joining or defining a group would exceed the limit of groups per node.</summary>
     public bool IsFull(GroupName group) => !TakesPart(group)
         && _entries.Values.Count(static entry => entry.IsJoined || entry.Defined is not null)
             >= ProtocolLimits.GroupsPerMember;
@@ -96,7 +97,8 @@ internal sealed class GroupTable(NodeId self, GroupGossipOptions allOptions)
 
     /// <summary>Builds every view, and returns the changes in the order of names.</summary>
     /// <param name="table">The members.</param>
-    /// <param name="renewsRecords">Whether a group changes for a mere newer version of a member's record. The built-in ones do.</param>
+    /// <param name="renewsRecords">Whether a group gets a new view if only the incarnation of a member's record has
+    /// changed. The built-in groups always do.</param>
     public List<GroupViewChange> Rebuild(MemberTable table, bool renewsRecords = true)
     {
         UpdateLiveMembers(table.Present);
@@ -172,7 +174,7 @@ internal sealed class GroupTable(NodeId self, GroupGossipOptions allOptions)
             entry.Live = MemberDifference.Apply(entry.Live, differences);
         }
 
-        // A changed member goes from the groups of its old record, and comes to those of its new one.
+        // A changed member is removed from the groups of its old record, and added to the groups of its new record.
         void AddToGroups(MemberDifference difference)
         {
             IReadOnlyList<GroupName> groups = (difference.Before ?? difference.After)?.Groups ?? [];
@@ -255,7 +257,8 @@ internal sealed class GroupTable(NodeId self, GroupGossipOptions allOptions)
 
         public GroupView? View { get; set; }
 
-        /// <summary>Whether the view must be reported even if it is the same: gossip starts with that report.</summary>
+        /// <summary>Whether the view must be reported even if it is unchanged, because that report starts the group's
+        /// gossip.</summary>
         public bool IsViewDue { get; set; }
     }
 }

@@ -3,10 +3,14 @@ using NodeGroups.Protocol.Membership;
 
 namespace NodeGroups.Protocol;
 
-/// <summary>Changes this node's groups on command, and their views as members come and go.</summary>
-/// <remarks>Views of many members are built at most once in 5 ms, and in 50 µs for each member, so that a storm of
-/// joins or tags costs few of them. A member's record is in the view of each of its groups. So among many groups, views
-/// that have only a newer record wait in the same way, and joining them does not rebuild each view each time.</remarks>
+/// <summary>Executes the commands that join, leave and define groups, and rebuilds and reports the groups' views when
+/// members change.</summary>
+/// <remarks>
+/// <para>A storm of joins or tags would rebuild the views for every change. Above 32 members, views are therefore
+/// rebuilt at most every 5 ms, or every 50 µs per member if that is longer (50 ms for 1,000 members).</para>
+/// <para>Joining a group changes the member's record in the views of all its groups. Above 32 groups, views in which
+/// only a record is newer are therefore throttled too.</para>
+/// </remarks>
 internal sealed class GroupViews(
     MachineSettings settings,
     MembershipEngine membership,
@@ -23,7 +27,7 @@ internal sealed class GroupViews(
     private MonotonicTime _next;
     private bool _hasChanged;
 
-    /// <summary>When views may next take newer records.</summary>
+    /// <summary>When views may next be rebuilt merely for newer member records.</summary>
     private MonotonicTime _nextRenewal;
     private bool _isRenewalDue;
 
@@ -83,7 +87,7 @@ internal sealed class GroupViews(
     }
 
     /// <summary>Builds and reports the views that have changed.</summary>
-    /// <param name="isAwaited">Whether a large view may not wait for the interval.</param>
+    /// <param name="isAwaited">Whether to rebuild at once, even in a large cluster.</param>
     /// <param name="now">The time.</param>
     public void Update(bool isAwaited, MonotonicTime now)
     {
