@@ -1,6 +1,6 @@
 namespace NodeGroups.Protocol;
 
-/// <summary>Writes the bodies of requests and replies, and computes limits of their sizes.</summary>
+/// <summary>Encodes the bodies of call requests and replies, and computes upper bounds for their sizes.</summary>
 internal static class CallFormat
 {
     public static long Bound(in RequestContent request) =>

@@ -2,7 +2,8 @@ using System.Buffers.Binary;
 
 namespace NodeGroups.Protocol;
 
-/// <summary>Tells a request or reply from all others that a node sends to one address.</summary>
+/// <summary>Identifies a request or reply among the frames queued for one address, so that the send queue can drop the
+/// frames of cancelled calls.</summary>
 /// <param name="Receiver">The receiver's id, as the frame has it.</param>
 /// <param name="CallId">The call's number.</param>
 /// <param name="IsReply">Whether the receiver has made the call.</param>
@@ -12,8 +13,8 @@ internal readonly record struct CallKey(UInt128 Receiver, ulong CallId, bool IsR
 
     /// <summary>Reads the call of a frame, without decoding the rest.</summary>
     /// <param name="frame">The frame.</param>
-    /// <param name="withdraws">Whether it makes an earlier frame of that call needless. A cancellation does so for the
-    /// request, and a refusal for the reply.</param>
+    /// <param name="withdraws">Whether the frame makes an earlier frame of the same call obsolete. A cancellation
+    /// withdraws the request, and a refusal withdraws the reply.</param>
     /// <returns>Null if the frame belongs to no call.</returns>
     public static CallKey? Of(ReadOnlySpan<byte> frame, out bool withdraws)
     {

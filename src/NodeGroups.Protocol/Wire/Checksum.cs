@@ -4,16 +4,16 @@ using System.Runtime.InteropServices;
 
 namespace NodeGroups.Protocol;
 
-/// <summary>CRC-32C (Castagnoli; RFC 3720, appendix B.4).</summary>
+/// <summary>Computes the checksum of frames, CRC-32C (Castagnoli; RFC 3720, appendix B.4).</summary>
 internal static class Checksum
 {
-    /// <summary>From this length on, <see cref="Patch"/> is faster than to compute a checksum again.</summary>
+    /// <summary>The length from which <see cref="Patch"/> is faster than recomputing the checksum.</summary>
     public const int PatchFrom = 4096;
 
     private const int LanePower = 11;
     private const int LaneBytes = 1 << LanePower;
 
-    /// <summary>At place n, the factor by which 2ⁿ bytes of zeros change a remainder.</summary>
+    /// <summary>Element n is the factor by which 2ⁿ zero bytes multiply a CRC remainder.</summary>
     private static readonly uint[] s_zeros = ComputeZeros();
 
     /// <summary>Computes the checksum of some bytes.</summary>
@@ -53,7 +53,8 @@ internal static class Checksum
         return checksum ^ difference;
     }
 
-    /// <summary>Adds three ranges side by side: a processor runs three such instructions in the time of one.</summary>
+    /// <summary>Processes three ranges in parallel, because a processor runs three independent CRC instructions in the
+    /// time of one.</summary>
     private static uint AddLanes(uint first, ReadOnlySpan<ulong> words)
     {
         const int Words = LaneBytes / sizeof(ulong);

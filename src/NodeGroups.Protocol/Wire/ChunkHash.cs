@@ -2,7 +2,8 @@ using System.Security.Cryptography;
 
 namespace NodeGroups.Gossip;
 
-/// <summary>The checksum of a chunk or a description: the first 16 bytes of SHA-256 (FIPS 180-4).</summary>
+/// <summary>Computes the checksum of a large message's chunk or description: the first 16 bytes of SHA-256 (FIPS
+/// 180-4).</summary>
 internal static class ChunkHash
 {
     /// <summary>The number of bytes of a checksum.</summary>

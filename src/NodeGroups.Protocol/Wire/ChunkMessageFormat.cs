@@ -1,6 +1,6 @@
 namespace NodeGroups.Protocol;
 
-/// <summary>Writes and reads the bodies of messages about chunks.</summary>
+/// <summary>Encodes and decodes the messages that carry, request and list the chunks of a large message.</summary>
 internal static class ChunkMessageFormat
 {
     /// <summary>Gets an upper limit of the bytes of a body.</summary>

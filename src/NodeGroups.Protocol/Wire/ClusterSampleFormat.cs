@@ -1,6 +1,6 @@
 namespace NodeGroups.Protocol;
 
-/// <summary>The body of a <see cref="ClusterSample"/>.</summary>
+/// <summary>Encodes and decodes the body of a <see cref="ClusterSample"/> message.</summary>
 internal static class ClusterSampleFormat
 {
     private const int Limit = ProtocolLimits.EntriesPerSample;
@@ -12,7 +12,6 @@ internal static class ClusterSampleFormat
     public static long Bound(ClusterSample sample) =>
         8L + (NodeId.SizeInBytes * sample.Members.Count) + sample.Seeds.Sum(static seed => 8L + seed.Host.Length);
 
-    /// <summary>Writes a body.</summary>
     public static void Write(ref WireWriter writer, ClusterSample sample)
     {
         WireLimits.Require(sample.Members.Count <= Limit && sample.Seeds.Count <= Limit);

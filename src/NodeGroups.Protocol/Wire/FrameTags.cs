@@ -1,14 +1,16 @@
 namespace NodeGroups.Protocol;
 
-/// <summary>Reads what kind of message a frame has, without decoding it.</summary>
+/// <summary>Reads the message type of an encoded frame without decoding the frame.</summary>
 internal static class FrameTags
 {
     private const int TagPlace = 10;
 
     public static MessageTag Of(ReadOnlySpan<byte> frame) => (MessageTag)frame[TagPlace];
 
-    /// <summary>Returns whether a frame belongs to a call or is a receipt. Those need their order only among
-    /// themselves. Other gossip is about the rumors before it, or tests the queue in which they stand.</summary>
+    /// <summary>
+    /// Returns whether a frame may overtake queued gossip. Calls and acknowledgements may, because they need to stay in
+    /// order only among themselves. Other gossip refers to the rumors before it, or measures their queue.
+    /// </summary>
     public static bool MayPassGossip(ReadOnlySpan<byte> frame) => frame.Length > FrameHeader.Size
         && Of(frame) is MessageTag.CallRequest or MessageTag.CallReply or MessageTag.CallCancel or MessageTag.Receipt;
 }

@@ -2,19 +2,19 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups.Gossip;
 
-/// <summary>The description of a large payload, by which it is announced: its size, the size of its chunks, and
-/// checksums of each chunk and of the description itself.</summary>
-/// <remarks>
-/// The checksums form a hash tree of two levels (Merkle, 1979): chunks that match, each at its place, are the payload
-/// that was published.
-/// </remarks>
+/// <summary>The manifest that is gossiped in place of a large payload. It holds the payload's size, the chunk size, a
+/// checksum of each chunk, and a checksum of itself.</summary>
+/// <remarks>The checksums form a Merkle tree of two levels (Merkle, 1979). If every chunk matches its checksum, the
+/// chunks form the payload that was published.</remarks>
 internal sealed class LargeDescription
 {
     private const int HeadBytes = 2 * sizeof(ulong);
     private const int SmallestChunkBytes = 16 * 1024;
 
-    /// <summary>A member sends each chunk to up to 15 others at once, and its probes wait behind those copies. So chunks
-    /// grow only when the description would become long.</summary>
+    /// <summary>
+    /// The number of chunks above which chunks grow instead, to keep the description short. Small chunks are preferred
+    /// because a member sends each chunk to up to 15 others at once, and its probes wait behind those copies.
+    /// </summary>
     private const int UsualChunks = 512;
 
     private readonly ReadOnlyMemory<byte> _hashes;
@@ -37,7 +37,7 @@ internal sealed class LargeDescription
 
     /// <summary>Describes a payload.</summary>
     /// <param name="payload">The payload; not empty.</param>
-    /// <param name="largestChunk">The largest chunk; raised if there would be too many.</param>
+    /// <param name="largestChunk">The maximum chunk size. It is exceeded if there would be too many chunks.</param>
     public static byte[] Write(ReadOnlySpan<byte> payload, int largestChunk)
     {
         int chunkBytes = (int)ChunkBytesFor(payload.Length, largestChunk);
@@ -61,7 +61,7 @@ internal sealed class LargeDescription
 
     /// <summary>Gets the size of the chunks of a payload.</summary>
     /// <param name="totalBytes">The payload's size.</param>
-    /// <param name="largestChunk">The largest chunk; raised if there would be too many.</param>
+    /// <param name="largestChunk">The maximum chunk size. It is exceeded if there would be too many chunks.</param>
     public static long ChunkBytesFor(long totalBytes, int largestChunk)
     {
         long usual = Math.Max(SmallestChunkBytes, (totalBytes + UsualChunks - 1) / UsualChunks);
@@ -108,7 +108,7 @@ internal sealed class LargeDescription
     /// <summary>Gets the size of a chunk.</summary>
     public int SizeOf(int chunk) => Math.Min(ChunkBytes, TotalBytes - (chunk * ChunkBytes));
 
-    /// <summary>Returns whether some bytes are the chunk.</summary>
+    /// <summary>Returns whether bytes have the size and checksum of the given chunk.</summary>
     public bool Fits(int chunk, ReadOnlySpan<byte> bytes)
     {
         if ((uint)chunk >= (uint)ChunkCount || bytes.Length != SizeOf(chunk))

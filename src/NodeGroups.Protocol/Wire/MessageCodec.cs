@@ -71,7 +71,8 @@ public static class MessageCodec
         return Finish(output, frame, writer.Position, MessageTag.CallReply, to);
     }
 
-    /// <summary>Changes the receiver of an encoded frame: much faster than to encode its message again.</summary>
+    /// <summary>Changes the receiver of an encoded frame. This is much faster than encoding its message
+    /// again.</summary>
     /// <param name="frame">The whole frame.</param>
     /// <param name="to">The receiver, or <see cref="NodeId.None"/> for any node.</param>
     /// <exception cref="ArgumentException"><paramref name="frame"/> is shorter than a frame.</exception>
@@ -113,7 +114,7 @@ public static class MessageCodec
         BinaryPrimitives.WriteUInt32LittleEndian(frame[4..], Checksum.Compute(frame[8..]));
     }
 
-    /// <summary>Gets room for a frame.</summary>
+    /// <summary>Gets buffer space for a frame.</summary>
     /// <param name="output">The buffer.</param>
     /// <param name="bound">The upper limit of the bytes of its body.</param>
     private static Span<byte> GetFrame(IBufferWriter<byte> output, long bound) =>

@@ -13,8 +13,10 @@ public sealed class MessageDecoder
     public DecodeError Decode(ReadOnlyMemory<byte> frame, out NodeId to, out ProtocolMessage? message) =>
         MessageCodec.Read(frame, _names, copiesPayload: false, out to, out message);
 
-    /// <summary>Decodes a frame whose memory will be used again: the message has a copy of its payload. Only a
-    /// <see cref="RumorRun"/> needs the frame, until a machine has handled it.</summary>
+    /// <summary>
+    /// Decodes a frame whose memory will be reused, and copies the payload into the message. A <see cref="RumorRun"/>
+    /// is not copied, so its frame must stay unchanged until the machine has handled it.
+    /// </summary>
     /// <inheritdoc cref="MessageCodec.Decode"/>
     public DecodeError DecodeCopy(ReadOnlyMemory<byte> frame, out NodeId to, out ProtocolMessage? message) =>
         MessageCodec.Read(frame, _names, copiesPayload: true, out to, out message);

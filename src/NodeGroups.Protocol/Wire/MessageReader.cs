@@ -1,6 +1,6 @@
 namespace NodeGroups.Protocol;
 
-/// <summary>Reads the bodies of messages; returns null for a body that is not valid.</summary>
+/// <summary>Decodes the bodies of protocol messages. It returns null for a body that is not valid.</summary>
 internal static class MessageReader
 {
     /// <summary>Returns whether this build knows a message number.</summary>
@@ -11,7 +11,7 @@ internal static class MessageReader
     /// <summary>Returns whether messages with a number travel in the membership lane.</summary>
     public static bool IsMembership(MessageTag tag) => tag <= MessageTag.JoinQueued;
 
-    /// <summary>Reads a body. The caller refuses bytes after it.</summary>
+    /// <summary>Reads a body. The caller must reject any trailing bytes.</summary>
     public static ProtocolMessage? Read(ref WireReader reader, MessageTag tag) => tag switch
     {
         MessageTag.Rumor => ReadRumor(ref reader, isRouted: false),

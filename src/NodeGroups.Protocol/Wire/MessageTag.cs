@@ -1,6 +1,6 @@
 namespace NodeGroups.Protocol;
 
-/// <summary>The number of each message in a frame. Never change or reuse a number.</summary>
+/// <summary>The number that identifies a message's type in the frame header. Never change or reuse a number.</summary>
 internal enum MessageTag : byte
 {
     Ping = 1,

@@ -2,7 +2,7 @@ using NodeGroups.Protocol.Membership;
 
 namespace NodeGroups.Protocol;
 
-/// <summary>Writes the bodies of messages, and computes limits of their sizes.</summary>
+/// <summary>Encodes the bodies of protocol messages, and computes upper bounds for their sizes.</summary>
 internal static class MessageWriter
 {
     /// <summary>Gets an upper limit of the bytes of a body.</summary>
@@ -149,7 +149,8 @@ internal static class MessageWriter
         }
     }
 
-    /// <summary>Floors start with the body of a digest, with another meaning of its flag.</summary>
+    /// <summary>A message with low watermarks starts with the body of a digest, in which the flag has a different
+    /// meaning.</summary>
     private static GossipDigest AsDigest(Floors floors) => new(floors.Group, floors.IsComplete, floors.Entries);
 
     private static void WriteDigest(ref WireWriter writer, GossipDigest message)

@@ -2,11 +2,12 @@ using System.Text;
 
 namespace NodeGroups.Protocol;
 
-/// <summary>Caches names and addresses, so that repeated ones need neither memory nor checks.</summary>
+/// <summary>Caches the names and addresses in decoded frames, so that repeated ones need no allocation or
+/// validation.</summary>
 /// <remarks>
-/// Each has one place, where the newest replaces the last. The places double while more than a fifth of the reads find
-/// another entry, up to a limit. So a peer that sends names with equal hashes can make the cache useless but not slow.
-/// Not thread-safe.
+/// The cache is direct-mapped: each value has one slot, and replaces the value in that slot. The number of slots
+/// doubles, up to a limit, while more than a fifth of the lookups collide. A peer that sends names with equal hashes
+/// can therefore make the cache useless, but not slow. Not thread-safe.
 /// </remarks>
 internal sealed class NameCache
 {
@@ -88,9 +89,9 @@ internal sealed class NameCache
         return isValid;
     }
 
-    /// <summary>Counts a read that found another entry, as much as four that found their own. Doubles the places if too
-    /// many did; the new ones are empty.</summary>
-    /// <returns>Whether the places are new.</returns>
+    /// <summary>Counts a collision, which weighs as much as four hits. After too many collisions, it replaces the array
+    /// with an empty one of twice the size.</summary>
+    /// <returns>Whether the array was replaced.</returns>
     private static bool Grow<T>(ref T[] places, ref int missed)
     {
         missed += 4;

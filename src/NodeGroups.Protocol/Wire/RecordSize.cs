@@ -1,10 +1,11 @@
 namespace NodeGroups.Protocol.Membership;
 
-/// <summary>Estimates the encoded size of member records from above, so that frames keep their limit.</summary>
+/// <summary>Computes an upper bound for the encoded size of member records, so that frames stay within their size
+/// limit.</summary>
 internal static class RecordSize
 {
-    /// <summary>The size of records from which a message is full. With the largest record added, a frame stays below
-    /// 256 KiB.</summary>
+    /// <summary>The total size of records at which a message is full. Even with the largest record added, a frame stays
+    /// below 256 KiB.</summary>
     public const int BytesPerMessage = 96 * 1024;
 
     private const int FixedBytes = 48;

@@ -2,7 +2,8 @@ using System.Buffers.Binary;
 
 namespace NodeGroups.Protocol;
 
-/// <summary>Writes and reads the bodies of the messages of fast streams.</summary>
+/// <summary>Encodes and decodes batches of rumors (<see cref="RumorRun"/>), and the acknowledgements and
+/// acknowledgement requests of flow control.</summary>
 internal static class StreamMessageFormat
 {
     /// <summary>Gets an upper limit of the bytes of a body.</summary>

@@ -2,24 +2,23 @@ using System.Text.Unicode;
 
 namespace NodeGroups.Protocol;
 
-/// <summary>Rules of the wire format that senders and receivers check.</summary>
+/// <summary>The limits and validity rules of the wire format, which both senders and receivers check.</summary>
 internal static class WireLimits
 {
     /// <summary>The longest trace context, in ASCII characters; W3C's has 55.</summary>
     public const int TraceParentBytes = 128;
 
-    /// <summary>
-    /// The fewest bytes of a member: id, name length, host of one character, port, status, incarnation, groups.
-    /// </summary>
+    /// <summary>The minimum size of a member record: ID, name length, one-character host, port, status, incarnation and
+    /// group count.</summary>
     public const int MemberBytes = NodeId.SizeInBytes + 1 + 2 + 2 + 1 + 1 + 1;
 
-    /// <summary>The fewest bytes of a digest entry: origin, oldest, floor, word count.</summary>
+    /// <summary>The minimum size of a digest entry: origin, oldest sequence, low watermark and word count.</summary>
     public const int DigestEntryBytes = NodeId.SizeInBytes + 3;
 
-    /// <summary>The fewest bytes of a lost member: host of one character, port, age.</summary>
+    /// <summary>The minimum size of a lost member: one-character host, port and age.</summary>
     public const int LostMemberBytes = 2 + 2 + 1;
 
-    /// <summary>The fewest bytes of a rumor's age: sequence, milliseconds.</summary>
+    /// <summary>The minimum size of a rumor's age: sequence and milliseconds.</summary>
     public const int AgeBytes = 2;
 
     /// <summary>The most bytes of a varint of 64 bits.</summary>
@@ -35,7 +34,7 @@ internal static class WireLimits
     /// <summary>Returns whether a status can be sent.</summary>
     public static bool IsValid(MemberStatus status) => status is >= MemberStatus.Alive and <= MemberStatus.Left;
 
-    /// <summary>Returns whether a control message can have a kind. Payloads have their own message, and timers are
+    /// <summary>Returns whether a kind is valid in a control message. Payloads have their own message, and timers are
     /// local.</summary>
     public static bool IsValid(GossipMessageKind kind) =>
         kind is >= GossipMessageKind.Announce and <= GossipMessageKind.Hold and not GossipMessageKind.Timer;
@@ -52,7 +51,7 @@ internal static class WireLimits
         text.Length <= TraceParentBytes && !text.ContainsAnyExceptInRange('!', '~');
 
     /// <summary>Throws if a message to be sent breaks a rule that every receiver checks.</summary>
-    /// <exception cref="ArgumentException">It does.</exception>
+    /// <exception cref="ArgumentException"><paramref name="valid"/> is false.</exception>
     public static void Require(bool valid)
     {
         if (!valid)
@@ -61,7 +60,8 @@ internal static class WireLimits
         }
     }
 
-    /// <summary>Cuts an error text at a character's border to <see cref="ProtocolLimits.ErrorTextBytes"/>.</summary>
+    /// <summary>Truncates an error text to <see cref="ProtocolLimits.ErrorTextBytes"/>, at a character
+    /// boundary.</summary>
     public static string CutErrorText(string text)
     {
         if (text.Length <= ProtocolLimits.ErrorTextBytes / 3)

@@ -94,7 +94,7 @@ internal ref struct WireReader(
         return read;
     }
 
-    /// <summary>Reads a list whose elements have at least so many bytes.</summary>
+    /// <summary>Reads a list whose elements each take at least <paramref name="elementBytes"/> bytes.</summary>
     public bool TryReadList<T>(int limit, int elementBytes, ReadElement<T> tryRead, out T[] elements)
     {
         elements = [];
@@ -115,14 +115,14 @@ internal ref struct WireReader(
         return true;
     }
 
-    /// <summary>Reads a list of words.</summary>
+    /// <summary>Reads a list of 64-bit words.</summary>
     public bool TryReadWords(int limit, out ulong[] words) => TryReadList(
         limit,
         sizeof(ulong),
         static (ref WireReader reader, out ulong word) => reader.TryReadWord(out word),
         out words);
 
-    /// <summary>Reads a length and gets so many bytes: a copy, or a slice of the frame.</summary>
+    /// <summary>Reads length-prefixed bytes, as a copy or as a slice of the frame.</summary>
     public bool TryReadPayload(out ReadOnlyMemory<byte> value)
     {
         bool read = TryReadSlice(out value);
@@ -130,7 +130,7 @@ internal ref struct WireReader(
         return read;
     }
 
-    /// <summary>Reads a length and gets so many bytes as a slice of the frame.</summary>
+    /// <summary>Reads length-prefixed bytes as a slice of the frame.</summary>
     public bool TryReadSlice(out ReadOnlyMemory<byte> value)
     {
         bool read = TryReadCount(int.MaxValue, 1, out int length);

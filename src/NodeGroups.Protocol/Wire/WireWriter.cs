@@ -90,7 +90,7 @@ internal ref struct WireWriter(Span<byte> buffer)
         WriteAscii(value);
     }
 
-    /// <summary>Writes text, cut between two characters to a limit of bytes.</summary>
+    /// <summary>Writes text, truncated at a character boundary to <paramref name="limit"/> bytes.</summary>
     public void WriteText(string value, int limit)
     {
         if (value.Length == 0)
